@@ -133,9 +133,10 @@ func TestRolloutWithinAQuota(t *testing.T) {
 	require.Zero(t, o.podDeletes.Load())
 	producer.Hold(leaves, 0)
 	end(t, waitForPods(t, ns, "pool", "pool-0!")["pool-0"])
-	setQuota(t, ns, 2, 1)
+	setQuota(t, ns, 2, 0) // room for the successor and for the probe of setQuota, in either order
 	eventually(t, "a successor", func(c *complaints) {
 		o.pass(30 * time.Second)
+		reconcileAll(t, o)
 		assert.Len(c, podsOf(t.Context(), c, ns, "pool"), 1)
 	})
 }
@@ -152,6 +153,7 @@ func TestRolloutWithoutTheControlService(t *testing.T) {
 	makeReady(t, waitForPods(t, ns, "pool", "pool-0", "pool-1", "pool-2"), "pool-2")
 	eventually(t, "the deletion of one worker", func(c *complaints) {
 		o.pass(time.Minute)
+		reconcileAll(t, o)
 		deleted := 0
 		for _, pod := range podsOf(t.Context(), c, ns, "pool") {
 			if pod.DeletionTimestamp != nil {
@@ -205,6 +207,7 @@ func TestProgressDeadline(t *testing.T) {
 	waitForCondition(t, pool, "Progressing", "True RollingOut")
 	quiet(t, o)
 	o.pass(10 * time.Minute)
+	reconcileAll(t, o)
 	waitForCondition(t, pool, "Progressing", "False ProgressDeadlineExceeded")
 	waitForCondition(t, pool, "Ready", "False ProgressDeadlineExceeded")
 	stop()

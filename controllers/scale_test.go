@@ -255,13 +255,14 @@ func TestSurplusFinishesDuringARollout(t *testing.T) {
 	quiet(t, o)
 	require.Zero(t, o.podDeletes.Load())
 	require.Equal(t, int64(4), o.podCreates.Load())
-	require.Len(t, producer.Retired(), 3)
+	retired(t, producer, old["pool-0"], old["pool-1"], old["pool-2"])
 
 	// The edit is taken back. The older workers get jobs again, and only the pod of the other template is removed.
 	change(t, pool, func(w *v1alpha1.WorkerPool) {
 		w.Spec.Replicas, w.Spec.Template.Spec.Containers[0].Image = ptr.To[int32](3), old["pool-0"].Spec.Containers[0].Image
 	})
 	retired(t, producer, all["pool-3"])
+	waitForPods(t, ns, "pool", "pool-0", "pool-1", "pool-2", "pool-3!")
 	quiet(t, o)
 	require.Equal(t, int64(1), o.podDeletes.Load())
 	require.Equal(t, int64(4), o.podCreates.Load())
