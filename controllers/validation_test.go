@@ -40,6 +40,10 @@ func TestInvalidManifestsAreRefusedWithFieldAndWish(t *testing.T) {
 	autoscaling := func(field string) string {
 		return pool("{producerRef: {name: jobs}, autoscaling: {maxReplicas: 2, " + field + "}, " + worker + "}")
 	}
+	with := func(field string) string { return pool("{producerRef: {name: jobs}, " + field + ", " + worker + "}") }
+	rolling := func(fields string) string {
+		return with("strategy: {type: RollingUpdate, rollingUpdate: {" + fields + "}}")
+	}
 	behavior := func(rules string) string { return autoscaling("behavior: {scaleUp: " + rules + "}") }
 	schedule := func(text string) string { return autoscaling("schedules: [" + text + "]") }
 	long := "abcdefghijklmnopqrstuvwxyz-abcdefghijklmnopqrstuvwxyz"
@@ -118,6 +122,13 @@ func TestInvalidManifestsAreRefusedWithFieldAndWish(t *testing.T) {
 		"pool: schedule's name": {schedule("{name: at night, start: 0 8 * * *, end: 0 9 * * *, maxReplicas: 2}"), []string{"schedules[0].name", "such as office-hours"}},
 		"pool: zone":            {schedule("{name: night, timeZone: Europe/Pari, start: 0 8 * * *, end: 0 9 * * *, maxReplicas: 2}"), []string{"schedules[0].timeZone", "IANA time zone database, such as Europe/Paris"}},
 		"pool: offset":          {schedule("{name: night, timeZone: '+02:00', start: 0 8 * * *, end: 0 9 * * *, maxReplicas: 2}"), []string{"schedules[0].timeZone", "IANA time zone database, such as Europe/Paris"}},
+		"pool: Recreate":        {with("strategy: {type: Recreate}"), []string{"spec.strategy.type", "must be RollingUpdate", "maxUnavailable: 100%"}},
+		"pool: surge":           {rolling("maxSurge: -1"), []string{"rollingUpdate.maxSurge", "from 0 to 1000"}},
+		"pool: unavailable":     {rolling("maxUnavailable: 101%"), []string{"rollingUpdate.maxUnavailable", "from 0% to 100%"}},
+		"pool: no rollout":      {rolling("maxSurge: 0, maxUnavailable: 0%"), []string{"must not both be 0"}},
+		"pool: deadline":        {with("minReadySeconds: 600"), []string{"progressDeadlineSeconds (600 by default) must be greater than minReadySeconds"}},
+		"pool: no jobs":         {with("recycle: {maxJobs: 0}"), []string{"spec.recycle.maxJobs", "between 1 and"}},
+		"pool: age in days":     {with("recycle: {maxAge: 1d}"), []string{"spec.recycle.maxAge", "such as 24h"}},
 		"pool: no template":     {pool("{producerRef: {name: jobs}}"), []string{"spec.template"}},
 		"pool: no worker":       {pool("{producerRef: {name: jobs}, template: {spec: {containers: [{name: main, image: x}]}}}"), []string{"spec.template", `a container named "worker"`, "rename the one that does the jobs"}},
 		"pool: grace period": {pool("{producerRef: {name: jobs}, template: {spec: {terminationGracePeriodSeconds: 600, containers: [{name: worker, image: x}]}}}"),

@@ -7,6 +7,11 @@ import (
 
 // RolloutStrategy is how workers are replaced.
 type RolloutStrategy struct {
+	// Type can only be RollingUpdate. It exists so that the strategy of a Deployment can be copied.
+	// +optional
+	// +kubebuilder:validation:XValidation:rule="self == 'RollingUpdate'",message="strategy.type must be RollingUpdate; to replace all workers at once, set strategy.rollingUpdate: {maxSurge: 0, maxUnavailable: 100%}"
+	Type string `json:"type,omitempty"`
+
 	// RollingUpdate limits how many workers are replaced at once.
 	// +optional
 	RollingUpdate RollingUpdate `json:"rollingUpdate,omitzero"`
@@ -23,8 +28,8 @@ type RollingUpdate struct {
 	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 1000 : self.matches('^(100|[0-9]{1,2})%$')",message="strategy.rollingUpdate.maxSurge must be a number from 0 to 1000 or a percentage from 0% to 100%"
 	MaxSurge *intstr.IntOrString `json:"maxSurge,omitempty"`
 
-	// MaxUnavailable is how many of the desired workers may be missing. By default none is, unless the cluster
-	// has no room for another pod: then one worker makes room. A percentage is rounded down.
+	// MaxUnavailable is how many of the desired workers may be missing. By default none is, unless maxSurge is 0
+	// or the cluster has no room for another pod: then one is. A percentage is rounded down.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 1000 : self.matches('^(100|[0-9]{1,2})%$')",message="strategy.rollingUpdate.maxUnavailable must be a number from 0 to 1000 or a percentage from 0% to 100%"
 	MaxUnavailable *intstr.IntOrString `json:"maxUnavailable,omitempty"`

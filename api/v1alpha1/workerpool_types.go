@@ -7,7 +7,7 @@ import (
 
 // WorkerPoolSpec says which workers there should be.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.minReadySeconds) || !has(self.progressDeadlineSeconds) || self.minReadySeconds < self.progressDeadlineSeconds",message="progressDeadlineSeconds must be greater than minReadySeconds"
+// +kubebuilder:validation:XValidation:rule="!has(self.minReadySeconds) || !has(self.progressDeadlineSeconds) || self.minReadySeconds < self.progressDeadlineSeconds",message="progressDeadlineSeconds (600 by default) must be greater than minReadySeconds"
 // +kubebuilder:validation:XValidation:rule="!has(self.template.spec) || !has(self.template.spec.terminationGracePeriodSeconds) || self.template.spec.terminationGracePeriodSeconds <= 30 || !self.drain.timeout.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || self.template.spec.terminationGracePeriodSeconds <= duration(self.drain.timeout).getSeconds() + 5",message="template.spec.terminationGracePeriodSeconds is longer than drain.timeout, after which a job is ended: set drain.timeout",messageExpression="'template.spec.terminationGracePeriodSeconds is %s, but a job is ended after drain.timeout (%s): set drain.timeout: %ss'.format([string(self.template.spec.terminationGracePeriodSeconds), self.drain.timeout, string(self.template.spec.terminationGracePeriodSeconds)])"
 type WorkerPoolSpec struct {
 	// ProducerRef names the Producer, in the same namespace, whose jobs the
@@ -50,8 +50,8 @@ type WorkerPoolSpec struct {
 	// +kubebuilder:default={}
 	Drain Drain `json:"drain,omitzero"`
 
-	// Strategy is how workers are replaced when the template or the membership changes. None is interrupted:
-	// the older ones get no more jobs, and are removed when they have finished.
+	// Strategy is how workers are replaced when the template or the membership changes. The older ones get no
+	// more jobs, and are removed when the producer confirms that they have finished.
 	// +optional
 	Strategy RolloutStrategy `json:"strategy,omitzero"`
 

@@ -490,8 +490,8 @@ spec:
                   rule: self >= 1 && self <= 86400
               strategy:
                 description: |-
-                  Strategy is how workers are replaced when the template or the membership changes. None is interrupted:
-                  the older ones get no more jobs, and are removed when they have finished.
+                  Strategy is how workers are replaced when the template or the membership changes. The older ones get no
+                  more jobs, and are removed when the producer confirms that they have finished.
                 properties:
                   rollingUpdate:
                     description: RollingUpdate limits how many workers are replaced
@@ -516,8 +516,8 @@ spec:
                         - type: integer
                         - type: string
                         description: |-
-                          MaxUnavailable is how many of the desired workers may be missing. By default none is, unless the cluster
-                          has no room for another pod: then one worker makes room. A percentage is rounded down.
+                          MaxUnavailable is how many of the desired workers may be missing. By default none is, unless maxSurge is 0
+                          or the cluster has no room for another pod: then one is. A percentage is rounded down.
                         maximum: 2147483647
                         minimum: -2147483648
                         x-kubernetes-int-or-string: true
@@ -531,6 +531,15 @@ spec:
                         must not both be 0
                       rule: '!has(self.maxSurge) || !has(self.maxUnavailable) || !string(self.maxSurge).matches(''^0+%?$'')
                         || !string(self.maxUnavailable).matches(''^0+%?$'')'
+                  type:
+                    description: Type can only be RollingUpdate. It exists so that
+                      the strategy of a Deployment can be copied.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: 'strategy.type must be RollingUpdate; to replace all
+                        workers at once, set strategy.rollingUpdate: {maxSurge: 0,
+                        maxUnavailable: 100%}'
+                      rule: self == 'RollingUpdate'
                 type: object
               suspend:
                 description: |-
@@ -5528,7 +5537,8 @@ spec:
             - template
             type: object
             x-kubernetes-validations:
-            - message: progressDeadlineSeconds must be greater than minReadySeconds
+            - message: progressDeadlineSeconds (600 by default) must be greater than
+                minReadySeconds
               rule: '!has(self.minReadySeconds) || !has(self.progressDeadlineSeconds)
                 || self.minReadySeconds < self.progressDeadlineSeconds'
             - message: 'template.spec.terminationGracePeriodSeconds is longer than
