@@ -280,7 +280,8 @@ RUN ?= .
 
 # What the gate runs: an installation, jobs, the death and the removal of workers.
 SMOKE := TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestRejectedJobIsTriedAgain \
-  TestKilledWorkerLosesNothing TestDeletedWorkerFinishesItsJob TestPoolRisesFromZeroAndReturns
+  TestKilledWorkerLosesNothing TestDeletedWorkerFinishesItsJob TestPoolRisesFromZeroAndReturns \
+  TestNewTemplateStopsNoLongJob
 empty :=
 space := $(empty) $(empty)
 

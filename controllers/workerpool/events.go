@@ -34,7 +34,7 @@ func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outc
 	for _, d := range out.deleted {
 		byReason[d.why] = append(byReason[d.why], d.pod.Name)
 	}
-	for _, why := range []string{becauseBroken, becauseSurplus, becauseUnconfirmed, becauseOutdated, becauseSpent} {
+	for _, why := range []string{becauseBroken, becauseSurplus, becauseUnconfirmed, becauseOutdated, becauseSpent, becauseMute} {
 		if names := byReason[why]; len(names) > 0 {
 			r.Recorder.Eventf(pool, nil, corev1.EventTypeNormal, v1alpha1.EventWorkerDeleted, "Delete",
 				"deleted %d (%s): pods %s", len(names), why, listed(names))

@@ -106,10 +106,8 @@ func (l *ledger) settle(pods []*corev1.Pod) bool {
 			delete(l.deleted, uid)
 		}
 	}
-	gone := func(uid types.UID, _ bool) bool { return byUID[uid] == nil }
-	maps.DeleteFunc(l.unconfirmed, gone)
-	maps.DeleteFunc(l.memory.toldToLeave, gone)
-	maps.DeleteFunc(l.memory.extra, gone)
+	maps.DeleteFunc(l.unconfirmed, func(uid types.UID, _ bool) bool { return byUID[uid] == nil })
+	l.memory.keep(byUID)
 	return l.verified && len(l.created) == 0 && len(l.deleted) == 0
 }
 

@@ -24,9 +24,7 @@ func (r *Reconciler) readOrder(s *state, book *ledger) {
 	}
 	s.order, s.memory = order, book.memory
 	if s.settled {
-		view := viewOf(s, s.lastDesired(decided))
-		book.memory.remember(view.Workers, &s.order)
-		s.order, decided = r.Producers.Observe(key, view)
+		s.order, decided = r.Producers.Observe(key, s.nextView(&book.memory, s.lastDesired(decided)))
 	}
 	if s.pool.Spec.Autoscaling != nil {
 		s.decided, s.undecided = decided, !decided

@@ -53,6 +53,7 @@ const (
 	becauseOutdated    = "made from an older template"
 	becauseSpent       = "reached a limit of spec.recycle"
 	becauseUnconfirmed = "not needed any more; the producer does not answer"
+	becauseMute        = "replaced; the producer does not answer"
 )
 
 // makePlan is pure: state → plan.
@@ -124,9 +125,12 @@ func (p *plan) replaceBroken(s state) []worker {
 func (p *plan) replaceOutdated(s state, workers []worker, desired int) (rest []worker) {
 	leave := s.rollOut(workers, desired).leave
 	for _, w := range workers {
-		if leave[w.pod.UID] && (w.blank() || s.mute() && !s.report.Retired[w.pod.UID]) {
+		switch uid := w.pod.UID; {
+		case leave[uid] && w.neverStarted():
 			p.delete = append(p.delete, departure{w, becauseOutdated})
-		} else {
+		case leave[uid] && s.mute() && !s.report.Retired[uid]:
+			p.delete = append(p.delete, departure{w, becauseMute})
+		default:
 			rest = append(rest, w)
 		}
 	}
@@ -187,7 +191,7 @@ func (p *plan) planWake(s state, workers []worker) {
 		if w.class == starting {
 			wakeAt(w.due)
 		}
-		wakeAt(waitsForRoom(w.pod))
+		wakeAt(s.needsRoomAt(w.pod))
 		if age := s.pool.Spec.Recycle.MaxAge; age != nil {
 			wakeAt(w.pod.CreationTimestamp.Add(age.Duration))
 		}

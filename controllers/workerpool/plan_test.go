@@ -232,11 +232,11 @@ func TestPlan(t *testing.T) {
 			wake: 9 * time.Minute},
 		"an update goes on when the new worker is ready": {replicas: 2,
 			pods:    []*corev1.Pod{testPod(0, isReady, isOutdated), testPod(1, isReady, isOutdated), testPod(2, isReady)},
-			deleted: []string{"1 made from an older template"}, created: []int{3}},
+			deleted: []string{"1 replaced; the producer does not answer"}, created: []int{3}},
 		"S16: outdated pods that run nothing are replaced at once": {replicas: 3,
 			pods:    []*corev1.Pod{testPod(0, isCrashing, isOutdated), testPod(1, isStarting, isOutdated), testPod(2, isUnscheduled, isOutdated)},
 			change:  backoffUntil(time.Minute),
-			deleted: []string{"0 failed", "1 made from an older template", "2 made from an older template"}, created: []int{3, 4, 5}},
+			deleted: []string{"0 failed", "1 replaced; the producer does not answer", "2 made from an older template"}, created: []int{3, 4, 5}},
 		"an update while the producer is away keeps the workers": {replicas: 2,
 			pods: []*corev1.Pod{testPod(0, isUnready, isOutdated), testPod(1, isUnready, isOutdated), testPod(2, isStarting)},
 			wake: 9 * time.Minute},
@@ -245,7 +245,7 @@ func TestPlan(t *testing.T) {
 			change: backoffUntil(time.Minute), wake: time.Minute},
 		"an update and a scale-down together take outdated ones": {replicas: 1,
 			pods:    []*corev1.Pod{testPod(0, isReady, isOutdated), testPod(1, isReady)},
-			deleted: []string{"0 made from an older template"}},
+			deleted: []string{"0 replaced; the producer does not answer"}},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -44,8 +44,8 @@ func progressing(s state, status v1alpha1.WorkerPoolStatus) metav1.Condition {
 	case status.Replicas != status.DesiredReplicas || status.StartingReplicas > 0 || status.RetiringReplicas > 0 ||
 		status.TerminatingReplicas > 0 || replacing || s.surplus() > 0:
 		c.Reason, c.Message = v1alpha1.ReasonScaling, s.whyProgressing()
-	case s.held():
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonPaused, whyHeld
+	case s.pauseHoldsTemplate():
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonPaused, whyPaused
 	default:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonStable, "no worker is starting or leaving"
 	}
@@ -70,7 +70,7 @@ func (s *state) surplus() int {
 // working is how many ready pods get jobs, and how many of these are of the current template and available.
 func (s *state) working() (all, updated int) {
 	for _, w := range s.workers {
-		if uid := w.pod.UID; w.class != ready || s.order.Leaving[uid] || s.order.Surplus[uid] || s.order.Delete[uid] {
+		if w.class != ready || s.retired(w) {
 			continue
 		}
 		all++
@@ -79,6 +79,12 @@ func (s *state) working() (all, updated int) {
 		}
 	}
 	return all, updated
+}
+
+// retired reports whether a worker gets no more jobs.
+func (s *state) retired(w worker) bool {
+	uid := w.pod.UID
+	return s.order.Leaving[uid] || s.order.Surplus[uid] || s.order.Delete[uid]
 }
 
 // whyProgressing says why workers start or leave.
@@ -93,19 +99,20 @@ func (s *state) whyProgressing() string {
 	}
 }
 
-// held reports whether a pause keeps a change of the template from workers.
-func (s *state) held() bool {
+// pauseHoldsTemplate reports whether a pause keeps a change of the template from workers.
+func (s *state) pauseHoldsTemplate() bool {
 	return s.pool.Spec.Paused && (s.current.Labels[v1alpha1.LabelRevision] != s.specRevision ||
 		slices.ContainsFunc(s.workers, func(w worker) bool { return w.outdated && w.present() }))
 }
 
-const whyHeld = "spec.paused is true: not all workers have the template of the spec"
+const whyPaused = "spec.paused is true: not all workers have the template of the spec"
 
 // rollingOut reports whether workers of an older template still do the jobs of a pool that has a newer one.
 func (s *state) rollingOut() bool {
 	_, updated := s.working()
+	ended := s.pool.Status.CurrentRevision == s.current.Labels[v1alpha1.LabelRevision]
 	return len(s.invalid) == 0 && !s.pool.Spec.Paused && updated < int(s.desired()) &&
-		slices.ContainsFunc(s.workers, func(w worker) bool { return w.outdated && w.present() })
+		slices.ContainsFunc(s.workers, func(w worker) bool { return w.outdated && w.present() && (!ended || !s.retired(w)) })
 }
 
 func (s *state) whyRollingOut() string {
@@ -127,7 +134,7 @@ func (s *state) whyRollingOut() string {
 type progress struct {
 	revision  string
 	available int       // the most workers of the revision that were available at once
-	at        time.Time // when there was one more, or when no new worker was expected
+	at        time.Time // when the deadline last began
 }
 
 // advance returns how far the rollout is now. The time in which older workers finish their jobs does not count.
@@ -144,12 +151,11 @@ func (p progress) advance(s *state) progress {
 			expected = true
 		}
 	}
-	if rollout.blocked || s.producerWaits != "" { // no worker is ready without its producer
+	if rollout.waitsForJobs || s.producerWaits != "" { // no worker is ready without its producer
 		expected = false
 	}
-	last := meta.FindStatusCondition(s.pool.Status.Conditions, v1alpha1.ConditionProgressing)
 	switch {
-	case p.at.IsZero() && last != nil && last.Reason == v1alpha1.ReasonProgressDeadlineExceeded && last.ObservedGeneration == s.pool.Generation:
+	case p.at.IsZero() && s.reportedStuck():
 		now.at = s.now.Add(-s.progressDeadline()) // the operator restarted
 	case s.rollingOut() && expected && p.revision == now.revision && now.available <= p.available:
 		return p
@@ -160,6 +166,12 @@ func (p progress) advance(s *state) progress {
 // stuck reports whether no new worker has become available for progressDeadlineSeconds.
 func (s *state) stuck() bool {
 	return !s.progress.at.IsZero() && !s.now.Before(s.progress.at.Add(s.progressDeadline()))
+}
+
+// reportedStuck reports whether the stored status says that the rollout of this spec is past its deadline.
+func (s *state) reportedStuck() bool {
+	last := meta.FindStatusCondition(s.pool.Status.Conditions, v1alpha1.ConditionProgressing)
+	return last != nil && last.Reason == v1alpha1.ReasonProgressDeadlineExceeded && last.ObservedGeneration == s.pool.Generation
 }
 
 func (s *state) progressDeadline() time.Duration {

@@ -6,8 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-
-	"github.com/workpull/operator/api/v1alpha1"
 )
 
 // The deadline of a rollout runs while a new worker is expected, and begins again with each that becomes available.
@@ -30,7 +28,7 @@ func TestProgressDeadlineRunsWhileANewWorkerIsExpected(t *testing.T) {
 		}},
 		"one makes room first": {pods: pods(older(0, isReady), older(1, isReady)), change: func(s *state) {
 			s.order.Leaving = uids(0)
-			s.refusal = &refusal{reason: v1alpha1.ReasonQuotaExceeded, backoff: backoff{failures: 1}}
+			quota(s)
 		}},
 		"the pool is paused": {pods: pods(older(0, isReady), testPod(2, isStarting)), change: func(s *state) { s.pool.Spec.Paused = true }},
 	}
@@ -45,4 +43,13 @@ func TestProgressDeadlineRunsWhileANewWorkerIsExpected(t *testing.T) {
 			require.Equal(t, tt.runs, s.stuck())
 		})
 	}
+}
+
+// A retired worker may finish its job for hours. A pool that grows meanwhile is not in a rollout again.
+func TestFinishedRolloutDoesNotBeginAgain(t *testing.T) {
+	s := testState(testPool(2), older(0, isReady), testPod(1, isReady), testPod(2, findsNoNode))
+	s.order.Leaving = uids(0)
+	require.True(t, s.rollingOut())
+	s.pool.Status.CurrentRevision = "now"
+	require.False(t, s.rollingOut())
 }

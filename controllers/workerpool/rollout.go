@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
-	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/scaling"
 )
 
@@ -22,29 +21,33 @@ type rollout struct {
 	extra map[types.UID]bool
 	// missing is how many pods there are too few. It is negative if there are too many.
 	missing int
-	// blocked: the cluster has no room for new pods until older workers have finished their jobs.
-	blocked bool
+	// waitsForJobs: the cluster has no room for new pods until older workers have finished their jobs.
+	waitsForJobs bool
 }
 
-// rollOut returns how a rollout goes on, for workers that are to be so many.
+// rollOut returns which workers to retire and how many pods to create for the desired size.
 func (s *state) rollOut(workers []worker, desired int) rollout {
 	out := rollout{leave: map[types.UID]bool{}, extra: map[types.UID]bool{}}
 	c := s.census(workers, desired, out.leave)
 	full := s.full(&c)
-	out.blocked = full && c.finishing > 0
-	l := s.limits(desired, full && s.oneIsEnough(&c))
-	mayFinish := max(l.surge+l.unavailable-c.finishing, 0)
+	out.waitsForJobs = full && c.finishing > 0
+	l := s.limits(desired, full && !s.memory.vacancy.open(c.older))
+	surge := l.surge
+	if s.producerWaits != "" {
+		surge = 0 // no new worker can become ready, and it could take the room of the producer
+	}
+	mayFinish := max(surge+l.unavailable-c.finishing, 0)
 	size := desired
 	if a := s.pool.Spec.Autoscaling; a != nil { // desired leaves out the jobs of the workers that finish
 		size = max(desired, min(desired+c.finishing, int(a.MaxReplicas)))
 	}
-	// If the pool was larger, too many workers may be finishing. The others are not held up by them.
-	most := max(min(size+l.surge-c.finishing, desired+mayFinish), desired-l.unavailable)
+	// After a scale-down, retired workers can exceed the surge. The pool still gets desired - maxUnavailable workers.
+	most := max(min(size+surge-c.finishing, desired+mayFinish), desired-l.unavailable)
 	out.missing = min(desired-c.updated, most-c.staying)
 
 	staying := c.staying
 	if s.producer {
-		least := desired - l.unavailable + max(len(c.older)-desired, 0) // the surplus leaves by itself
+		least := desired - l.unavailable + max(len(c.older)-desired, 0) // the scaler removes those above desired
 		if l.makeRoom && c.finishing == 0 {
 			least = min(least, c.available-1)
 		}
@@ -55,10 +58,10 @@ func (s *state) rollOut(workers []worker, desired int) rollout {
 		staying -= len(leave)
 		c.older = c.older[len(leave):]
 	}
-	if len(c.older) == 0 { // then only those of a rollout that was paused are extra
+	if len(c.older) == 0 { // no worker is left to replace, so only the new pods of a paused rollout are extra
 		c.coming = slices.DeleteFunc(c.coming, func(w worker) bool { return !w.outdated })
 	}
-	if extra := min(staying-desired, l.surge, len(c.coming)); extra > 0 {
+	if extra := min(staying-desired, l.surge, len(c.coming)); extra > 0 && desired > 0 {
 		slices.SortFunc(c.coming, leavesBefore)
 		for _, w := range c.coming[len(c.coming)-extra:] {
 			out.extra[w.pod.UID] = true
@@ -103,7 +106,7 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 			if !s.available(w) {
 				c.starting++
 			}
-			if w.outdated || !s.available(w) || !s.choosesOlder() {
+			if w.outdated || !s.available(w) || !s.canRetire() {
 				c.coming = append(c.coming, w)
 			}
 		}
@@ -117,7 +120,7 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 			c.updated++
 		}
 	}
-	// Another template came when these had just started, and as many are surplus for it.
+	// A second change of the template turns extra pods into surplus. They count towards maxSurge until they finish.
 	extra := 0
 	for _, w := range slices.Concat(c.older, surplus) {
 		if s.memory.extra[w.pod.UID] && s.replaces(w) {
@@ -128,78 +131,49 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 	return c
 }
 
-// chooseOlder returns the workers that make way now, and moves them to the beginning of c.older. At least so many
-// others stay available, and at most so many are told to finish their jobs.
+// chooseOlder sorts c.older and returns its first workers, which are retired now. It keeps least workers available,
+// and retires at most mayFinish that may have jobs.
 func (s *state) chooseOlder(c *census, least, mayFinish int) []worker {
-	started := func(w worker) int {
-		if w.blank() {
-			return 0
-		}
-		return 1
-	}
 	slices.SortFunc(c.older, func(a, b worker) int {
-		return cmp.Or(cmp.Compare(started(a), started(b)), cmp.Compare(a.class, b.class), s.idleFirst(a, b), leavesBefore(a, b))
+		return cmp.Or(trueFirst(a.neverStarted(), b.neverStarted()), cmp.Compare(a.class, b.class),
+			trueFirst(a.outdated, b.outdated), s.idleFirst(a, b), leavesBefore(a, b))
 	})
 	room, spare := c.staying-c.starting-least, c.available-least
 	for i, w := range c.older {
 		available := s.available(w)
-		if !w.blank() && (!s.choosesOlder() || !w.jobless() && (mayFinish <= 0 || room <= 0 || available && spare <= 0)) {
+		if !w.neverStarted() && (!s.canRetire() || !w.notServing() && (mayFinish <= 0 || room <= 0 || available && spare <= 0)) {
 			return c.older[:i]
 		}
 		if room--; available {
 			spare--
 		}
-		if !w.jobless() {
+		if !w.notServing() {
 			mayFinish--
 		}
 	}
 	return c.older
 }
 
-// choosesOlder reports whether workers that may have jobs can be told to make way now.
-func (s *state) choosesOlder() bool {
-	return s.mute() || s.report.Pods != nil && !s.report.Silent
-}
-
-// memory is what earlier reconciles did in a rollout.
-type memory struct {
-	toldToLeave map[types.UID]bool // pods. If the rollout is taken back or paused, they get jobs again
-	extra       map[types.UID]bool // pods that came on top of the desired number
-}
-
-func newMemory() memory {
-	return memory{toldToLeave: map[types.UID]bool{}, extra: map[types.UID]bool{}}
-}
-
-// remember notes what becomes of the workers by a view.
-func (m *memory) remember(workers []scaling.Worker, order *elastic.Order) {
-	for i := range workers {
-		w, uid := &workers[i], types.UID(workers[i].Name)
-		switch {
-		case order.Leaving[uid]:
-		case w.Leaving:
-			m.toldToLeave[uid] = true
-		default:
-			delete(m.toldToLeave, uid)
-		}
-		if w.Extra {
-			m.extra[uid] = true
-		} else if !w.Outdated {
-			delete(m.extra, uid)
-		}
+// trueFirst orders true before false.
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	default:
+		return 1
 	}
+}
+
+// canRetire reports whether workers that may have jobs can be retired now.
+func (s *state) canRetire() bool {
+	return s.mute() || s.report.Pods != nil && !s.report.Silent
 }
 
 // replaces reports whether another worker is to take the place of this one.
 func (s *state) replaces(w worker) bool {
 	return w.outdated && !s.pool.Spec.Paused || s.spent(w)
-}
-
-// spent reports whether a worker has reached a limit of spec.recycle.
-func (s *state) spent(w worker) bool {
-	limits := &s.pool.Spec.Recycle
-	return w.class >= unready && (limits.MaxAge != nil && !s.now.Before(w.pod.CreationTimestamp.Add(limits.MaxAge.Duration)) ||
-		limits.MaxJobs != nil && s.report.Done[w.pod.UID] >= uint64(*limits.MaxJobs))
 }
 
 // mute reports whether an available producer does not say which workers have a job, because it is of the first release
@@ -225,9 +199,6 @@ func (s *state) limits(desired int, makeRoom bool) limits {
 	}
 	if l.makeRoom || l.surge == 0 { // else the rollout would stop for ever
 		l.unavailable = max(l.unavailable, 1)
-	}
-	if s.producerWaits != "" {
-		l.surge = 0 // no new worker can become ready, and it could take the room of the producer
 	}
 	return l
 }

@@ -31,12 +31,6 @@ func uids(slots ...int) map[types.UID]bool {
 func older(slot int, change func(*corev1.Pod)) *corev1.Pod { return testPod(slot, change, isOutdated) }
 
 func TestRollOut(t *testing.T) {
-	needs := func(resource string) func(*corev1.Pod) {
-		return func(p *corev1.Pod) {
-			findsNoNode(p)
-			p.Status.Conditions[0].Message = "0/3 nodes are available: 3 " + resource
-		}
-	}
 	bounds := func(surge, unavailable int) func(*state) {
 		return func(s *state) {
 			s.pool.Spec.Strategy.RollingUpdate = v1alpha1.RollingUpdate{MaxSurge: ptr.To(intstr.FromInt(surge)), MaxUnavailable: ptr.To(intstr.FromInt(unavailable))}
@@ -48,9 +42,6 @@ func TestRollOut(t *testing.T) {
 		s.report.Done = map[types.UID]uint64{"uid-0": 7, "uid-1": 6}
 	}
 	paused := func(s *state) { s.pool.Spec.Paused = true }
-	quota := func(s *state) {
-		s.refusal = &refusal{reason: v1alpha1.ReasonQuotaExceeded, backoff: backoff{failures: 1}}
-	}
 	tests := map[string]struct {
 		desired int
 		pods    []*corev1.Pod
@@ -84,7 +75,7 @@ func TestRollOut(t *testing.T) {
 		"unready workers may have jobs": {desired: 2, pods: pods(older(0, isUnready), older(1, isUnready)), missing: 1},
 		"of them, no more leave than may be missing": {desired: 2, pods: pods(older(0, isUnready), older(1, isUnready)), leave: uids(1), missing: 1,
 			change: bounds(1, 1)},
-		"the producer is silent": {desired: 1, pods: pods(older(0, isReady), older(1, isUnscheduled), testPod(2, isReady)), leave: uids(1), missing: -2,
+		"the producer is silent": {desired: 1, pods: pods(older(0, isReady), older(1, isUnscheduled), testPod(2, isReady)), leave: uids(1), extra: uids(2), missing: -2,
 			change: func(s *state) {
 				silent(s)
 				s.producerWaits = "its pod is not ready"
@@ -130,11 +121,10 @@ func TestRollOut(t *testing.T) {
 		"no node has room": {desired: 1, pods: pods(older(0, isReady), testPod(2, needs("Insufficient nvidia.com/gpu."))), leave: uids(0)},
 		"a node may still come": {desired: 1, pods: pods(older(0, isReady), testPod(2, needs("Insufficient nvidia.com/gpu."))), extra: uids(2),
 			change: func(s *state) { s.now = t0.Add(-time.Second) }},
-		"an older worker would not make enough room": {desired: 1, extra: uids(2),
-			pods: pods(older(0, isReady), testPod(2, needs("Insufficient memory."))),
-			change: func(s *state) {
-				s.pool.Spec.Template.Spec.Containers[0].Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: quantity("640Gi")}
-			}},
+		"paused, and no worker is wanted": {pods: pods(older(2, isReady)), missing: -1, change: func(s *state) {
+			paused(s)
+			bounds(1, 0)(s)
+		}},
 		"the pool was larger": {desired: 2, pods: pods(older(0, isReady), older(1, isReady), older(2, isReady), older(3, isReady)), leave: uids(0, 1, 2, 3), missing: 2,
 			change: func(s *state) { s.order.Leaving = uids(0, 1, 2, 3) }},
 		"no node has room for the last worker": {desired: 3, leave: uids(1),
@@ -212,8 +202,7 @@ func (p *play) state() state {
 // step has the scaler and then the reconciler do what they would do. Workers without a job leave at once.
 func (p *play) step(t require.TestingT) {
 	s := p.state()
-	view := viewOf(&s, p.desired)
-	p.memory.remember(view.Workers, &s.order)
+	view := s.nextView(&p.memory, p.desired)
 	none, since := int64(0), t0.Add(-time.Hour)
 	for i := range view.Workers {
 		w, held := &view.Workers[i], 0

@@ -1,30 +1,44 @@
 package workerpool
 
 import (
-	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/scaling"
 )
 
-// full reports whether the cluster has no room for one pod more: a quota refuses it, or no node has the resources. While
-// a pod ends or a new worker starts, the room that was made is still to be used.
+// Kubernetes says only in its messages why a pod has no room. An unknown message retires no worker.
+var (
+	// heldByOtherPod matches the scheduler's reasons, other than resources, that the end of another pod can remove.
+	heldByOtherPod = regexp.MustCompile(`anti-affinity rules|free ports|topology spread constraints([,.]|$)|Too many pods|` +
+		`ReadWriteOncePod|no available disk|max volume count|enough free storage|cannot allocate all claims`)
+	// fitsNoNode matches if no node would take the pod even without its other pods.
+	fitsNoNode = regexp.MustCompile(`nodes are available: \d+ Preemption is not helpful for scheduling(\.|$)`)
+	// exceededQuota captures what a pod requests and what the quota allows, each as in "cpu=1,pods=1".
+	exceededQuota = regexp.MustCompile(`exceeded quota: \S+, requested: (\S+), used: \S+, limited: (\S+)`)
+)
+
+// volumeInUse is in the event of a pod whose ReadWriteOnce volume is attached to another node.
+const volumeInUse = "Volume is already used by pod(s)"
+
+// full reports whether new pods wait for something that an older worker may hold. It is false while a pod ends or a
+// new worker starts, because room has been made already.
 func (s *state) full(c *census) bool {
 	if slices.ContainsFunc(s.workers, func(w worker) bool { return w.class == terminating && !podstate.NodeLost(w.pod) }) {
 		return false
 	}
-	waits := s.refusal != nil && s.refusal.reason == v1alpha1.ReasonQuotaExceeded && s.refusal.backoff.failures > 0
+	waits := s.refusal != nil && s.refusal.backoff.failures > 0 && quotaUsedUp(s.refusal.message)
 	for _, w := range c.coming {
 		if s.available(w) {
 			continue
 		}
-		if at := waitsForRoom(w.pod); at.IsZero() || s.now.Before(at) {
+		if at := s.needsRoomAt(w.pod); at.IsZero() || s.now.Before(at) {
 			return false
 		}
 		waits = true
@@ -32,45 +46,46 @@ func (s *state) full(c *census) bool {
 	return waits
 }
 
-// oneIsEnough reports whether a new pod has enough room when one of the older ones is gone.
-func (s *state) oneIsEnough(c *census) bool {
-	needs := requests(&s.pool.Spec.Template.Spec)
-	return slices.ContainsFunc(c.older, func(w worker) bool {
-		frees := requests(&w.pod.Spec)
-		for name, amount := range needs {
-			if amount.Cmp(frees[name]) > 0 {
-				return false
-			}
-		}
-		return true
-	})
-}
-
-// requests sums up what the containers of a pod request.
-func requests(pod *corev1.PodSpec) corev1.ResourceList {
-	sum := corev1.ResourceList{}
-	for i := range pod.Containers {
-		r := &pod.Containers[i].Resources
-		all := maps.Clone(r.Limits) // the default of the requests
-		if all == nil {
-			all = corev1.ResourceList{}
-		}
-		maps.Copy(all, r.Requests)
-		for name, amount := range all {
-			total := sum[name]
-			total.Add(amount)
-			sum[name] = total
-		}
-	}
-	return sum
-}
-
-// waitsForRoom returns from when a pod without a node counts as one that needs the resources of another pod, or zero.
-// Until then the cluster may add a node.
-func waitsForRoom(pod *corev1.Pod) time.Time {
+// needsRoomAt returns when room is to be made for a pod, or zero if the pod does not wait for room. Until then the
+// cluster may add a node.
+func (s *state) needsRoomAt(pod *corev1.Pod) time.Time {
 	c := podstate.Condition(pod, corev1.PodScheduled)
-	if c == nil || c.Status != corev1.ConditionFalse || !strings.Contains(c.Message, "Insufficient ") {
+	noNode := c != nil && c.Status == corev1.ConditionFalse && nodesUsedUp(c.Message)
+	noVolume := s.setup.Pod == pod && strings.Contains(s.setup.Text, volumeInUse)
+	if !noNode && !noVolume {
 		return time.Time{}
 	}
 	return pod.CreationTimestamp.Add(scaling.StuckAfter)
+}
+
+// nodesUsedUp reports whether the scheduler's message says that other pods hold what a pod needs.
+func nodesUsedUp(message string) bool {
+	return heldByOtherPod.MatchString(message) || strings.Contains(message, "Insufficient ") && !fitsNoNode.MatchString(message)
+}
+
+// quotaUsedUp reports whether the API server's message says that a quota would take a pod if it had fewer others.
+func quotaUsedUp(message string) bool {
+	match := exceededQuota.FindStringSubmatch(message)
+	if match == nil {
+		return false
+	}
+	allowed := amounts(match[2])
+	for name, requested := range amounts(match[1]) {
+		if requested.Cmp(allowed[name]) > 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// amounts parses a list such as "cpu=1,pods=1".
+func amounts(list string) map[string]resource.Quantity {
+	out := map[string]resource.Quantity{}
+	for item := range strings.SplitSeq(list, ",") {
+		name, text, _ := strings.Cut(item, "=")
+		if amount, err := resource.ParseQuantity(text); err == nil {
+			out[name] = amount
+		}
+	}
+	return out
 }

@@ -177,8 +177,8 @@ func (c conditions) ready(s state) metav1.Condition {
 		return because(c.degraded)
 	case s.pool.Spec.Autoscaling != nil && !s.producer:
 		return c.awaitProducer(s)
-	case available && s.held():
-		r.Status, r.Reason, r.Message = metav1.ConditionTrue, v1alpha1.ReasonPaused, whyHeld
+	case available && s.pauseHoldsTemplate():
+		r.Status, r.Reason, r.Message = metav1.ConditionTrue, v1alpha1.ReasonPaused, whyPaused
 		return r
 	case available && c.progressing.Reason != v1alpha1.ReasonRollingOut:
 		r.Status = metav1.ConditionTrue

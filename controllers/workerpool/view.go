@@ -13,6 +13,15 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
+// nextView returns the view for the next decision, and updates the memory of the rollout.
+func (s *state) nextView(m *memory, desired int) elastic.Pool {
+	m.refresh(s)
+	s.memory = *m
+	view := viewOf(s, desired)
+	m.remember(s, view.Workers, desired)
+	return view
+}
+
 // viewOf returns the pool as decisions are made from it. The state has the last order, and the pool was to have so
 // many workers by then.
 func viewOf(s *state, desired int) elastic.Pool {

@@ -48,7 +48,7 @@ type worker struct {
 	pod      *corev1.Pod
 	slot     int
 	class    class
-	outdated bool               // made from another revision than the current one
+	outdated bool               // made from another revision than the current one: in a paused rollout, the newer pods
 	obstacle *podstate.Obstacle // why a container of it does not run, or nil
 	due      time.Time          // when a pod that is starting is overdue; zero for never
 }
@@ -62,11 +62,11 @@ func (w worker) broken() bool {
 	return w.class == finished || w.class == crashing || w.class == overdue
 }
 
-// jobless pods have never been ready, or have ended.
-func (w worker) jobless() bool { return w.class >= finished && w.class <= starting }
+// notServing pods have never been ready, or have ended.
+func (w worker) notServing() bool { return w.class >= finished && w.class <= starting }
 
-// blank pods have never run a worker, so they have no job.
-func (w worker) blank() bool {
+// neverStarted pods have never run a worker, so they have no job.
+func (w worker) neverStarted() bool {
 	s := podstate.Container(w.pod, v1alpha1.WorkerContainer)
 	return w.class == unscheduled || w.class == starting &&
 		(s == nil || s.State.Waiting != nil && s.RestartCount == 0 && s.LastTerminationState.Terminated == nil)

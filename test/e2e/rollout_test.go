@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
@@ -63,6 +65,31 @@ func TestNewTemplateStopsNoLongJob(t *testing.T) {
 	w.ranOnce(append(short, long...)...)
 	if s := in.now(); s.Requeued != 0 {
 		t.Errorf("want no job requeued, got %+v", s)
+	}
+}
+
+// The scheduler's messages decide whether an older worker makes room. It does for a pod that needs a node of its own,
+// and does not for one that is larger than every node.
+func TestOlderWorkerMakesRoomOnlyWhereThatHelps(t *testing.T) {
+	needOperator(t)
+	w := newWorld(t, "rollout-room")
+	alone := w.pool("alone", "jobs", 1, onNodes(safeNode), func(p *v1alpha1.WorkerPool) {
+		a := p.Spec.Template.Spec.Affinity.PodAntiAffinity
+		a.RequiredDuringSchedulingIgnoredDuringExecution = []corev1.PodAffinityTerm{a.PreferredDuringSchedulingIgnoredDuringExecution[0].PodAffinityTerm}
+	})
+	w.start(w.producer("jobs"), alone, w.pool("huge", "jobs", 1))
+	from := w.history.mark(w)
+	update(w, "huge", &v1alpha1.WorkerPool{}, func(p *v1alpha1.WorkerPool) {
+		p.Spec.ProgressDeadlineSeconds = ptr.To[int32](70) // after the minute that a pod waits for a node
+		p.Spec.Template.Spec.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("640Ti")}
+	})
+	update(w, "alone", &v1alpha1.WorkerPool{}, func(p *v1alpha1.WorkerPool) { workerEnv(p, "E2E_REVISION", "2") })
+	w.kubectl("wait", "--for=condition=Degraded", "workerpool/huge", patience)
+	w.awaitPool("alone")
+	for pool, want := range map[string]int{"alone": 1, "huge": 0} {
+		if _, deleted := w.history.workers(w, pool, from); len(deleted) != want {
+			t.Errorf("pool %s: want %d pods deleted, got %v", pool, want, deleted)
+		}
 	}
 }
 

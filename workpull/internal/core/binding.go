@@ -33,7 +33,7 @@ type binding struct {
 	expecting  bool          // a recalled job is on its way to this one
 
 	emptied time.Duration // when it last came to hold nothing
-	done    uint64        // jobs that the worker has finished, also before
+	done    uint64        // jobs that the worker has finished, including under earlier registrations
 
 	used    bool // has ever been given a job
 	stacked bool // is among the unused workers of its process

@@ -1,0 +1,15 @@
+package workerpool
+
+// spent reports whether a worker is to be replaced because it has reached a limit of spec.recycle.
+func (s *state) spent(w worker) bool {
+	limits, uid := &s.pool.Spec.Recycle, w.pod.UID
+	old := limits.MaxAge != nil && !s.now.Before(w.pod.CreationTimestamp.Add(limits.MaxAge.Duration))
+	worn := limits.MaxJobs != nil && max(s.report.Done[uid], s.memory.done[uid]) >= uint64(*limits.MaxJobs)
+	return (old || worn) && w.class >= unready && (s.order.Leaving[uid] || !s.newcomer(w))
+}
+
+// newcomer reports whether a worker has yet to take the place of an older one. If it were recycled before that, low
+// limits would keep a rollout from ending.
+func (s *state) newcomer(w worker) bool {
+	return !w.outdated && (s.memory.extra[w.pod.UID] || w.class == ready && !s.available(w))
+}

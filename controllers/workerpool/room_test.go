@@ -1,0 +1,113 @@
+package workerpool
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/utils/ptr"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/elastic"
+)
+
+// needs is a pod that the scheduler refuses for a reason.
+func needs(reason string) func(*corev1.Pod) {
+	return func(p *corev1.Pod) {
+		findsNoNode(p)
+		p.Status.Conditions[0].Message = "0/3 nodes are available: 3 " + reason
+	}
+}
+
+// quota is a namespace that has all the pods that it may have.
+func quota(s *state) {
+	s.refusal = &refusal{reason: v1alpha1.ReasonQuotaExceeded, backoff: backoff{failures: 1},
+		message: "exceeded quota: few, requested: pods=1, used: pods=4, limited: pods=4"}
+}
+
+func TestRoomIsMadeWhenOtherPodsUseUpTheNodes(t *testing.T) {
+	const memory = "Insufficient memory. preemption: 0/3 nodes are available: "
+	for _, message := range []string{
+		"Insufficient nvidia.com/gpu.",
+		memory + "3 No preemption victims found for incoming pod.",
+		memory + "1 No preemption victims found for incoming pod, 2 Preemption is not helpful for scheduling.",
+		memory + "1 Preemption is not helpful for scheduling, 2 No preemption victims found for incoming pod.",
+		"Too many pods.",
+		"node(s) didn't match pod anti-affinity rules.",
+		"node(s) didn't satisfy existing pods anti-affinity rules.",
+		"node(s) didn't have free ports for the requested pod ports.",
+		"node(s) didn't match pod topology spread constraints.",
+		"node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod.",
+		"cannot allocate all claims.",
+	} {
+		assert.True(t, nodesUsedUp(message), message)
+	}
+	for _, message := range []string{
+		memory + "3 Preemption is not helpful for scheduling.",
+		"node(s) didn't match Pod's node affinity/selector.",
+		"node(s) didn't match pod affinity rules.",
+		"node(s) didn't match pod topology spread constraints (missing required label).",
+		`persistentvolumeclaim "models" not found.`,
+	} {
+		assert.False(t, nodesUsedUp(message), message)
+	}
+}
+
+func TestRoomIsMadeWhenOtherPodsUseUpAQuota(t *testing.T) {
+	assert.True(t, quotaUsedUp("exceeded quota: q, requested: cpu=1500m,pods=1, used: cpu=1,pods=1, limited: cpu=2,pods=1"))
+	assert.False(t, quotaUsedUp("exceeded quota: q, requested: cpu=1,memory=640Gi, used: cpu=2,memory=1Gi, limited: cpu=2,memory=8Gi"))
+	assert.False(t, quotaUsedUp("failed quota: q: must specify limits.cpu for: worker"))
+}
+
+// retires returns the slots whose workers a reconcile of an idle pool retires.
+func retires(m *memory, s state) (slots []int) {
+	s.asks, s.report.Pods = true, map[types.UID]elastic.Activity{}
+	for i, w := range s.nextView(m, int(s.desired())).Workers {
+		if w.Leaving {
+			slots = append(slots, s.workers[i].slot)
+		}
+	}
+	return slots
+}
+
+// Other pods may take the room, or the new pods may need other nodes. That costs one worker, not all of them.
+func TestNoMoreRoomIsMadeUntilANewWorkerUsesIt(t *testing.T) {
+	for name, unavailable := range map[string]*intstr.IntOrString{"default": nil, "maxUnavailable 1": ptr.To(intstr.FromInt(1))} {
+		t.Run(name, func(t *testing.T) {
+			pool, m, waits := testPool(3), newMemory(), needs("Insufficient cpu.")
+			pool.Spec.Strategy.RollingUpdate.MaxUnavailable = unavailable
+			with := func(others ...*corev1.Pod) state {
+				return testState(pool, slices.Concat(pods(older(0, isReady), older(1, isReady)), others)...)
+			}
+			s := with(older(2, isReady), testPod(3, waits))
+			require.Equal(t, []int{2}, retires(&m, s))
+			require.Equal(t, []int{2}, retires(&m, s), "the producer has not retired it yet")
+			s.order.Delete = uids(2)
+			require.Empty(t, retires(&m, s), "it is about to be deleted")
+			require.Empty(t, retires(&m, with(testPod(3, waits), testPod(4, waits))), "the room was not used")
+
+			pool.Status.Conditions = []metav1.Condition{{
+				Type: v1alpha1.ConditionProgressing, Reason: v1alpha1.ReasonProgressDeadlineExceeded, ObservedGeneration: 1}}
+			next := newMemory()
+			require.Empty(t, retires(&next, with(testPod(3, waits), testPod(4, waits))), "the operator restarted")
+
+			for _, m := range []*memory{&m, &next} {
+				require.Equal(t, []int{1}, retires(m, with(testPod(3, isReady), testPod(4, waits))), "the room was used")
+			}
+		})
+	}
+}
+
+func TestRoomIsMadeForAPodWhoseVolumeIsInUse(t *testing.T) {
+	m, waiting := newMemory(), testPod(1, onNode)
+	s := testState(testPool(1), older(0, isReady), waiting)
+	s.setup.Pod, s.setup.Text = waiting, `secret "key" not found`
+	require.Empty(t, retires(&m, s))
+	s.setup.Text = `Waiting for detach for volume "models" Volume is already used by pod(s) pool-0`
+	require.Equal(t, []int{0}, retires(&m, s))
+}
