@@ -141,6 +141,36 @@ func TestRolloutWithinAQuota(t *testing.T) {
 	})
 }
 
+// The room that a worker made is not enough. Neither another template nor the next operator retires a second one.
+func TestRolloutWithoutRoomCostsOneWorker(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	o, stop := operator(t, ns)
+	pool, producer, old := held(t, ns, 1, 0)
+	seesBusy := func(o *running, n int32) {
+		eventually(t, "the producer's answer", func(c *complaints) {
+			quiet(t, o)
+			assert.NoError(c, api.Get(t.Context(), client.ObjectKeyFromObject(pool), pool))
+			assert.Equal(c, &n, pool.Status.BusyReplicas)
+		})
+	}
+	seesBusy(o, 1)
+	setQuota(t, ns, 3, 2)
+	create(t, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "another"},
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "x", Image: "x"}}}})
+	setImage(t, pool, "example.com/worker:2")
+	waitForPods(t, ns, "pool", "pool-0", "pool-1!")
+	stop()
+	end(t, old["pool-1"]) // no controller frees its share of the quota
+	setImage(t, pool, "example.com/worker:3")
+	producer.Hold(string(old["pool-0"].UID), 0)
+	next, _ := operator(t, ns)
+	seesBusy(next, 0)
+	quiet(t, next)
+	require.Equal(t, int32(2), pool.Status.RolloutBaseline)
+	require.NotContains(t, producer.Retired(), string(old["pool-0"].UID))
+}
+
 // Producers of the first release do not say who is busy. Their workers are deleted one after the other, and have
 // drain.timeout to finish.
 func TestRolloutWithoutTheControlService(t *testing.T) {

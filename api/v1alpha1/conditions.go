@@ -51,7 +51,7 @@ const (
 	// ReasonPaused: spec.paused is true, and the template has changed. Workers of the older one stay.
 	ReasonPaused = "Paused"
 	// ReasonProgressDeadlineExceeded: no new worker became available for spec.progressDeadlineSeconds.
-	// Older workers still do the jobs, and the operator still tries.
+	// The operator still tries.
 	ReasonProgressDeadlineExceeded = "ProgressDeadlineExceeded"
 )
 

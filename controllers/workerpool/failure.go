@@ -30,11 +30,21 @@ var failures = []failure{
 }
 
 func replicaFailure(s state, status v1alpha1.WorkerPoolStatus, out outcome) metav1.Condition {
-	c := metav1.Condition{Type: v1alpha1.ConditionReplicaFailure, Status: metav1.ConditionTrue}
-	if out.refusal != nil {
-		c.Reason, c.Message = out.refusal.reason, out.refusal.message
+	c := podFailure(s, status)
+	if out.refusal == nil {
 		return c
 	}
+	// A rollout within a full quota always has one pod refused. That a new pod fails is the news.
+	fails := c.Status == metav1.ConditionTrue && c.Reason != v1alpha1.ReasonSidecarFailed && c.Reason != v1alpha1.ReasonNodeLost
+	if !fails || !s.rollingOut() || !quotaUsedUp(out.refusal.message) {
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, out.refusal.reason, out.refusal.message
+	}
+	return c
+}
+
+// podFailure is the condition ReplicaFailure for the pods that exist.
+func podFailure(s state, status v1alpha1.WorkerPoolStatus) metav1.Condition {
+	c := metav1.Condition{Type: v1alpha1.ConditionReplicaFailure, Status: metav1.ConditionTrue}
 	for _, f := range failures {
 		if pods := podsThat(s.workers, func(w worker) bool { return w.class == f.class }); len(pods) > 0 {
 			c.Reason, c.Message = f.reason, naming(pods, f.one, f.many)+detail(pods[0])

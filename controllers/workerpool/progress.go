@@ -38,7 +38,7 @@ func progressing(s state, status v1alpha1.WorkerPoolStatus) metav1.Condition {
 	switch {
 	case s.rollingOut() && s.stuck():
 		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonProgressDeadlineExceeded
-		c.Message = fmt.Sprintf("no new worker has become available for %d s, and the older ones stay", *s.pool.Spec.ProgressDeadlineSeconds)
+		c.Message = fmt.Sprintf("no new worker has become available for %d s", *s.pool.Spec.ProgressDeadlineSeconds)
 	case s.rollingOut():
 		c.Reason, c.Message = v1alpha1.ReasonRollingOut, s.whyRollingOut()
 	case status.Replicas != status.DesiredReplicas || status.StartingReplicas > 0 || status.RetiringReplicas > 0 ||
@@ -53,14 +53,15 @@ func progressing(s state, status v1alpha1.WorkerPoolStatus) metav1.Condition {
 }
 
 // surplus is how many pods there are too many. Without its Producer a pool needs none. Those that are being
-// replaced count only then, and in a pool of size 0.
+// replaced and the extra ones of a paused rollout count only then, and in a pool of size 0.
 func (s *state) surplus() int {
 	n, desired := 0, int(s.desired())
 	if !s.producer {
 		desired = 0
 	}
 	for _, w := range s.workers {
-		if w.present() && (desired == 0 || !s.order.Leaving[w.pod.UID]) {
+		kept := s.pool.Spec.Paused && s.memory.extra[w.pod.UID]
+		if w.present() && (desired == 0 || !s.order.Leaving[w.pod.UID] && !kept) {
 			n++
 		}
 	}
@@ -107,11 +108,16 @@ func (s *state) pauseHoldsTemplate() bool {
 
 const whyPaused = "spec.paused is true: not all workers have the template of the spec"
 
-// rollingOut reports whether workers of an older template still do the jobs of a pool that has a newer one.
+// rollingOut reports whether a pool waits for workers of a new template: older ones are still there, or no new one
+// has become available.
 func (s *state) rollingOut() bool {
 	_, updated := s.working()
-	ended := s.pool.Status.CurrentRevision == s.current.Labels[v1alpha1.LabelRevision]
-	return len(s.invalid) == 0 && !s.pool.Spec.Paused && updated < int(s.desired()) &&
+	if len(s.invalid) > 0 || s.pool.Spec.Paused || updated >= int(s.desired()) {
+		return false
+	}
+	last := s.pool.Status.CurrentRevision
+	ended := last == s.current.Labels[v1alpha1.LabelRevision]
+	return last != "" && !ended && updated == 0 ||
 		slices.ContainsFunc(s.workers, func(w worker) bool { return w.outdated && w.present() && (!ended || !s.retired(w)) })
 }
 

@@ -53,3 +53,15 @@ func TestFinishedRolloutDoesNotBeginAgain(t *testing.T) {
 	s.pool.Status.CurrentRevision = "now"
 	require.False(t, s.rollingOut())
 }
+
+// With no older worker left, a rollout ends when the template has worked once. The cluster may lack room for more.
+func TestRolloutWithoutOlderWorkersEndsWithTheFirstNewOne(t *testing.T) {
+	pool := testPool(2)
+	pool.Status.CurrentRevision = "before"
+	s := testState(pool, testPod(0, isCrashing), testPod(1, findsNoNode))
+	s.progress = progress{revision: "now", at: t0.Add(-time.Hour)}.advance(&s)
+	require.Equal(t, "ProgressDeadlineExceeded", progressing(s, pool.Status).Reason)
+	require.Equal(t, "before", makeStatus(s, outcome{}).CurrentRevision)
+	s = testState(pool, testPod(0, isReady), testPod(1, findsNoNode))
+	require.Equal(t, "now", makeStatus(s, outcome{}).CurrentRevision)
+}

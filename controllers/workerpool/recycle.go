@@ -8,6 +8,15 @@ func (s *state) spent(w worker) bool {
 	return (old || worn) && w.class >= unready && (s.order.Leaving[uid] || !s.newcomer(w))
 }
 
+// recycledBefore orders the workers that are to be replaced: those of an older template first, then the oldest. Under
+// load, younger ones reach their limit all the time.
+func recycledBefore(a, b worker) int {
+	if a.outdated || b.outdated {
+		return trueFirst(a.outdated, b.outdated)
+	}
+	return a.pod.CreationTimestamp.Compare(b.pod.CreationTimestamp.Time)
+}
+
 // newcomer reports whether a worker has yet to take the place of an older one. If it were recycled before that, low
 // limits would keep a rollout from ending.
 func (s *state) newcomer(w worker) bool {

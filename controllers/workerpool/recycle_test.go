@@ -34,3 +34,9 @@ func TestRecyclingGoesOnWhenTheProducerRestarts(t *testing.T) {
 		require.Equal(t, uids(1), m.extra)
 	}
 }
+
+func TestOldestWorkerIsRecycledFirst(t *testing.T) {
+	m, s := newMemory(), testState(testPool(2, afterTenJobs), testPod(0, isReady, isOld), testPod(1, isReady), testPod(2, isReady))
+	s.report.Done = map[types.UID]uint64{"uid-0": 10, "uid-1": 10}
+	require.Equal(t, []int{0}, retires(&m, s))
+}

@@ -31,7 +31,7 @@ func (s *state) rollOut(workers []worker, desired int) rollout {
 	c := s.census(workers, desired, out.leave)
 	full := s.full(&c)
 	out.waitsForJobs = full && c.finishing > 0
-	l := s.limits(desired, full && !s.memory.vacancy.open(c.older))
+	l := s.limits(desired, full)
 	surge := l.surge
 	if s.producerWaits != "" {
 		surge = 0 // no new worker can become ready, and it could take the room of the producer
@@ -49,7 +49,7 @@ func (s *state) rollOut(workers []worker, desired int) rollout {
 	if s.producer {
 		least := desired - l.unavailable + max(len(c.older)-desired, 0) // the scaler removes those above desired
 		if l.makeRoom && c.finishing == 0 {
-			least = min(least, c.available-1)
+			least = min(least, s.baseline(desired)-1)
 		}
 		leave := s.chooseOlder(&c, least, mayFinish)
 		for _, w := range leave {
@@ -136,7 +136,7 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 func (s *state) chooseOlder(c *census, least, mayFinish int) []worker {
 	slices.SortFunc(c.older, func(a, b worker) int {
 		return cmp.Or(trueFirst(a.neverStarted(), b.neverStarted()), cmp.Compare(a.class, b.class),
-			trueFirst(a.outdated, b.outdated), s.idleFirst(a, b), leavesBefore(a, b))
+			recycledBefore(a, b), s.idleFirst(a, b), leavesBefore(a, b))
 	})
 	room, spare := c.staying-c.starting-least, c.available-least
 	for i, w := range c.older {

@@ -46,6 +46,26 @@ func (s *state) full(c *census) bool {
 	return waits
 }
 
+// baseline returns the greatest number of workers that got jobs since the rollout began, up to desired. Room is made
+// only down to one below it. Otherwise pods that fit nowhere would remove one older worker after the other.
+func (s *state) baseline(desired int) int {
+	// Without the producer's job counts, it is not known whether workers are to be recycled.
+	serving, replacing := 0, s.pool.Spec.Recycle.MaxJobs != nil && !s.report.Complete && s.pool.Status.RolloutBaseline > 0
+	for _, w := range s.workers {
+		if !w.present() || s.retired(w) {
+			continue
+		}
+		replacing = replacing || s.replaces(w)
+		if s.available(w) || w.class == unready && s.replaces(w) {
+			serving++
+		}
+	}
+	if !replacing && !s.pauseHoldsTemplate() {
+		return 0
+	}
+	return min(max(serving, s.memory.baseline, int(s.pool.Status.RolloutBaseline)), desired)
+}
+
 // needsRoomAt returns when room is to be made for a pod, or zero if the pod does not wait for room. Until then the
 // cluster may add a node.
 func (s *state) needsRoomAt(pod *corev1.Pod) time.Time {

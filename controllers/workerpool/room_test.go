@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
@@ -91,8 +90,7 @@ func TestNoMoreRoomIsMadeUntilANewWorkerUsesIt(t *testing.T) {
 			require.Empty(t, retires(&m, s), "it is about to be deleted")
 			require.Empty(t, retires(&m, with(testPod(3, waits), testPod(4, waits))), "the room was not used")
 
-			pool.Status.Conditions = []metav1.Condition{{
-				Type: v1alpha1.ConditionProgressing, Reason: v1alpha1.ReasonProgressDeadlineExceeded, ObservedGeneration: 1}}
+			pool.Status = makeStatus(with(older(2, isReady)), outcome{})
 			next := newMemory()
 			require.Empty(t, retires(&next, with(testPod(3, waits), testPod(4, waits))), "the operator restarted")
 
@@ -110,4 +108,10 @@ func TestRoomIsMadeForAPodWhoseVolumeIsInUse(t *testing.T) {
 	require.Empty(t, retires(&m, s))
 	s.setup.Text = `Waiting for detach for volume "models" Volume is already used by pod(s) pool-0`
 	require.Equal(t, []int{0}, retires(&m, s))
+}
+
+func TestFullQuotaHidesNoCrashOfANewWorker(t *testing.T) {
+	s := testState(testPool(2), older(0, isReady), testPod(1, isCrashing))
+	quota(&s)
+	require.Equal(t, v1alpha1.ReasonCrashLoopBackOff, replicaFailure(s, s.pool.Status, outcome{refusal: s.refusal}).Reason)
 }

@@ -40,7 +40,8 @@ func makeStatus(s state, out outcome) v1alpha1.WorkerPoolStatus {
 		available: available(s, status), progressing: progressing(s, status), failure: replicaFailure(s, status, out),
 	}
 	parts.degraded = degraded(s, out, parts.failure, parts.progressing)
-	if _, updated := s.working(); len(s.invalid) == 0 && (status.CurrentRevision == "" || updated >= int(desired) && !s.pool.Spec.Paused) {
+	status.RolloutBaseline = int32(s.baseline(int(desired)))
+	if len(s.invalid) == 0 && (status.CurrentRevision == "" || !s.rollingOut() && !s.pool.Spec.Paused) {
 		status.CurrentRevision = s.current.Labels[v1alpha1.LabelRevision]
 	}
 	for _, c := range []metav1.Condition{parts.ready(s), parts.available, parts.progressing, parts.failure, parts.degraded} {
@@ -177,7 +178,7 @@ func (c conditions) ready(s state) metav1.Condition {
 		return because(c.degraded)
 	case s.pool.Spec.Autoscaling != nil && !s.producer:
 		return c.awaitProducer(s)
-	case available && s.pauseHoldsTemplate():
+	case available && s.pauseHoldsTemplate() && !s.pool.Spec.Suspend:
 		r.Status, r.Reason, r.Message = metav1.ConditionTrue, v1alpha1.ReasonPaused, whyPaused
 		return r
 	case available && c.progressing.Reason != v1alpha1.ReasonRollingOut:

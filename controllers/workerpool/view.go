@@ -15,7 +15,6 @@ import (
 
 // nextView returns the view for the next decision, and updates the memory of the rollout.
 func (s *state) nextView(m *memory, desired int) elastic.Pool {
-	m.refresh(s)
 	s.memory = *m
 	view := viewOf(s, desired)
 	m.remember(s, view.Workers, desired)

@@ -5707,6 +5707,13 @@ spec:
                   have.
                 format: int32
                 type: integer
+              rolloutBaseline:
+                description: |-
+                  RolloutBaseline is the greatest number of workers that got jobs since the rollout began, up to the desired
+                  number. To make room on a full cluster, the rollout goes at most one below it. It is absent while no worker is
+                  to be replaced.
+                format: int32
+                type: integer
               selector:
                 description: |-
                   Selector selects the pool's pods. The scale subresource shows it to
