@@ -217,9 +217,9 @@ type WorkerPoolStatus struct {
 	// +optional
 	CurrentRevision string `json:"currentRevision,omitempty"`
 
-	// RolloutBaseline is the greatest number of workers that got jobs since the rollout began, up to the desired
-	// number. To make room on a full cluster, the rollout goes at most one below it. It is absent while no worker is
-	// to be replaced.
+	// RolloutBaseline is the greatest number of workers that were available at once during the rollout, up to the
+	// desired number. To make room on a full cluster, the rollout goes at most one below it. It is absent while no
+	// worker is to be replaced.
 	// +optional
 	RolloutBaseline int32 `json:"rolloutBaseline,omitempty"`
 

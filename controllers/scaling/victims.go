@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/workpull/operator/controllers/internal/compare"
 )
 
 // candidates returns the workers that may be removed now, in order: retiring ones, unscheduled ones,
@@ -45,25 +47,14 @@ func (v *view) excess(n int, now time.Time) (leaving, drained []*Worker) {
 
 func leavesBefore(a, b *Worker) int {
 	return cmp.Or(
-		first(a.Retiring, b.Retiring),
+		compare.TrueFirst(a.Retiring, b.Retiring),
 		cmp.Compare(a.rank(), b.rank()),
-		first(a.Disrupted, b.Disrupted),
-		first(a.Outdated, b.Outdated),
+		compare.TrueFirst(a.Disrupted, b.Disrupted),
+		compare.TrueFirst(a.Outdated, b.Outdated),
 		orZero(a.IdleSince).Compare(orZero(b.IdleSince)),
 		b.Since.Compare(a.Since), // of workers that are not ready, the newest first
 		-cmp.Compare(a.Name, b.Name),
 	)
-}
-
-func first(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	default:
-		return 1
-	}
 }
 
 func (w *Worker) rank() int {
@@ -88,9 +79,9 @@ func (v *view) drained(n int) []*Worker {
 	busy := slices.DeleteFunc(v.remaining(true), func(w *Worker) bool { return !w.busy() })
 	slices.SortFunc(busy, func(a, b *Worker) int {
 		return cmp.Or(
-			first(a.Retiring, b.Retiring),
-			first(a.Disrupted, b.Disrupted),
-			first(a.Outdated, b.Outdated),
+			compare.TrueFirst(a.Retiring, b.Retiring),
+			compare.TrueFirst(a.Disrupted, b.Disrupted),
+			compare.TrueFirst(a.Outdated, b.Outdated),
 			cmp.Compare(orZero(a.Held), orZero(b.Held)),
 			-cmp.Compare(a.Name, b.Name),
 		)

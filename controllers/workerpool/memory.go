@@ -34,7 +34,9 @@ func (m *memory) remember(s *state, view []scaling.Worker, desired int) {
 	m.baseline = s.baseline(desired)
 	for i := range view {
 		w, uid := &view[i], types.UID(view[i].Name)
-		m.done[uid] = max(m.done[uid], s.report.Done[uid])
+		if s.pool.Spec.Recycle.MaxJobs != nil {
+			m.done[uid] = max(m.done[uid], s.report.Done[uid])
+		}
 		switch {
 		case s.order.Leaving[uid]:
 		case w.Leaving:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 )
 
 // The deadline of a rollout runs while a new worker is expected, and begins again with each that becomes available.
@@ -64,4 +65,16 @@ func TestRolloutWithoutOlderWorkersEndsWithTheFirstNewOne(t *testing.T) {
 	require.Equal(t, "before", makeStatus(s, outcome{}).CurrentRevision)
 	s = testState(pool, testPod(0, isReady), testPod(1, findsNoNode))
 	require.Equal(t, "now", makeStatus(s, outcome{}).CurrentRevision)
+}
+
+// The extra pod of a paused rollout is no reason to report scaling. Suspension is reported before a pause.
+func TestReasonsOfAPausedRollout(t *testing.T) {
+	s := testState(testPool(1), testPod(0, isReady), older(1, isReady))
+	s.pool.Spec.Paused, s.memory.extra = true, uids(1)
+	reason := func(condition string) string {
+		return meta.FindStatusCondition(makeStatus(s, outcome{}).Conditions, condition).Reason
+	}
+	require.Equal(t, "Paused", reason("Progressing"))
+	s.pool.Spec.Suspend = true
+	require.Equal(t, "Suspended", reason("Ready"))
 }

@@ -1,18 +1,20 @@
 package workerpool
 
+import "github.com/workpull/operator/controllers/internal/compare"
+
 // spent reports whether a worker is to be replaced because it has reached a limit of spec.recycle.
 func (s *state) spent(w worker) bool {
 	limits, uid := &s.pool.Spec.Recycle, w.pod.UID
 	old := limits.MaxAge != nil && !s.now.Before(w.pod.CreationTimestamp.Add(limits.MaxAge.Duration))
 	worn := limits.MaxJobs != nil && max(s.report.Done[uid], s.memory.done[uid]) >= uint64(*limits.MaxJobs)
-	return (old || worn) && w.class >= unready && (s.order.Leaving[uid] || !s.newcomer(w))
+	return (old || worn) && w.serving() && (s.order.Leaving[uid] || !s.newcomer(w))
 }
 
 // recycledBefore orders the workers that are to be replaced: those of an older template first, then the oldest. Under
 // load, younger ones reach their limit all the time.
 func recycledBefore(a, b worker) int {
 	if a.outdated || b.outdated {
-		return trueFirst(a.outdated, b.outdated)
+		return compare.TrueFirst(a.outdated, b.outdated)
 	}
 	return a.pod.CreationTimestamp.Compare(b.pod.CreationTimestamp.Time)
 }

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
+	"github.com/workpull/operator/controllers/internal/compare"
 	"github.com/workpull/operator/controllers/scaling"
 )
 
@@ -135,35 +136,25 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 // and retires at most mayFinish that may have jobs.
 func (s *state) chooseOlder(c *census, least, mayFinish int) []worker {
 	slices.SortFunc(c.older, func(a, b worker) int {
-		return cmp.Or(trueFirst(a.neverStarted(), b.neverStarted()), cmp.Compare(a.class, b.class),
+		return cmp.Or(compare.TrueFirst(a.neverStarted(), b.neverStarted()), cmp.Compare(a.class, b.class),
 			recycledBefore(a, b), s.idleFirst(a, b), leavesBefore(a, b))
 	})
 	room, spare := c.staying-c.starting-least, c.available-least
 	for i, w := range c.older {
 		available := s.available(w)
-		if !w.neverStarted() && (!s.canRetire() || !w.notServing() && (mayFinish <= 0 || room <= 0 || available && spare <= 0)) {
+		atLimit := mayFinish <= 0 || room <= 0 || available && spare <= 0
+		stays := !s.canRetire() || w.serving() && atLimit
+		if stays && !w.neverStarted() {
 			return c.older[:i]
 		}
 		if room--; available {
 			spare--
 		}
-		if !w.notServing() {
+		if w.serving() {
 			mayFinish--
 		}
 	}
 	return c.older
-}
-
-// trueFirst orders true before false.
-func trueFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	default:
-		return 1
-	}
 }
 
 // canRetire reports whether workers that may have jobs can be retired now.

@@ -46,11 +46,12 @@ func (s *state) full(c *census) bool {
 	return waits
 }
 
-// baseline returns the greatest number of workers that got jobs since the rollout began, up to desired. Room is made
-// only down to one below it. Otherwise pods that fit nowhere would remove one older worker after the other.
+// baseline returns status.rolloutBaseline. Room is made only down to one worker below it.
+// Otherwise pods that fit nowhere would remove one older worker after the other.
 func (s *state) baseline(desired int) int {
 	// Without the producer's job counts, it is not known whether workers are to be recycled.
-	serving, replacing := 0, s.pool.Spec.Recycle.MaxJobs != nil && !s.report.Complete && s.pool.Status.RolloutBaseline > 0
+	replacing := s.pool.Spec.Recycle.MaxJobs != nil && !s.report.Complete && s.pool.Status.RolloutBaseline > 0
+	serving := 0
 	for _, w := range s.workers {
 		if !w.present() || s.retired(w) {
 			continue

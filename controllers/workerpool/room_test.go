@@ -115,3 +115,13 @@ func TestFullQuotaHidesNoCrashOfANewWorker(t *testing.T) {
 	quota(&s)
 	require.Equal(t, v1alpha1.ReasonCrashLoopBackOff, replicaFailure(s, s.pool.Status, outcome{refusal: s.refusal}).Reason)
 }
+
+// A baseline that outlived its rollout would stop the next rollout of a pool that has lost nodes since.
+func TestBaselineEndsWithTheRollout(t *testing.T) {
+	s := testState(testPool(3, afterTenJobs), testPod(0, isReady))
+	s.pool.Status.RolloutBaseline = 3
+	require.Equal(t, 3, s.baseline(3), "the worker may have reached recycle.maxJobs")
+	require.Equal(t, 2, s.baseline(2), "the pool was scaled down")
+	s.report.Complete = true
+	require.Zero(t, s.baseline(3))
+}

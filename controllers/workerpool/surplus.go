@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/internal/compare"
 	"github.com/workpull/operator/controllers/scaling"
 )
 
@@ -72,14 +73,9 @@ func (p *plan) deleteSurplus(s state, workers []worker, desired int) []worker {
 			order = append(order, w)
 		}
 	}
-	retired := func(w worker) int {
-		if s.order.Surplus[w.pod.UID] {
-			return 0
-		}
-		return 1
-	}
 	slices.SortFunc(order, func(a, b worker) int {
-		return cmp.Or(cmp.Compare(a.class, b.class), cmp.Compare(retired(a), retired(b)), s.idleFirst(a, b), leavesBefore(a, b))
+		return cmp.Or(cmp.Compare(a.class, b.class), compare.TrueFirst(s.order.Surplus[a.pod.UID], s.order.Surplus[b.pod.UID]),
+			s.idleFirst(a, b), leavesBefore(a, b))
 	})
 	order = order[:min(len(order), max(present-desired, 0))]
 	for _, w := range order {

@@ -62,8 +62,8 @@ func (w worker) broken() bool {
 	return w.class == finished || w.class == crashing || w.class == overdue
 }
 
-// notServing pods have never been ready, or have ended.
-func (w worker) notServing() bool { return w.class >= finished && w.class <= starting }
+// serving pods have been ready since their container started.
+func (w worker) serving() bool { return w.class >= unready }
 
 // neverStarted pods have never run a worker, so they have no job.
 func (w worker) neverStarted() bool {

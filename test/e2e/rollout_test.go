@@ -68,8 +68,8 @@ func TestNewTemplateStopsNoLongJob(t *testing.T) {
 	}
 }
 
-// The scheduler's messages decide whether an older worker makes room. It does for a pod that needs a node of its own,
-// and does not for one that is larger than every node.
+// The scheduler's messages decide whether an older worker makes room. A worker is retired if anti-affinity blocks the
+// new pod. No worker is retired if the new pod is larger than every node.
 func TestOlderWorkerMakesRoomOnlyWhereThatHelps(t *testing.T) {
 	needOperator(t)
 	w := newWorld(t, "rollout-room")

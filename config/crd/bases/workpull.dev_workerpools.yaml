@@ -5709,9 +5709,9 @@ spec:
                 type: integer
               rolloutBaseline:
                 description: |-
-                  RolloutBaseline is the greatest number of workers that got jobs since the rollout began, up to the desired
-                  number. To make room on a full cluster, the rollout goes at most one below it. It is absent while no worker is
-                  to be replaced.
+                  RolloutBaseline is the greatest number of workers that were available at once during the rollout, up to the
+                  desired number. To make room on a full cluster, the rollout goes at most one below it. It is absent while no
+                  worker is to be replaced.
                 format: int32
                 type: integer
               selector:
