@@ -225,6 +225,20 @@ func PeerLost(ctx context.Context, system actor.ActorSystem, host string, port i
 	return nil
 }
 
+// PodEnded tells a producer's controller that a pod has ended or was deleted, and returns the number of its registered
+// workers. They are probed. The jobs of those that do not answer within 500 ms are requeued, and no attempt is counted.
+// Pods are named as for RetirePods.
+func PodEnded(ctx context.Context, producer *actor.PID, pod string) (int, error) {
+	if err := checkPods([]string{pod}); err != nil {
+		return 0, fmt.Errorf("report the end of a pod: %w", err)
+	}
+	var workers int
+	if err := order(ctx, producer, func(p *core.Producer, _ time.Duration) { workers = p.PodEnded(pod) }); err != nil {
+		return 0, fmt.Errorf("report the end of pod %s: %w", pod, err)
+	}
+	return workers, nil
+}
+
 // Locate asks the node at host:port whether it hosts the producer endpoint. It
 // returns nil when it does, and otherwise ErrProducerNotFound with the reason.
 // The host is an IP address. It takes no longer than 500 ms.

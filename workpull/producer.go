@@ -481,7 +481,7 @@ func (c *producerController) probe(now time.Duration, e *core.Effect) {
 		_ = self.Tell(context.Background(), self, &probed{binding: binding, result: result})
 	})
 	if !started {
-		c.core.Probed(now, binding, core.Unknown)
+		c.core.Probed(now, binding, core.Skipped)
 	}
 }
 

@@ -86,6 +86,7 @@ type link struct {
 	scales     bool                   // each answer may change the number of workers
 	retired    map[types.UID]bool     // pods that get no more jobs, and are deleted when they have none
 	done       map[types.UID]uint64   // jobs that pods have finished
+	ended      []types.UID            // pods whose end the producer is to be told of
 	attended   time.Time              // when the Producer was last reconciled
 	err        error                  // why no answer came since, for a person
 	expiry     *time.Timer            // has the Producer reconciled when the last answer is too old

@@ -57,6 +57,7 @@ func (r *Reconciler) Report(producer types.NamespacedName) Report {
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	producer := req.NamespacedName
 	l := r.link(producer)
+	l.reportEnds(ctx)
 	scales := r.scales(producer)
 	decides := l.attend(scales)
 	// Published before the pods are listed: the pool of a pod that the cache shows only later

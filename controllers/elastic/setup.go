@@ -69,10 +69,16 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Named("elastic").
 		Watches(&corev1.Pod{}, handler.Funcs{
 			CreateFunc: func(_ context.Context, e event.CreateEvent, q queue) { enqueue(e.Object, q) },
-			DeleteFunc: func(_ context.Context, e event.DeleteEvent, q queue) { enqueue(e.Object, q) },
+			DeleteFunc: func(_ context.Context, e event.DeleteEvent, q queue) {
+				r.noteEnd(e.Object)
+				enqueue(e.Object, q)
+			},
 			UpdateFunc: func(_ context.Context, e event.UpdateEvent, q queue) {
 				if e.ObjectNew.GetLabels()[v1alpha1.LabelPool] == "" { // of a worker, the producer says what changed
 					enqueue(e.ObjectNew, q)
+				} else if pod, ok := e.ObjectNew.(*corev1.Pod); ok && ended(pod) {
+					r.noteEnd(pod)
+					enqueue(pod, q)
 				}
 			},
 		}).

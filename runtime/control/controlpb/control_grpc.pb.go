@@ -65,8 +65,9 @@ type ControlClient interface {
 	// ReleasePods ends the retirement of pods and of each worker in them.
 	ReleasePods(ctx context.Context, in *ReleasePodsRequest, opts ...grpc.CallOption) (*ReleasePodsResponse, error)
 	// WorkerGone tells of the end of a worker's process: its workers are probed,
-	// and the jobs of those that are gone go elsewhere. It decides nothing by
-	// itself, so that a report that is wrong does no harm.
+	// and the jobs of those that are gone go elsewhere. After a report of a whole
+	// pod, a worker that does not answer the probe counts as gone. A wrong report
+	// does no harm to a worker that answers.
 	WorkerGone(ctx context.Context, in *WorkerGoneRequest, opts ...grpc.CallOption) (*WorkerGoneResponse, error)
 	// Explain tells where a job is and why.
 	Explain(ctx context.Context, in *ExplainRequest, opts ...grpc.CallOption) (*ExplainResponse, error)
@@ -223,8 +224,9 @@ type ControlServer interface {
 	// ReleasePods ends the retirement of pods and of each worker in them.
 	ReleasePods(context.Context, *ReleasePodsRequest) (*ReleasePodsResponse, error)
 	// WorkerGone tells of the end of a worker's process: its workers are probed,
-	// and the jobs of those that are gone go elsewhere. It decides nothing by
-	// itself, so that a report that is wrong does no harm.
+	// and the jobs of those that are gone go elsewhere. After a report of a whole
+	// pod, a worker that does not answer the probe counts as gone. A wrong report
+	// does no harm to a worker that answers.
 	WorkerGone(context.Context, *WorkerGoneRequest) (*WorkerGoneResponse, error)
 	// Explain tells where a job is and why.
 	Explain(context.Context, *ExplainRequest) (*ExplainResponse, error)

@@ -192,6 +192,18 @@ func (p *Producer) ReleasePods(_ context.Context, uids []string) error {
 	return p.failure
 }
 
+// Gone implements control.Source. The worker answers no probe, so its jobs wait again.
+func (p *Producer) Gone(_ context.Context, podUID, _ string) (workers int, _ error) {
+	p.change(func() {
+		if held, registered := p.held[podUID]; registered {
+			p.waiting += held
+			workers = 1
+		}
+		delete(p.held, podUID)
+	})
+	return workers, nil
+}
+
 // Count implements control.Source.
 func (p *Producer) Count(context.Context) (control.Counts, error) {
 	p.mu.Lock()

@@ -132,14 +132,14 @@ func (e *Endpoint) ReleasePods(ctx context.Context, uids []string) error {
 // and with it every worker there. A worker of the producer's own system is not
 // probed: it cannot be gone without that being known.
 func (e *Endpoint) Gone(ctx context.Context, podUID, nonce string) (int, error) {
+	if nonce == "" {
+		return workpull.PodEnded(ctx, e.producer, podUID)
+	}
 	s, err := workpull.Inspect(ctx, e.producer)
 	if err != nil {
 		return 0, err
 	}
-	prefix := podUID + "/"
-	if nonce != "" {
-		prefix += nonce + "/"
-	}
+	prefix := podUID + "/" + nonce + "/"
 	hosts, count := map[string]struct{}{}, 0
 	for i := range s.Workers {
 		if w := &s.Workers[i]; strings.HasPrefix(w.Identity, prefix) {

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"strconv"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -292,7 +293,7 @@ func TestTheOperatorSeesAndRetires(t *testing.T) {
 	p.told("all is done", func(s *control.Snapshot) bool { return s.Confirmed.Is(4) && s.Waiting.Is(0) })
 
 	// A report that is wrong does no harm.
-	n, err := p.client.WorkerGone(ctx, "uid-1", "")
+	n, err := p.client.WorkerGone(ctx, "uid-1", "boot")
 	require.NoError(t, err)
 	require.Equal(t, 1, n)
 	n, err = p.client.WorkerGone(ctx, "uid-1", "another-boot")
@@ -369,7 +370,7 @@ func TestTheOperatorAsksForJobs(t *testing.T) {
 func TestTheOperatorReportsADeath(t *testing.T) {
 	ctx := context.Background()
 	p := startProducer(t)
-	kill := startProcess(t, p.port)
+	_, kill := startProcess(t, p.port)
 	p.submit("a")
 	p.told("the job runs", func(s *control.Snapshot) bool { return s.Running.Is(1) })
 	kill()
@@ -388,9 +389,27 @@ func TestTheOperatorReportsADeath(t *testing.T) {
 	})
 }
 
+// S28: the address of a pod that has ended may stay silent, as a stopped process does.
+func TestSilentWorkerOfAnEndedPodLosesItsJob(t *testing.T) {
+	p := startProducer(t)
+	process, _ := startProcess(t, p.port)
+	p.submit("a")
+	p.told("the job runs", func(s *control.Snapshot) bool { return s.Running.Is(1) })
+	require.NoError(t, process.Signal(syscall.SIGSTOP))
+
+	await.True(t, "no worker in the pod", func() bool { // a heartbeat on its way may cancel a report
+		n, err := p.client.WorkerGone(t.Context(), "uid-h", "")
+		return err == nil && n == 0
+	})
+	job, err := p.client.Explain(t.Context(), "a")
+	require.NoError(t, err)
+	require.Equal(t, "waiting", job.State)
+	require.Empty(t, job.History, "no attempt is counted")
+}
+
 // startProcess starts a worker's process, uid-h/boot. Kill returns when it has
 // ended.
-func startProcess(t *testing.T, producerPort int) (kill func()) {
+func startProcess(t *testing.T, producerPort int) (_ *os.Process, kill func()) {
 	t.Helper()
 	var output bytes.Buffer
 	process := exec.Command(os.Args[0])
@@ -409,7 +428,7 @@ func startProcess(t *testing.T, producerPort int) (kill func()) {
 			t.Logf("standard error of the worker's process:\n%s", output.String())
 		}
 	})
-	return kill
+	return process.Process, kill
 }
 
 // A producer whose endpoint ended is told to be in trouble, and what was known is

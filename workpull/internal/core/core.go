@@ -396,6 +396,7 @@ const (
 	ReasonIllegal  Reason = "illegal control message"
 	ReasonStopped  Reason = "worker stopped"
 	ReasonGone     Reason = "worker gone"
+	ReasonPodEnded Reason = "pod ended"
 	ReasonLease    Reason = "lease expired"
 	ReasonDrained  Reason = "drained"
 	ReasonProducer Reason = "producer stopped"
@@ -406,13 +407,15 @@ type ProbeResult uint8
 
 // Results of a probe.
 const (
-	// Unknown: no answer within the deadline; the lease decides.
+	// Unknown: no answer within the deadline. The lease decides, unless the worker's pod has ended.
 	Unknown ProbeResult = iota
 	// Alive: the controller lives in that incarnation.
 	Alive
 	// Gone: the node refused the connection, or answers that no such
 	// controller lives there.
 	Gone
+	// Skipped: too many probes run already, so the worker was not asked.
+	Skipped
 )
 
 // ErrExhausted ends a controller whose sequence numbers are used up (rule 19).

@@ -166,6 +166,19 @@ func (p *Producer) PeerLost(_ time.Duration, host string) {
 	}
 }
 
+// PodEnded tells that a pod has ended or was deleted, and returns the number of its workers. They are probed, and
+// those that do not answer lose their bindings. The address of such a pod often refuses nothing and stays silent.
+func (p *Producer) PodEnded(pod string) (workers int) {
+	for _, b := range p.slots {
+		if b != nil && !p.stopped && podOf(b.reg.Identity) == pod {
+			workers++
+			b.podEnded = true
+			p.doubt(b)
+		}
+	}
+	return workers
+}
+
 // doubt probes a binding of whose end there is news, and again with each tick
 // until the worker speaks: a node that is about to end may still answer that
 // it lives, or not at all.
@@ -184,7 +197,7 @@ func (p *Producer) probe(b *binding) {
 
 // Probed answers a Probe. A worker that is gone loses its binding at once, and
 // the others in its process are probed. If it did not answer, the next probe or
-// the lease decides.
+// the lease decides, unless its pod has ended.
 func (p *Producer) Probed(now time.Duration, id uint64, result ProbeResult) {
 	b := p.bindings[id]
 	if p.stopped || b == nil {
@@ -193,6 +206,10 @@ func (p *Producer) Probed(now time.Duration, id uint64, result ProbeResult) {
 	b.probing = false
 	next, contested := p.successors[id]
 	delete(p.successors, id)
+	why := ReasonGone
+	if result == Unknown && b.podEnded {
+		result, why = Gone, ReasonPodEnded
+	}
 	if result != Gone {
 		if b.news {
 			b.news = false
@@ -200,7 +217,7 @@ func (p *Producer) Probed(now time.Duration, id uint64, result ProbeResult) {
 		}
 		return
 	}
-	p.end(now, b, ReasonGone)
+	p.end(now, b, why)
 	if contested && p.bindings[next.binding] == nil {
 		p.bind(now, next.peer, next.reg, next.binding)
 	}

@@ -194,8 +194,12 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		s.p.SendFailed(s.now, s.worker(a).binding)
 	case "peer-lost":
 		s.p.PeerLost(s.now, a.first())
+	case "pod-ended":
+		answer := fmt.Sprintf("workers=%d\n", s.p.PodEnded(a.first()))
+		s.note()
+		return answer + s.text(d)
 	case "probed":
-		s.p.Probed(s.now, s.worker(a).binding, map[string]ProbeResult{"alive": Alive, "gone": Gone, "unknown": Unknown}[a.str("result", "")])
+		s.p.Probed(s.now, s.worker(a).binding, map[string]ProbeResult{"alive": Alive, "gone": Gone, "unknown": Unknown, "skipped": Skipped}[a.str("result", "")])
 	case "terminated":
 		s.p.Terminated(s.now, Peer(a.first()))
 	case "advance":

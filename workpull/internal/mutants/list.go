@@ -61,6 +61,8 @@ var mutants = append([]mutant{
 	{"76, 80", "a new binding frees a worker that is busy", "consumer.go", "\t\tc.running.stale = true\n", "\t\tc.running = nil\n"},
 	{"46", "a worker that stops keeps its jobs", "flow.go", "\t\tp.end(now, b, ReasonStopped)\n", ""},
 	{"46, S27", "a node that still answers is not asked again", "producer.go", "\t\tif b.doubted {\n\t\t\tp.probe(b)\n\t\t}\n", ""},
+	{"46, S28", "the silent worker of an ended pod keeps its jobs", "registration.go", "b.podEnded = true", "b.podEnded = false"},
+	{"46", "a probe that was not sent ends a binding", "registration.go", "result == Unknown && b.podEnded", "result != Alive && b.podEnded"},
 	{"46", "news that comes during a probe is lost", "registration.go", "\t\tif b.news {", "\t\tif false {"},
 	{"77", "what is outside the grant is taken", "consumer.go", "case d.Sequence > c.requested: // outside the grant", "case false:"},
 	{"77", "no acknowledgement for what is done", "consumer.go", "\t\t\trepeat = true\n", ""},

@@ -1,0 +1,49 @@
+package elastic
+
+import (
+	"context"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/runtime/control"
+)
+
+// noteEnd remembers a pod that has ended or is gone, if its producer still lists workers in it.
+func (r *Reconciler) noteEnd(pod client.Object) {
+	r.mu.Lock()
+	l := r.links[types.NamespacedName{Namespace: pod.GetNamespace(), Name: pod.GetLabels()[v1alpha1.LabelProducer]}]
+	r.mu.Unlock()
+	if l == nil {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.holdings[pod.GetUID()] != nil {
+		l.ended = append(l.ended, pod.GetUID())
+	}
+}
+
+// reportEnds tells the producer of these pods, so that their jobs need not wait for the lease. A report that fails is
+// not repeated: the lease covers that.
+func (l *link) reportEnds(ctx context.Context) {
+	l.mu.Lock()
+	ended := l.ended
+	l.ended = nil
+	l.mu.Unlock()
+	n := l.knowledge()
+	if len(ended) == 0 || n.client == nil || n.stale(time.Now()) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	for _, uid := range ended {
+		if _, err := n.client.WorkerGone(ctx, string(uid), ""); err != nil {
+			ctrl.LoggerFrom(ctx).Info("The producer was not told that a worker's pod has ended", "reason", control.Cut(err.Error(), longestReason))
+			return
+		}
+	}
+}
