@@ -281,7 +281,7 @@ RUN ?= .
 # What the gate runs: an installation, jobs, the death and the removal of workers.
 SMOKE := TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestRejectedJobIsTriedAgain \
   TestKilledWorkerLosesNothing TestDeletedWorkerFinishesItsJob TestPoolRisesFromZeroAndReturns \
-  TestNewTemplateStopsNoLongJob
+  TestNewTemplateStopsNoLongJob TestDrainWaitsForALongJob
 empty :=
 space := $(empty) $(empty)
 

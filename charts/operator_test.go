@@ -1,6 +1,7 @@
 package charts_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -40,7 +41,7 @@ func TestWatchNamespacesGivesRolesInThemAndNoClusterRole(t *testing.T) {
 		require.Equal(t, "true", role.Labels["rbac.authorization.k8s.io/aggregate-to-admin"], "%s is for users", role.Name)
 	}
 
-	want := generatedRules(t)
+	want := slices.DeleteFunc(generatedRules(t), func(r rbacv1.PolicyRule) bool { return slices.Equal(r.Resources, []string{"nodes"}) })
 	for _, rule := range want {
 		require.NotContains(t, rule.Resources, "nodes", "a Role cannot give what is not in a namespace")
 	}

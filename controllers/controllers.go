@@ -2,6 +2,7 @@
 package controllers
 
 import (
+	"context"
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -20,6 +21,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/producer"
 	"github.com/workpull/operator/controllers/workerpool"
 )
@@ -81,6 +83,8 @@ type Options struct {
 	// ImagePullSecrets are names of Secrets that producers and workers pull their
 	// images with. Each is looked up in the pod's namespace.
 	ImagePullSecrets []string
+	// IgnoreNodes is for an operator that may not read nodes. Workers then stay on cordoned nodes until they are evicted.
+	IgnoreNodes bool
 }
 
 // Setup registers all reconcilers with a manager.
@@ -112,6 +116,12 @@ func setup(mgr ctrl.Manager, options Options, now clock.PassiveClock) error {
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(),
 		Recorder: mgr.GetEventRecorder(eventSource), Clock: now,
 		ImagePullSecrets: options.ImagePullSecrets, Producers: listener,
+	}
+	if !options.IgnoreNodes {
+		var err error
+		if pools.Nodes, err = nodes.NewWatch(context.Background(), mgr); err != nil {
+			return err
+		}
 	}
 	return pools.SetupWithManager(mgr)
 }

@@ -14,10 +14,16 @@ import (
 // schedule binds a pod to a node, as the scheduler does.
 func schedule(t *testing.T, pod *corev1.Pod) {
 	t.Helper()
+	scheduleOn(t, pod, "node")
+}
+
+func scheduleOn(t *testing.T, pod *corev1.Pod, node string) {
+	t.Helper()
 	require.NoError(t, api.SubResource("binding").Create(t.Context(), pod, &corev1.Binding{
 		ObjectMeta: metav1.ObjectMeta{Name: pod.Name, Namespace: pod.Namespace},
-		Target:     corev1.ObjectReference{Kind: "Node", Name: "node"},
+		Target:     corev1.ObjectReference{Kind: "Node", Name: node},
 	}))
+	pod.Spec.NodeName = node
 }
 
 // report writes a pod's status, as the kubelet does.

@@ -77,9 +77,15 @@ func operatorOf(t *testing.T, ns, stockImage string) (o *running, stop func()) {
 // and waited for is of one namespace.
 func operatorWith(t *testing.T, ns string, cached cache.Options, options controllers.Options) (o *running, stop func()) {
 	t.Helper()
+	return operatorAs(t, operatorUser, ns, cached, options)
+}
+
+// operatorAs is operatorWith under the permissions of a user.
+func operatorAs(t *testing.T, user, ns string, cached cache.Options, options controllers.Options) (o *running, stop func()) {
+	t.Helper()
 	o = &running{ns: ns, clock: clocktesting.NewFakePassiveClock(time.Now())}
 	asOperator := rest.CopyConfig(apiConfig)
-	asOperator.Impersonate = rest.ImpersonationConfig{UserName: operatorUser}
+	asOperator.Impersonate = rest.ImpersonationConfig{UserName: user}
 	mgr, err := ctrl.NewManager(asOperator, ctrl.Options{
 		NewCache: func(c *rest.Config, options cache.Options) (cache.Cache, error) {
 			upstream, err := cache.New(c, options)
@@ -154,6 +160,9 @@ func (o *running) funcs() interceptor.Funcs {
 				data, err := p.Data(object)
 				o.wrote(fmt.Sprint("patch by ", string(data), " ", err), object)
 			}
+			if o.fails("patch " + object.GetName()) {
+				return errAway
+			}
 			return c.Patch(ctx, object, p, opts...)
 		},
 		Apply: func(ctx context.Context, c client.WithWatch, object runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
@@ -177,7 +186,7 @@ func (o *running) funcs() interceptor.Funcs {
 
 var errAway = errors.New("the API server is away")
 
-// fail has the next write of a kind fail: "create pod" or "patch scale".
+// fail has the next write of a kind fail: "create pod", "patch scale", or "patch" and an object's name.
 func (o *running) fail(what string) { o.faults.Store(what, true) }
 
 func (o *running) fails(what string) bool {

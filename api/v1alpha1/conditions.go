@@ -135,6 +135,8 @@ const (
 	EventWorkerCreated = "WorkersCreated"
 	// EventWorkerDeleted: pods were deleted; the message says why.
 	EventWorkerDeleted = "WorkersDeleted"
+	// EventAnnotationFailed: the annotations for node autoscalers could not be written to a worker's pod.
+	EventAnnotationFailed = "AnnotationFailed"
 	// EventActivated: another pod of a Producer is the active one.
 	EventActivated = "Activated"
 	// EventPodsReplaced: a change of the Producer is about to replace its pods. The

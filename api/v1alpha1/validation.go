@@ -3,6 +3,7 @@ package v1alpha1
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -133,6 +134,9 @@ func (w *WorkerPool) Validate() field.ErrorList {
 	}
 	if d := w.Spec.Drain.Timeout.Duration; d < 0 || d > 24*time.Hour {
 		errs = append(errs, field.Invalid(spec.Child("drain", "timeout"), d.String(), "must be between 0s and 24h"))
+	}
+	if all := []EvictionSafe{EvictionSafeAlways, EvictionSafeOnUpgrade, EvictionSafeNever}; w.Spec.Eviction.Safe != "" && !slices.Contains(all, w.Spec.Eviction.Safe) {
+		errs = append(errs, field.NotSupported(spec.Child("eviction", "safe"), w.Spec.Eviction.Safe, all))
 	}
 	errs = append(errs, between(spec.Child("weight"), w.Spec.Weight, 0, 1000)...)
 	if w.Spec.Autoscaling != nil {

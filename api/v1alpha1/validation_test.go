@@ -163,6 +163,7 @@ func TestInvalidWorkerPoolsAreNamedWithFieldAndWish(t *testing.T) {
 		"concurrency":    {func(w *WorkerPool) { w.Spec.Worker.Concurrency = 101 }, []string{"spec.worker.concurrency", "between 1 and 100"}},
 		"window":         {func(w *WorkerPool) { w.Spec.Worker.FlowControlWindow = 10_001 }, []string{"spec.worker.flowControlWindow", "between 1 and 10000"}},
 		"membership":     {func(w *WorkerPool) { w.Spec.Worker.Membership = "Guest" }, []string{"spec.worker.membership", "Attached", "Member"}},
+		"eviction":       {func(w *WorkerPool) { w.Spec.Eviction.Safe = "true" }, []string{"spec.eviction.safe", "Always", "OnUpgrade", "Never"}},
 		"drain":          {func(w *WorkerPool) { w.Spec.Drain.Timeout.Duration = 25 * time.Hour }, []string{"spec.drain.timeout", "between 0s and 24h"}},
 		"no container":   {func(w *WorkerPool) { w.Spec.Template.Spec.Containers[0].Name = "main" }, []string{"spec.template.spec.containers", `named "worker"`}},
 		"grace period":   {func(w *WorkerPool) { w.Spec.Template.Spec.TerminationGracePeriodSeconds = ptr.To[int64](36) }, []string{"terminationGracePeriodSeconds", "36", "set drain.timeout: 36s"}},

@@ -50,6 +50,10 @@ type WorkerPoolSpec struct {
 	// +kubebuilder:default={}
 	Drain Drain `json:"drain,omitzero"`
 
+	// Eviction says whether node autoscalers and node drains may evict workers.
+	// +optional
+	Eviction Eviction `json:"eviction,omitzero"`
+
 	// Strategy is how workers are replaced when the template or the membership changes. The older ones get no
 	// more jobs, and are removed when the producer confirms that they have finished.
 	// +optional

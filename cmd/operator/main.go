@@ -67,7 +67,8 @@ func run(args []string, output io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("make the manager: %w", err)
 	}
-	if err := controllers.SetupWithOptions(mgr, controllers.Options{Image: s.image, ImagePullSecrets: s.pullSecrets}); err != nil {
+	options := controllers.Options{Image: s.image, ImagePullSecrets: s.pullSecrets, IgnoreNodes: len(s.namespaces) > 0}
+	if err := controllers.SetupWithOptions(mgr, options); err != nil {
 		return err
 	}
 	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {

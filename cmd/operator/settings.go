@@ -48,7 +48,7 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 	flags.StringVar(&s.leaderNamespace, "leader-election-namespace", "",
 		"namespace of the Lease; the operator's own when empty")
 	flags.StringVar(&namespaces, "watch-namespaces", "",
-		"comma-separated namespaces to work in; all when empty")
+		"comma-separated namespaces to work in; all when empty. With a list, nodes are not watched")
 	s.log.BindFlags(flags)
 	if err := flags.Parse(args); err != nil {
 		return s, err

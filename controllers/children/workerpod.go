@@ -19,7 +19,7 @@ func WorkerPod(w *v1alpha1.WorkerPool, slot int, revision string) *corev1.Pod {
 		ObjectMeta: metav1.ObjectMeta{
 			Name:        PodName(w.Name, slot),
 			Namespace:   w.Namespace,
-			Annotations: template.Annotations,
+			Annotations: EvictionAnnotations(w, template.Annotations, w.Spec.EvictionSafe() == v1alpha1.EvictionSafeAlways),
 			Labels: overlay(template.Labels, overlay(PoolLabels(w.Name, w.Spec.ProducerRef.Name), map[string]string{
 				v1alpha1.LabelRevision:   revision,
 				v1alpha1.LabelMembership: string(w.Spec.Worker.Membership),

@@ -38,6 +38,16 @@ func NodeLost(pod *corev1.Pod) bool {
 		containers != nil && containers.Status == corev1.ConditionTrue && openGate(pod) == ""
 }
 
+// Disrupted reports whether Kubernetes is about to end the pod, or has ended it with the shutdown of its node. A pod
+// that failed in another way does not count: it may have been evicted for its own use of memory or disk.
+func Disrupted(pod *corev1.Pod) bool {
+	if pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
+		return pod.Status.Reason == "Terminated"
+	}
+	c := Condition(pod, corev1.DisruptionTarget)
+	return c != nil && c.Status == corev1.ConditionTrue && c.Reason != corev1.PodReasonTerminationByKubelet
+}
+
 // openGate returns the first readiness gate that holds the pod back, or "".
 func openGate(pod *corev1.Pod) corev1.PodConditionType {
 	for _, gate := range pod.Spec.ReadinessGates {

@@ -158,7 +158,7 @@ type Worker struct {
 	// Extra: the worker starts in place of another one that still gets jobs. It does not count as capacity,
 	// and is not removed.
 	Extra bool
-	// Outdated workers are to be replaced, for a new template or by spec.recycle. They are removed before others.
+	// Outdated workers are to be replaced, for a new template, by spec.recycle or for a cordon. They are removed before others.
 	Outdated bool
 	// Disrupted: the node of the worker is about to go down. Of idle workers, these are removed
 	// first.

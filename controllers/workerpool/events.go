@@ -26,6 +26,10 @@ func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outc
 	apply.Warn(r.Recorder, pool, pool.Status.Conditions, after.Conditions,
 		v1alpha1.ConditionReplicaFailure, v1alpha1.ConditionDegraded)
 	apply.WarnOfOverrides(r.Recorder, pool, out.overridden)
+	if out.markErr != nil {
+		r.Recorder.Eventf(pool, nil, corev1.EventTypeWarning, v1alpha1.EventAnnotationFailed, "Annotate",
+			"cannot tell node autoscalers whether a worker may be evicted: %.200s", out.markErr.Error())
+	}
 	if len(out.created) > 0 {
 		r.Recorder.Eventf(pool, nil, corev1.EventTypeNormal, v1alpha1.EventWorkerCreated, "Create",
 			"created %d: pods %s", len(out.created), listed(out.created))
@@ -34,7 +38,7 @@ func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outc
 	for _, d := range out.deleted {
 		byReason[d.why] = append(byReason[d.why], d.pod.Name)
 	}
-	for _, why := range []string{becauseBroken, becauseSurplus, becauseUnconfirmed, becauseOutdated, becauseSpent, becauseMute} {
+	for _, why := range []string{becauseBroken, becauseSurplus, becauseUnconfirmed, becauseOutdated, becauseSpent, becauseNode, becauseMute} {
 		if names := byReason[why]; len(names) > 0 {
 			r.Recorder.Eventf(pool, nil, corev1.EventTypeNormal, v1alpha1.EventWorkerDeleted, "Delete",
 				"deleted %d (%s): pods %s", len(names), why, listed(names))

@@ -25,10 +25,11 @@ type outcome struct {
 	deleted   []departure
 	refusal   *refusal // of a pod, in force after this reconcile
 	conflicts []string // objects of somebody else that have our names
-	childErr  error    // of an account or a revision that was refused
+	childErr  error    // of a child or a revision that was refused
+	markErr   error    // of a pod that could not be annotated
 	// recorded: spec.replicas has the number of workers that was decided.
 	recorded bool
-	// overridden are accounts that have other values than were written.
+	// overridden are children that have other values than were written.
 	overridden []*apply.Override
 }
 
@@ -36,15 +37,15 @@ type outcome struct {
 // ledger. It is the only place that writes, except for the status.
 func (r *Reconciler) execute(ctx context.Context, s state, p plan, book *ledger) (outcome, error) {
 	out := outcome{refusal: book.refusal}
-	for _, account := range s.accounts {
-		if account.Foreign {
-			out.conflicts = append(out.conflicts, account.Kind+" "+account.Name)
+	for _, child := range s.children {
+		if child.Foreign {
+			out.conflicts = append(out.conflicts, child.Kind+" "+child.Name)
 		}
 	}
 	if err := r.writeRevisions(ctx, s, p, book, &out); err != nil {
 		return out, err
 	}
-	if err := r.writeAccounts(ctx, s.pool, p, book, &out); err != nil {
+	if err := r.writeChildren(ctx, s.pool, p, book, &out); err != nil {
 		return out, err
 	}
 	if err := r.deletePods(ctx, p, book, &out); err != nil {
@@ -62,6 +63,7 @@ func (r *Reconciler) execute(ctx context.Context, s state, p plan, book *ledger)
 	if err := r.writeReplicas(ctx, s, &out); err != nil {
 		return out, err
 	}
+	r.markPods(ctx, s, p, book, &out)
 	// Fewer replicas alone correct no cause, so the backoff goes on. Pods that are deleted
 	// make room in a quota, which ends it.
 	if p.missing > 0 || len(p.delete) > 0 {
@@ -113,10 +115,10 @@ func (r *Reconciler) checkRevision(ctx context.Context, pool *v1alpha1.WorkerPoo
 	return nil
 }
 
-func (r *Reconciler) writeAccounts(ctx context.Context, pool *v1alpha1.WorkerPool, p plan, book *ledger, out *outcome) error {
+func (r *Reconciler) writeChildren(ctx context.Context, pool *v1alpha1.WorkerPool, p plan, book *ledger, out *outcome) error {
 	var failed []error
-	for _, account := range p.accounts {
-		written, err := r.answers.Apply(ctx, r.Client, client.ObjectKeyFromObject(pool), account)
+	for _, child := range p.children {
+		written, err := r.answers.Apply(ctx, r.Client, client.ObjectKeyFromObject(pool), child)
 		if written.Overridden != nil {
 			out.overridden = append(out.overridden, written.Overridden)
 		}

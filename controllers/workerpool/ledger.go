@@ -46,6 +46,7 @@ type ledger struct {
 	refusal  *refusal
 
 	progress progress
+	marking  marking
 
 	statusWritten time.Time
 	announced     *int32 // the number of workers that the last event named

@@ -5,11 +5,13 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/scaling"
 )
 
@@ -22,14 +24,15 @@ const countJobsAfter = 10 * time.Second
 
 // plan is what to write, in this order.
 type plan struct {
-	accounts []apply.Observed // to apply
-	prune    []client.Object  // accounts to delete
+	children []apply.Observed // to apply
+	prune    []client.Object  // children to delete
 	revision *appsv1.ControllerRevision
 	renumber bool // revision is stored already and becomes the newest again
 	expired  []*appsv1.ControllerRevision
 
 	delete []departure
 	create []int // slots
+	mark   []mark
 	// missing is how many pods there are too few, before create.
 	missing int
 	// replaced: broken pods of the current template are among the deleted, so
@@ -52,6 +55,7 @@ const (
 	becauseSurplus     = "not needed any more"
 	becauseOutdated    = "made from an older template"
 	becauseSpent       = "reached a limit of spec.recycle"
+	becauseNode        = "on a node that is cordoned or about to be removed"
 	becauseUnconfirmed = "not needed any more; the producer does not answer"
 	becauseMute        = "replaced; the producer does not answer"
 )
@@ -63,7 +67,7 @@ func makePlan(s state) plan {
 		return p
 	}
 	p.planRevisions(s)
-	p.planAccounts(s)
+	p.planChildren(s)
 	if !s.settled {
 		return p // S8: our own last pod write is not in the cache yet
 	}
@@ -72,6 +76,7 @@ func makePlan(s state) plan {
 	if s.producer && !s.pool.Spec.Suspend { // its desired number may be above 0 while the producer does not answer
 		p.scaleUp(s, s.rollOut(workers, desired).missing)
 	}
+	p.planMarks(s, workers)
 	p.planWake(s, workers)
 	return p
 }
@@ -88,19 +93,22 @@ func (p *plan) planRevisions(s state) {
 	}
 }
 
-func (p *plan) planAccounts(s state) {
-	for _, account := range s.accounts {
-		if account.Wanted() {
-			p.accounts = append(p.accounts, account)
+func (p *plan) planChildren(s state) {
+	for _, child := range s.children {
+		if child.Wanted() {
+			p.children = append(p.children, child)
 		}
 	}
-	if !slices.ContainsFunc(s.workers, func(w worker) bool { return w.outdated }) {
-		p.prune = s.leftovers // no pod runs as these any more
+	accountInUse := slices.ContainsFunc(s.workers, func(w worker) bool { return w.outdated })
+	for _, object := range s.leftovers {
+		if _, budget := object.(*policyv1.PodDisruptionBudget); budget || !accountInUse {
+			p.prune = append(p.prune, object)
+		}
 	}
 }
 
 // replaceBroken deletes pods that do no work, so that scaleUp makes others in
-// their place. Those of an older template go at once; those of the current one
+// their place. Those of an older template or on an ending node go at once; the others
 // when the backoff is over, and until then they count, so that a template that
 // crashes does not multiply pods.
 func (p *plan) replaceBroken(s state) []worker {
@@ -109,26 +117,27 @@ func (p *plan) replaceBroken(s state) []worker {
 	for _, w := range s.workers {
 		// A probe of the user may fail while the worker has a job.
 		busy := w.class == overdue && s.report.Pods[w.pod.UID] == elastic.Busy
-		replace := w.broken() && !busy && s.producer && (w.outdated || open)
+		atOnce := w.outdated || w.node == nodes.Ending
+		replace := w.broken() && !busy && s.producer && (atOnce || open)
 		if !replace {
 			rest = append(rest, w)
 			continue
 		}
 		p.delete = append(p.delete, departure{w, becauseBroken})
-		p.replaced = p.replaced || !w.outdated
+		p.replaced = p.replaced || !atOnce
 	}
 	return rest
 }
 
-// replaceOutdated deletes the pods that leave for a new template and that no producer need be asked about. It returns
+// replaceOutdated deletes the pods that leave for a new template or node and that no producer need be asked about. It returns
 // the others. The producer has to retire those, and they are deleted by its order.
 func (p *plan) replaceOutdated(s state, workers []worker, desired int) (rest []worker) {
 	leave := s.rollOut(workers, desired).leave
 	for _, w := range workers {
 		switch uid := w.pod.UID; {
 		case leave[uid] && w.neverStarted():
-			p.delete = append(p.delete, departure{w, becauseOutdated})
-		case leave[uid] && s.mute() && !s.report.Retired[uid]:
+			p.delete = append(p.delete, departure{w, s.whyDeleted(w)})
+		case leave[uid] && s.renews(w) && s.mute() && !s.report.Retired[uid]:
 			p.delete = append(p.delete, departure{w, becauseMute})
 		default:
 			rest = append(rest, w)
@@ -185,6 +194,7 @@ func (p *plan) planWake(s state, workers []worker) {
 	}
 	for _, w := range workers {
 		wakeAt(w.steadyAt())
+		wakeAt(s.marking.idleSince[w.pod.UID].Add(evictableAfter))
 		if w.broken() {
 			wakeAt(s.replace.until)
 		}

@@ -34,7 +34,7 @@ func available(s state, status v1alpha1.WorkerPoolStatus) metav1.Condition {
 
 func progressing(s state, status v1alpha1.WorkerPoolStatus) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionTrue}
-	replacing := slices.ContainsFunc(s.workers, worker.broken)
+	replacing := slices.ContainsFunc(s.workers, worker.broken) || s.whyMoving() != ""
 	switch {
 	case s.rollingOut() && s.stuck():
 		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonProgressDeadlineExceeded
@@ -90,9 +90,11 @@ func (s *state) retired(w worker) bool {
 
 // whyProgressing says why workers start or leave.
 func (s *state) whyProgressing() string {
-	switch {
+	switch moving := s.whyMoving(); {
 	case s.forced:
 		return fmt.Sprintf("the producer has not answered for %g s: surplus workers end within drain.timeout", scaling.UnconfirmedAfter.Seconds())
+	case moving != "":
+		return moving
 	case s.surplus() > 0 && s.order.Decision.Message != "" && (!s.producer || s.pool.Spec.Suspend || s.pool.Spec.Autoscaling == nil && s.order.Decision.Desired == s.desired()):
 		return s.order.Decision.Message
 	default:

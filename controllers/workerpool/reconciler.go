@@ -17,6 +17,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/podevents"
 	"github.com/workpull/operator/controllers/untyped"
 )
@@ -44,6 +45,8 @@ type Reconciler struct {
 	// Producers says which workers have jobs, and how many workers a pool with autoscaling needs.
 	// Without it, busy and idle workers are not counted, and each pool has spec.replicas workers.
 	Producers *elastic.Reconciler
+	// Nodes says which nodes workers are to leave. Without it, workers stay until they are evicted.
+	Nodes *nodes.Watch
 
 	// objects reads Producers and WorkerPools without a type.
 	objects client.Reader
@@ -85,6 +88,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	s.progress = book.progress.advance(&s)
 	book.progress = s.progress
+	s.marking = book.marking.advance(&s)
+	book.marking = s.marking
 	p := makePlan(s)
 	out, executeErr := r.execute(ctx, s, p, book)
 	status := makeStatus(s, out)
@@ -129,6 +134,7 @@ func next(s state, p plan, out outcome, book *ledger, wait time.Duration) time.D
 	if out.refusal != nil {
 		sooner(out.refusal.backoff.until.Sub(s.now))
 	}
+	sooner(book.marking.paused.Sub(s.now))
 	if len(out.conflicts) > 0 {
 		sooner(conflictInterval)
 	}

@@ -10,11 +10,14 @@ func (s *state) spent(w worker) bool {
 	return (old || worn) && w.serving() && (s.order.Leaving[uid] || !s.newcomer(w))
 }
 
-// recycledBefore orders the workers that are to be replaced: those of an older template first, then the oldest. Under
-// load, younger ones reach their limit all the time.
-func recycledBefore(a, b worker) int {
+// recycledBefore orders the workers that are to be replaced: those of an older template first, then the oldest that is
+// recycled. Under load, younger ones reach their limit all the time.
+func (s *state) recycledBefore(a, b worker) int {
 	if a.outdated || b.outdated {
 		return compare.TrueFirst(a.outdated, b.outdated)
+	}
+	if !s.spent(a) || !s.spent(b) {
+		return compare.TrueFirst(s.spent(a), s.spent(b))
 	}
 	return a.pod.CreationTimestamp.Compare(b.pod.CreationTimestamp.Time)
 }

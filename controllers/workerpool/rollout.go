@@ -10,10 +10,12 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/workpull/operator/controllers/internal/compare"
+	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/scaling"
 )
 
-// rollout is how workers are replaced: those of an older template, and those that have reached a limit of spec.recycle.
+// rollout is how workers are replaced: those of an older template, those that have reached a limit of spec.recycle,
+// and those that are to leave their node.
 type rollout struct {
 	// leave has the pods that get no more jobs and are deleted when they have none.
 	leave map[types.UID]bool
@@ -30,12 +32,16 @@ type rollout struct {
 func (s *state) rollOut(workers []worker, desired int) rollout {
 	out := rollout{leave: map[types.UID]bool{}, extra: map[types.UID]bool{}}
 	c := s.census(workers, desired, out.leave)
-	full := s.full(&c)
+	onlyMoves := s.onlyMoves(workers)
+	full := !onlyMoves && s.full(&c) // room on a cordoned node is of no use
 	out.waitsForJobs = full && c.finishing > 0
 	l := s.limits(desired, full)
 	surge := l.surge
 	if s.producerWaits != "" {
 		surge = 0 // no new worker can become ready, and it could take the room of the producer
+	}
+	if onlyMoves && !s.answers() {
+		surge = 0 // the producer may turn out to be mute
 	}
 	mayFinish := max(surge+l.unavailable-c.finishing, 0)
 	size := desired
@@ -52,7 +58,7 @@ func (s *state) rollOut(workers []worker, desired int) rollout {
 		if l.makeRoom && c.finishing == 0 {
 			least = min(least, s.baseline(desired)-1)
 		}
-		leave := s.chooseOlder(&c, least, mayFinish)
+		leave := s.chooseOlder(&c, least, mayFinish, l.makeRoom)
 		for _, w := range leave {
 			out.leave[w.pod.UID] = true
 		}
@@ -90,6 +96,9 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 		uid, replaced := w.pod.UID, s.replaces(w)
 		switch {
 		case !w.present() || s.order.Delete[uid]:
+			continue
+		case s.evacuates(w):
+			leave[uid] = true
 			continue
 		case replaced && s.order.Leaving[uid]:
 			leave[uid] = true
@@ -133,11 +142,15 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 }
 
 // chooseOlder sorts c.older and returns its first workers, which are retired now. It keeps least workers available,
-// and retires at most mayFinish that may have jobs.
-func (s *state) chooseOlder(c *census, least, mayFinish int) []worker {
+// and retires at most mayFinish that may have jobs. Workers on cordoned nodes come first, but last to make room.
+func (s *state) chooseOlder(c *census, least, mayFinish int, makeRoom bool) []worker {
 	slices.SortFunc(c.older, func(a, b worker) int {
+		byNode := compare.TrueFirst(a.node != nodes.Usable, b.node != nodes.Usable)
+		if makeRoom {
+			byNode = -byNode
+		}
 		return cmp.Or(compare.TrueFirst(a.neverStarted(), b.neverStarted()), cmp.Compare(a.class, b.class),
-			recycledBefore(a, b), s.idleFirst(a, b), leavesBefore(a, b))
+			byNode, s.recycledBefore(a, b), s.idleFirst(a, b), leavesBefore(a, b))
 	})
 	room, spare := c.staying-c.starting-least, c.available-least
 	for i, w := range c.older {
@@ -159,11 +172,17 @@ func (s *state) chooseOlder(c *census, least, mayFinish int) []worker {
 
 // canRetire reports whether workers that may have jobs can be retired now.
 func (s *state) canRetire() bool {
-	return s.mute() || s.report.Pods != nil && !s.report.Silent
+	return s.mute() || s.answers()
 }
 
+// answers reports whether the producer says which workers have jobs.
+func (s *state) answers() bool { return s.report.Pods != nil && !s.report.Silent }
+
 // replaces reports whether another worker is to take the place of this one.
-func (s *state) replaces(w worker) bool {
+func (s *state) replaces(w worker) bool { return s.renews(w) || s.moves(w) }
+
+// renews reports whether a worker is replaced for its template or by spec.recycle.
+func (s *state) renews(w worker) bool {
 	return w.outdated && !s.pool.Spec.Paused || s.spent(w)
 }
 

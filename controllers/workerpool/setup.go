@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -29,7 +30,8 @@ const concurrentReconciles = 4
 // +kubebuilder:rbac:groups=workpull.dev,resources=workerpools/scale,verbs=patch
 // +kubebuilder:rbac:groups=workpull.dev,resources=workerpools/finalizers,verbs=update
 // +kubebuilder:rbac:groups=workpull.dev,resources=producers,verbs=get;list;watch
-// +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;create;delete
+// +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;create;patch;delete
+// +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups="",resources=serviceaccounts,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=rbac.authorization.k8s.io,resources=roles;rolebindings,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=apps,resources=controllerrevisions,verbs=get;list;watch;create;patch;delete
@@ -44,12 +46,16 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		For(untyped.Object(v1alpha1.WorkerPoolKind)).
 		Watches(&corev1.Pod{}, r.podHandler(mgr)).
 		Owns(&corev1.ServiceAccount{}).
+		Owns(&policyv1.PodDisruptionBudget{}).
 		Owns(&rbacv1.Role{}).
 		Owns(&rbacv1.RoleBinding{}).
 		Watches(untyped.Object(v1alpha1.ProducerKind), handler.EnqueueRequestsFromMapFunc(r.poolsOf)).
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrentReconciles})
 	if r.Producers != nil {
 		builder.WatchesRawSource(r.Producers.Pools())
+	}
+	if r.Nodes != nil {
+		builder.WatchesRawSource(r.Nodes)
 	}
 	if err := builder.Complete(r); err != nil {
 		return fmt.Errorf("set up the WorkerPool controller: %w", err)

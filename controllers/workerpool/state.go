@@ -9,6 +9,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -20,6 +21,7 @@ import (
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/podevents"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/scaling"
@@ -44,6 +46,7 @@ type state struct {
 	producerSince time.Time // when it became available
 
 	setup podevents.Setup
+	nodes func(*corev1.Pod) nodes.State // nil if nodes are not watched
 
 	workers []worker // by slot
 	report  elastic.Report
@@ -63,10 +66,11 @@ type state struct {
 	// specRevision is that of spec.template. It is another one than current while the pool is paused.
 	specRevision string
 
-	accounts  []apply.Observed // ServiceAccount, Role, RoleBinding of members
+	children  []apply.Observed // ServiceAccount, Role and RoleBinding of members, and PodDisruptionBudget
 	leftovers []client.Object  // of these, what the pool has and does not need
 
 	progress progress // of the rollout
+	marking  marking
 
 	closing bool // the namespace terminates
 	blocked map[int]bool
@@ -104,7 +108,7 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 		return s, err
 	}
 	r.readOrder(&s, book)
-	return s, r.observeAccounts(ctx, &s)
+	return s, r.observeChildren(ctx, &s)
 }
 
 func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger) error {
@@ -132,6 +136,9 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger) er
 			delete(book.deleted, uid)
 			s.settled = book.settle(pods)
 		}
+	}
+	if r.Nodes != nil {
+		s.nodes = r.Nodes.StateOf
 	}
 	s.workers = workersOf(s, pods)
 	if r.Producers != nil {
@@ -169,6 +176,7 @@ func workersOf(s *state, pods []*corev1.Pod) []worker {
 		w := worker{
 			pod: pod, slot: slotOf(s.pool.Name, pod.Name),
 			outdated: pod.Labels[v1alpha1.LabelRevision] != revision,
+			node:     s.nodeOf(pod),
 			obstacle: podstate.ObstacleOf(pod, v1alpha1.WorkerContainer),
 		}
 		if s.producerWaits == "" { // else nobody could be ready
@@ -219,19 +227,20 @@ func (r *Reconciler) observeRevisions(ctx context.Context, s *state) error {
 	return err
 }
 
-func (r *Reconciler) observeAccounts(ctx context.Context, s *state) error {
+func (r *Reconciler) observeChildren(ctx context.Context, s *state) error {
 	wanted := map[string]bool{}
-	for _, child := range children.WorkerAccount(s.pool) {
+	for _, child := range slices.Concat(children.WorkerAccount(s.pool), children.WorkerBudget(s.pool)) {
 		o, err := r.answers.Observe(ctx, r.Client, r.Live, s.pool, child)
 		if err != nil {
 			return err
 		}
-		s.accounts = append(s.accounts, o)
+		s.children = append(s.children, o)
 		wanted[child.Kind] = true
 	}
 	key := client.ObjectKey{Namespace: s.pool.Namespace, Name: children.WorkerAccountName(s.pool.Name)}
 	for kind, object := range map[string]client.Object{
 		"RoleBinding": &rbacv1.RoleBinding{}, "Role": &rbacv1.Role{}, "ServiceAccount": &corev1.ServiceAccount{},
+		"PodDisruptionBudget": &policyv1.PodDisruptionBudget{},
 	} {
 		if wanted[kind] {
 			continue

@@ -7,6 +7,7 @@ import (
 
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/internal/compare"
+	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/scaling"
 )
 
@@ -47,16 +48,23 @@ func (p *plan) deleteEmpty(s state, workers []worker) (rest []worker) {
 			rest = append(rest, w)
 			continue
 		}
-		why := becauseSurplus
-		switch {
-		case w.outdated:
-			why = becauseOutdated
-		case s.spent(w):
-			why = becauseSpent
-		}
-		p.delete = append(p.delete, departure{w, why})
+		p.delete = append(p.delete, departure{w, s.whyDeleted(w)})
 	}
 	return rest
+}
+
+// whyDeleted returns the reason for the deletion of a pod without jobs.
+func (s *state) whyDeleted(w worker) string {
+	switch {
+	case w.outdated:
+		return becauseOutdated
+	case s.spent(w):
+		return becauseSpent
+	case w.node != nodes.Usable:
+		return becauseNode
+	default:
+		return becauseSurplus
+	}
 }
 
 // deleteSurplus deletes the surplus of a producer that does not answer: pods without a node at once, and

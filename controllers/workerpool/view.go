@@ -8,6 +8,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/runtime/podenv"
@@ -41,6 +42,7 @@ func viewOf(s *state, desired int) elastic.Pool {
 		pool.Workers = append(pool.Workers, scaling.Worker{
 			Name: string(w.pod.UID), Phase: w.phase(), Since: w.since(s.producerSince), Slots: slotsIn(w.pod),
 			Leaving: rollout.leave[w.pod.UID], Extra: rollout.extra[w.pod.UID], Outdated: s.replaces(w),
+			Disrupted: w.node != nodes.Usable,
 		})
 	}
 	return pool

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/podstate"
 )
 
@@ -48,6 +49,7 @@ type worker struct {
 	pod      *corev1.Pod
 	slot     int
 	class    class
+	node     nodes.State
 	outdated bool               // made from another revision than the current one: in a paused rollout, the newer pods
 	obstacle *podstate.Obstacle // why a container of it does not run, or nil
 	due      time.Time          // when a pod that is starting is overdue; zero for never
@@ -99,7 +101,7 @@ func classify(w *worker, now time.Time) class {
 		return terminating
 	case pod.Status.Phase == corev1.PodFailed, pod.Status.Phase == corev1.PodSucceeded:
 		return finished
-	case podstate.NodeLost(pod):
+	case podstate.NodeLost(pod), w.node == nodes.Unreachable && !podstate.Ready(pod):
 		return lost
 	case w.obstacle != nil && w.obstacle.Blocks && w.obstacle.Reason == v1alpha1.ReasonCrashLoopBackOff:
 		return crashing
@@ -164,9 +166,12 @@ func readySince(pod *corev1.Pod) time.Time {
 }
 
 // leavesBefore orders workers for scale-down: least missed class first, then
-// those of an older template, then the newest, then the highest slot.
+// those on a cordoned or ending node, then those of an older template, then the newest, then the highest slot.
 func leavesBefore(a, b worker) int {
 	if c := cmp.Compare(a.class, b.class); c != 0 {
+		return c
+	}
+	if c := cmp.Compare(b.node, a.node); c != 0 {
 		return c
 	}
 	if a.outdated != b.outdated {

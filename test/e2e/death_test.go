@@ -150,6 +150,19 @@ func heldBy(status producer.Status, pod string) int {
 	return held
 }
 
+// crash cuts the power of a node until mend is called or the test ends.
+func (w *world) crash(node string) (mend func()) {
+	w.Helper()
+	w.must(env.node(w.ctx, "crash", node), "crash "+node)
+	mend = sync.OnceFunc(func() {
+		if err := env.node(context.Background(), "mend", node); err != nil {
+			w.Errorf("mend %s: %v", node, err)
+		}
+	})
+	w.Cleanup(mend)
+	return mend
+}
+
 // The node of a busy worker loses its power: the lease (B5) requeues the job, a
 // worker in another slot takes the place, and what comes back is surplus.
 func TestCrashedNodeLosesNothing(t *testing.T) {
@@ -161,13 +174,7 @@ func TestCrashedNodeLosesNothing(t *testing.T) {
 	in.submit("lost", work{Hold: "lost"})
 	first := w.awaitRun("lost", 1)
 	crashed := time.Now()
-	w.must(env.node(w.ctx, "crash", first.Node), "crash "+first.Node)
-	mend := sync.OnceFunc(func() {
-		if err := env.node(context.Background(), "mend", first.Node); err != nil {
-			t.Errorf("mend %s: %v", first.Node, err)
-		}
-	})
-	t.Cleanup(mend) // the tests that follow need it
+	mend := w.crash(first.Node)
 
 	second := w.awaitRun("lost", 2)
 	t.Logf("crash of %s: its job runs on %s after %.1f s", first.Node, second.Node, time.Unix(0, second.Time).Sub(crashed).Seconds())

@@ -391,6 +391,22 @@ spec:
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
                         && duration(self) <= duration('24h')
                 type: object
+              eviction:
+                description: Eviction says whether node autoscalers and node drains
+                  may evict workers.
+                properties:
+                  safe:
+                    description: |-
+                      Safe is Always, OnUpgrade or Never. With Always, node autoscalers and node drains may evict every worker. With
+                      OnUpgrade, node autoscalers may evict only idle workers. With Never, a PodDisruptionBudget refuses evictions,
+                      and workers on a cordoned node are removed when they have finished their jobs. The default is Always if
+                      drain.timeout is at most 10m, otherwise OnUpgrade. A change applies to existing pods and restarts none.
+                    enum:
+                    - Always
+                    - OnUpgrade
+                    - Never
+                    type: string
+                type: object
               minReadySeconds:
                 description: MinReadySeconds is how long a new worker must have been
                   ready before an older one is removed for it.

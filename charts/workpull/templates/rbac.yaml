@@ -26,6 +26,13 @@ subjects:
     name: {{ include "workpull.serviceAccountName" . }}
     namespace: {{ .Release.Namespace }}
 {{- end }}
+{{- /* A Role cannot grant nodes, and an administrator of a namespace may not create one that names them. */ -}}
+{{- $namespaced := list }}
+{{- range $role.rules }}
+{{- if not (has "nodes" .resources) }}
+{{- $namespaced = append $namespaced . }}
+{{- end }}
+{{- end }}
 {{- range .Values.watchNamespaces }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -36,7 +43,7 @@ metadata:
   labels:
     {{- include "workpull.labels" $ | nindent 4 }}
 rules:
-  {{- toYaml $role.rules | nindent 2 }}
+  {{- toYaml $namespaced | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -1,0 +1,42 @@
+package v1alpha1
+
+import "time"
+
+// EvictionSafe says when a worker may be evicted.
+//
+// +kubebuilder:validation:Enum=Always;OnUpgrade;Never
+type EvictionSafe string
+
+const (
+	// EvictionSafeAlways lets node autoscalers and node drains evict every worker.
+	EvictionSafeAlways EvictionSafe = "Always"
+	// EvictionSafeOnUpgrade lets node drains evict every worker, and node autoscalers only idle ones.
+	EvictionSafeOnUpgrade EvictionSafe = "OnUpgrade"
+	// EvictionSafeNever lets nothing evict a worker. A node drain waits until its jobs are finished.
+	EvictionSafeNever EvictionSafe = "Never"
+)
+
+// autoscalerGrace is the longest grace period that Cluster Autoscaler gives a pod by default.
+const autoscalerGrace = 10 * time.Minute
+
+// Eviction says what may evict the workers of a pool.
+type Eviction struct {
+	// Safe is Always, OnUpgrade or Never. With Always, node autoscalers and node drains may evict every worker. With
+	// OnUpgrade, node autoscalers may evict only idle workers. With Never, a PodDisruptionBudget refuses evictions,
+	// and workers on a cordoned node are removed when they have finished their jobs. The default is Always if
+	// drain.timeout is at most 10m, otherwise OnUpgrade. A change applies to existing pods and restarts none.
+	// +optional
+	Safe EvictionSafe `json:"safe,omitempty"`
+}
+
+// EvictionSafe returns eviction.safe or its default. The default is not stored, because it follows drain.timeout.
+func (s *WorkerPoolSpec) EvictionSafe() EvictionSafe {
+	switch {
+	case s.Eviction.Safe != "":
+		return s.Eviction.Safe
+	case s.Drain.Timeout != nil && s.Drain.Timeout.Duration > autoscalerGrace:
+		return EvictionSafeOnUpgrade
+	default:
+		return EvictionSafeAlways
+	}
+}

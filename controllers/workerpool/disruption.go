@@ -1,0 +1,56 @@
+package workerpool
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/nodes"
+	"github.com/workpull/operator/controllers/podstate"
+)
+
+// nodeOf returns the state of a pod's node, as far as the pool acts on it.
+func (s *state) nodeOf(pod *corev1.Pod) nodes.State {
+	node := nodes.Usable
+	if s.nodes != nil && s.pool.Spec.Template.Spec.NodeName == "" { // else a replacement would get the same node
+		node = s.nodes(pod)
+	}
+	// With Never, a drain cannot evict the pod. It would wait for ever if the replacement had to find room first.
+	if node == nodes.Cordoned && s.pool.Spec.EvictionSafe() == v1alpha1.EvictionSafeNever || podstate.Disrupted(pod) {
+		return max(node, nodes.Ending)
+	}
+	return node
+}
+
+// moves reports whether a worker on a cordoned node is replaced as in a rollout. It works on until its replacement is
+// available, so a cordon takes no capacity from the pool. Workers of a mute producer stay: they could have jobs.
+func (s *state) moves(w worker) bool {
+	return w.node == nodes.Cordoned && (s.order.Leaving[w.pod.UID] || w.serving() && !s.mute())
+}
+
+// evacuates reports whether a worker is retired at once, because its node is ending. The limits of spec.strategy do
+// not apply, as for an evicted pod.
+func (s *state) evacuates(w worker) bool {
+	return w.node == nodes.Ending && s.producer && (s.order.Leaving[w.pod.UID] || w.neverStarted() || s.answers() && !s.mute())
+}
+
+// onlyMoves reports whether workers are being replaced for no other reason than a cordon.
+func (s *state) onlyMoves(workers []worker) bool {
+	return slices.ContainsFunc(workers, s.moves) &&
+		!slices.ContainsFunc(workers, func(w worker) bool { return w.present() && s.renews(w) })
+}
+
+// whyMoving names the workers that are to leave their nodes, or is "".
+func (s *state) whyMoving() string {
+	waiting := podsThat(s.workers, func(w worker) bool { return w.present() && s.moves(w) && !s.retired(w) })
+	if len(waiting) > 0 {
+		return naming(waiting, "is on a cordoned node and works until its replacement is ready",
+			"are on cordoned nodes and work until their replacements are ready")
+	}
+	finishing := podsThat(s.workers, func(w worker) bool { return w.present() && (s.moves(w) || s.evacuates(w)) })
+	if len(finishing) > 0 {
+		return naming(finishing, "leaves its node when it has finished its jobs", "leave their nodes when they have finished their jobs")
+	}
+	return ""
+}

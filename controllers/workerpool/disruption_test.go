@@ -1,0 +1,82 @@
+package workerpool
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/nodes"
+)
+
+// testNodes are named after their states.
+var testNodes = map[string]nodes.State{"cordoned": nodes.Cordoned, "ending": nodes.Ending, "unreachable": nodes.Unreachable}
+
+func podOn(node string, slot int, change ...func(*corev1.Pod)) *corev1.Pod {
+	pod := testPod(slot, change...)
+	pod.Spec.NodeName = node
+	return pod
+}
+
+func TestWorkersLeaveTheirNodes(t *testing.T) {
+	two := func(node string, others ...*corev1.Pod) []*corev1.Pod {
+		return append(pods(podOn(node, 0, isReady), podOn(node, 1, isReady)), others...)
+	}
+	silentFor := func(d time.Duration) func(*state) {
+		return func(s *state) { s.report.Silent, s.report.Heard = true, t0.Add(-d) }
+	}
+	backsOff := func(s *state) { s.replace.until = t0.Add(time.Minute) }
+	targeted := func(p *corev1.Pod) { set(p, corev1.DisruptionTarget, corev1.ConditionTrue, t0) }
+	shutDown := func(p *corev1.Pod) { p.Status.Reason = "Terminated" }
+	other, noRoom := testPod(1, isReady), testPod(2, needs("Insufficient cpu."))
+	for name, test := range map[string]struct {
+		pods           []*corev1.Pod // the worker in slot 1 is busy
+		change         func(*state)
+		retire, create []int
+		delete         []string
+	}{
+		"cordon: a replacement comes first": {pods: two("cordoned"), create: []int{2}},
+		"cordon: the idle worker leaves":    {pods: two("cordoned", testPod(2, isReady)), retire: []int{0}},
+		"cordon: no other node has room":    {pods: two("cordoned", noRoom)},
+		"cordon: the quota is used up":      {pods: two("cordoned"), change: quota, create: []int{2}},
+		"cordon: a pod still starts":        {pods: pods(podOn("cordoned", 0), other)},
+		"cordon: silent producer":           {pods: two("cordoned"), change: silentFor(10 * time.Second)},
+		"cordon: mute producer":             {pods: two("cordoned"), change: silentFor(time.Hour)},
+		"cordon: paused":                    {pods: two("cordoned"), change: func(s *state) { s.pool.Spec.Paused = true }, create: []int{2}},
+		"cordon: Never": {pods: two("cordoned"), change: func(s *state) { s.pool.Spec.Eviction.Safe = v1alpha1.EvictionSafeNever },
+			retire: []int{0, 1}, create: []int{2, 3}},
+		"cordon: first in a rollout": {pods: pods(older(0, isReady), podOn("cordoned", 1, isReady, isOutdated), testPod(2, isReady)), retire: []int{1}},
+		"cordon: last to make room":  {pods: pods(podOn("cordoned", 0, isReady, isOutdated), older(1, isReady), noRoom), retire: []int{1}},
+
+		"ending: all leave at once":       {pods: two("ending"), retire: []int{0, 1}, create: []int{2, 3}},
+		"ending: a pod has not started":   {pods: pods(podOn("ending", 0), other), retire: []int{0}, delete: []string{"pool-0"}, create: []int{2}},
+		"ending: silent producer":         {pods: two("ending"), change: silentFor(10 * time.Second)},
+		"ending: mute producer":           {pods: two("ending"), change: silentFor(time.Hour)},
+		"ending: the template has a node": {pods: two("ending"), change: func(s *state) { s.pool.Spec.Template.Spec.NodeName = "ending" }},
+		"DisruptionTarget":                {pods: pods(testPod(0, isReady, targeted), other), retire: []int{0}, create: []int{2}},
+
+		"shutdown: no backoff": {pods: pods(testPod(0, isFailed, shutDown), other), change: backsOff,
+			retire: []int{0}, delete: []string{"pool-0"}, create: []int{2}},
+		"evicted for its memory: backoff": {pods: pods(testPod(0, isFailed, targeted), other), change: backsOff},
+		"unreachable while it starts":     {pods: pods(podOn("unreachable", 0, isStarting), other), create: []int{2}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := testState(testPool(2))
+			s.asks, s.report.Pods = true, map[types.UID]elastic.Activity{"uid-0": elastic.Idle, "uid-1": elastic.Busy}
+			s.nodes = func(pod *corev1.Pod) nodes.State { return testNodes[pod.Spec.NodeName] }
+			if test.change != nil {
+				test.change(&s)
+			}
+			s.workers = workersOf(&s, test.pods)
+			p := makePlan(s)
+			assert.Equal(t, uids(test.retire...), s.rollOut(s.workers, 2).leave)
+			assert.Equal(t, test.create, p.create)
+			assert.ElementsMatch(t, test.delete, namesOf(p.delete))
+			assert.False(t, p.replaced, "no backoff begins")
+		})
+	}
+}
