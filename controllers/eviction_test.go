@@ -75,3 +75,17 @@ func TestFailedAnnotationIsReportedAndTriedAgain(t *testing.T) {
 	})
 	waitForSafeToEvict(t, o, "pool-0", "false")
 }
+
+// The role of the first release may create a budget, and not delete it.
+func TestBudgetThatMayNotBeDeletedDoesNotStopThePool(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	o := operatorWithFirstRole(t, ns)
+	pool, _, _ := held(t, ns, 0)
+	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Eviction.Safe = v1alpha1.EvictionSafeNever })
+	quiet(t, o)
+	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Eviction.Safe = v1alpha1.EvictionSafeAlways })
+	require.Contains(t, waitForCondition(t, pool, "Degraded", "True ChildFailed"), `cannot delete resource "poddisruptionbudgets"`)
+	scale(t, pool, 2)
+	waitForPods(t, ns, "pool", "pool-0", "pool-1")
+}

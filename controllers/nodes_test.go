@@ -57,7 +57,7 @@ func TestCordonMovesTheIdleWorkerFirstAndStopsNoJob(t *testing.T) {
 	cordon(t, node, true)
 	pods := waitForPods(t, ns, "pool", "pool-0", "pool-1", "pool-2")
 	quiet(t, o)
-	require.Equal(t, "pods pool-0, pool-1 are on cordoned nodes and work until their replacements are ready",
+	require.Equal(t, "pods pool-0, pool-1 are on cordoned nodes and take jobs until they can be replaced",
 		waitForCondition(t, pool, "Progressing", "True Scaling"))
 	waitForCondition(t, pool, "Ready", "True Ready")
 	require.Empty(t, producer.Retired())
@@ -106,18 +106,32 @@ func TestSpotNoticeRetiresAllWorkersAtOnce(t *testing.T) {
 	require.Equal(t, int64(1), o.podDeletes.Load())
 }
 
-// The role of the first release has no permission for nodes.
+// operatorWithFirstRole runs an operator with the permissions of the first release for nodes and budgets.
+func operatorWithFirstRole(t *testing.T, ns string) *running {
+	t.Helper()
+	var role rbacv1.ClusterRole
+	read(t, "", "workpull-operator", &role)
+	for i, rule := range role.Rules {
+		if slices.Contains(rule.Resources, "poddisruptionbudgets") {
+			role.Rules[i].Verbs = slices.DeleteFunc(rule.Verbs, func(verb string) bool { return verb == "delete" })
+		}
+	}
+	name := metav1.ObjectMeta{Namespace: ns, Name: "operator"}
+	create(t, &rbacv1.Role{ObjectMeta: name, Rules: role.Rules}, &rbacv1.RoleBinding{ // a Role grants no nodes
+		ObjectMeta: name,
+		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: name.Name},
+		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: ns}},
+	})
+	o, _ := operatorAs(t, ns, ns, controllers.CacheOptions([]string{ns}), stock)
+	return o
+}
+
 func TestOperatorWorksWithoutPermissionForNodes(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
-	create(t, &rbacv1.RoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "operator"},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "workpull-operator"},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: ns}},
-	})
 	node := ownNode(t, ns)
 	cordon(t, node, true)
-	o, _ := operatorAs(t, ns, ns, controllers.CacheOptions([]string{ns}), stock)
+	o := operatorWithFirstRole(t, ns)
 	pool, _, _ := heldOn(t, ns, node, 1)
 	waitForActivity(t, o, pool, "1 busy, 0 idle")
 	waitForPods(t, ns, "pool", "pool-0")

@@ -21,7 +21,7 @@ const (
 	doNotDisrupt        = "karpenter.sh/do-not-disrupt"
 )
 
-// autoscalerAnnotations are by the value of evictableAnnotation.
+// autoscalerAnnotations maps each value of evictableAnnotation to the annotations that go with it.
 var autoscalerAnnotations = map[string]map[string]string{
 	"true":  {safeToEvict: "true"},
 	"false": {safeToEvict: "false", doNotDisrupt: "true"},
@@ -40,7 +40,7 @@ func EvictionAnnotations(w *v1alpha1.WorkerPool, present map[string]string, evic
 	out[evictableAnnotation] = strconv.FormatBool(evictable)
 	before, after := autoscalerAnnotations[present[evictableAnnotation]], autoscalerAnnotations[out[evictableAnnotation]]
 	for _, key := range []string{safeToEvict, doNotDisrupt} {
-		if _, given := w.Spec.Template.Annotations[key]; given || present[key] != before[key] {
+		if value, given := w.Spec.Template.Annotations[key]; given && value == present[key] || present[key] != before[key] {
 			continue
 		}
 		if out[key] = after[key]; after[key] == "" {

@@ -25,3 +25,10 @@ func TestEvictionAnnotationsOfOthersStay(t *testing.T) {
 		require.Equal(t, test.want, EvictionAnnotations(&pool, test.pod, true), name)
 	}
 }
+
+func TestNewTemplateDoesNotLeaveAnOlderPodUnprotected(t *testing.T) {
+	var pool v1alpha1.WorkerPool
+	older := EvictionAnnotations(&pool, nil, true)
+	pool.Spec.Template.Annotations = autoscalerAnnotations["false"]
+	require.Subset(t, EvictionAnnotations(&pool, older, false), pool.Spec.Template.Annotations)
+}

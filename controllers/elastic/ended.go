@@ -2,6 +2,7 @@ package elastic
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -27,15 +28,15 @@ func (r *Reconciler) noteEnd(pod client.Object) {
 	}
 }
 
-// reportEnds tells the producer of these pods, so that their jobs need not wait for the lease. A report that fails is
-// not repeated: the lease covers that.
+// reportEnds tells the producer of these pods, so that their jobs need not wait for the lease. After a failure it tries
+// again, as long as the producer lists them.
 func (l *link) reportEnds(ctx context.Context) {
 	l.mu.Lock()
-	ended := l.ended
-	l.ended = nil
+	l.ended = slices.DeleteFunc(l.ended, func(uid types.UID) bool { return l.holdings[uid] == nil })
+	ended := slices.Clone(l.ended)
 	l.mu.Unlock()
-	n := l.knowledge()
-	if len(ended) == 0 || n.client == nil || n.stale(time.Now()) {
+	n, now := l.knowledge(), time.Now()
+	if len(ended) == 0 || n.client == nil || n.stale(now) || now.Before(l.reportAt) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
@@ -43,7 +44,11 @@ func (l *link) reportEnds(ctx context.Context) {
 	for _, uid := range ended {
 		if _, err := n.client.WorkerGone(ctx, string(uid), ""); err != nil {
 			ctrl.LoggerFrom(ctx).Info("The producer was not told that a worker's pod has ended", "reason", control.Cut(err.Error(), longestReason))
+			l.reportAt = now.Add(callPause)
 			return
 		}
+		l.mu.Lock()
+		l.ended = l.ended[1:]
+		l.mu.Unlock()
 	}
 }

@@ -65,9 +65,10 @@ func (r Report) differs(other Report, pods []*corev1.Pod) bool {
 type link struct {
 	clock clock.PassiveClock // of the pools
 	// changed has the Producer reconciled after a pause.
-	changed func(pause time.Duration)
-	made    time.Time
-	silence silence // is of Reconcile alone, which runs once at a time for a Producer
+	changed  func(pause time.Duration)
+	made     time.Time
+	reportAt time.Time // when ended pods are reported again after a failure; only Reconcile uses it
+	silence  silence   // is of Reconcile alone, which runs once at a time for a Producer
 
 	mu         sync.Mutex
 	published  Report                 // what pools go by
@@ -86,7 +87,7 @@ type link struct {
 	scales     bool                   // each answer may change the number of workers
 	retired    map[types.UID]bool     // pods that get no more jobs, and are deleted when they have none
 	done       map[types.UID]uint64   // jobs that pods have finished
-	ended      []types.UID            // pods whose end the producer is to be told of
+	ended      []types.UID            // ended pods not yet reported
 	attended   time.Time              // when the Producer was last reconciled
 	err        error                  // why no answer came since, for a person
 	expiry     *time.Timer            // has the Producer reconciled when the last answer is too old
@@ -163,7 +164,7 @@ func (l *link) hear(from *control.Client, v control.View) {
 	if v.Snapshot != nil && v.Heard.After(l.heard) {
 		l.note(v)
 		l.expiry.Reset(control.StaleAfter)
-		changed = l.differs(v.Heard)
+		changed = l.differs(v.Heard) || len(l.ended) > 0
 		if l.scales || len(l.retired) > 0 {
 			changed, pause = true, time.Until(l.attended.Add(decisionInterval))
 		}

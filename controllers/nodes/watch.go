@@ -50,7 +50,8 @@ type Watch struct {
 	signals map[string][]signal // by name, only of nodes that have some
 }
 
-// NewWatch returns a Watch for one controller of a manager that has not started.
+// NewWatch returns a Watch for one controller of a manager that has not started. Its index of pods makes a standby
+// operator cache pods too.
 func NewWatch(ctx context.Context, mgr ctrl.Manager) (*Watch, error) {
 	core, err := corev1client.NewForConfigAndClient(mgr.GetConfig(), mgr.GetHTTPClient())
 	if err != nil {
@@ -164,7 +165,7 @@ func (w *Watch) set(ctx context.Context, pools queue, node string, signals []sig
 	}
 }
 
-// trim keeps of a node what signalsOf reads. The status is large, with a list of all images.
+// trim keeps only the fields that signalsOf reads. The status is large, with a list of all images.
 func trim(object any) (any, error) {
 	node, ok := object.(*corev1.Node)
 	if !ok {

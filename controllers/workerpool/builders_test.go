@@ -12,6 +12,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/nodes"
 )
 
 // t0 is the time of all unit tests.
@@ -125,6 +126,7 @@ func testState(pool *v1alpha1.WorkerPool, pods ...*corev1.Pod) state {
 		stored: []*appsv1.ControllerRevision{testRevision("before", 1), testRevision("now", 2)},
 	}
 	s.autoscaling, s.leftOut = autoscalingOf(pool.Spec.Autoscaling)
+	s.nodes = func(pod *corev1.Pod) nodes.State { return testNodes[pod.Spec.NodeName] }
 	s.workers = workersOf(&s, pods)
 	return s
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/controllers/scaling"
 )
 
 // nodeOf returns the state of a pod's node, as far as the pool acts on it.
@@ -23,32 +24,44 @@ func (s *state) nodeOf(pod *corev1.Pod) nodes.State {
 	return node
 }
 
-// moves reports whether a worker on a cordoned node is replaced as in a rollout. It works on until its replacement is
+// leavesCordonedNode reports whether a worker on a cordoned node is replaced as in a rollout. It takes jobs until its replacement is
 // available, so a cordon takes no capacity from the pool. Workers of a mute producer stay: they could have jobs.
-func (s *state) moves(w worker) bool {
+func (s *state) leavesCordonedNode(w worker) bool {
 	return w.node == nodes.Cordoned && (s.order.Leaving[w.pod.UID] || w.serving() && !s.mute())
 }
 
-// evacuates reports whether a worker is retired at once, because its node is ending. The limits of spec.strategy do
+// leavesEndingNode reports whether a worker is retired at once, because its node is ending. The limits of spec.strategy do
 // not apply, as for an evicted pod.
-func (s *state) evacuates(w worker) bool {
-	return w.node == nodes.Ending && s.producer && (s.order.Leaving[w.pod.UID] || w.neverStarted() || s.answers() && !s.mute())
+func (s *state) leavesEndingNode(w worker) bool {
+	return w.node == nodes.Ending && s.producer && (s.order.Leaving[w.pod.UID] || w.neverStarted() || s.producerAnswers() && !s.mute())
 }
 
-// onlyMoves reports whether workers are being replaced for no other reason than a cordon.
-func (s *state) onlyMoves(workers []worker) bool {
-	return slices.ContainsFunc(workers, s.moves) &&
-		!slices.ContainsFunc(workers, func(w worker) bool { return w.present() && s.renews(w) })
+// onlyCordons reports whether workers are being replaced for no other reason than a cordon.
+func (s *state) onlyCordons(workers []worker) bool {
+	return slices.ContainsFunc(workers, s.leavesCordonedNode) &&
+		!slices.ContainsFunc(workers, func(w worker) bool { return w.present() && s.outdatedOrSpent(w) })
+}
+
+// mayHaveReplacement reports whether a pod may have been created in place of this worker before the producer fell
+// silent. The two are no surplus then. A producer that has never answered had no worker replaced, unless the operator
+// has restarted. Only Never is strict enough to delay a scale-down for that case.
+func (s *state) mayHaveReplacement(w worker) bool {
+	return w.node != nodes.Usable && w.serving() && s.asks && s.silence() < scaling.KeptWhileSilent &&
+		(s.report.Pods != nil || s.pool.Spec.EvictionSafe() == v1alpha1.EvictionSafeNever)
 }
 
 // whyMoving names the workers that are to leave their nodes, or is "".
 func (s *state) whyMoving() string {
-	waiting := podsThat(s.workers, func(w worker) bool { return w.present() && s.moves(w) && !s.retired(w) })
-	if len(waiting) > 0 {
-		return naming(waiting, "is on a cordoned node and works until its replacement is ready",
-			"are on cordoned nodes and work until their replacements are ready")
+	blocking := podsThat(s.workers, func(w worker) bool { return w.serving() && w.node == nodes.Ending && s.report.Silent })
+	if len(blocking) > 0 {
+		return naming(blocking, "stays on its node", "stay on their nodes") + " while the producer does not answer"
 	}
-	finishing := podsThat(s.workers, func(w worker) bool { return w.present() && (s.moves(w) || s.evacuates(w)) })
+	waiting := podsThat(s.workers, func(w worker) bool { return w.present() && s.leavesCordonedNode(w) && !s.retired(w) })
+	if len(waiting) > 0 {
+		return naming(waiting, "is on a cordoned node and takes jobs until it can be replaced",
+			"are on cordoned nodes and take jobs until they can be replaced")
+	}
+	finishing := podsThat(s.workers, func(w worker) bool { return w.present() && (s.leavesCordonedNode(w) || s.leavesEndingNode(w)) })
 	if len(finishing) > 0 {
 		return naming(finishing, "leaves its node when it has finished its jobs", "leave their nodes when they have finished their jobs")
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
@@ -32,6 +33,8 @@ func TestWorkersLeaveTheirNodes(t *testing.T) {
 	backsOff := func(s *state) { s.replace.until = t0.Add(time.Minute) }
 	targeted := func(p *corev1.Pod) { set(p, corev1.DisruptionTarget, corev1.ConditionTrue, t0) }
 	shutDown := func(p *corev1.Pod) { p.Status.Reason = "Terminated" }
+	noSurge := func(s *state) { s.pool.Spec.Strategy.RollingUpdate.MaxSurge = &intstr.IntOrString{} }
+	mounting := testPod(2, onNode)
 	other, noRoom := testPod(1, isReady), testPod(2, needs("Insufficient cpu."))
 	for name, test := range map[string]struct {
 		pods           []*corev1.Pod // the worker in slot 1 is busy
@@ -49,8 +52,16 @@ func TestWorkersLeaveTheirNodes(t *testing.T) {
 		"cordon: paused":                    {pods: two("cordoned"), change: func(s *state) { s.pool.Spec.Paused = true }, create: []int{2}},
 		"cordon: Never": {pods: two("cordoned"), change: func(s *state) { s.pool.Spec.Eviction.Safe = v1alpha1.EvictionSafeNever },
 			retire: []int{0, 1}, create: []int{2, 3}},
-		"cordon: first in a rollout": {pods: pods(older(0, isReady), podOn("cordoned", 1, isReady, isOutdated), testPod(2, isReady)), retire: []int{1}},
-		"cordon: last to make room":  {pods: pods(podOn("cordoned", 0, isReady, isOutdated), older(1, isReady), noRoom), retire: []int{1}},
+		"cordon: first in a rollout":                {pods: pods(older(0, isReady), podOn("cordoned", 1, isReady, isOutdated), testPod(2, isReady)), retire: []int{1}},
+		"cordon: last to make room":                 {pods: pods(podOn("cordoned", 0, isReady, isOutdated), older(1, isReady), noRoom), retire: []int{1}},
+		"cordon: no room, and a new template":       {pods: pods(podOn("cordoned", 0, isReady, isOutdated), other, noRoom)},
+		"cordon: maxSurge 0":                        {pods: two("cordoned"), change: noSurge},
+		"cordon: last in a rollout with maxSurge 0": {pods: pods(podOn("cordoned", 0, isReady, isOutdated), older(1, isReady)), change: noSurge, retire: []int{1}},
+		"cordon: the replacement needs the volume": {pods: two("cordoned", mounting), retire: []int{0},
+			change: func(s *state) { s.setup.Pod, s.setup.Text = mounting, volumeInUse }},
+		"cordon: the producer falls silent": {pods: two("cordoned", testPod(2, isReady)), change: silentFor(2 * time.Minute)},
+		"cordon: scale-down with a producer of the first release": {pods: two("cordoned", testPod(2, isReady)), delete: []string{"pool-1"},
+			change: func(s *state) { s.report = elastic.Report{Silent: true, Heard: t0.Add(-2 * time.Minute)} }},
 
 		"ending: all leave at once":       {pods: two("ending"), retire: []int{0, 1}, create: []int{2, 3}},
 		"ending: a pod has not started":   {pods: pods(podOn("ending", 0), other), retire: []int{0}, delete: []string{"pool-0"}, create: []int{2}},
@@ -67,7 +78,6 @@ func TestWorkersLeaveTheirNodes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := testState(testPool(2))
 			s.asks, s.report.Pods = true, map[types.UID]elastic.Activity{"uid-0": elastic.Idle, "uid-1": elastic.Busy}
-			s.nodes = func(pod *corev1.Pod) nodes.State { return testNodes[pod.Spec.NodeName] }
 			if test.change != nil {
 				test.change(&s)
 			}
@@ -78,5 +88,22 @@ func TestWorkersLeaveTheirNodes(t *testing.T) {
 			assert.ElementsMatch(t, test.delete, namesOf(p.delete))
 			assert.False(t, p.replaced, "no backoff begins")
 		})
+	}
+}
+
+func TestAutoscaledPoolLeavesANodeUnderLoad(t *testing.T) {
+	for node, most := range map[string]int{"cordoned": 10, "ending": 12} {
+		p := newJobPlay(t)
+		p.submit(1000, 20*time.Second)
+		p.pass(10)
+		for _, w := range p.workers[:4] {
+			w.node = node
+		}
+		p.pass(100)
+		assert.Equal(t, most, p.most, "pods at once, %s", node)
+		assert.Equal(t, 12, p.made, "8 workers and 4 replacements, %s", node)
+		for _, w := range p.workers {
+			assert.Empty(t, w.node)
+		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -31,12 +32,12 @@ type mark struct {
 type marking struct {
 	idleSince map[types.UID]time.Time
 	patched   map[types.UID]string // the version of a pod that was patched, while the cache still shows it
-	paused    time.Time            // until when no pod is annotated
+	retryAt   time.Time            // until when no pod is annotated
 }
 
 // advance returns the marking for the workers of a state.
 func (m marking) advance(s *state) marking {
-	next := marking{idleSince: map[types.UID]time.Time{}, patched: map[types.UID]string{}, paused: m.paused}
+	next := marking{idleSince: map[types.UID]time.Time{}, patched: map[types.UID]string{}, retryAt: m.retryAt}
 	for _, w := range s.workers {
 		uid := w.pod.UID
 		if version, known := m.patched[uid]; known && version == w.pod.ResourceVersion {
@@ -65,7 +66,7 @@ func (s *state) evictable(w worker) bool {
 		return safe == v1alpha1.EvictionSafeAlways
 	case !s.asks, s.report.Silent, s.report.Pods[w.pod.UID] == elastic.Busy:
 		return false
-	case children.MarkedEvictable(w.pod, true): // a restart of the operator or the producer changes nothing
+	case children.MarkedEvictable(w.pod, true): // also while a new operator waits for the first answer
 		return true
 	default:
 		since, idle := s.marking.idleSince[w.pod.UID]
@@ -73,9 +74,9 @@ func (s *state) evictable(w worker) bool {
 	}
 }
 
-// planMarks finds the pods whose annotations are out of date. Those beyond a batch follow with the pods' events.
+// planMarks finds the pods whose annotations are out of date. After a full batch, the next reconcile annotates the rest.
 func (p *plan) planMarks(s state, workers []worker) {
-	if s.now.Before(s.marking.paused) {
+	if s.now.Before(s.marking.retryAt) {
 		return
 	}
 	for _, w := range workers {
@@ -94,7 +95,10 @@ func (r *Reconciler) markPods(ctx context.Context, s state, p plan, book *ledger
 		pod.Annotations = children.EvictionAnnotations(s.pool, pod.Annotations, m.evictable)
 		err := r.Client.Patch(ctx, pod, client.MergeFromWithOptions(m.pod, client.MergeFromWithOptimisticLock{}))
 		if ignoreGone(err) != nil {
-			out.markErr, book.marking.paused = err, s.now.Add(markAgainAfter)
+			out.markErr, book.marking.retryAt = err, s.now.Add(markAgainAfter)
+			if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) {
+				continue // a policy may refuse only this pod
+			}
 			return
 		}
 		book.marking.patched[m.pod.UID] = m.pod.ResourceVersion

@@ -47,3 +47,8 @@ func TestOnUpgradeFollowsTheJobs(t *testing.T) {
 		require.Equal(t, step.wake, max(p.wake.Sub(s.now), 0), step.name)
 	}
 }
+
+func TestFailedAnnotationIsTriedAgainWithoutAnEvent(t *testing.T) {
+	book := &ledger{verified: true, marking: marking{retryAt: t0.Add(markAgainAfter)}}
+	require.Equal(t, markAgainAfter, next(testState(testPool(0)), plan{}, outcome{}, book, 0))
+}

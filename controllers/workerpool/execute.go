@@ -132,13 +132,16 @@ func (r *Reconciler) writeChildren(ctx context.Context, pool *v1alpha1.WorkerPoo
 			return err
 		}
 	}
-	out.childErr = errors.Join(failed...)
 	for _, object := range p.prune {
 		uid := object.GetUID()
-		if err := r.Client.Delete(ctx, object, client.Preconditions{UID: &uid}); ignoreGone(err) != nil {
+		switch err := r.Client.Delete(ctx, object, client.Preconditions{UID: &uid}); {
+		case apierrors.IsForbidden(err):
+			failed = append(failed, err)
+		case ignoreGone(err) != nil:
 			return fmt.Errorf("delete %T %s: %w", object, object.GetName(), err)
 		}
 	}
+	out.childErr = errors.Join(failed...)
 	return nil
 }
 

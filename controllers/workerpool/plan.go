@@ -55,7 +55,7 @@ const (
 	becauseSurplus     = "not needed any more"
 	becauseOutdated    = "made from an older template"
 	becauseSpent       = "reached a limit of spec.recycle"
-	becauseNode        = "on a node that is cordoned or about to be removed"
+	becauseNode        = "had to leave the node"
 	becauseUnconfirmed = "not needed any more; the producer does not answer"
 	becauseMute        = "replaced; the producer does not answer"
 )
@@ -72,7 +72,7 @@ func makePlan(s state) plan {
 		return p // S8: our own last pod write is not in the cache yet
 	}
 	desired := int(s.desired())
-	workers := p.scaleDown(s, p.replaceOutdated(s, p.replaceBroken(s), desired), desired)
+	workers := p.scaleDown(s, p.deleteReplaced(s, p.replaceBroken(s), desired), desired)
 	if s.producer && !s.pool.Spec.Suspend { // its desired number may be above 0 while the producer does not answer
 		p.scaleUp(s, s.rollOut(workers, desired).missing)
 	}
@@ -108,8 +108,8 @@ func (p *plan) planChildren(s state) {
 }
 
 // replaceBroken deletes pods that do no work, so that scaleUp makes others in
-// their place. Those of an older template or on an ending node go at once; the others
-// when the backoff is over, and until then they count, so that a template that
+// their place. Those of an older template or on an ending or unreachable node go at once;
+// the others when the backoff is over, and until then they count, so that a template that
 // crashes does not multiply pods.
 func (p *plan) replaceBroken(s state) []worker {
 	open := !s.now.Before(s.replace.until)
@@ -117,7 +117,7 @@ func (p *plan) replaceBroken(s state) []worker {
 	for _, w := range s.workers {
 		// A probe of the user may fail while the worker has a job.
 		busy := w.class == overdue && s.report.Pods[w.pod.UID] == elastic.Busy
-		atOnce := w.outdated || w.node == nodes.Ending
+		atOnce := w.outdated || w.node >= nodes.Ending
 		replace := w.broken() && !busy && s.producer && (atOnce || open)
 		if !replace {
 			rest = append(rest, w)
@@ -129,15 +129,15 @@ func (p *plan) replaceBroken(s state) []worker {
 	return rest
 }
 
-// replaceOutdated deletes the pods that leave for a new template or node and that no producer need be asked about. It returns
+// deleteReplaced deletes the pods that leave for a new template or node and that no producer need be asked about. It returns
 // the others. The producer has to retire those, and they are deleted by its order.
-func (p *plan) replaceOutdated(s state, workers []worker, desired int) (rest []worker) {
+func (p *plan) deleteReplaced(s state, workers []worker, desired int) (rest []worker) {
 	leave := s.rollOut(workers, desired).leave
 	for _, w := range workers {
 		switch uid := w.pod.UID; {
 		case leave[uid] && w.neverStarted():
 			p.delete = append(p.delete, departure{w, s.whyDeleted(w)})
-		case leave[uid] && s.renews(w) && s.mute() && !s.report.Retired[uid]:
+		case leave[uid] && s.outdatedOrSpent(w) && s.mute() && !s.report.Retired[uid]:
 			p.delete = append(p.delete, departure{w, becauseMute})
 		default:
 			rest = append(rest, w)

@@ -26,7 +26,7 @@ import (
 // else of it changes.
 const detailInterval = 5 * time.Second
 
-// conflictInterval is how often a name that somebody else has is looked at.
+// conflictInterval is how often a name that somebody else has, or a refused child, is tried again.
 const conflictInterval = 30 * time.Second
 
 // Reconciler keeps the pods of WorkerPools as they should be.
@@ -134,8 +134,8 @@ func next(s state, p plan, out outcome, book *ledger, wait time.Duration) time.D
 	if out.refusal != nil {
 		sooner(out.refusal.backoff.until.Sub(s.now))
 	}
-	sooner(book.marking.paused.Sub(s.now))
-	if len(out.conflicts) > 0 {
+	sooner(book.marking.retryAt.Sub(s.now))
+	if len(out.conflicts) > 0 || out.childErr != nil {
 		sooner(conflictInterval)
 	}
 	if !s.settled || !book.verified || len(book.created) > 0 {

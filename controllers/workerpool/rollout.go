@@ -32,15 +32,15 @@ type rollout struct {
 func (s *state) rollOut(workers []worker, desired int) rollout {
 	out := rollout{leave: map[types.UID]bool{}, extra: map[types.UID]bool{}}
 	c := s.census(workers, desired, out.leave)
-	onlyMoves := s.onlyMoves(workers)
-	full := !onlyMoves && s.full(&c) // room on a cordoned node is of no use
+	onlyCordons := s.onlyCordons(workers)
+	full := s.full(&c) && (len(c.older) == 0 || slices.ContainsFunc(c.older, s.makesRoom))
 	out.waitsForJobs = full && c.finishing > 0
-	l := s.limits(desired, full)
+	l := s.limits(desired, full, onlyCordons)
 	surge := l.surge
 	if s.producerWaits != "" {
 		surge = 0 // no new worker can become ready, and it could take the room of the producer
 	}
-	if onlyMoves && !s.answers() {
+	if onlyCordons && !s.producerAnswers() {
 		surge = 0 // the producer may turn out to be mute
 	}
 	mayFinish := max(surge+l.unavailable-c.finishing, 0)
@@ -58,7 +58,7 @@ func (s *state) rollOut(workers []worker, desired int) rollout {
 		if l.makeRoom && c.finishing == 0 {
 			least = min(least, s.baseline(desired)-1)
 		}
-		leave := s.chooseOlder(&c, least, mayFinish, l.makeRoom)
+		leave := s.chooseOlder(&c, least, mayFinish, l.makeRoom || l.surge == 0)
 		for _, w := range leave {
 			out.leave[w.pod.UID] = true
 		}
@@ -97,7 +97,7 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 		switch {
 		case !w.present() || s.order.Delete[uid]:
 			continue
-		case s.evacuates(w):
+		case s.leavesEndingNode(w):
 			leave[uid] = true
 			continue
 		case replaced && s.order.Leaving[uid]:
@@ -147,7 +147,7 @@ func (s *state) chooseOlder(c *census, least, mayFinish int, makeRoom bool) []wo
 	slices.SortFunc(c.older, func(a, b worker) int {
 		byNode := compare.TrueFirst(a.node != nodes.Usable, b.node != nodes.Usable)
 		if makeRoom {
-			byNode = -byNode
+			byNode = compare.TrueFirst(s.makesRoom(a), s.makesRoom(b))
 		}
 		return cmp.Or(compare.TrueFirst(a.neverStarted(), b.neverStarted()), cmp.Compare(a.class, b.class),
 			byNode, s.recycledBefore(a, b), s.idleFirst(a, b), leavesBefore(a, b))
@@ -172,17 +172,17 @@ func (s *state) chooseOlder(c *census, least, mayFinish int, makeRoom bool) []wo
 
 // canRetire reports whether workers that may have jobs can be retired now.
 func (s *state) canRetire() bool {
-	return s.mute() || s.answers()
+	return s.mute() || s.producerAnswers()
 }
 
-// answers reports whether the producer says which workers have jobs.
-func (s *state) answers() bool { return s.report.Pods != nil && !s.report.Silent }
+// producerAnswers reports whether the producer says which workers have jobs.
+func (s *state) producerAnswers() bool { return s.report.Pods != nil && !s.report.Silent }
 
 // replaces reports whether another worker is to take the place of this one.
-func (s *state) replaces(w worker) bool { return s.renews(w) || s.moves(w) }
+func (s *state) replaces(w worker) bool { return s.outdatedOrSpent(w) || s.leavesCordonedNode(w) }
 
-// renews reports whether a worker is replaced for its template or by spec.recycle.
-func (s *state) renews(w worker) bool {
+// outdatedOrSpent reports whether a worker is replaced for its template or by spec.recycle.
+func (s *state) outdatedOrSpent(w worker) bool {
 	return w.outdated && !s.pool.Spec.Paused || s.spent(w)
 }
 
@@ -200,14 +200,14 @@ type limits struct {
 	makeRoom           bool // one worker makes room for a new one
 }
 
-func (s *state) limits(desired int, makeRoom bool) limits {
+func (s *state) limits(desired int, makeRoom, onlyCordons bool) limits {
 	u := &s.pool.Spec.Strategy.RollingUpdate
 	l := limits{surge: share(ptr.Deref(u.MaxSurge, intstr.FromString("25%")), desired, true), makeRoom: makeRoom}
 	if u.MaxUnavailable != nil {
 		l.unavailable = share(*u.MaxUnavailable, desired, false)
 		l.makeRoom = makeRoom && share(*u.MaxUnavailable, 100, true) > 0
 	}
-	if l.makeRoom || l.surge == 0 { // else the rollout would stop for ever
+	if l.makeRoom || l.surge == 0 && !onlyCordons { // else a rollout would stop for ever. A cordon can wait
 		l.unavailable = max(l.unavailable, 1)
 	}
 	return l

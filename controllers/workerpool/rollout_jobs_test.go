@@ -1,6 +1,7 @@
 package workerpool
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 	"time"
@@ -32,6 +33,7 @@ type jobPlay struct {
 type jobWorker struct {
 	slot        int
 	older       bool
+	node        string    // a key of testNodes
 	made, until time.Time // until when it has a job
 	idle        time.Time // since when it has none
 	leaves      bool
@@ -54,6 +56,7 @@ func (p *jobPlay) state() state {
 		if w.older {
 			isOutdated(pod)
 		}
+		pod.Spec.NodeName = cmp.Or(w.node, pod.Spec.NodeName)
 		list = append(list, pod)
 		if report.Pods[pod.UID] = elastic.Idle; w.busy(p.now) {
 			report.Pods[pod.UID] = elastic.Busy

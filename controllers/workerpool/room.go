@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
+	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/scaling"
 )
@@ -33,7 +34,7 @@ func (s *state) full(c *census) bool {
 	if slices.ContainsFunc(s.workers, func(w worker) bool { return w.class == terminating && !podstate.NodeLost(w.pod) }) {
 		return false
 	}
-	waits := s.refusal != nil && s.refusal.backoff.failures > 0 && quotaUsedUp(s.refusal.message)
+	waits := s.waitsForQuota()
 	for _, w := range c.coming {
 		if s.available(w) {
 			continue
@@ -44,6 +45,16 @@ func (s *state) full(c *census) bool {
 		waits = true
 	}
 	return waits
+}
+
+func (s *state) waitsForQuota() bool {
+	return s.refusal != nil && s.refusal.backoff.failures > 0 && quotaUsedUp(s.refusal.message)
+}
+
+// makesRoom reports whether a new pod can use what a worker holds. It cannot use a cordoned node. A pod that waits for a
+// volume has a node already. A pod that a quota refuses may find none, and a cordon alone is not worth that risk.
+func (s *state) makesRoom(w worker) bool {
+	return w.node != nodes.Cordoned || strings.Contains(s.setup.Text, volumeInUse) || s.outdatedOrSpent(w) && s.waitsForQuota()
 }
 
 // baseline returns status.rolloutBaseline. Room is made only down to one worker below it.

@@ -72,8 +72,13 @@ func (s *state) whyDeleted(w worker) string {
 func (p *plan) deleteSurplus(s state, workers []worker, desired int) []worker {
 	unconfirmed, extra, present := s.unconfirmed(), s.rollOut(workers, desired).extra, 0
 	var order []worker
+	spared := 0
 	for _, w := range workers {
 		if !w.present() || s.order.Leaving[w.pod.UID] || extra[w.pod.UID] {
+			continue
+		}
+		if spared < desired && s.mayHaveReplacement(w) {
+			spared++
 			continue
 		}
 		present++

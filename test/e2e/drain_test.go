@@ -80,7 +80,8 @@ func TestDrainWaitsForALongJob(t *testing.T) {
 	w.ranOnce("long", "next")
 }
 
-// S27, S28: a node loses its power, and its pod is deleted by force. Nothing refuses a connection there.
+// S27, S28: a node loses its power, and its pod is deleted by force. Nothing refuses a connection there. The lease would
+// free the job too, so this measures the report. TestSilentWorkerOfAnEndedPodLosesItsJob proves it.
 func TestDeletedPodOfACrashedNodeFreesItsJob(t *testing.T) {
 	needOperator(t)
 	w := newWorld(t, "pod-watch")

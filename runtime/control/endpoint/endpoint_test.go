@@ -397,7 +397,7 @@ func TestSilentWorkerOfAnEndedPodLosesItsJob(t *testing.T) {
 	p.told("the job runs", func(s *control.Snapshot) bool { return s.Running.Is(1) })
 	require.NoError(t, process.Signal(syscall.SIGSTOP))
 
-	await.True(t, "no worker in the pod", func() bool { // a heartbeat on its way may cancel a report
+	await.True(t, "no worker in the pod", func() bool { // a heartbeat on its way outweighs a probe
 		n, err := p.client.WorkerGone(t.Context(), "uid-h", "")
 		return err == nil && n == 0
 	})

@@ -47,7 +47,7 @@ type binding struct {
 	occupied  bool          // runs a job of another binding
 	suspended bool          // a send failed and the worker has not answered since
 	draining  bool
-	podEnded  bool // its pod was reported to have ended, and it has not spoken since
+	podEnded  bool // its pod was reported to have ended
 	doubted   bool // there was news of its end, and it has not spoken since
 	probing   bool
 	news      bool // came while it was being probed: the answer may be older
@@ -63,7 +63,7 @@ type recall struct {
 
 // hear notes a sign of life.
 func (b *binding) hear(at time.Duration) {
-	b.heard, b.suspended, b.doubted, b.news, b.podEnded = at, false, false, false, false
+	b.heard, b.suspended, b.doubted, b.news = at, false, false, false
 }
 
 // takes reports whether the worker may be given jobs, if it asks for any.

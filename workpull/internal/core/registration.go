@@ -207,7 +207,7 @@ func (p *Producer) Probed(now time.Duration, id uint64, result ProbeResult) {
 	next, contested := p.successors[id]
 	delete(p.successors, id)
 	why := ReasonGone
-	if result == Unknown && b.podEnded {
+	if result == Unknown && b.podEnded && b.doubted {
 		result, why = Gone, ReasonPodEnded
 	}
 	if result != Gone {
