@@ -90,6 +90,22 @@ func TestUncordonKeepsTheBusyWorker(t *testing.T) {
 	retired(t, producer, pods["pool-1"])
 }
 
+// kubectl drain repeats an eviction by the name of the pod.
+func TestNameOfAMovedWorkerIsNotUsedAgainDuringTheCordon(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	o, _ := operator(t, ns)
+	node := ownNode(t, ns)
+	pool, producer, old := heldOn(t, ns, node, 0)
+	cordon(t, node, true)
+	start(t, producer, waitForPods(t, ns, "pool", "pool-0", "pool-1"), "pool-1", 0)
+	waitForPods(t, ns, "pool", "pool-0!", "pool-1")
+	end(t, old["pool-0"])
+	quiet(t, o)
+	scale(t, pool, 2)
+	waitForPods(t, ns, "pool", "pool-1", "pool-2")
+}
+
 func TestSpotNoticeRetiresAllWorkersAtOnce(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)

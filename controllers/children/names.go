@@ -24,7 +24,7 @@ func LeaseName(producer string) string { return ProducerName(producer) }
 func ClaimName(producer string) string { return queueVolume + "-" + ProducerName(producer) + "-0" }
 
 // WorkerAccountName is the name of the ServiceAccount, Role and RoleBinding of
-// a pool of members.
+// a pool of members, and of a pool's PodDisruptionBudget.
 func WorkerAccountName(pool string) string { return pool + "-worker" }
 
 // PodName is the name of the pool's pod in a slot.

@@ -1,6 +1,7 @@
 package workerpool
 
 import (
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -46,8 +47,25 @@ func (s *state) onlyCordons(workers []worker) bool {
 // silent. The two are no surplus then. A producer that has never answered had no worker replaced, unless the operator
 // has restarted. Only Never is strict enough to delay a scale-down for that case.
 func (s *state) mayHaveReplacement(w worker) bool {
-	return w.node != nodes.Usable && w.serving() && s.asks && s.silence() < scaling.KeptWhileSilent &&
+	return (w.node != nodes.Usable || s.memory.toldToLeave[w.pod.UID]) && w.serving() && s.asks && s.silence() < scaling.KeptWhileSilent &&
 		(s.report.Pods != nil || s.pool.Spec.EvictionSafe() == v1alpha1.EvictionSafeNever)
+}
+
+// vacated maps the slots of pods that left a cordoned or ending node to those pods. No new pod gets such a slot while
+// the node stays so: kubectl drain and kubectl wait go by name, and would take the new pod for the old one.
+type vacated map[int]*corev1.Pod
+
+// advance returns the vacated slots for a state.
+func (v vacated) advance(s *state) vacated {
+	next := vacated{}
+	maps.Copy(next, v)
+	for _, w := range s.workers {
+		if w.node == nodes.Cordoned || w.node == nodes.Ending {
+			next[w.slot] = &corev1.Pod{Spec: corev1.PodSpec{NodeName: w.pod.Spec.NodeName, Tolerations: w.pod.Spec.Tolerations}}
+		}
+	}
+	maps.DeleteFunc(next, func(_ int, pod *corev1.Pod) bool { return s.nodeOf(pod) == nodes.Usable })
+	return next
 }
 
 // whyMoving names the workers that are to leave their nodes, or is "".

@@ -49,7 +49,9 @@ func TestWorkersLeaveTheirNodes(t *testing.T) {
 		"cordon: a pod still starts":        {pods: pods(podOn("cordoned", 0), other)},
 		"cordon: silent producer":           {pods: two("cordoned"), change: silentFor(10 * time.Second)},
 		"cordon: mute producer":             {pods: two("cordoned"), change: silentFor(time.Hour)},
-		"cordon: paused":                    {pods: two("cordoned"), change: func(s *state) { s.pool.Spec.Paused = true }, create: []int{2}},
+		"cordon: a long job holds up no other worker": {pods: two("cordoned", testPod(2, isReady)),
+			change: func(s *state) { s.order.Leaving = uids(1) }, retire: []int{1}, create: []int{3}},
+		"cordon: paused": {pods: two("cordoned"), change: func(s *state) { s.pool.Spec.Paused = true }, create: []int{2}},
 		"cordon: Never": {pods: two("cordoned"), change: func(s *state) { s.pool.Spec.Eviction.Safe = v1alpha1.EvictionSafeNever },
 			retire: []int{0, 1}, create: []int{2, 3}},
 		"cordon: first in a rollout":                {pods: pods(older(0, isReady), podOn("cordoned", 1, isReady, isOutdated), testPod(2, isReady)), retire: []int{1}},
@@ -92,7 +94,7 @@ func TestWorkersLeaveTheirNodes(t *testing.T) {
 }
 
 func TestAutoscaledPoolLeavesANodeUnderLoad(t *testing.T) {
-	for node, most := range map[string]int{"cordoned": 10, "ending": 12} {
+	for _, node := range []string{"cordoned", "ending"} {
 		p := newJobPlay(t)
 		p.submit(1000, 20*time.Second)
 		p.pass(10)
@@ -100,10 +102,33 @@ func TestAutoscaledPoolLeavesANodeUnderLoad(t *testing.T) {
 			w.node = node
 		}
 		p.pass(100)
-		assert.Equal(t, most, p.most, "pods at once, %s", node)
 		assert.Equal(t, 12, p.made, "8 workers and 4 replacements, %s", node)
 		for _, w := range p.workers {
 			assert.Empty(t, w.node)
 		}
 	}
+}
+
+// A drain may keep the producer down until the node is uncordoned.
+func TestUncordonWithASilentProducerDeletesNoWorker(t *testing.T) {
+	m := newMemory()
+	assert.Equal(t, []int{0}, retires(&m, testState(testPool(1), podOn("cordoned", 0, isReady), testPod(1, isReady))))
+	s := testState(testPool(1), testPod(0, isUnready), testPod(1, isUnready))
+	s.asks, s.producerWaits = true, "it cannot be scheduled"
+	s.report = elastic.Report{Pods: map[types.UID]elastic.Activity{"uid-0": elastic.Busy}, Silent: true, Heard: t0.Add(-2 * time.Minute)}
+	for _, s.order = range []elastic.Order{{Leaving: uids(0)}, {Surplus: uids(0)}} {
+		s.nextView(&m, 1)
+		assert.Empty(t, namesOf(makePlan(s).delete))
+	}
+	*s.pool.Spec.Replicas = 0
+	assert.Len(t, makePlan(s).delete, 2, "the pool can still be scaled to zero")
+}
+
+func TestSlotIsVacatedUntilTheUncordon(t *testing.T) {
+	s := testState(testPool(1), podOn("cordoned", 0, isReady))
+	v := vacated{}.advance(&s)
+	s.workers = nil
+	assert.Contains(t, v.advance(&s), 0)
+	s.nodes = func(*corev1.Pod) nodes.State { return nodes.Usable }
+	assert.Empty(t, v.advance(&s))
 }

@@ -47,6 +47,7 @@ type ledger struct {
 
 	progress progress
 	marking  marking
+	vacated  vacated
 
 	statusWritten time.Time
 	announced     *int32 // the number of workers that the last event named

@@ -41,7 +41,7 @@ func (m *memory) remember(s *state, view []scaling.Worker, desired int) {
 		case s.order.Leaving[uid]:
 		case w.Leaving:
 			m.toldToLeave[uid] = true
-		default:
+		case !s.order.Surplus[uid]: // else the producer has yet to release it
 			delete(m.toldToLeave, uid)
 		}
 		if w.Extra {

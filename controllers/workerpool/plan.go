@@ -158,7 +158,7 @@ func (p *plan) scaleUp(s state, missing int) {
 		taken[w.slot] = true
 	}
 	for slot := 0; len(p.create) < min(missing, createBatch); slot++ {
-		if !taken[slot] && !s.blocked[slot] {
+		if !taken[slot] && !s.blocked[slot] && s.vacated[slot] == nil {
 			p.create = append(p.create, slot)
 		}
 	}

@@ -85,7 +85,7 @@ type census struct {
 	starting  int      // new, and not available yet
 	staying   int      // older and new ones
 	available int      // of these
-	finishing int      // get no more jobs, because they are replaced
+	finishing int      // get no more jobs, and count towards maxSurge
 }
 
 // census counts the workers. It adds to leave those that leave already.
@@ -102,7 +102,9 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 			continue
 		case replaced && s.order.Leaving[uid]:
 			leave[uid] = true
-			c.finishing++
+			if s.outdatedOrSpent(w) { // for a cordon, the other workers on the node must not wait for its job
+				c.finishing++
+			}
 			continue
 		case s.order.Leaving[uid] && !s.memory.toldToLeave[uid]: // a person retired it
 			continue

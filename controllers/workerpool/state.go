@@ -74,6 +74,7 @@ type state struct {
 
 	closing bool // the namespace terminates
 	blocked map[int]bool
+	vacated vacated
 	replace backoff
 	refusal *refusal
 }
@@ -107,6 +108,8 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	if err := r.observePods(ctx, &s, book); err != nil {
 		return s, err
 	}
+	s.vacated = book.vacated.advance(&s)
+	book.vacated = s.vacated
 	r.readOrder(&s, book)
 	return s, r.observeChildren(ctx, &s)
 }
