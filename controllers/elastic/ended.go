@@ -28,8 +28,8 @@ func (r *Reconciler) noteEnd(pod client.Object) {
 	}
 }
 
-// reportEnds tells the producer of these pods, so that their jobs need not wait for the lease. After a failure it tries
-// again, as long as the producer lists them.
+// reportEnds tells the producer of ended pods, so that their jobs need not wait for the lease. After a failure it tries
+// again, as long as the producer lists their workers.
 func (l *link) reportEnds(ctx context.Context) {
 	l.mu.Lock()
 	l.ended = slices.DeleteFunc(l.ended, func(uid types.UID) bool { return l.holdings[uid] == nil })

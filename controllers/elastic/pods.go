@@ -4,6 +4,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/podstate"
 )
 
 // workersByPool returns the workers' pods by the name of their pool.
@@ -23,16 +24,12 @@ func activePod(pods []corev1.Pod) *corev1.Pod {
 	var active *corev1.Pod
 	for i := range pods {
 		pod := &pods[i]
-		if pod.Labels[v1alpha1.LabelRole] == v1alpha1.RoleActive && pod.Status.PodIP != "" && !ended(pod) &&
+		if pod.Labels[v1alpha1.LabelRole] == v1alpha1.RoleActive && pod.Status.PodIP != "" && !podstate.Ended(pod) &&
 			(active == nil || succeeds(pod, active)) {
 			active = pod
 		}
 	}
 	return active
-}
-
-func ended(pod *corev1.Pod) bool {
-	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 }
 
 func succeeds(pod, other *corev1.Pod) bool {

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/podstate"
 )
 
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch
@@ -76,7 +77,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 			UpdateFunc: func(_ context.Context, e event.UpdateEvent, q queue) {
 				if e.ObjectNew.GetLabels()[v1alpha1.LabelPool] == "" { // of a worker, the producer says what changed
 					enqueue(e.ObjectNew, q)
-				} else if pod, ok := e.ObjectNew.(*corev1.Pod); ok && ended(pod) {
+				} else if pod, ok := e.ObjectNew.(*corev1.Pod); ok && podstate.Ended(pod) {
 					r.noteEnd(pod)
 					enqueue(pod, q)
 				}

@@ -38,10 +38,15 @@ func NodeLost(pod *corev1.Pod) bool {
 		containers != nil && containers.Status == corev1.ConditionTrue && openGate(pod) == ""
 }
 
+// Ended reports whether the pod has failed or succeeded.
+func Ended(pod *corev1.Pod) bool {
+	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
+}
+
 // Disrupted reports whether Kubernetes is about to end the pod, or has ended it with the shutdown of its node. A pod
 // that failed in another way does not count: it may have been evicted for its own use of memory or disk.
 func Disrupted(pod *corev1.Pod) bool {
-	if pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
+	if Ended(pod) {
 		return pod.Status.Reason == "Terminated"
 	}
 	c := Condition(pod, corev1.DisruptionTarget)

@@ -1,7 +1,6 @@
 package workerpool
 
 import (
-	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -9,7 +8,6 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/controllers/scaling"
 )
 
 // nodeOf returns the state of a pod's node, as far as the pool acts on it.
@@ -25,8 +23,8 @@ func (s *state) nodeOf(pod *corev1.Pod) nodes.State {
 	return node
 }
 
-// leavesCordonedNode reports whether a worker on a cordoned node is replaced as in a rollout. It takes jobs until its replacement is
-// available, so a cordon takes no capacity from the pool. Workers of a mute producer stay: they could have jobs.
+// leavesCordonedNode reports whether a worker on a cordoned node is replaced as in a rollout. It takes jobs until
+// its replacement is available. Workers of a mute producer stay: they could have jobs.
 func (s *state) leavesCordonedNode(w worker) bool {
 	return w.node == nodes.Cordoned && (s.order.Leaving[w.pod.UID] || w.serving() && !s.mute())
 }
@@ -41,31 +39,6 @@ func (s *state) leavesEndingNode(w worker) bool {
 func (s *state) onlyCordons(workers []worker) bool {
 	return slices.ContainsFunc(workers, s.leavesCordonedNode) &&
 		!slices.ContainsFunc(workers, func(w worker) bool { return w.present() && s.outdatedOrSpent(w) })
-}
-
-// mayHaveReplacement reports whether a pod may have been created in place of this worker before the producer fell
-// silent. The two are no surplus then. A producer that has never answered had no worker replaced, unless the operator
-// has restarted. Only Never is strict enough to delay a scale-down for that case.
-func (s *state) mayHaveReplacement(w worker) bool {
-	return (w.node != nodes.Usable || s.memory.toldToLeave[w.pod.UID]) && w.serving() && s.asks && s.silence() < scaling.KeptWhileSilent &&
-		(s.report.Pods != nil || s.pool.Spec.EvictionSafe() == v1alpha1.EvictionSafeNever)
-}
-
-// vacated maps the slots of pods that left a cordoned or ending node to those pods. No new pod gets such a slot while
-// the node stays so: kubectl drain and kubectl wait go by name, and would take the new pod for the old one.
-type vacated map[int]*corev1.Pod
-
-// advance returns the vacated slots for a state.
-func (v vacated) advance(s *state) vacated {
-	next := vacated{}
-	maps.Copy(next, v)
-	for _, w := range s.workers {
-		if w.node == nodes.Cordoned || w.node == nodes.Ending {
-			next[w.slot] = &corev1.Pod{Spec: corev1.PodSpec{NodeName: w.pod.Spec.NodeName, Tolerations: w.pod.Spec.Tolerations}}
-		}
-	}
-	maps.DeleteFunc(next, func(_ int, pod *corev1.Pod) bool { return s.nodeOf(pod) == nodes.Usable })
-	return next
 }
 
 // whyMoving names the workers that are to leave their nodes, or is "".

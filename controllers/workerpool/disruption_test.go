@@ -64,6 +64,9 @@ func TestWorkersLeaveTheirNodes(t *testing.T) {
 		"cordon: the producer falls silent": {pods: two("cordoned", testPod(2, isReady)), change: silentFor(2 * time.Minute)},
 		"cordon: scale-down with a producer of the first release": {pods: two("cordoned", testPod(2, isReady)), delete: []string{"pool-1"},
 			change: func(s *state) { s.report = elastic.Report{Silent: true, Heard: t0.Add(-2 * time.Minute)} }},
+		"cordon: Never, and a new operator gets no answer": {pods: two("cordoned", testPod(2, isReady)), change: func(s *state) {
+			s.pool.Spec.Eviction.Safe, s.report = v1alpha1.EvictionSafeNever, elastic.Report{Silent: true, Heard: t0.Add(-2 * time.Minute)}
+		}},
 
 		"ending: all leave at once":       {pods: two("ending"), retire: []int{0, 1}, create: []int{2, 3}},
 		"ending: a pod has not started":   {pods: pods(podOn("ending", 0), other), retire: []int{0}, delete: []string{"pool-0"}, create: []int{2}},

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -96,7 +95,7 @@ func (r *Reconciler) markPods(ctx context.Context, s state, p plan, book *ledger
 		err := r.Client.Patch(ctx, pod, client.MergeFromWithOptions(m.pod, client.MergeFromWithOptimisticLock{}))
 		if ignoreGone(err) != nil {
 			out.markErr, book.marking.retryAt = err, s.now.Add(markAgainAfter)
-			if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) {
+			if podRefused(err) {
 				continue // a policy may refuse only this pod
 			}
 			return

@@ -52,3 +52,14 @@ func TestFailedAnnotationIsTriedAgainWithoutAnEvent(t *testing.T) {
 	book := &ledger{verified: true, marking: marking{retryAt: t0.Add(markAgainAfter)}}
 	require.Equal(t, markAgainAfter, next(testState(testPool(0)), plan{}, outcome{}, book, 0))
 }
+
+func TestOneVersionOfAPodIsPatchedOnce(t *testing.T) {
+	pod := testPod(0, isReady)
+	pod.Annotations, pod.ResourceVersion = nil, "1"
+	s := testState(testPool(1), pod)
+	s.marking = marking{patched: map[types.UID]string{pod.UID: "1"}}.advance(&s)
+	require.Empty(t, makePlan(s).mark, "the cache lags, or a policy has undone the patch")
+	pod.ResourceVersion = "2"
+	s.marking = s.marking.advance(&s)
+	require.Len(t, makePlan(s).mark, 1)
+}

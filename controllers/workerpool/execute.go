@@ -34,7 +34,7 @@ type outcome struct {
 }
 
 // execute writes the plan to the API server and notes every pod write in the
-// ledger. It is the only place that writes, except for the status.
+// ledger. All writes but that of the status start here.
 func (r *Reconciler) execute(ctx context.Context, s state, p plan, book *ledger) (outcome, error) {
 	out := outcome{refusal: book.refusal}
 	for _, child := range s.children {
@@ -195,7 +195,7 @@ func (r *Reconciler) createPods(ctx context.Context, s state, p plan, book *ledg
 			if err := r.nameTaken(ctx, s.pool, slot, name, book, out); err != nil {
 				return err
 			}
-		case apierrors.IsForbidden(err), apierrors.IsInvalid(err), apierrors.IsBadRequest(err):
+		case podRefused(err):
 			out.refusal = refusedCreate(err, book.refusal, s.now)
 			return nil
 		default:
@@ -241,6 +241,11 @@ func refusedCreate(err error, before *refusal, now time.Time) *refusal {
 		b = before.backoff
 	}
 	return &refusal{reason: reason, message: err.Error(), backoff: b.fail(now, refusalBackoffFirst, refusalBackoffCap)}
+}
+
+// podRefused reports whether validation, a quota or a policy refused the write of a pod.
+func podRefused(err error) bool {
+	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
 }
 
 func namespaceTerminates(err error) bool {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/internal/compare"
 	"github.com/workpull/operator/controllers/nodes"
@@ -99,6 +100,18 @@ func (p *plan) deleteSurplus(s state, workers []worker, desired int) []worker {
 		p.delete = append(p.delete, departure{w, why})
 	}
 	return without(workers, order)
+}
+
+// mayHaveReplacement reports whether a pod may have been created in place of this worker before the producer fell
+// silent. The pool then has one pod more than desired, and that is no reason to delete a worker.
+func (s *state) mayHaveReplacement(w worker) bool {
+	wasToLeave := w.node != nodes.Usable || s.memory.toldToLeave[w.pod.UID]
+	if !wasToLeave || !w.serving() || !s.asks || s.silence() >= scaling.KeptWhileSilent {
+		return false
+	}
+	// Workers are replaced only after an answer of the producer. With Never, assume that an earlier operator got one.
+	hasAnswered := s.report.Pods != nil
+	return hasAnswered || s.pool.Spec.EvictionSafe() == v1alpha1.EvictionSafeNever
 }
 
 // idleFirst orders workers by what the producer said last: those without a job, those that may have one,

@@ -99,7 +99,7 @@ func classify(w *worker, now time.Time) class {
 	switch {
 	case pod.DeletionTimestamp != nil:
 		return terminating
-	case pod.Status.Phase == corev1.PodFailed, pod.Status.Phase == corev1.PodSucceeded:
+	case podstate.Ended(pod):
 		return finished
 	case podstate.NodeLost(pod), w.node == nodes.Unreachable && !podstate.Ready(pod):
 		return lost
