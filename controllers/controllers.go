@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/prometheus/client_golang/prometheus"
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -21,6 +22,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/metrics"
 	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/producer"
 	"github.com/workpull/operator/controllers/workerpool"
@@ -85,6 +87,8 @@ type Options struct {
 	ImagePullSecrets []string
 	// IgnoreNodes is for an operator that may not read nodes. Workers then stay on cordoned nodes until they are evicted.
 	IgnoreNodes bool
+	// Metrics gets the metrics of Producers, WorkerPools and scaling decisions. It may be nil.
+	Metrics prometheus.Registerer
 }
 
 // Setup registers all reconcilers with a manager.
@@ -100,22 +104,28 @@ func SetupWithOptions(mgr ctrl.Manager, options Options) error {
 // setup takes the clock of the reconcilers' backoffs, so that tests do not wait
 // for them.
 func setup(mgr ctrl.Manager, options Options, now clock.PassiveClock) error {
+	listener := &elastic.Reconciler{Client: mgr.GetClient(), Clock: now}
+	if err := listener.SetupWithManager(mgr); err != nil {
+		return err
+	}
+	collector := metrics.NewCollector(listener, mgr.Elected())
+	if options.Metrics != nil {
+		if err := options.Metrics.Register(collector); err != nil {
+			return fmt.Errorf("register the metrics: %w", err)
+		}
+	}
 	producers := &producer.Reconciler{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(),
 		Recorder: mgr.GetEventRecorder(eventSource), Clock: now,
-		Image: options.Image, ImagePullSecrets: options.ImagePullSecrets,
+		Image: options.Image, ImagePullSecrets: options.ImagePullSecrets, Metrics: collector,
 	}
 	if err := producers.SetupWithManager(mgr); err != nil {
-		return err
-	}
-	listener := &elastic.Reconciler{Client: mgr.GetClient(), Clock: now}
-	if err := listener.SetupWithManager(mgr); err != nil {
 		return err
 	}
 	pools := &workerpool.Reconciler{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(),
 		Recorder: mgr.GetEventRecorder(eventSource), Clock: now,
-		ImagePullSecrets: options.ImagePullSecrets, Producers: listener,
+		ImagePullSecrets: options.ImagePullSecrets, Producers: listener, Metrics: collector,
 	}
 	if !options.IgnoreNodes {
 		var err error

@@ -11,6 +11,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/workpull/operator/controllers"
@@ -67,7 +68,7 @@ func run(args []string, output io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("make the manager: %w", err)
 	}
-	options := controllers.Options{Image: s.image, ImagePullSecrets: s.pullSecrets, IgnoreNodes: len(s.namespaces) > 0}
+	options := controllers.Options{Image: s.image, ImagePullSecrets: s.pullSecrets, IgnoreNodes: len(s.namespaces) > 0, Metrics: metrics.Registry}
 	if err := controllers.SetupWithOptions(mgr, options); err != nil {
 		return err
 	}

@@ -57,6 +57,9 @@ func (p *Pool) needsDecision() bool {
 type Order struct {
 	// Decision has the number of workers. Its time is absent.
 	Decision v1alpha1.ScalingDecision
+	// Numbers are the numbers behind the decision. They are Stale if the producer does not answer.
+	Numbers scaling.Numbers
+	Stale   bool
 	// Delete has the pods to delete. They get no more jobs, and have none.
 	Delete map[types.UID]bool
 	// Leaving has the pods that get no more jobs and finish those that they have, whatever the

@@ -138,7 +138,7 @@ func (s *scaler) decide(ctx context.Context, pools map[string]seen, gone bool, n
 	decisions, s.history = scaling.Decide(state, surveyed, now)
 	for i, name := range names {
 		if order, lasts := orders[name]; lasts {
-			order.Decision = shown(&decisions[i])
+			order.Decision, order.Numbers, order.Stale = shown(&decisions[i]), decisions[i].Numbers, state.Stale
 			orders[name] = order
 			look.leave(&decisions[i])
 		}

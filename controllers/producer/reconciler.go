@@ -21,6 +21,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/metrics"
 	"github.com/workpull/operator/controllers/podevents"
 	"github.com/workpull/operator/controllers/untyped"
 )
@@ -42,6 +43,8 @@ type Reconciler struct {
 	Image children.StockImage
 	// ImagePullSecrets are names of Secrets that producers pull their images with.
 	ImagePullSecrets []string
+	// Metrics exports the conditions of the Producers. It may be nil.
+	Metrics *metrics.Collector
 
 	notes    podevents.Notes // about pods
 	refusals podevents.Notes // about StatefulSets
@@ -62,11 +65,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	unreadable, err := untyped.Get(ctx, from, req.NamespacedName, v1alpha1.ProducerKind, &producer)
 	if apierrors.IsNotFound(err) {
 		r.forget(req.NamespacedName)
+		r.Metrics.ForgetProducer(req.NamespacedName)
 	}
 	if err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	if producer.DeletionTimestamp != nil {
+		r.Metrics.ForgetProducer(req.NamespacedName)
 		return ctrl.Result{}, nil // the garbage collector deletes the children
 	}
 	s, err := r.observe(ctx, &producer, unreadable)
@@ -78,6 +83,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	out, executeErr := r.execute(ctx, s.producer, makePlan(s))
 	status := makeStatus(s, out)
+	r.Metrics.RecordProducer(req.NamespacedName, status.Conditions)
 	if executeErr != nil { // the present spec is not carried out yet (carriedOut)
 		status.ObservedGeneration = s.producer.Status.ObservedGeneration
 	}

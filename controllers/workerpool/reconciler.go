@@ -17,6 +17,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/metrics"
 	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/podevents"
 	"github.com/workpull/operator/controllers/untyped"
@@ -47,6 +48,8 @@ type Reconciler struct {
 	Producers *elastic.Reconciler
 	// Nodes says which nodes workers are to leave. Without it, workers stay until they are evicted.
 	Nodes *nodes.Watch
+	// Metrics exports the state of the pools. It may be nil.
+	Metrics *metrics.Collector
 
 	// objects reads Producers and WorkerPools without a type.
 	objects client.Reader
@@ -63,6 +66,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		r.books.close(req.NamespacedName)
 		r.notes.Forget(req.NamespacedName)
 		r.answers.Forget(req.NamespacedName)
+		r.Metrics.ForgetPool(req.NamespacedName)
 		if r.Producers != nil {
 			r.Producers.Forget(req.NamespacedName)
 		}
@@ -72,6 +76,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 	if pool.DeletionTimestamp != nil {
+		r.Metrics.ForgetPool(req.NamespacedName)
 		if r.Producers != nil {
 			r.Producers.End(req.NamespacedName)
 		}
@@ -93,6 +98,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	p := makePlan(s)
 	out, executeErr := r.execute(ctx, s, p, book)
 	status := makeStatus(s, out)
+	r.recordMetrics(&pool, &status, out)
 	wait, err := r.writeStatus(ctx, s, status, book)
 	if err != nil || executeErr != nil {
 		return ctrl.Result{}, errors.Join(executeErr, err)

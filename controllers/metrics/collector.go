@@ -1,0 +1,127 @@
+// Package metrics exports the state of Producers and WorkerPools, and the numbers behind each scaling
+// decision, to Prometheus. An unknown number has no series. Only the leader reconciles, so other replicas
+// of the operator have no series of objects.
+package metrics
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/prometheus/client_golang/prometheus"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/elastic"
+)
+
+// Decisions is the part of elastic.Reconciler that is read at each scrape. Its numbers change more often
+// than pools are reconciled.
+type Decisions interface {
+	Order(pool types.NamespacedName, uid types.UID) (elastic.Order, bool)
+	Report(producer types.NamespacedName) elastic.Report
+}
+
+// Collector keeps what the reconcilers computed last. A nil Collector records nothing.
+type Collector struct {
+	decisions Decisions
+	elected   <-chan struct{}
+
+	mu        sync.Mutex
+	pools     map[types.NamespacedName]pool
+	producers map[types.NamespacedName][]metav1.Condition
+}
+
+// NewCollector returns a Collector that knows no object yet. The channel closes when this operator
+// becomes the leader.
+func NewCollector(decisions Decisions, elected <-chan struct{}) *Collector {
+	return &Collector{
+		decisions: decisions, elected: elected,
+		pools: map[types.NamespacedName]pool{}, producers: map[types.NamespacedName][]metav1.Condition{},
+	}
+}
+
+// RecordPool takes the result of a reconcile: the status, the number of pods created, and the reason for each
+// pod deleted.
+func (c *Collector) RecordPool(object *v1alpha1.WorkerPool, status *v1alpha1.WorkerPoolStatus, created int, deleted []Reason) {
+	if c == nil {
+		return
+	}
+	key := client.ObjectKeyFromObject(object)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	p := c.pools[key]
+	if p.uid != object.UID {
+		p = pool{uid: object.UID}
+	}
+	p.producer, p.autoscaled, p.status = object.Spec.ProducerRef.Name, object.Spec.Autoscaling != nil, status.DeepCopy()
+	p.created += created
+	for _, why := range deleted {
+		p.deleted[why]++
+	}
+	c.pools[key] = p
+}
+
+// ForgetPool ends the series of a WorkerPool.
+func (c *Collector) ForgetPool(key types.NamespacedName) {
+	if c == nil {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.pools, key)
+}
+
+// RecordProducer takes the conditions of a Producer.
+func (c *Collector) RecordProducer(key types.NamespacedName, conditions []metav1.Condition) {
+	if c == nil {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.producers[key] = slices.Clone(conditions)
+}
+
+// ForgetProducer ends the series of a Producer.
+func (c *Collector) ForgetProducer(key types.NamespacedName) {
+	if c == nil {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.producers, key)
+}
+
+// Describe implements prometheus.Collector. It sends nothing, which makes this an unchecked collector: each
+// metric is declared where it is collected.
+func (c *Collector) Describe(chan<- *prometheus.Desc) {}
+
+// Collect implements prometheus.Collector.
+func (c *Collector) Collect(to chan<- prometheus.Metric) {
+	series{to: to}.flag("workpull_operator_leader", c.leads(), "1 on the operator that reconciles, 0 on a standby.")
+	c.mu.Lock()
+	pools, producers := maps.Clone(c.pools), maps.Clone(c.producers)
+	c.mu.Unlock()
+	for key, conditions := range producers {
+		s := series{to, prometheus.Labels{"namespace": key.Namespace, "producer": key.Name}}
+		s.conditions("workpull_producer_condition", conditions)
+	}
+	for key, p := range pools {
+		s := series{to, prometheus.Labels{"namespace": key.Namespace, "producer": p.producer, "pool": key.Name}}
+		s.pool(&p, c.decisions.Report(types.NamespacedName{Namespace: key.Namespace, Name: p.producer}))
+		if order, decided := c.decisions.Order(key, p.uid); decided && p.autoscaled {
+			s.decision(&order)
+		}
+	}
+}
+
+func (c *Collector) leads() bool {
+	select {
+	case <-c.elected:
+		return true
+	default:
+		return false
+	}
+}

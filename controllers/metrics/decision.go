@@ -1,0 +1,49 @@
+package metrics
+
+import (
+	"cmp"
+
+	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/scaling"
+)
+
+// decision sends the numbers behind the last decision for a pool with autoscaling.
+func (s series) decision(order *elastic.Order) {
+	n := &order.Numbers
+	s.with("limit", cmp.Or(order.Decision.LimitedBy, "None")).flag("workpull_decision_limited_by", true,
+		"Always 1. The label names the limit that set the number of workers.")
+	gauge(s, "workpull_decision_min_workers", n.Min, "The lower bound that applies now, with schedules.")
+	gauge(s, "workpull_decision_max_workers", n.Max, "The upper bound that applies now, with schedules.")
+	if !order.Stale {
+		s.demand(n)
+		s.capacity(n)
+	}
+}
+
+// demand sends the numbers about the jobs.
+func (s series) demand(n *scaling.Numbers) {
+	for state, jobs := range map[string]*int64{"waiting": n.Waiting, "buffered": n.Buffered, "running": n.Running, "delayed": n.Delayed} {
+		optional(s.with("state", state), "workpull_decision_jobs", jobs, "Jobs of the producer.")
+	}
+	gauge(s, "workpull_decision_finishing_jobs", n.OnLeaving, "Running jobs on workers that are leaving. They need no other worker.")
+	optional(s, "workpull_decision_arrivals_per_second", n.ArrivalRate, "Jobs that the producer accepts, as a moving average.")
+	optional(s, "workpull_decision_completions_per_second", n.ServiceRate, "Jobs that workers confirm, as a moving average.")
+	if n.JobTime > 0 { // targetJobsPerSlot assumes none
+		gauge(s, "workpull_decision_job_time_seconds", n.JobTime.Seconds(), "How long a waiting job is expected to take.")
+		gauge(s, "workpull_decision_residual_time_seconds", n.Residual.Seconds(), "How much longer a running job is expected to take.")
+	}
+	s.flag("workpull_decision_job_time_measured", n.Measured, "1 if the job time was measured, 0 if it is assumed.")
+	gauge(s, "workpull_decision_needed_slots", n.Slots, "Slots that all jobs of the producer need to meet this pool's target.")
+	gauge(s, "workpull_decision_wanted_workers", n.Wanted, "The pool's share of the needed slots in pods, before idle timeout and behavior.")
+}
+
+// capacity sends the numbers about the pods.
+func (s series) capacity(n *scaling.Numbers) {
+	for state, pods := range map[string]int{
+		"busy": n.Busy, "idle": n.Idle, "starting": n.Starting, "unscheduled": n.Unscheduled, "not_ready": n.NotReady,
+		"failing": n.Failing, "lost": n.Lost, "terminating": n.Terminating, "leaving": n.Leaving,
+	} {
+		gauge(s.with("state", state), "workpull_decision_workers", pods, "Pods as the decision counted them, each in one state.")
+	}
+	gauge(s, "workpull_decision_stuck_workers", n.Stuck, "Pods that have been unusable for too long to count as capacity.")
+}
