@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	monitoringv1 "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -95,6 +96,7 @@ func decode(t *testing.T, rendered []byte) objects {
 	require.NoError(t, scheme.AddToScheme(kinds))
 	require.NoError(t, apiextensionsv1.AddToScheme(kinds))
 	require.NoError(t, v1alpha1.AddToScheme(kinds))
+	require.NoError(t, monitoringv1.AddToScheme(kinds))
 	decoder := serializer.NewCodecFactory(kinds, serializer.EnableStrict).UniversalDeserializer()
 
 	var found objects

@@ -44,6 +44,33 @@ metrics:
   service:
     enabled: true
     annotations: {}
+  # The next three need the CRDs of the Prometheus Operator. Give them the labels
+  # that your Prometheus selects by.
+  # Scrapes the operator.
+  serviceMonitor:
+    enabled: false
+    labels: {}
+    # That of Prometheus when empty.
+    interval: ""
+  # Scrapes the producers.
+  podMonitor:
+    enabled: false
+    labels: {}
+    interval: ""
+    # Scrape every worker too. The dashboard and the alerts do not need that.
+    workers: false
+  prometheusRule:
+    enabled: false
+    labels: {}
+    # Names of alerts to leave out.
+    disabled: []
+  # A ConfigMap with the label grafana_dashboard=1, for Grafana's sidecar.
+  dashboard:
+    enabled: false
+    # The release's namespace when empty.
+    namespace: ""
+    labels: {}
+    annotations: {}
 
 resources:
   requests:

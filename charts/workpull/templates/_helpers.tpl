@@ -71,3 +71,10 @@ is neither is meant for other charts.
 {{- $image.repository -}}
 {{- if $image.digest }}@{{ $image.digest }}{{ else }}:{{ default $root.Chart.AppVersion $image.tag }}{{ end -}}
 {{- end -}}
+
+{{- /* The chart's labels with the user's on top; takes the chart's root and the user's labels. */ -}}
+{{- define "workpull.labelsWith" -}}
+{{- $labels := include "workpull.labels" (index . 0) | fromYaml -}}
+{{- range $name, $value := index . 1 }}{{ $_ := set $labels $name (toString $value) }}{{ end -}}
+{{- toYaml $labels -}}
+{{- end -}}

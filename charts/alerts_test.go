@@ -1,0 +1,83 @@
+package charts_test
+
+import (
+	"maps"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// hour has the values of series for an hour, one a minute, in the notation of promtool. In the labels, JOBS stands for
+// a Producer, and BASE and PEAK for two of its pools.
+type hour map[string]string
+
+var alertCases = []struct {
+	name   string
+	series hour
+	fires  string // the one alert that fires during the hour
+}{
+	{"only a standby operator", hour{"operator_leader": "0x60"}, "OperatorDown"},
+	{"operator gone", hour{"operator_leader": "1x5 stale"}, "OperatorDown"},
+	{"operator restarts", hour{"operator_leader": "1x5 stale _ 0 1x55"}, ""},
+	{"producer down", hour{`producer_condition{JOBS,condition="Available"}`: "0x60", "pool_producer_reachable{BASE}": "0x60"}, "ProducerUnavailable"},
+	{"producer restarts", hour{`producer_condition{JOBS,condition="Available"}`: "1 0 0 1x60", "pool_producer_reachable{BASE}": "1 0 0 0 1x60"}, ""},
+	{"control port blocked", hour{`producer_condition{JOBS,condition="Available"}`: "1x60", "pool_producer_reachable{BASE}": "0x60"}, "ProducerUnreachable"},
+	{"wrong image", hour{`pool_condition{BASE,condition="Degraded"}`: "1x60", `pool_condition{BASE,condition="ReplicaFailure"}`: "1x60"}, "PoolDegraded"},
+	{"crashing pods are replaced", hour{
+		`pool_condition{BASE,condition="ReplicaFailure",reason="CrashLoopBackOff"}`: strings.Repeat("1 1 1 stale ", 15),
+		`pool_condition{BASE,condition="ReplicaFailure",reason="NoFailure"}`:        strings.Repeat("stale _ _ 0 ", 15),
+	}, "WorkersFailing"},
+	{"a node is added", hour{`pool_condition{BASE,condition="ReplicaFailure"}`: "1x8 0x52"}, ""},
+	{"all pools are full", hour{
+		`decision_limited_by{BASE,limit="MaxReplicas"}`: "1x60", `decision_jobs{BASE,state="waiting"}`: "90x60",
+		"decision_wanted_workers{PEAK}": "5x60", "decision_max_workers{PEAK}": "5x60",
+	}, "PoolAtMaximum"},
+	{"another pool can grow", hour{
+		`decision_limited_by{BASE,limit="MaxReplicas"}`: "1x60", `decision_jobs{BASE,state="waiting"}`: "90x60",
+		"decision_wanted_workers{PEAK}": "4x60", "decision_max_workers{PEAK}": "5x60",
+	}, ""},
+	{"at zero without jobs", hour{"jobs_waiting{JOBS}": "0x60", "workers{JOBS}": "0x60", "jobs_dead{JOBS}": "0x60"}, ""},
+	{"jobs and no pool", hour{"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60"}, "JobsWithoutWorkers"},
+	{"one of two pools is suspended", hour{
+		"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", "pool_desired_workers{BASE}": "3x60", "pool_desired_workers{PEAK}": "0x60",
+		"decision_max_workers{PEAK}": "0x60", `pool_condition{PEAK,condition="Available",reason="Suspended"}`: "1x60",
+	}, "JobsWithoutWorkers"},
+	{"one pool is suspended, a schedule closes the other", hour{
+		"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", "pool_desired_workers{BASE}": "0x60", "pool_desired_workers{PEAK}": "0x60",
+		"decision_max_workers{BASE}": "0x60", `pool_condition{PEAK,condition="Available",reason="Suspended"}`: "1x60",
+	}, ""},
+	{"dead letter", hour{"jobs_dead{JOBS}": "0 1x60"}, "DeadJobs"},
+	{"database down", hour{"queue_errors_total{JOBS}": "0+9x60"}, "QueueErrors"},
+	{"database fails over", hour{"queue_errors_total{JOBS}": "0 0 9x60"}, ""},
+	{"backlog full", hour{`intake_requests_total{JOBS,code="429"}`: "0+9x60"}, "BacklogFull"},
+	{"backlog full for a moment", hour{`intake_requests_total{JOBS,code="429"}`: "0 9x60", `intake_requests_total{JOBS,code="202"}`: "0+9x60"}, ""},
+}
+
+// Prometheus evaluates the rules as the chart renders them.
+func TestEachFaultFiresOneAlert(t *testing.T) {
+	type object = map[string]any
+	const jobs = `namespace="mail",producer="jobs"`
+	expand := strings.NewReplacer("JOBS", jobs, "BASE", jobs+`,pool="base"`, "PEAK", jobs+`,pool="peak"`)
+	group, fired := alertsOf(t, monitored), map[string]bool{}
+	var tests []object
+	for _, c := range alertCases {
+		series := hour{"operator_leader": "1x60"}
+		maps.Copy(series, c.series)
+		var input, want []object
+		for name, values := range series {
+			input = append(input, object{"series": "workpull_" + expand.Replace(name), "values": strings.TrimSpace(values)})
+		}
+		if c.fires != "" {
+			fired["Workpull"+c.fires] = true
+			want = []object{{"labels": `{alertname="Workpull` + c.fires + `"}`, "value": 1}}
+		}
+		tests = append(tests, object{"name": c.name, "interval": "1m", "input_series": input, "promql_expr_test": []object{{
+			"expr": `sum by (alertname) (max_over_time(ALERTS{alertstate="firing"}[1h]))`, "eval_time": "59m", "exp_samples": want,
+		}}})
+	}
+	promtool(t, "test", "rules", yamlFile(t, object{"rule_files": []string{ruleFile(t, group)}, "tests": tests}))
+	for _, rule := range group.Rules {
+		require.True(t, fired[rule.Alert], "no case fires %s", rule.Alert)
+	}
+}

@@ -1,0 +1,25 @@
+{{- /* After `helm upgrade --reuse-values`, values that the older chart did not have are absent. */ -}}
+{{- $monitor := default dict .Values.metrics.serviceMonitor }}
+{{- if $monitor.enabled }}
+{{- if not (and .Values.metrics.enabled .Values.metrics.service.enabled) }}
+{{- fail "metrics.serviceMonitor.enabled needs metrics.enabled and metrics.service.enabled" }}
+{{- end }}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ include "workpull.fullname" . }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "workpull.labelsWith" (list . $monitor.labels) | nindent 4 }}
+spec:
+  selector:
+    matchLabels:
+      {{- include "workpull.selectorLabels" . | nindent 6 }}
+  endpoints:
+    - port: metrics
+      # The label namespace is that of the pool, not of the operator.
+      honorLabels: true
+      {{- with $monitor.interval }}
+      interval: {{ . }}
+      {{- end }}
+{{- end }}
