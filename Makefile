@@ -38,13 +38,17 @@ CONTROLLER_GEN_VERSION := $(call version,.,sigs.k8s.io/controller-tools)
 export HELM := $(BIN)/tools-helm-$(HELM_VERSION)/helm
 export KUSTOMIZE := $(BIN)/tools-kustomize-$(KUSTOMIZE_VERSION)/kustomize
 GOLANGCI_LINT := $(BIN)/tools-golangci-lint-$(GOLANGCI_LINT_VERSION)/golangci-lint
-KWOK := $(BIN)/tools-kwok-$(KWOK_VERSION)/kwok
+export KWOK := $(BIN)/tools-kwok-$(KWOK_VERSION)/kwok
 CONTROLLER_GEN := $(BIN)/tools-controller-gen-$(CONTROLLER_GEN_VERSION)/controller-gen
+
+# Prometheus tests the alerts and the dashboard: the one in PATH, or else Debian's.
+export PROMTOOL := $(or $(shell command -v promtool),$(BIN)/prometheus/promtool)
+export PROMETHEUS := $(or $(shell command -v prometheus),$(BIN)/prometheus/prometheus)
 
 # Checks build without the paths of this folder, so that all clones share Go's
 # build cache.
 CHECKS := vet lint verify test test-exact test-real test-modules race conformance verify-conformance \
-  e2e e2e-smoke e2e-up e2e-run e2e-down cluster-build cluster-up cluster-down
+  bench-elastic e2e e2e-smoke e2e-up e2e-run e2e-down cluster-build cluster-up cluster-down
 $(CHECKS): export GOFLAGS := -buildvcs=false -trimpath
 $(CHECKS): export CGO_ENABLED := 0
 
@@ -228,6 +232,20 @@ bench-queue: ## Measure the durable queues: a table, and .bench/queue.jsonl
 	mkdir -p .bench
 	cd bench && go run ./queue -dir $(CURDIR)/.bench -out $(CURDIR)/.bench/queue.jsonl
 
+BENCH ?= .
+ELASTIC := go test -tags e2e -run '^$$' -bench '$(BENCH)' -timeout 60m -v
+
+# The parts run one after the other, so that none takes processor time from another.
+.PHONY: bench-elastic
+bench-elastic: $(KWOK) build ## Measure scaling on a real cluster and with kwok (needs root): a table, and .bench/elastic.jsonl
+	mkdir -p .bench
+	$(ELASTIC) ./controllers/scaling | tee .bench/elastic.txt
+	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; \
+	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e $(ELASTIC) -benchtime 1x ./test/e2e | tee -a .bench/elastic.txt
+	KUBEBUILDER_ASSETS="$$($(CLUSTER) assets)" OPERATOR=$(CURDIR)/build/bin/operator \
+	  $(ELASTIC) -benchtime 1x ./test/load | tee -a .bench/elastic.txt
+	cd bench && go run ./elastic -out $(CURDIR)/.bench/elastic.jsonl < $(CURDIR)/.bench/elastic.txt
+
 # The same seeds give the same figures, so the plot is part of the docs.
 .PHONY: sim-scaling
 sim-scaling: ## Simulate elasticity beside HPA+KEDA and an oracle: a table, .bench/scaling.jsonl and a plot
@@ -253,7 +271,7 @@ soak: ## Simulate for as long as told: make soak DURATION=1h, or SEEDS=100000
 	  $(if $(SEEDS),-seeds $(SEEDS),-duration $(or $(DURATION),10m))
 
 .PHONY: test-setup
-test-setup: $(HELM) $(KUSTOMIZE) postgres-setup
+test-setup: $(HELM) $(KUSTOMIZE) $(PROMTOOL) postgres-setup
 	@if ! command -v gcc > /dev/null; then \
 	  echo "the race detector needs a C compiler: installing gcc and libc6-dev"; \
 	  [ "$$(id -u)" = 0 ] || { echo "not root: install gcc and libc6-dev yourself" >&2; exit 1; }; \
@@ -308,7 +326,7 @@ e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup images
 	$(E2E_CLUSTER) --name e2e load-image build/images/{operator,workpull,e2e-worker,e2e-root}.tar
 
 .PHONY: e2e-run
-e2e-run: $(HELM) $(KUSTOMIZE)
+e2e-run: $(HELM) $(KUSTOMIZE) $(PROMETHEUS)
 	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e go test -tags e2e -count 1 -timeout 30m -v -run '$(RUN)' ./test/e2e
 
 .PHONY: e2e-down
@@ -382,3 +400,12 @@ $(KWOK):
 	$(call tool,kwok,sigs.k8s.io/kwok/cmd/kwok,$@)
 $(CONTROLLER_GEN):
 	$(call tool,.,sigs.k8s.io/controller-tools/cmd/controller-gen,$@)
+
+# The package is unpacked and not installed, which would start a service. Since Debian 13,
+# promtool has a package of its own.
+$(BIN)/prometheus/%:
+	@command -v apt-get > /dev/null || { echo "the tests need $*: install Prometheus and put it in PATH" >&2; exit 1; }
+	mkdir -p $(@D); scratch="$$(mktemp -d)"; trap 'rm -rf "$$scratch"' EXIT; cd "$$scratch"; \
+	download() { apt-get download -q $* 2> /dev/null || apt-get download -q prometheus; }; \
+	download || { apt-get update -q && download; }; \
+	dpkg-deb -x ./*.deb . && install usr/bin/$* $@

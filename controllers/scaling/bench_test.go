@@ -7,15 +7,15 @@ import (
 	"time"
 )
 
-// tenThousand returns a producer with 10,000 workers in ten pools. A third of the workers are idle and
+// tenThousand returns a producer with 10,000 workers in 100 pools of one weight. A third of the workers are idle and
 // may be removed.
 func tenThousand(now time.Time) (ProducerState, []Pool) {
 	var pools []Pool
 	busy := int64(0)
-	for p := range 10 {
-		pool := Pool{Name: fmt.Sprint("pool", p), Weight: int32(p / 2), Slots: 1,
-			Autoscaling: &Autoscaling{MaxReplicas: 2000, TargetDrain: 30 * time.Second, IdleTimeout: time.Minute}}
-		for i := range 1000 {
+	for p := range 100 {
+		pool := Pool{Name: fmt.Sprint("pool", p), Slots: 1,
+			Autoscaling: &Autoscaling{MaxReplicas: 200, TargetDrain: 30 * time.Second, IdleTimeout: time.Minute}}
+		for i := range 100 {
 			w := Worker{Name: fmt.Sprintf("pool%d-%d", p, i), Phase: Ready, Since: now.Add(-time.Hour)}
 			if i%3 == 0 {
 				w.Held, w.IdleSince = some(0), some(now.Add(-time.Duration(i*7919%1000+60)*time.Second))
@@ -45,7 +45,7 @@ func BenchmarkDecide10000Workers(b *testing.B) {
 					named += len(d.Victims) + d.Create
 				}
 			}
-			b.ReportMetric(float64(processorTime()-began)/float64(b.N), "cpu-ns/op")
+			b.ReportMetric(1000*(processorTime()-began).Seconds()/float64(b.N), "cpu-ms/op")
 			if named == 0 {
 				b.Fatal("nothing was decided")
 			}

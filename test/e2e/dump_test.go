@@ -19,7 +19,7 @@ import (
 
 // dump writes the state of a namespace and of the operator to build/e2e/TEST,
 // as far as it can be had, for whoever looks into a failure.
-func dump(ctx context.Context, t *testing.T, namespace string, h *history) {
+func dump(ctx context.Context, t testing.TB, namespace string, h *history) {
 	t.Helper()
 	dir := filepath.Join(env.dumps, strings.ReplaceAll(t.Name(), "/", "-"))
 	if err := os.MkdirAll(dir, 0o755); err != nil {
@@ -55,7 +55,7 @@ func dump(ctx context.Context, t *testing.T, namespace string, h *history) {
 	t.Logf("the state at the failure is in %s", dir)
 }
 
-func dumpLogs(ctx context.Context, t *testing.T, namespace string, write func(string, []byte)) {
+func dumpLogs(ctx context.Context, t testing.TB, namespace string, write func(string, []byte)) {
 	var pods corev1.PodList
 	if err := env.api.List(ctx, &pods, client.InNamespace(namespace)); err != nil {
 		t.Logf("dump: list pods of %s: %v", namespace, err)

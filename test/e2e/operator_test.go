@@ -23,7 +23,7 @@ var operatorLabels = client.MatchingLabels{"app.kubernetes.io/name": "workpull",
 
 // needOperator makes sure that the chart's operator runs. A test that takes it
 // away need not bring it back.
-func needOperator(t *testing.T) {
+func needOperator(t testing.TB) {
 	t.Helper()
 	ctx := t.Context()
 	status, err := run(ctx, env.helm, "-n", operatorNamespace, "status", "workpull", "-o", "json")
@@ -37,14 +37,14 @@ func needOperator(t *testing.T) {
 	installChart(ctx, t)
 }
 
-func awaitOperator(t *testing.T) {
+func awaitOperator(t testing.TB) {
 	t.Helper()
 	eventually(t, "the operator available", func() error { return operatorAvailable(t.Context()) })
 }
 
 // installChart installs CRDs and operator by their charts. The operator is kept
 // on the node that no test breaks.
-func installChart(ctx context.Context, t *testing.T) {
+func installChart(ctx context.Context, t testing.TB) {
 	t.Helper()
 	charts := filepath.Join(env.root, "charts")
 	for _, args := range [][]string{
@@ -124,7 +124,7 @@ func operatorPods(ctx context.Context) ([]corev1.Pod, error) {
 
 // uninstallChart takes the operator away and waits until its pods are gone. The
 // CRDs stay, and with them the objects of the users.
-func uninstallChart(ctx context.Context, t *testing.T) {
+func uninstallChart(ctx context.Context, t testing.TB) {
 	t.Helper()
 	if _, err := run(ctx, env.helm, "-n", operatorNamespace, "uninstall", "workpull", "--wait", patience); err != nil {
 		t.Fatalf("uninstall the operator: %v", err)
@@ -134,7 +134,7 @@ func uninstallChart(ctx context.Context, t *testing.T) {
 
 // removeChart leaves nothing of an installation by chart, so that another way
 // can be taken.
-func removeChart(ctx context.Context, t *testing.T) {
+func removeChart(ctx context.Context, t testing.TB) {
 	t.Helper()
 	if _, err := run(ctx, env.helm, "-n", operatorNamespace, "status", "workpull"); err == nil {
 		uninstallChart(ctx, t)
@@ -148,7 +148,7 @@ func removeChart(ctx context.Context, t *testing.T) {
 	}
 }
 
-func awaitNoOperator(ctx context.Context, t *testing.T) {
+func awaitNoOperator(ctx context.Context, t testing.TB) {
 	t.Helper()
 	eventually(t, "the uninstalled operator gone", func() error {
 		pods, err := operatorPods(ctx)

@@ -26,7 +26,7 @@ import (
 // world is what one test works in: a namespace of its own, and a folder in which
 // its workers write down what they do.
 type world struct {
-	*testing.T
+	testing.TB
 	ctx     context.Context // ends after the cleanup; every request is bounded by itself
 	ns      string
 	records string
@@ -41,19 +41,19 @@ const poll = 50 * time.Millisecond
 
 // newWorld makes a namespace. After the test the namespace and all that is in it
 // must go (S22). Before that, a failed test's state is written down.
-func newWorld(t *testing.T, name string) *world {
+func newWorld(t testing.TB, name string) *world {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	t.Cleanup(cancel)
 	var suffix [2]byte
 	_, _ = rand.Read(suffix[:]) // never fails
-	w := &world{T: t, ctx: ctx, ns: fmt.Sprintf("e2e-%s-%s", name, hex.EncodeToString(suffix[:]))}
+	w := &world{TB: t, ctx: ctx, ns: fmt.Sprintf("e2e-%s-%s", name, hex.EncodeToString(suffix[:]))}
 	w.records = filepath.Join(env.records, w.ns)
 	w.must(os.MkdirAll(w.records, 0o755), "make the folder of records")
 	w.must(os.Chmod(w.records, 0o777), "open the folder of records to the workers' user")
 	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.ns}})
 	w.history = watchPods(w)
-	w.dumpFailure = sync.OnceFunc(func() { dump(w.ctx, w.T, w.ns, w.history) })
+	w.dumpFailure = sync.OnceFunc(func() { dump(w.ctx, w.TB, w.ns, w.history) })
 	// Dumps the state when the namespace stays.
 	t.Cleanup(func() { w.clean(func() {}) })
 	for _, step := range []func(){w.deleteNamespace, w.deleteObjects, w.releaseAll} { // the last one runs first
@@ -109,12 +109,12 @@ func (w *world) deleteNamespace() {
 		return
 	}
 	start := time.Now()
-	awaitNoNamespace(w.T, w.ns)
+	awaitNoNamespace(w.TB, w.ns)
 	w.Logf("namespace %s is gone after %.1f s", w.ns, time.Since(start).Seconds())
 }
 
 // awaitNoNamespace waits for the end of a namespace that is being deleted.
-func awaitNoNamespace(t *testing.T, name string) {
+func awaitNoNamespace(t testing.TB, name string) {
 	t.Helper()
 	eventually(t, "namespace "+name+" gone", func() error {
 		namespace := &corev1.Namespace{}
@@ -140,7 +140,7 @@ func conditionsOf(n *corev1.Namespace) string {
 
 // eventually fails the test unless the condition comes to hold; what says what is
 // waited for.
-func eventually(t *testing.T, what string, check func() error) {
+func eventually(t testing.TB, what string, check func() error) {
 	t.Helper()
 	await.Until(t, what, func() error {
 		err := check()
@@ -153,7 +153,7 @@ func eventually(t *testing.T, what string, check func() error) {
 
 func (w *world) eventually(what string, check func() error) {
 	w.Helper()
-	eventually(w.T, what, check)
+	eventually(w.TB, what, check)
 }
 
 // must fails the test on an error; doing says what was being done.

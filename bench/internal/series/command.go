@@ -96,14 +96,7 @@ func (c *Command) Start(ctx context.Context, args []string) error {
 		return fmt.Errorf("-run %s: selects no measure", *pattern)
 	}
 	failed := s.Run(ctx)
-	rows := s.Rows(wanted)
-	if err := report(os.Stdout, rows, s.Notes()); err != nil {
-		return errors.Join(failed, err)
-	}
-	if *out != "" {
-		failed = errors.Join(failed, write(*out, rows))
-	}
-	return failed
+	return errors.Join(failed, Publish(s.Rows(wanted), s.Notes(), *out))
 }
 
 // own are the program's own flags.

@@ -61,6 +61,14 @@ func (r *Row) verdict() (bar, met string) {
 	return bar, "not met"
 }
 
+// Publish prints the table, and writes the rows to a file unless path is empty.
+func Publish(rows []Row, notes []string, path string) error {
+	if err := report(os.Stdout, rows, notes); err != nil || path == "" {
+		return err
+	}
+	return write(path, rows)
+}
+
 func report(to io.Writer, rows []Row, notes []string) error {
 	w := tabwriter.NewWriter(to, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(w, "measure (%d CPUs, %s, %s/%s)\tmedian\tspread\tunit\truns\tbar\t\n", runtime.NumCPU(), runtime.Version(), runtime.GOOS, runtime.GOARCH)

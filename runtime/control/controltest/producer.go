@@ -43,14 +43,14 @@ func New() *Producer {
 }
 
 // Serve is Serve for this producer.
-func (p *Producer) Serve(t *testing.T) (port int, stop func()) {
+func (p *Producer) Serve(t testing.TB) (port int, stop func()) {
 	t.Helper()
 	return Serve(t, p)
 }
 
 // Serve serves the control service of a source on a free port of 127.0.0.1 until stop is called
 // or the test ends.
-func Serve(t *testing.T, source control.Source) (port int, stop func()) {
+func Serve(t testing.TB, source control.Source) (port int, stop func()) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)

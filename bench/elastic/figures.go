@@ -1,0 +1,42 @@
+package main
+
+import "github.com/workpull/operator/bench/internal/series"
+
+// figure is a line of the table.
+type figure struct {
+	source             string // the benchmark and its metric
+	name, unit, better string
+	goal               *float64
+}
+
+func figures() []figure {
+	const lower, higher = series.Lower, series.Higher
+	all := []figure{
+		{"FromZeroAndBack created-p50-ms", "job accepted at zero workers to pod created, p50", "ms", lower, nil},
+		{"FromZeroAndBack created-p99-ms", "job accepted at zero workers to pod created, p99", "ms", lower, new(100.)},
+		{"FromZeroAndBack running-p50-ms", "job accepted at zero workers to job running, p50", "ms", lower, new(2000.)},
+		{"FortyWorkers ready-s", "0 to 40 ready workers", "s", lower, new(30.)},
+		{"KilledWorker resumed-p99-ms", "worker killed to its job running elsewhere, p99", "ms", lower, new(500.)},
+		{"FromZeroAndBack deleted-p99-ms", "idle timeout over to pod deleted, p99", "ms", lower, new(1000.)},
+		{"ScaleDownUnderLoad victims", "scale-down under load: workers removed", "pods", higher, nil},
+		{"ScaleDownUnderLoad interrupted", "scale-down under load: jobs interrupted", "jobs", lower, new(0.)},
+		{"Decide10000Workers/waiting=0 cpu-ms/op", "Decide for 10,000 workers in 100 pools, shrinking", "ms", lower, new(5.)},
+		{"Decide10000Workers/waiting=5000 cpu-ms/op", "Decide for 10,000 workers in 100 pools, growing", "ms", lower, new(5.)},
+	}
+	for _, load := range []struct{ source, name string }{{"Load/producers=1 ", "kwok, 1 producer: "}, {"Load/producers=100 ", "kwok, 100 producers: "}} {
+		for _, f := range []figure{
+			{"creates/s", "pods created", "1/s", higher, new(100.)},
+			{"deletes/s", "pods deleted", "1/s", higher, nil},
+			{"extra-pods", "pods beyond the desired number", "pods", lower, new(0.)},
+			{"rise-cpu-s", "operator's processor time for the rise", "s", lower, nil},
+			{"decision-ms", "decision with its inputs and orders, mean", "ms", lower, new(5.)},
+			{"rest-writes", "API writes at rest", "writes", lower, new(0.)},
+			{"rest-millicores", "operator's processor use at rest", "millicores", lower, nil},
+			{"rest-MiB", "operator's memory at rest", "MiB", lower, nil},
+		} {
+			f.source, f.name = load.source+f.source, load.name+f.name
+			all = append(all, f)
+		}
+	}
+	return all
+}

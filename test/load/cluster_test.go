@@ -1,0 +1,117 @@
+//go:build e2e
+
+package load
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers"
+	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/internal/apitest"
+	"github.com/workpull/operator/internal/scrape"
+	"github.com/workpull/operator/internal/testchild"
+	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/runtime/control/controltest"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+// namespace has all objects, which is the worst case for lists.
+const namespace = metav1.NamespaceDefault
+
+// cluster is an API server with kwok and the operator. It has no scheduler: each pool names its node.
+type cluster struct {
+	*testing.B
+	config     *rest.Config
+	api        client.Client
+	metricsURL string // of the operator
+}
+
+func startCluster(b *testing.B) *cluster {
+	b.Helper()
+	environment := &envtest.Environment{CRDDirectoryPaths: []string{"../../config/crd/bases"}, ErrorIfCRDPathMissing: true}
+	stop, err := apitest.Launch(environment)
+	require.NoError(b, err)
+	b.Cleanup(func() { require.NoError(b, stop()) })
+	scheme, err := controllers.NewScheme()
+	require.NoError(b, err)
+	address := fmt.Sprint("127.0.0.1:", testport.Free(b, 1)[0])
+	c := &cluster{B: b, config: environment.Config, metricsURL: "http://" + address + "/metrics"}
+	c.api, err = client.New(c.config, client.Options{Scheme: scheme})
+	require.NoError(b, err)
+
+	kubeconfig := filepath.Join(b.TempDir(), "kubeconfig")
+	require.NoError(b, os.WriteFile(kubeconfig, environment.KubeConfig, 0o600))
+	source, err := exec.CommandContext(b.Context(), "go", "-C", "../../tools/kwok", "list", "-f", "{{.Module.Dir}}", "sigs.k8s.io/kwok/cmd/kwok").Output()
+	require.NoError(b, err)
+	stages := "--config=" + strings.TrimSpace(string(source)) + "/kustomize/stage/"
+	c.start("KWOK", kubeconfig, "--kubeconfig="+kubeconfig, "--manage-all-nodes", "--cidr=10.0.0.0/16", "--v=ERROR",
+		stages+"node/fast/node-initialize.yaml", stages+"pod/fast/pod-ready.yaml", stages+"pod/fast/pod-delete.yaml")
+	c.start("OPERATOR", kubeconfig, "--producer-image=workpull", "--metrics-bind-address="+address, "--health-probe-bind-address=0", "--zap-log-level=error")
+	return c
+}
+
+// start runs the program that an environment variable names, until the benchmark ends.
+func (c *cluster) start(variable, kubeconfig string, args ...string) {
+	c.Helper()
+	require.NotEmpty(c, os.Getenv(variable), "%s is not set: run `make bench-elastic`", variable)
+	command := exec.CommandContext(c.Context(), os.Getenv(variable), args...)
+	command.Env, command.Stderr = append(os.Environ(), "KUBECONFIG="+kubeconfig), os.Stderr
+	testchild.EndWithParent(command)
+	require.NoError(c, command.Start())
+	c.Cleanup(func() { _ = command.Wait() }) // the end of the benchmark has killed it
+}
+
+func (c *cluster) metrics() scrape.Samples { return scrape.URL(c, c.metricsURL) }
+
+func (c *cluster) create(objects ...client.Object) {
+	c.Helper()
+	for _, object := range objects {
+		require.NoError(c, c.api.Create(c.Context(), object))
+	}
+}
+
+// addProducer creates a Producer whose active pod leads to a control service in this process.
+func (c *cluster) addProducer(name string) *controltest.Producer {
+	c.Helper()
+	producer := controltest.New()
+	port, _ := producer.Serve(c)
+	named := metav1.ObjectMeta{Namespace: namespace, Name: name}
+	pod := &corev1.Pod{ObjectMeta: named, Spec: corev1.PodSpec{Containers: []corev1.Container{{
+		Name: podenv.ProducerContainer, Image: "workpull", Env: []corev1.EnvVar{{Name: podenv.ControlPort, Value: fmt.Sprint(port)}},
+	}}}}
+	pod.Labels = children.ProducerLabels(name)
+	pod.Labels[v1alpha1.LabelRole] = v1alpha1.RoleActive
+	c.create(pod)
+	pod.Status = corev1.PodStatus{Phase: corev1.PodRunning, PodIP: "127.0.0.1"}
+	require.NoError(c, c.api.Status().Update(c.Context(), pod))
+	c.create(&v1alpha1.Producer{ObjectMeta: named, Spec: v1alpha1.ProducerSpec{Queue: v1alpha1.Queue{Memory: &v1alpha1.MemoryQueue{}}}})
+	return producer
+}
+
+// addPool creates a node, and a pool on it that has autoscaling and no idle timeout.
+func (c *cluster) addPool(name, producer string, most int32) {
+	c.Helper()
+	c.create(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}, &v1alpha1.WorkerPool{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
+		Spec: v1alpha1.WorkerPoolSpec{
+			ProducerRef: v1alpha1.ProducerReference{Name: producer},
+			Autoscaling: &v1alpha1.Autoscaling{MaxReplicas: most, IdleTimeoutSeconds: new(int32)},
+			Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
+				NodeName: name, Containers: []corev1.Container{{Name: podenv.WorkerContainer, Image: "worker"}},
+			}},
+		},
+	})
+}
