@@ -27,8 +27,8 @@ import (
 // jobs, workers are busy and idle many times a second.
 const reportInterval = time.Second
 
-// decisionInterval is the least time between two decisions because of what a producer says. It
-// says at once when the first job waits.
+// decisionInterval is the least time between two decisions because of what a producer says. The
+// first job of a producer without workers does not wait for it.
 const decisionInterval = 100 * time.Millisecond
 
 var (
@@ -59,6 +59,11 @@ type Report struct {
 func (r Report) differs(other Report, pods []*corev1.Pod) bool {
 	return r.Silent != other.Silent || r.Complete != other.Complete || (r.Pods == nil) != (other.Pods == nil) ||
 		slices.ContainsFunc(pods, func(pod *corev1.Pod) bool { return r.Pods[pod.UID] != other.Pods[pod.UID] })
+}
+
+// same reports whether another report says the same of all pods.
+func (r Report) same(other Report) bool {
+	return !r.differs(other, nil) && maps.Equal(r.Pods, other.Pods)
 }
 
 // link holds what one Producer says of its workers. It outlives the pods of the producer.
@@ -162,17 +167,30 @@ func (l *link) hear(from *control.Client, v control.View) {
 	changed := false
 	pause := time.Until(l.reported.Add(reportInterval))
 	if v.Snapshot != nil && v.Heard.After(l.heard) {
+		woken := starved(v.Snapshot) && !starved(l.snapshot)
 		l.note(v)
 		l.expiry.Reset(control.StaleAfter)
 		changed = l.differs(v.Heard) || len(l.ended) > 0
 		if l.scales || len(l.retired) > 0 {
 			changed, pause = true, time.Until(l.attended.Add(decisionInterval))
 		}
+		if woken {
+			pause = 0
+		}
 	}
 	l.mu.Unlock()
 	if changed {
 		l.changed(max(pause, 0))
 	}
+}
+
+// starved reports whether jobs wait at a producer that has no worker.
+func starved(s *control.Snapshot) bool {
+	if s == nil {
+		return false
+	}
+	waiting, _ := s.Waiting.Get()
+	return waiting > 0 && len(s.Workers) == 0
 }
 
 // note takes an answer.

@@ -133,3 +133,16 @@ func TestReportHasTheJobsOfTheLastAnswer(t *testing.T) {
 	require.Equal(t, 1, l.changes)
 	require.Equal(t, uint64(5), l.report().Done["a"])
 }
+
+func TestOnlyTheFirstJobAtZeroWorkersSkipsThePause(t *testing.T) {
+	at := time.Now()
+	l := newListening(at)
+	l.scales, l.attended = true, at.Add(time.Hour) // so that the pause has not passed on a slow machine
+	var atOnce []bool
+	l.changed = func(pause time.Duration) { atOnce = append(atOnce, pause == 0) }
+	for _, waiting := range []int{0, 1, 2, 0, 1} {
+		at = at.Add(time.Millisecond)
+		l.hear(nil, control.View{Snapshot: &control.Snapshot{State: control.State{Waiting: control.Some(waiting)}}, Heard: at})
+	}
+	require.Equal(t, []bool{false, true, false, false, true}, atOnce)
+}

@@ -1,11 +1,42 @@
 package elastic
 
 import (
+	"context"
+	"fmt"
+
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/podstate"
 )
+
+// byProducer is an index of the cache. The name of a Producer leads to its pods and those of its workers. With the
+// suffix withoutWorkers, it leads to the Producer's own pods.
+const byProducer, withoutWorkers = "producer", "/own"
+
+func producerKeys(pod client.Object) []string {
+	name := pod.GetLabels()[v1alpha1.LabelProducer]
+	if pod.GetLabels()[v1alpha1.LabelPool] != "" {
+		return []string{name}
+	}
+	return []string{name, name + withoutWorkers}
+}
+
+// listPods returns the pods of a Producer. They share memory with the cache, and must not be changed.
+func (r *Reconciler) listPods(ctx context.Context, producer types.NamespacedName, withWorkers bool) ([]corev1.Pod, error) {
+	key := producer.Name
+	if !withWorkers {
+		key += withoutWorkers
+	}
+	var pods corev1.PodList
+	err := r.Client.List(ctx, &pods, client.InNamespace(producer.Namespace), client.MatchingFields{byProducer: key}, client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return nil, fmt.Errorf("list the pods of Producer %s: %w", producer.Name, err)
+	}
+	return pods.Items, nil
+}
 
 // workersByPool returns the workers' pods by the name of their pool.
 func workersByPool(pods []corev1.Pod) map[string][]*corev1.Pod {

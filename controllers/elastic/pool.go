@@ -73,6 +73,7 @@ type Order struct {
 	Refused time.Time
 
 	uid     types.UID // of the WorkerPool that it was made for
+	due     time.Time // when an idle timeout of the pool ends, or zero
 	changes int       // of the Pool that it was made from
 }
 

@@ -7,17 +7,14 @@ package elastic
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/runtime/control"
 )
 
@@ -64,14 +61,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	// reads the new report.
 	before, report, trouble := l.publish(time.Now())
 
-	var pods corev1.PodList
-	err := r.Client.List(ctx, &pods, client.InNamespace(producer.Namespace),
-		client.MatchingLabels{v1alpha1.LabelProducer: producer.Name}, client.UnsafeDisableDeepCopy)
+	// There may be thousands of workers, and a decision does not need their pods.
+	pods, err := r.listPods(ctx, producer, !scales || !report.same(before))
 	if err != nil {
 		r.unlink(producer) // the next report is the first again, which every pool is told
-		return ctrl.Result{}, fmt.Errorf("list the pods of Producer %s: %w", producer.Name, err)
+		return ctrl.Result{}, err
 	}
-	workers := workersByPool(pods.Items)
+	workers := workersByPool(pods)
 	if len(workers) == 0 && !scales {
 		r.unlink(producer)
 		return ctrl.Result{}, nil
@@ -81,7 +77,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 			r.pools.add(types.NamespacedName{Namespace: producer.Namespace, Name: pool}, 0)
 		}
 	}
-	active := activePod(pods.Items)
+	active := activePod(pods)
 	if err := l.follow(r.producers.running, active); err != nil {
 		return ctrl.Result{}, err
 	}

@@ -109,6 +109,11 @@ func (r *Reconciler) scale(ctx context.Context, producer types.NamespacedName, n
 	for _, pool := range told {
 		r.pools.add(types.NamespacedName{Namespace: producer.Namespace, Name: pool}, 0)
 	}
+	for name := range orders {
+		if due := orders[name].due; !due.IsZero() { // the queue keeps the earliest
+			r.producers.add(producer, max(time.Until(due), decisionInterval))
+		}
+	}
 }
 
 // decide makes the orders for the pools.
@@ -139,6 +144,7 @@ func (s *scaler) decide(ctx context.Context, pools map[string]seen, gone bool, n
 	for i, name := range names {
 		if order, lasts := orders[name]; lasts {
 			order.Decision, order.Numbers, order.Stale = shown(&decisions[i]), decisions[i].Numbers, state.Stale
+			order.due = decisions[i].Due
 			orders[name] = order
 			look.leave(&decisions[i])
 		}

@@ -61,6 +61,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	if r.Clock == nil {
 		r.Clock = clock.RealClock{}
 	}
+	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &corev1.Pod{}, byProducer, producerKeys); err != nil {
+		return fmt.Errorf("index pods by Producer: %w", err)
+	}
 	enqueue := func(pod client.Object, q queue) {
 		if name := pod.GetLabels()[v1alpha1.LabelProducer]; name != "" {
 			q.Add(reconcile.Request{NamespacedName: types.NamespacedName{Namespace: pod.GetNamespace(), Name: name}})

@@ -2,7 +2,6 @@ package scaling
 
 import (
 	"math"
-	"slices"
 	"time"
 )
 
@@ -45,6 +44,7 @@ func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, Hi
 			}
 			h.Events = changed(h.Events, h.Desired-v.base, now, longestPeriod(v.Autoscaling.ScaleUp, v.Autoscaling.ScaleDown))
 			history.Pools[v.Name] = h
+			decisions[i].Due = d.due(v, h.Peaks)
 		}
 	}
 	return decisions, history
@@ -287,8 +287,12 @@ func (d *deciding) shrink(v *view, out *Decision) {
 	out.Drain = names(drain)
 	if v.Autoscaling != nil && out.Desired < v.bounds.max.pods {
 		more := v.counts.Present - len(leaving) - len(out.Drain) - out.Desired
+		named := make(map[*Worker]bool, len(leaving))
+		for _, w := range leaving {
+			named[w] = true
+		}
 		for _, w := range v.candidates(v.Autoscaling.IdleTimeout, d.now) {
-			if more > 0 && !slices.Contains(leaving, w) {
+			if more > 0 && !named[w] {
 				leaving = append(leaving, w)
 				more--
 			}

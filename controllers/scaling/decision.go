@@ -67,6 +67,9 @@ type Decision struct {
 	Unconfirmed bool
 	// LimitedBy is the limit that set Desired.
 	LimitedBy Limit
+	// Due is when an idle timeout ends, so that the same state may lead to fewer workers. It is zero if
+	// none limits the pool.
+	Due time.Time
 	// Reason explains the decision to a user.
 	Reason string
 	// Numbers are the numbers behind the decision.

@@ -53,6 +53,8 @@ type Reconciler struct {
 
 	// objects reads Producers and WorkerPools without a type.
 	objects client.Reader
+	// indexed is the cache with the index byPool. It is nil without a manager.
+	indexed client.Reader
 	books   *ledgers
 	notes   podevents.Notes
 	answers apply.Answers

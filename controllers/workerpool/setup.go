@@ -41,6 +41,10 @@ const concurrentReconciles = 4
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	r.objects = mgr.GetCache() // the manager's client reads objects without a type from the API server
 	r.Init()
+	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &corev1.Pod{}, byPool, poolKeys); err != nil {
+		return fmt.Errorf("index pods by pool: %w", err)
+	}
+	r.indexed = mgr.GetCache()
 	builder := ctrl.NewControllerManagedBy(mgr).
 		Named("workerpool").
 		For(untyped.Object(v1alpha1.WorkerPoolKind)).

@@ -122,7 +122,7 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger) er
 		}
 		book.compare(live, s.now)
 	}
-	pods, err := ownPods(ctx, r.Client, s.pool)
+	pods, err := r.cachedPods(ctx, s.pool)
 	if err != nil {
 		return err
 	}
@@ -190,22 +190,6 @@ func workersOf(s *state, pods []*corev1.Pod) []worker {
 	}
 	slices.SortFunc(workers, func(a, b worker) int { return a.slot - b.slot })
 	return workers
-}
-
-// ownPods lists the pods that the pool controls, whoever else has the labels.
-func ownPods(ctx context.Context, reader client.Reader, pool *v1alpha1.WorkerPool) ([]*corev1.Pod, error) {
-	var list corev1.PodList
-	if err := reader.List(ctx, &list, client.InNamespace(pool.Namespace),
-		client.MatchingLabels{v1alpha1.LabelPool: pool.Name}); err != nil {
-		return nil, fmt.Errorf("list pods: %w", err)
-	}
-	var own []*corev1.Pod
-	for i := range list.Items {
-		if metav1.IsControlledBy(&list.Items[i], pool) {
-			own = append(own, &list.Items[i])
-		}
-	}
-	return own, nil
 }
 
 func (r *Reconciler) observeRevisions(ctx context.Context, s *state) error {

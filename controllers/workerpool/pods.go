@@ -1,0 +1,41 @@
+package workerpool
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/workpull/operator/api/v1alpha1"
+)
+
+// byPool is an index of the cache. With it, a reconcile does not look at the pods of other pools.
+const byPool = "pool"
+
+func poolKeys(pod client.Object) []string { return []string{pod.GetLabels()[v1alpha1.LabelPool]} }
+
+// cachedPods is ownPods from the cache. The pods share memory with it, and must not be changed.
+func (r *Reconciler) cachedPods(ctx context.Context, pool *v1alpha1.WorkerPool) ([]*corev1.Pod, error) {
+	if r.indexed == nil {
+		return ownPods(ctx, r.Client, pool)
+	}
+	return ownPods(ctx, r.indexed, pool, client.MatchingFields{byPool: pool.Name}, client.UnsafeDisableDeepCopy)
+}
+
+// ownPods lists the pods that the pool controls, whoever else has the labels.
+func ownPods(ctx context.Context, reader client.Reader, pool *v1alpha1.WorkerPool, options ...client.ListOption) ([]*corev1.Pod, error) {
+	var list corev1.PodList
+	options = append(options, client.InNamespace(pool.Namespace), client.MatchingLabels{v1alpha1.LabelPool: pool.Name})
+	if err := reader.List(ctx, &list, options...); err != nil {
+		return nil, fmt.Errorf("list pods: %w", err)
+	}
+	var own []*corev1.Pod
+	for i := range list.Items {
+		if metav1.IsControlledBy(&list.Items[i], pool) {
+			own = append(own, &list.Items[i])
+		}
+	}
+	return own, nil
+}
