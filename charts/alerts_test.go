@@ -20,6 +20,16 @@ var alertCases = []struct {
 	{"only a standby operator", hour{"operator_leader": "0x60"}, "OperatorDown"},
 	{"operator gone", hour{"operator_leader": "1x5 stale"}, "OperatorDown"},
 	{"operator restarts", hour{"operator_leader": "1x5 stale _ 0 1x55"}, ""},
+	{"operator crashes after each start", hour{"operator_leader": strings.Repeat("1 stale _ _ _ _ ", 10)}, "OperatorDown"},
+	{"operator gone while a pool is suspended", hour{"operator_leader": "1 stale", "jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60"}, "OperatorDown"},
+	{"webhook down", hour{"controller_runtime_reconcile_errors_total": "0 14x5 15x10 16x16 17x16 18x16"}, "ReconcileErrors"},
+	{"API server restarts", hour{"controller_runtime_reconcile_errors_total": "0 9 14x60"}, ""},
+	{"errors of another operator", hour{`controller_runtime_reconcile_errors_total{job="other"}`: "0+9x60"}, ""},
+	{"producer crashes after each start", hour{`producer_condition{JOBS,condition="Available"}`: strings.Repeat("1 0x4 ", 10)}, "ProducerUnavailable"},
+	{"standby crashes", hour{
+		`producer_condition{JOBS,condition="Available"}`: "1x60", `producer_condition{JOBS,condition="Degraded"}`: strings.Repeat("0 1x4 ", 10),
+	}, "ProducerDegraded"},
+	{"no PodMonitor", hour{`producer_condition{JOBS,condition="Available"}`: "1x60", "jobs_waiting{JOBS}": "_"}, "ProducerNotScraped"},
 	{"producer down", hour{`producer_condition{JOBS,condition="Available"}`: "0x60", "pool_producer_reachable{BASE}": "0x60"}, "ProducerUnavailable"},
 	{"producer restarts", hour{`producer_condition{JOBS,condition="Available"}`: "1 0 0 1x60", "pool_producer_reachable{BASE}": "1 0 0 0 1x60"}, ""},
 	{"control port blocked", hour{`producer_condition{JOBS,condition="Available"}`: "1x60", "pool_producer_reachable{BASE}": "0x60"}, "ProducerUnreachable"},
@@ -28,7 +38,11 @@ var alertCases = []struct {
 		`pool_condition{BASE,condition="ReplicaFailure",reason="CrashLoopBackOff"}`: strings.Repeat("1 1 1 stale ", 15),
 		`pool_condition{BASE,condition="ReplicaFailure",reason="NoFailure"}`:        strings.Repeat("stale _ _ 0 ", 15),
 	}, "WorkersFailing"},
-	{"a node is added", hour{`pool_condition{BASE,condition="ReplicaFailure"}`: "1x8 0x52"}, ""},
+	{"Degraded comes and goes", hour{
+		`pool_condition{BASE,condition="Degraded"}`: strings.Repeat("1 1 0 ", 20), `pool_condition{BASE,condition="ReplicaFailure"}`: "1x60",
+	}, "WorkersFailing"},
+	{"nodes are added", hour{`pool_condition{BASE,condition="ReplicaFailure",reason="Unschedulable"}`: strings.Repeat("1 stale _ ", 20)}, ""},
+	{"no node comes", hour{`pool_condition{BASE,condition="ReplicaFailure",reason="Unschedulable"}`: "1x60"}, "WorkersFailing"},
 	{"all pools are full", hour{
 		`decision_limited_by{BASE,limit="MaxReplicas"}`: "1x60", `decision_jobs{BASE,state="waiting"}`: "90x60",
 		"decision_wanted_workers{PEAK}": "5x60", "decision_max_workers{PEAK}": "5x60",
@@ -47,6 +61,12 @@ var alertCases = []struct {
 		"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", "pool_desired_workers{BASE}": "0x60", "pool_desired_workers{PEAK}": "0x60",
 		"decision_max_workers{BASE}": "0x60", `pool_condition{PEAK,condition="Available",reason="Suspended"}`: "1x60",
 	}, ""},
+	{"handlers hang", hour{
+		"workers{JOBS}": "2x60", "jobs_in_flight{JOBS}": "9x60", "jobs_running{JOBS}": "2x60", "jobs_confirmed_total{JOBS}": "7x60",
+	}, "JobsNotFinishing"},
+	{"long jobs, and none waits", hour{
+		"workers{JOBS}": "2x60", "jobs_in_flight{JOBS}": "2x60", "jobs_running{JOBS}": "2x60", "jobs_confirmed_total{JOBS}": "7x60",
+	}, ""},
 	{"dead letter", hour{"jobs_dead{JOBS}": "0 1x60"}, "DeadJobs"},
 	{"database down", hour{"queue_errors_total{JOBS}": "0+9x60"}, "QueueErrors"},
 	{"database fails over", hour{"queue_errors_total{JOBS}": "0 0 9x60"}, ""},
@@ -62,11 +82,14 @@ func TestEachFaultFiresOneAlert(t *testing.T) {
 	group, fired := alertsOf(t, monitored), map[string]bool{}
 	var tests []object
 	for _, c := range alertCases {
-		series := hour{"operator_leader": "1x60"}
+		series := hour{"operator_leader": "1x60", "jobs_waiting{JOBS}": "0x60"}
 		maps.Copy(series, c.series)
 		var input, want []object
 		for name, values := range series {
-			input = append(input, object{"series": "workpull_" + expand.Replace(name), "values": strings.TrimSpace(values)})
+			if !strings.HasPrefix(name, "controller_runtime_") {
+				name = "workpull_" + name
+			}
+			input = append(input, object{"series": expand.Replace(name), "values": strings.TrimSpace(values)})
 		}
 		if c.fires != "" {
 			fired["Workpull"+c.fires] = true

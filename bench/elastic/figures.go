@@ -12,9 +12,9 @@ type figure struct {
 func figures() []figure {
 	const lower, higher = series.Lower, series.Higher
 	all := []figure{
-		{"FromZeroAndBack created-p50-ms", "job accepted at zero workers to pod created, p50", "ms", lower, nil},
-		{"FromZeroAndBack created-p99-ms", "job accepted at zero workers to pod created, p99", "ms", lower, new(100.)},
-		{"FromZeroAndBack running-p50-ms", "job accepted at zero workers to job running, p50", "ms", lower, new(2000.)},
+		{"FromZeroAndBack created-p50-ms", "job sent at zero workers to pod created, p50", "ms", lower, nil},
+		{"FromZeroAndBack created-p99-ms", "job sent at zero workers to pod created, p99", "ms", lower, new(100.)},
+		{"FromZeroAndBack running-p50-ms", "job sent at zero workers to job running, p50", "ms", lower, new(2000.)},
 		{"FortyWorkers ready-s", "0 to 40 ready workers", "s", lower, new(30.)},
 		{"KilledWorker resumed-p99-ms", "worker killed to its job running elsewhere, p99", "ms", lower, new(500.)},
 		{"FromZeroAndBack deleted-p99-ms", "idle timeout over to pod deleted, p99", "ms", lower, new(1000.)},
@@ -29,10 +29,11 @@ func figures() []figure {
 			{"deletes/s", "pods deleted", "1/s", higher, nil},
 			{"extra-pods", "pods beyond the desired number", "pods", lower, new(0.)},
 			{"rise-cpu-s", "operator's processor time for the rise", "s", lower, nil},
-			{"decision-ms", "decision with its inputs and orders, mean", "ms", lower, new(5.)},
-			{"rest-writes", "API writes at rest", "writes", lower, new(0.)},
+			{"churn-decision-ms", "reconcile around a decision while jobs change, mean", "ms", lower, new(5.)},
+			{"churn-millicores", "operator's processor use while jobs change", "millicores", lower, nil},
 			{"rest-millicores", "operator's processor use at rest", "millicores", lower, nil},
-			{"rest-MiB", "operator's memory at rest", "MiB", lower, nil},
+			{"rest-writes", "API writes at rest", "writes", lower, new(0.)},
+			{"peak-MiB", "operator's peak memory", "MiB", lower, nil},
 		} {
 			f.source, f.name = load.source+f.source, load.name+f.name
 			all = append(all, f)

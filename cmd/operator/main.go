@@ -2,12 +2,15 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 
+	corev1 "k8s.io/api/core/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
@@ -78,8 +81,26 @@ func run(args []string, output io.Writer) error {
 	if err := mgr.AddReadyzCheck("ping", healthz.Ping); err != nil {
 		return fmt.Errorf("add the readiness check: %w", err)
 	}
+	if err := requirePods(mgr); err != nil {
+		return fmt.Errorf("add the readiness check of pods: %w", err)
+	}
 	if err := mgr.Start(ctrl.SetupSignalHandler()); err != nil {
 		return fmt.Errorf("run: %w", err)
 	}
 	return nil
+}
+
+// requirePods keeps the operator unready until it has listed the pods. The manager waits for that without a time-out,
+// also if a permission is missing.
+func requirePods(mgr ctrl.Manager) error {
+	pods, err := mgr.GetCache().GetInformer(context.Background(), &corev1.Pod{})
+	if err != nil {
+		return err
+	}
+	return mgr.AddReadyzCheck("pods", func(*http.Request) error {
+		if !pods.HasSynced() {
+			return errors.New("the pods are not listed yet")
+		}
+		return nil
+	})
 }

@@ -61,7 +61,7 @@ func (r Report) differs(other Report, pods []*corev1.Pod) bool {
 		slices.ContainsFunc(pods, func(pod *corev1.Pod) bool { return r.Pods[pod.UID] != other.Pods[pod.UID] })
 }
 
-// same reports whether another report says the same of all pods.
+// same reports whether another report has the same activity for every pod.
 func (r Report) same(other Report) bool {
 	return !r.differs(other, nil) && maps.Equal(r.Pods, other.Pods)
 }

@@ -111,7 +111,7 @@ func (c *Collector) Collect(to chan<- prometheus.Metric) {
 	for key, p := range pools {
 		s := series{to, prometheus.Labels{"namespace": key.Namespace, "producer": p.producer, "pool": key.Name}}
 		s.pool(&p, c.decisions.Report(types.NamespacedName{Namespace: key.Namespace, Name: p.producer}))
-		if order, decided := c.decisions.Order(key, p.uid); decided && p.autoscaled {
+		if order, decided := c.decisions.Order(key, p.uid); decided && p.autoscaled && !p.invalid() {
 			s.decision(&order)
 		}
 	}

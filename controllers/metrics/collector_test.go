@@ -120,10 +120,12 @@ func TestCountersBelongToOnePool(t *testing.T) {
 	require.InDelta(t, 1, scrape.Registry(t, registry)["workpull_pool_workers_created_total"+ofPool], 0)
 }
 
-func TestPoolWithoutAutoscalingHasNoDecision(t *testing.T) {
+func TestFixedAndInvalidPoolsHaveNoDecision(t *testing.T) {
 	c, _, registry := complete()
 	fixed := mailers("a")
-	fixed.Spec.Autoscaling = nil
+	fixed.Name, fixed.Spec.Autoscaling = "fixed", nil
+	invalid := []metav1.Condition{{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonInvalidSpec}}
+	c.RecordPool(mailers("a"), &v1alpha1.WorkerPoolStatus{Conditions: invalid}, 0, nil)
 	c.RecordPool(fixed, &v1alpha1.WorkerPoolStatus{}, 0, nil)
 	for sample := range scrape.Registry(t, registry) {
 		require.NotContains(t, sample, "decision")

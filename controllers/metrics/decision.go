@@ -34,7 +34,7 @@ func (s series) demand(n *scaling.Numbers) {
 	}
 	s.flag("workpull_decision_job_time_measured", n.Measured, "1 if the job time was measured, 0 if it is assumed.")
 	gauge(s, "workpull_decision_needed_slots", n.Slots, "Slots that all jobs of the producer need to meet this pool's target.")
-	gauge(s, "workpull_decision_wanted_workers", n.Wanted, "The pool's share of the needed slots in pods, before idle timeout and behavior.")
+	gauge(s, "workpull_decision_wanted_workers", n.Wanted, "The pool's share of the needed slots in pods, before the idle timeout and stabilization.")
 }
 
 // capacity sends the numbers about the pods.

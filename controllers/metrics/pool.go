@@ -1,6 +1,7 @@
 package metrics
 
 import (
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -33,6 +34,12 @@ type pool struct {
 	status     *v1alpha1.WorkerPoolStatus
 	created    int
 	deleted    [len(reasonLabels)]int
+}
+
+// invalid reports whether the pool has an invalid spec. Its decisions are then outdated, and not carried out.
+func (p *pool) invalid() bool {
+	c := meta.FindStatusCondition(p.status.Conditions, v1alpha1.ConditionDegraded)
+	return c != nil && c.Reason == v1alpha1.ReasonInvalidSpec
 }
 
 // pool sends the metrics that every pool has.

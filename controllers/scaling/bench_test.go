@@ -2,6 +2,7 @@ package scaling
 
 import (
 	"fmt"
+	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -27,7 +28,8 @@ func tenThousand(now time.Time) (ProducerState, []Pool) {
 		}
 		pools = append(pools, pool)
 	}
-	return ProducerState{Snapshot: &Snapshot{At: now, Waiting: some(int64(0)), Buffered: some(int64(0)), Running: some(busy)}}, pools
+	return ProducerState{Snapshot: &Snapshot{At: now, Waiting: some(int64(0)), Buffered: some(int64(0)), Running: some(busy),
+		JobTime: some(time.Minute), RunningFor: slices.Repeat([]time.Duration{time.Minute}, int(busy))}}, pools
 }
 
 // A decision for 10,000 workers should take at most 5 ms.

@@ -26,7 +26,7 @@ var samples = flag.Int("samples", 100, "samples of each percentile in the benchm
 func reportTimes(b *testing.B, name string, times []time.Duration) {
 	b.Helper()
 	slices.Sort(times)
-	for _, p := range []int{50, 99} {
+	for _, p := range []int{50, 99, 100} {
 		b.ReportMetric(1000*times[(len(times)*p+99)/100-1].Seconds(), fmt.Sprintf("%s-p%d-ms", name, p))
 	}
 }
@@ -97,13 +97,13 @@ func BenchmarkFromZeroAndBack(b *testing.B) {
 	for n := range *samples {
 		from, job := w.history.mark(w), fmt.Sprint("job-", n)
 		time.Sleep(rand.N(time.Second)) // any moment between two periodic reports of the producer
+		sent := time.Now()
 		in.submit(job, work{Sleep: rand.N(500 * time.Millisecond).String()})
-		accepted := time.Now()
 		run := w.awaitRun(job, 1)
 		w.awaitCount(0, exists)
 		worker, due := w.lives(from)[0], time.Unix(idleSeconds, w.of("end")[job][0].Time)
-		created = append(created, worker.created.Sub(accepted))
-		running = append(running, time.Unix(0, run.Time).Sub(accepted))
+		created = append(created, worker.created.Sub(sent))
+		running = append(running, time.Unix(0, run.Time).Sub(sent))
 		deleted = append(deleted, worker.deleted.Sub(due))
 	}
 	reportTimes(b, "created", created)

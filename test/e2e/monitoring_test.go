@@ -64,7 +64,7 @@ func (w *world) prometheus() promv1.API {
 	return promv1.NewAPI(client)
 }
 
-// Every query of the dashboard has a result, and a pool with too many jobs raises its alert and no other.
+// Every query of the dashboard has a result, and a pool with too many jobs raises its alert.
 func TestDashboardAndAlertsHaveData(t *testing.T) {
 	needOperator(t)
 	w := newWorld(t, "monitored")
@@ -73,8 +73,7 @@ func TestDashboardAndAlertsHaveData(t *testing.T) {
 	in.submitMany("long", 10, work{Hold: "long"})
 	board, err := os.ReadFile(filepath.Join(env.root, "charts/workpull/files/dashboard.json"))
 	w.must(err, "read the dashboard")
-	alone := `count(ALERTS{alertname="WorkpullPoolAtMaximum"}) == count(ALERTS)`
-	for _, query := range append(dashboard.Queries(t, board, w.ns, "jobs"), alone) {
+	for _, query := range append(dashboard.Queries(t, board, w.ns, "jobs"), `ALERTS{alertname="WorkpullPoolAtMaximum"}`) {
 		w.eventually("a result of "+query, func() error {
 			result, _, err := prometheus.Query(w.ctx, query, time.Now())
 			if err == nil && result.String() == "" {

@@ -68,7 +68,7 @@ func (w *world) busy() {
 }
 
 // deleteCRDs deletes the CRDs, which the charts keep, and all objects with them.
-func deleteCRDs(ctx context.Context, t *testing.T) {
+func deleteCRDs(ctx context.Context, t testing.TB) {
 	t.Helper()
 	_, err := env.kubectl(ctx, "delete", "crd", "--ignore-not-found", patience, "producers."+v1alpha1.GroupVersion.Group, "workerpools."+v1alpha1.GroupVersion.Group)
 	if err != nil {

@@ -37,6 +37,7 @@ type cluster struct {
 	config     *rest.Config
 	api        client.Client
 	metricsURL string // of the operator
+	pid        int    // of the operator
 }
 
 func startCluster(b *testing.B) *cluster {
@@ -59,12 +60,12 @@ func startCluster(b *testing.B) *cluster {
 	stages := "--config=" + strings.TrimSpace(string(source)) + "/kustomize/stage/"
 	c.start("KWOK", kubeconfig, "--kubeconfig="+kubeconfig, "--manage-all-nodes", "--cidr=10.0.0.0/16", "--v=ERROR",
 		stages+"node/fast/node-initialize.yaml", stages+"pod/fast/pod-ready.yaml", stages+"pod/fast/pod-delete.yaml")
-	c.start("OPERATOR", kubeconfig, "--producer-image=workpull", "--metrics-bind-address="+address, "--health-probe-bind-address=0", "--zap-log-level=error")
+	c.pid = c.start("OPERATOR", kubeconfig, "--producer-image=workpull", "--metrics-bind-address="+address, "--health-probe-bind-address=0", "--zap-log-level=error")
 	return c
 }
 
 // start runs the program that an environment variable names, until the benchmark ends.
-func (c *cluster) start(variable, kubeconfig string, args ...string) {
+func (c *cluster) start(variable, kubeconfig string, args ...string) (pid int) {
 	c.Helper()
 	require.NotEmpty(c, os.Getenv(variable), "%s is not set: run `make bench-elastic`", variable)
 	command := exec.CommandContext(c.Context(), os.Getenv(variable), args...)
@@ -72,6 +73,19 @@ func (c *cluster) start(variable, kubeconfig string, args ...string) {
 	testchild.EndWithParent(command)
 	require.NoError(c, command.Start())
 	c.Cleanup(func() { _ = command.Wait() }) // the end of the benchmark has killed it
+	return command.Process.Pid
+}
+
+// peakMemory is the most memory that the operator has had, in MiB.
+func (c *cluster) peakMemory() float64 {
+	c.Helper()
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", c.pid))
+	require.NoError(c, err)
+	_, peak, _ := strings.Cut(string(status), "VmHWM:")
+	var kibibytes float64
+	_, err = fmt.Sscan(peak, &kibibytes)
+	require.NoError(c, err)
+	return kibibytes / 1024
 }
 
 func (c *cluster) metrics() scrape.Samples { return scrape.URL(c, c.metricsURL) }

@@ -5,6 +5,7 @@ package load
 import (
 	"flag"
 	"fmt"
+	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -24,13 +25,13 @@ import (
 
 const (
 	pools = 100
-	// settling is longer than the operator delays a write of counts. resting is how long it is then measured.
-	settling, resting = 10 * time.Second, 20 * time.Second
+	// settling is longer than the operator delays a write of counts. measuring is the length of a phase.
+	settling, measuring = 10 * time.Second, 20 * time.Second
 )
 
 var poolSize = flag.Int("pool-size", 100, "workers in each of the 100 pools")
 
-// All pools rise from zero at once, rest while every worker is busy, and return to zero.
+// All pools rise from zero at once, rest while every worker is busy, work on a backlog, and return to zero.
 func BenchmarkLoad(b *testing.B) {
 	for _, producers := range []int{1, pools} {
 		b.Run(fmt.Sprint("producers=", producers), func(b *testing.B) { startCluster(b).riseAndReturn(producers) })
@@ -52,34 +53,38 @@ func (c *cluster) riseAndReturn(producers int) {
 	c.awaitSum("^workpull_pool_producer_reachable", pools)
 
 	begun := time.Now()
-	for _, producer := range f.producers {
-		producer.Wait(total / producers)
-	}
+	f.wait(total)
 	c.awaitCount("created pods", &f.created, total)
 	c.ReportMetric(float64(total)/time.Since(begun).Seconds(), "creates/s")
 	c.awaitSum("^workpull_pool_busy_workers", total)
 	c.ReportMetric(c.metrics().Sum("^process_cpu_seconds_total"), "rise-cpu-s")
-	c.rest()
+	time.Sleep(settling)
+	c.measure("rest", func() { time.Sleep(measuring) })
+	f.wait(total) // the backlog keeps the workers that are idle for a moment
+	c.measure("churn", f.churn)
 
 	begun = time.Now()
-	f.finishJobs()
+	f.wait(0)
+	f.hold(func() int { return 0 })
 	c.awaitCount("deleted pods", &f.deleted, total)
 	c.ReportMetric(float64(total)/time.Since(begun).Seconds(), "deletes/s")
 	c.ReportMetric(float64(f.created.Load())-float64(total), "extra-pods")
+	c.ReportMetric(c.peakMemory(), "peak-MiB")
 }
 
-// rest measures what the operator does while nothing changes.
-func (c *cluster) rest() {
-	time.Sleep(settling)
-	before := c.metrics()
-	time.Sleep(resting)
+// measure reports what the operator does during a phase.
+func (c *cluster) measure(name string, phase func()) {
+	before, begun := c.metrics(), time.Now()
+	phase()
 	after := c.metrics()
-	growth := func(series string) float64 { return after.Sum(series) - before.Sum(series) }
-	c.ReportMetric(growth(`^rest_client_requests_total.*method="(POST|PUT|PATCH|DELETE)"`), "rest-writes")
-	c.ReportMetric(1000*growth("^process_cpu_seconds_total")/resting.Seconds(), "rest-millicores")
-	c.ReportMetric(after.Sum("^process_resident_memory_bytes")/(1<<20), "rest-MiB")
+	growth := func(series string) float64 {
+		require.Positive(c, before.Sum(series), "the operator has no %s", series)
+		return after.Sum(series) - before.Sum(series)
+	}
+	c.ReportMetric(growth(`^rest_client_requests_total.*method="(POST|PUT|PATCH|DELETE)"`), name+"-writes")
+	c.ReportMetric(1000*growth("^process_cpu_seconds_total")/time.Since(begun).Seconds(), name+"-millicores")
 	const reconciles = `^controller_runtime_reconcile_time_seconds_%s{controller="elastic"}`
-	c.ReportMetric(1000*growth(fmt.Sprintf(reconciles, "sum"))/growth(fmt.Sprintf(reconciles, "count")), "decision-ms")
+	c.ReportMetric(1000*growth(fmt.Sprintf(reconciles, "sum"))/growth(fmt.Sprintf(reconciles, "count")), name+"-decision-ms")
 }
 
 // awaitCount waits for a counter as long as it keeps rising.
@@ -140,8 +145,24 @@ func (f *fleet) register(pod *corev1.Pod) {
 	}
 }
 
-func (f *fleet) finishJobs() {
+// wait spreads waiting jobs over the producers.
+func (f *fleet) wait(jobs int) {
+	for _, producer := range f.producers {
+		producer.Wait(jobs / len(f.producers))
+	}
+}
+
+// hold sets the number of jobs of each worker.
+func (f *fleet) hold(jobs func() int) {
 	for uid, producer := range f.busy.Range {
-		producer.(*controltest.Producer).Hold(uid.(string), 0)
+		producer.(*controltest.Producer).Hold(uid.(string), jobs())
+	}
+}
+
+// churn makes another tenth of the workers idle each second.
+func (f *fleet) churn() {
+	for range measuring / time.Second {
+		f.hold(func() int { return min(rand.N(10), 1) })
+		time.Sleep(time.Second)
 	}
 }

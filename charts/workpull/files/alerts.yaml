@@ -2,8 +2,11 @@
 groups:
   - name: workpull
     rules:
+      # The average covers an operator that crashes soon after each start.
       - alert: WorkpullOperatorDown
-        expr: absent(workpull_operator_leader == 1)
+        expr: |
+          absent(workpull_operator_leader == 1)
+          or avg_over_time((max(workpull_operator_leader) or vector(0))[10m:1m]) < 0.25
         for: 5m
         labels:
           severity: critical
@@ -11,14 +14,50 @@ groups:
           summary: No Workpull operator is leading, or it is not scraped.
           description: Running workers go on, but pools do not scale and failed pods are not replaced.
 
+      # Retries of a failed reconcile are up to 17 minutes apart.
+      - alert: WorkpullReconcileErrors
+        expr: |
+          sum by (controller) (
+            rate(controller_runtime_reconcile_errors_total[18m]) and on (job, instance) workpull_operator_leader
+          ) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: The operator keeps failing to reconcile.
+          description: The operator's log has the errors of controller {{ $labels.controller }}. An admission webhook may be down.
+
+      # Six of the last ten minutes, which covers a producer that crashes soon after each start.
       - alert: WorkpullProducerUnavailable
-        expr: max by (namespace, producer) (workpull_producer_condition{condition="Available"}) == 0
-        for: 5m
+        expr: |
+          count_over_time((max by (namespace, producer) (workpull_producer_condition{condition="Available"}) == 0)[10m:1m]) >= 6
         labels:
           severity: critical
         annotations:
           summary: A Producer accepts no jobs.
           description: "For the cause, run: kubectl -n {{ $labels.namespace }} describe producer {{ $labels.producer }}"
+
+      - alert: WorkpullProducerDegraded
+        expr: |
+          max by (namespace, producer) (max_over_time(workpull_producer_condition{condition="Degraded"}[3m])) == 1
+          and on (namespace, producer) workpull_producer_condition{condition="Available"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A Producer accepts jobs, but is Degraded.
+          description: "For the cause, run: kubectl -n {{ $labels.namespace }} describe producer {{ $labels.producer }}"
+
+      - alert: WorkpullProducerNotScraped
+        expr: |
+          max by (namespace, producer) (workpull_producer_condition{condition="Available"}) == 1
+          unless on (namespace, producer) workpull_jobs_waiting
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prometheus has no metrics of a running Producer.
+          description: Alerts about the jobs of {{ $labels.namespace }}/{{ $labels.producer }} cannot fire. Check the PodMonitor and NetworkPolicies.
 
       - alert: WorkpullProducerUnreachable
         expr: |
@@ -37,14 +76,17 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A WorkerPool has a fault that does not pass by itself.
+          summary: A WorkerPool is Degraded and needs a correction.
           description: "For the cause, run: kubectl -n {{ $labels.namespace }} describe workerpool {{ $labels.pool }}"
 
-      # The range bridges the moments in which the replacement of a crashing pod is starting.
+      # The range bridges the start of a replacement. Repeated short waits for a node are normal, and are not bridged.
       - alert: WorkpullWorkersFailing
         expr: |
-          max by (namespace, producer, pool) (max_over_time(workpull_pool_condition{condition="ReplicaFailure"}[3m])) == 1
-          unless on (namespace, pool) workpull_pool_condition{condition="Degraded"} == 1
+          max by (namespace, producer, pool) (
+            max_over_time(workpull_pool_condition{condition="ReplicaFailure", reason!="Unschedulable"}[3m])
+            or workpull_pool_condition{condition="ReplicaFailure"}
+          ) == 1
+          unless on (namespace, pool) ALERTS{alertname="WorkpullPoolDegraded", alertstate="firing"}
         for: 15m
         labels:
           severity: warning
@@ -65,10 +107,11 @@ groups:
           summary: The jobs need more workers than maxReplicas allows.
           description: Jobs of pool {{ $labels.namespace }}/{{ $labels.pool }} wait longer than its target.
 
-      # Jobs wait on purpose if all pools are suspended, or closed by a schedule.
+      # Jobs wait on purpose if all pools are suspended, or closed by a schedule. Only the operator knows that.
       - alert: WorkpullJobsWithoutWorkers
         expr: |
           max by (namespace, producer) (workpull_jobs_waiting > 0 and workpull_workers == 0)
+          and on () workpull_operator_leader == 1
           unless
           count by (namespace, producer) (workpull_pool_desired_workers) == count by (namespace, producer) (
             workpull_decision_max_workers == 0
@@ -80,6 +123,20 @@ groups:
         annotations:
           summary: Jobs are waiting, and no worker is registered.
           description: "For the cause, run: kubectl -n {{ $labels.namespace }} get workerpools"
+
+      - alert: WorkpullJobsNotFinishing
+        expr: |
+          max by (namespace, producer) (
+            workpull_jobs_waiting + workpull_jobs_in_flight - workpull_jobs_running > 0
+            and workpull_workers > 0
+            and rate(workpull_jobs_confirmed_total[5m]) == 0
+          )
+        for: 45m
+        labels:
+          severity: warning
+        annotations:
+          summary: Jobs are waiting, and the workers finish none.
+          description: The handlers of {{ $labels.namespace }}/{{ $labels.producer }} hang, or their jobs are very long.
 
       - alert: WorkpullDeadJobs
         expr: max by (namespace, producer) (workpull_jobs_dead) > 0
