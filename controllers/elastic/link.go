@@ -213,7 +213,7 @@ func (l *link) note(v control.View) {
 	if rejected, known := s.Rejected.Get(); known && identified {
 		l.rejections.Observe(v.Heard.Sub(l.made), session, rejected)
 	}
-	l.holdings, l.retired, l.done = holdings(s, v.Heard), map[types.UID]bool{}, map[types.UID]uint64{}
+	l.holdings, l.retired, l.done = holdings(s, v.Heard), map[types.UID]bool{}, make(map[types.UID]uint64, len(l.done))
 	for uid, h := range l.holdings {
 		l.done[uid] = h.done
 		if h.retired {

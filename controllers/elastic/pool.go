@@ -126,7 +126,7 @@ func (r *Reconciler) Observe(key types.NamespacedName, pool Pool) (Order, bool) 
 	}
 	needed := pool.Autoscaling != nil || len(order.Leaving) > 0
 	if s.active() && (changed || needed) {
-		r.producers.add(producer, 0)
+		r.producers.add(producer, s.pause())
 	}
 	if !needed {
 		return order, true

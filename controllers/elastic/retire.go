@@ -42,7 +42,7 @@ func (s *scaler) retire(ctx context.Context, producer *control.Client, l *survey
 	defer cancel()
 	release := map[types.UID]bool{}
 	for uid, standing := range s.standing {
-		if !l.there[uid] || standing == retired && l.leaves[uid] == 0 {
+		if !l.there(uid) || standing == retired && l.leaves[uid] == 0 {
 			release[uid] = true
 		}
 	}

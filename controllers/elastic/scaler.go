@@ -19,6 +19,10 @@ import (
 // restInterval is how often a decision is made again while the producer says nothing.
 const restInterval = time.Second
 
+// pausePerWorker delays the decision after a change of pods. A decision looks at every worker of its Producer, so with
+// thousands of them it has to cover many changes: those of 100 ms at 10,000 workers.
+const pausePerWorker = 10 * time.Microsecond
+
 const (
 	// callTimeout bounds what a decision waits for a producer. Other Producers wait too.
 	callTimeout = time.Second
@@ -79,6 +83,28 @@ func (s *scaler) active() bool {
 	return false
 }
 
+func countWorkers(pools map[string]seen) int {
+	workers := 0
+	for name := range pools {
+		workers += len(pools[name].Workers) + pools[name].creating
+	}
+	return workers
+}
+
+// pause is how long changes of pods are collected for a decision.
+func (s *scaler) pause() time.Duration {
+	if s == nil {
+		return 0
+	}
+	return time.Duration(countWorkers(s.pools)) * pausePerWorker
+}
+
+func (r *Reconciler) pauseOf(producer types.NamespacedName) time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.scalers[producer].pause()
+}
+
 // scales reports whether the pools of a Producer need decisions.
 func (r *Reconciler) scales(producer types.NamespacedName) bool {
 	r.mu.Lock()
@@ -119,7 +145,7 @@ func (r *Reconciler) scale(ctx context.Context, producer types.NamespacedName, n
 // decide makes the orders for the pools.
 func (s *scaler) decide(ctx context.Context, pools map[string]seen, gone bool, n knowledge, now time.Time) map[string]Order {
 	state := scaling.ProducerState{Gone: gone, Stale: n.stale(now), HeardSince: n.since, Snapshot: n.jobs(), History: s.history}
-	look := survey{scaler: s, now: now, holdings: n.pods, there: map[types.UID]bool{}, leaves: map[types.UID]intent{}, workers: map[types.UID]int{}}
+	look := survey{scaler: s, now: now, holdings: n.pods, leaves: map[types.UID]intent{}, workers: make(map[types.UID]int, countWorkers(pools))}
 	if n.snapshot != nil {
 		look.session = n.snapshot.Session
 	}
@@ -171,10 +197,10 @@ func (s *scaler) decide(ctx context.Context, pools map[string]seen, gone bool, n
 
 // tell has the producer carry out what was decided. After a failed call it makes a pause.
 func (s *scaler) tell(ctx context.Context, n *knowledge, l *survey) {
-	maps.DeleteFunc(s.released, func(uid types.UID, _ time.Time) bool { return !l.there[uid] })
+	maps.DeleteFunc(s.released, func(uid types.UID, _ time.Time) bool { return !l.there(uid) })
 	switch {
 	case n.client == nil: // the process that would have to release deleted pods has ended
-		maps.DeleteFunc(s.standing, func(uid types.UID, _ standing) bool { return !l.there[uid] })
+		maps.DeleteFunc(s.standing, func(uid types.UID, _ standing) bool { return !l.there(uid) })
 		s.refused = time.Time{}
 	case n.stale(l.now):
 		s.refused = time.Time{}

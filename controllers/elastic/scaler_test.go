@@ -226,7 +226,7 @@ func TestWhatIsKnownOfAWorker(t *testing.T) {
 		},
 	}
 	l := survey{scaler: newScaler(clock.RealClock{}), holdings: holdings(snapshot, heard), complete: heard.Add(-time.Hour), now: heard,
-		there: map[types.UID]bool{}, leaves: map[types.UID]intent{}, workers: map[types.UID]int{}}
+		leaves: map[types.UID]intent{}, workers: map[types.UID]int{}}
 	pool := scaling.Pool{Autoscaling: &scaling.Autoscaling{}}
 	for _, name := range []string{"idle", "busy", "half", "doubtful", "unheard"} {
 		pool.Workers = append(pool.Workers, scaling.Worker{Name: name, Phase: scaling.Ready, Slots: 2, Since: heard.Add(-time.Second)})

@@ -66,7 +66,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	}
 	enqueue := func(pod client.Object, q queue) {
 		if name := pod.GetLabels()[v1alpha1.LabelProducer]; name != "" {
-			q.Add(reconcile.Request{NamespacedName: types.NamespacedName{Namespace: pod.GetNamespace(), Name: name}})
+			producer := types.NamespacedName{Namespace: pod.GetNamespace(), Name: name}
+			q.AddAfter(reconcile.Request{NamespacedName: producer}, r.pauseOf(producer))
 		}
 	}
 	err := ctrl.NewControllerManagedBy(mgr).

@@ -19,10 +19,16 @@ type survey struct {
 	// complete is since when every worker that can register has done so, or zero.
 	complete time.Time
 
-	there  map[types.UID]bool   // all pods of pools that are not being deleted
 	leaves map[types.UID]intent // the pods that are to leave
-	// workers is how many workers in a pod the producer has to know, so that it knows all jobs.
+	// workers is how many workers in a pod the producer has to know, so that it knows all jobs. It has
+	// all pods of pools that are not being deleted.
 	workers map[types.UID]int
+}
+
+// there reports whether a pod belongs to a pool that is not being deleted.
+func (l *survey) there(uid types.UID) bool {
+	_, found := l.workers[uid]
+	return found
 }
 
 // pool returns a pool with what the producer says of its workers. It adds to leaving the pods that
@@ -33,12 +39,13 @@ func (l *survey) pool(from *seen, leaving map[types.UID]bool) scaling.Pool {
 	for i := range pool.Workers {
 		w := &pool.Workers[i]
 		uid := types.UID(w.Name)
-		l.describe(w, l.holdings[uid])
+		h := l.holdings[uid]
+		l.describe(w, h)
 		if from.ended {
 			continue // its pods are released if they were retired for a decision: they may be kept
 		}
-		l.there[uid], l.workers[uid] = true, l.workersIn(w, l.holdings[uid])
-		if l.stand(w, l.holdings[uid]); w.Leaving && l.scaler.standing[uid] != deletable {
+		l.workers[uid] = l.workersIn(w, h)
+		if l.stand(w, h); w.Leaving && l.scaler.standing[uid] != deletable {
 			leaving[uid] = true
 		}
 	}

@@ -2,6 +2,7 @@ package scaling
 
 import (
 	"cmp"
+	"container/heap"
 	"slices"
 )
 
@@ -64,18 +65,23 @@ func (a *allocation) take(v *view, slots int) {
 // headroom (Webster's method). So more jobs never lead to fewer pods in any pool, which could happen if
 // the part of each pool were rounded on its own.
 func (a *allocation) fill(group []*view) {
-	for float64(a.taken) < a.most {
-		var next *view
-		for _, v := range group {
-			if v.share < v.cap && !a.enough(v) && (next == nil || v.part() < next.part()) {
-				next = v
-			}
+	queue := make(claims, 0, len(group))
+	for i, v := range group {
+		if v.share < v.cap {
+			queue = append(queue, claim{part: v.part(), pool: i})
 		}
-		if next == nil {
-			return
+	}
+	heap.Init(&queue)
+	for len(queue) > 0 && float64(a.taken) < a.most {
+		next := group[queue[0].pool]
+		if next.share == next.cap || a.enough(next) {
+			heap.Pop(&queue)
+			continue
 		}
 		next.share++
 		a.take(next, next.slotsOf(next.share)-next.slotsOf(next.share-1))
+		queue[0].part = next.part()
+		heap.Fix(&queue, 0)
 	}
 	for _, v := range group {
 		if v.share < v.cap && !a.enough(v) && v.limit == Unlimited {
@@ -95,4 +101,25 @@ func (v *view) part() float64 {
 func (a *allocation) enough(v *view) bool {
 	const tolerance = 1e-9
 	return v.whole == 0 || a.covered >= 1-tolerance
+}
+
+// claims is a heap with the pool on top that gets the next pod.
+type claims []claim
+
+type claim struct {
+	part float64
+	pool int // index in the group, which breaks ties
+}
+
+func (c claims) Len() int      { return len(c) }
+func (c claims) Swap(i, j int) { c[i], c[j] = c[j], c[i] }
+func (c claims) Less(i, j int) bool {
+	return c[i].part < c[j].part || c[i].part == c[j].part && c[i].pool < c[j].pool
+}
+
+func (c *claims) Push(x any) { *c = append(*c, x.(claim)) }
+func (c *claims) Pop() any {
+	last := (*c)[len(*c)-1]
+	*c = (*c)[:len(*c)-1]
+	return last
 }

@@ -1,6 +1,7 @@
 package workerpool
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -38,6 +39,7 @@ func viewOf(s *state, desired int) elastic.Pool {
 		}
 	}
 	rollout := s.rollOut(s.workers, desired)
+	pool.Workers = slices.Grow(pool.Workers, len(s.workers))
 	for _, w := range s.workers {
 		pool.Workers = append(pool.Workers, scaling.Worker{
 			Name: string(w.pod.UID), Phase: w.phase(), Since: w.since(s.producerSince), Slots: slotsIn(w.pod),
@@ -97,7 +99,10 @@ func slotsIn(pod *corev1.Pod) int {
 			continue
 		}
 		for _, e := range pod.Spec.Containers[i].Env {
-			if n, err := strconv.Atoi(e.Value); e.Name == podenv.Concurrency && err == nil {
+			if e.Name != podenv.Concurrency {
+				continue
+			}
+			if n, err := strconv.Atoi(e.Value); err == nil {
 				return n
 			}
 		}

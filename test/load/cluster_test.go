@@ -31,6 +31,9 @@ import (
 // namespace has all objects, which is the worst case for lists.
 const namespace = metav1.NamespaceDefault
 
+// logs is the folder for the output of kwok and the operator.
+const logs = "../../build/load"
+
 // cluster is an API server with kwok and the operator. It has no scheduler: each pool names its node.
 type cluster struct {
 	*testing.B
@@ -68,8 +71,12 @@ func startCluster(b *testing.B) *cluster {
 func (c *cluster) start(variable, kubeconfig string, args ...string) (pid int) {
 	c.Helper()
 	require.NotEmpty(c, os.Getenv(variable), "%s is not set: run `make bench-elastic`", variable)
+	require.NoError(c, os.MkdirAll(logs, 0o755))
+	log, err := os.Create(filepath.Join(logs, strings.ToLower(variable)+".log"))
+	require.NoError(c, err)
+	defer log.Close()
 	command := exec.CommandContext(c.Context(), os.Getenv(variable), args...)
-	command.Env, command.Stderr = append(os.Environ(), "KUBECONFIG="+kubeconfig), os.Stderr
+	command.Env, command.Stderr = append(os.Environ(), "KUBECONFIG="+kubeconfig), log
 	testchild.EndWithParent(command)
 	require.NoError(c, command.Start())
 	c.Cleanup(func() { _ = command.Wait() }) // the end of the benchmark has killed it
