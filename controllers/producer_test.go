@@ -225,3 +225,20 @@ func TestServicesOfAnEarlierReleaseAreMended(t *testing.T) {
 	read(t, ns, "jobs-producer", &after)
 	require.Equal(t, before.Generation, after.Generation)
 }
+
+// The Producer does not change when a child is restored. Each child gets its event all the same.
+func TestEachRestoredChildHasAnEvent(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	o, _ := operator(t, ns)
+	p := newProducer(ns, "jobs")
+	create(t, p)
+	quiet(t, o)
+	for kind, child := range map[string]client.Object{"ServiceAccount": &corev1.ServiceAccount{}, "RoleBinding": &rbacv1.RoleBinding{}} {
+		read(t, ns, "jobs-producer", child)
+		require.NoError(t, api.Delete(t.Context(), child))
+		eventually(t, "an event for the "+kind, func(c *complaints) {
+			assert.Contains(c, eventsOf(t, c, p, v1alpha1.EventChildApplied), "Normal: applied "+kind+" jobs-producer")
+		})
+	}
+}

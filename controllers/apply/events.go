@@ -1,6 +1,8 @@
 package apply
 
 import (
+	"fmt"
+	"hash/crc32"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -14,6 +16,19 @@ import (
 
 // noteLimit keeps notes within the 1,024 bytes that an event may have.
 const noteLimit = 1000
+
+// Record records an event that is merged only with events of the same note. Each new note costs a write to the API
+// server, so a note must not change from one retry to the next. For such a note, use Action.
+func Record(recorder events.EventRecorder, object runtime.Object, eventType, reason, verb, format string, args ...any) {
+	note := shorten(fmt.Sprintf(format, args...))
+	recorder.Eventf(object, nil, eventType, reason, Action(verb, note), "%s", note)
+}
+
+// Action returns the action of an event: the verb and a checksum of the facts that set the event apart. The recorder of
+// client-go merges events with the same reason and action on one version of an object, and keeps only the first note.
+func Action(verb string, facts ...string) string {
+	return fmt.Sprintf("%s-%08x", verb, crc32.ChecksumIEEE([]byte(strings.Join(facts, "\n"))))
+}
 
 // Warn records an event for each of the conditions that turned True or has
 // another reason than before. Such conditions are complaints. One that repeats the
@@ -32,7 +47,7 @@ func Warn(recorder events.EventRecorder, object runtime.Object, before, after []
 		if old != nil && old.Status == now.Status && old.Reason == now.Reason {
 			continue
 		}
-		recorder.Eventf(object, nil, corev1.EventTypeWarning, now.Reason, "Reconcile", "%s", shorten(now.Message))
+		recorder.Eventf(object, nil, corev1.EventTypeWarning, now.Reason, Action("Reconcile", t), "%s", shorten(now.Message))
 	}
 }
 

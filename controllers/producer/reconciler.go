@@ -93,18 +93,18 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	apply.Warn(r.Recorder, s.producer, s.producer.Status.Conditions, status.Conditions, v1alpha1.ConditionDegraded)
 	r.warnOfNoNode(s.producer, status)
 	if len(out.applied) > 0 {
-		r.Recorder.Eventf(&producer, nil, corev1.EventTypeNormal, v1alpha1.EventChildApplied, "Apply",
+		apply.Record(r.Recorder, &producer, corev1.EventTypeNormal, v1alpha1.EventChildApplied, "Apply",
 			"applied %s", strings.Join(out.applied, ", "))
 	}
 	apply.WarnOfOverrides(r.Recorder, &producer, out.overridden)
 	if out.enlarged != "" {
-		r.Recorder.Eventf(&producer, nil, corev1.EventTypeNormal, v1alpha1.EventVolumeEnlarged, "Enlarge", "enlarged claim %s", out.enlarged)
+		apply.Record(r.Recorder, &producer, corev1.EventTypeNormal, v1alpha1.EventVolumeEnlarged, "Enlarge", "enlarged claim %s", out.enlarged)
 	}
 	for _, note := range out.tuned {
-		r.Recorder.Eventf(&producer, nil, corev1.EventTypeNormal, v1alpha1.EventSettingsChanged, "Tune", "%s", note)
+		apply.Record(r.Recorder, &producer, corev1.EventTypeNormal, v1alpha1.EventSettingsChanged, "Tune", "%s", note)
 	}
 	if out.activated != "" {
-		r.Recorder.Eventf(&producer, nil, corev1.EventTypeNormal, v1alpha1.EventActivated, "Label", "pod %s is the active one", out.activated)
+		apply.Record(r.Recorder, &producer, corev1.EventTypeNormal, v1alpha1.EventActivated, "Label", "pod %s is the active one", out.activated)
 	}
 	if len(out.conflicts) > 0 || out.childErr != nil {
 		return ctrl.Result{RequeueAfter: conflictInterval}, nil

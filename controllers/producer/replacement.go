@@ -52,7 +52,9 @@ func (r *Reconciler) warnOfReplacement(ctx context.Context, s state) error {
 	if err != nil {
 		return err
 	}
-	r.Recorder.Eventf(s.producer, nil, corev1.EventTypeWarning, v1alpha1.EventPodsReplaced, "Replace", "%s", replacementNote(ctx, s.producer, fields, pods))
+	// The number of jobs in the note changes between retries, so it is not part of the action.
+	action := apply.Action("Replace", slices.Concat(fields, podNames(pods))...)
+	r.Recorder.Eventf(s.producer, nil, corev1.EventTypeWarning, v1alpha1.EventPodsReplaced, action, "%s", replacementNote(ctx, s.producer, fields, pods))
 	return nil
 }
 
@@ -75,14 +77,10 @@ func reasons(s state, wanted children.Child, live client.Object) ([]string, erro
 
 // replacementNote says what replaces pods and how many jobs that costs.
 func replacementNote(ctx context.Context, p *v1alpha1.Producer, fields []string, pods []corev1.Pod) string {
-	names := make([]string, len(pods))
-	for i := range pods {
-		names[i] = pods[i].Name
-	}
 	if more := len(fields) - namedFields; more > 0 {
 		fields = append(slices.Clone(fields[:namedFields]), fmt.Sprintf("%d more", more))
 	}
-	note := fmt.Sprintf("a change of %s replaces pod %s", strings.Join(fields, ", "), strings.Join(names, ", "))
+	note := fmt.Sprintf("a change of %s replaces pod %s", strings.Join(fields, ", "), strings.Join(podNames(pods), ", "))
 	place := ""
 	switch q := p.Spec.Queue; {
 	case q.Memory != nil:
@@ -101,4 +99,13 @@ func replacementNote(ctx context.Context, p *v1alpha1.Producer, fields []string,
 		lost += n
 	}
 	return fmt.Sprintf("%s. The queue is %s: accepted jobs that are not done are lost, %d at this moment", note, place, lost)
+}
+
+func podNames(pods []corev1.Pod) []string {
+	names := make([]string, len(pods))
+	for i := range pods {
+		names[i] = pods[i].Name
+	}
+	slices.Sort(names)
+	return names
 }

@@ -27,11 +27,11 @@ func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outc
 		v1alpha1.ConditionReplicaFailure, v1alpha1.ConditionDegraded)
 	apply.WarnOfOverrides(r.Recorder, pool, out.overridden)
 	if out.markErr != nil {
-		r.Recorder.Eventf(pool, nil, corev1.EventTypeWarning, v1alpha1.EventAnnotationFailed, "Annotate",
+		apply.Record(r.Recorder, pool, corev1.EventTypeWarning, v1alpha1.EventAnnotationFailed, "Annotate",
 			"cannot tell node autoscalers whether a worker may be evicted: %.200s", out.markErr.Error())
 	}
 	if len(out.created) > 0 {
-		r.Recorder.Eventf(pool, nil, corev1.EventTypeNormal, v1alpha1.EventWorkerCreated, "Create",
+		apply.Record(r.Recorder, pool, corev1.EventTypeNormal, v1alpha1.EventWorkerCreated, "Create",
 			"created %d: pods %s", len(out.created), listed(out.created))
 	}
 	byReason := map[string][]string{}
@@ -40,7 +40,7 @@ func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outc
 	}
 	for _, why := range []string{becauseBroken, becauseSurplus, becauseUnconfirmed, becauseOutdated, becauseSpent, becauseNode, becauseMute} {
 		if names := byReason[why]; len(names) > 0 {
-			r.Recorder.Eventf(pool, nil, corev1.EventTypeNormal, v1alpha1.EventWorkerDeleted, "Delete",
+			apply.Record(r.Recorder, pool, corev1.EventTypeNormal, v1alpha1.EventWorkerDeleted, "Delete",
 				"deleted %d (%s): pods %s", len(names), why, listed(names))
 		}
 	}

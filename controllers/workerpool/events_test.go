@@ -1,0 +1,70 @@
+package workerpool
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	eventsv1 "k8s.io/api/events/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/events"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/await"
+)
+
+// eventSink receives the notes that client-go writes to the API server.
+type eventSink struct {
+	events.EventSink
+	notes chan string
+}
+
+func (s eventSink) Create(_ context.Context, e *eventsv1.Event) (*eventsv1.Event, error) {
+	s.notes <- e.Note
+	return e, nil
+}
+
+func (s eventSink) Patch(_ context.Context, e *eventsv1.Event, _ []byte) (*eventsv1.Event, error) {
+	s.notes <- "again: " + e.Note
+	return e, nil
+}
+
+func TestEventsOfAnUnchangedPoolAreMergedOnlyWithRepeats(t *testing.T) {
+	scheme := runtime.NewScheme()
+	require.NoError(t, v1alpha1.AddToScheme(scheme))
+	sink := eventSink{notes: make(chan string, 10)}
+	broadcaster := events.NewBroadcaster(sink)
+	require.NoError(t, broadcaster.StartRecordingToSinkWithContext(t.Context()))
+	t.Cleanup(broadcaster.Shutdown)
+	r := &Reconciler{Recorder: broadcaster.NewRecorder(scheme, "test")}
+	s := testState(testPool(3), testPod(0), testPod(1), testPod(2))
+	const unmarked = "cannot tell node autoscalers whether a worker may be evicted: "
+
+	for _, step := range []struct {
+		out        outcome
+		conditions []metav1.Condition
+		want       []string
+	}{
+		{out: outcome{deleted: []departure{{s.workers[0], becauseBroken}, {s.workers[1], becauseSurplus}}},
+			want: []string{"deleted 1 (failed): pods pool-0", "deleted 1 (not needed any more): pods pool-1"}},
+		{out: outcome{deleted: []departure{{s.workers[2], becauseBroken}}}, want: []string{"deleted 1 (failed): pods pool-2"}},
+		{out: outcome{created: []string{"pool-3"}}, want: []string{"created 1: pods pool-3"}},
+		{out: outcome{created: []string{"pool-4"}}, want: []string{"created 1: pods pool-4"}},
+		{out: outcome{markErr: errors.New("timeout")}, want: []string{unmarked + "timeout"}},
+		{out: outcome{markErr: errors.New("forbidden")}, want: []string{unmarked + "forbidden"}},
+		{out: outcome{markErr: errors.New("forbidden")}, want: []string{"again: " + unmarked + "forbidden"}},
+		{conditions: []metav1.Condition{
+			{Type: v1alpha1.ConditionReplicaFailure, Status: metav1.ConditionTrue, Reason: "Same", Message: "first"},
+			{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue, Reason: "Same", Message: "second"},
+		}, want: []string{"first", "second"}},
+	} {
+		r.announce(s, v1alpha1.WorkerPoolStatus{Conditions: step.conditions}, step.out, &ledger{})
+		got := make([]string, len(step.want))
+		for i := range got {
+			got[i] = await.Value(t, "an event", sink.notes)
+		}
+		require.ElementsMatch(t, step.want, got)
+	}
+}
