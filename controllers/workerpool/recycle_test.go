@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
@@ -39,4 +40,15 @@ func TestOldestWorkerIsRecycledFirst(t *testing.T) {
 	m, s := newMemory(), testState(testPool(2, afterTenJobs), testPod(0, isReady, isOld), testPod(1, isReady), testPod(2, isReady))
 	s.report.Done = map[types.UID]uint64{"uid-0": 10, "uid-1": 10}
 	require.Equal(t, []int{0}, retires(&m, s))
+}
+
+func TestPoolWakesWhenAWorkerReachesMaxAge(t *testing.T) {
+	s := testState(testPool(1), testPod(0, isReady)) // a minute old
+	s.pool.Spec.Recycle.MaxAge = &metav1.Duration{Duration: time.Hour}
+	due := t0.Add(59 * time.Minute)
+	require.Equal(t, due, makePlan(s).wake)
+	s.now = due.Add(-time.Nanosecond)
+	require.Empty(t, makePlan(s).create)
+	s.now = due
+	require.Equal(t, []int{1}, makePlan(s).create)
 }

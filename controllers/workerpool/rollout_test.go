@@ -88,7 +88,7 @@ func TestRollOut(t *testing.T) {
 				recycle(s)
 				paused(s)
 			}},
-		"a worker is old":                 {desired: 2, pods: pods(testPod(0, isReady, isOld), testPod(1, isReady)), missing: 1, change: recycle},
+		"a worker is old":                 {desired: 2, pods: pods(testPod(1, isReady), testPod(2, isReady, isOld)), missing: 1, change: recycle},
 		"an old pod has never been ready": {desired: 1, pods: pods(testPod(0, onNode, isOld)), change: recycle},
 		// The template that was rolled out last is the current one in a paused pool.
 		"paused with a new worker": {desired: 2, pods: pods(testPod(0, isReady), older(1, isReady)), change: paused},
