@@ -54,6 +54,20 @@ func TestRetiredPodsAreReplaced(t *testing.T) {
 	require.Equal(t, []int{3}, p.create)
 }
 
+// An order waits until the cache shows the last pod writes (S8).
+func TestOrderWaitsForALaggingCache(t *testing.T) {
+	s := ordered(2, testPod(0, isReady), testPod(1, isReady))
+	s.order.Delete["uid-0"], s.settled = true, false
+	p := makePlan(s)
+	require.Empty(t, namesOf(p.delete))
+	require.Empty(t, p.create)
+
+	s.settled = true
+	p = makePlan(s)
+	require.Equal(t, []string{"pool-0"}, namesOf(p.delete))
+	require.Equal(t, []int{2}, p.create)
+}
+
 func TestTimeOfADecisionIsThatOfItsLastChange(t *testing.T) {
 	s := ordered(2)
 	s.order.Decision.Waiting = ptr.To[int64](7)
