@@ -163,15 +163,50 @@ func TestUpgradeFromTheFirstReleaseCarriesOutAChange(t *testing.T) {
 	})
 }
 
+// An upgrade of the operator replaces no worker, although new pods have other probes, variables and annotations.
+// The pool, its revision and its pod are as the operator of the first release left them.
+func TestUpgradeFromTheFirstReleaseReplacesNoWorker(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	pool, revision, pod := &v1alpha1.WorkerPool{}, &appsv1.ControllerRevision{}, &corev1.Pod{}
+	readFirstRelease(t, "pool", ns, "", pool)
+	status := *pool.Status.DeepCopy()
+	create(t, newProducer(ns, "jobs"), pool)
+	pool.Status = status
+	require.NoError(t, api.Status().Update(t.Context(), pool))
+	readFirstRelease(t, "revision", ns, pool.UID, revision)
+	readFirstRelease(t, "worker", ns, pool.UID, pod)
+	create(t, revision, pod)
+	report(t, pod, runs(true))
+	producer := working(t, ns)
+	producer.Hold(string(pod.UID), 0)
+
+	o, _ := operatorOf(t, ns, "example.com/workpull:2")
+	waitForActivity(t, o, pool, "0 busy, 1 idle")
+	quiet(t, o)
+	require.Zero(t, o.podCreates.Load())
+	require.Zero(t, o.podDeletes.Load())
+	require.Empty(t, producer.Retired())
+	require.Equal(t, int32(1), pool.Status.UpdatedReplicas)
+	require.Equal(t, pod.Spec, waitForPods(t, ns, "pool", "pool-0")["pool-0"].Spec)
+}
+
+// readFirstRelease reads an object of the first release, and fills in its namespace and owner.
+func readFirstRelease(t *testing.T, name, ns string, owner types.UID, object any) {
+	t.Helper()
+	data, err := os.ReadFile(filepath.Join("testdata", "first-release", name+".json"))
+	require.NoError(t, err)
+	// The first pair keeps the names of variables.
+	text := strings.NewReplacer(`_NAMESPACE"`, `_NAMESPACE"`, "NAMESPACE", ns, "OWNER", string(owner)).Replace(string(data))
+	require.NoError(t, json.Unmarshal([]byte(text), object))
+}
+
 // applyFirstRelease makes the workload of a Producer as the operator of the first release
 // did, but for a probe and a variable, as if they had come later.
 func applyFirstRelease(t *testing.T, p *v1alpha1.Producer, name string) {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join("testdata", "first-release", name+".json"))
-	require.NoError(t, err)
-	text := strings.NewReplacer("NAMESPACE", p.Namespace, "OWNER", string(p.UID)).Replace(string(data))
 	var object map[string]any
-	require.NoError(t, json.Unmarshal([]byte(text), &object))
+	readFirstRelease(t, name, p.Namespace, p.UID, &object)
 	template := object["spec"].(map[string]any)["template"].(map[string]any)
 	main := template["spec"].(map[string]any)["containers"].([]any)[0].(map[string]any)
 	delete(main, "livenessProbe")
@@ -181,7 +216,7 @@ func applyFirstRelease(t *testing.T, p *v1alpha1.Producer, name string) {
 			main["env"] = append(env[:i:i], env[i+1:]...)
 		}
 	}
-	data, err = json.Marshal(object)
+	data, err := json.Marshal(object)
 	require.NoError(t, err)
 	live := kinds[name].workload.DeepCopyObject().(client.Object)
 	live.SetNamespace(p.Namespace)
