@@ -98,6 +98,36 @@ func TestNextOperatorGoesOnWithARollout(t *testing.T) {
 	waitForPods(t, ns, "pool", "pool-0!", "pool-1!", "pool-2", "pool-3")
 }
 
+// A template that changes while the producer is down is rolled out when the producer is back (S16).
+func TestS16TemplateChangedWhileTheProducerIsDownIsRolledOut(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	o, _ := operator(t, ns)
+	pool, producer, old := staffed(t, o, ns, 1)
+	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Autoscaling.MinReplicas = ptr.To[int32](1) })
+	end(t, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "jobs-producer-0"}})
+	waitForDecision(t, o, pool, 1, "ProducerUnknown")
+	quiet(t, o)
+	setImage(t, pool, "example.com/worker:2")
+	quiet(t, o)
+	waitForPods(t, ns, "pool", "pool-0")
+
+	producer.Restart()
+	port, _ := producer.Serve(t)
+	activeProducer(t, ns, "jobs-producer-1", port)
+	pods := waitForPods(t, ns, "pool", "pool-0", "pool-1")
+	require.Equal(t, "example.com/worker:2", pods["pool-1"].Spec.Containers[0].Image)
+	start(t, producer, pods, "pool-1", 0)
+	retired(t, producer, old["pool-0"])
+	require.Zero(t, o.podDeletes.Load())
+	producer.Hold(string(old["pool-0"].UID), 0)
+	end(t, waitForPods(t, ns, "pool", "pool-0!", "pool-1")["pool-0"])
+	waitForCondition(t, pool, "Progressing", "False Stable")
+	quiet(t, o)
+	require.Equal(t, int64(2), o.podCreates.Load())
+	require.Equal(t, int64(1), o.podDeletes.Load())
+}
+
 // A template that does not work costs no worker. When it is taken back, its pod is removed.
 func TestBrokenTemplateCostsNoWorker(t *testing.T) {
 	t.Parallel()
