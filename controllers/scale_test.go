@@ -181,12 +181,19 @@ func TestNextOperatorGoesOnWithAScaleDown(t *testing.T) {
 	retired(t, producer, pods["pool-0"], pods["pool-1"])
 	stop()
 	producer.Hold(string(pods["pool-0"].UID), 0)
-	next, _ := operator(t, ns)
+	next, stop := operator(t, ns)
 	waitForPods(t, ns, "pool", "pool-0!", "pool-1")
 	quiet(t, next)
 	require.Zero(t, o.podDeletes.Load())
 	require.Equal(t, int64(1), next.podDeletes.Load())
-	require.Equal(t, int64(2), o.podCreates.Load()+next.podCreates.Load())
+
+	stop() // pool-0 is terminating, and the producer still reports it as retired and idle
+	producer.Hold(string(pods["pool-1"].UID), 0)
+	last, _ := operator(t, ns)
+	waitForPods(t, ns, "pool", "pool-0!", "pool-1!")
+	quiet(t, last)
+	require.Equal(t, int64(1), last.podDeletes.Load(), "pool-0 is not deleted again")
+	require.Equal(t, int64(2), o.podCreates.Load()+next.podCreates.Load()+last.podCreates.Load())
 }
 
 // When a Producer is deleted, its idle workers are deleted, and busy ones when they have finished. A new Producer of
