@@ -1,12 +1,15 @@
 package controllers_test
 
 import (
+	"encoding/json"
 	"errors"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/discovery"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -273,4 +276,61 @@ func TestReplicasOfAnotherWriterAreLeftAlone(t *testing.T) {
 	require.NoError(t, api.Get(t.Context(), client.ObjectKeyFromObject(pool), pool))
 	require.Equal(t, int32(5), *pool.Spec.Replicas)
 	waitForPods(t, ns, "pool", "pool-0", "pool-1")
+}
+
+// Answers of the producer that change nothing cause no write, also while a worker's idle time runs (S23).
+func TestS23AutoscaledPoolAtRestWritesNothing(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	o, _ := operator(t, ns)
+	pool, producer, pods := staffed(t, o, ns, 2)
+	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Autoscaling.IdleTimeoutSeconds = ptr.To[int32](3600) })
+	quiet(t, o)
+	producer.Hold(string(pods["pool-1"].UID), 0)
+	waitForActivity(t, o, pool, "1 busy, 1 idle")
+
+	// On a stalled machine the producer counts as silent, which is rightly written. The check then starts again.
+	eventually(t, "three answers without a write", func(c *complaints) {
+		waitForDecision(t, o, pool, 2, "IdleTime")
+		before := o.all.Load()
+		for range 3 {
+			asked := producer.Asked()
+			await.True(t, "the next answer", func() bool { return producer.Asked() > asked })
+			quiet(t, o)
+		}
+		assert.Equal(c, before, o.all.Load(), "the last write was: %v", o.last.Load())
+	})
+}
+
+// The status has the jobs that a decision was made from, and kubectl get shows the limit.
+func TestDecisionShowsItsJobsAndItsLimit(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	o, _ := operator(t, ns)
+	pool, producer, _ := staffed(t, o, ns, 2)
+	producer.Wait(7)
+	server, err := discovery.NewDiscoveryClientForConfig(apiConfig)
+	require.NoError(t, err)
+	eventually(t, "the jobs in lastDecision", func(c *complaints) {
+		quiet(t, o)
+		assert.NoError(c, api.Get(t.Context(), client.ObjectKeyFromObject(pool), pool))
+		d := pool.Status.LastDecision
+		assert.Equal(c, []int64{7, 0, 2}, []int64{ptr.Deref(d.Waiting, -1), ptr.Deref(d.Buffered, -1), ptr.Deref(d.Running, -1)})
+	})
+	eventually(t, "the limit in the table", func(c *complaints) {
+		quiet(t, o)
+		data, err := server.RESTClient().Get().AbsPath("apis", v1alpha1.GroupVersion.String(), "namespaces", ns, "workerpools").
+			SetHeader("Accept", "application/json;as=Table;v=v1;g=meta.k8s.io").DoRaw(t.Context())
+		var table metav1.Table
+		if !assert.NoError(c, errors.Join(err, json.Unmarshal(data, &table))) {
+			return
+		}
+		shown := map[string]any{}
+		for i, column := range table.ColumnDefinitions {
+			if column.Priority == 0 { // the others need -o wide
+				shown[column.Name] = table.Rows[0].Cells[i]
+			}
+		}
+		assert.Equal(c, "MaxReplicas", shown["Limited By"])
+	})
 }
