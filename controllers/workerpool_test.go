@@ -2,6 +2,8 @@ package controllers_test
 
 import (
 	"fmt"
+	"net/http"
+	"path"
 	"slices"
 	"testing"
 	"time"
@@ -14,11 +16,11 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/internal/await"
 )
 
 // poolWithPods makes a Producer and a pool whose pods are all ready.
@@ -129,33 +131,55 @@ func TestS23PoolAtRestWritesNothing(t *testing.T) {
 	require.Zero(t, quiet(t, again))
 }
 
-// S24: edits of labels while the status changes lose nothing, on either side.
+// A reconcile writes the status once. A label that is edited between its read and its write causes no
+// conflict, and neither change is lost (S24).
 func TestS24ConcurrentLabelEditsLoseNothing(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
-	operator(t, ns)
-	w := poolWithPods(t, ns, 1)
+	w := newPool(ns, "pool", "jobs", 1)
+	create(t, newProducer(ns, "jobs"), w)
+	writes := 0
+	editing := rest.CopyConfig(apiConfig)
+	editing.Wrap(func(next http.RoundTripper) http.RoundTripper {
+		return beforeStatusWrite{next, func() {
+			writes++
+			change(t, w, func(w *v1alpha1.WorkerPool) {
+				metav1.SetMetaDataLabel(&w.ObjectMeta, fmt.Sprint("edit-", writes), "yes")
+			})
+		}}
+	})
+	c, err := client.New(editing, client.Options{Scheme: newScheme()})
+	require.NoError(t, err)
+	now := stopped()
+	r := poolReconciler(c, now)
+	reconcile(t, r, w)
+	require.Equal(t, 1, writes)
 	pod := waitForPods(t, ns, "pool", "pool-0")["pool-0"]
-	const edits = 30
-	edited := make(chan error, 1)
-	go func() {
-		for i := range edits {
-			patch := fmt.Appendf(nil, `{"metadata":{"labels":{"edit-%d":"yes"}}}`, i)
-			target := newPool(ns, "pool", "jobs", 1)
-			if err := api.Patch(t.Context(), target, client.RawPatch("application/merge-patch+json", patch)); err != nil {
-				edited <- err
-				return
-			}
-		}
-		edited <- nil
-	}()
-	for i := range edits {
-		report(t, pod, runs(i%2 == 1))
+	schedule(t, pod)
+
+	for _, ready := range []int32{1, 0, 1} {
+		before := writes
+		report(t, pod, runs(ready == 1))
+		now.SetTime(now.Now().Add(countInterval))
+		reconcile(t, r, w)
+		require.Equal(t, before+1, writes)
+		require.NoError(t, api.Get(t.Context(), client.ObjectKeyFromObject(w), w))
+		require.Equal(t, ready, w.Status.ReadyReplicas)
+		require.Len(t, w.Labels, writes)
 	}
-	require.NoError(t, await.Value(t, "the end of the edits", edited))
-	waitForCondition(t, w, "Available", "True Ready")
-	require.Len(t, w.Labels, edits)
-	require.Equal(t, int32(1), *w.Spec.Replicas)
+}
+
+// beforeStatusWrite calls a function before each write of a status, whatever its verb.
+type beforeStatusWrite struct {
+	next http.RoundTripper
+	call func()
+}
+
+func (b beforeStatusWrite) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Method != http.MethodGet && path.Base(r.URL.Path) == "status" {
+		b.call()
+	}
+	return b.next.RoundTrip(r)
 }
 
 // S20: a quota that refuses pods is a condition; those that fit work, and the
