@@ -2,7 +2,8 @@
 // makes a thumbnail that it sends to a sink.
 //
 // A job's header field "width" (Workpull-Header-Width) is the width of its
-// thumbnail in pixels. The environment has the rest:
+// thumbnail in pixels. Its field "min-duration" makes the job take longer than
+// MIN_JOB_DURATION. The environment has the rest:
 //
 //	SINK_URL           where results go, by PUT to <SINK_URL>/results/<job id>
 //	THUMBNAIL_WIDTH    the width for jobs that name none (64)
@@ -79,7 +80,15 @@ func parseWidth(text string) (int, error) {
 // do is the handler. Sending the same result twice is harmless: a job that is
 // given out again after a death replaces it.
 func (t *thumbnailer) do(ctx context.Context, job *worker.Job) error {
-	atLeast := time.NewTimer(t.minimum)
+	minimum := t.minimum
+	if text, ok := job.Header["min-duration"]; ok {
+		d, err := time.ParseDuration(text)
+		if err != nil || d < 0 {
+			return fmt.Errorf("header field min-duration is %q: want a duration such as 5s", text)
+		}
+		minimum = max(minimum, d)
+	}
+	atLeast := time.NewTimer(minimum)
 	defer atLeast.Stop()
 	width := t.width
 	if text, ok := job.Header["width"]; ok {

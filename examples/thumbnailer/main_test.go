@@ -47,10 +47,16 @@ func TestResultGoesToTheSink(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 30, picture.Bounds().Dx())
 
+	begun, job.Header["min-duration"] = time.Now(), "100ms"
+	require.NoError(t, thumbnailer.do(context.Background(), job))
+	require.GreaterOrEqual(t, time.Since(begun), 100*time.Millisecond)
+
 	job.ID = "refused"
 	require.ErrorContains(t, thumbnailer.do(context.Background(), job), "the sink answered 507")
 	job.Header["width"] = "0"
 	require.ErrorContains(t, thumbnailer.do(context.Background(), job), `header field width is "0"`)
+	job.Header["min-duration"] = "long"
+	require.ErrorContains(t, thumbnailer.do(context.Background(), job), `header field min-duration is "long"`)
 }
 
 func TestConfigureRefuses(t *testing.T) {
