@@ -107,3 +107,12 @@ func TestReportInPlainLines(t *testing.T) {
 	require.NotContains(t, out.String(), "c\n")
 	require.Contains(t, out.String(), "d\n")
 }
+
+// A line that the terminal wraps would be left behind when the table is redrawn.
+func TestReportBreaksLinesAtTheWidthOfTheTerminal(t *testing.T) {
+	var out bytes.Buffer
+	r := &report{to: &out, terminal: true, width: func() int { return len(indent) + 4 }}
+	r.table([]string{"abcdef", "g"})
+	r.table(nil)
+	require.Equal(t, indent+"abcd\n"+indent+"ef\n"+indent+"g\n\x1b[3A\x1b[J", out.String())
+}

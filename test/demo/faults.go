@@ -18,6 +18,8 @@ import (
 // fault is what was done to a busy worker, and what became of its job.
 type fault struct {
 	what    string
+	label   string // in the plots
+	do      func(context.Context, *corev1.Pod) error
 	pod     string
 	process string // begins the identities of its endpoints
 	job     string
@@ -30,47 +32,60 @@ type fault struct {
 // summary tells how long it took.
 const recoverTimeout = 2 * time.Minute
 
-// killProcess kills the process of a busy worker. On a cluster that is not our
-// own nobody lets us: there its pod is deleted without a grace period, which
-// ends in the same signal.
-func (w *world) killProcess(ctx context.Context, not string) (*fault, error) {
-	busy, pod, err := w.findBusy(ctx, not)
-	if err != nil {
-		return nil, err
+// slowJob is how long the job of a fault takes. Other jobs end before a signal
+// reaches their worker. It must be less than the pool's drain timeout.
+const slowJob = 5 * time.Second
+
+// planFaults makes two jobs slow, and returns a fault for the worker of each.
+func (w *world) planFaults(jobs []job) []*fault {
+	first, second := &jobs[len(jobs)/8], &jobs[len(jobs)*3/8]
+	first.minDuration, second.minDuration = slowJob, slowJob
+	kill := &fault{what: "SIGKILL to the process of", label: "worker killed", do: w.killProcess, job: first.id}
+	if !w.isOwn() {
+		kill.what, kill.do = "deletion without grace period of pod", w.forceDeleteWorker
 	}
-	f := &fault{what: "SIGKILL to the process of", pod: pod.Name, process: processOf(busy.Identity), job: busy.Running, at: time.Now()}
-	if w.isOwn() {
-		id, err := containerID(pod)
-		if err != nil {
-			return nil, err
-		}
-		command := w.ask(ctx, "node", "exec", pod.Spec.NodeName, "ctr", "--namespace", "k8s.io", "task", "kill", "--signal", "SIGKILL", id)
-		if output, err := command.CombinedOutput(); err != nil {
-			return nil, fmt.Errorf("kill the process of %s: %w: %s", pod.Name, err, strings.TrimSpace(string(output)))
-		}
-		f.at = time.Now() // the way to containerd is no part of the recovery
-	} else {
-		f.what = "deletion without grace (this cluster lets nobody send a SIGKILL) of"
-		if err := w.deletePod(ctx, pod.Name, metav1.DeleteOptions{GracePeriodSeconds: ptr.To[int64](0)}); err != nil {
-			return nil, err
-		}
-	}
-	w.out.say("%s %s, which runs %s", f.what, f.pod, f.job)
-	return f, nil
+	return []*fault{kill, {what: "deletion of pod", label: "pod deleted", do: w.deleteWorker, job: second.id}}
 }
 
-// deleteWorker deletes the pod of a busy worker.
-func (w *world) deleteWorker(ctx context.Context, not string) (*fault, error) {
-	busy, pod, err := w.findBusy(ctx, not)
+// inject applies a fault to the worker that runs its job, and follows the job.
+func (w *world) inject(ctx context.Context, f *fault) error {
+	worker, pod, err := w.findWorker(ctx, f.job)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	f := &fault{what: "deletion of pod", pod: pod.Name, process: processOf(busy.Identity), job: busy.Running, at: time.Now()}
-	if err := w.deletePod(ctx, pod.Name, metav1.DeleteOptions{}); err != nil {
-		return nil, err
+	if err := f.do(ctx, pod); err != nil {
+		return err
 	}
+	f.pod, f.process, f.at = pod.Name, processOf(worker.Identity), time.Now()
 	w.out.say("%s %s, which runs %s", f.what, f.pod, f.job)
-	return f, nil
+	if err := w.follow(ctx, f); err != nil {
+		return err
+	}
+	w.out.say("job %s %s %.2f s later", f.job, f.how, f.resumed.Seconds())
+	return nil
+}
+
+// killProcess sends SIGKILL to a worker. It needs access to the pod's node.
+func (w *world) killProcess(ctx context.Context, pod *corev1.Pod) error {
+	id, err := containerID(pod)
+	if err != nil {
+		return err
+	}
+	command := w.ask(ctx, "node", "exec", pod.Spec.NodeName, "ctr", "--namespace", "k8s.io", "task", "kill", "--signal", "SIGKILL", id)
+	if output, err := command.CombinedOutput(); err != nil {
+		return fmt.Errorf("kill the process of %s: %w: %s", pod.Name, err, strings.TrimSpace(string(output)))
+	}
+	return nil
+}
+
+// forceDeleteWorker replaces killProcess on an existing cluster. It ends in the
+// same signal.
+func (w *world) forceDeleteWorker(ctx context.Context, pod *corev1.Pod) error {
+	return w.deletePod(ctx, pod.Name, metav1.DeleteOptions{GracePeriodSeconds: ptr.To[int64](0)})
+}
+
+func (w *world) deleteWorker(ctx context.Context, pod *corev1.Pod) error {
+	return w.deletePod(ctx, pod.Name, metav1.DeleteOptions{})
 }
 
 func (w *world) deletePod(ctx context.Context, name string, options metav1.DeleteOptions) error {
@@ -80,25 +95,42 @@ func (w *world) deletePod(ctx context.Context, name string, options metav1.Delet
 	return nil
 }
 
-// findBusy finds a worker that runs a job, in another pod than not.
-func (w *world) findBusy(ctx context.Context, not string) (worker producer.WorkerStatus, pod *corev1.Pod, err error) {
-	err = w.await(ctx, "a busy worker", func(ctx context.Context) (string, error) {
-		status, err := w.status(ctx)
-		if err != nil {
+// findWorker waits until a job runs, and returns its worker. It fails if the
+// job is done first.
+func (w *world) findWorker(ctx context.Context, id string) (worker producer.WorkerStatus, pod *corev1.Pod, err error) {
+	missed := false
+	err = w.await(ctx, "the worker of job "+id, func(ctx context.Context) (string, error) {
+		state, err := w.state(ctx, id)
+		if missed = state.State == producer.Done; missed || err != nil {
 			return "", err
 		}
-		for _, worker = range status.Workers {
-			if worker.Running == "" || worker.Pod == "" || worker.Pod == not || worker.Suspended || worker.Draining {
-				continue
-			}
-			pod, err = w.core.CoreV1().Pods(demoNamespace).Get(ctx, worker.Pod, metav1.GetOptions{})
-			if err == nil && pod.DeletionTimestamp == nil && strings.HasPrefix(worker.Identity, string(pod.UID)+"/") {
-				return "", nil
+		if state.Pod == "" {
+			return "no worker has the job", nil
+		}
+		o, err := w.observe(ctx)
+		if worker, pod = o.workerOf(id); pod == nil {
+			return "no running pod has started the job", err
+		}
+		return "", nil
+	})
+	if missed {
+		err = fmt.Errorf("job %s was done before its worker could be killed", id)
+	}
+	return worker, pod, err
+}
+
+// workerOf returns the worker that runs a job, or a nil pod. It skips pending
+// pods: a new worker takes jobs before the kubelet reports its container.
+func (o *observation) workerOf(id string) (producer.WorkerStatus, *corev1.Pod) {
+	for _, worker := range o.producer.Workers {
+		for i := range o.pods {
+			pod := &o.pods[i]
+			if worker.Running == id && pod.Status.Phase == corev1.PodRunning && strings.HasPrefix(worker.Identity, string(pod.UID)+"/") {
+				return worker, pod
 			}
 		}
-		return "no worker runs a job", nil
-	})
-	return worker, pod, err
+	}
+	return producer.WorkerStatus{}, nil
 }
 
 // processOf is an endpoint's identity without its own number.

@@ -1,6 +1,7 @@
 // Command demo shows Workpull at work on a real cluster: it installs the
-// operator, sends some hundred pictures through a pool of workers while it
-// kills two of them, and checks every result.
+// operator, sends some hundred pictures to a pool without workers, and kills two
+// of the workers that start. It waits for the pool to return to zero, checks
+// every result, and plots the run.
 package main
 
 import (
@@ -65,7 +66,7 @@ func command() *cobra.Command {
 	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "time for all of it; building Kubernetes for the first time is not counted")
 	root.AddCommand(
 		&cobra.Command{
-			Use: "up", Short: "Install everything, run the jobs, kill workers, check the results", Args: cobra.NoArgs,
+			Use: "up", Short: "Install everything, run the jobs, kill workers, check the results, plot the pool", Args: cobra.NoArgs,
 			RunE: func(command *cobra.Command, _ []string) error { return up(command.Context(), &o) },
 		},
 		&cobra.Command{
@@ -90,7 +91,7 @@ func (o *options) check() error {
 	case o.nodes < 1:
 		return fmt.Errorf("--nodes is %d: want at least 1", o.nodes)
 	case o.jobs < 20:
-		return fmt.Errorf("--jobs is %d: want at least 20, so that workers are busy when they are killed", o.jobs)
+		return fmt.Errorf("--jobs is %d: want at least 20, so that the pool needs several workers", o.jobs)
 	case o.timeout <= 0:
 		return fmt.Errorf("--timeout is %s: want more than 0", o.timeout)
 	}

@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/workpull/operator/examples/thumbnailer/thumbnail"
 )
@@ -61,9 +62,10 @@ func findPictures(ctx context.Context) ([]picture, error) {
 
 // job is one thumbnail to make.
 type job struct {
-	id    string
-	of    picture
-	width int
+	id          string
+	of          picture
+	width       int
+	minDuration time.Duration
 }
 
 // makeJobs gives each picture many widths. The ids are new in each run.

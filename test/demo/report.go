@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"golang.org/x/term"
 )
 
 // report writes what happens: on a terminal with a table that is drawn over
@@ -14,6 +17,7 @@ import (
 type report struct {
 	to       io.Writer
 	terminal bool
+	width    func() int // of the terminal, in characters; 0 if unknown
 	begun    time.Time
 
 	mu    sync.Mutex
@@ -24,10 +28,16 @@ type report struct {
 // plainInterval is the time between two tables in plain lines.
 const plainInterval = 5 * time.Second
 
+// indent aligns the table with the text after the time of a line.
+const indent = "         "
+
 func newReport(file *os.File) *report {
-	info, err := file.Stat()
-	terminal := err == nil && info.Mode()&os.ModeCharDevice != 0 && os.Getenv("TERM") != "dumb"
-	return &report{to: file, terminal: terminal, begun: time.Now()}
+	fd := int(file.Fd())
+	width := func() int {
+		columns, _, _ := term.GetSize(fd)
+		return columns
+	}
+	return &report{to: file, terminal: term.IsTerminal(fd) && os.Getenv("TERM") != "dumb", width: width, begun: time.Now()}
 }
 
 // say writes a line above the table.
@@ -56,12 +66,27 @@ func (r *report) table(lines []string) {
 		r.last = time.Now()
 	}
 	r.wipe()
-	for _, line := range lines {
-		fmt.Fprintln(r.to, "         "+strings.TrimRight(line, " "))
-	}
 	if r.terminal {
+		lines = breakLines(lines, r.width()-len(indent))
 		r.drawn = len(lines)
 	}
+	for _, line := range lines {
+		fmt.Fprintln(r.to, indent+strings.TrimRight(line, " "))
+	}
+}
+
+// breakLines breaks long lines, so that wipe knows how many rows the table has.
+func breakLines(lines []string, width int) []string {
+	if width < 1 {
+		return lines
+	}
+	var rows []string
+	for _, line := range lines {
+		for row := range slices.Chunk([]rune(line), width) {
+			rows = append(rows, string(row))
+		}
+	}
+	return rows
 }
 
 // keep leaves the table where it stands.

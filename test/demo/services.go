@@ -47,6 +47,7 @@ func (w *world) post(ctx context.Context, j *job) error {
 		answer := w.call(http.MethodPost, producerName, "v1", "jobs").
 			SetHeader(producer.IDHeader, j.id).
 			SetHeader(producer.FieldPrefix+"Width", strconv.Itoa(j.width)).
+			SetHeader(producer.FieldPrefix+"Min-Duration", j.minDuration.String()).
 			SetHeader("Content-Type", "image/"+j.of.format).
 			Body(j.of.file).Do(ctx).StatusCode(&code)
 		if err = answer.Error(); err == nil && (code == http.StatusAccepted || code == http.StatusOK) {

@@ -4,16 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sort"
-	"strings"
-	"sync/atomic"
+	"os"
+	"path/filepath"
 	"time"
 
 	"golang.org/x/sync/errgroup"
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/runtime/producer"
+	"github.com/workpull/operator/test/demo/timeline"
 )
 
 const (
@@ -21,53 +19,77 @@ const (
 	// once.
 	senders = 16
 	readers = 16
-	// tableInterval is the time between two looks at the cluster.
-	tableInterval = 300 * time.Millisecond
+	// zeroHold is how long the pool must be at zero before the first job.
+	zeroHold = 2 * time.Second
+	// minPeak is the least number of ready workers that counts as a rise.
+	minPeak = 2
+	// plotFile is relative to the root of the repository.
+	plotFile = "build/demo.svg"
 )
 
-// show sends the jobs, kills workers, and checks the results.
-func (w *world) show(ctx context.Context, pictures []picture) error {
-	jobs := makeJobs(pictures, w.jobs)
-	before, err := w.status(ctx)
-	if err != nil {
+// show takes the pool from zero through the jobs and back to zero, checks the
+// results, and plots the run. A failed run is plotted too.
+func (w *world) show(ctx context.Context, pictures []picture) (err error) {
+	// An interrupted run may have left jobs and workers. They stay out of the plot.
+	leftovers := &watcher{observe: w.observe, out: w.out}
+	if err := leftovers.until(ctx, "the pool to be at zero", timeline.Sample.AtZero); err != nil {
 		return err
 	}
+	watch := &watcher{observe: w.observe, out: w.out}
+	defer func() { err = errors.Join(err, w.plot(&watch.timeline)) }()
+	if err := watch.holdZero(ctx, zeroHold); err != nil {
+		return err
+	}
+	w.out.say("the pool is at zero: no worker is desired or registered, and it has no pod")
+
+	jobs := makeJobs(pictures, w.jobs)
 	w.out.say("send %d jobs made from %d pictures of Go's test data", len(jobs), len(pictures))
 	begun := time.Now()
-	faults, err := w.work(ctx, jobs, before.Confirmed)
+	faults, err := w.work(ctx, jobs, watch)
 	if err != nil {
 		return err
 	}
 	took := time.Since(begun)
-	return w.judge(ctx, jobs, faults, took)
-}
 
-// work returns when every job is confirmed.
-func (w *world) work(ctx context.Context, jobs []job, before uint64) ([]*fault, error) {
-	var sent atomic.Int64
-	var confirmed atomic.Uint64
-	var faults []*fault
-	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return w.send(ctx, jobs, &sent) })
-	group.Go(func() error { return w.watch(ctx, before+uint64(len(jobs)), &sent, &confirmed) })
-	group.Go(func() (err error) {
-		faults, err = w.disturb(ctx, func() float64 { return float64(confirmed.Load()-before) / float64(len(jobs)) })
+	done := w.out.step("wait for the pool to return to zero")
+	if err := watch.until(ctx, "the pool to return to zero", timeline.Sample.AtZero); err != nil {
 		return err
-	})
-	return faults, group.Wait()
+	}
+	w.out.keep()
+	done()
+	if err := errors.Join(w.judge(ctx, jobs, faults, took, watch.before.Requeued), watch.timeline.Check(minPeak)); err != nil {
+		return err
+	}
+	w.out.say("  the pool rose from 0 to %d workers and returned to 0", watch.timeline.Rise())
+	return nil
 }
 
-func (w *world) send(ctx context.Context, jobs []job, sent *atomic.Int64) error {
+// work sends the jobs and kills two workers. It returns when every job is
+// confirmed.
+func (w *world) work(ctx context.Context, jobs []job, watch *watcher) ([]*fault, error) {
+	faults := w.planFaults(jobs)
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error { return w.send(ctx, jobs) })
+	group.Go(func() error {
+		return watch.until(ctx, "all jobs to be confirmed", func(s timeline.Sample) bool { return s.Confirmed >= len(jobs) })
+	})
+	for _, f := range faults {
+		group.Go(func() error { return w.inject(ctx, f) })
+	}
+	err := group.Wait()
+	for _, f := range faults {
+		if !f.at.IsZero() {
+			watch.timeline.Events = append(watch.timeline.Events, timeline.Event{At: f.at.Sub(watch.begun), Label: f.label})
+		}
+	}
+	return faults, err
+}
+
+func (w *world) send(ctx context.Context, jobs []job) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(senders)
 	for i := range jobs {
-		group.Go(func() error {
-			if err := w.post(ctx, &jobs[i]); err != nil {
-				return err
-			}
-			sent.Add(1)
-			return nil
-		})
+		group.Go(func() error { return w.post(ctx, &jobs[i]) })
 	}
 	if err := group.Wait(); err != nil {
 		return err
@@ -76,104 +98,27 @@ func (w *world) send(ctx context.Context, jobs []job, sent *atomic.Int64) error 
 	return nil
 }
 
-// watch draws the table until as many jobs are confirmed.
-func (w *world) watch(ctx context.Context, until uint64, sent *atomic.Int64, confirmed *atomic.Uint64) error {
-	ticker := time.NewTicker(tableInterval)
-	defer ticker.Stop()
-	for {
-		status, err := w.status(ctx)
-		if err == nil {
-			confirmed.Store(status.Confirmed)
-			if status.Lost > 0 {
-				return fmt.Errorf("the producer lost %d jobs", status.Lost)
-			}
-			w.out.table(w.rows(ctx, &status, sent.Load()))
-			if status.Confirmed >= until {
-				w.out.keep()
-				return nil
-			}
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("wait for %d jobs to be confirmed: %w", until, errors.Join(context.Cause(ctx), err))
-		case <-ticker.C:
-		}
-	}
-}
-
-// rows are the table: the jobs, and what each pod does.
-func (w *world) rows(ctx context.Context, status *producer.Status, sent int64) []string {
-	rows := []string{
-		fmt.Sprintf("jobs: %d sent, %d waiting, %d at workers (%d running), %d confirmed, %d requeued",
-			sent, status.Waiting+status.Delayed, status.InFlight, status.Running, status.Confirmed, status.Requeued),
-	}
-	running := map[string][]string{}
-	for _, worker := range status.Workers {
-		if worker.Running != "" {
-			running[worker.Pod] = append(running[worker.Pod], fmt.Sprintf("%s (attempt %d)", worker.Running, worker.Attempt))
-		}
-	}
-	pods, err := w.core.CoreV1().Pods(demoNamespace).List(ctx, metav1.ListOptions{LabelSelector: "workpull.dev/pool=" + poolName})
+// plot prints the text plot and writes the SVG.
+func (m *machine) plot(t *timeline.Timeline) error {
+	svg, err := t.SVG()
 	if err != nil {
-		return append(rows, "pods: "+err.Error())
+		return fmt.Errorf("draw the plot: %w", err)
 	}
-	sort.Slice(pods.Items, func(i, j int) bool { return pods.Items[i].Name < pods.Items[j].Name })
-	for i := range pods.Items {
-		pod := &pods.Items[i]
-		doing := strings.Join(running[pod.Name], ", ")
-		if doing == "" {
-			doing = "-"
-		}
-		rows = append(rows, fmt.Sprintf("%-16s %-12s %-8s %s", pod.Name, condition(pod), pod.Spec.NodeName, doing))
+	m.out.keep()
+	m.out.say("unfinished jobs and ready workers\n\n%s", t.Text())
+	path := filepath.Join(m.root, plotFile)
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return fmt.Errorf("write the plot: %w", err)
 	}
-	return rows
-}
-
-func condition(pod *corev1.Pod) string {
-	if pod.DeletionTimestamp != nil {
-		return "terminating"
+	if err := os.WriteFile(path, svg, 0o644); err != nil {
+		return fmt.Errorf("write the plot: %w", err)
 	}
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue {
-			return "ready"
-		}
-	}
-	return strings.ToLower(string(pod.Status.Phase))
-}
-
-// disturb kills a busy worker when an eighth of the jobs is done, and deletes
-// another one's pod when three eighths are.
-func (w *world) disturb(ctx context.Context, progress func() float64) ([]*fault, error) {
-	var faults []*fault
-	spared := ""
-	for _, act := range []struct {
-		at float64
-		do func(context.Context, string) (*fault, error)
-	}{{1. / 8, w.killProcess}, {3. / 8, w.deleteWorker}} {
-		err := w.await(ctx, "some jobs to be done", func(context.Context) (string, error) {
-			if progress() < act.at {
-				return "too few are", nil
-			}
-			return "", nil
-		})
-		if err != nil {
-			return nil, err
-		}
-		f, err := act.do(ctx, spared)
-		if err != nil {
-			return nil, err
-		}
-		if err := w.follow(ctx, f); err != nil {
-			return nil, err
-		}
-		w.out.say("job %s %s %.2f s later", f.job, f.how, f.resumed.Seconds())
-		faults, spared = append(faults, f), f.pod
-	}
-	return faults, nil
+	m.out.say("the plot is in %s", plotFile)
+	return nil
 }
 
 // judge checks every job and every result, and sums up.
-func (w *world) judge(ctx context.Context, jobs []job, faults []*fault, took time.Duration) error {
+func (w *world) judge(ctx context.Context, jobs []job, faults []*fault, took time.Duration, requeuedBefore uint64) error {
 	done := w.out.step(fmt.Sprintf("check %d jobs and results", len(jobs)))
 	wrong := make([]error, len(jobs))
 	group, checking := errgroup.WithContext(ctx)
@@ -211,7 +156,7 @@ func (w *world) judge(ctx context.Context, jobs []job, faults []*fault, took tim
 	for _, f := range faults {
 		w.out.say("  after %s %s its job %s %.2f s later", f.what, f.pod, f.how, f.resumed.Seconds())
 	}
-	w.out.say("  %d jobs came back from workers that ended; %d results came twice, from jobs that had run before their worker died", status.Requeued, twice)
+	w.out.say("  %d jobs came back from workers that ended; %d results came twice, from jobs that had run before their worker died", status.Requeued-requeuedBefore, twice)
 	if bad > 0 {
 		return fmt.Errorf("%d of %d jobs are not confirmed, or their results are wrong", bad, len(jobs))
 	}

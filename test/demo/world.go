@@ -130,7 +130,7 @@ func (w *world) deploy(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := w.await(ctx, "the producer, the workers and the sink", w.deployed); err != nil {
+	if err := w.await(ctx, "the producer, the pool and the sink", w.deployed); err != nil {
 		return err
 	}
 	done()

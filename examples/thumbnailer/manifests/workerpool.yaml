@@ -5,7 +5,11 @@ metadata:
 spec:
   producerRef:
     name: thumbnails
-  replicas: 4
+  autoscaling:
+    minReplicas: 0 # the first job starts the first worker
+    maxReplicas: 6 # fits a machine with two cores
+    targetDrainSeconds: 5
+    idleTimeoutSeconds: 5 # short enough to watch; the default is 60
   worker:
     concurrency: 1
     flowControlWindow: 2 # jobs take long enough that none need wait at a worker
