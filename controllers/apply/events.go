@@ -18,16 +18,22 @@ import (
 const noteLimit = 1000
 
 // Record records an event that is merged only with events of the same note. Each new note costs a write to the API
-// server, so a note must not change from one retry to the next. For such a note, use Action.
-func Record(recorder events.EventRecorder, object runtime.Object, eventType, reason, verb, format string, args ...any) {
+// server, so a note must not change from one retry to the next. For such a note, use Topic.
+func Record(recorder events.EventRecorder, object runtime.Object, eventType, reason, action, format string, args ...any) {
 	note := shorten(fmt.Sprintf(format, args...))
-	recorder.Eventf(object, nil, eventType, reason, Action(verb, note), "%s", note)
+	recorder.Eventf(object, Topic(object, note), eventType, reason, action, "%s", note)
 }
 
-// Action returns the action of an event: the verb and a checksum of the facts that set the event apart. The recorder of
-// client-go merges events with the same reason and action on one version of an object, and keeps only the first note.
-func Action(verb string, facts ...string) string {
-	return fmt.Sprintf("%s-%08x", verb, crc32.ChecksumIEEE([]byte(strings.Join(facts, "\n"))))
+// Topic returns a related object that sets an event apart: the event's own object, with a checksum of the facts as its
+// field path. The recorder of client-go merges events that differ only in their notes, and keeps the first note.
+// Reasons and actions cannot carry the checksum, because scripts match them.
+func Topic(object runtime.Object, facts ...string) *corev1.ObjectReference {
+	topic := &corev1.ObjectReference{FieldPath: fmt.Sprintf("topic{%08x}", crc32.ChecksumIEEE([]byte(strings.Join(facts, "\n"))))}
+	topic.SetGroupVersionKind(object.GetObjectKind().GroupVersionKind())
+	if named, ok := object.(metav1.Object); ok {
+		topic.Namespace, topic.Name, topic.UID = named.GetNamespace(), named.GetName(), named.GetUID()
+	}
+	return topic
 }
 
 // Warn records an event for each of the conditions that turned True or has
@@ -47,7 +53,7 @@ func Warn(recorder events.EventRecorder, object runtime.Object, before, after []
 		if old != nil && old.Status == now.Status && old.Reason == now.Reason {
 			continue
 		}
-		recorder.Eventf(object, nil, corev1.EventTypeWarning, now.Reason, Action("Reconcile", t), "%s", shorten(now.Message))
+		recorder.Eventf(object, Topic(object, t), corev1.EventTypeWarning, now.Reason, "Reconcile", "%s", shorten(now.Message))
 	}
 }
 

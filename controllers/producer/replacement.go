@@ -52,9 +52,9 @@ func (r *Reconciler) warnOfReplacement(ctx context.Context, s state) error {
 	if err != nil {
 		return err
 	}
-	// The number of jobs in the note changes between retries, so it is not part of the action.
-	action := apply.Action("Replace", slices.Concat(fields, podNames(pods))...)
-	r.Recorder.Eventf(s.producer, nil, corev1.EventTypeWarning, v1alpha1.EventPodsReplaced, action, "%s", replacementNote(ctx, s.producer, fields, pods))
+	// The number of jobs in the note changes between retries, so it is not part of the topic.
+	topic := apply.Topic(s.producer, slices.Concat(fields, podNames(pods))...)
+	r.Recorder.Eventf(s.producer, topic, corev1.EventTypeWarning, v1alpha1.EventPodsReplaced, "Replace", "%s", replacementNote(ctx, s.producer, fields, pods))
 	return nil
 }
 

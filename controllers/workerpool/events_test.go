@@ -15,14 +15,14 @@ import (
 	"github.com/workpull/operator/internal/await"
 )
 
-// eventSink receives the notes that client-go writes to the API server.
+// eventSink receives the actions and notes that client-go writes to the API server.
 type eventSink struct {
 	events.EventSink
 	notes chan string
 }
 
 func (s eventSink) Create(_ context.Context, e *eventsv1.Event) (*eventsv1.Event, error) {
-	s.notes <- e.Note
+	s.notes <- e.Action + ": " + e.Note
 	return e, nil
 }
 
@@ -48,17 +48,17 @@ func TestEventsOfAnUnchangedPoolAreMergedOnlyWithRepeats(t *testing.T) {
 		want       []string
 	}{
 		{out: outcome{deleted: []departure{{s.workers[0], becauseBroken}, {s.workers[1], becauseSurplus}}},
-			want: []string{"deleted 1 (failed): pods pool-0", "deleted 1 (not needed any more): pods pool-1"}},
-		{out: outcome{deleted: []departure{{s.workers[2], becauseBroken}}}, want: []string{"deleted 1 (failed): pods pool-2"}},
-		{out: outcome{created: []string{"pool-3"}}, want: []string{"created 1: pods pool-3"}},
-		{out: outcome{created: []string{"pool-4"}}, want: []string{"created 1: pods pool-4"}},
-		{out: outcome{markErr: errors.New("timeout")}, want: []string{unmarked + "timeout"}},
-		{out: outcome{markErr: errors.New("forbidden")}, want: []string{unmarked + "forbidden"}},
+			want: []string{"Delete: deleted 1 (failed): pods pool-0", "Delete: deleted 1 (not needed any more): pods pool-1"}},
+		{out: outcome{deleted: []departure{{s.workers[2], becauseBroken}}}, want: []string{"Delete: deleted 1 (failed): pods pool-2"}},
+		{out: outcome{created: []string{"pool-3"}}, want: []string{"Create: created 1: pods pool-3"}},
+		{out: outcome{created: []string{"pool-4"}}, want: []string{"Create: created 1: pods pool-4"}},
+		{out: outcome{markErr: errors.New("timeout")}, want: []string{"Annotate: " + unmarked + "timeout"}},
+		{out: outcome{markErr: errors.New("forbidden")}, want: []string{"Annotate: " + unmarked + "forbidden"}},
 		{out: outcome{markErr: errors.New("forbidden")}, want: []string{"again: " + unmarked + "forbidden"}},
 		{conditions: []metav1.Condition{
 			{Type: v1alpha1.ConditionReplicaFailure, Status: metav1.ConditionTrue, Reason: "Same", Message: "first"},
 			{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue, Reason: "Same", Message: "second"},
-		}, want: []string{"first", "second"}},
+		}, want: []string{"Reconcile: first", "Reconcile: second"}},
 	} {
 		r.announce(s, v1alpha1.WorkerPoolStatus{Conditions: step.conditions}, step.out, &ledger{})
 		got := make([]string, len(step.want))
