@@ -154,7 +154,7 @@ TESTRUN := $(CURDIR)/build/bin/testrun
 # Packages whose tests meet real time, processes or servers. One runs at a time,
 # and a test that fails runs again alone, at most twice. All other packages are
 # exact: their tests have the race detector and never run again.
-REAL := /operator/(cmd/workpull|controllers|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|workpull)$$
+REAL := /operator/(cmd/.+|controllers|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|workpull)$$
 
 # Tests that need luck or minutes are left out by -short. RAPID_SEED gives
 # property tests the same values in each run; `make race` draws others. -count=1
