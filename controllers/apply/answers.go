@@ -53,7 +53,7 @@ type Override struct {
 
 // Apply writes a child, and remembers what became of it.
 func (a *Answers) Apply(ctx context.Context, c client.Client, owner client.ObjectKey, o Observed) (Written, error) {
-	live, err := Apply(ctx, c, o)
+	live, err := o.Write(ctx, c)
 	if err != nil {
 		return Written{}, err
 	}

@@ -60,10 +60,10 @@ func (o Observed) Wanted() bool {
 	return !o.Foreign && !o.Current && o.Live.GetDeletionTimestamp() == nil
 }
 
-// Apply writes the child, and returns the object as the API server has it then. Only an
+// Write applies the child, and returns the object as the API server has it then. Only an
 // object that is known to be the owner's is forced; should a stranger's appear meanwhile,
 // its fields conflict.
-func Apply(ctx context.Context, c client.Client, o Observed, options ...client.PatchOption) (client.Object, error) {
+func (o Observed) Write(ctx context.Context, c client.Client, options ...client.PatchOption) (client.Object, error) {
 	options = append(options, client.FieldOwner(children.FieldOwner))
 	if o.Live != nil {
 		options = append(options, client.ForceOwnership)

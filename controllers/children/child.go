@@ -25,10 +25,11 @@ type Child struct {
 	// Kind and Name identify the object within its owner's namespace.
 	Kind, Name string
 	// Config is the object as it should be: the fields that the operator owns.
-	Config configuration
+	Config runtime.ApplyConfiguration
 
-	empty   func() client.Object
-	extract func(live client.Object) (any, error)
+	namespace string
+	empty     func() client.Object
+	extract   func(live client.Object) (any, error)
 }
 
 // Empty returns an object of the child's type to read it into.
@@ -42,7 +43,7 @@ func (c Child) Patch() (client.Object, client.Patch, error) {
 		return nil, nil, fmt.Errorf("marshal %s %s: %w", c.Kind, c.Name, err)
 	}
 	object := c.empty()
-	object.SetNamespace(*c.Config.GetNamespace())
+	object.SetNamespace(c.namespace)
 	object.SetName(c.Name)
 	return object, client.RawPatch(types.ApplyPatchType, data), nil
 }
@@ -72,7 +73,7 @@ func newChild[T client.Object, C configuration](
 	kind, name string, config C, empty func() T, extract func(T, string) (C, error),
 ) Child {
 	return Child{
-		Kind: kind, Name: name, Config: config,
+		Kind: kind, Name: name, Config: config, namespace: *config.GetNamespace(),
 		empty: func() client.Object { return empty() },
 		extract: func(live client.Object) (any, error) {
 			typed, ok := live.(T)

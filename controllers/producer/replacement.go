@@ -41,7 +41,7 @@ func (r *Reconciler) warnOfReplacement(ctx context.Context, s state) error {
 		return fmt.Errorf("get %s %s: %w", workload.Kind, workload.Name, err)
 	}
 	// An admission policy may change what is written, so that nothing is replaced.
-	next, err := apply.Apply(ctx, r.Client, workload, client.DryRunAll)
+	next, err := workload.Write(ctx, r.Client, client.DryRunAll)
 	if apierrors.IsInvalid(err) || apierrors.IsForbidden(err) {
 		return nil // the status will say so
 	}

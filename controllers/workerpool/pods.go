@@ -24,7 +24,7 @@ func (r *Reconciler) cachedPods(ctx context.Context, pool *v1alpha1.WorkerPool) 
 	return ownPods(ctx, r.indexed, pool, client.MatchingFields{byPool: pool.Name}, client.UnsafeDisableDeepCopy)
 }
 
-// ownPods lists the pods that the pool controls, whoever else has the labels.
+// ownPods lists the pods that the pool controls. It leaves out other pods with the same labels.
 func ownPods(ctx context.Context, reader client.Reader, pool *v1alpha1.WorkerPool, options ...client.ListOption) ([]*corev1.Pod, error) {
 	var list corev1.PodList
 	options = append(options, client.InNamespace(pool.Namespace), client.MatchingLabels{v1alpha1.LabelPool: pool.Name})
