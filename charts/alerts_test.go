@@ -2,6 +2,8 @@ package charts_test
 
 import (
 	"maps"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,11 +14,13 @@ import (
 // a Producer, and BASE and PEAK for two of its pools.
 type hour map[string]string
 
-var alertCases = []struct {
+type alertCase struct {
 	name   string
 	series hour
 	fires  string // the one alert that fires during the hour
-}{
+}
+
+var alertCases = []alertCase{
 	{"only a standby operator", hour{"operator_leader": "0x60"}, "OperatorDown"},
 	{"operator gone", hour{"operator_leader": "1x5 stale"}, "OperatorDown"},
 	{"operator restarts", hour{"operator_leader": "1x5 stale _ 0 1x55"}, ""},
@@ -51,6 +55,11 @@ var alertCases = []struct {
 		`decision_limited_by{BASE,limit="MaxReplicas"}`: "1x60", `decision_jobs{BASE,state="waiting"}`: "90x60",
 		"decision_wanted_workers{PEAK}": "4x60", "decision_max_workers{PEAK}": "5x60",
 	}, ""},
+	{"the other pool finds no node", hour{
+		`decision_limited_by{BASE,limit="MaxReplicas"}`: "1x60", `decision_jobs{BASE,state="waiting"}`: "90x60",
+		"decision_wanted_workers{PEAK}": "4x60", "decision_max_workers{PEAK}": "5x60", `decision_limited_by{PEAK,limit="StuckPods"}`: "1x60",
+	}, "PoolAtMaximum"},
+	{"operator gone while an alert is pending", hour{"operator_leader": "1 stale", `pool_condition{BASE,condition="Degraded"}`: "1 stale"}, "OperatorDown"},
 	{"at zero without jobs", hour{"jobs_waiting{JOBS}": "0x60", "workers{JOBS}": "0x60", "jobs_dead{JOBS}": "0x60"}, ""},
 	{"jobs and no pool", hour{"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60"}, "JobsWithoutWorkers"},
 	{"one of two pools is suspended", hour{
@@ -74,6 +83,25 @@ var alertCases = []struct {
 	{"backlog full for a moment", hour{`intake_requests_total{JOBS,code="429"}`: "0 9x60", `intake_requests_total{JOBS,code="202"}`: "0+9x60"}, ""},
 }
 
+// withRestarts returns the cases again with an operator that restarts every four minutes, and has no series then.
+func withRestarts(cases []alertCase) (restarted []alertCase) {
+	ofOperator := regexp.MustCompile(`^(operator_|pool_|decision_|producer_condition)`)
+	for _, c := range cases {
+		if c.series["operator_leader"] != "" || c.fires == "ReconcileErrors" { // errors count for one process
+			continue
+		}
+		series := maps.Clone(c.series)
+		series["operator_leader"] = "1x60"
+		for name, values := range series {
+			if value, _ := strings.CutSuffix(values, "x60"); ofOperator.MatchString(name) && !strings.Contains(value, " ") {
+				series[name] = strings.Repeat(value+"x2 stale ", 15)
+			}
+		}
+		restarted = append(restarted, alertCase{c.name + ", with restarts", series, c.fires})
+	}
+	return restarted
+}
+
 // Prometheus evaluates the rules as the chart renders them.
 func TestEachFaultFiresOneAlert(t *testing.T) {
 	type object = map[string]any
@@ -81,7 +109,7 @@ func TestEachFaultFiresOneAlert(t *testing.T) {
 	expand := strings.NewReplacer("JOBS", jobs, "BASE", jobs+`,pool="base"`, "PEAK", jobs+`,pool="peak"`)
 	group, fired := alertsOf(t, monitored), map[string]bool{}
 	var tests []object
-	for _, c := range alertCases {
+	for _, c := range slices.Concat(alertCases, withRestarts(alertCases)) {
 		series := hour{"operator_leader": "1x60", "jobs_waiting{JOBS}": "0x60"}
 		maps.Copy(series, c.series)
 		var input, want []object

@@ -26,7 +26,7 @@ metrics:
   serviceMonitor: {enabled: true, interval: 15s, labels: {release: stack}}
   podMonitor: {enabled: true, labels: {release: stack}}
   prometheusRule: {enabled: true, labels: {release: stack}}
-  dashboard: {enabled: true, namespace: grafana, labels: {release: stack, tier: 1}}
+  dashboard: {enabled: true, namespace: grafana, labels: {release: stack, cost: 20261225}}
 `
 
 func selects(t *testing.T, selector metav1.LabelSelector, set labels.Set) bool {
@@ -92,9 +92,9 @@ func TestPodMonitorFindsProducersAndOnRequestWorkers(t *testing.T) {
 	require.True(t, selects(t, monitor.Selector, producer))
 	require.False(t, selects(t, monitor.Selector, worker))
 
-	found := mustTemplate(t, operatorChart, "{watchNamespaces: [a, b], metrics: {podMonitor: {enabled: true, workers: true}}}")
+	found := mustTemplate(t, operatorChart, "{watchNamespaces: [a, '123'], metrics: {podMonitor: {enabled: true, workers: true}}}")
 	monitor = named[*monitoringv1.PodMonitor](t, found, "workpull-operator").Spec
-	require.Equal(t, monitoringv1.NamespaceSelector{MatchNames: []string{"a", "b"}}, monitor.NamespaceSelector)
+	require.Equal(t, monitoringv1.NamespaceSelector{MatchNames: []string{"a", "123"}}, monitor.NamespaceSelector)
 	require.True(t, selects(t, monitor.Selector, producer))
 	require.True(t, selects(t, monitor.Selector, worker))
 	require.False(t, selects(t, monitor.Selector, labels.Set{"app.kubernetes.io/component": "worker"}))
@@ -103,6 +103,7 @@ func TestPodMonitorFindsProducersAndOnRequestWorkers(t *testing.T) {
 func TestWrongMonitoringValuesAreRefused(t *testing.T) {
 	for values, want := range map[string]string{
 		"metrics: {enabled: false, serviceMonitor: {enabled: true}}":       "needs metrics.enabled",
+		"metrics: {enabled: false, prometheusRule: {enabled: true}}":       "needs metrics.enabled",
 		"metrics: {podMonitor: {enabled: true, interval: 30}}":             "interval",
 		"metrics: {prometheusRule: {enabled: true, disabled: [DeadJobs]}}": `no alert "DeadJobs"; want one of WorkpullOperatorDown`,
 	} {
@@ -114,6 +115,8 @@ func TestWrongMonitoringValuesAreRefused(t *testing.T) {
 func TestAlertCanBeDisabled(t *testing.T) {
 	want := slices.DeleteFunc(alertsOf(t, monitored).Rules, func(r monitoringv1.Rule) bool { return r.Alert == "WorkpullDeadJobs" })
 	require.Equal(t, want, alertsOf(t, "metrics: {prometheusRule: {enabled: true, disabled: [WorkpullDeadJobs]}}").Rules)
+	// Helm reads --set disabled={} as one empty name.
+	require.Equal(t, alertsOf(t, monitored), alertsOf(t, `metrics: {prometheusRule: {enabled: true, disabled: [""]}}`))
 }
 
 // The queries of the dashboard and the alerts are valid, and use only metrics of the manual. An end-to-end test runs
@@ -121,6 +124,7 @@ func TestAlertCanBeDisabled(t *testing.T) {
 func TestQueriesAreValid(t *testing.T) {
 	board := named[*corev1.ConfigMap](t, mustTemplate(t, operatorChart, monitored), "workpull-operator-dashboard")
 	require.Equal(t, "grafana", board.Namespace)
+	require.Equal(t, "20261225", board.Labels["cost"])
 	require.Equal(t, "1", board.Labels["grafana_dashboard"])
 	group := alertsOf(t, monitored)
 	for _, query := range dashboard.Queries(t, []byte(board.Data["workpull.json"]), "mail", "jobs") {

@@ -21,7 +21,8 @@ workpullImage:
 imagePullSecrets: []
 
 # Namespaces that the operator works in. With a list it gets Roles there and no
-# ClusterRole for its work; empty means all namespaces.
+# ClusterRole for its work; empty means all namespaces. Install each release in a
+# namespace of its own: releases in one namespace elect one leader.
 watchNamespaces: []
 
 # More than one: the others stand by. They elect a leader.

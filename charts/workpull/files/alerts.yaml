@@ -1,4 +1,7 @@
 # Prometheus alerting rules for Workpull. docs/monitoring.md explains them.
+#
+# The operator's series are missing while it restarts. Alerts that use them end in "or ... ALERTS", which keeps their
+# state for up to three minutes without a leader.
 groups:
   - name: workpull
     rules:
@@ -41,6 +44,8 @@ groups:
         expr: |
           max by (namespace, producer) (max_over_time(workpull_producer_condition{condition="Degraded"}[3m])) == 1
           and on (namespace, producer) workpull_producer_condition{condition="Available"} == 1
+          or max by (namespace, producer) (ALERTS{alertname="WorkpullProducerDegraded"})
+            and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
         for: 10m
         labels:
           severity: warning
@@ -52,6 +57,8 @@ groups:
         expr: |
           max by (namespace, producer) (workpull_producer_condition{condition="Available"}) == 1
           unless on (namespace, producer) workpull_jobs_waiting
+          or max by (namespace, producer) (ALERTS{alertname="WorkpullProducerNotScraped"})
+            and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
         for: 15m
         labels:
           severity: warning
@@ -63,6 +70,8 @@ groups:
         expr: |
           max by (namespace, producer) (workpull_pool_producer_reachable) == 0
           and on (namespace, producer) workpull_producer_condition{condition="Available"} == 1
+          or max by (namespace, producer) (ALERTS{alertname="WorkpullProducerUnreachable"})
+            and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
         for: 5m
         labels:
           severity: warning
@@ -71,7 +80,10 @@ groups:
           description: The pools of {{ $labels.namespace }}/{{ $labels.producer }} do not follow their load. The operator's log has the cause.
 
       - alert: WorkpullPoolDegraded
-        expr: max by (namespace, producer, pool) (workpull_pool_condition{condition="Degraded"}) == 1
+        expr: |
+          max by (namespace, producer, pool) (workpull_pool_condition{condition="Degraded"}) == 1
+          or max by (namespace, producer, pool) (ALERTS{alertname="WorkpullPoolDegraded"})
+            and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
         for: 5m
         labels:
           severity: warning
@@ -87,6 +99,8 @@ groups:
             or workpull_pool_condition{condition="ReplicaFailure"}
           ) == 1
           unless on (namespace, pool) ALERTS{alertname="WorkpullPoolDegraded", alertstate="firing"}
+          or max by (namespace, producer, pool) (ALERTS{alertname="WorkpullWorkersFailing"})
+            and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
         for: 15m
         labels:
           severity: warning
@@ -99,7 +113,12 @@ groups:
         expr: |
           max by (namespace, producer, pool) (workpull_decision_limited_by{limit="MaxReplicas"})
           and on (namespace, pool) workpull_decision_jobs{state=~"waiting|buffered"} > 0
-          unless on (namespace, producer) workpull_decision_wanted_workers < workpull_decision_max_workers
+          unless on (namespace, producer) (
+            workpull_decision_wanted_workers < workpull_decision_max_workers
+            unless on (namespace, pool) workpull_decision_limited_by{limit=~"StuckPods|ScaleUpPolicy"}
+          )
+          or max by (namespace, producer, pool) (ALERTS{alertname="WorkpullPoolAtMaximum"})
+            and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
         for: 30m
         labels:
           severity: warning
@@ -117,6 +136,8 @@ groups:
             workpull_decision_max_workers == 0
             or on (namespace, pool) workpull_pool_condition{condition="Available", reason="Suspended"}
           )
+          or max by (namespace, producer) (ALERTS{alertname="WorkpullJobsWithoutWorkers"})
+            and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
         for: 15m
         labels:
           severity: critical

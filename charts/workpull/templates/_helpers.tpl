@@ -75,6 +75,10 @@ is neither is meant for other charts.
 {{- /* The chart's labels with the user's on top; takes the chart's root and the user's labels. */ -}}
 {{- define "workpull.labelsWith" -}}
 {{- $labels := include "workpull.labels" (index . 0) | fromYaml -}}
-{{- range $name, $value := index . 1 }}{{ $_ := set $labels $name (toString $value) }}{{ end -}}
+{{- range $name, $value := index . 1 -}}
+{{- /* Helm reads a number of a values file as a float, which prints as 1.2e+06. */ -}}
+{{- if kindIs "float64" $value }}{{ $value = int64 $value }}{{ end -}}
+{{- $_ := set $labels $name (toString $value) -}}
+{{- end -}}
 {{- toYaml $labels -}}
 {{- end -}}

@@ -1,7 +1,10 @@
 {{- $alerts := default dict .Values.metrics.prometheusRule }}
 {{- if $alerts.enabled }}
+{{- if not .Values.metrics.enabled }}
+{{- fail "metrics.prometheusRule.enabled needs metrics.enabled" }}
+{{- end }}
 {{- $group := first (.Files.Get "files/alerts.yaml" | fromYaml).groups }}
-{{- $disabled := default list $alerts.disabled }}
+{{- $disabled := default list $alerts.disabled | compact }}
 {{- $names := list }}
 {{- $rules := list }}
 {{- range $group.rules }}
@@ -17,7 +20,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ include "workpull.fullname" . }}
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "workpull.labelsWith" (list . $alerts.labels) | nindent 4 }}
 spec:

@@ -24,7 +24,7 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "workpull.serviceAccountName" . }}
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
 {{- end }}
 {{- /* A Role cannot grant nodes, and an administrator of a namespace may not create one that names them. */ -}}
 {{- $namespaced := list }}
@@ -39,7 +39,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $fullname }}
-  namespace: {{ . }}
+  namespace: {{ . | quote }}
   labels:
     {{- include "workpull.labels" $ | nindent 4 }}
 rules:
@@ -49,7 +49,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: {{ $fullname }}
-  namespace: {{ . }}
+  namespace: {{ . | quote }}
   labels:
     {{- include "workpull.labels" $ | nindent 4 }}
 roleRef:
@@ -59,7 +59,7 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "workpull.serviceAccountName" $ }}
-    namespace: {{ $.Release.Namespace }}
+    namespace: {{ $.Release.Namespace | quote }}
 {{- end }}
 {{- if .Values.leaderElection }}
 ---
@@ -67,7 +67,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $fullname }}-leader
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "workpull.labels" . | nindent 4 }}
 rules:
@@ -86,7 +86,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: {{ $fullname }}-leader
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "workpull.labels" . | nindent 4 }}
 roleRef:
@@ -96,7 +96,7 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "workpull.serviceAccountName" . }}
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
 {{- end }}
 {{- if .Values.serviceAccount.create }}
 ---
@@ -104,7 +104,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ include "workpull.serviceAccountName" . }}
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "workpull.labels" . | nindent 4 }}
   {{- with .Values.serviceAccount.annotations }}
