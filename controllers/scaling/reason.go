@@ -64,7 +64,11 @@ func because(v *view, d *Decision) string {
 	case Stabilized:
 		return fmt.Sprintf("The stabilization window of behavior keeps the number at %d.", d.Desired)
 	case IdleTime:
-		return fmt.Sprintf("%s removed after %s without a job.", are(max(n.Present, d.Desired)-n.Wanted, "surplus worker"), inSeconds(v.Autoscaling.IdleTimeout))
+		kept, timeout := d.Desired-n.Wanted, inSeconds(v.Autoscaling.IdleTimeout)
+		if removed := n.Present - d.Desired; removed > 0 {
+			return fmt.Sprintf("%s removed, and %d more after %s without a job.", are(removed, "surplus worker"), kept, timeout)
+		}
+		return fmt.Sprintf("%s removed after %s without a job.", are(kept, "surplus worker"), timeout)
 	case RecentArrival:
 		return fmt.Sprintf("1 worker is kept until %s after the last job.", inSeconds(v.Autoscaling.IdleTimeout))
 	}
@@ -111,6 +115,9 @@ func removal(d *Decision, what string) string {
 // need is the number of workers that the jobs need.
 func (v *view) need(shared bool) string {
 	pods := max(v.full, v.share)
+	if v.limit == ScaleUpPolicy && pods >= v.growth { // the share ends at the limit
+		return "more workers"
+	}
 	text := counted(pods, "worker")
 	if pods == 0 {
 		text = "no worker"
