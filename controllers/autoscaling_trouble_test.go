@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -97,4 +98,20 @@ func TestPodThatTheLastOperatorRetiredIsReplaced(t *testing.T) {
 	require.Zero(t, o.podDeletes.Load()+next.podDeletes.Load())
 	producer.Hold(leaves, 0)
 	onlyDeleted(t, ns, leaves)
+}
+
+// The workers of a deleted pool still drain when a pool of the same name is created.
+func TestDrainingPodOfAnEarlierPoolIsNoConflict(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	o, _ := operator(t, ns)
+	pool := newPool(ns, "pool", "jobs", 1)
+	draining := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "pool-0"}, Spec: *pool.Spec.Template.Spec.DeepCopy()}
+	draining.Spec.NodeName = "without-kubelet"
+	create(t, draining)
+	require.NoError(t, api.Delete(t.Context(), draining))
+	create(t, newProducer(ns, "jobs"), pool)
+	waitForPods(t, ns, "pool", "pool-1")
+	quiet(t, o)
+	require.Empty(t, eventsOf(t, t, pool, v1alpha1.ReasonNameConflict))
 }

@@ -12,6 +12,9 @@ import (
 // announce records events. It is called only after the status was written.
 func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outcome, book *ledger) {
 	pool := s.pool
+	if pool.Spec.Autoscaling == nil {
+		book.announced = nil
+	}
 	if out.recorded {
 		from, to := pool.Status.DesiredReplicas, after.LastDecision.Desired
 		if book.announced != nil { // the cache may not show our last status yet

@@ -68,3 +68,13 @@ func TestEventsOfAnUnchangedPoolAreMergedOnlyWithRepeats(t *testing.T) {
 		require.ElementsMatch(t, step.want, got)
 	}
 }
+
+func TestScaledEventCountsFromTheFixedNumber(t *testing.T) {
+	recorder := events.NewFakeRecorder(5)
+	r, book := &Reconciler{Recorder: recorder}, &ledger{announced: new(int32(3))}
+	r.announce(testState(testPool(1)), v1alpha1.WorkerPoolStatus{}, outcome{}, book)
+	s := ordered(4)
+	s.pool.Status.DesiredReplicas = 1
+	r.announce(s, v1alpha1.WorkerPoolStatus{LastDecision: &s.order.Decision}, outcome{recorded: true}, book)
+	require.Contains(t, await.Value(t, "an event", recorder.Events), "from 1 to 4")
+}

@@ -27,6 +27,8 @@ type outcome struct {
 	conflicts []string // objects of somebody else that have our names
 	childErr  error    // of a child or a revision that was refused
 	markErr   error    // of a pod that could not be annotated
+	// skipped: a terminating pod of another owner had the name of a new pod, which needs another slot.
+	skipped bool
 	// recorded: spec.replicas has the number of workers that was decided.
 	recorded bool
 	// overridden are children that have other values than were written.
@@ -222,6 +224,10 @@ func (r *Reconciler) nameTaken(ctx context.Context, pool *v1alpha1.WorkerPool, s
 		return nil
 	}
 	book.blocked[slot] = r.Clock.Now().Add(blockedSlotFor)
+	if live.DeletionTimestamp != nil { // such as a worker of an earlier pool of this name
+		out.skipped = true
+		return nil
+	}
 	out.conflicts = append(out.conflicts, "Pod "+name)
 	return nil
 }

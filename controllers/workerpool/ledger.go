@@ -40,7 +40,8 @@ type ledger struct {
 
 	blocked map[int]time.Time // slots whose name somebody else has, and until when to believe it
 
-	revision string // of the template that replace and refusal are about
+	revision string // of the template that failing, replace and refusal are about
+	failing  failing
 	replace  backoff
 	settings v1alpha1.WorkerPoolSpec // that refusal is about too, without template and replicas
 	refusal  *refusal
@@ -142,7 +143,7 @@ func (l *ledger) compare(live []*corev1.Pod, now time.Time) {
 // which corrects nothing and which autoscalers write often.
 func (l *ledger) adopt(pool *v1alpha1.WorkerPool, revision string) {
 	if l.revision != revision {
-		l.revision, l.replace, l.refusal = revision, backoff{}, nil
+		l.revision, l.failing, l.replace, l.refusal = revision, failing{}, backoff{}, nil
 	}
 	settings := pool.Spec
 	settings.Template = corev1.PodTemplateSpec{} // its revision was compared

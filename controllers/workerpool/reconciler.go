@@ -146,6 +146,9 @@ func next(s state, p plan, out outcome, book *ledger, wait time.Duration) time.D
 	if len(out.conflicts) > 0 || out.childErr != nil {
 		sooner(conflictInterval)
 	}
+	if out.skipped {
+		sooner(time.Millisecond)
+	}
 	if !s.settled || !book.verified || len(book.created) > 0 {
 		sooner(expectationTimeout)
 	}

@@ -75,6 +75,7 @@ type state struct {
 	closing bool // the namespace terminates
 	blocked map[int]bool
 	vacated vacated
+	failing failing
 	replace backoff
 	refusal *refusal
 }
@@ -110,6 +111,8 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	}
 	s.vacated = book.vacated.advance(&s)
 	book.vacated = s.vacated
+	s.failing = book.failing.advance(&s)
+	book.failing = s.failing
 	r.readOrder(&s, book)
 	return s, r.observeChildren(ctx, &s)
 }

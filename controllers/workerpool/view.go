@@ -42,7 +42,7 @@ func viewOf(s *state, desired int) elastic.Pool {
 	pool.Workers = slices.Grow(pool.Workers, len(s.workers))
 	for _, w := range s.workers {
 		pool.Workers = append(pool.Workers, scaling.Worker{
-			Name: string(w.pod.UID), Phase: w.phase(), Since: w.since(s.producerSince), Slots: slotsIn(w.pod),
+			Name: string(w.pod.UID), Phase: w.phase(), Since: s.phaseSince(w), Slots: slotsIn(w.pod),
 			Leaving: rollout.leave[w.pod.UID], Extra: rollout.extra[w.pod.UID], Outdated: s.replaces(w),
 			Disrupted: w.node != nodes.Usable,
 		})

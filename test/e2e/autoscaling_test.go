@@ -163,3 +163,19 @@ func TestPoolOfSmallerWeightIsForThePeak(t *testing.T) {
 		t.Error("want pool base to do the jobs")
 	}
 }
+
+// The workers of the preferred pool crash and are replaced again and again. The other pool does the jobs.
+func TestCrashingPoolGivesWayToAnother(t *testing.T) {
+	needOperator(t)
+	w := newWorld(t, "giveway")
+	in := w.open(w.pool("crashing", "jobs", 0, autoscaled(5, 60), func(p *v1alpha1.WorkerPool) {
+		p.Spec.Weight = 10
+		workerEnv(p, "E2E_EXIT", "1")
+	}), w.pool("healthy", "jobs", 0, autoscaled(5, 60)))
+	w.awaitSize("crashing", 0)
+	begun := time.Now()
+	jobs := in.submitMany("job", 3, work{})
+	in.awaitDone(jobs...)
+	t.Logf("the jobs are done after %.0f s", time.Since(begun).Seconds())
+	w.ranOnce(jobs...)
+}

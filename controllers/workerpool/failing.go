@@ -1,0 +1,49 @@
+package workerpool
+
+import (
+	"time"
+
+	"github.com/workpull/operator/controllers/scaling"
+)
+
+// failing is since when pods of the current template have failed without one becoming ready, or zero. It outlives the
+// pods. Otherwise each replacement would count as capacity for another minute, and keep jobs from other pools.
+type failing struct{ since time.Time }
+
+// advance returns the time after an observation.
+func (f failing) advance(s *state) failing {
+	if !s.settled { // a replacement may be missing
+		return f
+	}
+	tries := false
+	for _, w := range s.workers {
+		if w.outdated {
+			continue
+		}
+		phase := w.phase()
+		tries = tries || w.present() && phase != scaling.Ready
+		if phase == scaling.Failing && f.since.IsZero() {
+			f.since = w.since(s.producerSince)
+		}
+		if phase == scaling.Ready && f.before(w) {
+			return failing{}
+		}
+	}
+	if !tries {
+		return failing{}
+	}
+	return f
+}
+
+// before reports whether the failures began before a pod was created.
+func (f failing) before(w worker) bool {
+	return !f.since.IsZero() && f.since.Before(w.pod.CreationTimestamp.Time)
+}
+
+// phaseSince is when a worker came into its phase. A pod that fails like those before it has their time.
+func (s *state) phaseSince(w worker) time.Time {
+	if s.failing.before(w) && w.phase() == scaling.Failing {
+		return s.failing.since
+	}
+	return w.since(s.producerSince)
+}
