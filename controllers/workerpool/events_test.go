@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
 	eventsv1 "k8s.io/api/events/v1"
@@ -32,12 +33,17 @@ func (s eventSink) Patch(_ context.Context, e *eventsv1.Event, _ []byte) (*event
 }
 
 func TestEventsOfAnUnchangedPoolAreMergedOnlyWithRepeats(t *testing.T) {
+	synctest.Test(t, eventsAreMergedOnlyWithRepeats)
+}
+
+func eventsAreMergedOnlyWithRepeats(t *testing.T) {
 	scheme := runtime.NewScheme()
 	require.NoError(t, v1alpha1.AddToScheme(scheme))
 	sink := eventSink{notes: make(chan string, 10)}
 	broadcaster := events.NewBroadcaster(sink)
 	require.NoError(t, broadcaster.StartRecordingToSinkWithContext(t.Context()))
 	t.Cleanup(broadcaster.Shutdown)
+	synctest.Wait() // the broadcaster begins with a refresh in the background, which would write a repeat once more
 	r := &Reconciler{Recorder: broadcaster.NewRecorder(scheme, "test")}
 	s := testState(testPool(3), testPod(0), testPod(1), testPod(2))
 	const unmarked = "cannot tell node autoscalers whether a worker may be evicted: "
@@ -61,9 +67,10 @@ func TestEventsOfAnUnchangedPoolAreMergedOnlyWithRepeats(t *testing.T) {
 		}, want: []string{"Reconcile: first", "Reconcile: second"}},
 	} {
 		r.announce(s, v1alpha1.WorkerPoolStatus{Conditions: step.conditions}, step.out, &ledger{})
-		got := make([]string, len(step.want))
+		synctest.Wait()
+		got := make([]string, len(sink.notes))
 		for i := range got {
-			got[i] = await.Value(t, "an event", sink.notes)
+			got[i] = <-sink.notes
 		}
 		require.ElementsMatch(t, step.want, got)
 	}
