@@ -10,18 +10,18 @@ import (
 // pods. Otherwise each replacement would count as capacity for another minute, and keep jobs from other pools.
 type failing struct{ since time.Time }
 
-// advance returns the time after an observation.
+// advance starts the time at the first failing pod. It clears the time when a newer pod is ready, or no pod is unready.
 func (f failing) advance(s *state) failing {
 	if !s.settled { // a replacement may be missing
 		return f
 	}
-	tries := false
+	anyUnready := false
 	for _, w := range s.workers {
 		if w.outdated {
 			continue
 		}
 		phase := w.phase()
-		tries = tries || w.present() && phase != scaling.Ready
+		anyUnready = anyUnready || w.present() && phase != scaling.Ready
 		if phase == scaling.Failing && f.since.IsZero() {
 			f.since = w.since(s.producerSince)
 		}
@@ -29,7 +29,7 @@ func (f failing) advance(s *state) failing {
 			return failing{}
 		}
 	}
-	if !tries {
+	if !anyUnready {
 		return failing{}
 	}
 	return f

@@ -147,7 +147,7 @@ func next(s state, p plan, out outcome, book *ledger, wait time.Duration) time.D
 		sooner(conflictInterval)
 	}
 	if out.skipped {
-		sooner(time.Millisecond)
+		sooner(time.Millisecond) // no event follows, since no pod was created in that slot
 	}
 	if !s.settled || !book.verified || len(book.created) > 0 {
 		sooner(expectationTimeout)

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/runtime/producer"
 	"github.com/workpull/operator/test/demo/timeline"
 )
@@ -84,10 +85,8 @@ func condition(pod *corev1.Pod) string {
 	if pod.DeletionTimestamp != nil {
 		return "terminating"
 	}
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue {
-			return "ready"
-		}
+	if podstate.Ready(pod) {
+		return "ready"
 	}
 	return strings.ToLower(string(pod.Status.Phase))
 }
