@@ -110,8 +110,7 @@ func fillPointer[T any](v **T, value T) {
 
 // Validate repeats the rules of the CRD, for objects that were stored before a
 // rule existed. It expects defaults to be set. The errors name the field and
-// what it wants. Behavior and schedules have had their rules from the start, so no
-// stored object breaks them.
+// what it wants.
 func (w *WorkerPool) Validate() field.ErrorList {
 	var errs field.ErrorList
 	spec := field.NewPath("spec")
@@ -143,22 +142,6 @@ func (w *WorkerPool) Validate() field.ErrorList {
 		errs = append(errs, w.Spec.Autoscaling.validate(spec.Child("autoscaling"))...)
 	}
 	return append(errs, validateWorkerTemplate(spec.Child("template", "spec"), w.Spec.Template.Spec, w.Spec.Drain.Timeout.Duration)...)
-}
-
-func (a *Autoscaling) validate(path *field.Path) field.ErrorList {
-	errs := between(path.Child("minReplicas"), *a.MinReplicas, 0, 1000)
-	errs = append(errs, between(path.Child("maxReplicas"), a.MaxReplicas, 0, 1000)...)
-	if a.TargetDrainSeconds != nil {
-		errs = append(errs, between(path.Child("targetDrainSeconds"), *a.TargetDrainSeconds, 1, 86_400)...)
-	}
-	if a.TargetJobsPerSlot != nil {
-		errs = append(errs, between(path.Child("targetJobsPerSlot"), *a.TargetJobsPerSlot, 1, 100_000)...)
-	}
-	errs = append(errs, between(path.Child("idleTimeoutSeconds"), *a.IdleTimeoutSeconds, 0, 86_400)...)
-	if *a.MinReplicas > a.MaxReplicas {
-		errs = append(errs, field.Invalid(path.Child("minReplicas"), *a.MinReplicas, "must not be greater than maxReplicas"))
-	}
-	return errs
 }
 
 func validateWorkerTemplate(path *field.Path, pod corev1.PodSpec, drain time.Duration) field.ErrorList {
