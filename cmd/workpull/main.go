@@ -7,12 +7,12 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"runtime/debug"
 	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
+	"github.com/workpull/operator/internal/version"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/producer"
 )
@@ -35,7 +35,7 @@ func run(ctx context.Context, arguments []string, environment map[string]string,
 	root.SetArgs(arguments)
 	root.SetOut(out)
 	root.SetErr(errors)
-	root.AddCommand(producerCommand(environment, errors), topCommand(environment, out), retireCommand(environment, out), releaseCommand(environment, out), versionCommand())
+	root.AddCommand(producerCommand(environment, errors), topCommand(environment, out), retireCommand(environment, out), releaseCommand(environment, out), version.Command())
 	command, err := root.ExecuteContextC(ctx)
 	if err != nil {
 		fmt.Fprintln(errors, "workpull:", strings.ReplaceAll(err.Error(), "\n", "; "))
@@ -97,32 +97,6 @@ wins. Exit status: 0 after SIGTERM, 2 when a setting is refused, 1 otherwise.`,
 		return producer.Run(command.Context(), settings, node.NewLogger(logs, settings.Level()))
 	}
 	return command
-}
-
-func versionCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:   "version",
-		Short: "Print the version",
-		Args:  cobra.NoArgs,
-		Run: func(command *cobra.Command, _ []string) {
-			fmt.Fprintln(command.OutOrStdout(), version())
-		},
-	}
-}
-
-// version is what the build recorded of itself.
-func version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
-	}
-	text := info.Main.Version
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" && len(s.Value) >= 12 {
-			text += " " + s.Value[:12]
-		}
-	}
-	return strings.TrimSpace(text + " " + info.GoVersion)
 }
 
 func environ() map[string]string {
