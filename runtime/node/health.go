@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"os"
 	"strconv"
 	"time"
 
@@ -20,6 +21,10 @@ import (
 // readyTimeout bounds what a readiness probe may ask; the kubelet gives it a
 // second.
 const readyTimeout = 800 * time.Millisecond
+
+// PIDHeader has the process ID in the answer to a readiness probe. A supervisor needs it to signal a program that it
+// started through a shell or `go run`.
+const PIDHeader = "Workpull-Pid"
 
 // NewRegistry is a registry of metrics with those of Go and of the process.
 func NewRegistry() *prometheus.Registry {
@@ -41,7 +46,7 @@ type Health struct {
 // while it answers; it is ready while ready returns nil, and the answer to a
 // readiness probe is otherwise 503 with the reason.
 func ServeHealth(s *Settings, registry *prometheus.Registry, ready func(context.Context) error, logger *slog.Logger) (*Health, error) {
-	listener, err := net.Listen("tcp", net.JoinHostPort("", strconv.Itoa(s.HealthPort)))
+	listener, err := net.Listen("tcp", net.JoinHostPort(s.ListenIP, strconv.Itoa(s.HealthPort)))
 	if err != nil {
 		return nil, fmt.Errorf("listen on the health port: %w", err)
 	}
@@ -50,6 +55,7 @@ func ServeHealth(s *Settings, registry *prometheus.Registry, ready func(context.
 		fmt.Fprintln(w, "ok")
 	})
 	mux.HandleFunc("GET "+podenv.ReadinessPath, func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set(PIDHeader, strconv.Itoa(os.Getpid()))
 		ctx, cancel := context.WithTimeout(r.Context(), readyTimeout)
 		defer cancel()
 		if err := ready(ctx); err != nil {

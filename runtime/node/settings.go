@@ -18,6 +18,8 @@ const (
 	// ProducerPort is the remoting port of the producer; 0 means the same as
 	// the node's own.
 	ProducerPort = "WORKPULL_PRODUCER_PORT"
+	// ListenIP restricts the intake, the control service and the health port to one address.
+	ListenIP = "WORKPULL_LISTEN_IP"
 	// LogLevel is debug, info, warn or error.
 	LogLevel = "WORKPULL_LOG_LEVEL"
 )
@@ -40,6 +42,7 @@ type Settings struct {
 	LinkPort     int `env:"WORKPULL_LINK_PORT" envDefault:"9003" min:"1" max:"65535" usage:"port of the producer to which every worker holds a connection"`
 	HealthPort   int `env:"WORKPULL_HEALTH_PORT" envDefault:"8081" min:"0" max:"65535" usage:"port of probes and metrics; 0 takes any free one"`
 
+	ListenIP string   `env:"WORKPULL_LISTEN_IP" want:"an IP address of this machine" usage:"address of the intake, the control service and the health port; all addresses when empty"`
 	Seeds    []string `env:"WORKPULL_SEEDS" usage:"gossip addresses (host:port) of members to join outside of Kubernetes"`
 	LogLevel string   `env:"WORKPULL_LOG_LEVEL" envDefault:"info" oneof:"debug,info,warn,error" usage:"least severe level that is logged"`
 }
@@ -49,6 +52,9 @@ type Settings struct {
 func (s *Settings) Complete() error {
 	if _, err := netip.ParseAddr(s.PodIP); err != nil {
 		return refuse(podenv.PodIP, s.PodIP, "an IP address of this machine")
+	}
+	if _, err := netip.ParseAddr(s.ListenIP); err != nil && s.ListenIP != "" {
+		return refuse(ListenIP, s.ListenIP, "an IP address of this machine")
 	}
 	for _, seed := range s.Seeds {
 		if _, err := netip.ParseAddrPort(seed); err != nil {

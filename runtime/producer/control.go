@@ -42,7 +42,7 @@ func (p *process) startControl() *controlService {
 	case s.RemotingPort, s.GossipPort, s.PeersPort, s.LinkPort, s.IntakePort, s.HealthPort:
 		p.logger.Warn("the control service is off, and workpull top cannot be used: this producer needs the port for something else", "port", port, "setting", podenv.ControlPort)
 	default:
-		serving.Go(func() { c.serve(ctx, net.JoinHostPort("", strconv.Itoa(port)), p.logger) })
+		serving.Go(func() { c.serve(ctx, net.JoinHostPort(s.ListenIP, strconv.Itoa(port)), p.logger) })
 	}
 	c.stop = func() {
 		cancel()

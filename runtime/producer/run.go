@@ -112,7 +112,7 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	p.adopt(s)
 	p.intake.close("the producer is starting")
 	metrics := newMetrics(registry, p.source)
-	listener, err := net.Listen("tcp", net.JoinHostPort("", strconv.Itoa(s.IntakePort)))
+	listener, err := net.Listen("tcp", net.JoinHostPort(s.ListenIP, strconv.Itoa(s.IntakePort)))
 	if err != nil {
 		return nil, fmt.Errorf("listen on the intake port: %w", err)
 	}
