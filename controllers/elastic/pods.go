@@ -26,6 +26,9 @@ func producerKeys(pod client.Object) []string {
 
 // listPods returns the pods of a Producer. They share memory with the cache, and must not be changed.
 func (r *Reconciler) listPods(ctx context.Context, producer types.NamespacedName, withWorkers bool) ([]corev1.Pod, error) {
+	if r.localPods != nil {
+		return r.localPods(producer), nil
+	}
 	key := producer.Name
 	if !withWorkers {
 		key += withoutWorkers

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -30,6 +31,8 @@ type Reconciler struct {
 	Clock clock.PassiveClock
 
 	producers, pools *feed
+	// localPods replaces Client outside of Kubernetes.
+	localPods func(producer types.NamespacedName) []corev1.Pod
 
 	mu         sync.Mutex
 	links      map[types.NamespacedName]*link

@@ -38,11 +38,11 @@ func Get(ctx context.Context, from client.Reader, key client.ObjectKey, kind str
 	if err := from.Get(ctx, key, object); err != nil {
 		return nil, fmt.Errorf("get %s: %w", kind, err)
 	}
-	return decode(object.Object, into)
+	return Decode(object.Object, into)
 }
 
-// decode changes the object.
-func decode(object map[string]any, into client.Object) (field.ErrorList, error) {
+// Decode reads an object into its type. It removes the fields that cannot be read from the object, and returns them.
+func Decode(object map[string]any, into client.Object) (field.ErrorList, error) {
 	unreadable := clean(object, into)
 	data, err := json.Marshal(object)
 	if err != nil {

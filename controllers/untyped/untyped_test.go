@@ -24,7 +24,7 @@ func read(t *testing.T, spec string) (*v1alpha1.WorkerPool, []string) {
 	var object map[string]any
 	require.NoError(t, utiljson.Unmarshal(text, &object))
 	var pool v1alpha1.WorkerPool
-	unreadable, err := decode(object, &pool)
+	unreadable, err := Decode(object, &pool)
 	require.NoError(t, err)
 	require.Equal(t, "pool", pool.Name)
 	require.Equal(t, int64(7), pool.Status.ObservedGeneration)
@@ -86,7 +86,7 @@ func TestManyUnreadableFieldsMakeOneShortMessage(t *testing.T) {
 // The operator writes the status anew, so it need not be readable.
 func TestUnreadableStatusIsDropped(t *testing.T) {
 	var pool v1alpha1.WorkerPool
-	unreadable, err := decode(map[string]any{"status": map[string]any{
+	unreadable, err := Decode(map[string]any{"status": map[string]any{
 		"observedGeneration": int64(7), "conditions": []any{map[string]any{"lastTransitionTime": "now"}},
 	}}, &pool)
 	require.NoError(t, err)

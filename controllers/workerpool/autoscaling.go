@@ -8,9 +8,9 @@ import (
 	"github.com/workpull/operator/controllers/scaling"
 )
 
-// autoscalingOf returns spec.autoscaling as decisions are made from it, or nil. Invalid schedules
+// AutoscalingOf returns spec.autoscaling as decisions are made from it, or nil. Invalid schedules
 // are left out, and the errors name them.
-func autoscalingOf(a *v1alpha1.Autoscaling) (*scaling.Autoscaling, field.ErrorList) {
+func AutoscalingOf(a *v1alpha1.Autoscaling) (*scaling.Autoscaling, field.ErrorList) {
 	if a == nil {
 		return nil, nil
 	}

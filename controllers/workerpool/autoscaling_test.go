@@ -58,7 +58,7 @@ func TestAutoscalingOf(t *testing.T) {
 			pool := testPool(1)
 			pool.Spec.Autoscaling = &tt.spec
 			pool.SetDefaults()
-			got, errs := autoscalingOf(pool.Spec.Autoscaling)
+			got, errs := AutoscalingOf(pool.Spec.Autoscaling)
 			require.Empty(t, errs)
 			require.Equal(t, &tt.want, got)
 		})

@@ -125,7 +125,7 @@ func testState(pool *v1alpha1.WorkerPool, pods ...*corev1.Pod) state {
 		current: testRevision("now", 2), specRevision: "now",
 		stored: []*appsv1.ControllerRevision{testRevision("before", 1), testRevision("now", 2)},
 	}
-	s.autoscaling, s.leftOut = autoscalingOf(pool.Spec.Autoscaling)
+	s.autoscaling, s.leftOut = AutoscalingOf(pool.Spec.Autoscaling)
 	s.nodes = func(pod *corev1.Pod) nodes.State { return testNodes[pod.Spec.NodeName] }
 	s.workers = workersOf(&s, pods)
 	return s

@@ -87,7 +87,7 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	pool.SetDefaults()
 	if len(unreadable) == 0 {
 		s.invalid = pool.Validate()
-		s.autoscaling, s.leftOut = autoscalingOf(pool.Spec.Autoscaling)
+		s.autoscaling, s.leftOut = AutoscalingOf(pool.Spec.Autoscaling)
 	}
 	producer := untyped.Object(v1alpha1.ProducerKind)
 	err := r.objects.Get(ctx, client.ObjectKey{Namespace: pool.Namespace, Name: pool.Spec.ProducerRef.Name}, producer)
