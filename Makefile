@@ -121,6 +121,7 @@ verify-format:
 vet: ## Compile everything, tests too, and run go vet
 	for m in $(MODULES); do (cd "$$m" && go vet -tags e2e,cluster ./...); done
 	go vet -tags failpoints ./queue/...
+	GOOS=darwin GOARCH=arm64 go vet ./cmd/kubectl-workpull ./examples/hello
 
 .PHONY: lint
 lint: lint-go lint-dependencies lint-charts ## golangci-lint, dependency directions, helm lint

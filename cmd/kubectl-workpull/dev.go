@@ -1,0 +1,112 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/workpull/operator/internal/dev"
+	"github.com/workpull/operator/internal/dev/manifest"
+)
+
+type devFlags struct {
+	files, run, env []string
+	dataDir, output string
+	port            int
+}
+
+func devCommand() *cobra.Command {
+	var f devFlags
+	command := &cobra.Command{
+		Use:   "dev -f FILE_OR_FOLDER",
+		Short: "Run Producers and WorkerPools on this machine, without Kubernetes",
+		Long: `Run Producers and WorkerPools on this machine, without Kubernetes.
+
+Producers and workers are processes that listen on 127.0.0.1. Pools scale as
+they do in a cluster. Images are not used: a worker runs the command of --run,
+or else the command of its container.
+
+Ctrl-C lets running jobs finish, and a second Ctrl-C kills them. Unfinished jobs
+stay in --data-dir for the next start.`,
+		Example: `  kubectl workpull dev -f manifests/ --run mailers='go run ./mailer'
+  curl -d hello http://127.0.0.1:8080/v1/jobs
+
+  # Replace an address that exists only in the cluster
+  kubectl workpull dev -f manifests/ --run mailers=./mailer --env SMTP=localhost:1025`,
+		Args: func(_ *cobra.Command, arguments []string) error {
+			if len(arguments) > 0 {
+				return fmt.Errorf("unexpected argument %q: put -f before each file, and quotes around the command of --run", arguments[0])
+			}
+			return nil
+		},
+		RunE: func(command *cobra.Command, _ []string) error {
+			options, err := f.options(command)
+			if err != nil {
+				return err
+			}
+			return dev.Run(untilSignal(command.Context()), options)
+		},
+	}
+	flags := command.Flags()
+	flags.SortFlags = false
+	flags.StringArrayVarP(&f.files, "filename", "f", nil, "`path` of a manifest or a folder of them, or - for stdin (repeatable)")
+	flags.StringArrayVar(&f.run, "run", nil, "shell command of a pool's workers, as `POOL=COMMAND` (repeatable)")
+	flags.StringArrayVar(&f.env, "env", nil, "variable for all processes, as `NAME=VALUE`; overrides the manifests (repeatable)")
+	flags.IntVar(&f.port, "port", 8080, "port of the first Producer; others get the next ones, and 0 picks free ports")
+	flags.StringVar(&f.dataDir, "data-dir", ".workpull", "`folder` that keeps the jobs")
+	flags.StringVarP(&f.output, "output", "o", "table", "`format` of the status: table, or json with the logs on stderr")
+	return command
+}
+
+func (f *devFlags) check() error {
+	switch {
+	case len(f.files) == 0:
+		return errors.New("-f is missing: want a file or a folder with Producer and WorkerPool manifests")
+	case f.port < 0 || f.port > math.MaxUint16:
+		return fmt.Errorf("--port is %d: want 0 to 65535", f.port)
+	case f.dataDir == "":
+		return errors.New("--data-dir is empty: want a folder")
+	case f.output != "table" && f.output != "json":
+		return fmt.Errorf("--output is %q: want table or json", f.output)
+	}
+	return nil
+}
+
+func (f *devFlags) options(command *cobra.Command) (*dev.Options, error) {
+	if err := f.check(); err != nil {
+		return nil, err
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return nil, fmt.Errorf("find this program: %w", err)
+	}
+	o := &dev.Options{StockProducer: []string{self, producerCommandName}, DataDir: f.dataDir, Port: f.port, Log: command.OutOrStdout()}
+	if f.output == "json" {
+		o.JSON, o.Log = command.OutOrStdout(), command.ErrOrStderr()
+	}
+	if o.Run, err = pairs("--run", "POOL=COMMAND", f.run); err != nil {
+		return nil, err
+	}
+	if o.Env, err = pairs("--env", "NAME=VALUE", f.env); err != nil {
+		return nil, err
+	}
+	o.Manifests, err = manifest.Read(f.files, command.InOrStdin())
+	return o, err
+}
+
+// pairs splits each value of a flag at its first "=". The last value of a name counts.
+func pairs(flag, form string, values []string) (map[string]string, error) {
+	byName := map[string]string{}
+	for _, pair := range values {
+		name, value, found := strings.Cut(pair, "=")
+		if !found || name == "" {
+			return nil, fmt.Errorf("%s is %q: want %s", flag, pair, form)
+		}
+		byName[name] = value
+	}
+	return byName, nil
+}

@@ -1,0 +1,152 @@
+package main
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/dev"
+)
+
+func TestPoolRisesFromZeroAndKeepsItsBusyWorker(t *testing.T) {
+	p := start(t, project(t, "autoscaling: {maxReplicas: 3, targetJobsPerSlot: 1, idleTimeoutSeconds: 1}, worker: {flowControlWindow: 1}"), runWorker)
+	p.workers(0, "")
+	p.submit("a", "b", "c", "d")
+	p.workers(3, dev.Busy)
+	p.finish("a", "c", "d")
+	_, left := p.workers(1, dev.Busy)
+	require.Equal(t, []string{"b"}, left[0].Running)
+	p.finish("b")
+	p.workers(0, "")
+	require.Equal(t, 4, strings.Count(p.log(), "| start "))
+	require.Equal(t, 4, strings.Count(p.log(), "| done "))
+	require.Regexp(t, `mailers-\d +\| done b`, p.log())
+}
+
+func TestFirstDecisionWaitsForTheProducer(t *testing.T) {
+	p := start(t, project(t, "autoscaling: {minReplicas: 1, maxReplicas: 1}"), runWorker)
+	p.workers(1, dev.Idle)
+	require.Regexp(t, "Scaling mailers from 0 to 1.*minReplicas", p.log())
+}
+
+func TestCtrlCFinishesTheRunningJobAndKeepsTheOthers(t *testing.T) {
+	dir := project(t, "drain: {timeout: 1h}, worker: {flowControlWindow: 1}")
+	first := start(t, dir, runWorker)
+	first.submit("a", "b", "c")
+	first.workers(1, dev.Busy)
+	first.awaitLog("| start a\n")
+	first.ctrlC()
+	first.awaitLog("draining")
+	first.until("the drain", func(_ dev.ProducerStatus, w []dev.WorkerStatus) bool {
+		return len(w) == 1 && w[0].State == dev.Stopping
+	})
+	first.finish("a")
+	require.Zero(t, first.exitCode())
+	require.Contains(t, first.log(), "done a", "the handler's child process got no signal")
+
+	second := start(t, dir, runWorker)
+	second.finish("b", "c")
+	second.awaitLog("done b")
+	second.awaitLog("done c")
+	require.NotContains(t, second.log(), "| start a\n")
+}
+
+func TestSecondCtrlCLeavesNoProducerAndLosesNoJob(t *testing.T) {
+	dir := project(t, "drain: {timeout: 1h}")
+	first := start(t, dir, runWorker)
+	first.submit("a")
+	producer, _ := first.workers(1, dev.Busy)
+	first.awaitLog("| start a\n")
+	await.True(t, "the exit", func() bool { return first.command.Process.Signal(os.Interrupt) != nil })
+	require.Equal(t, exitInterrupted, first.exitCode())
+	await.Until(t, "the producer's port", func() error {
+		listener, err := net.Listen("tcp", strings.TrimPrefix(producer.URL, "http://"))
+		if err != nil {
+			return err
+		}
+		return listener.Close()
+	})
+	second := start(t, dir, runWorker)
+	second.finish("a")
+	second.awaitLog("done a")
+}
+
+func TestKilledProcessesAreRestarted(t *testing.T) {
+	p := start(t, project(t, "replicas: 1"), runWorker)
+	p.submit("a")
+	producer, workers := p.workers(1, dev.Busy)
+	p.awaitLog("| start a\n")
+	kill(t, workers[0].PID)
+	await.True(t, "the job runs again", func() bool { return strings.Count(p.log(), "| start a\n") >= 2 })
+	kill(t, producer.PID)
+	p.until("the restart", func(s dev.ProducerStatus, _ []dev.WorkerStatus) bool { return s.Restarts == 1 })
+	p.submit("b")
+	p.finish("a", "b")
+	p.awaitLog("done a")
+	p.awaitLog("done b")
+}
+
+func TestProducerIsRestartedDuringTheDrain(t *testing.T) {
+	p := start(t, project(t, "drain: {timeout: 1h}"), runWorker)
+	p.submit("a")
+	p.awaitLog("| start a\n")
+	producer, _ := p.workers(1, dev.Busy)
+	p.ctrlC()
+	p.awaitLog("draining")
+	kill(t, producer.PID)
+	p.awaitLog("Restarting jobs-producer")
+	p.finish("a")
+	require.Zero(t, p.exitCode())
+}
+
+func TestMembersJoinTheProducer(t *testing.T) {
+	p := start(t, project(t, "worker: {membership: Member}"), runWorker, "--env=HOME="+t.TempDir())
+	p.submit("a")
+	p.finish("a")
+	p.awaitLog("done a")
+	require.Contains(t, p.log(), "membership=Member")
+}
+
+func TestOneWorkerTriesABrokenCommandUntilItWorks(t *testing.T) {
+	p := start(t, project(t, "replicas: 2"), `--run=mailers=[ -e fixed ] || exit 3; TEST_ROLE=worker "$TEST_PROGRAM"`)
+	p.awaitLog("Restarting mailers-0")
+	require.Contains(t, p.log(), "mailers-0 ended (exit status 3)")
+	require.NotContains(t, p.log(), "mailers-1")
+	p.finish("fixed")
+	p.workers(2, dev.Idle)
+}
+
+func TestWorkerIsKilledAtItsStartupDeadline(t *testing.T) {
+	p := start(t, project(t, "startupDeadlineSeconds: 1"), "--run=mailers=sleep 1000")
+	p.awaitLog("not ready within startupDeadlineSeconds")
+	p.awaitLog("Restarting mailers-0")
+}
+
+func TestMistakesAreNamed(t *testing.T) {
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer taken.Close()
+	other := project(t, "replicas: 0")
+	start(t, other).workers(0, "")
+	for want, flags := range map[string][]string{
+		"for example --run mailers='go run .'":          nil,
+		"want one of mailers, producer/jobs":            {"--run=mailer=x"},
+		"want POOL=COMMAND":                             {"--run=go run ."},
+		"--run mailers has no command":                  {"--run=mailers="},
+		"quotes around the command":                     {"--run=mailers=go", "run"},
+		"want 0 to 65535":                               {"--port=70000"},
+		"this variable is reserved":                     {"--env=WORKPULL_QUEUE=memory"},
+		"is in use: choose another --port":              {runWorker, fmt.Sprint("--port=", taken.Addr().(*net.TCPAddr).Port)},
+		"another run uses":                              {runWorker, "--data-dir=" + other + "/.workpull"},
+		"could not start Producer jobs (exit status 7)": {runWorker, "--run=producer/jobs=exit 7"},
+	} {
+		p := start(t, project(t, "replicas: 1"), flags...)
+		require.Equal(t, 1, p.exitCode(), want)
+		require.Contains(t, p.log(), want)
+	}
+}

@@ -1,0 +1,173 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/dev"
+	"github.com/workpull/operator/internal/testchild"
+	"github.com/workpull/operator/runtime/worker"
+)
+
+// The test binary is also the plug-in and the worker.
+func TestMain(m *testing.M) {
+	switch os.Getenv("TEST_ROLE") {
+	case "plugin":
+		main()
+	case "worker":
+		worker.Main(work)
+	default:
+		os.Exit(m.Run())
+	}
+}
+
+// work waits in a child process until the file named by the job exists.
+func work(ctx context.Context, job *worker.Job) error {
+	child := exec.CommandContext(ctx, "sh", "-c", `echo "start $1"; until [ -e "$2" ]; do sleep 0.05; done; echo "done $1"`, "sh", job.ID, string(job.Body))
+	child.Stdout = os.Stdout
+	return child.Run()
+}
+
+// runWorker keeps a shell between the plug-in and the worker, as `go run` does.
+const runWorker = `--run=mailers=TEST_ROLE=worker "$TEST_PROGRAM"; exit $?`
+
+// project returns a folder with a Producer and a pool that has these fields.
+func project(t *testing.T, fields string) string {
+	t.Helper()
+	dir := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "all.yaml"), []byte(`
+apiVersion: workpull.dev/v1alpha1
+kind: Producer
+metadata: {name: jobs}
+spec: {queue: {memory: {}}}
+---
+apiVersion: workpull.dev/v1alpha1
+kind: WorkerPool
+metadata: {name: mailers}
+spec: {producerRef: {name: jobs}, template: {spec: {containers: [{name: worker, image: mailer}]}}, `+fields+"}"), 0o600))
+	return dir
+}
+
+// plugin is a running `kubectl workpull dev`.
+type plugin struct {
+	t       *testing.T
+	command *exec.Cmd
+	logFile string
+	status  atomic.Pointer[dev.Status]
+	ended   chan struct{}
+}
+
+func start(t *testing.T, dir string, flags ...string) *plugin {
+	t.Helper()
+	self, err := os.Executable()
+	require.NoError(t, err)
+	log, err := os.CreateTemp(dir, "log")
+	require.NoError(t, err)
+	defer log.Close()
+	command := exec.Command(self, append([]string{"dev", "-f", ".", "--port=0", "-o", "json"}, flags...)...)
+	command.Dir, command.Stderr, command.SysProcAttr = dir, log, &syscall.SysProcAttr{Setpgid: true}
+	// The producer would refuse to start if it inherited WORKPULL_LEASE.
+	command.Env = append(os.Environ(), "TEST_ROLE=plugin", "TEST_PROGRAM="+self, "WORKPULL_LEASE=other")
+	testchild.EndWithParent(command)
+	out, err := command.StdoutPipe()
+	require.NoError(t, err)
+	require.NoError(t, command.Start())
+	p := &plugin{t: t, command: command, logFile: log.Name(), ended: make(chan struct{})}
+	go func() {
+		defer close(p.ended)
+		for lines, s := json.NewDecoder(out), new(dev.Status); lines.Decode(s) == nil; s = new(dev.Status) {
+			p.status.Store(s)
+		}
+		_ = command.Wait()
+	}()
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(p.log())
+			_ = command.Process.Kill()
+		}
+		_ = command.Process.Signal(syscall.SIGTERM)
+		p.exitCode()
+	})
+	return p
+}
+
+func (p *plugin) until(what string, reached func(dev.ProducerStatus, []dev.WorkerStatus) bool) (dev.ProducerStatus, []dev.WorkerStatus) {
+	p.t.Helper()
+	var s *dev.Status
+	await.Until(p.t, what, func() error {
+		if s = p.status.Load(); s == nil || !reached(s.Producers[0], s.Pools[0].Workers) {
+			return fmt.Errorf("the status is %+v", s)
+		}
+		return nil
+	})
+	return s.Producers[0], s.Pools[0].Workers
+}
+
+// workers waits for a ready producer and exactly n workers, all in one state.
+func (p *plugin) workers(n int, state string) (dev.ProducerStatus, []dev.WorkerStatus) {
+	p.t.Helper()
+	return p.until(fmt.Sprint(n, " workers ", state), func(producer dev.ProducerStatus, workers []dev.WorkerStatus) bool {
+		for _, w := range workers {
+			if w.State != state {
+				return false
+			}
+		}
+		return producer.State == dev.Ready && len(workers) == n
+	})
+}
+
+// submit submits jobs that run until finish is called.
+func (p *plugin) submit(ids ...string) {
+	p.t.Helper()
+	producer, _ := p.until("the producer", func(s dev.ProducerStatus, _ []dev.WorkerStatus) bool { return s.State == dev.Ready })
+	for _, id := range ids {
+		response, err := http.Post(producer.URL+"/v1/jobs?id="+id, "text/plain", strings.NewReader(id))
+		require.NoError(p.t, err)
+		require.NoError(p.t, response.Body.Close())
+		require.Equal(p.t, http.StatusAccepted, response.StatusCode)
+	}
+}
+
+func (p *plugin) finish(ids ...string) {
+	for _, id := range ids {
+		require.NoError(p.t, os.WriteFile(filepath.Join(p.command.Dir, id), nil, 0o600))
+	}
+}
+
+func (p *plugin) log() string {
+	text, err := os.ReadFile(p.logFile)
+	require.NoError(p.t, err)
+	return string(text)
+}
+
+func (p *plugin) awaitLog(text string) {
+	p.t.Helper()
+	await.True(p.t, text, func() bool { return strings.Contains(p.log(), text) })
+}
+
+// ctrlC signals the whole process group, as a terminal does.
+func (p *plugin) ctrlC() { require.NoError(p.t, syscall.Kill(-p.command.Process.Pid, syscall.SIGINT)) }
+
+func (p *plugin) exitCode() int {
+	p.t.Helper()
+	await.Value(p.t, "the end of the plug-in", p.ended)
+	return p.command.ProcessState.ExitCode()
+}
+
+func kill(t *testing.T, pid int) {
+	t.Helper()
+	require.Positive(t, pid)
+	require.NoError(t, syscall.Kill(pid, syscall.SIGKILL))
+}

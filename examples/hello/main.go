@@ -1,0 +1,22 @@
+// Command hello is a worker that greets the name in each job.
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/workpull/operator/runtime/worker"
+)
+
+func main() {
+	worker.Main(func(_ context.Context, job *worker.Job) error {
+		if len(job.Body) == 0 {
+			return errors.New("the job has no name") // it is tried again later
+		}
+		time.Sleep(time.Second) // the work
+		fmt.Printf("Hello, %s!\n", job.Body)
+		return nil
+	})
+}

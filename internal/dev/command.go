@@ -1,0 +1,113 @@
+package dev
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/workpull/operator/internal/dev/manifest"
+	"github.com/workpull/operator/internal/dev/process"
+	"github.com/workpull/operator/runtime/node"
+)
+
+// producerRunPrefix marks a Producer in Options.Run. A pool may have the same name.
+const producerRunPrefix = "producer/"
+
+// program says how the main container of a pod runs on this machine.
+type program struct {
+	container string   // name of the main container
+	runName   string   // its key in Options.Run
+	stock     []string // replaces the stock image; nil for an image of the user
+}
+
+// command returns the process for a pod. Its settings win over all other variables.
+func (m *machine) command(pod *corev1.Pod, p program, settings map[string]string) (process.Command, error) {
+	overrides := map[string]string{node.ListenIP: loopback}
+	for _, name := range []string{"PATH", "HOME", "TMPDIR"} { // a manifest names folders of its image
+		if value, set := os.LookupEnv(name); set {
+			overrides[name] = value
+		}
+	}
+	maps.Copy(overrides, m.Env)
+	maps.Copy(overrides, settings)
+	c := container(&pod.Spec, p.container)
+	env, err := m.Manifests.Environment(pod, c, overrides)
+	if err != nil {
+		return process.Command{}, err
+	}
+	command := process.Command{Env: inheritedEnv()}
+	for name, value := range env {
+		command.Env = append(command.Env, name+"="+value) // the last value of a name counts
+	}
+	command.Args, err = m.arguments(c, p, env)
+	return command, err
+}
+
+func (m *machine) arguments(c *corev1.Container, p program, env map[string]string) (words []string, err error) {
+	words = slices.Concat(c.Command, c.Args)
+	for i := range words {
+		if words[i], err = manifest.Expand(words[i], env); err != nil {
+			return nil, fmt.Errorf("command and args: %w", err)
+		}
+	}
+	if script, given := m.Run[p.runName]; given {
+		return append([]string{"/bin/sh", "-c", script, "sh"}, words[len(c.Command):]...), nil
+	}
+	if p.stock != nil {
+		return p.stock, nil
+	}
+	hint := fmt.Sprintf("say what to run, for example --run %s='go run .'", p.runName)
+	if len(c.Command) == 0 {
+		return nil, fmt.Errorf("container %s has no command, and images are not used: %s", c.Name, hint)
+	}
+	if _, err := exec.LookPath(words[0]); err != nil {
+		return nil, fmt.Errorf("the command %q of container %s is not a program on this machine: %s", words[0], c.Name, hint)
+	}
+	return words, nil
+}
+
+// inheritedEnv returns the variables of this process, without those that would connect a process to something else.
+func inheritedEnv() []string {
+	return slices.DeleteFunc(os.Environ(), func(variable string) bool {
+		name, _, _ := strings.Cut(variable, "=")
+		return reserved(name)
+	})
+}
+
+// reserved reports whether a variable configures the runtime. KUBERNETES_SERVICE_HOST makes it look for its pod.
+func reserved(name string) bool {
+	return strings.HasPrefix(name, "WORKPULL_") && name != node.LogLevel || name == "KUBERNETES_SERVICE_HOST"
+}
+
+func (m *machine) checkEnv() error {
+	for _, name := range slices.Sorted(maps.Keys(m.Env)) {
+		if reserved(name) {
+			return fmt.Errorf("--env %s: this variable is reserved; settings other than %s come from the manifests", name, node.LogLevel)
+		}
+	}
+	return nil
+}
+
+func (m *machine) checkRunNames() error {
+	var names []string
+	for _, pool := range m.Manifests.Pools {
+		names = append(names, pool.Name)
+	}
+	for _, producer := range m.Manifests.Producers {
+		names = append(names, producerRunPrefix+producer.Name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(m.Run)) {
+		if !slices.Contains(names, name) {
+			return fmt.Errorf("--run names %q, which is not in the manifests: want one of %s", name, strings.Join(names, ", "))
+		}
+		if strings.TrimSpace(m.Run[name]) == "" {
+			return fmt.Errorf("--run %s has no command: want for example %[1]s='go run .'", name)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,168 @@
+// Package dev runs Producers and WorkerPools as processes of one machine.
+//
+// The pods come from controllers/children and the scaling decisions from controllers/elastic, as in a cluster. An
+// instance does the kubelet's part for one pod, and a pool does the part of the WorkerPool reconciler. One goroutine
+// advances them all, once a tick. See docs/decisions/013-local-mode.md.
+package dev
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/go-logr/logr"
+	"github.com/go-logr/logr/funcr"
+
+	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/internal/dev/console"
+	"github.com/workpull/operator/internal/dev/manifest"
+)
+
+const (
+	// tick is the time between two steps.
+	tick = 50 * time.Millisecond
+	// ownPrefix begins the log lines that come from no process.
+	ownPrefix = "workpull"
+)
+
+// Options say what to run.
+type Options struct {
+	Manifests *manifest.Set
+	// Run has shell commands by the name of a pool, or by "producer/" and the name of a Producer.
+	Run map[string]string
+	// Env has variables for all processes. They win over those of the manifests.
+	Env map[string]string
+	// StockProducer is the command of a Producer without an image.
+	StockProducer []string
+	// DataDir is the folder of the queues.
+	DataDir string
+	// Port is the intake port of the first Producer. The others get the following ports. With 0, all get free ports.
+	Port int
+	// Log gets the output of all processes.
+	Log io.Writer
+	// JSON gets a Status at each change. If it is nil, Log gets a table instead.
+	JSON io.Writer
+}
+
+// machine is the state of one run.
+type machine struct {
+	*Options
+	console   *console.Console
+	ports     ports
+	pods      podList
+	decisions elastic.Local
+	producers []*producer
+	pools     []*pool
+	shown     Status // last written to JSON
+}
+
+// Run runs the manifests until ctx ends or a producer fails to start. Then it drains the workers and stops the producers.
+func Run(ctx context.Context, o *Options) error {
+	m := &machine{Options: o, console: console.New(o.Log), ports: ports{}}
+	if err := m.prepare(); err != nil {
+		return err
+	}
+	lock, err := lockDataDir(o.DataDir)
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
+	if err := m.assignProducerPorts(); err != nil {
+		return err
+	}
+	for _, note := range differences(o) {
+		m.say("%s", note)
+	}
+
+	// Producers are watched during the drain too.
+	background, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	logger := funcr.New(func(_, line string) { m.say("%s", line) }, funcr.Options{LogInfoLevel: new("")})
+	m.decisions = elastic.StartLocal(logr.NewContext(background, logger), m.pods.of)
+	defer m.shutDown()
+	return m.serve(ctx, background)
+}
+
+// prepare checks the options against the manifests. It starts nothing.
+func (m *machine) prepare() error {
+	if err := errors.Join(m.checkRunNames(), m.checkEnv()); err != nil {
+		return err
+	}
+	byName := map[string]*producer{}
+	for _, object := range m.Manifests.Producers {
+		p, err := newProducer(m, object)
+		if err != nil {
+			return fmt.Errorf("%s %s: %w", object.Kind, object.Name, err)
+		}
+		m.producers, byName[object.Name] = append(m.producers, p), p
+	}
+	for _, object := range m.Manifests.Pools {
+		p, err := newPool(m, object, byName[object.Spec.ProducerRef.Name])
+		if err != nil {
+			return fmt.Errorf("%s %s: %w", object.Kind, object.Name, err)
+		}
+		m.pools = append(m.pools, p)
+	}
+	return nil
+}
+
+// serve takes steps until ctx ends. Connections to producers last until background ends.
+func (m *machine) serve(ctx, background context.Context) error {
+	for ; ctx.Err() == nil; time.Sleep(tick) {
+		now := time.Now()
+		for _, p := range m.producers {
+			if err := p.step(background, now); err != nil {
+				return err
+			}
+		}
+		for _, p := range m.pools {
+			p.step(now)
+		}
+		if err := m.show(); err != nil {
+			return fmt.Errorf("write the output: %w", err)
+		}
+	}
+	return nil
+}
+
+// shutDown stops the workers first, because they confirm their last jobs to the producers.
+func (m *machine) shutDown() {
+	var workers, producers []*instance
+	for _, p := range m.pools {
+		p.end()
+		workers = append(workers, p.workers...)
+	}
+	for _, p := range m.producers {
+		producers = append(producers, p.instance)
+	}
+	if len(workers) > 0 {
+		m.say("Stopping. Running jobs may finish within drain.timeout. Press Ctrl-C again to kill them.")
+	}
+	m.stopAll(workers, producers)
+	m.stopAll(producers, nil)
+	m.console.Table(nil)
+	if slices.ContainsFunc(m.producers, func(p *producer) bool { return p.started }) {
+		m.say("Stopped. Unfinished jobs stay in %s for the next start.", m.DataDir)
+	}
+}
+
+// stopAll returns when the instances have stopped. Until then it restarts the needed ones if they end.
+func (m *machine) stopAll(instances, needed []*instance) {
+	for _, i := range instances {
+		i.stop(time.Now())
+	}
+	for ; len(instances) > 0; time.Sleep(tick) {
+		for _, i := range slices.Concat(instances, needed) {
+			i.step(time.Now())
+		}
+		instances = slices.DeleteFunc(instances, (*instance).stopped)
+		_ = m.show() // the drain goes on without output
+	}
+}
+
+func (m *machine) say(format string, arguments ...any) {
+	m.console.Log(ownPrefix, fmt.Sprintf(format, arguments...))
+}

@@ -1,0 +1,71 @@
+package dev
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+)
+
+// differences returns sentences about the parts of the manifests that work differently than in a cluster.
+func differences(o *Options) []string {
+	var notes []string
+	ignore := func(where string, parts []string) {
+		if len(parts) > 0 {
+			notes = append(notes, fmt.Sprintf("Ignored in %s: %s.", where, strings.Join(parts, ", ")))
+		}
+	}
+	ignore("the manifests", o.Manifests.Ignored)
+	for _, p := range o.Manifests.Producers {
+		if p.Spec.Queue.Embedded == nil {
+			notes = append(notes, fmt.Sprintf("Producer %s uses an embedded queue in %s instead of the queue in its manifest.", p.Name, o.DataDir))
+		}
+		var parts []string
+		if p.Spec.Template != nil {
+			parts = ignoredInPod(&p.Spec.Template.Spec, v1alpha1.ProducerContainer, o.Run[producerRunPrefix+p.Name])
+		}
+		if *p.Spec.Replicas > 1 {
+			parts = append(parts, "standbys")
+		}
+		ignore("Producer "+p.Name, parts)
+	}
+	for _, p := range o.Manifests.Pools {
+		parts := ignoredInPod(&p.Spec.Template.Spec, v1alpha1.WorkerContainer, o.Run[p.Name])
+		if p.Spec.Recycle != (v1alpha1.Recycle{}) {
+			parts = append(parts, "recycle")
+		}
+		ignore("WorkerPool "+p.Name, parts)
+	}
+	return notes
+}
+
+// ignoredInPod names the ignored fields that a program may depend on. The script is that of --run, or empty.
+func ignoredInPod(pod *corev1.PodSpec, main, script string) []string {
+	var parts []string
+	if c := container(pod, main); c != nil {
+		for part, set := range map[string]bool{
+			"lifecycle":    c.Lifecycle != nil,
+			"probes":       c.StartupProbe != nil || c.ReadinessProbe != nil || c.LivenessProbe != nil,
+			"resources":    len(c.Resources.Limits)+len(c.Resources.Requests) > 0,
+			"volumeMounts": len(c.VolumeMounts) > 0,
+			"workingDir":   c.WorkingDir != "",
+			"args":         len(c.Args) > 0 && script == "" && c.Image == "" && main == v1alpha1.ProducerContainer,
+
+			`args (--run passes them on with "$@")`: len(c.Args) > 0 && script != "" && !strings.Contains(script, "$@"),
+		} {
+			if set {
+				parts = append(parts, part)
+			}
+		}
+		slices.Sort(parts)
+	}
+	for _, c := range slices.Concat(pod.InitContainers, pod.Containers) {
+		if c.Name != main {
+			parts = append(parts, "container "+c.Name)
+		}
+	}
+	return parts
+}

@@ -1,0 +1,155 @@
+package dev
+
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/dev/process"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+const (
+	// The pause before a restart doubles. Its limit is far below the kubelet's, because a person is fixing the program.
+	firstBackoff, maxBackoff = 500 * time.Millisecond, 8 * time.Second
+	// steadyAfter is how long a process must have been ready for the pause to start over.
+	steadyAfter = 10 * time.Second
+	// slowStart is the time after which the log explains what a process needs to become ready.
+	slowStart = 15 * time.Second
+)
+
+// instance runs the main container of a pod as a process, and restarts it when it ends.
+type instance struct {
+	machine *machine
+	pod     *corev1.Pod
+	ports   portSet
+	// command is called before each start. It may change ports.
+	command func() (process.Command, error)
+	// startupDeadline is how long a process may take to become ready. Zero means no limit.
+	startupDeadline time.Duration
+
+	phase    scaling.Phase
+	since    time.Time // when the phase began
+	run      *run      // nil while there is no process
+	exits    int       // not counting the exit after stop
+	lastExit string
+	backoff  time.Duration
+	startAt  time.Time // the end of the backoff
+}
+
+// run is one start of an instance's command.
+type run struct {
+	*process.Group
+	probe             *probe
+	began             time.Time
+	explained, killed bool
+}
+
+func newInstance(m *machine, pod *corev1.Pod, now time.Time) *instance {
+	return &instance{machine: m, pod: pod, phase: scaling.Starting, since: now}
+}
+
+// step starts the process if it is due, or else follows it.
+func (i *instance) step(now time.Time) {
+	if i.run == nil {
+		if i.phase != scaling.Terminating && !now.Before(i.startAt) {
+			i.start(now)
+		}
+		return
+	}
+	switch exit, ended := i.run.Ended(); {
+	case ended:
+		i.run.probe.stop()
+		i.run = nil
+		if i.phase != scaling.Terminating {
+			i.fail(exit, now)
+		}
+	case i.phase == scaling.Terminating:
+		if grace := time.Duration(*i.pod.Spec.TerminationGracePeriodSeconds) * time.Second; now.Sub(i.since) >= grace {
+			i.kill("it did not stop within " + grace.String())
+		}
+	case i.run.probe.ready.Load():
+		if i.phase != scaling.Ready && i.run.probe.pid.Load() != 0 && i.pid() == 0 {
+			i.machine.say("%s left its process group, so it cannot be stopped. Run it without wrappers such as timeout or setsid.", i.pod.Name)
+		}
+		i.enter(scaling.Ready, now)
+	case i.phase == scaling.Ready, i.phase == scaling.NotReady:
+		i.enter(scaling.NotReady, now)
+	default:
+		i.checkStartup(now.Sub(i.run.began))
+	}
+}
+
+func (i *instance) start(now time.Time) {
+	if i.exits > 0 {
+		i.machine.say("Restarting %s.", i.pod.Name)
+	}
+	command, err := i.command()
+	if err != nil {
+		i.fail(err.Error(), now)
+		return
+	}
+	group, err := process.Start(command, func(line string) { i.machine.console.Log(i.pod.Name, line) })
+	if err != nil {
+		i.fail(err.Error(), now)
+		return
+	}
+	i.run = &run{Group: group, probe: startProbe(i.ports[podenv.HealthPort]), began: now}
+}
+
+// fail schedules a restart. The instance is Failing until it is ready again.
+func (i *instance) fail(exit string, now time.Time) {
+	if i.phase == scaling.Ready && now.Sub(i.since) >= steadyAfter {
+		i.backoff = 0
+	}
+	i.backoff = min(max(2*i.backoff, firstBackoff), maxBackoff)
+	i.exits, i.lastExit, i.startAt = i.exits+1, exit, now.Add(i.backoff)
+	i.enter(scaling.Failing, now)
+	i.machine.say("%s ended (%s).", i.pod.Name, exit)
+}
+
+func (i *instance) checkStartup(took time.Duration) {
+	switch {
+	case i.startupDeadline == 0:
+	case took >= i.startupDeadline:
+		i.kill("it was not ready within startupDeadlineSeconds (" + i.startupDeadline.String() + ")")
+	case took >= slowStart && !i.run.explained:
+		i.run.explained = true
+		i.machine.say("%s is not ready yet. Its program must call worker.Main or worker.Run. A first `go run` compiles for some minutes.", i.pod.Name)
+	}
+}
+
+func (i *instance) kill(why string) {
+	if !i.run.killed {
+		i.run.killed = true
+		i.machine.say("Killing %s: %s.", i.pod.Name, why)
+		i.run.Kill()
+	}
+}
+
+func (i *instance) enter(phase scaling.Phase, now time.Time) {
+	if i.phase != phase {
+		i.phase, i.since = phase, now
+	}
+}
+
+// stop asks the process to end. It signals only once, because a second SIGTERM would end the drain.
+func (i *instance) stop(now time.Time) {
+	if i.phase != scaling.Terminating && i.run != nil {
+		i.run.Terminate(i.pid())
+	}
+	i.enter(scaling.Terminating, now)
+}
+
+func (i *instance) stopped() bool { return i.phase == scaling.Terminating && i.run == nil }
+
+// pid returns the ID of the process that answers the probe, or 0.
+func (i *instance) pid() int {
+	if i.run != nil {
+		if pid := int(i.run.probe.pid.Load()); i.run.Has(pid) {
+			return pid
+		}
+	}
+	return 0
+}

@@ -1,0 +1,88 @@
+package manifest
+
+import (
+	"encoding/json"
+	"errors"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	strictjson "sigs.k8s.io/json"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/untyped"
+	"github.com/workpull/operator/controllers/workerpool"
+)
+
+// workload is a Producer or a WorkerPool.
+type workload interface {
+	client.Object
+	SetDefaults()
+	Validate() field.ErrorList
+}
+
+// decode reads an object into its type. It refuses unknown fields.
+func decode(object map[string]any, into client.Object) error {
+	dropNulls(object)
+	delete(object, "status")
+	unreadable, err := untyped.Decode(object, into)
+	if err != nil {
+		return err
+	}
+	if _, secret := into.(*corev1.Secret); secret {
+		for _, e := range unreadable {
+			e.BadValue = field.OmitValueType{}
+		}
+	}
+	if len(unreadable) > 0 {
+		return unreadable.ToAggregate()
+	}
+	text, err := json.Marshal(object)
+	if err != nil {
+		return err
+	}
+	unknown, err := strictjson.UnmarshalStrict(text, into)
+	return errors.Join(append(unknown, err)...)
+}
+
+// dropNulls removes the fields without a value, as the API server does.
+func dropNulls(object map[string]any) {
+	for name, value := range object {
+		switch value := value.(type) {
+		case nil:
+			delete(object, name)
+		case map[string]any:
+			dropNulls(value)
+		}
+	}
+}
+
+// decodeValid decodes an object, sets its defaults and validates it.
+func decodeValid(object map[string]any, into workload) error {
+	if err := decode(object, into); err != nil {
+		return err
+	}
+	into.SetDefaults()
+	// SetDefaults also replaces a zero that the user wrote. Restore it, so that it is refused as in a cluster.
+	if err := decode(object, into); err != nil {
+		return err
+	}
+	errs := into.Validate()
+	if namespace := into.GetNamespace(); namespace != "" && len(validation.IsDNS1123Label(namespace)) > 0 {
+		errs = append(errs, field.Invalid(field.NewPath("metadata", "namespace"), namespace, "must be at most 63 lower-case letters, digits or dashes"))
+	}
+	return errs.ToAggregate()
+}
+
+func decodePool(object map[string]any, pool *v1alpha1.WorkerPool) error {
+	if err := decodeValid(object, pool); err != nil || pool.Spec.Autoscaling == nil {
+		return err
+	}
+	if _, found, _ := unstructured.NestedFieldNoCopy(object, "spec", "autoscaling", "maxReplicas"); !found {
+		return field.Required(field.NewPath("spec", "autoscaling", "maxReplicas"), "set the greatest number of workers")
+	}
+	_, errs := workerpool.AutoscalingOf(pool.Spec.Autoscaling)
+	return errs.ToAggregate()
+}

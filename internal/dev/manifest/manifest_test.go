@@ -1,0 +1,106 @@
+package manifest
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding/unicode"
+	corev1 "k8s.io/api/core/v1"
+)
+
+const producer = `{"apiVersion": "workpull.dev/v1alpha1", "kind": "Producer", "metadata": {"name": "jobs"}, "spec": {"queue": {"memory": {}}}}`
+
+// withPool returns a Producer and a pool with more fields in its spec and its container.
+func withPool(spec, container string) string {
+	return producer + `
+---
+apiVersion: workpull.dev/v1alpha1
+kind: WorkerPool
+metadata: {name: mailers, namespace: mail}
+spec: {producerRef: {name: jobs}, template: {spec: {containers: [{name: worker, ` + container + "}]}}, " + spec + "}\n"
+}
+
+func read(text string) (*Set, error) { return Read([]string{"-"}, strings.NewReader(text)) }
+
+func TestExamplesAreRead(t *testing.T) {
+	s, err := Read([]string{"../../../examples/hello", "../../../examples/thumbnailer/manifests"}, nil)
+	require.NoError(t, err)
+	require.Len(t, s.Pools, 2)
+	require.Equal(t, []string{"Deployment thumbnail-sink", "Service thumbnail-sink"}, s.Ignored)
+}
+
+func TestKindOfAnotherOperatorIsIgnored(t *testing.T) {
+	s, err := read(producer + strings.Replace(producer, "workpull.dev", "example.com", 1))
+	require.NoError(t, err)
+	require.Equal(t, []string{"Producer jobs of example.com/v1alpha1"}, s.Ignored)
+}
+
+func TestWaysToSaveAFile(t *testing.T) {
+	plain := withPool("replicas: null, drain: {timeout: null}", "")
+	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(plain)
+	require.NoError(t, err)
+	for _, text := range []string{plain, wide, "\ufeff" + plain, strings.ReplaceAll(plain, "\n", "\r\n"), "---\n# empty\n---\n" + plain + "---"} {
+		s, err := read(text)
+		require.NoError(t, err)
+		require.Equal(t, "mail", s.Producers[0].Namespace)
+		require.EqualValues(t, 1, *s.Pools[0].Spec.Replicas)
+	}
+	other := strings.Replace(producer, "jobs", "other", 1)
+	for _, text := range []string{producer + other, `{"apiVersion": "v1", "kind": "List", "items": [` + producer + "," + other + "]}"} {
+		s, err := read(text)
+		require.NoError(t, err)
+		require.Len(t, s.Producers, 2)
+	}
+}
+
+func TestMistakesAreNamed(t *testing.T) {
+	scaled := func(fields string) string { return withPool("autoscaling: {maxReplicas: 2, "+fields+"}", "") }
+	for want, text := range map[string]string{
+		"found no Producer":             "",
+		"want at most 8 MiB":            strings.Repeat("#", maxFileBytes+1),
+		"not a manifest":                "hello",
+		"already used":                  producer + producer,
+		"want workpull.dev/v1alpha1":    strings.Replace(producer, "v1alpha1", "v1", 1),
+		"which have other":              strings.Replace(withPool("", ""), "jobs", "other", 1),
+		"want one namespace":            strings.Replace(withPool("", ""), `"jobs"`, `"jobs", "namespace": "a"`, 1),
+		`unknown field "spec.replica"`:  withPool("replica: 1", ""),
+		"concurrency: Invalid value: 0": withPool("worker: {concurrency: 0}", ""),
+		"must be a duration":            withPool("drain: {timeout: 30}", ""),
+		"maxReplicas: Required":         withPool("autoscaling: {}", ""),
+		"set either":                    scaled("targetDrainSeconds: 1, targetJobsPerSlot: 1"),
+		"policies[0].periodSeconds":     scaled("behavior: {scaleUp: {policies: [{type: Pods, value: 1}]}}"),
+		"maxReplicas or both":           scaled("schedules: [{name: a}]"),
+		"schedules[0]: Invalid":         scaled("schedules: [{name: a, minReplicas: 1, start: noon}]"),
+		"Invalid value: must be base64": "{apiVersion: v1, kind: Secret, data: {password: not-shown}}",
+	} {
+		_, err := read(text)
+		require.ErrorContains(t, err, want)
+	}
+}
+
+func TestEnvironment(t *testing.T) {
+	s, err := read(withPool("", `envFrom: [{prefix: C_, configMapRef: {name: c}}], env: [
+  {name: PASSWORD, valueFrom: {secretKeyRef: {name: s, key: password}}},
+  {name: HOST, valueFrom: {secretKeyRef: {name: absent, key: host}}},
+  {name: OPTIONAL, valueFrom: {secretKeyRef: {name: absent, key: host, optional: true}}},
+  {name: NS, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}},
+  {name: URL, value: "$(C_USER):$(PASSWORD)@$(HOST) $$(HOST) $(UNKNOWN)"}]`) + `---
+{apiVersion: v1, kind: Secret, metadata: {name: s}, data: {password: YWJj}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: c}, data: {USER: replaced}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: mail}, data: {USER: ann}}`)
+	require.NoError(t, err)
+	pod, c := &corev1.Pod{ObjectMeta: s.Pools[0].ObjectMeta}, &s.Pools[0].Spec.Template.Spec.Containers[0]
+	_, err = s.Environment(pod, c, nil)
+	require.ErrorContains(t, err, "no Secret absent in namespace mail: add its file with -f, or set --env HOST=VALUE")
+	env, err := s.Environment(pod, c, map[string]string{"HOST": "here"})
+	require.NoError(t, err)
+	require.Equal(t, map[string]string{"C_USER": "ann", "PASSWORD": "abc", "HOST": "here", "NS": "mail", "URL": "ann:abc@here $(HOST) $(UNKNOWN)"}, env)
+}
+
+func TestExpansionIsBounded(t *testing.T) {
+	_, err := Expand(strings.Repeat("$(A)", 10_000), map[string]string{"A": strings.Repeat("a", maxValueBytes)})
+	require.ErrorContains(t, err, "at most 128 KiB")
+}

@@ -1,0 +1,164 @@
+package dev
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/controllers/workerpool"
+	"github.com/workpull/operator/internal/dev/process"
+	"github.com/workpull/operator/runtime/node"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+// pool starts and stops the workers of a WorkerPool as the scaling decisions say.
+type pool struct {
+	machine     *machine
+	object      *v1alpha1.WorkerPool
+	autoscaling *scaling.Autoscaling // nil for a fixed pool
+	producer    *producer
+
+	workers []*instance // oldest first
+	order   elastic.Order
+	// warm is set once a worker has been ready since the pool was last empty. Until then only the first worker runs, so
+	// that `go run` compiles once and its errors show once.
+	warm bool
+}
+
+func newPool(m *machine, object *v1alpha1.WorkerPool, producer *producer) (*pool, error) {
+	p := &pool{machine: m, object: object, producer: producer}
+	p.autoscaling, _ = workerpool.AutoscalingOf(object.Spec.Autoscaling) // manifest.Read has refused invalid schedules
+	most := p.desired()
+	if p.autoscaling != nil {
+		most = p.autoscaling.MaxReplicas
+	}
+	m.console.Reserve(children.PodName(object.Name, max(most-1, 0)))
+	if object.Spec.Suspend || p.autoscaling == nil && most == 0 {
+		return p, nil // it never needs a command
+	}
+	_, err := p.command(p.pod(0), nil) // report mistakes before anything starts
+	return p, err
+}
+
+func (p *pool) step(now time.Time) {
+	if !p.producer.started {
+		return
+	}
+	for i, w := range p.workers {
+		if p.warm || i == 0 {
+			w.step(now)
+		}
+		p.warm = p.warm || w.phase == scaling.Ready
+		if w.stopped() {
+			p.machine.ports.release(w.ports)
+			p.machine.removePod(w.pod)
+		}
+	}
+	p.workers = slices.DeleteFunc(p.workers, (*instance).stopped)
+	p.warm = p.warm && len(p.workers) > 0
+	order, decided := p.machine.decisions.Observe(p.key(), p.view())
+	// A decision from before the producer's first answer would be logged as "the producer does not answer".
+	early := order.Stale && !p.machine.decisions.Report(producerOf(p.producer.pod)).Silent
+	if decided && !early {
+		p.carryOut(order, now)
+	}
+}
+
+// view returns the pool as decisions are made from it.
+func (p *pool) view() elastic.Pool {
+	spec := &p.object.Spec
+	view := elastic.Pool{Producer: p.producer.name, Pool: scaling.Pool{
+		Name: p.object.Name, Weight: spec.Weight, Slots: int(spec.Worker.Concurrency), Replicas: new(int32(p.desired())),
+		Autoscaling: p.autoscaling, Suspend: spec.Suspend,
+	}}
+	for _, w := range p.workers {
+		worker := scaling.Worker{Name: string(w.pod.UID), Phase: w.phase, Since: w.since, Slots: view.Slots}
+		if first := p.workers[0]; !p.warm && w.phase == scaling.Starting && first.phase == scaling.Failing {
+			worker.Phase, worker.Since = first.phase, first.since // it would fail too, and another pool may have to help
+		}
+		view.Workers = append(view.Workers, worker)
+	}
+	return view
+}
+
+func (p *pool) desired() int {
+	switch {
+	case p.object.Spec.Suspend:
+		return 0
+	case p.autoscaling != nil:
+		return int(p.order.Decision.Desired)
+	default:
+		return int(*p.object.Spec.Replicas)
+	}
+}
+
+// carryOut stops the workers that the producer has retired and found empty, and adds the missing ones.
+func (p *pool) carryOut(order elastic.Order, now time.Time) {
+	before := p.desired()
+	p.order = order
+	if p.desired() != before {
+		p.machine.say("Scaling %s from %d to %d. %s", p.object.Name, before, p.desired(), order.Decision.Message)
+	}
+	missing, taken := p.desired(), map[string]bool{}
+	for _, w := range p.workers {
+		taken[w.pod.Name] = true
+		if order.Delete[w.pod.UID] {
+			w.stop(now)
+		}
+		if w.phase != scaling.Terminating && !order.Leaving[w.pod.UID] {
+			missing--
+		}
+	}
+	if missing > 0 {
+		p.machine.decisions.Creating(p.key(), missing)
+	}
+	for slot := 0; missing > 0; slot++ {
+		if !taken[children.PodName(p.object.Name, slot)] {
+			p.add(slot, now)
+			missing--
+		}
+	}
+}
+
+func (p *pool) add(slot int, now time.Time) {
+	w := newInstance(p.machine, p.pod(slot), now)
+	w.startupDeadline = time.Duration(*p.object.Spec.StartupDeadlineSeconds) * time.Second
+	w.command = func() (command process.Command, err error) {
+		// Each start gets new ports, because the last one may have failed on a port that another program took.
+		p.machine.ports.release(w.ports)
+		if w.ports, err = p.machine.ports.take(podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.HealthPort); err != nil {
+			return command, err
+		}
+		return p.command(w.pod, w.ports)
+	}
+	p.workers = append(p.workers, w)
+	p.machine.addPod(w.pod)
+}
+
+// end stops the decisions about the pool.
+func (p *pool) end() {
+	p.machine.decisions.Forget(p.key())
+	p.order = elastic.Order{}
+}
+
+func (p *pool) pod(slot int) *corev1.Pod { return place(children.WorkerPod(p.object, slot, "local")) }
+
+func (p *pool) command(pod *corev1.Pod, own portSet) (process.Command, error) {
+	settings := own.environment()
+	settings[podenv.ProducerHost] = loopback
+	settings[node.ProducerPort] = strconv.Itoa(p.producer.ports[podenv.RemotingPort])
+	settings[podenv.LinkPort] = strconv.Itoa(p.producer.ports[podenv.LinkPort])
+	settings[node.Seeds] = address(p.producer.ports[podenv.GossipPort])
+	return p.machine.command(pod, program{container: v1alpha1.WorkerContainer, runName: p.object.Name}, settings)
+}
+
+func (p *pool) key() types.NamespacedName {
+	return types.NamespacedName{Namespace: p.object.Namespace, Name: p.object.Name}
+}

@@ -1,0 +1,127 @@
+package dev
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/dev/process"
+	"github.com/workpull/operator/runtime/control"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+// producer runs a Producer as one process with an embedded queue. It keeps its ports across restarts, so that its
+// workers find it again.
+type producer struct {
+	*instance
+	name    string
+	started bool // it has been ready
+	view    atomic.Pointer[control.View]
+}
+
+func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
+	dir, err := filepath.Abs(filepath.Join(m.DataDir, object.Name))
+	if err != nil {
+		return nil, err
+	}
+	p := &producer{instance: newInstance(m, producerPod(object), time.Now()), name: object.Name}
+	main := program{container: v1alpha1.ProducerContainer, runName: producerRunPrefix + p.name}
+	if container(&p.pod.Spec, main.container).Image == "" {
+		main.stock = m.StockProducer
+	}
+	p.command = func() (process.Command, error) {
+		settings := p.ports.environment()
+		settings[podenv.QueueDir] = filepath.Join(dir, "queue")
+		if main.stock != nil && m.Run[main.runName] == "" {
+			settings["HOME"] = filepath.Dir(dir) // GoAkt writes files there
+		}
+		return m.command(p.pod, main, settings)
+	}
+	m.console.Reserve(p.pod.Name)
+	_, err = p.command() // report mistakes before anything starts
+	return p, err
+}
+
+func producerPod(object *v1alpha1.Producer) *corev1.Pod {
+	object = object.DeepCopy()
+	object.Spec.Replicas = new(int32(1))
+	object.Spec.Queue = v1alpha1.Queue{Embedded: &v1alpha1.EmbeddedQueue{Ephemeral: true}}
+	template := children.ProducerTemplate(object, children.StockImage{})
+	template.Namespace, template.Name = object.Namespace, children.ProducerName(object.Name)
+	return place(&corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec})
+}
+
+func (m *machine) assignProducerPorts() (err error) {
+	free := []string{podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.LinkPort, podenv.ControlPort, podenv.HealthPort}
+	if m.Port == 0 {
+		free = append(free, podenv.IntakePort)
+	} else {
+		for i, p := range m.producers {
+			if err := m.ports.reserve(m.Port + i); err != nil {
+				return fmt.Errorf("the intake of Producer %s: %w: choose another --port, or 0 for any", p.name, err)
+			}
+		}
+	}
+	for i, p := range m.producers {
+		if p.ports, err = m.ports.take(free...); err != nil {
+			return err
+		}
+		if m.Port != 0 {
+			p.ports[podenv.IntakePort] = m.Port + i
+		}
+	}
+	return nil
+}
+
+// step returns an error if the producer ends before it has ever been ready. Later it is restarted.
+func (p *producer) step(ctx context.Context, now time.Time) error {
+	p.instance.step(now)
+	switch {
+	case p.started:
+	case p.phase == scaling.Failing:
+		return fmt.Errorf("could not start Producer %s (%s): see its log above", p.name, p.lastExit)
+	case p.phase == scaling.Ready:
+		p.started = true
+		p.machine.say("Producer %s is ready. Submit a job: curl -d hello %s/v1/jobs", p.name, p.url())
+		return p.connect(ctx)
+	}
+	return nil
+}
+
+// connect has the scaling decisions and the table follow the producer until ctx ends.
+func (p *producer) connect(ctx context.Context) error {
+	port := p.ports[podenv.ControlPort]
+	main := container(&p.pod.Spec, v1alpha1.ProducerContainer)
+	main.Env = append(main.Env, corev1.EnvVar{Name: podenv.ControlPort, Value: strconv.Itoa(port)}) // for podstate.ControlPort
+	p.machine.addPod(p.pod)
+
+	client, err := control.Dial("passthrough:///"+address(port), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	if err != nil {
+		return fmt.Errorf("connect to Producer %s: %w", p.name, err)
+	}
+	go func() {
+		defer client.Close()
+		client.Watch(ctx, func(v control.View) { p.view.Store(&v) })
+	}()
+	return nil
+}
+
+// snapshot returns the producer's state, or nil while it does not answer.
+func (p *producer) snapshot() *control.Snapshot {
+	if view := p.view.Load(); view != nil && !view.Stale(time.Now()) {
+		return view.Snapshot
+	}
+	return nil
+}
+
+func (p *producer) url() string { return "http://" + address(p.ports[podenv.IntakePort]) }

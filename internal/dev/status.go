@@ -1,0 +1,158 @@
+package dev
+
+import (
+	"encoding/json"
+	"errors"
+	"reflect"
+
+	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/runtime/control"
+)
+
+// Status is the state of a run. Its JSON form is the output of `--output json`, which scripts rely on.
+type Status struct {
+	Producers []ProducerStatus `json:"producers"`
+	Pools     []PoolStatus     `json:"pools"`
+}
+
+// States of a process. A ready worker is Busy or Idle while its producer answers.
+const (
+	Starting = "Starting"
+	Ready    = "Ready"
+	Busy     = "Busy"
+	Idle     = "Idle"
+	NotReady = "NotReady"
+	Failing  = "Failing"
+	Stopping = "Stopping"
+)
+
+var states = map[scaling.Phase]string{
+	scaling.Starting: Starting, scaling.Ready: Ready, scaling.NotReady: NotReady, scaling.Failing: Failing, scaling.Terminating: Stopping,
+}
+
+// ProcessStatus is the state of the process of a producer or a worker.
+type ProcessStatus struct {
+	Name  string `json:"name"`
+	State string `json:"state"`
+	// PID is that of the program itself, not of a shell around it. It is 0 until the program answers.
+	PID int `json:"pid,omitempty"`
+	// Restarts counts how often the process ended without being asked to.
+	Restarts int `json:"restarts"`
+}
+
+// ProducerStatus is the state of a Producer.
+type ProducerStatus struct {
+	ProcessStatus
+	URL string `json:"url"`
+	// Jobs is nil while the producer does not answer.
+	Jobs *Jobs `json:"jobs,omitempty"`
+}
+
+// Jobs counts the jobs of a producer. Waiting includes those buffered at workers. Done counts from the producer's start.
+type Jobs struct {
+	Waiting int    `json:"waiting"`
+	Running int    `json:"running"`
+	Delayed int    `json:"delayed"`
+	Dead    int    `json:"dead"`
+	Done    uint64 `json:"done"`
+}
+
+// PoolStatus is the state of a WorkerPool. Only a pool with autoscaling has LimitedBy and Message.
+type PoolStatus struct {
+	Name      string         `json:"name"`
+	Desired   int            `json:"desired"`
+	LimitedBy string         `json:"limitedBy,omitempty"`
+	Message   string         `json:"message,omitempty"`
+	Workers   []WorkerStatus `json:"workers"`
+}
+
+// WorkerStatus is the state of a worker.
+type WorkerStatus struct {
+	ProcessStatus
+	// UID begins the worker's identities in the producer's answers.
+	UID string `json:"uid"`
+	// Running has the IDs of the jobs in its handlers.
+	Running []string `json:"running,omitempty"`
+}
+
+// show writes the status, as a table or as JSON.
+func (m *machine) show() error {
+	status := Status{Pools: []PoolStatus{}}
+	for _, p := range m.producers {
+		status.Producers = append(status.Producers, p.status())
+	}
+	for _, p := range m.pools {
+		status.Pools = append(status.Pools, p.status())
+	}
+	var err error
+	if m.JSON == nil {
+		m.console.Table(status.table())
+	} else if !reflect.DeepEqual(status, m.shown) {
+		m.shown = status
+		err = json.NewEncoder(m.JSON).Encode(status)
+	}
+	return errors.Join(err, m.console.Err())
+}
+
+func (i *instance) processStatus(name string) ProcessStatus {
+	return ProcessStatus{Name: name, State: states[i.phase], PID: i.pid(), Restarts: i.exits}
+}
+
+func (p *producer) status() ProducerStatus {
+	status := ProducerStatus{ProcessStatus: p.processStatus(p.name), URL: p.url()}
+	if s := p.snapshot(); s != nil {
+		status.Jobs = &Jobs{
+			Waiting: orZero(s.Waiting) + orZero(s.Buffered), Running: orZero(s.Running), Delayed: orZero(s.Delayed),
+			Dead: orZero(s.Dead), Done: orZero(s.Confirmed),
+		}
+	}
+	return status
+}
+
+func (p *pool) status() PoolStatus {
+	status := PoolStatus{Name: p.object.Name, Desired: p.desired(), Workers: []WorkerStatus{}}
+	if p.autoscaling != nil {
+		status.LimitedBy, status.Message = p.order.Decision.LimitedBy, p.order.Decision.Message
+	}
+	running := runningByPod(p.producer.snapshot())
+	for _, w := range p.workers {
+		if w.stopped() {
+			continue
+		}
+		jobs, registered := running[string(w.pod.UID)]
+		worker := WorkerStatus{ProcessStatus: w.processStatus(w.pod.Name), UID: string(w.pod.UID), Running: jobs}
+		switch {
+		case w.run == nil:
+			worker.Running = nil // the snapshot is older than the exit
+		case worker.State != Ready || !registered:
+		case len(jobs) > 0:
+			worker.State = Busy
+		default:
+			worker.State = Idle
+		}
+		status.Workers = append(status.Workers, worker)
+	}
+	return status
+}
+
+// runningByPod returns the running jobs of each registered pod, by its UID.
+func runningByPod(s *control.Snapshot) map[string][]string {
+	if s == nil {
+		return nil
+	}
+	running := map[string][]string{}
+	for i := range s.Workers {
+		w := &s.Workers[i]
+		jobs := running[w.PodUID()]
+		if w.RunningID != "" {
+			jobs = append(jobs, w.RunningID)
+		}
+		running[w.PodUID()] = jobs
+	}
+	return running
+}
+
+func orZero[T comparable](n control.Known[T]) T {
+	value, _ := n.Get()
+	return value
+}
