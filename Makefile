@@ -16,14 +16,22 @@ IMAGE_PREFIX ?= localhost/workpull
 IMAGE_TAG ?= dev
 export IMAGE_PREFIX IMAGE_TAG
 
+# The compiler, vet and the linker collect garbage less often, which saves a quarter of their
+# time. Their output is the same, and the programs that they build do not get the variables.
+FAST := '-toolexec=env GOGC=400 GOMEMLIMIT=3GiB'
+USER_GOFLAGS := $(shell go env GOFLAGS)
+export GOFLAGS := $(USER_GOFLAGS) $(if $(findstring -toolexec,$(USER_GOFLAGS)),,$(FAST))
+
 # The race detector needs cgo; everything that is shipped is built without.
 # With gRPC's request traces, which nobody reads, the linker keeps every method of every type:
 # the program of a producer's pods is half as large again.
 GO_BUILD := CGO_ENABLED=0 go build -trimpath -tags grpcnotrace -ldflags "-s -w"
-CLUSTER := cd test/cluster && go run ./cmd/cluster
+CLUSTER_TOOL := cd test/cluster && go run ./cmd/cluster
 
 # Modules of this repository that hold code of ours.
 MODULES := . test/cluster tools bench
+# Modules that share Kubernetes' libraries. Their dependencies have the same versions (tools/README.md).
+ALIGNED := . bench tools tools/helm tools/kustomize $(wildcard test/cluster/modules/*)
 
 # The pinned tools (tools/README.md), built once per version.
 # $(call version,folder,module): what the folder's go.mod requires.
@@ -49,7 +57,7 @@ export PROMETHEUS := $(or $(shell command -v prometheus),$(BIN)/prometheus/prome
 # build cache.
 CHECKS := vet lint verify test test-exact test-real test-modules race conformance verify-conformance \
   bench-elastic e2e e2e-smoke e2e-up e2e-run e2e-down cluster-build cluster-up cluster-down
-$(CHECKS): export GOFLAGS := -buildvcs=false -trimpath
+$(CHECKS): export GOFLAGS := -buildvcs=false -trimpath $(FAST)
 $(CHECKS): export CGO_ENABLED := 0
 
 ##@ General
@@ -87,7 +95,7 @@ generate: $(CONTROLLER_GEN) ## Generate deepcopy, CRDs, RBAC, protobuf code and 
 	cp config/rbac/role.yaml charts/workpull/files/role.yaml
 
 .PHONY: verify
-verify: verify-format verify-rules verify-generated verify-tidy ## Check formatting, the table of the rules, generated files and go.mod files
+verify: verify-format verify-rules verify-generated verify-aligned verify-tidy ## Check formatting, the table of the rules, generated files and go.mod files
 
 # Compares the files before and after, not with git: work in progress can be
 # verified too.
@@ -111,6 +119,14 @@ verify-tidy:
 	  (cd "$$m" && (go mod tidy -diff || go mod tidy -diff || go mod tidy -diff)) || \
 	    { echo "$$m/go.mod is not tidy: run go mod tidy there" >&2; exit 1; }; \
 	done
+
+.PHONY: align
+align: ## Give the dependencies that modules share one version, so that they are compiled once
+	cd tools && go run ./align $(addprefix ../,$(ALIGNED))
+
+.PHONY: verify-aligned
+verify-aligned:
+	cd tools && go run ./align -check $(addprefix ../,$(ALIGNED))
 
 .PHONY: verify-format
 verify-format:
@@ -160,7 +176,10 @@ REAL := /operator/(cmd/.+|controllers|examples/.+|internal/.+|queue/.+|runtime/(
 # Tests that need luck or minutes are left out by -short. RAPID_SEED gives
 # property tests the same values in each run; `make race` draws others. -count=1
 # keeps Go from repeating an old result: it does not see the files that a test's
-# child processes read.
+# child processes read. `make vet` has the checks that -vet=off leaves out; here they
+# would analyze every dependency, twice.
+TEST_FLAGS := -short -count=1 -vet=off -timeout 10m
+
 .PHONY: test
 test: ## All tests that a change has to pass
 	rm -rf $(RESULTS)
@@ -176,24 +195,25 @@ testrun:
 # The simulation plays 60 of its 1000 seeds with the race detector, which makes them
 # ten times as slow and finds nothing in code of one goroutine. The rest follow.
 .PHONY: test-exact
-test-exact: testrun test-setup ## State machines, codecs, simulation, scaling, validation, charts
-	CGO_ENABLED=1 RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/exact.jsonl $$(go list ./... | grep -vE '$(REAL)') -- -short -count=1 -race -timeout 10m
-	$(TESTRUN) -record $(RESULTS)/sim.jsonl ./workpull/internal/sim -- -count=1 -timeout 10m -run '^TestSeeds$$' -args -first 61 -seeds 940 -parallel 0
+test-exact: testrun exact-setup ## State machines, codecs, simulation, scaling, validation, charts
+	CGO_ENABLED=1 RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/exact.jsonl $$(go list ./... | grep -vE '$(REAL)') -- $(TEST_FLAGS) -race
+	$(TESTRUN) -record $(RESULTS)/sim.jsonl ./workpull/internal/sim -- -count=1 -vet=off -timeout 10m -run '^TestSeeds$$' -args -first 61 -seeds 940 -parallel 0
 
 .PHONY: test-real
-test-real: testrun test-setup ## Actors, processes, queues on disk, and the controllers against a real API server
-	export KUBEBUILDER_ASSETS="$$($(CLUSTER) assets)"; \
-	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/real.jsonl -again 2 $$(go list ./... | grep -E '$(REAL)') -- -short -count=1 -p 1 -timeout 10m
+test-real: testrun real-setup ## Actors, processes, queues on disk, and the controllers against a real API server
+	go list -export -deps -test ./... > /dev/null # compiles on all cores, which -p 1 would not
+	export KUBEBUILDER_ASSETS="$$($(CLUSTER_TOOL) assets)"; \
+	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/real.jsonl -again 2 $$(go list ./... | grep -E '$(REAL)') -- $(TEST_FLAGS) -p 1
 
 .PHONY: test-modules
 test-modules: testrun
-	cd test/cluster && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/test-cluster.jsonl -again 2 ./... -- -short -count=1 -timeout 10m
-	cd tools && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/tools.jsonl -again 2 ./... -- -short -count=1 -timeout 10m
-	cd bench && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/bench.jsonl -again 2 ./... -- -short -count=1 -timeout 10m
+	cd test/cluster && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/test-cluster.jsonl -again 2 ./... -- $(TEST_FLAGS)
+	cd tools && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/tools.jsonl -again 2 ./... -- $(TEST_FLAGS)
+	cd bench && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/bench.jsonl -again 2 ./... -- $(TEST_FLAGS)
 
 .PHONY: race
 race: test-setup ## All tests of this module with the race detector, those too that need luck or minutes
-	export KUBEBUILDER_ASSETS="$$($(CLUSTER) assets)"; \
+	export KUBEBUILDER_ASSETS="$$($(CLUSTER_TOOL) assets)"; \
 	CGO_ENABLED=1 go test -race -timeout 30m ./...
 
 KILLS ?= 500
@@ -243,7 +263,7 @@ bench-elastic: $(KWOK) build ## Measure scaling on a real cluster and with kwok 
 	$(ELASTIC) ./controllers/scaling | tee .bench/elastic.txt
 	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; \
 	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e $(ELASTIC) -benchtime 1x ./test/e2e | tee -a .bench/elastic.txt
-	KUBEBUILDER_ASSETS="$$($(CLUSTER) assets)" OPERATOR=$(CURDIR)/build/bin/operator \
+	KUBEBUILDER_ASSETS="$$($(CLUSTER_TOOL) assets)" OPERATOR=$(CURDIR)/build/bin/operator \
 	  $(ELASTIC) -benchtime 1x ./test/load | tee -a .bench/elastic.txt
 	cd bench && go run ./elastic -out $(CURDIR)/.bench/elastic.jsonl < $(CURDIR)/.bench/elastic.txt
 
@@ -271,14 +291,20 @@ soak: ## Simulate for as long as told: make soak DURATION=1h, or SEEDS=100000
 	go test -count 1 -timeout 0 ./workpull/internal/sim -run TestSeeds -v -args -parallel 0 -first $(or $(FIRST),100000) \
 	  $(if $(SEEDS),-seeds $(SEEDS),-duration $(or $(DURATION),10m))
 
-.PHONY: test-setup
-test-setup: $(HELM) $(KUSTOMIZE) $(PROMTOOL) postgres-setup
+# Each part of the tests builds only what it needs, so that the first results do not wait for
+# the API server.
+.PHONY: test-setup exact-setup real-setup
+test-setup: exact-setup real-setup
+
+exact-setup: $(HELM) $(KUSTOMIZE) $(PROMTOOL)
 	@if ! command -v gcc > /dev/null; then \
 	  echo "the race detector needs a C compiler: installing gcc and libc6-dev"; \
 	  [ "$$(id -u)" = 0 ] || { echo "not root: install gcc and libc6-dev yourself" >&2; exit 1; }; \
 	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends gcc libc6-dev; \
 	fi
-	$(CLUSTER) assets > /dev/null
+
+real-setup: postgres-setup
+	$(CLUSTER_TOOL) assets > /dev/null
 
 # Tests run PostgreSQL servers of their own.
 .PHONY: postgres-setup
@@ -332,7 +358,7 @@ e2e-run: $(HELM) $(KUSTOMIZE) $(PROMETHEUS)
 
 .PHONY: e2e-down
 e2e-down:
-	$(CLUSTER) --name e2e down
+	$(CLUSTER_TOOL) --name e2e down
 
 ##@ Images and cluster
 
@@ -355,23 +381,33 @@ images: ## Build the images as archives into build/images (no daemon needed)
 
 .PHONY: cluster-build
 cluster-build: ## Build Kubernetes, etcd and CoreDNS into the cache (long when cold)
-	$(CLUSTER) build
+	$(CLUSTER_TOOL) build
 
 .PHONY: cluster-up
 cluster-up: ## Bring a cluster of two nodes up (needs root)
-	$(CLUSTER) up
+	$(CLUSTER_TOOL) up
 
 .PHONY: cluster-down
 cluster-down: ## Bring the cluster down
-	$(CLUSTER) down
+	$(CLUSTER_TOOL) down
+
+##@ Demo
+
+# The local demo is built like a user's own `go run` and `go install`, and the others like the
+# images. In both cases the later builds find their packages in Go's cache.
+ifneq ($(filter own existing,$(CLUSTER)),)
+demo demo-down: export GOFLAGS := -buildvcs=false -trimpath -tags=grpcnotrace $(FAST)
+demo demo-down: export CGO_ENABLED := 0
+endif
 
 .PHONY: demo
-demo: $(HELM) ## Show it at work on a real cluster (CLUSTER=existing: that of the kubeconfig)
-	go run ./test/demo up
+demo: ## Watch a pool scale, without Kubernetes (CLUSTER=own: on a new cluster; CLUSTER=existing: on yours)
+	@echo "Building the demo. The first build takes a few minutes."
+	@go run ./test/demo up
 
 .PHONY: demo-down
-demo-down: $(HELM) ## Remove what the demo made
-	go run ./test/demo down
+demo-down: ## Remove the cluster of CLUSTER=own, or with CLUSTER=existing the demo's objects
+	@go run ./test/demo down
 
 ##@ Tools
 

@@ -35,7 +35,7 @@ func Components() []Component {
 		},
 		{
 			Name: "coredns", Module: "github.com/coredns/coredns",
-			Packages: map[string]string{"coredns": "github.com/coredns/coredns"},
+			Packages: map[string]string{"coredns": "."},
 		},
 		{
 			Name: "kubernetes", Module: "k8s.io/kubernetes",
@@ -148,7 +148,8 @@ func goBuild(ctx context.Context, dir, pkg, out, ldflags string) error {
 	defer os.Remove(part)
 	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", ldflags, "-o", part, pkg)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false", "GOWORK=off")
+	// With fewer garbage collections, the compiler needs a quarter less time.
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false", "GOWORK=off", "GOGC=400", "GOMEMLIMIT=3GiB")
 	if output, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build %s in %s: %w\n%s", pkg, dir, err, output)
 	}
