@@ -147,6 +147,14 @@ func TestInvalidProducersAreNamedWithFieldAndWish(t *testing.T) {
 }
 
 func TestInvalidWorkerPoolsAreNamedWithFieldAndWish(t *testing.T) {
+	scaleDown := func(rules ScalingRules) func(*WorkerPool) {
+		return func(w *WorkerPool) { w.Spec.Autoscaling = &Autoscaling{Behavior: &ScalingBehavior{ScaleDown: &rules}} }
+	}
+	schedule := func(low, high int32) func(*WorkerPool) {
+		return func(w *WorkerPool) {
+			w.Spec.Autoscaling = &Autoscaling{Schedules: []ScalingSchedule{{MinReplicas: &low, MaxReplicas: &high}}}
+		}
+	}
 	tests := map[string]struct {
 		change func(*WorkerPool)
 		want   []string
@@ -160,6 +168,12 @@ func TestInvalidWorkerPoolsAreNamedWithFieldAndWish(t *testing.T) {
 		"maximum":        {func(w *WorkerPool) { w.Spec.Autoscaling = &Autoscaling{MaxReplicas: 1001} }, []string{"spec.autoscaling.maxReplicas", "between 0 and 1000"}},
 		"drain target":   {func(w *WorkerPool) { w.Spec.Autoscaling = &Autoscaling{TargetDrainSeconds: ptr.To[int32](0)} }, []string{"spec.autoscaling.targetDrainSeconds", "between 1 and 86400"}},
 		"idle time":      {func(w *WorkerPool) { w.Spec.Autoscaling = &Autoscaling{IdleTimeoutSeconds: ptr.To[int32](-1)} }, []string{"spec.autoscaling.idleTimeoutSeconds", "between 0 and 86400"}},
+		"stabilization":  {scaleDown(ScalingRules{StabilizationWindowSeconds: ptr.To[int32](3601)}), []string{"scaleDown.stabilizationWindowSeconds", "between 0 and 3600"}},
+		"select policy":  {scaleDown(ScalingRules{SelectPolicy: ptr.To[ScalingPolicySelect]("max")}), []string{"scaleDown.selectPolicy", "Max", "Min", "Disabled"}},
+		"policy type":    {scaleDown(ScalingRules{Policies: []ScalingPolicy{{Type: "pods", Value: 1, PeriodSeconds: 1}}}), []string{"policies[0].type", "Pods", "Percent"}},
+		"policy value":   {scaleDown(ScalingRules{Policies: []ScalingPolicy{{Type: PodsScalingPolicy, PeriodSeconds: 1}}}), []string{"policies[0].value", "at least 1"}},
+		"schedule range": {schedule(0, 1001), []string{"schedules[0].maxReplicas", "between 0 and 1000"}},
+		"schedule order": {schedule(2, 1), []string{"schedules[0].minReplicas", "not be greater than maxReplicas"}},
 		"concurrency":    {func(w *WorkerPool) { w.Spec.Worker.Concurrency = 101 }, []string{"spec.worker.concurrency", "between 1 and 100"}},
 		"window":         {func(w *WorkerPool) { w.Spec.Worker.FlowControlWindow = 10_001 }, []string{"spec.worker.flowControlWindow", "between 1 and 10000"}},
 		"membership":     {func(w *WorkerPool) { w.Spec.Worker.Membership = "Guest" }, []string{"spec.worker.membership", "Attached", "Member"}},

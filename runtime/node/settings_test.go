@@ -143,7 +143,7 @@ func TestTagsMatchPodenv(t *testing.T) {
 		podenv.QueueDir, podenv.QueueURL, podenv.QueueAttempts, podenv.QueueBackoff, podenv.MaxAttempts, podenv.Backoff,
 		podenv.BackoffMax, podenv.DeduplicationWindow, podenv.Lease,
 	}
-	own := []string{node.Seeds, node.LogLevel, node.ProducerPort}
+	own := []string{node.Seeds, node.LogLevel, node.ProducerPort, node.ListenIP}
 	read := map[string]string{}
 	for _, settings := range []any{new(producer.Settings), new(worker.Settings)} {
 		for _, s := range node.Describe(settings) {
