@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -18,6 +19,7 @@ import (
 	"github.com/workpull/operator/internal/await"
 	"github.com/workpull/operator/internal/dev"
 	"github.com/workpull/operator/internal/testchild"
+	"github.com/workpull/operator/runtime/producer"
 	"github.com/workpull/operator/runtime/worker"
 )
 
@@ -79,7 +81,7 @@ func start(t *testing.T, dir string, flags ...string) *plugin {
 	command := exec.Command(self, append([]string{"dev", "-f", ".", "--port=0", "-o", "json"}, flags...)...)
 	command.Dir, command.Stderr, command.SysProcAttr = dir, log, &syscall.SysProcAttr{Setpgid: true}
 	// The producer would refuse to start if it inherited WORKPULL_LEASE.
-	command.Env = append(os.Environ(), "TEST_ROLE=plugin", "TEST_PROGRAM="+self, "WORKPULL_LEASE=other")
+	command.Env = append(os.Environ(), "TEST_ROLE=plugin", "TEST_PROGRAM="+self, "WORKPULL_LEASE=other", "WORKPULL_LOG_LEVEL=info")
 	testchild.EndWithParent(command)
 	out, err := command.StdoutPipe()
 	require.NoError(t, err)
@@ -99,6 +101,7 @@ func start(t *testing.T, dir string, flags ...string) *plugin {
 		}
 		_ = command.Process.Signal(syscall.SIGTERM)
 		p.exitCode()
+		require.NotRegexp(t, "DATA RACE|panic:", p.log())
 	})
 	return p
 }
@@ -106,7 +109,7 @@ func start(t *testing.T, dir string, flags ...string) *plugin {
 func (p *plugin) until(what string, reached func(dev.ProducerStatus, []dev.WorkerStatus) bool) (dev.ProducerStatus, []dev.WorkerStatus) {
 	p.t.Helper()
 	var s *dev.Status
-	await.Until(p.t, what, func() error {
+	p.await(what, func() error {
 		if s = p.status.Load(); s == nil || !reached(s.Producers[0], s.Pools[0].Workers) {
 			return fmt.Errorf("the status is %+v", s)
 		}
@@ -154,7 +157,45 @@ func (p *plugin) log() string {
 
 func (p *plugin) awaitLog(text string) {
 	p.t.Helper()
-	await.True(p.t, text, func() bool { return strings.Contains(p.log(), text) })
+	p.await(text, func() error {
+		if !strings.Contains(p.log(), text) {
+			return errors.New("the log does not have it")
+		}
+		return nil
+	})
+}
+
+// await waits for a condition. It gives up when the plug-in has ended.
+func (p *plugin) await(what string, condition func() error) {
+	p.t.Helper()
+	var last error
+	await.Until(p.t, what, func() error {
+		select {
+		case <-p.ended:
+			last = condition()
+			return nil
+		default:
+			return condition()
+		}
+	})
+	require.NoError(p.t, last, "the plug-in ended before %s", what)
+}
+
+// awaitDrain waits until the producer knows that the only worker takes no more jobs.
+func (p *plugin) awaitDrain() {
+	p.t.Helper()
+	p.await("the drain", func() error {
+		response, err := http.Get(p.status.Load().Producers[0].URL + "/v1/status")
+		if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+		var s producer.Status
+		if err := json.NewDecoder(response.Body).Decode(&s); err != nil || len(s.Workers) != 1 || !s.Workers[0].Draining {
+			return fmt.Errorf("the workers are %+v: %w", s.Workers, err)
+		}
+		return nil
+	})
 }
 
 // ctrlC signals the whole process group, as a terminal does.
@@ -170,4 +211,10 @@ func kill(t *testing.T, pid int) {
 	t.Helper()
 	require.Positive(t, pid)
 	require.NoError(t, syscall.Kill(pid, syscall.SIGKILL))
+}
+
+// gone reports whether a process has ended. An orphan stays a zombie where the machine's first process reaps none.
+func gone(pid int) bool {
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	return syscall.Kill(pid, 0) != nil || strings.Contains(string(stat), ") Z ")
 }

@@ -71,7 +71,7 @@ func (m *machine) arguments(c *corev1.Container, p program, env map[string]strin
 	return words, nil
 }
 
-// inheritedEnv returns the variables of this process, without those that would connect a process to something else.
+// inheritedEnv returns the variables of this process, without the reserved ones.
 func inheritedEnv() []string {
 	return slices.DeleteFunc(os.Environ(), func(variable string) bool {
 		name, _, _ := strings.Cut(variable, "=")

@@ -149,13 +149,13 @@ func (m *machine) shutDown() {
 	}
 }
 
-// stopAll returns when the instances have stopped. Until then it restarts the needed ones if they end.
-func (m *machine) stopAll(instances, needed []*instance) {
+// stopAll returns when the instances have stopped. Until then it restarts those of keepRunning if they end.
+func (m *machine) stopAll(instances, keepRunning []*instance) {
 	for _, i := range instances {
 		i.stop(time.Now())
 	}
 	for ; len(instances) > 0; time.Sleep(tick) {
-		for _, i := range slices.Concat(instances, needed) {
+		for _, i := range slices.Concat(instances, keepRunning) {
 			i.step(time.Now())
 		}
 		instances = slices.DeleteFunc(instances, (*instance).stopped)

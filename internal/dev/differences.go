@@ -46,13 +46,15 @@ func differences(o *Options) []string {
 func ignoredInPod(pod *corev1.PodSpec, main, script string) []string {
 	var parts []string
 	if c := container(pod, main); c != nil {
+		stockProducer := main == v1alpha1.ProducerContainer && c.Image == "" && script == ""
 		for part, set := range map[string]bool{
 			"lifecycle":    c.Lifecycle != nil,
 			"probes":       c.StartupProbe != nil || c.ReadinessProbe != nil || c.LivenessProbe != nil,
 			"resources":    len(c.Resources.Limits)+len(c.Resources.Requests) > 0,
 			"volumeMounts": len(c.VolumeMounts) > 0,
 			"workingDir":   c.WorkingDir != "",
-			"args":         len(c.Args) > 0 && script == "" && c.Image == "" && main == v1alpha1.ProducerContainer,
+			"args":         stockProducer && len(c.Args) > 0,
+			"command":      stockProducer && len(c.Command) > 0,
 
 			`args (--run passes them on with "$@")`: len(c.Args) > 0 && script != "" && !strings.Contains(script, "$@"),
 		} {

@@ -26,8 +26,10 @@ type instance struct {
 	ports   portSet
 	// command is called before each start. It may change ports.
 	command func() (process.Command, error)
-	// startupDeadline is how long a process may take to become ready. Zero means no limit.
+	// startupDeadline is how long a process may take to become ready.
 	startupDeadline time.Duration
+	// mustCall names the function that makes the process ready.
+	mustCall string
 
 	phase    scaling.Phase
 	since    time.Time // when the phase began
@@ -111,12 +113,11 @@ func (i *instance) fail(exit string, now time.Time) {
 
 func (i *instance) checkStartup(took time.Duration) {
 	switch {
-	case i.startupDeadline == 0:
 	case took >= i.startupDeadline:
-		i.kill("it was not ready within startupDeadlineSeconds (" + i.startupDeadline.String() + ")")
+		i.kill("it was not ready within its startup deadline of " + i.startupDeadline.String())
 	case took >= slowStart && !i.run.explained:
 		i.run.explained = true
-		i.machine.say("%s is not ready yet. Its program must call worker.Main or worker.Run. A first `go run` compiles for some minutes.", i.pod.Name)
+		i.machine.say("%s is not ready yet. Its program must call %s. A first `go run` compiles for some minutes.", i.pod.Name, i.mustCall)
 	}
 }
 

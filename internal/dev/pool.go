@@ -64,9 +64,9 @@ func (p *pool) step(now time.Time) {
 	p.workers = slices.DeleteFunc(p.workers, (*instance).stopped)
 	p.warm = p.warm && len(p.workers) > 0
 	order, decided := p.machine.decisions.Observe(p.key(), p.view())
-	// A decision from before the producer's first answer would be logged as "the producer does not answer".
-	early := order.Stale && !p.machine.decisions.Report(producerOf(p.producer.pod)).Silent
-	if decided && !early {
+	// Stale but not yet Silent: the producer's first answer is on its way, and a decision would report it as missing.
+	awaitingFirstAnswer := order.Stale && !p.machine.decisions.Report(producerOf(p.producer.pod)).Silent
+	if decided && !awaitingFirstAnswer {
 		p.carryOut(order, now)
 	}
 }
@@ -80,8 +80,9 @@ func (p *pool) view() elastic.Pool {
 	}}
 	for _, w := range p.workers {
 		worker := scaling.Worker{Name: string(w.pod.UID), Phase: w.phase, Since: w.since, Slots: view.Slots}
+		// Workers that wait for a failing first one count as failing too, so that other pools take their share.
 		if first := p.workers[0]; !p.warm && w.phase == scaling.Starting && first.phase == scaling.Failing {
-			worker.Phase, worker.Since = first.phase, first.since // it would fail too, and another pool may have to help
+			worker.Phase, worker.Since = first.phase, first.since
 		}
 		view.Workers = append(view.Workers, worker)
 	}
@@ -130,6 +131,7 @@ func (p *pool) carryOut(order elastic.Order, now time.Time) {
 func (p *pool) add(slot int, now time.Time) {
 	w := newInstance(p.machine, p.pod(slot), now)
 	w.startupDeadline = time.Duration(*p.object.Spec.StartupDeadlineSeconds) * time.Second
+	w.mustCall = "worker.Main or worker.Run"
 	w.command = func() (command process.Command, err error) {
 		// Each start gets new ports, because the last one may have failed on a port that another program took.
 		p.machine.ports.release(w.ports)
@@ -140,6 +142,16 @@ func (p *pool) add(slot int, now time.Time) {
 	}
 	p.workers = append(p.workers, w)
 	p.machine.addPod(w.pod)
+}
+
+// members returns the gossip addresses of the running workers that are members of the producer's cluster.
+func (p *pool) members() (addresses []string) {
+	for _, w := range p.workers {
+		if w.run != nil && p.object.Spec.Worker.Membership == v1alpha1.MembershipMember {
+			addresses = append(addresses, address(w.ports[podenv.GossipPort]))
+		}
+	}
+	return addresses
 }
 
 // end stops the decisions about the pool.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/internal/dev/process"
 	"github.com/workpull/operator/runtime/control"
+	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -35,6 +37,7 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 		return nil, err
 	}
 	p := &producer{instance: newInstance(m, producerPod(object), time.Now()), name: object.Name}
+	p.startupDeadline, p.mustCall = time.Duration(v1alpha1.DefaultStartupDeadlineSeconds)*time.Second, "producer.Run"
 	main := program{container: v1alpha1.ProducerContainer, runName: producerRunPrefix + p.name}
 	if container(&p.pod.Spec, main.container).Image == "" {
 		main.stock = m.StockProducer
@@ -42,6 +45,7 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 	p.command = func() (process.Command, error) {
 		settings := p.ports.environment()
 		settings[podenv.QueueDir] = filepath.Join(dir, "queue")
+		settings[node.Seeds] = strings.Join(p.members(), ",")
 		if main.stock != nil && m.Run[main.runName] == "" {
 			settings["HOME"] = filepath.Dir(dir) // GoAkt writes files there
 		}
@@ -50,6 +54,16 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 	m.console.Reserve(p.pod.Name)
 	_, err = p.command() // report mistakes before anything starts
 	return p, err
+}
+
+// members returns the gossip addresses of the workers whose cluster a restarted producer joins.
+func (p *producer) members() (addresses []string) {
+	for _, pool := range p.machine.pools {
+		if pool.producer == p {
+			addresses = append(addresses, pool.members()...)
+		}
+	}
+	return addresses
 }
 
 func producerPod(object *v1alpha1.Producer) *corev1.Pod {
@@ -98,7 +112,7 @@ func (p *producer) step(ctx context.Context, now time.Time) error {
 	return nil
 }
 
-// connect has the scaling decisions and the table follow the producer until ctx ends.
+// connect subscribes the scaling decisions and the table to the producer's state, until ctx ends.
 func (p *producer) connect(ctx context.Context) error {
 	port := p.ports[podenv.ControlPort]
 	main := container(&p.pod.Spec, v1alpha1.ProducerContainer)

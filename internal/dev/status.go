@@ -69,7 +69,7 @@ type PoolStatus struct {
 // WorkerStatus is the state of a worker.
 type WorkerStatus struct {
 	ProcessStatus
-	// UID begins the worker's identities in the producer's answers.
+	// UID is the prefix of this worker's identities in the producer's status.
 	UID string `json:"uid"`
 	// Running has the IDs of the jobs in its handlers.
 	Running []string `json:"running,omitempty"`

@@ -1,11 +1,27 @@
 package dev
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
+
+// Scripts rely on these names.
+func TestStatusAsJSON(t *testing.T) {
+	process := ProcessStatus{Name: "n", State: Busy, PID: 7, Restarts: 1}
+	text, err := json.Marshal(Status{
+		Producers: []ProducerStatus{{process, "url", &Jobs{Waiting: 1, Running: 2, Delayed: 3, Dead: 4, Done: 5}}},
+		Pools:     []PoolStatus{{"w", 2, "MaxReplicas", "Why.", []WorkerStatus{{process, "u", []string{"a"}}}}},
+	})
+	require.NoError(t, err)
+	require.JSONEq(t, `{
+		"producers": [{"name": "n", "state": "Busy", "pid": 7, "restarts": 1, "url": "url",
+			"jobs": {"waiting": 1, "running": 2, "delayed": 3, "dead": 4, "done": 5}}],
+		"pools": [{"name": "w", "desired": 2, "limitedBy": "MaxReplicas", "message": "Why.",
+			"workers": [{"name": "n", "state": "Busy", "pid": 7, "restarts": 1, "uid": "u", "running": ["a"]}]}]}`, string(text))
+}
 
 func TestTableShowsUnknownCountsAndEscapesJobIDs(t *testing.T) {
 	s := Status{

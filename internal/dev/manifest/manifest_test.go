@@ -57,22 +57,22 @@ func TestWaysToSaveAFile(t *testing.T) {
 func TestMistakesAreNamed(t *testing.T) {
 	scaled := func(fields string) string { return withPool("autoscaling: {maxReplicas: 2, "+fields+"}", "") }
 	for want, text := range map[string]string{
-		"found no Producer":             "",
-		"want at most 8 MiB":            strings.Repeat("#", maxFileBytes+1),
-		"not a manifest":                "hello",
-		"already used":                  producer + producer,
-		"want workpull.dev/v1alpha1":    strings.Replace(producer, "v1alpha1", "v1", 1),
-		"which have other":              strings.Replace(withPool("", ""), "jobs", "other", 1),
-		"want one namespace":            strings.Replace(withPool("", ""), `"jobs"`, `"jobs", "namespace": "a"`, 1),
-		`unknown field "spec.replica"`:  withPool("replica: 1", ""),
-		"concurrency: Invalid value: 0": withPool("worker: {concurrency: 0}", ""),
-		"must be a duration":            withPool("drain: {timeout: 30}", ""),
-		"maxReplicas: Required":         withPool("autoscaling: {}", ""),
-		"set either":                    scaled("targetDrainSeconds: 1, targetJobsPerSlot: 1"),
-		"policies[0].periodSeconds":     scaled("behavior: {scaleUp: {policies: [{type: Pods, value: 1}]}}"),
-		"maxReplicas or both":           scaled("schedules: [{name: a}]"),
-		"schedules[0]: Invalid":         scaled("schedules: [{name: a, minReplicas: 1, start: noon}]"),
-		"Invalid value: must be base64": "{apiVersion: v1, kind: Secret, data: {password: not-shown}}",
+		"found no Producer":               "",
+		"want at most 8 MiB":              strings.Repeat("#", maxFileBytes+1),
+		"not a manifest":                  "hello",
+		"already used":                    producer + producer,
+		"want workpull.dev/v1alpha1":      strings.Replace(producer, "v1alpha1", "v1", 1),
+		"no such Producer (found: other)": strings.Replace(withPool("", ""), "jobs", "other", 1),
+		"want one namespace":              strings.Replace(withPool("", ""), `"jobs"`, `"jobs", "namespace": "a"`, 1),
+		`unknown field "spec.replica"`:    withPool("replica: 1", ""),
+		"concurrency: Invalid value: 0":   withPool("worker: {concurrency: 0}", ""),
+		"must be a duration":              withPool("drain: {timeout: 30}", ""),
+		"maxReplicas: Required":           withPool("autoscaling: {}", ""),
+		"set either":                      scaled("targetDrainSeconds: 1, targetJobsPerSlot: 1"),
+		"policies[0].periodSeconds":       scaled("behavior: {scaleUp: {policies: [{type: Pods, value: 1}]}}"),
+		"maxReplicas or both":             scaled("schedules: [{name: a}]"),
+		"schedules[0]: Invalid":           scaled("schedules: [{name: a, minReplicas: 1, start: noon}]"),
+		"Invalid value: must be base64":   "{apiVersion: v1, kind: Secret, data: {password: not-shown}}",
 	} {
 		_, err := read(text)
 		require.ErrorContains(t, err, want)

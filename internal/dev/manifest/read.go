@@ -33,7 +33,7 @@ func Read(paths []string, stdin io.Reader) (*Set, error) {
 		}
 	}
 	if len(s.Producers) == 0 && len(s.Pools) == 0 {
-		return nil, fmt.Errorf("found no Producer in %s: want YAML or JSON manifests with at least one of workpull.dev/v1alpha1 (subfolders are not read)", strings.Join(paths, ", "))
+		return nil, fmt.Errorf("found no Producer in %s: want a manifest with kind: Producer and apiVersion: workpull.dev/v1alpha1 (subfolders are not read)", strings.Join(paths, ", "))
 	}
 	if err := errors.Join(s.setNamespace(), s.checkReferences()); err != nil {
 		return nil, err

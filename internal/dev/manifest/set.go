@@ -57,10 +57,11 @@ func (s *Set) add(origin string, document any) error {
 	var err error
 	kind, version := object.GetKind(), object.GetAPIVersion()
 	title := strings.TrimSpace(kind + " " + object.GetName())
+	group, _, _ := strings.Cut(version, "/")
 	switch {
 	case version == "v1" && (kind == secretKind || kind == configMapKind):
 		err = s.addValues(object)
-	case strings.HasPrefix(version+"/", v1alpha1.GroupVersion.Group+"/"):
+	case group == v1alpha1.GroupVersion.Group:
 		err = s.addWorkload(origin, object)
 	case kind == v1alpha1.ProducerKind, kind == v1alpha1.WorkerPoolKind: // of another operator, or mistyped
 		s.Ignored = append(s.Ignored, title+" of "+version)
@@ -145,7 +146,7 @@ func (s *Set) checkReferences() error {
 	}
 	for _, pool := range s.Pools {
 		if name := pool.Spec.ProducerRef.Name; !slices.Contains(names, name) {
-			return fmt.Errorf("%s: WorkerPool %s: spec.producerRef.name is %q: want a workpull.dev Producer of the manifests, which have %s",
+			return fmt.Errorf("%s: WorkerPool %s: spec.producerRef.name is %q, but the manifests have no such Producer (found: %s)",
 				s.origins[key{kind: v1alpha1.WorkerPoolKind, name: pool.Name}], pool.Name, name, cmp.Or(strings.Join(names, ", "), "none"))
 		}
 	}

@@ -3,24 +3,15 @@
 package process
 
 import (
-	"bufio"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"sync"
 	"syscall"
-	"time"
 )
 
-const (
-	// guardScript kills its process group when its stdin closes, which happens however this program ends.
-	guardScript = `trap '' HUP INT TERM; echo; read line; kill -s KILL 0`
-	// maxLineBytes is the length at which a line of output is split.
-	maxLineBytes = 64 << 10
-	// lastOutput is how long output is read after the group was killed. A daemon that left the group may keep it open.
-	lastOutput = time.Second
-)
+// guardScript kills its process group when its stdin closes, which happens however this program ends.
+const guardScript = `trap '' HUP INT TERM; echo; read line; kill -s KILL 0`
 
 // Command is a program to run.
 type Command struct {
@@ -32,6 +23,7 @@ type Command struct {
 type Group struct {
 	// guard leads the group. The group's ID cannot be reused until the guard has been waited for.
 	guard *exec.Cmd
+	first *os.Process // that of the command; it may have left the group
 	done  chan struct{}
 	exit  string // set before done is closed
 
@@ -63,6 +55,7 @@ func Start(c Command, output func(line string)) (*Group, error) {
 		g.release()
 		return nil, err
 	}
+	g.first = command.Process
 	go g.wait(command, reader, output)
 	return g, nil
 }
@@ -70,6 +63,7 @@ func Start(c Command, output func(line string)) (*Group, error) {
 // startGuard returns when the guard ignores SIGTERM.
 func startGuard() (*exec.Cmd, error) {
 	guard := exec.Command("/bin/sh", "-c", guardScript)
+	guard.Env = []string{} // Bash would take TMOUT as a time limit for read
 	guard.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if _, err := guard.StdinPipe(); err != nil { // stays open until Wait
 		return nil, err
@@ -91,10 +85,10 @@ func startGuard() (*exec.Cmd, error) {
 func (g *Group) wait(command *exec.Cmd, reader *os.File, output func(string)) {
 	defer close(g.done)
 	defer reader.Close()
-	outputEnded := make(chan struct{})
+	outputEnded, pipe := make(chan struct{}), &pipe{file: reader}
 	go func() {
 		defer close(outputEnded)
-		readLines(reader, output)
+		readLines(pipe, output)
 	}()
 	_ = command.Wait() // ProcessState has the result
 	g.exit = command.ProcessState.String()
@@ -109,19 +103,8 @@ func (g *Group) wait(command *exec.Cmd, reader *os.File, output func(string)) {
 		}
 	}
 	g.release()
-	_ = reader.SetReadDeadline(time.Now().Add(lastOutput))
+	pipe.end()
 	<-outputEnded
-}
-
-func readLines(from io.Reader, output func(string)) {
-	lines := bufio.NewReaderSize(from, maxLineBytes)
-	for {
-		line, _, err := lines.ReadLine()
-		if err != nil {
-			return
-		}
-		output(string(line))
-	}
 }
 
 func (g *Group) release() {
@@ -157,8 +140,14 @@ func (g *Group) Kill() {
 	if !closed(g.killed) {
 		close(g.killed)
 		_ = syscall.Kill(-g.guard.Process.Pid, syscall.SIGKILL) // they may all have ended
+		if g.first != nil {
+			_ = g.first.Kill()
+		}
 	}
 }
+
+// Done is closed when the group has ended.
+func (g *Group) Done() <-chan struct{} { return g.done }
 
 // Ended reports whether all processes have ended and their output was read. It also returns how the command ended,
 // such as "exit status 1".

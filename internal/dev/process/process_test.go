@@ -2,8 +2,10 @@ package process
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -35,6 +37,31 @@ func TestChildDrainsAfterItsShellWasTerminated(t *testing.T) {
 	g.Terminate(0)
 	await.Value(t, "the end", g.done)
 	require.FileExists(t, file)
+}
+
+func TestKillEndsACommandThatLeftItsGroup(t *testing.T) {
+	if _, err := exec.LookPath("setsid"); err != nil {
+		t.Skip(err)
+	}
+	g, lines := shell(t, "exec setsid sh -c 'echo left; exec sleep 1000'")
+	await.Value(t, "the start", lines)
+	g.Kill()
+	await.Value(t, "the end", g.done)
+}
+
+func TestOutputIsReadAfterItsDeadline(t *testing.T) {
+	reader, writer, err := os.Pipe()
+	require.NoError(t, err)
+	defer reader.Close()
+	defer writer.Close()
+	_, err = writer.WriteString("last words\n")
+	require.NoError(t, err)
+	p := &pipe{file: reader}
+	p.end()
+	require.NoError(t, reader.SetReadDeadline(time.Now())) // as if the console had blocked until now
+	var lines []string
+	readLines(p, func(line string) { lines = append(lines, line) })
+	require.Equal(t, []string{"last words"}, lines)
 }
 
 func TestLongLineIsSplit(t *testing.T) {
