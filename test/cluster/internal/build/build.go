@@ -1,10 +1,11 @@
-// Package build turns the pinned Go modules of the cluster into binaries in the cache, each only once per version.
+// Package build turns the pinned Go modules of the cluster into binaries in the cache, once for each state of its module.
 package build
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"os"
 	"os/exec"
@@ -71,11 +72,15 @@ func (b Builder) Ensure(ctx context.Context, names ...string) (Binaries, error) 
 		if err != nil {
 			return nil, err
 		}
+		sum, err := checksum(filepath.Join(b.Source, "modules", c.Name))
+		if err != nil {
+			return nil, err
+		}
 		for binary, pkg := range c.Packages {
 			if len(names) > 0 && !slices.Contains(names, binary) {
 				continue
 			}
-			t := target{component: c, version: version, binary: binary, pkg: pkg, path: filepath.Join(b.Cache.Bin(c.Name, version), binary)}
+			t := target{component: c, version: version, binary: binary, pkg: pkg, path: filepath.Join(b.Cache.Bin(c.Name, version+"-"+sum), binary)}
 			found[binary] = t.path
 			if !executable(t.path) {
 				missing = append(missing, t)
@@ -146,10 +151,9 @@ func goBuild(ctx context.Context, dir, pkg, out, ldflags string) error {
 	}
 	part := fmt.Sprintf("%s.part-%d", out, os.Getpid())
 	defer os.Remove(part)
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", ldflags, "-o", part, pkg)
+	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-trimpath", "-ldflags", ldflags, "-o", part, pkg)
 	cmd.Dir = dir
-	// With fewer garbage collections, the compiler needs a quarter less time.
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false", "GOWORK=off", "GOGC=400", "GOMEMLIMIT=3GiB")
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off")
 	if output, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build %s in %s: %w\n%s", pkg, dir, err, output)
 	}
@@ -200,6 +204,25 @@ func moduleVersion(gomod, module string) (string, error) {
 		}
 	}
 	return "", fmt.Errorf("%s does not require %s", gomod, module)
+}
+
+// checksum identifies the files of a module, so that another dependency or plugin gives another binary.
+func checksum(dir string) (string, error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return "", err
+	}
+	sum := crc32.NewIEEE()
+	for _, entry := range entries {
+		if name := entry.Name(); name == "go.mod" || filepath.Ext(name) == ".go" {
+			data, err := os.ReadFile(filepath.Join(dir, name))
+			if err != nil {
+				return "", err
+			}
+			_, _ = sum.Write(data) // never fails
+		}
+	}
+	return fmt.Sprintf("%08x", sum.Sum32()), nil
 }
 
 func executable(path string) bool {

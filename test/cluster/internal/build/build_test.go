@@ -32,10 +32,36 @@ func source(t *testing.T) string {
 	return dir
 }
 
+// folder returns where the cache keeps the binaries of a component.
+func folder(t *testing.T, b Builder, name, version string) string {
+	t.Helper()
+	sum, err := checksum(filepath.Join(b.Source, "modules", name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return b.Cache.Bin(name, version+"-"+sum)
+}
+
+func TestChangedModuleIsBuiltAgain(t *testing.T) {
+	var out bytes.Buffer
+	b := Builder{Source: source(t), Cache: layout.Cache{Root: t.TempDir()}, Out: &out}
+	for _, text := range []string{"package a\n", "package b\n"} {
+		if err := os.WriteFile(filepath.Join(b.Source, "modules/etcd/tools.go"), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := b.Ensure(t.Context(), "etcd"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if n := strings.Count(out.String(), "building etcd"); n != 2 {
+		t.Errorf("built %d times: %q", n, out.String())
+	}
+}
+
 func TestBuildsOnceAndWhole(t *testing.T) {
 	var out bytes.Buffer
 	b := Builder{Source: source(t), Cache: layout.Cache{Root: t.TempDir()}, Out: &out}
-	want := filepath.Join(b.Cache.Root, "bin", "etcd-v3.97.0", "etcd")
+	want := filepath.Join(folder(t, b, "etcd", "v3.97.0"), "etcd")
 	interrupted := want + ".part-1"
 	if err := errors.Join(os.MkdirAll(filepath.Dir(want), 0o755), os.WriteFile(interrupted, []byte("half"), 0o755)); err != nil {
 		t.Fatal(err)
@@ -95,7 +121,7 @@ func TestFailedBuildSaysWhyAndLeavesNothing(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "undefined: undefined") {
 		t.Errorf("got %v", err)
 	}
-	left, err := os.ReadDir(b.Cache.Bin("etcd", "v3.97.0"))
+	left, err := os.ReadDir(folder(t, b, "etcd", "v3.97.0"))
 	if err != nil || len(left) != 0 {
 		t.Errorf("left behind: %v, %v", left, err)
 	}
@@ -132,8 +158,9 @@ func TestRealModulesArePinned(t *testing.T) {
 
 func TestEnvtestLinksToTheBuiltBinaries(t *testing.T) {
 	b := Builder{Source: source(t), Cache: layout.Cache{Root: t.TempDir()}, Out: &bytes.Buffer{}}
-	for name, dir := range map[string]string{"kube-apiserver": "kubernetes-v1.99.1", "kubectl": "kubernetes-v1.99.1", "etcd": "etcd-v3.97.0"} {
-		path := filepath.Join(b.Cache.Root, "bin", dir, name)
+	kubernetes, etcd := folder(t, b, "kubernetes", "v1.99.1"), folder(t, b, "etcd", "v3.97.0")
+	for name, dir := range map[string]string{"kube-apiserver": kubernetes, "kubectl": kubernetes, "etcd": etcd} {
+		path := filepath.Join(dir, name)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(name), 0o755)); err != nil {
 			t.Fatal(err)
 		}
@@ -143,7 +170,7 @@ func TestEnvtestLinksToTheBuiltBinaries(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if filepath.Base(dir) != "envtest-v1.99.1-etcd-v3.97.0" {
+		if name := filepath.Base(dir); !strings.HasPrefix(name, "envtest-v1.99.1-") || !strings.HasSuffix(name, filepath.Base(etcd)) {
 			t.Errorf("folder %s", dir)
 		}
 		for _, name := range []string{"kube-apiserver", "kubectl", "etcd"} {
