@@ -18,7 +18,8 @@ export IMAGE_PREFIX IMAGE_TAG
 
 # The compiler, vet and the linker collect garbage less often, which saves a quarter of their
 # time. Their output is the same, and the programs that they build do not get the variables.
-FAST := '-toolexec=env GOGC=400 GOMEMLIMIT=3GiB'
+# On a machine with little memory, run `make FAST=`.
+FAST ?= '-toolexec=env GOGC=400 GOMEMLIMIT=3GiB'
 USER_GOFLAGS := $(shell go env GOFLAGS)
 export GOFLAGS := $(USER_GOFLAGS) $(if $(findstring -toolexec,$(USER_GOFLAGS)),,$(FAST))
 
@@ -33,9 +34,12 @@ MODULES := . test/cluster tools bench
 # Modules that share Kubernetes' libraries. Their dependencies have the same versions (tools/README.md).
 ALIGNED := . bench tools tools/helm tools/kustomize $(wildcard test/cluster/modules/*)
 
-# The pinned tools (tools/README.md), built once per version.
+# The pinned tools (tools/README.md), built once for each state of their go.mod.
 # $(call version,folder,module): what the folder's go.mod requires.
 version = $(shell awk '{ for (i = 1; i < NF; i++) if ($$i == "$(2)" && $$(i+1) ~ /^v/) print $$(i+1) }' tools/$(1)/go.mod)
+
+# $(call built,folder,name,version): the path of a tool in the cache.
+built = $(BIN)/tools-$(2)-$(3)-$(firstword $(shell cksum tools/$(1)/go.mod))/$(2)
 
 HELM_VERSION := $(call version,helm,helm.sh/helm/v4)
 KUSTOMIZE_VERSION := $(call version,kustomize,sigs.k8s.io/kustomize/kustomize/v5)
@@ -43,11 +47,11 @@ GOLANGCI_LINT_VERSION := $(call version,golangci-lint,github.com/golangci/golang
 KWOK_VERSION := $(call version,kwok,sigs.k8s.io/kwok)
 CONTROLLER_GEN_VERSION := $(call version,.,sigs.k8s.io/controller-tools)
 
-export HELM := $(BIN)/tools-helm-$(HELM_VERSION)/helm
-export KUSTOMIZE := $(BIN)/tools-kustomize-$(KUSTOMIZE_VERSION)/kustomize
-GOLANGCI_LINT := $(BIN)/tools-golangci-lint-$(GOLANGCI_LINT_VERSION)/golangci-lint
-export KWOK := $(BIN)/tools-kwok-$(KWOK_VERSION)/kwok
-CONTROLLER_GEN := $(BIN)/tools-controller-gen-$(CONTROLLER_GEN_VERSION)/controller-gen
+export HELM := $(call built,helm,helm,$(HELM_VERSION))
+export KUSTOMIZE := $(call built,kustomize,kustomize,$(KUSTOMIZE_VERSION))
+GOLANGCI_LINT := $(call built,golangci-lint,golangci-lint,$(GOLANGCI_LINT_VERSION))
+export KWOK := $(call built,kwok,kwok,$(KWOK_VERSION))
+CONTROLLER_GEN := $(call built,.,controller-gen,$(CONTROLLER_GEN_VERSION))
 
 # Prometheus tests the alerts and the dashboard: the one in PATH, or else Debian's.
 export PROMTOOL := $(or $(shell command -v promtool),$(BIN)/prometheus/promtool)
@@ -137,7 +141,7 @@ verify-format:
 vet: ## Compile everything, tests too, and run go vet
 	for m in $(MODULES); do (cd "$$m" && go vet -tags e2e,cluster ./...); done
 	go vet -tags failpoints ./queue/...
-	GOOS=darwin GOARCH=arm64 go vet ./cmd/kubectl-workpull ./examples/hello
+	GOOS=darwin GOARCH=arm64 go vet ./cmd/kubectl-workpull ./examples/... ./test/demo
 
 .PHONY: lint
 lint: lint-go lint-dependencies lint-charts ## golangci-lint, dependency directions, helm lint
@@ -171,7 +175,7 @@ TESTRUN := $(CURDIR)/build/bin/testrun
 # Packages whose tests meet real time, processes or servers. One runs at a time,
 # and a test that fails runs again alone, at most twice. All other packages are
 # exact: their tests have the race detector and never run again.
-REAL := /operator/(cmd/.+|controllers|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|workpull)$$
+REAL := /operator/(cmd/.+|controllers|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|test/demo|workpull)$$
 
 # Tests that need luck or minutes are left out by -short. RAPID_SEED gives
 # property tests the same values in each run; `make race` draws others. -count=1
@@ -398,16 +402,19 @@ cluster-down: ## Bring the cluster down
 ifneq ($(filter own existing,$(CLUSTER)),)
 demo demo-down: export GOFLAGS := -buildvcs=false -trimpath -tags=grpcnotrace $(FAST)
 demo demo-down: export CGO_ENABLED := 0
+else
+# Where there is a C compiler, Pebble would compile zstd's C sources.
+DEMO_TAGS := -tags=pebblegozstd
 endif
 
 .PHONY: demo
 demo: ## Watch a pool scale, without Kubernetes (CLUSTER=own: on a new cluster; CLUSTER=existing: on yours)
 	@echo "Building the demo. The first build takes a few minutes."
-	@go run ./test/demo up
+	@go run $(DEMO_TAGS) ./test/demo up
 
 .PHONY: demo-down
 demo-down: ## Remove the cluster of CLUSTER=own, or with CLUSTER=existing the demo's objects
-	@go run ./test/demo down
+	@go run $(DEMO_TAGS) ./test/demo down
 
 ##@ Tools
 
@@ -426,6 +433,8 @@ kustomize: $(KUSTOMIZE)
 golangci-lint: $(GOLANGCI_LINT)
 kwok: $(KWOK)
 controller-gen: $(CONTROLLER_GEN)
+helm kustomize golangci-lint kwok controller-gen:
+	@echo $^
 
 $(HELM):
 	$(call tool,helm,helm.sh/helm/v4/cmd/helm,$@,-X helm.sh/helm/v4/internal/version.version=$(HELM_VERSION))

@@ -3,10 +3,12 @@ package main
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"image"
 	"image/png"
+	"io"
 	"os"
-	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -47,14 +49,13 @@ func TestCheckOfAResult(t *testing.T) {
 }
 
 func TestFlagsAreChecked(t *testing.T) {
-	good := options{cluster: own, nodes: 2, jobs: 500, timeout: time.Minute, helm: os.Args[0]}
+	good := options{cluster: none, nodes: 2, jobs: 500, timeout: time.Minute}
 	require.NoError(t, good.check())
 	for want, change := range map[string]func(*options){
-		`--cluster is "other": want own or existing`: func(o *options) { o.cluster = "other" },
-		`--nodes is 0: want at least 1`:              func(o *options) { o.nodes = 0 },
-		`--jobs is 3: want at least 20`:              func(o *options) { o.jobs = 3 },
-		`--timeout is 0s: want more than 0`:          func(o *options) { o.timeout = 0 },
-		`--helm is "/no/helm": want the helm binary`: func(o *options) { o.helm = "/no/helm" },
+		`--cluster is "other": want none, own or existing`: func(o *options) { o.cluster = "other" },
+		`--nodes is 0: want at least 1`:                    func(o *options) { o.nodes = 0 },
+		`--jobs is 3: want 20 to 10000`:                    func(o *options) { o.jobs = 3 },
+		`--timeout is 0s: want more than 0`:                func(o *options) { o.timeout = 0 },
 	} {
 		bad := good
 		change(&bad)
@@ -62,23 +63,42 @@ func TestFlagsAreChecked(t *testing.T) {
 	}
 }
 
-// Each image that the manifests name is one of those that are loaded.
-func TestImagesOfTheManifests(t *testing.T) {
-	files, err := filepath.Glob("../../examples/thumbnailer/manifests/*.yaml")
+func testMachine(t *testing.T, out io.Writer) *machine {
+	t.Helper()
+	m := &machine{
+		options: options{cluster: none, prefix: "registry.example/w", tag: "v9", jobs: 500, timeout: 5 * time.Minute},
+		out:     &report{to: out, begun: time.Now()},
+	}
+	require.NoError(t, m.findRoot(t.Context()))
+	return m
+}
+
+// The demo checks itself: the rise, both kills, the return to zero and each result.
+func TestDemoWithoutACluster(t *testing.T) {
+	var out bytes.Buffer
+	m := testMachine(t, &out)
+	temporary := t.TempDir()
+	t.Setenv("TMPDIR", temporary)
+	require.NoError(t, m.up(t.Context()), &out)
+	require.Contains(t, out.String(), "500 are confirmed with the right result, 0 are not")
+	require.Equal(t, 2, strings.Count(out.String(), "after SIGKILL to thumbnailer-"))
+	log, err := os.ReadFile(m.path(logFile))
 	require.NoError(t, err)
-	require.Len(t, files, 3)
-	var all []byte
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		require.NoError(t, err)
-		all = append(all, text...)
-	}
+	require.Contains(t, string(log), "Stopped.")
+	left, err := os.ReadDir(temporary)
+	require.NoError(t, err)
+	require.Empty(t, left)
+}
+
+func TestManifestsNameOnlyTheLoadedImages(t *testing.T) {
+	objects, err := testMachine(t, io.Discard).manifests()
+	require.NoError(t, err)
+	text, err := json.Marshal(objects)
+	require.NoError(t, err)
 	for _, name := range images {
-		all = replaceImage(all, "workpull/"+name, "registry.example/w/"+name+":v9")
+		require.Contains(t, string(text), `"registry.example/w/`+name+`:v9"`)
 	}
-	require.Contains(t, string(all), "image: registry.example/w/example-sink:v9\n")
-	require.Contains(t, string(all), "image: registry.example/w/example-thumbnailer:v9\n")
-	require.NotContains(t, string(all), "image: workpull/")
+	require.NotContains(t, string(text), `"workpull/`)
 }
 
 func TestContainerID(t *testing.T) {
@@ -87,12 +107,7 @@ func TestContainerID(t *testing.T) {
 		{Name: "sidecar", ContainerID: "containerd://aa"},
 		{Name: "worker", ContainerID: "containerd://bb"},
 	}
-	id, err := containerID(pod)
-	require.NoError(t, err)
-	require.Equal(t, "bb", id)
-	pod.Status.ContainerStatuses[1].ContainerID = ""
-	_, err = containerID(pod)
-	require.ErrorContains(t, err, `has no container "worker"`)
+	require.Equal(t, "bb", containerID(pod))
 }
 
 // Elsewhere than on a terminal the table comes as plain lines, and not often.

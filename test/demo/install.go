@@ -5,299 +5,211 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"sort"
-	"strings"
-	"time"
+	"regexp"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/yaml"
-	"k8s.io/client-go/kubernetes"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/workpull/operator/api/v1alpha1"
 )
 
-// Names in the cluster. Both namespaces carry demoLabel, so that nothing is
-// touched that was there before.
+// Names in the cluster.
 const (
 	systemNamespace = "workpull-system"
 	demoNamespace   = "workpull-demo"
-	demoLabel       = "workpull.dev/demo"
+	operatorName    = "workpull-operator"
+	producerName    = "thumbnails"
+	poolName        = "thumbnailer"
+	sinkName        = "thumbnail-sink"
 
-	producerName = "thumbnails"
-	poolName     = "thumbnailer"
-	sinkName     = "thumbnail-sink"
+	// demoLabel marks the demo's objects. Others are never changed or deleted.
+	demoLabel = "workpull.dev/demo"
 
-	operatorRelease = "workpull"
-	crdsRelease     = "workpull-crds"
+	namespaceKind = "Namespace"
+	crdKind       = "CustomResourceDefinition"
 )
 
-// pollInterval is the time between two looks at something that is awaited.
-const pollInterval = 200 * time.Millisecond
+type object = *unstructured.Unstructured
 
-var (
-	producerKind = schema.GroupVersionKind{Group: "workpull.dev", Version: "v1alpha1", Kind: "Producer"}
-	poolKind     = schema.GroupVersionKind{Group: "workpull.dev", Version: "v1alpha1", Kind: "WorkerPool"}
-)
-
-// world is the cluster.
-type world struct {
-	*machine
-	kubeconfig string
-	core       kubernetes.Interface
-	objects    client.Client
-}
-
-// install installs the CRDs and the operator by their charts.
-func (w *world) install(ctx context.Context) error {
-	if err := w.checkFree(ctx); err != nil {
-		return err
-	}
-	for _, name := range []string{systemNamespace, demoNamespace} {
-		if err := w.namespace(ctx, name); err != nil {
-			return err
-		}
-	}
-	if err := w.step(ctx, "install the CRDs by helm", w.runHelm(ctx, "upgrade", "--install", crdsRelease, w.chart("workpull-crds"))); err != nil {
-		return err
-	}
-	return w.step(ctx, "install the operator by helm", w.runHelm(ctx, "upgrade", "--install", operatorRelease, w.chart("workpull"),
-		"--wait", "--timeout", "3m",
-		"--set", "image.repository="+w.prefix+"/operator", "--set", "image.tag="+w.tag,
-		"--set", "workpullImage.repository="+w.prefix+"/workpull", "--set", "workpullImage.tag="+w.tag))
-}
-
-// checkFree refuses a cluster where somebody else runs an operator.
-func (w *world) checkFree(ctx context.Context) error {
-	found, err := w.core.AppsV1().Deployments("").List(ctx, metav1.ListOptions{
-		LabelSelector: "app.kubernetes.io/name=workpull,app.kubernetes.io/component=operator",
-	})
+// deploy installs the operator and the example, and waits until they work.
+func (m *machine) deploy(ctx context.Context) (*demo, error) {
+	c, err := m.connect(ctx)
 	if err != nil {
-		return fmt.Errorf("look for an operator: %w", err)
+		return nil, err
 	}
-	for _, d := range found.Items {
-		if d.Namespace != systemNamespace {
-			return fmt.Errorf("an operator is installed already, in namespace %s: want a cluster without one", d.Namespace)
-		}
-	}
-	return nil
-}
-
-// namespace makes a namespace of the demonstration's own.
-func (w *world) namespace(ctx context.Context, name string) error {
-	ns, err := w.core.CoreV1().Namespaces().Get(ctx, name, metav1.GetOptions{})
-	if apierrors.IsNotFound(err) {
-		ns = &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{demoLabel: "true"}}}
-		_, err = w.core.CoreV1().Namespaces().Create(ctx, ns, metav1.CreateOptions{})
-	}
+	objects, err := m.manifests()
 	if err != nil {
-		return fmt.Errorf("make the namespace %s: %w", name, err)
+		return nil, err
 	}
-	if ns.Labels[demoLabel] == "" {
-		return fmt.Errorf("namespace %s is there already and is not the demo's: want a cluster without it", name)
+	if err := c.checkFree(ctx, objects); err != nil {
+		return nil, err
 	}
-	return nil
-}
-
-func (w *world) chart(name string) string { return filepath.Join(w.root, "charts", name) }
-
-func (w *world) runHelm(ctx context.Context, arguments ...string) *exec.Cmd {
-	arguments = append(arguments, "--namespace", systemNamespace)
-	if w.kubeconfig != "" {
-		arguments = append(arguments, "--kubeconfig", w.kubeconfig)
-	}
-	return w.run(ctx, w.root, w.helm, arguments...)
-}
-
-// deploy applies the example and waits until it works.
-func (w *world) deploy(ctx context.Context) error {
-	files, err := filepath.Glob(filepath.Join(w.root, "examples", "thumbnailer", "manifests", "*.yaml"))
-	if err != nil || len(files) == 0 {
-		return fmt.Errorf("find the example's manifests below %s: %w", w.root, errors.Join(err, os.ErrNotExist))
-	}
-	sort.Strings(files)
-	done := w.out.step("apply examples/thumbnailer and wait for it")
-	for _, file := range files {
-		if err := w.applyFile(ctx, file); err != nil {
-			return err
+	done := m.out.step("apply config/ and " + exampleManifests + ", and wait for them")
+	for _, o := range objects {
+		if err := c.apply(ctx, o); err != nil {
+			return nil, fmt.Errorf("apply %s %s: %w", o.GetKind(), o.GetName(), err)
 		}
 	}
-	if err := w.await(ctx, "the producer, the pool and the sink", w.deployed); err != nil {
-		return err
+	if err := poll(ctx, "the operator and the example", c.deployed); err != nil {
+		return nil, err
 	}
 	done()
-	return nil
+	return &demo{machine: m, platform: c, services: c.services()}, nil
 }
 
-func (w *world) applyFile(ctx context.Context, file string) error {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return fmt.Errorf("read a manifest: %w", err)
-	}
-	// The manifests name the images of a release.
-	for _, name := range images {
-		text = replaceImage(text, "workpull/"+name, w.prefix+"/"+name+":"+w.tag)
-	}
-	decoder := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(text), 4096)
-	for {
-		object := new(unstructured.Unstructured)
-		if err := decoder.Decode(&object.Object); err != nil {
-			break // its end; a file that is no YAML yields no object below
+// manifests returns the objects of the operator and the example, namespaces first.
+func (m *machine) manifests() ([]object, error) {
+	namespace := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": namespaceKind}}
+	namespace.SetName(demoNamespace)
+	namespaces, others := []object{namespace}, []object(nil)
+	for _, folder := range []string{"config/crd/bases", "config/rbac", "config/manager", exampleManifests} {
+		objects, err := m.readFolder(folder)
+		if err != nil {
+			return nil, fmt.Errorf("read %s: %w", folder, err)
 		}
-		if len(object.Object) == 0 {
+		for _, o := range objects {
+			if folder == exampleManifests {
+				o.SetNamespace(demoNamespace)
+			}
+			if o.GetKind() == namespaceKind {
+				namespaces = append(namespaces, o)
+			} else {
+				others = append(others, o)
+			}
+		}
+	}
+	all := slices.Concat(namespaces, others)
+	for _, o := range all {
+		o.SetLabels(labels.Merge(o.GetLabels(), labels.Set{demoLabel: "true"}))
+	}
+	return all, nil
+}
+
+// releasedImage matches the image of a container, and the stock image in the operator's environment.
+var releasedImage = regexp.MustCompile(`(?m)\b(image|value): workpull/([a-z-]+)(:\S+)?\r?$`)
+
+// readFolder returns the objects of a folder, with the demo's images.
+func (m *machine) readFolder(folder string) (objects []object, err error) {
+	files, err := os.ReadDir(m.path(folder))
+	if err != nil {
+		return nil, err
+	}
+	for _, file := range files {
+		if filepath.Ext(file.Name()) != ".yaml" || file.Name() == "kustomization.yaml" {
 			continue
 		}
-		object.SetNamespace(demoNamespace)
-		err := w.objects.Apply(ctx, client.ApplyConfigurationFromUnstructured(object), client.FieldOwner("workpull-demo"), client.ForceOwnership)
+		text, err := os.ReadFile(filepath.Join(m.path(folder), file.Name()))
 		if err != nil {
-			return fmt.Errorf("apply %s %s of %s: %w", object.GetKind(), object.GetName(), filepath.Base(file), err)
+			return nil, err
+		}
+		text = releasedImage.ReplaceAll(text, []byte("${1}: "+m.prefix+"/${2}:"+m.tag))
+		for documents := yaml.NewYAMLToJSONDecoder(bytes.NewReader(text)); ; {
+			o := new(unstructured.Unstructured)
+			if err := documents.Decode(&o.Object); errors.Is(err, io.EOF) {
+				break
+			} else if err != nil {
+				return nil, fmt.Errorf("%s: %w", file.Name(), err)
+			}
+			if len(o.Object) > 0 {
+				objects = append(objects, o)
+			}
+		}
+	}
+	return objects, nil
+}
+
+// checkFree refuses a cluster that has another installation of Workpull.
+func (c *cluster) checkFree(ctx context.Context, objects []object) error {
+	var operators appsv1.DeploymentList
+	if err := c.objects.List(ctx, &operators, client.MatchingLabels{"app.kubernetes.io/name": "workpull", "app.kubernetes.io/component": "operator"}); err != nil {
+		return fmt.Errorf("look for an operator: %w", err)
+	}
+	for _, d := range operators.Items {
+		if d.Namespace != systemNamespace {
+			return fmt.Errorf("an operator is already installed in namespace %s: want a cluster without one", d.Namespace)
+		}
+	}
+	for _, o := range objects {
+		if o.GetNamespace() != "" {
+			continue
+		}
+		if exists, ours, err := c.lookUp(ctx, o); err != nil {
+			return err
+		} else if exists && !ours {
+			return fmt.Errorf("%s %s exists and is not the demo's: want a cluster without it", o.GetKind(), o.GetName())
 		}
 	}
 	return nil
 }
 
-// replaceImage gives the image of that name another reference.
-func replaceImage(text []byte, name, reference string) []byte {
-	lines := strings.Split(string(text), "\n")
-	for i, line := range lines {
-		before, image, ok := strings.Cut(line, "image: ")
-		if ok && strings.HasPrefix(image, name+":") {
-			lines[i] = before + "image: " + reference
-		}
+// lookUp reports whether the cluster has an object, and whether the demo made it.
+func (c *cluster) lookUp(ctx context.Context, o object) (exists, ours bool, err error) {
+	found := new(metav1.PartialObjectMetadata)
+	found.SetGroupVersionKind(o.GroupVersionKind())
+	if err := c.objects.Get(ctx, client.ObjectKeyFromObject(o), found); apierrors.IsNotFound(err) {
+		return false, false, nil
+	} else if err != nil {
+		return false, false, fmt.Errorf("look for %s %s: %w", o.GetKind(), o.GetName(), err)
 	}
-	return []byte(strings.Join(lines, "\n"))
+	return true, found.Labels[demoLabel] != "", nil
 }
 
-// deployed returns what is still missing, and "" when nothing is.
-func (w *world) deployed(ctx context.Context) (string, error) {
-	for _, kind := range []struct {
-		schema.GroupVersionKind
-		name string
-	}{{producerKind, producerName}, {poolKind, poolName}} {
-		object := new(unstructured.Unstructured)
-		object.SetGroupVersionKind(kind.GroupVersionKind)
-		if err := w.objects.Get(ctx, client.ObjectKey{Namespace: demoNamespace, Name: kind.name}, object); err != nil {
-			return "", err
+// apply waits for the object's kind, because a new CRD is served only after a moment.
+func (c *cluster) apply(ctx context.Context, o object) error {
+	var err error
+	waited := poll(ctx, "its kind", func(ctx context.Context) (string, error) {
+		err = c.objects.Apply(ctx, client.ApplyConfigurationFromUnstructured(o.DeepCopy()), client.FieldOwner("workpull-demo"), client.ForceOwnership)
+		if unknownKind(err) {
+			return "it is not served", err
 		}
-		if status, message := available(object); status != "True" {
-			return fmt.Sprintf("%s %s is not available: %s", kind.Kind, kind.name, message), nil
-		}
-	}
-	var sink appsv1.Deployment
-	if err := w.objects.Get(ctx, client.ObjectKey{Namespace: demoNamespace, Name: sinkName}, &sink); err != nil {
-		return "", err
-	}
-	if sink.Status.AvailableReplicas < 1 {
-		return "the sink has no pod that is available", nil
-	}
-	return "", nil
-}
-
-func available(object *unstructured.Unstructured) (status, message string) {
-	conditions, _, _ := unstructured.NestedSlice(object.Object, "status", "conditions")
-	for _, c := range conditions {
-		condition, _ := c.(map[string]any)
-		if condition["type"] == "Available" {
-			return fmt.Sprint(condition["status"]), fmt.Sprint(condition["message"])
-		}
-	}
-	return "Unknown", "it has no condition Available yet"
-}
-
-// await looks until nothing is missing any more, or ctx ends.
-func (w *world) await(ctx context.Context, what string, look func(context.Context) (missing string, err error)) error {
-	ticker := time.NewTicker(pollInterval)
-	defer ticker.Stop()
-	for {
-		missing, err := look(ctx)
-		if err == nil && missing == "" {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("wait for %s: %s: %w", what, missing, errors.Join(context.Cause(ctx), err))
-		case <-ticker.C:
-		}
-	}
-}
-
-// uninstall removes everything that install and deploy made.
-func (w *world) uninstall(ctx context.Context) error {
-	if _, err := w.core.CoreV1().Namespaces().Get(ctx, systemNamespace, metav1.GetOptions{}); apierrors.IsNotFound(err) {
-		w.out.say("there is nothing to remove")
-		return nil
-	}
-	for _, name := range []string{systemNamespace, demoNamespace} {
-		if err := w.namespace(ctx, name); err != nil { // refuses one that is not the demo's
-			return err
-		}
-	}
-	if err := w.removeNamespace(ctx, demoNamespace); err != nil {
-		return err
-	}
-	if err := w.step(ctx, "uninstall the operator", w.runHelm(ctx, "uninstall", operatorRelease, "--ignore-not-found", "--wait")); err != nil {
-		return err
-	}
-	if err := w.step(ctx, "uninstall the CRDs' release", w.runHelm(ctx, "uninstall", crdsRelease, "--ignore-not-found")); err != nil {
-		return err
-	}
-	if err := w.removeCRDs(ctx); err != nil {
-		return err
-	}
-	return w.removeNamespace(ctx, systemNamespace)
-}
-
-func (w *world) removeNamespace(ctx context.Context, name string) error {
-	done := w.out.step("remove the namespace " + name)
-	err := w.core.CoreV1().Namespaces().Delete(ctx, name, metav1.DeleteOptions{})
-	if err != nil && !apierrors.IsNotFound(err) {
-		return fmt.Errorf("remove the namespace %s: %w", name, err)
-	}
-	err = w.await(ctx, "the end of namespace "+name, func(ctx context.Context) (string, error) {
-		_, err := w.core.CoreV1().Namespaces().Get(ctx, name, metav1.GetOptions{})
-		if apierrors.IsNotFound(err) {
-			return "", nil
-		}
-		return "it is still there", err
+		return "", nil
 	})
-	if err == nil {
-		done()
+	if waited != nil {
+		return waited
 	}
 	return err
 }
 
-// removeCRDs removes the kinds, which the chart keeps, unless somebody has
-// objects of them.
-func (w *world) removeCRDs(ctx context.Context) error {
-	for _, kind := range []schema.GroupVersionKind{producerKind, poolKind} {
-		list := new(unstructured.UnstructuredList)
-		list.SetGroupVersionKind(kind)
-		err := w.objects.List(ctx, list, client.Limit(1))
-		switch {
-		case meta.IsNoMatchError(err) || apierrors.IsNotFound(err):
-			continue
-		case err != nil:
-			return fmt.Errorf("look for objects of kind %s: %w", kind.Kind, err)
-		case len(list.Items) > 0:
-			w.out.say("the CRDs stay: there is a %s in namespace %s", kind.Kind, list.Items[0].GetNamespace())
-			return nil
+func unknownKind(err error) bool { return meta.IsNoMatchError(err) || apierrors.IsNotFound(err) }
+
+// deployed returns what is still missing, or "".
+func (c *cluster) deployed(ctx context.Context) (string, error) {
+	for _, key := range []client.ObjectKey{{Namespace: systemNamespace, Name: operatorName}, {Namespace: demoNamespace, Name: sinkName}} {
+		var d appsv1.Deployment
+		if err := c.objects.Get(ctx, key, &d); err != nil || d.Status.AvailableReplicas < 1 {
+			return fmt.Sprintf("Deployment %s has no available pod (can the nodes pull the images in %s?)", key, c.prefix), err
 		}
 	}
-	for _, name := range []string{"producers.workpull.dev", "workerpools.workpull.dev"} {
-		crd := new(unstructured.Unstructured)
-		crd.SetGroupVersionKind(apiextensionsv1.SchemeGroupVersion.WithKind("CustomResourceDefinition"))
-		crd.SetName(name)
-		if err := w.objects.Delete(ctx, crd); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("remove the CRD %s: %w", name, err)
-		}
+	var producer v1alpha1.Producer
+	var pool v1alpha1.WorkerPool
+	if err := errors.Join(
+		c.objects.Get(ctx, client.ObjectKey{Namespace: demoNamespace, Name: producerName}, &producer),
+		c.objects.Get(ctx, client.ObjectKey{Namespace: demoNamespace, Name: poolName}, &pool),
+	); err != nil {
+		return "", err
 	}
-	return nil
+	if missing := unavailable("the Producer", producer.Status.Conditions); missing != "" {
+		return missing, nil
+	}
+	return unavailable("the WorkerPool", pool.Status.Conditions), nil
+}
+
+func unavailable(what string, conditions []metav1.Condition) string {
+	switch c := meta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable); {
+	case c == nil:
+		return what + " has no status"
+	case c.Status != metav1.ConditionTrue:
+		return what + " is not available: " + c.Message
+	}
+	return ""
 }

@@ -1,7 +1,7 @@
-// Command demo shows Workpull at work on a real cluster: it installs the
-// operator, sends some hundred pictures to a pool without workers, and kills two
-// of the workers that start. It waits for the pool to return to zero, checks
-// every result, and plots the run.
+// Command demo shows Workpull at work. It submits some hundred pictures to a pool without workers, and kills two of the
+// workers that start. It waits for the pool to return to zero, checks every result, and plots the run.
+//
+// The pool runs as processes of this machine, on a cluster that the demo brings up, or on an existing cluster.
 package main
 
 import (
@@ -9,8 +9,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"os/signal"
+	"runtime"
 	"syscall"
 	"time"
 
@@ -19,8 +19,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
-// Kinds of clusters.
+// Values of --cluster.
 const (
+	none     = "none"
 	own      = "own"
 	existing = "existing"
 )
@@ -31,13 +32,12 @@ type options struct {
 	nodes   int
 	prefix  string
 	tag     string
-	helm    string
 	jobs    int
 	timeout time.Duration
 }
 
 func main() {
-	log.SetLogger(logr.Discard()) // what matters comes back as an error
+	log.SetLogger(logr.Discard()) // problems are returned as errors
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	context.AfterFunc(ctx, stop)
@@ -48,30 +48,36 @@ func main() {
 }
 
 func command() *cobra.Command {
-	var o options
+	m := &machine{out: newReport(os.Stdout)}
 	root := &cobra.Command{
 		Use:           "demo",
-		Short:         "Show Workpull at work on a real cluster",
+		Short:         "Show a pool that follows its load",
 		SilenceErrors: true, SilenceUsage: true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
-		PersistentPreRunE: func(*cobra.Command, []string) error { return o.check() },
+		PersistentPreRunE: func(command *cobra.Command, _ []string) error {
+			if err := m.check(); err != nil {
+				return err
+			}
+			return m.findRoot(command.Context())
+		},
 	}
 	flags := root.PersistentFlags()
-	flags.StringVar(&o.cluster, "cluster", from("CLUSTER", own), "own: a cluster on this machine, brought up for it (needs root); existing: that of the current kubeconfig (default from CLUSTER)")
-	flags.IntVar(&o.nodes, "nodes", 2, "nodes of an own cluster")
-	flags.StringVar(&o.prefix, "image-prefix", from("IMAGE_PREFIX", "localhost/workpull"), "images are <prefix>/<name>:<tag> (default from IMAGE_PREFIX)")
-	flags.StringVar(&o.tag, "image-tag", from("IMAGE_TAG", "dev"), "tag of the images (default from IMAGE_TAG)")
-	flags.StringVar(&o.helm, "helm", from("HELM", "helm"), "the helm binary (default from HELM)")
-	flags.IntVar(&o.jobs, "jobs", 500, "jobs to send")
-	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "time for all of it; building Kubernetes for the first time is not counted")
+	flags.StringVar(&m.cluster, "cluster", from("CLUSTER", none), "none: processes of this machine; own: a new cluster on this machine (needs root); existing: the cluster of the current kubeconfig (default from CLUSTER)")
+	flags.IntVar(&m.nodes, "nodes", 2, "nodes of a new cluster")
+	flags.StringVar(&m.prefix, "image-prefix", from("IMAGE_PREFIX", "localhost/workpull"), "images are <prefix>/<name>:<tag> (default from IMAGE_PREFIX)")
+	flags.StringVar(&m.tag, "image-tag", from("IMAGE_TAG", "dev"), "tag of the images (default from IMAGE_TAG)")
+	flags.IntVar(&m.jobs, "jobs", 500, "jobs to submit")
+	flags.DurationVar(&m.timeout, "timeout", 10*time.Minute, "time limit, not counting the builds")
+	flags.String("helm", "", "")
+	_ = flags.MarkDeprecated("helm", "the demo installs the manifests in config/") // the flag exists
 	root.AddCommand(
 		&cobra.Command{
-			Use: "up", Short: "Install everything, run the jobs, kill workers, check the results, plot the pool", Args: cobra.NoArgs,
-			RunE: func(command *cobra.Command, _ []string) error { return up(command.Context(), &o) },
+			Use: "up", Short: "Start the example, run the jobs, kill workers, check the results, plot the pool", Args: cobra.NoArgs,
+			RunE: func(command *cobra.Command, _ []string) error { return m.up(command.Context()) },
 		},
 		&cobra.Command{
-			Use: "down", Short: "Remove what up made", Args: cobra.NoArgs,
-			RunE: func(command *cobra.Command, _ []string) error { return down(command.Context(), &o) },
+			Use: "down", Short: "Remove what up left in a cluster", Args: cobra.NoArgs,
+			RunE: func(command *cobra.Command, _ []string) error { return m.down(command.Context()) },
 		},
 	)
 	return root
@@ -86,64 +92,69 @@ func from(variable, otherwise string) string {
 
 func (o *options) check() error {
 	switch {
-	case o.cluster != own && o.cluster != existing:
-		return fmt.Errorf("--cluster is %q: want %s or %s", o.cluster, own, existing)
+	case o.cluster != none && o.cluster != own && o.cluster != existing:
+		return fmt.Errorf("CLUSTER or --cluster is %q: want %s, %s or %s", o.cluster, none, own, existing)
+	case o.cluster == own && !canHostCluster():
+		return errors.New("CLUSTER=own needs root on Linux: run it there, or leave CLUSTER out for a demo without Kubernetes")
 	case o.nodes < 1:
 		return fmt.Errorf("--nodes is %d: want at least 1", o.nodes)
-	case o.jobs < 20:
-		return fmt.Errorf("--jobs is %d: want at least 20, so that the pool needs several workers", o.jobs)
+	case o.jobs < minJobs || o.jobs > maxJobs:
+		return fmt.Errorf("--jobs is %d: want %d to %d", o.jobs, minJobs, maxJobs)
 	case o.timeout <= 0:
 		return fmt.Errorf("--timeout is %s: want more than 0", o.timeout)
-	}
-	if _, err := exec.LookPath(o.helm); err != nil {
-		return fmt.Errorf("--helm is %q: want the helm binary (make helm builds it): %w", o.helm, err)
 	}
 	return nil
 }
 
-// up is the whole demonstration.
-func up(ctx context.Context, o *options) (err error) {
+func canHostCluster() bool { return runtime.GOOS == "linux" && os.Geteuid() == 0 }
+
+// up is the whole demo.
+func (m *machine) up(ctx context.Context) error {
 	pictures, err := findPictures(ctx)
 	if err != nil {
 		return err
 	}
-	m := &machine{options: o, out: newReport(os.Stdout)}
-	if o.cluster == own {
-		if err := m.prepare(ctx); err != nil {
+	switch m.cluster {
+	case none:
+		err = m.buildPrograms(ctx)
+	case own:
+		err = m.startCluster(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	start := m.deploy
+	if m.cluster == none {
+		start = m.startProcesses
+	}
+	return m.inTime(ctx, func(ctx context.Context) error {
+		d, err := start(ctx)
+		if err != nil {
 			return err
 		}
-	}
-	ctx, cancel := context.WithTimeoutCause(ctx, o.timeout, fmt.Errorf("the time of %s is over", o.timeout))
-	defer cancel()
-	defer func() {
-		if err != nil && ctx.Err() != nil {
-			err = errors.Join(context.Cause(ctx), err)
-		}
-	}()
-	w, err := m.connect(ctx)
-	if err != nil {
-		return err
-	}
-	if err := w.install(ctx); err != nil {
-		return err
-	}
-	if err := w.deploy(ctx); err != nil {
-		return err
-	}
-	return w.show(ctx, pictures)
+		return errors.Join(d.show(ctx, pictures), d.platform.close())
+	})
 }
 
-// down removes what up made.
-func down(ctx context.Context, o *options) error {
-	m := &machine{options: o, out: newReport(os.Stdout)}
-	if o.cluster == own {
-		return m.remove(ctx)
+// down removes what up left. A demo without a cluster leaves nothing, so down then looks for an own cluster.
+func (m *machine) down(ctx context.Context) error {
+	switch {
+	case m.cluster == existing:
+		return m.inTime(ctx, m.uninstall)
+	case canHostCluster():
+		return m.stopCluster(ctx)
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, o.timeout, fmt.Errorf("the time of %s is over", o.timeout))
+	m.out.say("there is nothing to remove")
+	return nil
+}
+
+// inTime calls do with the time limit of --timeout.
+func (m *machine) inTime(ctx context.Context, do func(context.Context) error) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, m.timeout, fmt.Errorf("the demo did not end within --timeout (%s)", m.timeout))
 	defer cancel()
-	w, err := m.connect(ctx)
-	if err != nil {
-		return err
+	err := do(ctx)
+	if cause := context.Cause(ctx); err != nil && !errors.Is(err, cause) {
+		return errors.Join(cause, err)
 	}
-	return w.uninstall(ctx)
+	return err
 }

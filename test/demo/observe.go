@@ -7,51 +7,53 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/runtime/producer"
 	"github.com/workpull/operator/test/demo/timeline"
 )
 
-// observation is the state of the example in the cluster.
-type observation struct {
-	producer producer.Status
-	pool     v1alpha1.WorkerPoolStatus
-	pods     []corev1.Pod
+// pool is the example's WorkerPool as its platform reports it.
+type pool struct {
+	desired             int
+	limitedBy, decision string
+	workers             []worker // also starting and terminating ones
 }
 
-func (w *world) observe(ctx context.Context) (observation, error) {
+// worker is a pod or a process.
+type worker struct {
+	name, uid, state string
+	place            string // its node, or its process ID
+	// started reports whether it can be killed. A new worker takes jobs before its platform reports its process.
+	started   bool
+	container string // only in a cluster
+	pid       int    // only without a cluster
+}
+
+// observation is the state of the example at one moment.
+type observation struct {
+	producer producer.Status
+	pool     pool
+}
+
+func (d *demo) observe(ctx context.Context) (o observation, err error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	var pool v1alpha1.WorkerPool
-	if err := w.objects.Get(ctx, client.ObjectKey{Namespace: demoNamespace, Name: poolName}, &pool); err != nil {
-		return observation{}, fmt.Errorf("read the pool: %w", err)
+	if o.pool, err = d.platform.pool(ctx); err == nil {
+		o.producer, err = d.services.status(ctx)
 	}
-	var pods corev1.PodList
-	if err := w.objects.List(ctx, &pods, client.InNamespace(demoNamespace), client.MatchingLabels{v1alpha1.LabelPool: poolName}); err != nil {
-		return observation{}, fmt.Errorf("list the worker pods: %w", err)
-	}
-	status, err := w.status(ctx)
-	return observation{producer: status, pool: pool.Status, pods: pods.Items}, err
+	return o, err
 }
 
 // sample counts busy and idle workers at the producer, because the counts in
-// the pool's status lag by seconds and would hide a kill.
+// a WorkerPool's status lag by seconds and would hide a kill.
 func (o *observation) sample() timeline.Sample {
 	p := &o.producer
 	s := timeline.Sample{
 		Waiting: p.Waiting + p.Delayed + p.InFlight - p.Running, Running: p.Running, Confirmed: int(p.Confirmed),
-		Desired: int(o.pool.DesiredReplicas), Existing: len(o.pods),
-	}
-	if d := o.pool.LastDecision; d != nil {
-		s.LimitedBy, s.Decision = d.LimitedBy, d.Message
+		Desired: o.pool.desired, Existing: len(o.pool.workers), LimitedBy: o.pool.limitedBy, Decision: o.pool.decision,
 	}
 	jobsByPod := map[string]int{}
-	for _, worker := range p.Workers {
-		jobsByPod[cmp.Or(worker.Pod, processOf(worker.Identity))] += worker.InFlight
+	for _, endpoint := range p.Workers {
+		jobsByPod[cmp.Or(endpoint.Pod, processOf(endpoint.Identity))] += endpoint.InFlight
 	}
 	for _, jobs := range jobsByPod {
 		if jobs > 0 {
@@ -63,30 +65,37 @@ func (o *observation) sample() timeline.Sample {
 	return s
 }
 
-// podRows returns a line for each pod, with its running jobs.
-func (o *observation) podRows() []string {
-	running := map[string][]string{}
-	for _, worker := range o.producer.Workers {
-		if worker.Running != "" {
-			running[worker.Pod] = append(running[worker.Pod], fmt.Sprintf("%s (attempt %d)", worker.Running, worker.Attempt))
-		}
-	}
+// workerRows returns a line for each worker, with its running jobs.
+func (o *observation) workerRows() []string {
 	var rows []string
-	for i := range o.pods {
-		pod := &o.pods[i]
-		doing := cmp.Or(strings.Join(running[pod.Name], ", "), "-")
-		rows = append(rows, fmt.Sprintf("%-16s %-12s %-8s %s", pod.Name, condition(pod), pod.Spec.NodeName, doing))
+	for _, w := range o.pool.workers {
+		var running []string
+		for _, endpoint := range o.producer.Workers {
+			if endpoint.Running != "" && w.has(endpoint) {
+				running = append(running, fmt.Sprintf("%s (attempt %d)", endpoint.Running, endpoint.Attempt))
+			}
+		}
+		rows = append(rows, fmt.Sprintf("%-14s %-11s %-11s %s", w.name, w.state, w.place, cmp.Or(strings.Join(running, ", "), "-")))
 	}
 	slices.Sort(rows)
 	return rows
 }
 
-func condition(pod *corev1.Pod) string {
-	if pod.DeletionTimestamp != nil {
-		return "terminating"
+// workerOf returns the started worker that runs a job, and the identity of its endpoint.
+func (o *observation) workerOf(id string) (_ worker, identity string, found bool) {
+	for _, endpoint := range o.producer.Workers {
+		for _, w := range o.pool.workers {
+			if endpoint.Running == id && w.started && w.has(endpoint) {
+				return w, endpoint.Identity, true
+			}
+		}
 	}
-	if podstate.Ready(pod) {
-		return "ready"
-	}
-	return strings.ToLower(string(pod.Status.Phase))
+	return worker{}, "", false
 }
+
+func (w *worker) has(endpoint producer.WorkerStatus) bool {
+	return strings.HasPrefix(endpoint.Identity, w.uid+"/")
+}
+
+// processOf returns an endpoint's identity without its own number.
+func processOf(identity string) string { return identity[:strings.LastIndexByte(identity, '/')+1] }

@@ -48,6 +48,18 @@ func (r *report) say(format string, arguments ...any) {
 	fmt.Fprintf(r.to, "%6.1fs  %s\n", time.Since(r.begun).Seconds(), fmt.Sprintf(format, arguments...))
 }
 
+// lines returns a writer whose lines are said. Each write must have whole lines.
+func (r *report) lines() io.Writer { return lineWriter{r} }
+
+type lineWriter struct{ *report }
+
+func (w lineWriter) Write(text []byte) (int, error) {
+	for line := range strings.Lines(string(text)) {
+		w.say("  %s", strings.TrimSpace(line))
+	}
+	return len(text), nil
+}
+
 // step says what begins; the function that it returns says how long it took.
 func (r *report) step(what string) (done func()) {
 	begun := time.Now()

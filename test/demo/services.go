@@ -1,29 +1,32 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
+	"maps"
 	"net/http"
 	"strconv"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/client-go/rest"
-
 	"github.com/workpull/operator/runtime/producer"
 )
 
-// Jobs, questions and results go through the API server's proxy of the two
-// Services: it needs no port of this machine and survives a pod's end.
-
 const (
 	callTimeout = 15 * time.Second
-	postRetries = 30
-	readRetries = 5
-	postPause   = time.Second
+	postTries   = 30
+	readTries   = 5
+	retryPause  = time.Second
 )
+
+// services calls the producer and the sink.
+type services struct {
+	client         *http.Client
+	producer, sink string // URLs
+}
 
 // result is an entry of the sink's list.
 type result struct {
@@ -31,87 +34,93 @@ type result struct {
 	Count int    `json:"count"`
 }
 
-func (w *world) call(verb, service string, path ...string) *rest.Request {
-	return w.core.CoreV1().RESTClient().Verb(verb).
-		Namespace(demoNamespace).Resource("services").Name("http:" + service + ":80").
-		SubResource(append([]string{"proxy"}, path...)...).
-		Timeout(callTimeout)
-}
+// errRefused marks an answer that a repeated request would get too.
+var errRefused = errors.New("refused")
 
-// post sends a job. It sends it again when the answer is missing: with its id
-// it runs once.
-func (w *world) post(ctx context.Context, j *job) error {
-	var err error
-	for range postRetries {
-		var code int
-		answer := w.call(http.MethodPost, producerName, "v1", "jobs").
-			SetHeader(producer.IDHeader, j.id).
-			SetHeader(producer.FieldPrefix+"Width", strconv.Itoa(j.width)).
-			SetHeader(producer.FieldPrefix+"Min-Duration", j.minDuration.String()).
-			SetHeader("Content-Type", "image/"+j.of.format).
-			Body(j.of.file).Do(ctx).StatusCode(&code)
-		if err = answer.Error(); err == nil && (code == http.StatusAccepted || code == http.StatusOK) {
-			return nil
-		}
-		if code == http.StatusBadRequest || code == http.StatusRequestEntityTooLarge {
-			break
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("send job %s: %w", j.id, errors.Join(context.Cause(ctx), err))
-		case <-time.After(postPause):
-		}
+// post submits a job. A repeated request is harmless, because it has the job's ID.
+func (s services) post(ctx context.Context, j *job) error {
+	header := http.Header{}
+	header.Set(producer.IDHeader, j.id)
+	header.Set(producer.FieldPrefix+"Width", strconv.Itoa(j.width))
+	header.Set(producer.FieldPrefix+"Min-Duration", j.minDuration.String())
+	header.Set("Content-Type", "image/"+j.of.format)
+	err := retry(ctx, postTries, func() error {
+		_, err := s.call(ctx, http.MethodPost, s.producer+"/v1/jobs", header, j.of.file)
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("submit job %s: %w", j.id, err)
 	}
-	return fmt.Errorf("send job %s: %w", j.id, err)
+	return nil
 }
 
-// again repeats a question that may have failed on its way through the API
-// server's proxy.
-func again(ctx context.Context, ask func() error) error {
+// retry repeats a request that may have failed on its way through the API server's proxy.
+func retry(ctx context.Context, tries int, request func() error) error {
 	for try := 1; ; try++ {
-		err := ask()
-		if err == nil || try == readRetries {
+		err := request()
+		if err == nil || try == tries || errors.Is(err, errRefused) {
 			return err
 		}
 		select {
 		case <-ctx.Done():
 			return errors.Join(context.Cause(ctx), err)
-		case <-time.After(postPause):
+		case <-time.After(retryPause):
 		}
 	}
 }
 
-func (w *world) status(ctx context.Context) (status producer.Status, err error) {
-	err = w.read(ctx, &status, producerName, "v1", "status")
+func (s services) status(ctx context.Context) (status producer.Status, err error) {
+	err = s.read(ctx, s.producer+"/v1/status", &status)
 	return status, err
 }
 
-// state asks for one job.
-func (w *world) state(ctx context.Context, id string) (status producer.JobStatus, err error) {
-	err = w.read(ctx, &status, producerName, "v1", "jobs", id)
+func (s services) state(ctx context.Context, id string) (status producer.JobStatus, err error) {
+	err = s.read(ctx, s.producer+"/v1/jobs/"+id, &status)
 	return status, err
 }
 
-func (w *world) results(ctx context.Context) (results []result, err error) {
-	err = w.read(ctx, &results, sinkName, "results")
+func (s services) results(ctx context.Context) (results []result, err error) {
+	err = s.read(ctx, s.sink+"/results", &results)
 	return results, err
 }
 
-func (w *world) result(ctx context.Context, id string) ([]byte, error) {
-	body, err := w.call(http.MethodGet, sinkName, "results", id).Do(ctx).Raw()
-	if apierrors.IsNotFound(err) {
-		return nil, fmt.Errorf("result %s is not in the sink", id)
-	}
-	return body, err
+func (s services) result(ctx context.Context, id string) ([]byte, error) {
+	return s.call(ctx, http.MethodGet, s.sink+"/results/"+id, nil, nil)
 }
 
-func (w *world) read(ctx context.Context, into any, service string, path ...string) error {
-	body, err := w.call(http.MethodGet, service, path...).Do(ctx).Raw()
+func (s services) read(ctx context.Context, url string, into any) error {
+	body, err := s.call(ctx, http.MethodGet, url, nil, nil)
 	if err != nil {
-		return fmt.Errorf("ask %s: %w", service, err)
+		return err
 	}
 	if err := json.Unmarshal(body, into); err != nil {
-		return fmt.Errorf("read the answer of %s: %w", service, err)
+		return fmt.Errorf("read the answer of %s: %w", url, err)
 	}
 	return nil
+}
+
+// call returns the body of a successful answer.
+func (s services) call(ctx context.Context, method, url string, header http.Header, body []byte) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(request.Header, header)
+	response, err := s.client.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	answer, err := io.ReadAll(response.Body)
+	switch code := response.StatusCode; {
+	case err != nil:
+		return nil, fmt.Errorf("read the answer of %s: %w", url, err)
+	case code/100 == 2:
+		return answer, nil
+	case code == http.StatusBadRequest, code == http.StatusRequestEntityTooLarge:
+		return nil, fmt.Errorf("%s %s: %w: %s", method, url, errRefused, bytes.TrimSpace(answer))
+	}
+	return nil, fmt.Errorf("%s %s: %s: %s", method, url, response.Status, bytes.TrimSpace(answer))
 }

@@ -27,54 +27,72 @@ const (
 	plotFile = "build/demo.svg"
 )
 
+// Bounds of --jobs. With fewer, the pool would not need several workers. More would not fit the example's maxPending.
+const minJobs, maxJobs = 20, 10_000
+
+// platform runs the example: as processes of this machine, or on a cluster.
+type platform interface {
+	pool(context.Context) (pool, error)
+	// attacks returns the ways in which the demo ends two busy workers.
+	attacks() [2]attack
+	close() error
+}
+
+// demo is the running example.
+type demo struct {
+	*machine
+	platform platform
+	services services
+}
+
 // show takes the pool from zero through the jobs and back to zero, checks the
 // results, and plots the run. A failed run is plotted too.
-func (w *world) show(ctx context.Context, pictures []picture) (err error) {
+func (d *demo) show(ctx context.Context, pictures []picture) (err error) {
 	// An interrupted run may have left jobs and workers. They stay out of the plot.
-	leftovers := &watcher{observe: w.observe, out: w.out}
+	leftovers := &watcher{observe: d.observe, out: d.out}
 	if err := leftovers.until(ctx, "the pool to be at zero", timeline.Sample.AtZero); err != nil {
 		return err
 	}
-	watch := &watcher{observe: w.observe, out: w.out}
-	defer func() { err = errors.Join(err, w.plot(&watch.timeline)) }()
+	watch := &watcher{observe: d.observe, out: d.out}
+	defer func() { err = errors.Join(err, d.plot(&watch.timeline)) }()
 	if err := watch.holdZero(ctx, zeroHold); err != nil {
 		return err
 	}
-	w.out.say("the pool is at zero: no worker is desired or registered, and it has no pod")
+	d.out.say("the pool is at zero: it has no worker and wants none")
 
-	jobs := makeJobs(pictures, w.jobs)
-	w.out.say("send %d jobs made from %d pictures of Go's test data", len(jobs), len(pictures))
+	jobs := makeJobs(pictures, d.jobs)
+	d.out.say("submit %d jobs made from %d pictures of Go's test data", len(jobs), len(pictures))
 	begun := time.Now()
-	faults, err := w.work(ctx, jobs, watch)
+	faults, err := d.work(ctx, jobs, watch)
 	if err != nil {
 		return err
 	}
 	took := time.Since(begun)
 
-	done := w.out.step("wait for the pool to return to zero")
+	done := d.out.step("wait for the pool to return to zero")
 	if err := watch.until(ctx, "the pool to return to zero", timeline.Sample.AtZero); err != nil {
 		return err
 	}
-	w.out.keep()
+	d.out.keep()
 	done()
-	if err := errors.Join(w.judge(ctx, jobs, faults, took, watch.before.Requeued), watch.timeline.Check(minPeak)); err != nil {
+	if err := errors.Join(d.judge(ctx, jobs, faults, took, watch.before.Requeued), watch.timeline.Check(minPeak)); err != nil {
 		return err
 	}
-	w.out.say("  the pool rose from 0 to %d workers and returned to 0", watch.timeline.Rise())
+	d.out.say("  the pool rose from 0 to %d workers and returned to 0", watch.timeline.Rise())
 	return nil
 }
 
 // work sends the jobs and kills two workers. It returns when every job is
 // confirmed.
-func (w *world) work(ctx context.Context, jobs []job, watch *watcher) ([]*fault, error) {
-	faults := w.planFaults(jobs)
+func (d *demo) work(ctx context.Context, jobs []job, watch *watcher) ([]*fault, error) {
+	faults := d.planFaults(jobs)
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return w.send(ctx, jobs) })
+	group.Go(func() error { return d.send(ctx, jobs) })
 	group.Go(func() error {
 		return watch.until(ctx, "all jobs to be confirmed", func(s timeline.Sample) bool { return s.Confirmed >= len(jobs) })
 	})
 	for _, f := range faults {
-		group.Go(func() error { return w.inject(ctx, f) })
+		group.Go(func() error { return d.inject(ctx, f) })
 	}
 	err := group.Wait()
 	for _, f := range faults {
@@ -85,16 +103,16 @@ func (w *world) work(ctx context.Context, jobs []job, watch *watcher) ([]*fault,
 	return faults, err
 }
 
-func (w *world) send(ctx context.Context, jobs []job) error {
+func (d *demo) send(ctx context.Context, jobs []job) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(senders)
 	for i := range jobs {
-		group.Go(func() error { return w.post(ctx, &jobs[i]) })
+		group.Go(func() error { return d.services.post(ctx, &jobs[i]) })
 	}
 	if err := group.Wait(); err != nil {
 		return err
 	}
-	w.out.say("all %d jobs are accepted", len(jobs))
+	d.out.say("all %d jobs are accepted", len(jobs))
 	return nil
 }
 
@@ -106,7 +124,7 @@ func (m *machine) plot(t *timeline.Timeline) error {
 	}
 	m.out.keep()
 	m.out.say("unfinished jobs and ready workers\n\n%s", t.Text())
-	path := filepath.Join(m.root, plotFile)
+	path := m.path(plotFile)
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return fmt.Errorf("write the plot: %w", err)
 	}
@@ -118,14 +136,14 @@ func (m *machine) plot(t *timeline.Timeline) error {
 }
 
 // judge checks every job and every result, and sums up.
-func (w *world) judge(ctx context.Context, jobs []job, faults []*fault, took time.Duration, requeuedBefore uint64) error {
-	done := w.out.step(fmt.Sprintf("check %d jobs and results", len(jobs)))
+func (d *demo) judge(ctx context.Context, jobs []job, faults []*fault, took time.Duration, requeuedBefore uint64) error {
+	done := d.out.step(fmt.Sprintf("check %d jobs and results", len(jobs)))
 	wrong := make([]error, len(jobs))
 	group, checking := errgroup.WithContext(ctx)
 	group.SetLimit(readers)
 	for i := range jobs {
 		group.Go(func() error {
-			wrong[i] = again(checking, func() error { return w.verify(checking, &jobs[i]) })
+			wrong[i] = retry(checking, readTries, func() error { return d.verify(checking, &jobs[i]) })
 			return checking.Err()
 		})
 	}
@@ -135,9 +153,9 @@ func (w *world) judge(ctx context.Context, jobs []job, faults []*fault, took tim
 	done()
 	var status producer.Status
 	twice := 0
-	err := again(ctx, func() (err error) {
-		if status, err = w.status(ctx); err == nil {
-			twice, err = w.countTwice(ctx, jobs)
+	err := retry(ctx, readTries, func() (err error) {
+		if status, err = d.services.status(ctx); err == nil {
+			twice, err = d.countTwice(ctx, jobs)
 		}
 		return err
 	})
@@ -148,15 +166,15 @@ func (w *world) judge(ctx context.Context, jobs []job, faults []*fault, took tim
 	for _, err := range wrong {
 		if err != nil {
 			bad++
-			w.out.say("WRONG: %v", err)
+			d.out.say("WRONG: %v", err)
 		}
 	}
-	w.out.say("summary")
-	w.out.say("  %d jobs in %.1f s, %.0f a second; %d are confirmed with the right result, %d are not", len(jobs), took.Seconds(), float64(len(jobs))/took.Seconds(), len(jobs)-bad, bad)
+	d.out.say("summary")
+	d.out.say("  %d jobs in %.1f s, %.0f a second; %d are confirmed with the right result, %d are not", len(jobs), took.Seconds(), float64(len(jobs))/took.Seconds(), len(jobs)-bad, bad)
 	for _, f := range faults {
-		w.out.say("  after %s %s its job %s %.2f s later", f.what, f.pod, f.how, f.resumed.Seconds())
+		d.out.say("  after %s %s its job %s %.2f s later", f.what, f.worker, f.how, f.resumed.Seconds())
 	}
-	w.out.say("  %d jobs came back from workers that ended; %d results came twice, from jobs that had run before their worker died", status.Requeued-requeuedBefore, twice)
+	d.out.say("  %d jobs were requeued from workers that ended; %d results arrived twice", status.Requeued-requeuedBefore, twice)
 	if bad > 0 {
 		return fmt.Errorf("%d of %d jobs are not confirmed, or their results are wrong", bad, len(jobs))
 	}
@@ -164,15 +182,15 @@ func (w *world) judge(ctx context.Context, jobs []job, faults []*fault, took tim
 }
 
 // verify checks one job: that it is confirmed, and that its result is right.
-func (w *world) verify(ctx context.Context, j *job) error {
-	state, err := w.state(ctx, j.id)
+func (d *demo) verify(ctx context.Context, j *job) error {
+	state, err := d.services.state(ctx, j.id)
 	if err != nil {
 		return fmt.Errorf("job %s: %w", j.id, err)
 	}
 	if state.State != producer.Done {
 		return fmt.Errorf("job %s is %s, wanted %s", j.id, state.State, producer.Done)
 	}
-	body, err := w.result(ctx, j.id)
+	body, err := d.services.result(ctx, j.id)
 	if err != nil {
 		return err
 	}
@@ -180,8 +198,8 @@ func (w *world) verify(ctx context.Context, j *job) error {
 }
 
 // countTwice counts results of these jobs that came more than once.
-func (w *world) countTwice(ctx context.Context, jobs []job) (int, error) {
-	results, err := w.results(ctx)
+func (d *demo) countTwice(ctx context.Context, jobs []job) (int, error) {
+	results, err := d.services.results(ctx)
 	if err != nil {
 		return 0, err
 	}

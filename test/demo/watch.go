@@ -68,14 +68,14 @@ func (w *watcher) record(o *observation) (timeline.Sample, error) {
 	}
 	switch {
 	case !o.producer.Since.Equal(w.before.Since):
-		return s, errors.New("the producer restarted, and its queue in memory is lost")
+		return s, errors.New("the producer restarted, so its totals begin again")
 	case o.producer.Lost > w.before.Lost:
 		return s, fmt.Errorf("the producer lost %d jobs", o.producer.Lost-w.before.Lost)
 	}
 	s.At = now.Sub(w.begun)
 	s.Confirmed -= int(w.before.Confirmed)
 	w.timeline.Samples = append(w.timeline.Samples, s)
-	w.out.table(append(s.Table(), o.podRows()...))
+	w.out.table(append(s.Table(), o.workerRows()...))
 	return s, nil
 }
 

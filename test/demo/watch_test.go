@@ -9,9 +9,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	corev1 "k8s.io/api/core/v1"
 
-	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/runtime/producer"
 	"github.com/workpull/operator/test/demo/timeline"
 )
@@ -30,8 +28,7 @@ func TestSampleCountsEachPodOnce(t *testing.T) {
 		producer: producer.Status{Waiting: 10, Delayed: 1, InFlight: 2, Running: 1, Workers: []producer.WorkerStatus{
 			{Pod: "a", InFlight: 2}, {Pod: "a"}, {Pod: "b"},
 		}},
-		pool: v1alpha1.WorkerPoolStatus{DesiredReplicas: 4, LastDecision: &v1alpha1.ScalingDecision{LimitedBy: "Jobs", Message: "Why."}},
-		pods: make([]corev1.Pod, 3),
+		pool: pool{desired: 4, limitedBy: "Jobs", decision: "Why.", workers: make([]worker, 3)},
 	}
 	require.Equal(t, timeline.Sample{Waiting: 12, Running: 1, Desired: 4, Existing: 3, Busy: 1, Idle: 1, LimitedBy: "Jobs", Decision: "Why."}, o.sample())
 }
@@ -39,7 +36,7 @@ func TestSampleCountsEachPodOnce(t *testing.T) {
 func TestAWorkerBeforeTheFirstJobFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		require.NoError(t, replay(observation{}).holdZero(t.Context(), time.Second))
-		w := replay(observation{}, observation{pods: make([]corev1.Pod, 1)}, observation{})
+		w := replay(observation{}, observation{pool: pool{workers: make([]worker, 1)}}, observation{})
 		require.ErrorContains(t, w.holdZero(t.Context(), time.Second), "not at zero before the first job")
 	})
 }
@@ -58,7 +55,7 @@ func TestALongSecondRunCountsOnlyItsOwnJobs(t *testing.T) {
 }
 
 func TestAWatchFailsInsteadOfHanging(t *testing.T) {
-	onePod := observation{pods: make([]corev1.Pod, 1)}
+	onePod := observation{pool: pool{workers: make([]worker, 1)}}
 	for want, w := range map[string]*watcher{
 		"no progress for 2m0s":     replay(onePod),
 		"the producer restarted":   replay(onePod, observation{producer: producer.Status{Since: time.Now()}}),

@@ -13,8 +13,10 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"os"
 	"os/signal"
@@ -31,13 +33,18 @@ const (
 	maxBytes   = 1 << 30
 )
 
-const address = ":8080"
-
 func main() {
+	address := flag.String("listen", ":8080", "address to listen on; port 0 picks a free one")
+	flag.Parse()
+	listener, err := net.Listen("tcp", *address)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "sink:", err)
+		os.Exit(1)
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	server := &http.Server{
-		Addr: address, Handler: newSink().handler(),
+		Handler:           newSink().handler(),
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: time.Minute,
 	}
 	context.AfterFunc(ctx, func() {
@@ -45,8 +52,8 @@ func main() {
 		defer cancel()
 		_ = server.Shutdown(ending)
 	})
-	fmt.Fprintln(os.Stderr, "sink: results are kept in memory; listening on", address)
-	if err := server.ListenAndServe(); !errors.Is(err, http.ErrServerClosed) {
+	fmt.Fprintln(os.Stderr, "sink: results are kept in memory; listening on", listener.Addr())
+	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		fmt.Fprintln(os.Stderr, "sink:", err)
 		os.Exit(1)
 	}

@@ -1,0 +1,137 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+	"sync/atomic"
+	"syscall"
+
+	"github.com/workpull/operator/internal/dev"
+	"github.com/workpull/operator/internal/dev/process"
+)
+
+const (
+	// programs and logFile are relative to the root of the repository.
+	programs = "build/demo/"
+	logFile  = "build/demo.log"
+	// localJobDuration is shorter than the manifest's, because processes start faster than pods.
+	localJobDuration = "100ms"
+)
+
+// processes runs the example with `kubectl workpull dev`.
+type processes struct {
+	*machine
+	dataDir string
+	groups  []*process.Group // in the order of their start
+	status  atomic.Pointer[dev.Status]
+}
+
+func (m *machine) buildPrograms(ctx context.Context) error {
+	return m.step(ctx, "build the plug-in and the example", m.command(ctx, ".", "go", "build", "-tags=pebblegozstd", "-ldflags=-s -w", "-o", programs,
+		"./cmd/kubectl-workpull", "./examples/thumbnailer", "./examples/thumbnailer/sink"))
+}
+
+// startProcesses starts the sink and the plug-in, and waits for the producer.
+func (m *machine) startProcesses(ctx context.Context) (_ *demo, err error) {
+	p := &processes{machine: m}
+	if p.dataDir, err = os.MkdirTemp("", "workpull-demo-"); err != nil {
+		return nil, err
+	}
+	d := &demo{machine: m, platform: p}
+	d.services.client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: senders}}
+	if d.services.sink, err = p.startSink(ctx); err == nil {
+		d.services.producer, err = p.startPlugin(ctx, d.services.sink)
+	}
+	if err != nil {
+		return nil, errors.Join(err, p.close())
+	}
+	return d, nil
+}
+
+func (p *processes) startSink(ctx context.Context) (url string, err error) {
+	var line atomic.Pointer[string]
+	err = p.start(ctx, "the sink", []string{p.path(programs + "sink"), "-listen", "127.0.0.1:0"},
+		func(text string) { line.Store(&text) },
+		func() (ready bool) {
+			if text := line.Load(); text != nil {
+				_, url, ready = strings.Cut(*text, "listening on ")
+			}
+			return ready
+		})
+	return "http://" + url, err
+}
+
+func (p *processes) startPlugin(ctx context.Context, sink string) (url string, err error) {
+	p.out.say("start kubectl workpull dev -f %s; its log is in %s", exampleManifests, logFile)
+	// The shell keeps the log apart from the status lines.
+	err = p.start(ctx, "kubectl workpull dev", []string{
+		"/bin/sh", "-c", `exec "$@" 2>"$0"`, p.path(logFile),
+		p.path(programs + "kubectl-workpull"), "dev", "-f", p.path(exampleManifests), "--port=0", "--output=json", "--data-dir=" + p.dataDir,
+		"--run=" + poolName + `="$THUMBNAILER"`, "--env=THUMBNAILER=" + p.path(programs+"thumbnailer"),
+		"--env=SINK_URL=" + sink, "--env=MIN_JOB_DURATION=" + localJobDuration,
+	}, func(line string) {
+		if status := new(dev.Status); json.Unmarshal([]byte(line), status) == nil {
+			p.status.Store(status)
+		}
+	}, func() bool {
+		status := p.status.Load()
+		return status != nil && status.Producers[0].State == dev.Ready
+	})
+	if err != nil {
+		return "", fmt.Errorf("%w: see %s", err, logFile)
+	}
+	return p.status.Load().Producers[0].URL, nil
+}
+
+// start starts a program that ends with the demo, and waits until it is ready.
+func (p *processes) start(ctx context.Context, name string, arguments []string, output func(line string), ready func() bool) error {
+	group, err := process.Start(process.Command{Args: arguments}, output)
+	if err != nil {
+		return fmt.Errorf("start %s: %w", name, err)
+	}
+	p.groups = append(p.groups, group)
+	err = poll(ctx, name, func(context.Context) (string, error) {
+		if _, ended := group.Ended(); ended || ready() {
+			return "", nil
+		}
+		return "it is not ready", nil
+	})
+	if exit, ended := group.Ended(); ended {
+		return fmt.Errorf("%s ended at its start (%s)", name, exit)
+	}
+	return err
+}
+
+func (p *processes) pool(context.Context) (pool, error) {
+	status := p.status.Load().Pools[0]
+	found := pool{desired: status.Desired, limitedBy: status.LimitedBy, decision: status.Message}
+	for _, w := range status.Workers {
+		seen := worker{name: w.Name, uid: w.UID, state: w.State, pid: w.PID, started: w.PID != 0}
+		if seen.started {
+			seen.place = fmt.Sprint("pid ", w.PID)
+		}
+		found.workers = append(found.workers, seen)
+	}
+	return found, nil
+}
+
+func (p *processes) attacks() [2]attack {
+	kill := attack{what: "SIGKILL to", label: "worker killed", do: func(_ context.Context, w worker) error {
+		return syscall.Kill(w.pid, syscall.SIGKILL)
+	}}
+	return [2]attack{kill, kill}
+}
+
+// close stops the plug-in before the sink, because draining workers still send their results.
+func (p *processes) close() error {
+	for i := len(p.groups) - 1; i >= 0; i-- {
+		p.groups[i].Terminate(0)
+		<-p.groups[i].Done()
+	}
+	return os.RemoveAll(p.dataDir)
+}
