@@ -25,6 +25,7 @@ type Component struct {
 	Module   string            // whose version in that folder's go.mod is the component's
 	Packages map[string]string // binary → package
 	Stamp    []string          // string variables that are set to the version
+	Flags    []string          // of go build
 }
 
 // Components are all that a cluster runs from our own builds.
@@ -49,6 +50,15 @@ func Components() []Component {
 				"kubectl":                 "k8s.io/kubernetes/cmd/kubectl",
 			},
 			Stamp: []string{"k8s.io/component-base/version.gitVersion", "k8s.io/client-go/pkg/version.gitVersion"},
+			// Without inlining, a package compiles in two thirds of the time. The packages on the path of an API request keep
+			// it, because benchmarks depend on their speed. Libraries keep the default flags, to share Go's cache with the
+			// product. The last matching pattern counts.
+			Flags: []string{
+				"-gcflags=k8s.io/kubernetes/...=-dwarf=false -l",
+				"-gcflags=k8s.io/kubernetes/pkg/apis/...=-dwarf=false",
+				"-gcflags=k8s.io/kubernetes/pkg/registry/core/...=-dwarf=false",
+				"-gcflags=k8s.io/kubernetes/plugin/...=-dwarf=false",
+			},
 		},
 	}
 }
@@ -127,7 +137,7 @@ func (b Builder) one(ctx context.Context, t target) error {
 	for _, v := range t.component.Stamp {
 		ldflags += " -X " + v + "=" + t.version
 	}
-	return goBuild(ctx, filepath.Join(b.Source, "modules", t.component.Name), t.pkg, t.path, ldflags)
+	return goBuild(ctx, filepath.Join(b.Source, "modules", t.component.Name), t.pkg, t.path, ldflags, t.component.Flags...)
 }
 
 // Own builds a package of this module itself (an image's program) to out, every time: the Go build cache makes that
@@ -137,7 +147,7 @@ func (b Builder) Own(ctx context.Context, pkg, out string) error {
 }
 
 // goBuild builds beside the goal and renames, so that an interrupted build is never taken for a whole one.
-func goBuild(ctx context.Context, dir, pkg, out, ldflags string) error {
+func goBuild(ctx context.Context, dir, pkg, out, ldflags string, flags ...string) error {
 	if err := os.MkdirAll(filepath.Dir(out), 0o755); err != nil {
 		return fmt.Errorf("make the folder of %s: %w", out, err)
 	}
@@ -151,7 +161,8 @@ func goBuild(ctx context.Context, dir, pkg, out, ldflags string) error {
 	}
 	part := fmt.Sprintf("%s.part-%d", out, os.Getpid())
 	defer os.Remove(part)
-	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-trimpath", "-ldflags", ldflags, "-o", part, pkg)
+	arguments := slices.Concat([]string{"build", "-buildvcs=false", "-trimpath", "-ldflags", ldflags}, flags, []string{"-o", part, pkg})
+	cmd := exec.CommandContext(ctx, "go", arguments...)
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off")
 	if output, err := cmd.CombinedOutput(); err != nil {
