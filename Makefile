@@ -1,8 +1,8 @@
 # Workpull. `make` lists the targets. Everything that is built or downloaded
 # goes to the cache folder and build/.
 
-SHELL := /bin/bash
-.SHELLFLAGS := -euo pipefail -c
+# macOS has make 3.81, which ignores .SHELLFLAGS.
+SHELL := /bin/bash -euo pipefail
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
 MAKEFLAGS += --no-print-directory
@@ -378,7 +378,7 @@ images: ## Build the images as archives into build/images (no daemon needed)
 	@mkdir -p build/images/bin
 	for image in $(IMAGES); do \
 	  name="$${image%%:*}"; \
-	  $(GO_BUILD) -o "build/images/bin/$$name" "$${image#*:}"; \
+	  GOOS=linux $(GO_BUILD) -o "build/images/bin/$$name" "$${image#*:}"; \
 	  (cd test/cluster && go run ./cmd/mkimage --ref "$(IMAGE_PREFIX)/$$name:$(IMAGE_TAG)" $(if $(IMAGE_USER),--user $(IMAGE_USER)) \
 	    --out "$(CURDIR)/build/images/$$name.tar" --entrypoint "/$$name" "$(CURDIR)/build/images/bin/$$name"); \
 	done
@@ -398,7 +398,7 @@ cluster-down: ## Bring the cluster down
 ##@ Demo
 
 # The local demo is built like a user's own `go run` and `go install`, and the others like the
-# images. In both cases the later builds find their packages in Go's cache.
+# images. In both cases later builds find most of their packages in Go's cache.
 ifneq ($(filter own existing,$(CLUSTER)),)
 demo demo-down: export GOFLAGS := -buildvcs=false -trimpath -tags=grpcnotrace $(FAST)
 demo demo-down: export CGO_ENABLED := 0
@@ -413,7 +413,7 @@ demo: ## Watch a pool scale, without Kubernetes (CLUSTER=own: on a new cluster; 
 	@go run $(DEMO_TAGS) ./test/demo up
 
 .PHONY: demo-down
-demo-down: ## Remove the cluster of CLUSTER=own, or with CLUSTER=existing the demo's objects
+demo-down: ## With CLUSTER=own: remove the cluster; with CLUSTER=existing: remove the demo's objects
 	@go run $(DEMO_TAGS) ./test/demo down
 
 ##@ Tools

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -106,7 +107,15 @@ func program(pattern, scripts string) (string, error) {
 	if err != nil || len(found) == 0 {
 		return "", fmt.Errorf("no %s in %s/bin: set KUBEBUILDER_ASSETS, or run make test, which builds it", pattern, folder)
 	}
-	return endWithParent(found[len(found)-1], scripts)
+	return endWithParent(slices.MaxFunc(found, func(a, b string) int { return builtAt(a).Compare(builtAt(b)) }), scripts)
+}
+
+func builtAt(path string) time.Time {
+	info, err := os.Stat(path)
+	if err != nil {
+		return time.Time{}
+	}
+	return info.ModTime()
 }
 
 // endWithParent returns a script that runs a program so that the kernel ends it

@@ -40,6 +40,10 @@ func (m *machine) connect(ctx context.Context) (*cluster, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the kubeconfig: %w", err)
 	}
+	return m.connectTo(config)
+}
+
+func (m *machine) connectTo(config *rest.Config) (*cluster, error) {
 	config.QPS = -1 // the pool is read several times a second
 	server, _, err := rest.DefaultServerUrlFor(config)
 	if err != nil {
@@ -114,9 +118,9 @@ func containerID(pod *corev1.Pod) string {
 // attacks kills one worker and deletes the pod of another. Without access to the nodes, a deletion without a grace
 // period stands in for the kill.
 func (c *cluster) attacks() [2]attack {
-	kill := attack{what: "SIGKILL to", label: "worker killed", do: c.kill}
+	kill := attack{what: "SIGKILL to", label: "worker killed", abrupt: true, do: c.kill}
 	if c.cluster == existing {
-		kill.what, kill.do = "forced deletion of pod", c.deletion(client.GracePeriodSeconds(0))
+		kill = attack{what: "forced deletion of pod", label: "worker killed", do: c.deletion(client.GracePeriodSeconds(0))}
 	}
 	return [2]attack{kill, {what: "deletion of pod", label: "pod deleted", do: c.deletion()}}
 }
@@ -139,6 +143,6 @@ func (c *cluster) deletion(options ...client.DeleteOption) func(context.Context,
 
 // close leaves everything in place, for people to look at.
 func (c *cluster) close() error {
-	c.out.say("the example keeps running in namespace %s; `make demo-down CLUSTER=%s` removes it", demoNamespace, c.cluster)
+	c.out.say("the operator and namespace %s stay in the cluster; `make demo-down CLUSTER=%s` removes them", demoNamespace, c.cluster)
 	return nil
 }

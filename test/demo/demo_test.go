@@ -81,7 +81,7 @@ func TestDemoWithoutACluster(t *testing.T) {
 	t.Setenv("TMPDIR", temporary)
 	require.NoError(t, m.up(t.Context()), &out)
 	require.Contains(t, out.String(), "500 are confirmed with the right result, 0 are not")
-	require.Equal(t, 2, strings.Count(out.String(), "after SIGKILL to thumbnailer-"))
+	require.Equal(t, 2, strings.Count(out.String(), "its job ran in thumbnailer-"))
 	log, err := os.ReadFile(m.path(logFile))
 	require.NoError(t, err)
 	require.Contains(t, string(log), "Stopped.")

@@ -14,7 +14,9 @@ import (
 type attack struct {
 	what  string // precedes the worker's name in a sentence
 	label string // in the plots
-	do    func(context.Context, worker) error
+	// abrupt reports whether the worker ends at once, so that its job must run again.
+	abrupt bool
+	do     func(context.Context, worker) error
 }
 
 // fault is an attack on the worker of one job, and what became of the job.
@@ -68,15 +70,17 @@ func (d *demo) findWorker(ctx context.Context, id string) (w worker, identity st
 	missed := false
 	err = poll(ctx, "the worker of job "+id, func(ctx context.Context) (string, error) {
 		state, err := d.services.state(ctx, id)
-		if missed = state.State == producer.Done; missed || err != nil {
+		missed = state.State == producer.Done
+		if missed || err != nil {
 			return "", err
 		}
 		if state.Worker == "" {
 			return "no worker has the job", nil
 		}
 		o, err := d.observe(ctx)
-		found := false
-		if w, identity, found = o.workerOf(id); !found {
+		var found bool
+		w, identity, found = o.workerOf(id)
+		if !found {
 			return "no worker has started the job", err
 		}
 		return "", nil
@@ -95,6 +99,8 @@ func (d *demo) follow(ctx context.Context, f *fault) error {
 		state, err := d.services.state(ctx, f.job)
 		switch {
 		case err != nil:
+		case state.State == producer.Done && f.abrupt:
+			return fmt.Errorf("job %s was done without running again: %s %s came too late or had no effect", f.job, f.what, f.worker)
 		case state.State == producer.Done:
 			f.resumed, f.how = time.Since(f.at), "was done"
 			return nil

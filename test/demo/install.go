@@ -10,8 +10,10 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -36,10 +38,14 @@ const (
 	demoLabel = "workpull.dev/demo"
 
 	namespaceKind = "Namespace"
-	crdKind       = "CustomResourceDefinition"
 )
 
+// waitingInterval is the time between two reports of what the demo waits for.
+const waitingInterval = 20 * time.Second
+
 type object = *unstructured.Unstructured
+
+func title(o object) string { return o.GetKind() + " " + o.GetName() }
 
 // deploy installs the operator and the example, and waits until they work.
 func (m *machine) deploy(ctx context.Context) (*demo, error) {
@@ -54,20 +60,35 @@ func (m *machine) deploy(ctx context.Context) (*demo, error) {
 	if err := c.checkFree(ctx, objects); err != nil {
 		return nil, err
 	}
-	done := m.out.step("apply config/ and " + exampleManifests + ", and wait for them")
-	for _, o := range objects {
-		if err := c.apply(ctx, o); err != nil {
-			return nil, fmt.Errorf("apply %s %s: %w", o.GetKind(), o.GetName(), err)
-		}
+	if err := c.install(ctx, objects); err != nil {
+		return nil, errors.Join(err, c.close())
 	}
-	if err := poll(ctx, "the operator and the example", c.deployed); err != nil {
-		return nil, err
-	}
-	done()
 	return &demo{machine: m, platform: c, services: c.services()}, nil
 }
 
-// manifests returns the objects of the operator and the example, namespaces first.
+func (c *cluster) install(ctx context.Context, objects []object) error {
+	done := c.out.step("apply config/ and " + exampleManifests + ", and wait for them")
+	for _, o := range objects {
+		if err := c.apply(ctx, o); err != nil {
+			return fmt.Errorf("apply %s: %w", title(o), err)
+		}
+	}
+	reported := time.Now()
+	err := poll(ctx, "the operator and the example", func(ctx context.Context) (string, error) {
+		missing, err := c.deployed(ctx)
+		if missing != "" && time.Since(reported) >= waitingInterval {
+			reported = time.Now()
+			c.out.say("  %s", missing)
+		}
+		return missing, err
+	})
+	if err == nil {
+		done()
+	}
+	return err
+}
+
+// manifests returns the objects of the operator and the example, namespaces first. The very first is the example's.
 func (m *machine) manifests() ([]object, error) {
 	namespace := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": namespaceKind}}
 	namespace.SetName(demoNamespace)
@@ -146,31 +167,32 @@ func (c *cluster) checkFree(ctx context.Context, objects []object) error {
 		if exists, ours, err := c.lookUp(ctx, o); err != nil {
 			return err
 		} else if exists && !ours {
-			return fmt.Errorf("%s %s exists and is not the demo's: want a cluster without it", o.GetKind(), o.GetName())
+			return fmt.Errorf("%s exists and is not the demo's: want a cluster without it", title(o))
 		}
 	}
 	return nil
 }
 
-// lookUp reports whether the cluster has an object, and whether the demo made it.
+// lookUp reports whether the cluster has an object, and whether it is the demo's. A later `kubectl apply` makes it the
+// user's, although the label stays.
 func (c *cluster) lookUp(ctx context.Context, o object) (exists, ours bool, err error) {
 	found := new(metav1.PartialObjectMetadata)
 	found.SetGroupVersionKind(o.GroupVersionKind())
 	if err := c.objects.Get(ctx, client.ObjectKeyFromObject(o), found); apierrors.IsNotFound(err) {
 		return false, false, nil
 	} else if err != nil {
-		return false, false, fmt.Errorf("look for %s %s: %w", o.GetKind(), o.GetName(), err)
+		return false, false, fmt.Errorf("look for %s: %w", title(o), err)
 	}
-	return true, found.Labels[demoLabel] != "", nil
+	return true, found.Labels[demoLabel] != "" && found.Annotations[corev1.LastAppliedConfigAnnotation] == "", nil
 }
 
 // apply waits for the object's kind, because a new CRD is served only after a moment.
 func (c *cluster) apply(ctx context.Context, o object) error {
 	var err error
-	waited := poll(ctx, "its kind", func(ctx context.Context) (string, error) {
+	waited := poll(ctx, "the kind "+o.GetKind(), func(ctx context.Context) (string, error) {
 		err = c.objects.Apply(ctx, client.ApplyConfigurationFromUnstructured(o.DeepCopy()), client.FieldOwner("workpull-demo"), client.ForceOwnership)
 		if unknownKind(err) {
-			return "it is not served", err
+			return "the API server does not serve it", err
 		}
 		return "", nil
 	})
@@ -186,8 +208,8 @@ func unknownKind(err error) bool { return meta.IsNoMatchError(err) || apierrors.
 func (c *cluster) deployed(ctx context.Context) (string, error) {
 	for _, key := range []client.ObjectKey{{Namespace: systemNamespace, Name: operatorName}, {Namespace: demoNamespace, Name: sinkName}} {
 		var d appsv1.Deployment
-		if err := c.objects.Get(ctx, key, &d); err != nil || d.Status.AvailableReplicas < 1 {
-			return fmt.Sprintf("Deployment %s has no available pod (can the nodes pull the images in %s?)", key, c.prefix), err
+		if err := c.objects.Get(ctx, key, &d); err != nil || !rolledOut(&d) {
+			return fmt.Sprintf("Deployment %s is not ready (can the nodes pull the images in %s?)", key, c.prefix), err
 		}
 	}
 	var producer v1alpha1.Producer
@@ -202,6 +224,11 @@ func (c *cluster) deployed(ctx context.Context) (string, error) {
 		return missing, nil
 	}
 	return unavailable("the WorkerPool", pool.Status.Conditions), nil
+}
+
+func rolledOut(d *appsv1.Deployment) bool {
+	s := &d.Status
+	return s.ObservedGeneration == d.Generation && s.AvailableReplicas > 0 && s.UpdatedReplicas == s.Replicas && s.AvailableReplicas == s.Replicas
 }
 
 func unavailable(what string, conditions []metav1.Condition) string {

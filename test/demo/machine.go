@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -46,6 +47,7 @@ func (m *machine) command(ctx context.Context, folder, name string, arguments ..
 	command := exec.CommandContext(ctx, name, arguments...)
 	command.Dir = m.path(folder)
 	command.Env = append(os.Environ(), "IMAGE_PREFIX="+m.prefix, "IMAGE_TAG="+m.tag)
+	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) } // so that it ends its children
 	command.WaitDelay = 10 * time.Second
 	return command
 }
@@ -54,7 +56,8 @@ func (m *machine) command(ctx context.Context, folder, name string, arguments ..
 func (m *machine) step(ctx context.Context, what string, command *exec.Cmd) error {
 	done := m.out.step(what)
 	var output bytes.Buffer
-	if command.Stderr = &output; command.Stdout == nil {
+	command.Stderr = &output
+	if command.Stdout == nil {
 		command.Stdout = &output
 	}
 	if err := command.Run(); err != nil {

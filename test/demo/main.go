@@ -1,4 +1,4 @@
-// Command demo shows Workpull at work. It submits some hundred pictures to a pool without workers, and kills two of the
+// Command demo shows Workpull at work. It submits 500 pictures to a pool without workers, and kills two of the
 // workers that start. It waits for the pool to return to zero, checks every result, and plots the run.
 //
 // The pool runs as processes of this machine, on a cluster that the demo brings up, or on an existing cluster.
@@ -94,7 +94,7 @@ func (o *options) check() error {
 	switch {
 	case o.cluster != none && o.cluster != own && o.cluster != existing:
 		return fmt.Errorf("CLUSTER or --cluster is %q: want %s, %s or %s", o.cluster, none, own, existing)
-	case o.cluster == own && !canHostCluster():
+	case o.cluster == own && (runtime.GOOS != "linux" || os.Geteuid() != 0):
 		return errors.New("CLUSTER=own needs root on Linux: run it there, or leave CLUSTER out for a demo without Kubernetes")
 	case o.nodes < 1:
 		return fmt.Errorf("--nodes is %d: want at least 1", o.nodes)
@@ -106,26 +106,21 @@ func (o *options) check() error {
 	return nil
 }
 
-func canHostCluster() bool { return runtime.GOOS == "linux" && os.Geteuid() == 0 }
-
 // up is the whole demo.
 func (m *machine) up(ctx context.Context) error {
 	pictures, err := findPictures(ctx)
 	if err != nil {
 		return err
 	}
+	start := m.deploy
 	switch m.cluster {
 	case none:
-		err = m.buildPrograms(ctx)
+		start, err = m.startProcesses, m.buildPrograms(ctx)
 	case own:
 		err = m.startCluster(ctx)
 	}
 	if err != nil {
 		return err
-	}
-	start := m.deploy
-	if m.cluster == none {
-		start = m.startProcesses
 	}
 	return m.inTime(ctx, func(ctx context.Context) error {
 		d, err := start(ctx)
@@ -136,15 +131,15 @@ func (m *machine) up(ctx context.Context) error {
 	})
 }
 
-// down removes what up left. A demo without a cluster leaves nothing, so down then looks for an own cluster.
+// down removes what up left.
 func (m *machine) down(ctx context.Context) error {
-	switch {
-	case m.cluster == existing:
+	switch m.cluster {
+	case existing:
 		return m.inTime(ctx, m.uninstall)
-	case canHostCluster():
+	case own:
 		return m.stopCluster(ctx)
 	}
-	m.out.say("there is nothing to remove")
+	m.out.say("a demo without a cluster leaves nothing to remove; for one on a cluster, set CLUSTER=own or CLUSTER=existing")
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/workpull/operator/internal/dev"
 	"github.com/workpull/operator/internal/dev/process"
@@ -21,14 +22,18 @@ const (
 	logFile  = "build/demo.log"
 	// localJobDuration is shorter than the manifest's, because processes start faster than pods.
 	localJobDuration = "100ms"
+	// stopTimeout is longer than the example's drain timeout.
+	stopTimeout = time.Minute
+
+	sinkTitle, pluginTitle = "the sink", "kubectl workpull dev"
 )
 
 // processes runs the example with `kubectl workpull dev`.
 type processes struct {
 	*machine
-	dataDir string
-	groups  []*process.Group // in the order of their start
-	status  atomic.Pointer[dev.Status]
+	dataDir      string
+	sink, plugin *process.Group // nil before their start
+	status       atomic.Pointer[dev.Status]
 }
 
 func (m *machine) buildPrograms(ctx context.Context) error {
@@ -55,7 +60,7 @@ func (m *machine) startProcesses(ctx context.Context) (_ *demo, err error) {
 
 func (p *processes) startSink(ctx context.Context) (url string, err error) {
 	var line atomic.Pointer[string]
-	err = p.start(ctx, "the sink", []string{p.path(programs + "sink"), "-listen", "127.0.0.1:0"},
+	p.sink, err = startProgram(ctx, sinkTitle, []string{p.path(programs + "sink"), "-listen", "127.0.0.1:0"},
 		func(text string) { line.Store(&text) },
 		func() (ready bool) {
 			if text := line.Load(); text != nil {
@@ -69,7 +74,7 @@ func (p *processes) startSink(ctx context.Context) (url string, err error) {
 func (p *processes) startPlugin(ctx context.Context, sink string) (url string, err error) {
 	p.out.say("start kubectl workpull dev -f %s; its log is in %s", exampleManifests, logFile)
 	// The shell keeps the log apart from the status lines.
-	err = p.start(ctx, "kubectl workpull dev", []string{
+	p.plugin, err = startProgram(ctx, pluginTitle, []string{
 		"/bin/sh", "-c", `exec "$@" 2>"$0"`, p.path(logFile),
 		p.path(programs + "kubectl-workpull"), "dev", "-f", p.path(exampleManifests), "--port=0", "--output=json", "--data-dir=" + p.dataDir,
 		"--run=" + poolName + `="$THUMBNAILER"`, "--env=THUMBNAILER=" + p.path(programs+"thumbnailer"),
@@ -88,13 +93,13 @@ func (p *processes) startPlugin(ctx context.Context, sink string) (url string, e
 	return p.status.Load().Producers[0].URL, nil
 }
 
-// start starts a program that ends with the demo, and waits until it is ready.
-func (p *processes) start(ctx context.Context, name string, arguments []string, output func(line string), ready func() bool) error {
+// startProgram starts a program that ends with the demo, and waits until it is ready. It returns a started program also
+// with an error.
+func startProgram(ctx context.Context, name string, arguments []string, output func(line string), ready func() bool) (*process.Group, error) {
 	group, err := process.Start(process.Command{Args: arguments}, output)
 	if err != nil {
-		return fmt.Errorf("start %s: %w", name, err)
+		return nil, fmt.Errorf("start %s: %w", name, err)
 	}
-	p.groups = append(p.groups, group)
 	err = poll(ctx, name, func(context.Context) (string, error) {
 		if _, ended := group.Ended(); ended || ready() {
 			return "", nil
@@ -102,12 +107,17 @@ func (p *processes) start(ctx context.Context, name string, arguments []string, 
 		return "it is not ready", nil
 	})
 	if exit, ended := group.Ended(); ended {
-		return fmt.Errorf("%s ended at its start (%s)", name, exit)
+		err = fmt.Errorf("%s ended at its start (%s)", name, exit)
 	}
-	return err
+	return group, err
 }
 
 func (p *processes) pool(context.Context) (pool, error) {
+	for name, group := range map[string]*process.Group{sinkTitle: p.sink, pluginTitle: p.plugin} {
+		if exit, ended := group.Ended(); ended {
+			return pool{}, fmt.Errorf("%w: %s ended (%s); see %s", errGone, name, exit, logFile)
+		}
+	}
 	status := p.status.Load().Pools[0]
 	found := pool{desired: status.Desired, limitedBy: status.LimitedBy, decision: status.Message}
 	for _, w := range status.Workers {
@@ -121,7 +131,7 @@ func (p *processes) pool(context.Context) (pool, error) {
 }
 
 func (p *processes) attacks() [2]attack {
-	kill := attack{what: "SIGKILL to", label: "worker killed", do: func(_ context.Context, w worker) error {
+	kill := attack{what: "SIGKILL to", label: "worker killed", abrupt: true, do: func(_ context.Context, w worker) error {
 		return syscall.Kill(w.pid, syscall.SIGKILL)
 	}}
 	return [2]attack{kill, kill}
@@ -129,9 +139,10 @@ func (p *processes) attacks() [2]attack {
 
 // close stops the plug-in before the sink, because draining workers still send their results.
 func (p *processes) close() error {
-	for i := len(p.groups) - 1; i >= 0; i-- {
-		p.groups[i].Terminate(0)
-		<-p.groups[i].Done()
+	for _, group := range []*process.Group{p.plugin, p.sink} {
+		if group != nil {
+			group.Stop(stopTimeout)
+		}
 	}
 	return os.RemoveAll(p.dataDir)
 }

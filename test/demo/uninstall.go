@@ -10,7 +10,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 )
 
-// uninstall removes what deploy made. The namespaces go first, and take their objects along.
+// uninstall removes what deploy made. Namespaces take their objects along.
 func (m *machine) uninstall(ctx context.Context) error {
 	c, err := m.connect(ctx)
 	if err != nil {
@@ -20,10 +20,16 @@ func (m *machine) uninstall(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, o := range objects {
+	if err := c.remove(ctx, objects[0]); err != nil { // the example's namespace
+		return err
+	}
+	if err := c.checkUnused(ctx); err != nil {
+		return err
+	}
+	for _, o := range objects[1:] {
 		if o.GetNamespace() == "" {
 			if err := c.remove(ctx, o); err != nil {
-				return fmt.Errorf("remove %s %s: %w", o.GetKind(), o.GetName(), err)
+				return err
 			}
 		}
 	}
@@ -37,19 +43,14 @@ func (c *cluster) remove(ctx context.Context, o object) error {
 		return err
 	}
 	if !ours {
-		c.out.say("%s %s stays: it is not the demo's", o.GetKind(), o.GetName())
+		c.out.say("%s stays: it is not the demo's", title(o))
 		return nil
 	}
-	if o.GetKind() == crdKind {
-		if used, err := c.inUse(ctx, o); err != nil || used {
-			return err
-		}
-	}
-	c.out.say("remove %s %s", o.GetKind(), o.GetName())
+	c.out.say("remove %s", title(o))
 	if err := c.objects.Delete(ctx, o); client.IgnoreNotFound(err) != nil {
-		return err
+		return fmt.Errorf("remove %s: %w", title(o), err)
 	}
-	return poll(ctx, "its end", func(ctx context.Context) (string, error) {
+	return poll(ctx, "the removal of "+title(o), func(ctx context.Context) (string, error) {
 		exists, _, err := c.lookUp(ctx, o)
 		if exists {
 			return "it still exists", nil
@@ -58,14 +59,19 @@ func (c *cluster) remove(ctx context.Context, o object) error {
 	})
 }
 
-// inUse reports whether a CRD has objects. Deleting it would delete them.
-func (c *cluster) inUse(ctx context.Context, crd object) (bool, error) {
-	kind, _, _ := unstructured.NestedString(crd.Object, "spec", "names", "kind")
-	list := new(unstructured.UnstructuredList)
-	list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
-	if err := c.objects.List(ctx, list, client.Limit(1)); err != nil || len(list.Items) == 0 {
-		return false, err
+// checkUnused refuses a cluster that has Producers or WorkerPools. They need the operator, and would be deleted with
+// their CRDs.
+func (c *cluster) checkUnused(ctx context.Context) error {
+	for _, kind := range []string{v1alpha1.ProducerKind, v1alpha1.WorkerPoolKind} {
+		list := new(unstructured.UnstructuredList)
+		list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
+		if err := c.objects.List(ctx, list, client.Limit(1)); err != nil && !unknownKind(err) {
+			return fmt.Errorf("look for a %s: %w", kind, err)
+		}
+		if len(list.Items) > 0 {
+			used := &list.Items[0]
+			return fmt.Errorf("the operator and the CRDs stay, because namespace %s has %s: delete it and try again", used.GetNamespace(), title(used))
+		}
 	}
-	c.out.say("%s %s stays: namespace %s has a %s", crdKind, crd.GetName(), list.Items[0].GetNamespace(), kind)
-	return true, nil
+	return nil
 }

@@ -17,6 +17,9 @@ const (
 	stallTimeout = 2 * time.Minute
 )
 
+// errGone marks an error of an observation after which the demo cannot go on.
+var errGone = errors.New("the example has stopped")
+
 // watcher samples the pool, records its timeline and draws the live table.
 type watcher struct {
 	observe func(context.Context) (observation, error)
@@ -38,6 +41,9 @@ func (w *watcher) until(ctx context.Context, goal string, reached func(timeline.
 	var last timeline.Sample
 	for {
 		o, err := w.observe(ctx)
+		if errors.Is(err, errGone) {
+			return err
+		}
 		if err == nil {
 			s, err := w.record(&o)
 			if err != nil || reached(s) {

@@ -60,6 +60,7 @@ func TestAWatchFailsInsteadOfHanging(t *testing.T) {
 		"no progress for 2m0s":     replay(onePod),
 		"the producer restarted":   replay(onePod, observation{producer: producer.Status{Since: time.Now()}}),
 		"the producer lost 2 jobs": replay(onePod, observation{producer: producer.Status{Lost: 2}}),
+		"the example has stopped":  {observe: func(context.Context) (observation, error) { return observation{}, errGone }},
 		"no answer":                {observe: func(context.Context) (observation, error) { return observation{}, errors.New("no answer") }},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"sync"
 	"syscall"
+	"time"
 )
 
 // guardScript kills its process group when its stdin closes, which happens however this program ends.
@@ -146,8 +147,12 @@ func (g *Group) Kill() {
 	}
 }
 
-// Done is closed when the group has ended.
-func (g *Group) Done() <-chan struct{} { return g.done }
+// Stop sends SIGTERM to all processes, kills them after the grace period, and returns when they have ended.
+func (g *Group) Stop(grace time.Duration) {
+	g.Terminate(0)
+	defer time.AfterFunc(grace, g.Kill).Stop()
+	<-g.done
+}
 
 // Ended reports whether all processes have ended and their output was read. It also returns how the command ended,
 // such as "exit status 1".

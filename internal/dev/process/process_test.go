@@ -49,6 +49,14 @@ func TestKillEndsACommandThatLeftItsGroup(t *testing.T) {
 	await.Value(t, "the end", g.done)
 }
 
+func TestStopKillsACommandThatIgnoresSIGTERM(t *testing.T) {
+	g, lines := shell(t, "trap '' TERM; echo ready; sleep 1000")
+	await.Value(t, "the start", lines)
+	g.Stop(time.Millisecond)
+	exit, _ := g.Ended()
+	require.Equal(t, "signal: killed", exit)
+}
+
 func TestOutputIsReadAfterItsDeadline(t *testing.T) {
 	reader, writer, err := os.Pipe()
 	require.NoError(t, err)

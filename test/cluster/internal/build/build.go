@@ -50,11 +50,12 @@ func Components() []Component {
 				"kubectl":                 "k8s.io/kubernetes/cmd/kubectl",
 			},
 			Stamp: []string{"k8s.io/component-base/version.gitVersion", "k8s.io/client-go/pkg/version.gitVersion"},
-			// Without inlining, a package compiles in two thirds of the time. The packages on the path of an API request keep
-			// it, because benchmarks depend on their speed. Libraries keep the default flags, to share Go's cache with the
-			// product. The last matching pattern counts.
+			// Without inlining, a package compiles in two thirds of the time. The API server's validation, admission and
+			// storage of pods keep it, because they bound the benchmarks. Libraries keep the default flags, to share Go's cache with
+			// the product. The last matching pattern counts.
 			Flags: []string{
 				"-gcflags=k8s.io/kubernetes/...=-dwarf=false -l",
+				"-gcflags=k8s.io/kubernetes/pkg/api/...=-dwarf=false",
 				"-gcflags=k8s.io/kubernetes/pkg/apis/...=-dwarf=false",
 				"-gcflags=k8s.io/kubernetes/pkg/registry/core/...=-dwarf=false",
 				"-gcflags=k8s.io/kubernetes/plugin/...=-dwarf=false",
@@ -82,7 +83,7 @@ func (b Builder) Ensure(ctx context.Context, names ...string) (Binaries, error) 
 		if err != nil {
 			return nil, err
 		}
-		sum, err := checksum(filepath.Join(b.Source, "modules", c.Name))
+		sum, err := c.checksum(b.Source)
 		if err != nil {
 			return nil, err
 		}
@@ -217,13 +218,15 @@ func moduleVersion(gomod, module string) (string, error) {
 	return "", fmt.Errorf("%s does not require %s", gomod, module)
 }
 
-// checksum identifies the files of a module, so that another dependency or plugin gives another binary.
-func checksum(dir string) (string, error) {
+// checksum identifies a component's module and flags, so that a change of either gives another binary.
+func (c Component) checksum(source string) (string, error) {
+	dir := filepath.Join(source, "modules", c.Name)
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return "", err
 	}
 	sum := crc32.NewIEEE()
+	fmt.Fprintln(sum, c.Flags, c.Stamp)
 	for _, entry := range entries {
 		if name := entry.Name(); name == "go.mod" || filepath.Ext(name) == ".go" {
 			data, err := os.ReadFile(filepath.Join(dir, name))

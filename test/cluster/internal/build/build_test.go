@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -35,7 +36,7 @@ func source(t *testing.T) string {
 // folder returns where the cache keeps the binaries of a component.
 func folder(t *testing.T, b Builder, name, version string) string {
 	t.Helper()
-	sum, err := checksum(filepath.Join(b.Source, "modules", name))
+	sum, err := Components()[slices.IndexFunc(Components(), func(c Component) bool { return c.Name == name })].checksum(b.Source)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,15 +46,17 @@ func folder(t *testing.T, b Builder, name, version string) string {
 func TestChangedModuleIsBuiltAgain(t *testing.T) {
 	var out bytes.Buffer
 	b := Builder{Source: source(t), Cache: layout.Cache{Root: t.TempDir()}, Out: &out}
-	for _, text := range []string{"package a\n", "package b\n"} {
-		if err := os.WriteFile(filepath.Join(b.Source, "modules/etcd/tools.go"), []byte(text), 0o644); err != nil {
+	for _, name := range []string{"README.md", "tools.go", "go.mod"} {
+		path := filepath.Join(b.Source, "modules/etcd", name)
+		text, _ := os.ReadFile(path) // only go.mod exists
+		if err := os.WriteFile(path, append(text, "// changed\n"...), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := b.Ensure(t.Context(), "etcd"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if n := strings.Count(out.String(), "building etcd"); n != 2 {
+	if n := strings.Count(out.String(), "building etcd"); n != 3 {
 		t.Errorf("built %d times: %q", n, out.String())
 	}
 }
