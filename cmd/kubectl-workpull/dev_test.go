@@ -143,6 +143,24 @@ func TestWorkerIsKilledAtItsStartupDeadline(t *testing.T) {
 	p.awaitLog("Restarting mailers-0")
 }
 
+func TestSuspendedPoolSaysWhy(t *testing.T) {
+	p := start(t, project(t, "suspend: true, replicas: 2"))
+	p.workers(0, "")
+	await.True(t, "the reason", func() bool { return strings.Contains(p.status.Load().Pools[0].Message, "suspended") })
+}
+
+func TestIgnoredPoolExplainsAnUnknownName(t *testing.T) {
+	dir := project(t, "replicas: 1")
+	text, err := os.ReadFile(dir + "/all.yaml")
+	require.NoError(t, err)
+	mistyped := strings.Replace(string(text), "workpull.dev/v1alpha1\nkind: WorkerPool", "v1alpha1\nkind: WorkerPool", 1)
+	require.NoError(t, os.WriteFile(dir+"/all.yaml", []byte(mistyped), 0o600))
+	p := start(t, dir, runWorker)
+	require.Equal(t, 1, p.exitCode())
+	require.Contains(t, p.log(), "Ignored in the manifests: WorkerPool mailers of v1alpha1.")
+	require.Contains(t, p.log(), "Producer jobs has no WorkerPool")
+}
+
 func TestMistakesAreNamed(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)

@@ -62,7 +62,11 @@ type machine struct {
 // Run runs the manifests until ctx ends or a producer fails to start. Then it drains the workers and stops the producers.
 func Run(ctx context.Context, o *Options) error {
 	m := &machine{Options: o, console: console.New(o.Log), ports: ports{}}
-	if err := m.prepare(); err != nil {
+	err := m.prepare()
+	for _, note := range differences(o) { // they may explain an error
+		m.say("%s", note)
+	}
+	if err != nil {
 		return err
 	}
 	lock, err := lockDataDir(o.DataDir)
@@ -72,9 +76,6 @@ func Run(ctx context.Context, o *Options) error {
 	defer lock.Close()
 	if err := m.assignProducerPorts(); err != nil {
 		return err
-	}
-	for _, note := range differences(o) {
-		m.say("%s", note)
 	}
 
 	// Producers are watched during the drain too.
@@ -131,21 +132,25 @@ func (m *machine) serve(ctx, background context.Context) error {
 // shutDown stops the workers first, because they confirm their last jobs to the producers.
 func (m *machine) shutDown() {
 	var workers, producers []*instance
+	var drain time.Duration
 	for _, p := range m.pools {
 		p.end()
 		workers = append(workers, p.workers...)
+		if len(p.workers) > 0 {
+			drain = max(drain, p.object.Spec.Drain.Timeout.Duration)
+		}
 	}
 	for _, p := range m.producers {
 		producers = append(producers, p.instance)
 	}
 	if len(workers) > 0 {
-		m.say("Stopping. Running jobs may finish within drain.timeout. Press Ctrl-C again to kill them.")
+		m.say("Stopping. Running jobs have up to %s to finish. Press Ctrl-C again to kill them; they then run at the next start.", drain)
 	}
 	m.stopAll(workers, producers)
 	m.stopAll(producers, nil)
 	m.console.Table(nil)
 	if slices.ContainsFunc(m.producers, func(p *producer) bool { return p.started }) {
-		m.say("Stopped. Unfinished jobs stay in %s for the next start.", m.DataDir)
+		m.say("Stopped. The queue stays in %s for the next start.", m.DataDir)
 	}
 }
 

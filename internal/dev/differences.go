@@ -10,7 +10,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 )
 
-// differences returns sentences about the parts of the manifests that work differently than in a cluster.
+// differences returns sentences about the parts of the manifests that are ignored or work differently than in a cluster.
 func differences(o *Options) []string {
 	var notes []string
 	ignore := func(where string, parts []string) {
@@ -22,6 +22,9 @@ func differences(o *Options) []string {
 	for _, p := range o.Manifests.Producers {
 		if p.Spec.Queue.Embedded == nil {
 			notes = append(notes, fmt.Sprintf("Producer %s uses an embedded queue in %s instead of the queue in its manifest.", p.Name, o.DataDir))
+		}
+		if !slices.ContainsFunc(o.Manifests.Pools, func(pool *v1alpha1.WorkerPool) bool { return pool.Spec.ProducerRef.Name == p.Name }) {
+			notes = append(notes, fmt.Sprintf("Producer %s has no WorkerPool in the manifests, so its jobs will wait.", p.Name))
 		}
 		var parts []string
 		if p.Spec.Template != nil {

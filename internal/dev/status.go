@@ -57,7 +57,8 @@ type Jobs struct {
 	Done    uint64 `json:"done"`
 }
 
-// PoolStatus is the state of a WorkerPool. Only a pool with autoscaling has LimitedBy and Message.
+// PoolStatus is the state of a WorkerPool. A pool without autoscaling has no LimitedBy, and a Message only while it is
+// suspended.
 type PoolStatus struct {
 	Name      string         `json:"name"`
 	Desired   int            `json:"desired"`
@@ -111,8 +112,11 @@ func (p *producer) status() ProducerStatus {
 
 func (p *pool) status() PoolStatus {
 	status := PoolStatus{Name: p.object.Name, Desired: p.desired(), Workers: []WorkerStatus{}}
-	if p.autoscaling != nil {
+	switch {
+	case p.autoscaling != nil:
 		status.LimitedBy, status.Message = p.order.Decision.LimitedBy, p.order.Decision.Message
+	case p.object.Spec.Suspend:
+		status.Message = "The pool is suspended by spec.suspend."
 	}
 	running := runningByPod(p.producer.snapshot())
 	for _, w := range p.workers {

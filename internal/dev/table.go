@@ -10,9 +10,13 @@ import (
 	"github.com/workpull/operator/internal/dev/console"
 )
 
+// sentenceWidth fits a terminal of the usual size.
+const sentenceWidth = 80
+
 // table returns the status as rows. The workers come last, because a small terminal cuts off the end.
 func (s *Status) table() []string {
 	var producers, pools, workers [][]any
+	var decisions []string
 	for _, p := range s.Producers {
 		row := []any{p.Name, p.State, "-", "-", "-", "-", "-", p.URL}
 		if j := p.Jobs; j != nil {
@@ -30,10 +34,14 @@ func (s *Status) table() []string {
 			}
 			workers = append(workers, []any{w.Name, w.State, pid, w.Restarts, strings.Join(w.Running, ", ")})
 		}
-		pools = append(pools, []any{p.Name, p.Desired, count[Busy], count[Idle], p.Message})
+		pools = append(pools, []any{p.Name, p.Desired, count[Busy], count[Idle], p.LimitedBy})
+		if p.Message != "" {
+			decisions = append(decisions, console.Wrap(p.Name+": "+p.Message, sentenceWidth)...)
+		}
 	}
 	rows := section("PRODUCER\tSTATE\tWAITING\tRUNNING\tDELAYED\tDEAD\tDONE\tURL", producers)
-	rows = append(rows, section("POOL\tDESIRED\tBUSY\tIDLE\tDECISION", pools)...)
+	rows = append(rows, section("POOL\tDESIRED\tBUSY\tIDLE\tLIMITED BY", pools)...)
+	rows = append(rows, decisions...)
 	return append(rows, section("WORKER\tSTATE\tPID\tRESTARTS\tJOBS", workers)...)
 }
 

@@ -26,7 +26,7 @@ func TestStatusAsJSON(t *testing.T) {
 func TestTableShowsUnknownCountsAndEscapesJobIDs(t *testing.T) {
 	s := Status{
 		Producers: []ProducerStatus{{ProcessStatus: ProcessStatus{Name: "jobs", State: NotReady}, URL: "url"}},
-		Pools: []PoolStatus{{Name: "w", Desired: 2, Workers: []WorkerStatus{
+		Pools: []PoolStatus{{Name: "w", Desired: 2, Message: "Why.", Workers: []WorkerStatus{
 			{ProcessStatus: ProcessStatus{Name: "w-0", State: Busy, PID: 7}, Running: []string{"a", "b\n"}},
 			{ProcessStatus: ProcessStatus{Name: "w-1", State: Failing, Restarts: 3}},
 		}}},
@@ -35,8 +35,9 @@ func TestTableShowsUnknownCountsAndEscapesJobIDs(t *testing.T) {
 PRODUCER  STATE     WAITING  RUNNING  DELAYED  DEAD  DONE  URL
 jobs      NotReady  -        -        -        -     -     url
 
-POOL  DESIRED  BUSY  IDLE  DECISION
+POOL  DESIRED  BUSY  IDLE  LIMITED BY
 w     2        1     0     -
+w: Why.
 
 WORKER  STATE    PID  RESTARTS  JOBS
 w-0     Busy     7    0         a, b\n

@@ -74,7 +74,7 @@ func makeJobs(pictures []picture, count int) []job {
 	jobs := make([]job, count)
 	for i := range jobs {
 		of := pictures[i%len(pictures)]
-		jobs[i] = job{id: fmt.Sprintf("%s-%04d-%s", run, i, of.name), of: of, width: 20 + i*7%100}
+		jobs[i] = job{id: fmt.Sprintf("%s-%04d", run, i), of: of, width: 20 + i*7%100}
 	}
 	return jobs
 }

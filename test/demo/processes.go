@@ -72,13 +72,13 @@ func (p *processes) startSink(ctx context.Context) (url string, err error) {
 }
 
 func (p *processes) startPlugin(ctx context.Context, sink string) (url string, err error) {
-	p.out.say("start kubectl workpull dev -f %s; its log is in %s", exampleManifests, logFile)
+	p.out.say("start kubectl workpull dev; its log is in %s", logFile)
 	// The shell keeps the log apart from the status lines.
 	p.plugin, err = startProgram(ctx, pluginTitle, []string{
 		"/bin/sh", "-c", `exec "$@" 2>"$0"`, p.path(logFile),
 		p.path(programs + "kubectl-workpull"), "dev", "-f", p.path(exampleManifests), "--port=0", "--output=json", "--data-dir=" + p.dataDir,
 		"--run=" + poolName + `="$THUMBNAILER"`, "--env=THUMBNAILER=" + p.path(programs+"thumbnailer"),
-		"--env=SINK_URL=" + sink, "--env=MIN_JOB_DURATION=" + localJobDuration,
+		"--env=WORKPULL_LOG_LEVEL=info", "--env=SINK_URL=" + sink, "--env=MIN_JOB_DURATION=" + localJobDuration,
 	}, func(line string) {
 		if status := new(dev.Status); json.Unmarshal([]byte(line), status) == nil {
 			p.status.Store(status)
@@ -139,6 +139,7 @@ func (p *processes) attacks() [2]attack {
 
 // close stops the plug-in before the sink, because draining workers still send their results.
 func (p *processes) close() error {
+	p.out.say("stop the example; running jobs finish first")
 	for _, group := range []*process.Group{p.plugin, p.sink} {
 		if group != nil {
 			group.Stop(stopTimeout)

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/term"
+
+	"github.com/workpull/operator/internal/dev/console"
 )
 
 // report writes what happens: on a terminal with a table that is drawn over
@@ -94,8 +96,14 @@ func breakLines(lines []string, width int) []string {
 	}
 	var rows []string
 	for _, line := range lines {
-		for row := range slices.Chunk([]rune(line), width) {
-			rows = append(rows, string(row))
+		parts := []string{line}
+		if len(line) > width {
+			parts = console.Wrap(line, width)
+		}
+		for _, part := range parts {
+			for row := range slices.Chunk([]rune(part), width) {
+				rows = append(rows, string(row))
+			}
 		}
 	}
 	return rows

@@ -170,11 +170,12 @@ func (d *demo) judge(ctx context.Context, jobs []job, faults []*fault, took time
 		}
 	}
 	d.out.say("summary")
-	d.out.say("  %d jobs in %.1f s, %.0f a second; %d are confirmed with the right result, %d are not", len(jobs), took.Seconds(), float64(len(jobs))/took.Seconds(), len(jobs)-bad, bad)
+	d.out.say("  %d jobs in %.1f s, %.0f a second", len(jobs), took.Seconds(), float64(len(jobs))/took.Seconds())
+	d.out.say("  %d are confirmed with the right result, %d are not", len(jobs)-bad, bad)
 	for _, f := range faults {
-		d.out.say("  after %s %s its job %s %.2f s later", f.what, f.worker, f.how, f.resumed.Seconds())
+		d.out.say("  %s %s: its job %s %.2f s later", f.what, f.worker, f.how, f.resumed.Seconds())
 	}
-	d.out.say("  %d jobs were requeued from workers that ended; %d results arrived twice", status.Requeued-requeuedBefore, twice)
+	d.out.say("  %d jobs were requeued; %d results arrived twice", status.Requeued-requeuedBefore, twice)
 	if bad > 0 {
 		return fmt.Errorf("%d of %d jobs are not confirmed, or their results are wrong", bad, len(jobs))
 	}
@@ -194,7 +195,10 @@ func (d *demo) verify(ctx context.Context, j *job) error {
 	if err != nil {
 		return err
 	}
-	return j.check(body)
+	if err := j.check(body); err != nil {
+		return fmt.Errorf("%w (its picture is %s)", err, j.of.name)
+	}
+	return nil
 }
 
 // countTwice counts results of these jobs that came more than once.

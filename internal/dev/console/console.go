@@ -62,12 +62,15 @@ func (c *Console) Reserve(prefix string) {
 	c.prefixWidth = max(c.prefixWidth, len(prefix))
 }
 
-// Log writes a line with the time and a prefix.
+// Log writes a line with the time and a prefix. A stack trace in a structured line gets lines of its own.
 func (c *Console) Log(prefix, line string) {
-	line = Printable(readable(line))
+	lines := readable(line)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	text := c.erase() + fmt.Sprintf("%s %-*s | %s\n", time.Now().Format(time.TimeOnly), c.prefixWidth, prefix, line)
+	text, now := c.erase(), time.Now().Format(time.TimeOnly)
+	for _, line := range lines {
+		text += fmt.Sprintf("%s %-*s | %s\n", now, c.prefixWidth, prefix, Printable(line))
+	}
 	if c.size != nil && time.Since(c.drawnAt) >= redrawInterval {
 		text += c.draw()
 	}

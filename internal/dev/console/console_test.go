@@ -22,6 +22,16 @@ func TestLogLines(t *testing.T) {
 	}
 }
 
+func TestStackTraceGetsLinesOfItsOwn(t *testing.T) {
+	require.Equal(t, []string{`ERROR panic stack="goroutine 1:" job=a`, "    main.f()", "    \tmain.go:7"},
+		readable(`{"time":"t","level":"ERROR","msg":"panic","stack":"goroutine 1:\nmain.f()\n\tmain.go:7\n","job":"a"}`))
+}
+
+func TestWrap(t *testing.T) {
+	require.Equal(t, []string{"a bü", "c", "longer", "d"}, Wrap("a bü c longer d", 4))
+	require.Empty(t, Wrap("", 4))
+}
+
 func TestTableFitsTheTerminalAndIsErased(t *testing.T) {
 	var out strings.Builder
 	c := &Console{to: &out, size: func() (int, int) { return 14, 3 }}

@@ -31,8 +31,12 @@ func decode(object map[string]any, into client.Object) error {
 	if err != nil {
 		return err
 	}
-	if _, secret := into.(*corev1.Secret); secret {
-		for _, e := range unreadable {
+	_, secret := into.(*corev1.Secret)
+	for _, e := range unreadable {
+		if e.Detail == "must be a string" {
+			e.Detail += ": put it in quotes, because YAML reads words such as on, off, yes and no as booleans, and digits as numbers"
+		}
+		if secret {
 			e.BadValue = field.OmitValueType{}
 		}
 	}

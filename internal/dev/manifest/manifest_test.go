@@ -40,7 +40,7 @@ func TestWaysToSaveAFile(t *testing.T) {
 	plain := withPool("replicas: null, drain: {timeout: null}", "")
 	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(plain)
 	require.NoError(t, err)
-	for _, text := range []string{plain, wide, "\ufeff" + plain, strings.ReplaceAll(plain, "\n", "\r\n"), "---\n# empty\n---\n" + plain + "---"} {
+	for _, text := range []string{plain, wide, "\ufeff" + plain, strings.ReplaceAll(plain, "\n", "\r\n"), strings.ReplaceAll(plain, "\n", "\r"), "---\n# empty\n---\n" + plain + "---"} {
 		s, err := read(text)
 		require.NoError(t, err)
 		require.Equal(t, "mail", s.Producers[0].Namespace)
@@ -67,6 +67,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		`unknown field "spec.replica"`:    withPool("replica: 1", ""),
 		"concurrency: Invalid value: 0":   withPool("worker: {concurrency: 0}", ""),
 		"must be a duration":              withPool("drain: {timeout: 30}", ""),
+		"put it in quotes":                strings.Replace(withPool("", ""), "mailers", "off", 1),
 		"maxReplicas: Required":           withPool("autoscaling: {}", ""),
 		"set either":                      scaled("targetDrainSeconds: 1, targetJobsPerSlot: 1"),
 		"policies[0].periodSeconds":       scaled("behavior: {scaleUp: {policies: [{type: Pods, value: 1}]}}"),

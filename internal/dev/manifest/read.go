@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,6 +23,9 @@ import (
 
 // maxFileBytes is the size of the largest file that is read.
 const maxFileBytes = 8 << 20
+
+// lineEnds are those of YAML other than a line feed. The library splits documents at line feeds only.
+var lineEnds = regexp.MustCompile(`\r\n?`)
 
 // Read reads files and folders as `kubectl apply -f` does. The path "-" is stdin. All Producers and WorkerPools of the
 // result are valid and have their defaults and a namespace.
@@ -85,7 +89,7 @@ func (s *Set) read(name string, from io.Reader) error {
 	if len(text) > maxFileBytes {
 		return fmt.Errorf("%s is too large: want at most %d MiB", name, maxFileBytes>>20)
 	}
-	documents, err := split(text)
+	documents, err := split(lineEnds.ReplaceAll(text, []byte("\n")))
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
