@@ -144,7 +144,11 @@ vet: ## Compile everything, tests too, and run go vet
 	GOOS=darwin GOARCH=arm64 go vet ./cmd/kubectl-workpull ./examples/... ./test/demo
 
 .PHONY: lint
-lint: lint-go lint-dependencies lint-charts ## golangci-lint, dependency directions, helm lint
+lint: lint-words lint-go lint-dependencies lint-charts ## Wording, golangci-lint, dependency directions, helm lint
+
+.PHONY: lint-words
+lint-words:
+	cd tools && go run ./words -root .. $(if $(UPDATE),-update)
 
 .PHONY: lint-go
 lint-go: $(GOLANGCI_LINT)
