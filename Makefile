@@ -232,7 +232,7 @@ crash: ## Kill producers of each durable queue at each durable step, KILLS=500 t
 	go test -count 1 -timeout 20m -tags failpoints -run '^TestS33Crash$$' ./queue/postgres
 
 .PHONY: conformance
-conformance: ## Write docs/conformance.md from the results of `make test`
+conformance: ## Write evidence/conformance.md from the results of `make test`
 	go run ./workpull/internal/conformance
 
 # What verify-conformance would find after the tests, as far as the sources show it.
@@ -241,15 +241,15 @@ verify-rules:
 	go run ./workpull/internal/conformance -early
 
 .PHONY: verify-conformance
-verify-conformance: ## Fail when no test of a rule passed in `make test`, or docs/conformance.md is another
+verify-conformance: ## Fail when no test of a rule passed in `make test`, or evidence/conformance.md is another
 	go run ./workpull/internal/conformance -check
 
 .PHONY: mutants
-mutants: ## Break the controllers in one place at a time, and write docs/mutants.md: which test noticed each
+mutants: ## Break the controllers in one place at a time, and write evidence/mutants.md: which test noticed each
 	go run ./workpull/internal/mutants
 
 .PHONY: verify-mutants
-verify-mutants: ## Fail when a mutant survives, or docs/mutants.md lists others
+verify-mutants: ## Fail when a mutant survives, or evidence/mutants.md lists others
 	go run ./workpull/internal/mutants -check
 
 .PHONY: bench-workpull
@@ -278,7 +278,7 @@ bench-elastic: $(KWOK) build ## Measure scaling on a real cluster and with kwok 
 # The same seeds give the same figures, so the plot is part of the docs.
 .PHONY: sim-scaling
 sim-scaling: ## Simulate elasticity beside HPA+KEDA and an oracle: a table, .bench/scaling.jsonl and a plot
-	go run ./controllers/scaling/sim -out .bench/scaling.jsonl -plot docs/concepts/scaling.svg
+	go run ./controllers/scaling/sim -out .bench/scaling.jsonl -plot evidence/scaling.svg
 
 # Each fuzz target of the pattern, as folder:name.
 FUZZ_TARGETS = $(shell grep -roE '^func Fuzz[A-Za-z]+' --include='*_test.go' workpull | sed -E 's|/[^/]*:func |:|' | sort)

@@ -50,7 +50,7 @@ func TestStateOfANodeForAPod(t *testing.T) {
 }
 
 func TestTheManualListsEveryTaint(t *testing.T) {
-	manual, err := os.ReadFile("../../docs/concepts/nodes.md")
+	manual, err := os.ReadFile("../../docs/guides/nodes.md")
 	require.NoError(t, err)
 	for key := range states {
 		assert.Contains(t, string(manual), "`"+key+"`")

@@ -21,7 +21,7 @@ func TestCompare(t *testing.T) {
 	require.NoError(t, compare(listed, named))
 
 	named["1"][0] = "workpull TestRenamed"
-	require.EqualError(t, compare(listed, named), `docs/conformance.md is out of date: run make test, then make conformance:
+	require.EqualError(t, compare(listed, named), `evidence/conformance.md is out of date: run make test, then make conformance:
 rule 1: workpull TestA does not name it
 rule 1: workpull TestRenamed is missing`)
 }

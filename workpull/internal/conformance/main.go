@@ -1,4 +1,4 @@
-// Command conformance writes docs/conformance.md: for each rule of the pattern
+// Command conformance writes evidence/conformance.md: for each rule of the pattern
 // the tests that name it and passed. It reads the results that `make test`
 // recorded, and runs nothing itself.
 //
@@ -29,7 +29,7 @@ import (
 	"github.com/workpull/operator/internal/testresult"
 )
 
-const table = "docs/conformance.md"
+const table = "evidence/conformance.md"
 
 // own is this command's folder. Its tests name rules only as examples.
 const own = "workpull/internal/conformance"

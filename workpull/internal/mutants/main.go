@@ -3,7 +3,7 @@
 // replacement, applied to a copy that the compiler sees through -overlay; the
 // tree is not touched.
 //
-//	go run ./workpull/internal/mutants             all of them; writes docs/mutants.md
+//	go run ./workpull/internal/mutants             all of them; writes evidence/mutants.md
 //	go run ./workpull/internal/mutants -check      fails where the list in the tree has other mutants
 //	go run ./workpull/internal/mutants -only B4    those whose name or rules contain B4; writes nothing
 //	go run ./workpull/internal/mutants -by sim     what the simulation alone notices; writes nothing
@@ -31,7 +31,7 @@ type mutant struct {
 	new   string
 }
 
-const list = "docs/mutants.md"
+const list = "evidence/mutants.md"
 
 // settings are what the command line says.
 type settings struct {
