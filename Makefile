@@ -24,7 +24,7 @@ USER_GOFLAGS := $(shell go env GOFLAGS)
 export GOFLAGS := $(USER_GOFLAGS) $(if $(findstring -toolexec,$(USER_GOFLAGS)),,$(FAST))
 
 # The race detector needs cgo; everything that is shipped is built without.
-# With gRPC's request traces, which nobody reads, the linker keeps every method of every type:
+# With gRPC's request traces, which are unused, the linker keeps every method of every type:
 # the program of a producer's pods is half as large again.
 GO_BUILD := CGO_ENABLED=0 go build -trimpath -tags grpcnotrace -ldflags "-s -w"
 CLUSTER_TOOL := cd test/cluster && go run ./cmd/cluster

@@ -132,12 +132,15 @@ func TestQueriesAreValid(t *testing.T) {
 	}
 	promtool(t, "check", "rules", "--lint=none", ruleFile(t, group))
 
-	manual, err := os.ReadFile("../docs/monitoring.md")
+	alerts, err := os.ReadFile("../docs/operate/monitoring.md")
 	require.NoError(t, err)
+	metrics, err := os.ReadFile("../docs/reference/metrics.md")
+	require.NoError(t, err)
+	manual := string(alerts) + string(metrics)
 	names := regexp.MustCompile(`([wW]orkpull\w+?)(_sum|_count)?\b`)
 	for _, rule := range group.Rules {
 		for _, name := range names.FindAllStringSubmatch(rule.Alert+" "+rule.Expr.String(), -1) {
-			require.True(t, strings.Contains(string(manual), "`"+name[1]+"`"), "docs/monitoring.md lacks %s", name[1])
+			require.True(t, strings.Contains(manual, "`"+name[1]+"`"), "the manual lacks %s", name[1])
 		}
 	}
 }

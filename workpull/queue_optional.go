@@ -8,7 +8,7 @@ import (
 )
 
 // What a queue may offer beyond DurableWorkQueue. Each interface stands alone;
-// a controller uses those that its queue has, and docs/concepts/queues.md tells
+// a controller uses those that its queue has, and docs/library/queues.md says
 // what is missing without each.
 
 // BatchWorkQueue is a DurableWorkQueue that carries out many operations in one

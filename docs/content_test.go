@@ -1,0 +1,72 @@
+package docs_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/dev/manifest"
+)
+
+// eachExample runs check on the manual's code blocks of a language that start with prefix.
+func eachExample(t *testing.T, language, prefix string, check func(t *testing.T, code string)) {
+	t.Helper()
+	found := false
+	for _, page := range files(t, "README.md", "docs/*.md") {
+		for _, block := range fenced.FindAllStringSubmatch(read(t, page), -1) {
+			if block[1] == language && strings.HasPrefix(block[2], prefix) {
+				found = true
+				t.Run(page, func(t *testing.T) { check(t, block[2]) })
+			}
+		}
+	}
+	require.True(t, found, "no example starts with %q", prefix)
+}
+
+func TestManifestsAreValid(t *testing.T) {
+	const producer = "---\n{apiVersion: workpull.dev/v1alpha1, kind: Producer, metadata: {name: jobs}, spec: {queue: {memory: {}}}}\n"
+	eachExample(t, "yaml", "apiVersion: workpull.dev/", func(t *testing.T, code string) {
+		if !strings.Contains(code, "kind: Producer") {
+			code += producer
+		}
+		_, err := manifest.Read([]string{"-"}, strings.NewReader(code))
+		require.NoError(t, err)
+	})
+}
+
+func TestProgramsCompile(t *testing.T) {
+	eachExample(t, "go", "package main", func(t *testing.T, code string) {
+		file := filepath.Join(t.TempDir(), "main.go")
+		require.NoError(t, os.WriteFile(file, []byte(code), 0o600))
+		build := exec.CommandContext(t.Context(), "go", "build", "-o", os.DevNull, file)
+		build.Env = append(os.Environ(), "CGO_ENABLED=0")
+		out, err := build.CombinedOutput()
+		require.NoError(t, err, "%s", out)
+	})
+}
+
+func TestTroubleshootingHasEveryReasonThatMayNeedAFix(t *testing.T) {
+	healthy := []string{"Ready", "ScaledToZero", "Stable", "Deploying", "Scaling", "RollingOut", "AsExpected", "NoFailure"}
+	var want []string
+	for _, match := range regexp.MustCompile(`\bReason\w+ += "(\w+)"`).FindAllStringSubmatch(read(t, "api/v1alpha1/conditions.go"), -1) {
+		if !slices.Contains(healthy, match[1]) {
+			want = append(want, match[1])
+		}
+	}
+	_, section, _ := strings.Cut(read(t, "docs/operate/troubleshooting.md"), "\n## By reason\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	var got []string
+	for _, row := range regexp.MustCompile("(?m)^\\| `(.+?)` \\| (.+)$").FindAllStringSubmatch(section, -1) {
+		got = append(got, strings.Split(row[1], "`, `")...)
+		assert.Contains(t, row[2], "`kubectl ", "%s has no command", row[1])
+	}
+	require.NotEmpty(t, want)
+	assert.ElementsMatch(t, want, got)
+}
