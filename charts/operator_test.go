@@ -219,8 +219,8 @@ func TestWrongValuesAreRefused(t *testing.T) {
 		"misspelled switch":         {"enable: true", "enable"},
 		"switch as text":            {"enabled: 'yes'", "enabled"},
 		"same namespace twice":      {"watchNamespaces: [a, a]", "watchNamespaces"},
-		"metrics on the probe port": {"metrics: {port: 8081}", "8081 serves the probes"},
-		"many without an election":  {"{replicas: 2, leaderElection: false}", "more than one needs leaderElection: true"},
+		"metrics on the probe port": {"metrics: {port: 8081}", "8081 is reserved for the health probes"},
+		"many without an election":  {"{replicas: 2, leaderElection: false}", "more than one replica requires leaderElection: true"},
 		"no account":                {"serviceAccount: {create: false}", "serviceAccount.name must be set"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: workpull-crds
-description: The CustomResourceDefinitions of Workpull, in a chart of their own so that an upgrade upgrades them
+description: The Workpull CustomResourceDefinitions, in a separate chart so that helm upgrade updates them
 type: application
 version: 0.1.0
 appVersion: v0.1.0

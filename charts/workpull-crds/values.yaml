@@ -1,3 +1,3 @@
-# Whether the CRDs, and with them all Producers and WorkerPools, stay when the
-# release is uninstalled.
+# Keep the CRDs when the release is uninstalled. If false, uninstalling also
+# deletes all Producers and WorkerPools.
 keep: true

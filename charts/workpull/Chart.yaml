@@ -1,6 +1,6 @@
 apiVersion: v2
 name: workpull
-description: The Workpull operator, which turns Producers and WorkerPools into elastic pools of workers
+description: The Workpull operator, which runs job queues (Producers) and autoscaling pools of workers (WorkerPools)
 type: application
 version: 0.1.0
 appVersion: v0.1.0

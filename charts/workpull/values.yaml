@@ -2,13 +2,13 @@
 image:
   registry: ""
   repository: workpull/operator
-  # The chart's appVersion when empty.
+  # Defaults to the chart's appVersion.
   tag: ""
-  # sha256:...; wins over the tag.
+  # sha256:...; overrides the tag.
   digest: ""
   pullPolicy: IfNotPresent
 
-# The stock intake image, for Producers without an image of their own.
+# The stock intake image, for Producers that do not set an image.
 workpullImage:
   registry: ""
   repository: workpull/workpull
@@ -16,26 +16,28 @@ workpullImage:
   digest: ""
   pullPolicy: IfNotPresent
 
-# Names of Secrets to pull images with, for the operator and the pods that it
-# starts. Each has to be in the namespace of the pod.
+# Names of image pull Secrets for the operator and the pods that it creates.
+# Each Secret must exist in the pod's namespace.
 imagePullSecrets: []
 
-# Namespaces that the operator works in. With a list it gets Roles there and no
-# ClusterRole for its work; empty means all namespaces. Install each release in a
-# namespace of its own: releases in one namespace elect one leader.
+# Namespaces that the operator watches. Empty means all namespaces. If set, the
+# operator gets a Role in each of them instead of a ClusterRole. Install each
+# release in a separate namespace, because releases in the same namespace elect
+# a single leader.
 watchNamespaces: []
 
-# More than one: the others stand by. They elect a leader.
+# Operator pods. The elected leader is active and the others stand by.
+# More than one replica requires leaderElection.
 replicas: 1
 leaderElection: true
 
-# Aggregated ClusterRoles workpull-view and workpull-edit.
+# Create the aggregated ClusterRoles workpull-view and workpull-edit.
 userRoles:
   create: true
 
 serviceAccount:
   create: true
-  # The release's full name when empty.
+  # Defaults to the release's full name.
   name: ""
   annotations: {}
 
@@ -45,30 +47,31 @@ metrics:
   service:
     enabled: true
     annotations: {}
-  # The next three need the CRDs of the Prometheus Operator. Give them the labels
-  # that your Prometheus selects by.
+  # serviceMonitor, podMonitor and prometheusRule require the Prometheus Operator
+  # CRDs. Set their labels to match the selectors of your Prometheus.
+
   # Scrapes the operator.
   serviceMonitor:
     enabled: false
     labels: {}
-    # That of Prometheus when empty.
+    # Defaults to the scrape interval of Prometheus.
     interval: ""
   # Scrapes the producers.
   podMonitor:
     enabled: false
     labels: {}
     interval: ""
-    # Scrape every worker too. The dashboard and the alerts do not need that.
+    # Also scrape every worker. The dashboard and the alerts do not need this.
     workers: false
   prometheusRule:
     enabled: false
     labels: {}
-    # Names of alerts to leave out.
+    # Names of alerts to disable.
     disabled: []
   # A ConfigMap with the label grafana_dashboard=1, for Grafana's sidecar.
   dashboard:
     enabled: false
-    # The release's namespace when empty.
+    # Defaults to the release's namespace.
     namespace: ""
     labels: {}
     annotations: {}
@@ -87,7 +90,7 @@ priorityClassName: ""
 podAnnotations: {}
 podLabels: {}
 
-# Further arguments of the operator.
+# Additional command-line arguments for the operator.
 extraArgs: []
 
 nameOverride: ""

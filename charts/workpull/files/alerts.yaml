@@ -1,4 +1,4 @@
-# Prometheus alerting rules for Workpull. docs/monitoring.md explains them.
+# Prometheus alerting rules for Workpull. docs/operate/monitoring.md explains them.
 #
 # The operator's series are missing while it restarts. Alerts that use them end in "or ... ALERTS", which keeps their
 # state for up to three minutes without a leader.
@@ -14,8 +14,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: No Workpull operator is leading, or it is not scraped.
-          description: Running workers go on, but pools do not scale and failed pods are not replaced.
+          summary: The Workpull operator has no leader, or Prometheus is not scraping it.
+          description: Existing workers keep running, but pools do not scale and failed pods are not replaced.
 
       # Retries of a failed reconcile are up to 17 minutes apart.
       - alert: WorkpullReconcileErrors
@@ -28,7 +28,7 @@ groups:
           severity: warning
         annotations:
           summary: The operator keeps failing to reconcile.
-          description: The operator's log has the errors of controller {{ $labels.controller }}. An admission webhook may be down.
+          description: Check the operator's log for errors from controller {{ $labels.controller }}. An admission webhook may be down.
 
       # Six of the last ten minutes, which covers a producer that crashes soon after each start.
       - alert: WorkpullProducerUnavailable
@@ -37,8 +37,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: A Producer accepts no jobs.
-          description: "For the cause, run: kubectl -n {{ $labels.namespace }} describe producer {{ $labels.producer }}"
+          summary: A Producer is not accepting jobs.
+          description: "To find the cause, run: kubectl -n {{ $labels.namespace }} describe producer {{ $labels.producer }}"
 
       - alert: WorkpullProducerDegraded
         expr: |
@@ -50,8 +50,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A Producer accepts jobs, but is Degraded.
-          description: "For the cause, run: kubectl -n {{ $labels.namespace }} describe producer {{ $labels.producer }}"
+          summary: A Producer is accepting jobs but is Degraded.
+          description: "To find the cause, run: kubectl -n {{ $labels.namespace }} describe producer {{ $labels.producer }}"
 
       - alert: WorkpullProducerNotScraped
         expr: |
@@ -63,7 +63,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Prometheus has no metrics of a running Producer.
+          summary: Prometheus has no metrics from a running Producer.
           description: Alerts about the jobs of {{ $labels.namespace }}/{{ $labels.producer }} cannot fire. Check the PodMonitor and NetworkPolicies.
 
       - alert: WorkpullProducerUnreachable
@@ -76,8 +76,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A running Producer does not answer the operator.
-          description: The pools of {{ $labels.namespace }}/{{ $labels.producer }} do not follow their load. The operator's log has the cause.
+          summary: A running Producer is not responding to the operator.
+          description: The pools of {{ $labels.namespace }}/{{ $labels.producer }} cannot scale with their load. Check the operator's log for the cause.
 
       - alert: WorkpullPoolDegraded
         expr: |
@@ -88,8 +88,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A WorkerPool is Degraded and needs a correction.
-          description: "For the cause, run: kubectl -n {{ $labels.namespace }} describe workerpool {{ $labels.pool }}"
+          summary: A WorkerPool is Degraded and needs manual action.
+          description: "To find the cause, run: kubectl -n {{ $labels.namespace }} describe workerpool {{ $labels.pool }}"
 
       # The range bridges the start of a replacement. Repeated short waits for a node are normal, and are not bridged.
       - alert: WorkpullWorkersFailing
@@ -105,8 +105,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Workers crash, find no node or exceed a quota.
-          description: "For the cause, run: kubectl -n {{ $labels.namespace }} describe workerpool {{ $labels.pool }}"
+          summary: Worker pods are crashing, cannot be scheduled or exceed a quota.
+          description: "To find the cause, run: kubectl -n {{ $labels.namespace }} describe workerpool {{ $labels.pool }}"
 
       # A full pool is normal while another pool of the producer can still grow.
       - alert: WorkpullPoolAtMaximum
@@ -124,7 +124,7 @@ groups:
           severity: warning
         annotations:
           summary: The jobs need more workers than maxReplicas allows.
-          description: Jobs of pool {{ $labels.namespace }}/{{ $labels.pool }} wait longer than its target.
+          description: Jobs of pool {{ $labels.namespace }}/{{ $labels.pool }} are waiting longer than the pool's autoscaling target.
 
       # Jobs wait on purpose if all pools are suspended, or closed by a schedule. Only the operator knows that.
       - alert: WorkpullJobsWithoutWorkers
@@ -143,7 +143,7 @@ groups:
           severity: critical
         annotations:
           summary: Jobs are waiting, and no worker is registered.
-          description: "For the cause, run: kubectl -n {{ $labels.namespace }} get workerpools"
+          description: "To find the cause, run: kubectl -n {{ $labels.namespace }} get workerpools"
 
       - alert: WorkpullJobsNotFinishing
         expr: |
@@ -156,8 +156,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Jobs are waiting, and the workers finish none.
-          description: The handlers of {{ $labels.namespace }}/{{ $labels.producer }} hang, or their jobs are very long.
+          summary: Jobs are waiting, and the workers are not finishing any.
+          description: The handlers of {{ $labels.namespace }}/{{ $labels.producer }} are stuck, or their jobs take very long.
 
       - alert: WorkpullDeadJobs
         expr: max by (namespace, producer) (workpull_jobs_dead) > 0
@@ -166,7 +166,7 @@ groups:
           severity: warning
         annotations:
           summary: Jobs have used all their attempts.
-          description: "Dead letters of Producer {{ $labels.namespace }}/{{ $labels.producer }}: {{ $value }}. Redrive or drop them."
+          description: "Dead jobs in Producer {{ $labels.namespace }}/{{ $labels.producer }}: {{ $value }}. Redrive or drop them."
 
       - alert: WorkpullQueueErrors
         expr: sum by (namespace, producer) (rate(workpull_queue_errors_total[3m])) > 0
@@ -175,7 +175,7 @@ groups:
           severity: warning
         annotations:
           summary: Operations on a durable queue keep failing.
-          description: Check the disk or database of Producer {{ $labels.namespace }}/{{ $labels.producer }}. Its log has the errors.
+          description: Check the log and the disk or database of Producer {{ $labels.namespace }}/{{ $labels.producer }}.
 
       - alert: WorkpullBacklogFull
         expr: sum by (namespace, producer) (rate(workpull_intake_requests_total{code="429"}[3m])) > 0
@@ -183,5 +183,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A Producer refuses jobs because its backlog is full.
+          summary: A Producer is refusing jobs because its backlog is full.
           description: Add workers to Producer {{ $labels.namespace }}/{{ $labels.producer }}, or raise its spec.intake.maxPending.

@@ -1,8 +1,8 @@
 {{- if and (gt (int .Values.replicas) 1) (not .Values.leaderElection) }}
-{{- fail "replicas: more than one needs leaderElection: true, else each would act on its own" }}
+{{- fail "replicas: more than one replica requires leaderElection: true; otherwise all replicas would be active at once" }}
 {{- end }}
 {{- if and .Values.metrics.enabled (eq (int .Values.metrics.port) 8081) }}
-{{- fail "metrics.port: 8081 serves the probes; choose another port" }}
+{{- fail "metrics.port: 8081 is reserved for the health probes; choose another port" }}
 {{- end }}
 {{- $pullSecrets := include "workpull.imagePullSecrets" . }}
 apiVersion: apps/v1
@@ -15,7 +15,7 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   {{- if not .Values.leaderElection }}
-  # Without a leader election two must never run at the same time.
+  # Without leader election, two operator pods must never run at the same time.
   strategy:
     type: Recreate
   {{- end }}

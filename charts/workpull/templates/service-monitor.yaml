@@ -17,7 +17,7 @@ spec:
       {{- include "workpull.selectorLabels" . | nindent 6 }}
   endpoints:
     - port: metrics
-      # The label namespace is that of the pool, not of the operator.
+      # Keep the pool's namespace in the namespace label, instead of the operator's.
       honorLabels: true
       {{- with $monitor.interval }}
       interval: {{ . }}
