@@ -117,7 +117,7 @@ func TestPoolFollowsItsJobs(t *testing.T) {
 	require.Equal(t, int64(3), o.podCreates.Load())
 
 	eventually(t, "an event that says why", func(c *complaints) {
-		assert.Contains(c, eventsOf(t, c, pool, v1alpha1.EventScaled), "Normal: from 0 to 3: 3 jobs (3 waiting, 0 buffered, 0 running) need 3 workers.")
+		assert.Contains(c, eventsOf(t, c, pool, v1alpha1.EventScaled), "Normal: scaled from 0 to 3: 3 jobs (3 waiting, 0 buffered, 0 running) need 3 workers.")
 	})
 }
 

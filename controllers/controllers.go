@@ -35,10 +35,10 @@ const eventSource = "workpull-operator"
 func NewScheme() (*runtime.Scheme, error) {
 	scheme := runtime.NewScheme()
 	if err := clientgoscheme.AddToScheme(scheme); err != nil {
-		return nil, fmt.Errorf("register the kinds of Kubernetes: %w", err)
+		return nil, fmt.Errorf("register the Kubernetes API types: %w", err)
 	}
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
-		return nil, fmt.Errorf("register the kinds of workpull.dev: %w", err)
+		return nil, fmt.Errorf("register the workpull.dev API types: %w", err)
 	}
 	return scheme, nil
 }

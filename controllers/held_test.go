@@ -79,7 +79,7 @@ func TestRefusedPodOfAnEmbeddedQueueIsNamed(t *testing.T) {
 	record(t, &set, corev1.EventTypeWarning, "FailedCreate", "create Pod jobs-producer-0 in StatefulSet jobs-producer failed error: "+cause)
 	o.pass(time.Minute)
 	change(t, &set, func(s *appsv1.StatefulSet) { s.Labels["touched"] = "true" })
-	require.Equal(t, "no pod can be made: "+cause, waitForCondition(t, producer, v1alpha1.ConditionReady, "False QuotaExceeded"))
+	require.Equal(t, "cannot create a pod: "+cause, waitForCondition(t, producer, v1alpha1.ConditionReady, "False QuotaExceeded"))
 }
 
 // A claim without a volume keeps a pod from every node. The scheduler only says that it is not
@@ -104,7 +104,7 @@ func TestClaimWithoutVolumeIsNamed(t *testing.T) {
 	})
 	eventually(t, "the pool names the claim", func(c *complaints) {
 		message := waitForCondition(t, pool, v1alpha1.ConditionReady, "False Unschedulable")
-		assert.Contains(c, message, "claim models: no persistent volumes available for this claim and no storage class is set")
+		assert.Contains(c, message, "PersistentVolumeClaim models: no persistent volumes available for this claim and no storage class is set")
 	})
 }
 

@@ -57,7 +57,7 @@ func TestCordonMovesTheIdleWorkerFirstAndStopsNoJob(t *testing.T) {
 	cordon(t, node, true)
 	pods := waitForPods(t, ns, "pool", "pool-0", "pool-1", "pool-2")
 	quiet(t, o)
-	require.Equal(t, "pods pool-0, pool-1 are on cordoned nodes and take jobs until they can be replaced",
+	require.Equal(t, "pods pool-0, pool-1 are on cordoned nodes and keep accepting jobs until they can be replaced",
 		waitForCondition(t, pool, "Progressing", "True Scaling"))
 	waitForCondition(t, pool, "Ready", "True Ready")
 	require.Empty(t, producer.Retired())

@@ -99,7 +99,7 @@ func TestPolicyThatChangesTheDeploymentIsLeftAlone(t *testing.T) {
 		eventually(t, "the field is named", func(c *complaints) {
 			notes := eventsOf(t, c, p, v1alpha1.EventFieldsOverridden)
 			if assert.Len(c, notes, want) {
-				assert.Contains(c, notes[0], "Deployment jobs-producer has other values than the operator writes")
+				assert.Contains(c, notes[0], "Deployment jobs-producer differs from what the operator applied")
 				assert.Contains(c, notes[0], ": spec.template.spec.terminationGracePeriodSeconds")
 			}
 		})
@@ -249,8 +249,8 @@ func TestPolicyThatChangesServicesAndAccountsIsLeftAlone(t *testing.T) {
 	waitForCondition(t, w, "Degraded", "False AsExpected")
 	quiet(t, o)
 	for owner, want := range map[client.Object][]string{
-		p: {"Service jobs has", "Service jobs-producer has", "ServiceAccount jobs-producer has"},
-		w: {"ServiceAccount pool-worker has"},
+		p: {"Service jobs differs", "Service jobs-producer differs", "ServiceAccount jobs-producer differs"},
+		w: {"ServiceAccount pool-worker differs"},
 	} {
 		eventually(t, "the field is named once for each object", func(c *complaints) {
 			notes := eventsOf(t, c, owner, v1alpha1.EventFieldsOverridden)

@@ -125,7 +125,7 @@ func TestVolumeIsEnlarged(t *testing.T) {
 	}
 	change(t, p, grow)
 	message := waitForCondition(t, p, "Degraded", "True ChildFailed")
-	require.Contains(t, message, "enlarge claim workpull-queue-jobs-producer-0 to 2Gi")
+	require.Contains(t, message, "expand PersistentVolumeClaim workpull-queue-jobs-producer-0 to 2Gi")
 	require.Equal(t, "1Gi", size())
 	uid := set.UID
 	read(t, ns, "jobs-producer", &set)

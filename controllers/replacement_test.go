@@ -104,8 +104,8 @@ func TestReplacementOfTheProducerIsAnnounced(t *testing.T) {
 		}}}}
 	})
 	eventually(t, "the event on the Producer", func(c *complaints) {
-		assert.Equal(c, []string{"Warning: a change of spec.template.spec.containers[producer].env[GOMEMLIMIT] replaces pod jobs-producer-x. " +
-			"The queue is in the pod's memory: accepted jobs that are not done are lost, 10 at this moment"}, eventsOf(t, c, p, v1alpha1.EventPodsReplaced))
+		assert.Equal(c, []string{"Warning: replacing pod jobs-producer-x because of a change to spec.template.spec.containers[producer].env[GOMEMLIMIT]; " +
+			"the queue is in memory, so unfinished jobs will be lost (currently 10)"}, eventsOf(t, c, p, v1alpha1.EventPodsReplaced))
 	})
 	require.Equal(t, deployment.Generation, <-generations, "the pod was asked before the Deployment was changed")
 	eventually(t, "the Deployment follows", func(c *complaints) {
@@ -146,7 +146,7 @@ func TestSettingsReachARunningProducer(t *testing.T) {
 	goesOnWith(first, podenv.Backoff, "2s")
 	eventually(t, "the event on the Producer", func(c *complaints) {
 		assert.Contains(c, eventsOf(t, c, p, v1alpha1.EventSettingsChanged),
-			"Normal: pod jobs-producer-x goes on with a change of spec.delivery.backoff.initial, spec.delivery.maxAttempts")
+			"Normal: updated pod jobs-producer-x without a restart: spec.delivery.backoff.initial, spec.delivery.maxAttempts")
 	})
 	before := quiet(t, count)
 	change(t, p, func(p *v1alpha1.Producer) { p.Labels = map[string]string{"edited": "yes"} })
@@ -171,7 +171,7 @@ func TestSettingsReachARunningProducer(t *testing.T) {
 		assert.Greater(c, deployment.Generation, generation)
 		notes := eventsOf(t, c, p, v1alpha1.EventPodsReplaced)
 		if assert.Len(c, notes, 1) {
-			assert.Contains(c, notes[0], "a change of spec.delivery.backoff.initial, spec.delivery.maxAttempts replaces pod jobs-producer-x, jobs-producer-y")
+			assert.Contains(c, notes[0], "replacing pods jobs-producer-x, jobs-producer-y because of a change to spec.delivery.backoff.initial, spec.delivery.maxAttempts")
 		}
 	})
 }

@@ -61,7 +61,7 @@ func TestScaleDownNeverStopsABusyWorker(t *testing.T) {
 		assert.Equal(c, int32(2), pool.Status.RetiringReplicas)
 		assert.Equal(c, int32(1), pool.Status.Replicas, "S18")
 	})
-	require.Equal(t, "spec.replicas is 1. 2 surplus workers are removed when they finish their jobs.",
+	require.Equal(t, "spec.replicas is 1. 2 surplus workers will be removed when they finish their jobs.",
 		waitForCondition(t, pool, "Progressing", "True Scaling"))
 	quiet(t, o)
 	require.Equal(t, int64(1), o.podDeletes.Load())
@@ -145,7 +145,7 @@ func TestScaleDownWaitsForASilentProducer(t *testing.T) {
 	})
 	eventually(t, "an event that says why", func(c *complaints) {
 		assert.Contains(c, eventsOf(t, c, pool, v1alpha1.EventWorkerDeleted),
-			"Normal: deleted 1 (not needed any more; the producer does not answer): pods pool-1")
+			"Normal: deleted pod pool-1 (no longer needed; the producer is not responding)")
 	})
 }
 

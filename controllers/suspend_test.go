@@ -35,7 +35,7 @@ func TestSuspendedPoolLetsItsWorkersFinish(t *testing.T) {
 	waitForPods(t, ns, "pool", "pool-0", "pool-2!")
 	quiet(t, o)
 	require.Equal(t, int64(2), o.podDeletes.Load())
-	require.Equal(t, "The pool is suspended. 1 worker is removed when it finishes its jobs.",
+	require.Equal(t, "The pool is suspended. 1 worker will be removed when it finishes its jobs.",
 		waitForCondition(t, pool, "Progressing", "True Scaling"))
 
 	suspend(t, pool, false) // pool-0 is still busy
@@ -83,7 +83,7 @@ func TestPoolFollowsItsSchedule(t *testing.T) {
 	}
 	create(t, newProducer(ns, "jobs"), pool)
 	waitForDecision(t, o, pool, 2, "ScheduleMin")
-	require.Equal(t, "No job waits or runs. Schedule always sets minReplicas to 2.", pool.Status.LastDecision.Message)
+	require.Equal(t, "No jobs are waiting or running. Schedule always sets minReplicas to 2.", pool.Status.LastDecision.Message)
 
 	// The API server does not notice that there is no such day. The pool works without this schedule.
 	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Autoscaling.Schedules[0].End = "0 0 31 2 *" })

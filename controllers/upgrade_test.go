@@ -47,7 +47,7 @@ func podTemplate(workload client.Object) *corev1.PodTemplateSpec {
 	return &workload.(*appsv1.Deployment).Spec.Template
 }
 
-// upgradeOnPurpose is what docs/operations.md tells users to do.
+// upgradeOnPurpose is what docs/operate/install.md tells users to do.
 const upgradeOnPurpose = `{"spec":{"template":{"metadata":{"annotations":{"upgraded":"2"}}}}}`
 
 // An upgrade of the operator replaces no pod of a producer. A change of the Producer's
@@ -96,8 +96,8 @@ func TestUpgradeOfTheOperatorReplacesNoProducer(t *testing.T) {
 			eventually(t, "both replacements are announced", func(c *complaints) {
 				notes := strings.Join(eventsOf(t, c, p, v1alpha1.EventPodsReplaced), "\n")
 				assert.Equal(c, 2, strings.Count(notes, "Warning: "), notes)
-				assert.Contains(c, notes, " jobs-producer, which is undone, replaces pod jobs-producer-0")
-				assert.Contains(c, notes, "a change of spec.template.metadata.annotations, the operator's stock image replaces pod jobs-producer-0")
+				assert.Regexp(c, `replacing pod jobs-producer-0 because of a change to \w+ jobs-producer that the operator reverts;`, notes)
+				assert.Contains(c, notes, "replacing pod jobs-producer-0 because of a change to spec.template.metadata.annotations, the operator's stock image")
 			})
 		})
 	}

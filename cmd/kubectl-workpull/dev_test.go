@@ -34,7 +34,7 @@ func TestFirstDecisionWaitsForTheProducer(t *testing.T) {
 	p := start(t, project(t, "autoscaling: {minReplicas: 1, maxReplicas: 1}"), runWorker)
 	p.workers(1, dev.Idle)
 	// On a stalled machine, the first answer can be late enough for a warning.
-	require.Regexp(t, "Scaling mailers from 0 to 1.*minReplicas|does not say which workers are busy", p.log())
+	require.Regexp(t, "Scaling mailers from 0 to 1.*minReplicas|Cannot get the state of workers", p.log())
 }
 
 func TestCtrlCFinishesTheRunningJobAndKeepsTheOthers(t *testing.T) {

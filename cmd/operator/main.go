@@ -49,7 +49,7 @@ func run(args []string, output io.Writer) error {
 
 	config, err := ctrl.GetConfig()
 	if err != nil {
-		return fmt.Errorf("find the API server: %w", err)
+		return fmt.Errorf("load the Kubernetes client configuration: %w", err)
 	}
 	config.QPS, config.Burst = clientQPS, clientBurst
 	scheme, err := controllers.NewScheme()
@@ -69,7 +69,7 @@ func run(args []string, output io.Writer) error {
 		LeaderElectionReleaseOnCancel: true,
 	})
 	if err != nil {
-		return fmt.Errorf("make the manager: %w", err)
+		return fmt.Errorf("create the manager: %w", err)
 	}
 	options := controllers.Options{Image: s.image, ImagePullSecrets: s.pullSecrets, IgnoreNodes: len(s.namespaces) > 0, Metrics: metrics.Registry}
 	if err := controllers.SetupWithOptions(mgr, options); err != nil {
@@ -82,10 +82,10 @@ func run(args []string, output io.Writer) error {
 		return fmt.Errorf("add the readiness check: %w", err)
 	}
 	if err := requirePods(mgr); err != nil {
-		return fmt.Errorf("add the readiness check of pods: %w", err)
+		return fmt.Errorf("add the readiness check for the pod cache: %w", err)
 	}
 	if err := mgr.Start(ctrl.SetupSignalHandler()); err != nil {
-		return fmt.Errorf("run: %w", err)
+		return fmt.Errorf("run the manager: %w", err)
 	}
 	return nil
 }
@@ -99,7 +99,7 @@ func requirePods(mgr ctrl.Manager) error {
 	}
 	return mgr.AddReadyzCheck("pods", func(*http.Request) error {
 		if !pods.HasSynced() {
-			return errors.New("the pods are not listed yet")
+			return errors.New("the pod cache has not synced yet")
 		}
 		return nil
 	})

@@ -34,21 +34,21 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 	flags := flag.NewFlagSet("operator", flag.ContinueOnError)
 	flags.SetOutput(output)
 	flags.StringVar(&s.image.Name, "producer-image", "",
-		"image of producers whose template names none (required)")
+		"image for Producers that do not set one in their template (required)")
 	flags.StringVar(&pullPolicy, "image-pull-policy", "",
-		"pull policy of that image: Always, IfNotPresent or Never; Kubernetes' default when empty")
+		"pull policy for --producer-image: Always, IfNotPresent or Never; empty uses the Kubernetes default")
 	flags.StringVar(&pullSecrets, "image-pull-secrets", "",
-		"comma-separated names of Secrets that producers and workers pull their images with; each is looked up in the pod's namespace")
+		"comma-separated names of image pull Secrets for producer and worker pods; each must exist in the pod's namespace")
 	flags.StringVar(&s.metricsAddress, "metrics-bind-address", ":8080",
-		"address that serves /metrics; 0 serves none")
+		"address to serve /metrics on; 0 disables it")
 	flags.StringVar(&s.healthAddress, "health-probe-bind-address", ":8081",
-		"address that serves /healthz and /readyz; 0 serves none")
+		"address to serve /healthz and /readyz on; 0 disables them")
 	flags.BoolVar(&s.leaderElect, "leader-elect", false,
-		"work only while holding the Lease, so that several replicas may run")
+		"enable leader election, so that only one of several replicas is active")
 	flags.StringVar(&s.leaderNamespace, "leader-election-namespace", "",
-		"namespace of the Lease; the operator's own when empty")
+		"namespace of the leader election Lease; empty uses the operator's namespace")
 	flags.StringVar(&namespaces, "watch-namespaces", "",
-		"comma-separated namespaces to work in; all when empty. With a list, nodes are not watched")
+		"comma-separated namespaces to watch; empty watches all. If set, nodes are not watched")
 	s.log.BindFlags(flags)
 	if err := flags.Parse(args); err != nil {
 		return s, err
@@ -57,7 +57,7 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 		return s, fmt.Errorf("unexpected argument %q: the operator takes flags only", flags.Arg(0))
 	}
 	if s.image.Name == "" {
-		return s, fmt.Errorf("--producer-image is required: the image of producers whose template names none")
+		return s, fmt.Errorf("--producer-image is required: it is the image for Producers that do not set one in their template")
 	}
 	s.image.PullPolicy = corev1.PullPolicy(pullPolicy)
 	policies := []corev1.PullPolicy{"", corev1.PullAlways, corev1.PullIfNotPresent, corev1.PullNever}
@@ -98,7 +98,7 @@ func splitNames(flagName, kind, list string, check func(string) []string) ([]str
 			continue
 		}
 		if errs := check(name); len(errs) > 0 {
-			return nil, fmt.Errorf("--%s has %q, which is no name of a %s: %s", flagName, name, kind, errs[0])
+			return nil, fmt.Errorf("--%s has %q, which is not a valid %s name: %s", flagName, name, kind, errs[0])
 		}
 		out = append(out, name)
 	}

@@ -65,7 +65,7 @@ func (a *Answers) Apply(ctx context.Context, c client.Client, owner client.Objec
 	now := answer{uid: live.GetUID(), want: want, got: got, overridden: children.Overridden(want, got)}
 	before := a.remember(owner, o.Kind+" "+o.Name, now)
 	if len(now.overridden) > 0 && !slices.Equal(before.overridden, now.overridden) {
-		w.Overridden = &Override{live, o.Kind + " " + o.Name + " has other values than the operator writes, as an admission policy may cause: " +
+		w.Overridden = &Override{live, o.Kind + " " + o.Name + " differs from what the operator applied, possibly because of an admission policy: " +
 			strings.Join(now.overridden, ", ")}
 	}
 	return w, nil

@@ -6,6 +6,7 @@ package apply
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -76,4 +77,14 @@ func (o Observed) Write(ctx context.Context, c client.Client, options ...client.
 		return nil, fmt.Errorf("apply %s %s: %w", o.Kind, o.Name, err)
 	}
 	return answer, nil
+}
+
+// ConflictMessage is the message of the reason NameConflict. objects are the kinds and names of the objects that have
+// the name of a child and belong to another owner, or to none.
+func ConflictMessage(ownerKind string, objects []string) string {
+	exist, them := "already exist and are", "them"
+	if len(objects) == 1 {
+		exist, them = "already exists and is", "it"
+	}
+	return fmt.Sprintf("%s %s not owned by this %s; delete %s, or use another name for the %[3]s", strings.Join(objects, ", "), exist, ownerKind, them)
 }

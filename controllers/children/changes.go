@@ -21,7 +21,7 @@ import (
 func TemplateChanges(p *v1alpha1.Producer, workload Child, live client.Object) ([]string, error) {
 	owned, err := workload.extract(live)
 	if err != nil {
-		return nil, fmt.Errorf("extract own fields of %s %s: %w", workload.Kind, workload.Name, err)
+		return nil, fmt.Errorf("extract the managed fields of %s %s: %w", workload.Kind, workload.Name, err)
 	}
 	return templateChanges(p, podTemplate(owned), podTemplate(workload.Config))
 }

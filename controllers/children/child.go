@@ -54,7 +54,7 @@ func (c Child) Patch() (client.Object, client.Patch, error) {
 func (c Child) Fields(live client.Object) (want, got map[string]any, err error) {
 	owned, err := c.extract(live)
 	if err != nil {
-		return nil, nil, fmt.Errorf("extract own fields of %s %s: %w", c.Kind, c.Name, err)
+		return nil, nil, fmt.Errorf("extract the managed fields of %s %s: %w", c.Kind, c.Name, err)
 	}
 	if got, err = asValue(owned); err != nil {
 		return nil, nil, err
@@ -78,7 +78,7 @@ func newChild[T client.Object, C configuration](
 		extract: func(live client.Object) (any, error) {
 			typed, ok := live.(T)
 			if !ok {
-				return nil, fmt.Errorf("live object is a %T", live)
+				return nil, fmt.Errorf("live object has unexpected type %T", live)
 			}
 			return extract(typed, FieldOwner)
 		},

@@ -65,7 +65,7 @@ func (r *Rendering) AsFound(workload Child, live client.Object) (*Rendering, err
 func ownTemplate(workload Child, live client.Object) (*corev1ac.PodTemplateSpecApplyConfiguration, error) {
 	owned, err := workload.extract(live)
 	if err != nil {
-		return nil, fmt.Errorf("extract own fields of %s %s: %w", workload.Kind, workload.Name, err)
+		return nil, fmt.Errorf("extract the managed fields of %s %s: %w", workload.Kind, workload.Name, err)
 	}
 	return podTemplate(owned), nil
 }

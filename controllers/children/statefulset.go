@@ -122,7 +122,7 @@ func (c Child) KeepClaim(live client.Object) error {
 	}
 	owned, err := c.extract(live)
 	if err != nil {
-		return fmt.Errorf("extract own fields of %s %s: %w", c.Kind, c.Name, err)
+		return fmt.Errorf("extract the managed fields of %s %s: %w", c.Kind, c.Name, err)
 	}
 	has := owned.(*appsv1ac.StatefulSetApplyConfiguration)
 	if has.Spec != nil && len(has.Spec.VolumeClaimTemplates) > 0 {

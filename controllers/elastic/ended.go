@@ -43,7 +43,7 @@ func (l *link) reportEnds(ctx context.Context) {
 	defer cancel()
 	for _, uid := range ended {
 		if _, err := n.client.WorkerGone(ctx, string(uid), ""); err != nil {
-			ctrl.LoggerFrom(ctx).Info("The producer was not told that a worker's pod has ended", "reason", control.Cut(err.Error(), longestReason))
+			ctrl.LoggerFrom(ctx).Info("Failed to notify the producer that a worker pod has terminated", "reason", control.Cut(err.Error(), longestReason))
 			l.reportAt = now.Add(callPause)
 			return
 		}

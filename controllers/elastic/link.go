@@ -32,9 +32,9 @@ const reportInterval = time.Second
 const decisionInterval = 100 * time.Millisecond
 
 var (
-	errNoActivePod = errors.New("no pod of the producer is active")
-	errServiceOff  = fmt.Errorf("its control service is turned off: %s is 0", podenv.ControlPort)
-	errNoAnswer    = errors.New("its pod does not answer")
+	errNoActivePod = errors.New("the producer has no active pod")
+	errServiceOff  = fmt.Errorf("the producer's control service is disabled: %s is 0", podenv.ControlPort)
+	errNoAnswer    = errors.New("the producer's pod is not responding")
 )
 
 // Report is what a producer last said of its workers.

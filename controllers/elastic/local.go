@@ -36,7 +36,7 @@ func (l Local) work(ctx context.Context, q queue) {
 		}
 		result, err := l.Reconcile(ctx, request)
 		if err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "No decision was made", "producer", request.Name)
+			ctrl.LoggerFrom(ctx).Error(err, "Failed to make a scaling decision", "producer", request.Name)
 			result.RequeueAfter = restInterval
 		}
 		if result.RequeueAfter > 0 {

@@ -90,7 +90,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	explain, again := l.silence.observe(asked, report.Silent, time.Now())
 	if explain {
-		ctrl.LoggerFrom(ctx).Info("The producer does not say which workers are busy", "reason", control.Cut(trouble.Error(), longestReason))
+		ctrl.LoggerFrom(ctx).Info("Cannot get the state of workers from the producer", "reason", control.Cut(trouble.Error(), longestReason))
 	}
 	if !decides {
 		return ctrl.Result{RequeueAfter: again}, nil

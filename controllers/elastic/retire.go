@@ -74,7 +74,7 @@ func (s *scaler) retire(ctx context.Context, producer *control.Client, l *survey
 		return nil
 	}
 	if err := producer.ReleasePods(ctx, texts(slices.Sorted(maps.Keys(release)))...); err != nil {
-		return fmt.Errorf("release workers that stay: %w", err)
+		return fmt.Errorf("release workers that are needed again: %w", err)
 	}
 	for uid := range release {
 		delete(s.standing, uid)

@@ -228,7 +228,7 @@ func (s *scaler) complain(ctx context.Context, err error) {
 		text = control.Cut(err.Error(), longestReason)
 	}
 	if text != "" && text != s.complaint {
-		ctrl.LoggerFrom(ctx).Info("The producer does not say that surplus workers have no job", "reason", text)
+		ctrl.LoggerFrom(ctx).Info("Cannot confirm with the producer that surplus workers are idle", "reason", text)
 	}
 	s.complaint = text
 }

@@ -91,7 +91,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrentReconciles}).
 		Complete(r)
 	if err != nil {
-		return fmt.Errorf("set up the controller that listens to producers: %w", err)
+		return fmt.Errorf("set up the scaling controller: %w", err)
 	}
 	return nil
 }

@@ -55,7 +55,7 @@ type Watch struct {
 func NewWatch(ctx context.Context, mgr ctrl.Manager) (*Watch, error) {
 	core, err := corev1client.NewForConfigAndClient(mgr.GetConfig(), mgr.GetHTTPClient())
 	if err != nil {
-		return nil, fmt.Errorf("make a client for nodes: %w", err)
+		return nil, fmt.Errorf("create a client for nodes: %w", err)
 	}
 	if err := mgr.GetFieldIndexer().IndexField(ctx, &corev1.Pod{}, byNode, nodeOfWorker); err != nil {
 		return nil, fmt.Errorf("index pods by node: %w", err)
@@ -132,7 +132,7 @@ func (w *Watch) failed(ctx context.Context, r *toolscache.Reflector, err error) 
 	select {
 	case <-w.forbidden:
 	default:
-		ctrl.LoggerFrom(ctx).Info("Workers stay on cordoned nodes until the operator may list and watch nodes", "reason", err.Error())
+		ctrl.LoggerFrom(ctx).Info("No permission to list and watch nodes; workers will not be moved off cordoned nodes until it is granted", "reason", err.Error())
 		close(w.forbidden)
 	}
 }
@@ -157,7 +157,7 @@ func (w *Watch) set(ctx context.Context, pools queue, node string, signals []sig
 	}
 	var pods corev1.PodList
 	if err := w.pods.List(ctx, &pods, client.MatchingFields{byNode: node}, client.UnsafeDisableDeepCopy); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "list the workers on a node", "node", node)
+		ctrl.LoggerFrom(ctx).Error(err, "Failed to list the workers on a node", "node", node)
 	}
 	for i := range pods.Items {
 		pod := &pods.Items[i]

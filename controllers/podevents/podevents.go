@@ -68,7 +68,7 @@ func (n *Notes) About(ctx context.Context, live client.Reader, owner types.Names
 	}
 	text, err := latest(ctx, live, pod, since)
 	if err != nil {
-		ctrl.LoggerFrom(ctx).Info("cannot read why a pod does not start", "pod", pod.Name, "error", err.Error())
+		ctrl.LoggerFrom(ctx).Info("Failed to read the events of a pod that is not starting", "pod", pod.Name, "error", err.Error())
 	}
 	again := since.Add(2 * now.Sub(since))
 	n.keep(owner, note{pod: pod.UID, text: text, read: now, again: again})
@@ -87,7 +87,7 @@ func (n *Notes) Of(ctx context.Context, live client.Reader, owner types.Namespac
 	}
 	text, err := complaint(ctx, live, object.GetNamespace(), object.GetUID(), since)
 	if err != nil {
-		ctrl.LoggerFrom(ctx).Info("cannot read why there is no pod", "object", object.GetName(), "error", err.Error())
+		ctrl.LoggerFrom(ctx).Info("Failed to read the events of a workload that has no pod", "object", object.GetName(), "error", err.Error())
 	}
 	again = since.Add(2 * now.Sub(since))
 	n.keep(owner, note{pod: object.GetUID(), text: text, read: now, again: again})
@@ -145,14 +145,14 @@ func latest(ctx context.Context, live client.Reader, pod *corev1.Pod, since time
 			continue // the scheduler names a claim that does not exist, and a bound one is no obstacle
 		}
 		if err != nil {
-			return "", fmt.Errorf("get claim %s: %w", name, err)
+			return "", fmt.Errorf("get PersistentVolumeClaim %s: %w", name, err)
 		}
 		text, err := complaint(ctx, live, pod.Namespace, claim.UID, time.Time{})
 		if err != nil {
 			return "", err
 		}
 		if text != "" {
-			return fmt.Sprintf("claim %s: %s", name, text), nil
+			return fmt.Sprintf("PersistentVolumeClaim %s: %s", name, text), nil
 		}
 	}
 	return "", nil

@@ -11,25 +11,25 @@ import (
 // init container that does not return, or a probe that never succeeds.
 func Awaits(pod *corev1.Pod, reserved string) string {
 	if c := Condition(pod, corev1.PodScheduled); c != nil && c.Reason == corev1.PodReasonSchedulingGated {
-		return fmt.Sprintf("pod %s waits until its scheduling gates are removed", pod.Name)
+		return fmt.Sprintf("pod %s is waiting for its scheduling gates to be removed", pod.Name)
 	}
 	for i := range pod.Status.InitContainerStatuses {
 		s := &pod.Status.InitContainerStatuses[i]
 		switch sidecar := restarts(pod, s.Name); {
 		case s.State.Running == nil: // it has ended, or its turn has not come
 		case !sidecar:
-			return fmt.Sprintf("pod %s waits for init container %s to end", pod.Name, s.Name)
+			return fmt.Sprintf("pod %s is waiting for init container %s to complete", pod.Name, s.Name)
 		case s.Started == nil || !*s.Started:
-			return fmt.Sprintf("pod %s waits for the startup probe of container %s", pod.Name, s.Name)
+			return fmt.Sprintf("pod %s is waiting for the startup probe of container %s", pod.Name, s.Name)
 		}
 	}
 	switch s := Container(pod, reserved); {
 	case s == nil || s.State.Running == nil:
 		return ""
 	case !s.Ready:
-		return fmt.Sprintf("pod %s runs and is not ready yet: kubectl logs %s says why", pod.Name, pod.Name)
+		return fmt.Sprintf("pod %s is running but not ready yet; see kubectl logs %s", pod.Name, pod.Name)
 	case openGate(pod) != "":
-		return fmt.Sprintf("pod %s waits for its readiness gate %s", pod.Name, openGate(pod))
+		return fmt.Sprintf("pod %s is waiting for its readiness gate %s", pod.Name, openGate(pod))
 	}
 	return ""
 }

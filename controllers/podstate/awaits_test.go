@@ -27,15 +27,15 @@ func TestAwaits(t *testing.T) {
 	}{
 		"nothing is known": {},
 		"scheduling gates": {status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Reason: corev1.PodReasonSchedulingGated}}},
-			want: "pod p waits until its scheduling gates are removed"},
-		"an init container": {status: corev1.PodStatus{InitContainerStatuses: first(running, true)}, want: "pod p waits for init container first to end"},
+			want: "pod p is waiting for its scheduling gates to be removed"},
+		"an init container": {status: corev1.PodStatus{InitContainerStatuses: first(running, true)}, want: "pod p is waiting for init container first to complete"},
 		"a sidecar's probe": {spec: sidecar, status: corev1.PodStatus{InitContainerStatuses: first(running, false)},
-			want: "pod p waits for the startup probe of container first"},
+			want: "pod p is waiting for the startup probe of container first"},
 		"the worker, beside a sidecar": {spec: sidecar, status: corev1.PodStatus{InitContainerStatuses: first(running, true), ContainerStatuses: worker(false)},
-			want: "pod p runs and is not ready yet: kubectl logs p says why"},
+			want: "pod p is running but not ready yet; see kubectl logs p"},
 		"the worker, after an init container": {status: corev1.PodStatus{InitContainerStatuses: first(ended, false), ContainerStatuses: worker(false)},
-			want: "pod p runs and is not ready yet: kubectl logs p says why"},
-		"a readiness gate": {spec: gated, status: corev1.PodStatus{ContainerStatuses: worker(true)}, want: "pod p waits for its readiness gate example.com/gate"},
+			want: "pod p is running but not ready yet; see kubectl logs p"},
+		"a readiness gate": {spec: gated, status: corev1.PodStatus{ContainerStatuses: worker(true)}, want: "pod p is waiting for its readiness gate example.com/gate"},
 		"ready":            {status: corev1.PodStatus{ContainerStatuses: worker(true)}},
 	}
 	for name, tt := range tests {

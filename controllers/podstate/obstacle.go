@@ -107,7 +107,7 @@ func lastEnd(pod *corev1.Pod, s *corev1.ContainerStatus) string {
 	if end := s.LastTerminationState.Terminated; end != nil {
 		return howItEnded(pod, s.Name, end)
 	}
-	return "ends again and again"
+	return "keeps exiting"
 }
 
 func howItEnded(pod *corev1.Pod, container string, end *corev1.ContainerStateTerminated) string {
@@ -116,11 +116,11 @@ func howItEnded(pod *corev1.Pod, container string, end *corev1.ContainerStateTer
 		return message
 	case end.Reason == "OOMKilled":
 		if c := specOf(pod, container); c != nil && !c.Resources.Limits.Memory().IsZero() {
-			return fmt.Sprintf("needs more memory than resources.limits.memory allows, which is %s", c.Resources.Limits.Memory())
+			return fmt.Sprintf("OOMKilled: exceeded resources.limits.memory (%s)", c.Resources.Limits.Memory())
 		}
-		return "was ended because the node's memory ran out"
+		return "OOMKilled: the node ran out of memory"
 	case end.ExitCode == 137 && message == "":
-		return "exit code 137: it was killed, most often because memory ran out"
+		return "exit code 137: killed, possibly out of memory"
 	case message != "":
 		return fmt.Sprintf("exit code %d: %s", end.ExitCode, message)
 	default:
@@ -131,14 +131,14 @@ func howItEnded(pod *corev1.Pod, container string, end *corev1.ContainerStateTer
 // remedy says what to write where the kubelet complains about the container's user. It does so
 // because the operator's pods run without root, unless their template allows it.
 func remedy(message string) string {
-	const write = "set securityContext.runAsUser to the number of a user, such as 65532"
+	const write = "set securityContext.runAsUser to a numeric user ID, such as 65532"
 	if strings.Contains(message, "image will run as root") {
 		return "the image runs as root, which the pod does not allow: " + write + ", or securityContext.runAsNonRoot: false to allow root"
 	}
 	if _, after, ok := strings.Cut(message, "non-numeric user ("); ok {
 		name, _, _ := strings.Cut(after, ")")
-		return fmt.Sprintf("the image runs as user %s, and Kubernetes cannot tell whether that is root: ", name) +
-			"set securityContext.runAsUser to the number of that user"
+		return fmt.Sprintf("the image runs as user %s, which Kubernetes cannot verify is non-root: ", name) +
+			"set securityContext.runAsUser to that user's numeric ID"
 	}
 	return message
 }
@@ -154,7 +154,7 @@ func tinyMemory(pod *corev1.Pod, name string) string {
 	if limit.IsZero() || limit.Value() >= 1<<10 {
 		return ""
 	}
-	return fmt.Sprintf(`resources.limits.memory is %s, less than 1 KiB: write Mi for mebibytes ("m" means a thousandth)`, limit)
+	return fmt.Sprintf(`resources.limits.memory is %s, less than 1 KiB: use Mi for mebibytes ("m" means a thousandth of a byte)`, limit)
 }
 
 // specOf returns the container of that name, or nil.

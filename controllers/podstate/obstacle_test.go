@@ -24,11 +24,11 @@ func reported(t *testing.T) map[string]*corev1.Pod {
 
 // Whatever the kubelet holds a container back for is named, with the remedy where there is one.
 func TestObstaclesOfRealPods(t *testing.T) {
-	const rootImage = "the image runs as root, which the pod does not allow: set securityContext.runAsUser to the number of a user, " +
+	const rootImage = "the image runs as root, which the pod does not allow: set securityContext.runAsUser to a numeric user ID, " +
 		"such as 65532, or securityContext.runAsNonRoot: false to allow root"
 	want := map[string]*Obstacle{
 		"app": {"worker", true, "ContainerConfigError",
-			"the image runs as user app, and Kubernetes cannot tell whether that is root: set securityContext.runAsUser to the number of that user"},
+			"the image runs as user app, which Kubernetes cannot verify is non-root: set securityContext.runAsUser to that user's numeric ID"},
 		"badname": {"worker", true, "ImagePullFailed",
 			`image localhost/Bad Name:1: Failed to apply default image tag "localhost/Bad Name:1": couldn't parse image name "localhost/Bad Name:1": ` +
 				`invalid reference format: repository name (Bad Name) must be lowercase`},
@@ -37,8 +37,8 @@ func TestObstaclesOfRealPods(t *testing.T) {
 		"initcrash":  {"first", true, "CrashLoopBackOff", "executable file `/nope` not found in $PATH: No such file or directory"},
 		"initroot":   {"first", true, "ContainerConfigError", rootImage},
 		"mem-512m": {"worker", true, "ContainerConfigError",
-			`resources.limits.memory is 512m, less than 1 KiB: write Mi for mebibytes ("m" means a thousandth)`},
-		"mem-small": {"worker", true, "CrashLoopBackOff", "needs more memory than resources.limits.memory allows, which is 1Mi"},
+			`resources.limits.memory is 512m, less than 1 KiB: use Mi for mebibytes ("m" means a thousandth of a byte)`},
+		"mem-small": {"worker", true, "CrashLoopBackOff", "OOMKilled: exceeded resources.limits.memory (1Mi)"},
 		"never":     {"worker", true, "ImagePullFailed", `image localhost/none:2: Container image "localhost/none:2" is not present with pull policy of Never`},
 		"nocommand": {"worker", true, "CrashLoopBackOff", "executable file `/nope` not found in $PATH: No such file or directory"},
 		"noimage": {"worker", true, "ImagePullFailed",

@@ -78,7 +78,7 @@ func (r *Reconciler) execute(ctx context.Context, producer *v1alpha1.Producer, p
 	for _, t := range p.tune {
 		err := r.tune(ctx, producer, t.pod)
 		if err == nil {
-			out.tuned = append(out.tuned, fmt.Sprintf("pod %s goes on with a change of %s", t.pod.Name, strings.Join(t.fields, ", ")))
+			out.tuned = append(out.tuned, fmt.Sprintf("updated pod %s without a restart: %s", t.pod.Name, strings.Join(t.fields, ", ")))
 		}
 		note(err)
 	}
@@ -101,7 +101,7 @@ func (r *Reconciler) tune(ctx context.Context, producer *v1alpha1.Producer, pod 
 		return err
 	}
 	if err := r.mark(ctx, pod, "annotations", podenv.SettingsAnnotation, settings); err != nil {
-		return fmt.Errorf("write the settings on pod %s: %w", pod.Name, err)
+		return fmt.Errorf("write the settings to pod %s: %w", pod.Name, err)
 	}
 	return nil
 }
@@ -130,7 +130,7 @@ func (r *Reconciler) enlarge(ctx context.Context, namespace string, p plan) (enl
 	switch {
 	case apierrors.IsNotFound(err): // it will be made with the new size
 	case err != nil:
-		return "", fmt.Errorf("read claim %s: %w", name, err)
+		return "", fmt.Errorf("get PersistentVolumeClaim %s: %w", name, err)
 	default:
 		has := claim.Spec.Resources.Requests[corev1.ResourceStorage]
 		if has.Cmp(size) >= 0 {
@@ -139,7 +139,7 @@ func (r *Reconciler) enlarge(ctx context.Context, namespace string, p plan) (enl
 		before := claim.DeepCopy()
 		claim.Spec.Resources.Requests[corev1.ResourceStorage] = size
 		if err := r.Client.Patch(ctx, &claim, client.MergeFrom(before)); err != nil {
-			return "", fmt.Errorf("enlarge claim %s to %s: %w", name, size.String(), err)
+			return "", fmt.Errorf("expand PersistentVolumeClaim %s to %s: %w", name, size.String(), err)
 		}
 		enlarged = name
 	}
@@ -150,7 +150,7 @@ func (r *Reconciler) enlarge(ctx context.Context, namespace string, p plan) (enl
 	err = r.Client.Delete(ctx, set, client.PropagationPolicy(metav1.DeletePropagationOrphan),
 		client.Preconditions{UID: &p.recreate.uid})
 	if err != nil && !apierrors.IsNotFound(err) {
-		return enlarged, fmt.Errorf("delete StatefulSet %s to make it again: %w", p.recreate.name, err)
+		return enlarged, fmt.Errorf("delete StatefulSet %s to recreate it: %w", p.recreate.name, err)
 	}
 	return enlarged, nil
 }
@@ -167,7 +167,7 @@ func (r *Reconciler) keepRendering(ctx context.Context, again *recreation) error
 	}
 	for i := range again.pods {
 		if err := r.mark(ctx, &again.pods[i], "annotations", children.RenderedAnnotation, text); err != nil {
-			return fmt.Errorf("note the template on pod %s: %w", again.pods[i].Name, err)
+			return fmt.Errorf("record the template on pod %s: %w", again.pods[i].Name, err)
 		}
 	}
 	return nil

@@ -226,7 +226,7 @@ func TestStatusConditions(t *testing.T) {
 		"invalid": {func(s *state) {
 			s.invalid = field.ErrorList{field.Required(field.NewPath("spec", "queue"), "set one")}
 		}, outcome{}, map[string]string{"Degraded": "True InvalidSpec", "Progressing": "False Stable"}, "spec.queue"},
-		"name taken": {func(*state) {}, outcome{conflicts: []string{"Service jobs"}}, map[string]string{"Degraded": "True NameConflict"}, "Service jobs exists"},
+		"name taken": {func(*state) {}, outcome{conflicts: []string{"Service jobs"}}, map[string]string{"Degraded": "True NameConflict"}, "Service jobs already exists"},
 		"refused":    {func(*state) {}, outcome{childErr: errors.New("no")}, map[string]string{"Degraded": "True ChildFailed"}, "no"},
 		"quota": {says(appsv1.DeploymentReplicaFailure, corev1.ConditionTrue, "exceeded quota"), outcome{},
 			map[string]string{"Available": "False PodNotReady", "Degraded": "True QuotaExceeded", "Ready": "False QuotaExceeded"}, "exceeded quota"},
@@ -235,11 +235,11 @@ func TestStatusConditions(t *testing.T) {
 		"not ready": {with(testPod("x", "active", false, func(p *corev1.Pod) {
 			p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "producer", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
 		})), outcome{}, map[string]string{"Available": "False PodNotReady", "Degraded": "False AsExpected"},
-			"pod x runs and is not ready yet: kubectl logs x says why"},
+			"pod x is running but not ready yet; see kubectl logs x"},
 		"stuck": {says(appsv1.DeploymentProgressing, corev1.ConditionFalse, "deadline exceeded"), outcome{},
 			map[string]string{"Degraded": "True ChildFailed"}, "deadline exceeded"},
 		"no secret": {both(inPostgres(1), with(testPod("x", "active", false, waits("CreateContainerConfigError", `secret "database" not found`)))), outcome{},
-			map[string]string{"Available": "False QueueSecretNotFound", "Degraded": "True QueueSecretNotFound"}, "wants key url of Secret database"},
+			map[string]string{"Available": "False QueueSecretNotFound", "Degraded": "True QueueSecretNotFound"}, "refers to key url of Secret database"},
 		"no key": {both(inPostgres(1), with(testPod("x", "active", false, waits("CreateContainerConfigError", `couldn't find key url in Secret ns/database`)))), outcome{},
 			map[string]string{"Degraded": "True QueueSecretNotFound"}, "couldn't find key url"},
 		"no other secret": {both(inPostgres(1), with(testPod("x", "active", false, waits("CreateContainerConfigError", `configmap "c" not found`)))), outcome{},
@@ -252,7 +252,7 @@ func TestStatusConditions(t *testing.T) {
 		"crashes": {with(testPod("x", "active", false, waits("CrashLoopBackOff", "back-off 10s"), func(p *corev1.Pod) {
 			p.Status.ContainerStatuses[0].LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 2, Reason: "Error"}
 		})), outcome{}, map[string]string{"Available": "False CrashLoopBackOff", "Degraded": "True CrashLoopBackOff"},
-			"pod x crashes again and again: container producer: exit code 2 (Error)"},
+			"pod x keeps crashing: container producer: exit code 2 (Error)"},
 		"a container beside it crashes": {with(testPod("x", "active", false, waits("CrashLoopBackOff", "back-off 10s"), func(p *corev1.Pod) {
 			crashed := &p.Status.ContainerStatuses[0]
 			crashed.Name = "shipper"
@@ -269,15 +269,15 @@ func TestStatusConditions(t *testing.T) {
 			map[string]string{"Available": "False Unschedulable", "Degraded": "False AsExpected"}, "unbound immediate PersistentVolumeClaims"},
 		"no volume": {func(s *state) {
 			s.pods = []corev1.Pod{testPod("x", "active", false, unscheduled)}
-			s.setup = podevents.Setup{Pod: &s.pods[0], Text: "claim c: no storage class is set"}
+			s.setup = podevents.Setup{Pod: &s.pods[0], Text: "PersistentVolumeClaim c: no storage class is set"}
 		}, outcome{}, map[string]string{"Available": "False Unschedulable", "Degraded": "True Unschedulable"},
-			"pod x cannot be scheduled: claim c: no storage class is set"},
+			"pod x cannot be scheduled: PersistentVolumeClaim c: no storage class is set"},
 		"node lost, volume": {both(onVolume("1Gi"), with(testPod("x", "active", false, silent))), outcome{},
 			map[string]string{"Available": "False NodeLost", "Degraded": "True NodeLost"}, "kubectl taint nodes n1 node.kubernetes.io/out-of-service"},
 		"node lost, leaving": {both(onVolume("1Gi"), with(testPod("x", "active", false, silent, func(p *corev1.Pod) { p.DeletionTimestamp = ptr.To(metav1.NewTime(t0)) }))), outcome{},
 			map[string]string{"Available": "False NodeLost", "Degraded": "True NodeLost"}, "out-of-service"},
 		"node lost, postgres": {both(inPostgres(1), with(testPod("x", "active", false, silent))), outcome{},
-			map[string]string{"Available": "False NodeLost", "Degraded": "False AsExpected"}, "five minutes"},
+			map[string]string{"Available": "False NodeLost", "Degraded": "False AsExpected"}, "5 minutes"},
 		"node lost, taken over": {both(inPostgres(2), with(testPod("x", "standby", false, silent), testPod("y", "active", true))), outcome{},
 			map[string]string{"Available": "True Ready", "Degraded": "False AsExpected"}, ""},
 	}

@@ -71,7 +71,7 @@ func unfinished(ctx context.Context, pod *corev1.Pod) (int, error) {
 	case err != nil || s == nil:
 		return 0, err
 	case !s.active:
-		return 0, errors.New("the producer does not answer now")
+		return 0, errors.New("the producer is not responding")
 	}
 	return s.Waiting + s.InFlight + s.Delayed + s.Dead, nil
 }

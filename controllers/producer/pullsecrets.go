@@ -27,7 +27,7 @@ func (r *Reconciler) pullSecrets(ctx context.Context, p *v1alpha1.Producer) ([]s
 	}
 	ours, err := corev1ac.ExtractServiceAccount(&live, children.FieldOwner)
 	if err != nil {
-		return nil, fmt.Errorf("extract own fields of ServiceAccount %s: %w", key.Name, err)
+		return nil, fmt.Errorf("extract the managed fields of ServiceAccount %s: %w", key.Name, err)
 	}
 	if len(live.ImagePullSecrets) > 0 && len(ours.ImagePullSecrets) == 0 {
 		return nil, nil

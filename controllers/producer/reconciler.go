@@ -98,13 +98,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	apply.WarnOfOverrides(r.Recorder, &producer, out.overridden)
 	if out.enlarged != "" {
-		apply.Record(r.Recorder, &producer, corev1.EventTypeNormal, v1alpha1.EventVolumeEnlarged, "Enlarge", "enlarged claim %s", out.enlarged)
+		apply.Record(r.Recorder, &producer, corev1.EventTypeNormal, v1alpha1.EventVolumeEnlarged, "Enlarge", "requested expansion of PersistentVolumeClaim %s", out.enlarged)
 	}
 	for _, note := range out.tuned {
 		apply.Record(r.Recorder, &producer, corev1.EventTypeNormal, v1alpha1.EventSettingsChanged, "Tune", "%s", note)
 	}
 	if out.activated != "" {
-		apply.Record(r.Recorder, &producer, corev1.EventTypeNormal, v1alpha1.EventActivated, "Label", "pod %s is the active one", out.activated)
+		apply.Record(r.Recorder, &producer, corev1.EventTypeNormal, v1alpha1.EventActivated, "Label", "pod %s is now the active producer", out.activated)
 	}
 	if len(out.conflicts) > 0 || out.childErr != nil {
 		return ctrl.Result{RequeueAfter: conflictInterval}, nil

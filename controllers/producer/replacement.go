@@ -70,7 +70,7 @@ func reasons(s state, wanted children.Child, live client.Object) ([]string, erro
 	case len(s.changes) > 0:
 		return s.changes, nil
 	case s.rendered != nil:
-		return []string{wanted.Kind + " " + wanted.Name + ", which is undone,"}, nil
+		return []string{wanted.Kind + " " + wanted.Name + " that the operator reverts"}, nil
 	}
 	return all, nil
 }
@@ -78,27 +78,31 @@ func reasons(s state, wanted children.Child, live client.Object) ([]string, erro
 // replacementNote says what replaces pods and how many jobs that costs.
 func replacementNote(ctx context.Context, p *v1alpha1.Producer, fields []string, pods []corev1.Pod) string {
 	if more := len(fields) - namedFields; more > 0 {
-		fields = append(slices.Clone(fields[:namedFields]), fmt.Sprintf("%d more", more))
+		fields = append(slices.Clone(fields[:namedFields]), fmt.Sprintf("and %d more", more))
 	}
-	note := fmt.Sprintf("a change of %s replaces pod %s", strings.Join(fields, ", "), strings.Join(podNames(pods), ", "))
+	noun := "pods"
+	if len(pods) == 1 {
+		noun = "pod"
+	}
+	note := fmt.Sprintf("replacing %s %s because of a change to %s", noun, strings.Join(podNames(pods), ", "), strings.Join(fields, ", "))
 	place := ""
 	switch q := p.Spec.Queue; {
 	case q.Memory != nil:
-		place = "in the pod's memory"
+		place = "in memory"
 	case q.Embedded != nil && q.Embedded.Ephemeral:
-		place = "on the pod's ephemeral volume"
+		place = "on an ephemeral volume"
 	default:
-		return note + ". Accepted jobs are kept"
+		return note + "; accepted jobs are kept"
 	}
 	lost := 0
 	for i := range pods {
 		n, err := unfinished(ctx, &pods[i])
 		if err != nil {
-			return fmt.Sprintf("%s. The queue is %s: accepted jobs that are not done are lost. How many is not known: %v", note, place, err)
+			return fmt.Sprintf("%s; the queue is %s, so unfinished jobs will be lost (cannot count them: %v)", note, place, err)
 		}
 		lost += n
 	}
-	return fmt.Sprintf("%s. The queue is %s: accepted jobs that are not done are lost, %d at this moment", note, place, lost)
+	return fmt.Sprintf("%s; the queue is %s, so unfinished jobs will be lost (currently %d)", note, place, lost)
 }
 
 func podNames(pods []corev1.Pod) []string {

@@ -1,13 +1,12 @@
 package producer
 
 import (
-	"strings"
-
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/podstate"
 )
@@ -31,7 +30,7 @@ func available(s state) metav1.Condition {
 	if s.activePod() != "" {
 		return metav1.Condition{
 			Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue,
-			Reason: v1alpha1.ReasonReady, Message: "the intake takes jobs",
+			Reason: v1alpha1.ReasonReady, Message: "the producer is accepting jobs",
 		}
 	}
 	c := metav1.Condition{
@@ -64,7 +63,7 @@ func progressing(s state, out outcome) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionTrue,
 		Reason: v1alpha1.ReasonDeploying, Message: "the producer's pods are rolling out"}
 	if len(s.invalid) > 0 || len(out.applied) == 0 && s.workload != nil && s.workload.rolledOut {
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonStable, "nothing is being changed"
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonStable, "no rollout is in progress"
 	}
 	return c
 }
@@ -76,7 +75,7 @@ func degraded(s state, out outcome) metav1.Condition {
 		c.Reason, c.Message = v1alpha1.ReasonInvalidSpec, s.invalid.ToAggregate().Error()
 	case len(out.conflicts) > 0:
 		c.Reason = v1alpha1.ReasonNameConflict
-		c.Message = strings.Join(out.conflicts, ", ") + " exists and does not belong to this Producer; delete or rename it"
+		c.Message = apply.ConflictMessage(v1alpha1.ProducerKind, out.conflicts)
 	case out.childErr != nil:
 		c.Reason, c.Message = v1alpha1.ReasonChildFailed, out.childErr.Error()
 	case t.acts:
@@ -84,7 +83,7 @@ func degraded(s state, out outcome) metav1.Condition {
 	case s.workload != nil && s.workload.stuck != "":
 		c.Reason, c.Message = v1alpha1.ReasonChildFailed, s.workload.stuck
 	default:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "no fault is known that needs a correction"
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "no persistent error detected; see the Ready condition for the current state"
 	}
 	return c
 }

@@ -37,7 +37,7 @@ func refused(s state) trouble {
 	if s.workload == nil || s.workload.refused == "" {
 		return trouble{}
 	}
-	t := trouble{reason: v1alpha1.ReasonPodForbidden, acts: true, message: "no pod can be made: " + podstate.Plain(s.workload.refused)}
+	t := trouble{reason: v1alpha1.ReasonPodForbidden, acts: true, message: "cannot create a pod: " + podstate.Plain(s.workload.refused)}
 	if strings.Contains(s.workload.refused, "exceeded quota") || strings.Contains(s.workload.refused, "failed quota") {
 		t.reason = v1alpha1.ReasonQuotaExceeded
 	}
@@ -52,16 +52,16 @@ func lostNode(s *state, pod *corev1.Pod) trouble {
 		return trouble{}
 	}
 	t := trouble{reason: v1alpha1.ReasonNodeLost}
-	where := fmt.Sprintf("pod %s is on node %s, which does not report", pod.Name, pod.Spec.NodeName)
+	where := fmt.Sprintf("pod %s is on node %s, which is unreachable", pod.Name, pod.Spec.NodeName)
 	switch {
 	case children.Claim(s.producer) != nil:
 		t.acts = true
-		t.message = where + "; its volume holds the jobs. It goes on when the node is back. If the node is gone for good, run: " +
+		t.message = where + "; the jobs are on its volume, so the producer is down until the node returns; if the node is permanently gone, run: " +
 			"kubectl taint nodes " + pod.Spec.NodeName + " node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
 	case children.Standbys(s.producer):
-		t.message = where + "; a standby takes over"
+		t.message = where + "; a standby takes over if this pod was active"
 	default:
-		t.message = where + "; Kubernetes replaces the pod when its toleration of the node ends, after five minutes by default"
+		t.message = where + "; Kubernetes will replace the pod when its tolerationSeconds expire (5 minutes by default)"
 	}
 	return t
 }
@@ -77,7 +77,7 @@ func heldBack(s *state, pod *corev1.Pod) trouble {
 	case !o.Blocks: // the program runs, and a pod that is not ready gets no requests
 		what = "is not ready"
 	case o.Reason == v1alpha1.ReasonCrashLoopBackOff:
-		what = "crashes again and again"
+		what = "keeps crashing"
 	}
 	t := trouble{
 		reason: o.Reason, acts: true,
@@ -85,7 +85,7 @@ func heldBack(s *state, pod *corev1.Pod) trouble {
 	}
 	if q := s.producer.Spec.Queue.Postgres; q != nil && o.Container == v1alpha1.ProducerContainer && lacksSecret(o.Message, pod.Namespace, q.URLSecretKeyRef.Name) {
 		t.reason = v1alpha1.ReasonQueueSecretNotFound
-		t.message = fmt.Sprintf("spec.queue.postgres.urlSecretKeyRef wants key %s of Secret %s: %s",
+		t.message = fmt.Sprintf("spec.queue.postgres.urlSecretKeyRef refers to key %s of Secret %s: %s",
 			q.URLSecretKeyRef.Key, q.URLSecretKeyRef.Name, o.Message)
 	}
 	return t

@@ -17,16 +17,16 @@ func reason(v *view, d *Decision, shared bool) string {
 	switch d.LimitedBy {
 	case ProducerUnknown:
 		if v.Autoscaling == nil {
-			return fmt.Sprintf("The producer does not answer. Surplus workers are removed when it has not done so for %s.", inSeconds(UnconfirmedAfter))
+			return fmt.Sprintf("The producer is not responding. Surplus workers will be removed after %s without a response.", inSeconds(UnconfirmedAfter))
 		}
-		return "The producer does not answer. No worker is removed until it does."
+		return "The producer is not responding. No workers will be removed until it responds."
 	case ProducerNotFound:
 		const gone = "The producer does not exist or is being deleted."
 		if v.unknown && n.Present > 0 {
-			return sentences(gone, fmt.Sprintf("Idle workers are removed after %s without an answer.", inSeconds(GoneAfter)))
+			return sentences(gone, fmt.Sprintf("Idle workers will be removed after %s without a response.", inSeconds(GoneAfter)))
 		}
 		if v.silent && len(d.Victims) < len(v.there(true)) {
-			return sentences(gone, removal(d, "worker"), "Workers that may have a job are removed after an hour without an answer.")
+			return sentences(gone, removal(d, "worker"), "Workers that may have a job will be removed after an hour without a response.")
 		}
 		return sentences(gone, removal(d, "worker"))
 	case Suspended:
@@ -42,11 +42,11 @@ func reason(v *view, d *Decision, shared bool) string {
 		return sentences(demandInWords(n, "fewer workers"), boundInWords(v, d))
 	case Busy:
 		if n.jobs() == 0 {
-			return "No job waits or runs. Workers that may still have a job are not removed."
+			return sentences(noDemand(n), "Workers that may still have a job are not removed.")
 		}
 		return sentences(demandInWords(n, "fewer workers"), "Busy workers are not removed.")
 	case NoProgress:
-		return sentences(demandInWords(n, "more workers"), "The workers that were added last did not raise the throughput.")
+		return sentences(demandInWords(n, "more workers"), "The last scale-up did not increase throughput.")
 	default:
 		return sentences(demandInWords(n, v.need(shared)), because(v, d))
 	}
@@ -58,22 +58,22 @@ func because(v *view, d *Decision) string {
 	n := &d.Numbers
 	switch d.LimitedBy {
 	case ScaleUpPolicy:
-		return fmt.Sprintf("behavior.scaleUp limits the pool to %d.", d.Desired)
+		return fmt.Sprintf("behavior.scaleUp limits the pool to %s.", counted(d.Desired, "worker"))
 	case ScaleDownPolicy:
-		return fmt.Sprintf("behavior.scaleDown keeps %d.", d.Desired)
+		return fmt.Sprintf("behavior.scaleDown keeps the pool at %s.", counted(d.Desired, "worker"))
 	case Stabilized:
-		return fmt.Sprintf("The stabilization window of behavior keeps the number at %d.", d.Desired)
+		return fmt.Sprintf("A stabilization window in behavior keeps the pool at %s.", counted(d.Desired, "worker"))
 	case IdleTime:
 		kept, timeout := d.Desired-n.Wanted, inSeconds(v.Autoscaling.IdleTimeout)
 		if removed := n.Present - d.Desired; removed > 0 {
-			return fmt.Sprintf("%s removed, and %d more after %s without a job.", are(removed, "surplus worker"), kept, timeout)
+			return fmt.Sprintf("Removing %s now, and %d more after %s without a job.", counted(removed, "surplus worker"), kept, timeout)
 		}
-		return fmt.Sprintf("%s removed after %s without a job.", are(kept, "surplus worker"), timeout)
+		return fmt.Sprintf("%s will be removed after %s without a job.", counted(kept, "surplus worker"), timeout)
 	case RecentArrival:
-		return fmt.Sprintf("1 worker is kept until %s after the last job.", inSeconds(v.Autoscaling.IdleTimeout))
+		return fmt.Sprintf("Keeping 1 worker for %s after the last job.", inSeconds(v.Autoscaling.IdleTimeout))
 	}
 	if v.refused && d.LimitedBy == StuckPods {
-		return "The API server refuses more pods."
+		return "The API server refuses to create more pods."
 	}
 	if text := removal(d, "surplus worker"); text != "" || n.Stuck == 0 {
 		return text
@@ -102,13 +102,13 @@ func removal(d *Decision, what string) string {
 	case busy == 0 && idle == 0:
 		return ""
 	case busy == 0:
-		return are(idle, what) + " removed."
+		return "Removing " + counted(idle, what) + "."
 	case idle == 0 && busy == 1:
-		return are(busy, what) + " removed when it finishes its jobs."
+		return counted(busy, what) + " will be removed when it finishes its jobs."
 	case idle == 0:
-		return are(busy, what) + " removed when they finish their jobs."
+		return counted(busy, what) + " will be removed when they finish their jobs."
 	default:
-		return are(idle+busy, what) + " removed, busy ones when they finish their jobs."
+		return "Removing " + counted(idle+busy, what) + "; busy workers finish their jobs first."
 	}
 }
 
@@ -120,7 +120,7 @@ func (v *view) need(shared bool) string {
 	}
 	text := counted(pods, "worker")
 	if pods == 0 {
-		text = "no worker"
+		text = "no workers"
 	}
 	if v.fewerDo(pods) {
 		text = "at most " + text
@@ -135,7 +135,7 @@ func (v *view) need(shared bool) string {
 func demandInWords(n *Numbers, need string) string {
 	jobs := n.jobs()
 	if jobs == 0 {
-		return "No job waits or runs."
+		return noDemand(n)
 	}
 	verb := "need"
 	if jobs == 1 {
@@ -143,10 +143,18 @@ func demandInWords(n *Numbers, need string) string {
 	}
 	finishing := ""
 	if n.OnLeaving > 0 {
-		finishing = fmt.Sprintf(", %d of them at workers that are leaving,", n.OnLeaving)
+		finishing = fmt.Sprintf(", including %d on retiring workers", n.OnLeaving)
 	}
-	return fmt.Sprintf("%s (%d waiting, %d buffered, %d running)%s %s %s.", counted(jobs, "job"),
+	return fmt.Sprintf("%s (%d waiting, %d buffered, %d running%s) %s %s.", counted(jobs, "job"),
 		orZero(n.Waiting), orZero(n.Buffered), orZero(n.Running), finishing, verb, need)
+}
+
+// noDemand says that no job needs a worker now. It does not count the delayed jobs, because the text would change with each retry.
+func noDemand(n *Numbers) string {
+	if orZero(n.Delayed) > 0 {
+		return "Only delayed jobs are left; they need no worker until their next attempt."
+	}
+	return "No jobs are waiting or running."
 }
 
 func (n *Numbers) jobs() int {
@@ -157,10 +165,7 @@ func sentences(all ...string) string {
 	return strings.Join(slices.DeleteFunc(all, func(s string) bool { return s == "" }), " ")
 }
 
-func inSeconds(d time.Duration) string { return fmt.Sprintf("%g s", d.Seconds()) }
-
-// are is, for example, "1 worker is" or "2 workers are".
-func are(n int, what string) string { return counted(n, what) + " " + isOrAre(n) }
+func inSeconds(d time.Duration) string { return fmt.Sprintf("%gs", d.Seconds()) }
 
 func isOrAre(n int) string {
 	if n == 1 {

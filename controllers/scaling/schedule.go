@@ -62,7 +62,7 @@ func parseCron(expression string) (cron.Schedule, error) {
 	parser := cron.NewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow)
 	parsed, err := parser.Parse(expression)
 	if err != nil {
-		return nil, fmt.Errorf("%q is not a cron expression of five fields: %w", expression, err)
+		return nil, fmt.Errorf("%q is not a five-field cron expression: %w", expression, err)
 	}
 	if parsed.Next(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)).IsZero() {
 		return nil, fmt.Errorf("%q never occurs", expression)

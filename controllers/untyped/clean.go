@@ -116,7 +116,7 @@ func wanted(t reflect.Type) string {
 	case reflect.TypeFor[resource.Quantity]():
 		return "a quantity such as 500m or 1Gi"
 	case reflect.TypeFor[intstr.IntOrString]():
-		return "a string or a whole number of 32 bits"
+		return "a string or a 32-bit integer"
 	case reflect.TypeFor[metav1.Duration]():
 		return "a duration such as 30s or 10m"
 	case reflect.TypeFor[metav1.Time](), reflect.TypeFor[metav1.MicroTime]():
@@ -126,7 +126,7 @@ func wanted(t reflect.Type) string {
 	}
 	switch t.Kind() {
 	case reflect.Int32, reflect.Int64:
-		return fmt.Sprintf("a whole number of %d bits", t.Bits())
+		return fmt.Sprintf("a %d-bit integer", t.Bits())
 	case reflect.Bool:
 		return "true or false"
 	case reflect.String:

@@ -39,10 +39,10 @@ func TestUnreadableFieldsAreNamedWithWhatTheyHaveToBe(t *testing.T) {
 	tests := map[string]struct{ spec, want string }{
 		"quantity":      {"{template: {spec: {overhead: {cpu: 1e1.5}}}}", `spec.template.spec.overhead[cpu]: Invalid value: "1e1.5": must be a quantity such as 500m or 1Gi`},
 		"huge quantity": {"{template: {spec: {overhead: {cpu: '1e-999999999'}}}}", `spec.template.spec.overhead[cpu]: Invalid value: "1e-999999999": must be a quantity such as 500m or 1Gi`},
-		"port":          {"{template: {spec: {containers: [{}, {livenessProbe: {tcpSocket: {port: 4294967296}}}]}}}", `spec.template.spec.containers[1].livenessProbe.tcpSocket.port: Invalid value: "4294967296": must be a string or a whole number of 32 bits`},
+		"port":          {"{template: {spec: {containers: [{}, {livenessProbe: {tcpSocket: {port: 4294967296}}}]}}}", `spec.template.spec.containers[1].livenessProbe.tcpSocket.port: Invalid value: "4294967296": must be a string or a 32-bit integer`},
 		"duration":      {"{drain: {timeout: later}}", `spec.drain.timeout: Invalid value: "later": must be a duration such as 30s or 10m`},
-		"int32":         {"{replicas: 4294967297}", `spec.replicas: Invalid value: "4294967297": must be a whole number of 32 bits`},
-		"int64":         {"{template: {spec: {activeDeadlineSeconds: 0.5}}}", `spec.template.spec.activeDeadlineSeconds: Invalid value: "0.5": must be a whole number of 64 bits`},
+		"int32":         {"{replicas: 4294967297}", `spec.replicas: Invalid value: "4294967297": must be a 32-bit integer`},
+		"int64":         {"{template: {spec: {activeDeadlineSeconds: 0.5}}}", `spec.template.spec.activeDeadlineSeconds: Invalid value: "0.5": must be a 64-bit integer`},
 		"boolean":       {"{template: {spec: {hostPID: 'yes'}}}", `spec.template.spec.hostPID: Invalid value: "yes": must be true or false`},
 		"string":        {"{template: {spec: {containers: [{command: [5]}]}}}", `spec.template.spec.containers[0].command[0]: Invalid value: "5": must be a string`},
 		"list":          {"{template: {spec: {containers: {}}}}", `spec.template.spec.containers: Invalid value: "map[]": must be a list`},

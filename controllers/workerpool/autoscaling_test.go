@@ -99,5 +99,5 @@ func TestSuspendedPoolCreatesNoWorker(t *testing.T) {
 	require.Equal(t, []string{"pool-1"}, namesOf(plan.delete))
 	require.Empty(t, plan.create)
 	ready := meta.FindStatusCondition(makeStatus(s, outcome{}).Conditions, v1alpha1.ConditionReady)
-	require.Equal(t, "spec.suspend is true; workers are removed when the producer answers", ready.Message)
+	require.Equal(t, "spec.suspend is true; workers will be removed when the producer responds", ready.Message)
 }

@@ -45,16 +45,16 @@ func (s *state) onlyCordons(workers []worker) bool {
 func (s *state) whyMoving() string {
 	blocking := podsThat(s.workers, func(w worker) bool { return w.serving() && w.node == nodes.Ending && s.report.Silent })
 	if len(blocking) > 0 {
-		return naming(blocking, "stays on its node", "stay on their nodes") + " while the producer does not answer"
+		return naming(blocking, "cannot leave its node", "cannot leave their nodes") + " while the producer is not responding"
 	}
 	waiting := podsThat(s.workers, func(w worker) bool { return w.present() && s.leavesCordonedNode(w) && !s.retired(w) })
 	if len(waiting) > 0 {
-		return naming(waiting, "is on a cordoned node and takes jobs until it can be replaced",
-			"are on cordoned nodes and take jobs until they can be replaced")
+		return naming(waiting, "is on a cordoned node and keeps accepting jobs until it can be replaced",
+			"are on cordoned nodes and keep accepting jobs until they can be replaced")
 	}
 	finishing := podsThat(s.workers, func(w worker) bool { return w.present() && (s.leavesCordonedNode(w) || s.leavesEndingNode(w)) })
 	if len(finishing) > 0 {
-		return naming(finishing, "leaves its node when it has finished its jobs", "leave their nodes when they have finished their jobs")
+		return naming(finishing, "will leave its node after finishing its jobs", "will leave their nodes after finishing their jobs")
 	}
 	return ""
 }

@@ -23,7 +23,7 @@ func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outc
 		if book.announced = &to; from != to {
 			// The recorder takes events of the same action for one, and keeps the first note.
 			r.Recorder.Eventf(pool, nil, corev1.EventTypeNormal, v1alpha1.EventScaled, fmt.Sprintf("ScaleFrom%dTo%d", from, to),
-				"from %d to %d: %s", from, to, after.LastDecision.Message)
+				"scaled from %d to %d: %s", from, to, after.LastDecision.Message)
 		}
 	}
 	apply.Warn(r.Recorder, pool, pool.Status.Conditions, after.Conditions,
@@ -31,11 +31,11 @@ func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outc
 	apply.WarnOfOverrides(r.Recorder, pool, out.overridden)
 	if out.markErr != nil {
 		apply.Record(r.Recorder, pool, corev1.EventTypeWarning, v1alpha1.EventAnnotationFailed, "Annotate",
-			"cannot tell node autoscalers whether a worker may be evicted: %.200s", out.markErr.Error())
+			"failed to update the eviction annotations of a worker pod: %.200s", out.markErr.Error())
 	}
 	if len(out.created) > 0 {
 		apply.Record(r.Recorder, pool, corev1.EventTypeNormal, v1alpha1.EventWorkerCreated, "Create",
-			"created %d: pods %s", len(out.created), listed(out.created))
+			"created %s", listed(out.created))
 	}
 	byReason := map[string][]string{}
 	for _, d := range out.deleted {
@@ -44,7 +44,7 @@ func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outc
 	for _, why := range []string{becauseBroken, becauseSurplus, becauseUnconfirmed, becauseOutdated, becauseSpent, becauseNode, becauseMute} {
 		if names := byReason[why]; len(names) > 0 {
 			apply.Record(r.Recorder, pool, corev1.EventTypeNormal, v1alpha1.EventWorkerDeleted, "Delete",
-				"deleted %d (%s): pods %s", len(names), why, listed(names))
+				"deleted %s (%s)", listed(names), why)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func eventsAreMergedOnlyWithRepeats(t *testing.T) {
 	synctest.Wait() // the broadcaster begins with a refresh in the background, which would write a repeat once more
 	r := &Reconciler{Recorder: broadcaster.NewRecorder(scheme, "test")}
 	s := testState(testPool(3), testPod(0), testPod(1), testPod(2))
-	const unmarked = "cannot tell node autoscalers whether a worker may be evicted: "
+	const unmarked = "failed to update the eviction annotations of a worker pod: "
 
 	for _, step := range []struct {
 		out        outcome
@@ -54,10 +54,10 @@ func eventsAreMergedOnlyWithRepeats(t *testing.T) {
 		want       []string
 	}{
 		{out: outcome{deleted: []departure{{s.workers[0], becauseBroken}, {s.workers[1], becauseSurplus}}},
-			want: []string{"Delete: deleted 1 (failed): pods pool-0", "Delete: deleted 1 (not needed any more): pods pool-1"}},
-		{out: outcome{deleted: []departure{{s.workers[2], becauseBroken}}}, want: []string{"Delete: deleted 1 (failed): pods pool-2"}},
-		{out: outcome{created: []string{"pool-3"}}, want: []string{"Create: created 1: pods pool-3"}},
-		{out: outcome{created: []string{"pool-4"}}, want: []string{"Create: created 1: pods pool-4"}},
+			want: []string{"Delete: deleted pod pool-0 (failed)", "Delete: deleted pod pool-1 (no longer needed)"}},
+		{out: outcome{deleted: []departure{{s.workers[2], becauseBroken}}}, want: []string{"Delete: deleted pod pool-2 (failed)"}},
+		{out: outcome{created: []string{"pool-3"}}, want: []string{"Create: created pod pool-3"}},
+		{out: outcome{created: []string{"pool-4"}}, want: []string{"Create: created pod pool-4"}},
 		{out: outcome{markErr: errors.New("timeout")}, want: []string{"Annotate: " + unmarked + "timeout"}},
 		{out: outcome{markErr: errors.New("forbidden")}, want: []string{"Annotate: " + unmarked + "forbidden"}},
 		{out: outcome{markErr: errors.New("forbidden")}, want: []string{"again: " + unmarked + "forbidden"}},

@@ -22,11 +22,11 @@ type failure struct {
 
 // failures are in the order in which they are reported.
 var failures = []failure{
-	{v1alpha1.ReasonCrashLoopBackOff, "crashes again and again and is replaced with a backoff",
-		"crash again and again and are replaced with a backoff", crashing},
-	{v1alpha1.ReasonPodFailed, "ended and is replaced", "ended and are replaced", finished},
-	{v1alpha1.ReasonStartupDeadlineExceeded, "was not ready within spec.startupDeadlineSeconds and is replaced with a backoff",
-		"were not ready within spec.startupDeadlineSeconds and are replaced with a backoff", overdue},
+	{v1alpha1.ReasonCrashLoopBackOff, "keeps crashing and will be replaced after a backoff",
+		"keep crashing and will be replaced after a backoff", crashing},
+	{v1alpha1.ReasonPodFailed, "has terminated and will be replaced", "have terminated and will be replaced", finished},
+	{v1alpha1.ReasonStartupDeadlineExceeded, "was not ready within spec.startupDeadlineSeconds and will be replaced after a backoff",
+		"were not ready within spec.startupDeadlineSeconds and will be replaced after a backoff", overdue},
 }
 
 func replicaFailure(s state, status v1alpha1.WorkerPoolStatus, out outcome) metav1.Condition {
@@ -65,7 +65,7 @@ func podFailure(s state, status v1alpha1.WorkerPoolStatus) metav1.Condition {
 	if c.Reason, c.Message = lostNode(s); c.Reason != "" {
 		return c
 	}
-	c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonNoFailure, "no pod fails or is refused"
+	c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonNoFailure, "no pod failures detected"
 	return c
 }
 
@@ -126,7 +126,8 @@ func sidecars(s state) (reason, message string) {
 		}
 		return "", ""
 	}
-	return v1alpha1.ReasonSidecarFailed, naming(pods, "runs its worker, but another container fails", "run their workers, but another container fails") + detail(pods[0])
+	return v1alpha1.ReasonSidecarFailed, naming(pods, "has a running worker, but another container is failing",
+		"have running workers, but another container is failing") + detail(pods[0])
 }
 
 // lostNode is reported last: the pods have been replaced, and the failures of their successors
@@ -136,8 +137,8 @@ func lostNode(s state) (reason, message string) {
 	if len(pods) == 0 {
 		return "", ""
 	}
-	return v1alpha1.ReasonNodeLost, naming(pods, "is on a node that does not report and has been replaced",
-		"are on nodes that do not report and have been replaced")
+	return v1alpha1.ReasonNodeLost, naming(pods, "is on an unreachable node and has been replaced",
+		"are on unreachable nodes and have been replaced")
 }
 
 func podsThat(workers []worker, is func(worker) bool) []worker {
@@ -152,23 +153,26 @@ func podsThat(workers []worker, is func(worker) bool) []worker {
 
 // naming says what the pods of workers do: one of them, or many.
 func naming(workers []worker, one, many string) string {
-	if len(workers) == 1 {
-		return "pod " + workers[0].pod.Name + " " + one
-	}
 	names := make([]string, 0, len(workers))
 	for _, w := range workers {
 		names = append(names, w.pod.Name)
 	}
-	return "pods " + listed(names) + " " + many
+	if len(names) == 1 {
+		return listed(names) + " " + one
+	}
+	return listed(names) + " " + many
 }
 
-// listed names up to three pods: a note of an event holds 1,024 bytes.
+// listed returns "pod a" or "pods a, b". It names up to three pods, because the note of an event holds 1,024 bytes.
 func listed(names []string) string {
+	if len(names) == 1 {
+		return "pod " + names[0]
+	}
 	shown := names[:min(3, len(names))]
 	if more := len(names) - len(shown); more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(shown, ", "), more)
+		return fmt.Sprintf("pods %s and %d more", strings.Join(shown, ", "), more)
 	}
-	return strings.Join(shown, ", ")
+	return "pods " + strings.Join(shown, ", ")
 }
 
 // detail is what the cluster says about one of the pods. It holds nothing that

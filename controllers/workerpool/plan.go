@@ -52,12 +52,12 @@ type departure struct {
 // Reasons of a departure.
 const (
 	becauseBroken      = "failed"
-	becauseSurplus     = "not needed any more"
-	becauseOutdated    = "made from an older template"
-	becauseSpent       = "reached a limit of spec.recycle"
+	becauseSurplus     = "no longer needed"
+	becauseOutdated    = "outdated template"
+	becauseSpent       = "reached a spec.recycle limit"
 	becauseNode        = "had to leave the node"
-	becauseUnconfirmed = "not needed any more; the producer does not answer"
-	becauseMute        = "replaced; the producer does not answer"
+	becauseUnconfirmed = "no longer needed; the producer is not responding"
+	becauseMute        = "replaced; the producer is not responding"
 )
 
 // makePlan is pure: state → plan.

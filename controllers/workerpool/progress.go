@@ -19,15 +19,15 @@ func available(s state, status v1alpha1.WorkerPoolStatus) metav1.Condition {
 	case s.pool.Spec.Suspend && len(s.invalid) == 0:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonSuspended, "spec.suspend is true"
 		if status.DesiredReplicas > 0 {
-			c.Message += "; workers are removed when the producer answers"
+			c.Message += "; workers will be removed when the producer responds"
 		}
 	case status.DesiredReplicas == 0:
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonScaledToZero, "no worker is wanted"
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonScaledToZero, "the pool is scaled to zero"
 	case working >= int(status.DesiredReplicas):
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonReady, "every worker is ready"
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonReady, "all workers are ready"
 	default:
 		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonWorkersNotReady
-		c.Message = "fewer workers are ready than are wanted"
+		c.Message = "fewer workers are ready than desired"
 	}
 	return c
 }
@@ -38,7 +38,7 @@ func progressing(s state, status v1alpha1.WorkerPoolStatus) metav1.Condition {
 	switch {
 	case s.rollingOut() && s.stuck():
 		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonProgressDeadlineExceeded
-		c.Message = fmt.Sprintf("no new worker has become available for %d s", *s.pool.Spec.ProgressDeadlineSeconds)
+		c.Message = fmt.Sprintf("no updated worker became available within spec.progressDeadlineSeconds (%ds)", *s.pool.Spec.ProgressDeadlineSeconds)
 	case s.rollingOut():
 		c.Reason, c.Message = v1alpha1.ReasonRollingOut, s.whyRollingOut()
 	case status.Replicas != status.DesiredReplicas || status.StartingReplicas > 0 || status.RetiringReplicas > 0 ||
@@ -47,7 +47,7 @@ func progressing(s state, status v1alpha1.WorkerPoolStatus) metav1.Condition {
 	case s.pauseHoldsTemplate():
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonPaused, whyPaused
 	default:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonStable, "no worker is starting or leaving"
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonStable, "no workers are starting or stopping"
 	}
 	return c
 }
@@ -92,13 +92,14 @@ func (s *state) retired(w worker) bool {
 func (s *state) whyProgressing() string {
 	switch moving := s.whyMoving(); {
 	case s.forced:
-		return fmt.Sprintf("the producer has not answered for %g s: surplus workers end within drain.timeout", scaling.UnconfirmedAfter.Seconds())
+		return fmt.Sprintf("the producer has not responded for %gs; surplus workers will stop within spec.drain.timeout",
+			scaling.UnconfirmedAfter.Seconds())
 	case moving != "":
 		return moving
 	case s.surplus() > 0 && s.order.Decision.Message != "" && (!s.producer || s.pool.Spec.Suspend || s.pool.Spec.Autoscaling == nil && s.order.Decision.Desired == s.desired()):
 		return s.order.Decision.Message
 	default:
-		return "workers are starting or leaving"
+		return "workers are starting or stopping"
 	}
 }
 
@@ -108,7 +109,7 @@ func (s *state) pauseHoldsTemplate() bool {
 		slices.ContainsFunc(s.workers, func(w worker) bool { return w.outdated && w.present() }))
 }
 
-const whyPaused = "spec.paused is true: not all workers have the template of the spec"
+const whyPaused = "spec.paused is true; not all workers have the latest template"
 
 // rollingOut reports whether a pool waits for workers of a new template: older ones are still there, or no new one
 // has become available.
@@ -125,7 +126,7 @@ func (s *state) rollingOut() bool {
 
 func (s *state) whyRollingOut() string {
 	_, updated := s.working()
-	message := fmt.Sprintf("workers with the new template: %d of %d", updated, s.desired())
+	message := fmt.Sprintf("updated workers available: %d of %d", updated, s.desired())
 	finishing := 0
 	for _, w := range s.workers {
 		if w.outdated && w.class != terminating && s.order.Leaving[w.pod.UID] {
@@ -133,7 +134,7 @@ func (s *state) whyRollingOut() string {
 		}
 	}
 	if finishing > 0 {
-		message += fmt.Sprintf("; older ones that finish their jobs: %d", finishing)
+		message += fmt.Sprintf("; old workers finishing their jobs: %d", finishing)
 	}
 	return message
 }

@@ -99,7 +99,7 @@ func (r *Reconciler) podHandler(mgr ctrl.Manager) handler.EventHandler {
 func (r *Reconciler) poolsOf(ctx context.Context, producer client.Object) []reconcile.Request {
 	pools := untyped.List(v1alpha1.WorkerPoolKind)
 	if err := r.objects.List(ctx, pools, client.InNamespace(producer.GetNamespace())); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "list the WorkerPools of a Producer", "producer", producer.GetName())
+		ctrl.LoggerFrom(ctx).Error(err, "Failed to list the WorkerPools of a Producer", "producer", producer.GetName())
 		return nil
 	}
 	var requests []reconcile.Request

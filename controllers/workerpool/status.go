@@ -3,7 +3,6 @@ package workerpool
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
@@ -12,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/podstate"
@@ -138,7 +138,7 @@ func degraded(s state, out outcome, failure, progressing metav1.Condition) metav
 		c.Reason, c.Message = v1alpha1.ReasonInvalidSpec, s.invalid.ToAggregate().Error()
 	case len(out.conflicts) > 0:
 		c.Reason = v1alpha1.ReasonNameConflict
-		c.Message = strings.Join(out.conflicts, ", ") + " exists and does not belong to this WorkerPool; delete or rename it"
+		c.Message = apply.ConflictMessage(v1alpha1.WorkerPoolKind, out.conflicts)
 	case !s.producer && !s.now.Before(s.pool.CreationTimestamp.Add(producerGrace)):
 		c.Reason = v1alpha1.ReasonProducerNotFound
 		c.Message = fmt.Sprintf("Producer %s does not exist or is being deleted", s.pool.Spec.ProducerRef.Name)
@@ -154,7 +154,7 @@ func degraded(s state, out outcome, failure, progressing metav1.Condition) metav
 	case len(s.leftOut) > 0:
 		c.Reason, c.Message = v1alpha1.ReasonInvalidSchedule, s.leftOut.ToAggregate().Error()
 	default:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "no fault is known that needs a correction"
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "no persistent error detected; see the Ready condition for the current state"
 	}
 	return c
 }

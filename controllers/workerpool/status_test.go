@@ -115,13 +115,13 @@ func TestStatusConditions(t *testing.T) {
 				State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}},
 				LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"}}})
 		})), want: map[string]string{"ReplicaFailure": "True SidecarFailed", "Ready": "True Ready", "Available": "True Ready", "Degraded": "False AsExpected"},
-			message: [2]string{"ReplicaFailure", "pod pool-0 runs its worker, but another container fails: container shipper: exit code 1 (Error)"}},
+			message: [2]string{"ReplicaFailure", "pod pool-0 has a running worker, but another container is failing: container shipper: exit code 1 (Error)"}},
 		"S20: quota": {replicas: 2, pods: pods(testPod(0, isReady)), out: refused,
 			want:    map[string]string{"ReplicaFailure": "True QuotaExceeded", "Available": "False WorkersNotReady"},
 			message: [2]string{"ReplicaFailure", "exceeded quota"}},
 		"crash": {replicas: 1, pods: pods(testPod(0, isCrashing)),
 			want:    map[string]string{"ReplicaFailure": "True CrashLoopBackOff"},
-			message: [2]string{"ReplicaFailure", "pod pool-0 crashes again and again and is replaced with a backoff: container worker: exit code 2 (Error)"}},
+			message: [2]string{"ReplicaFailure", "pod pool-0 keeps crashing and will be replaced after a backoff: container worker: exit code 2 (Error)"}},
 		"evicted": {replicas: 1, pods: pods(testPod(0, isFailed)),
 			want:    map[string]string{"ReplicaFailure": "True PodFailed"},
 			message: [2]string{"ReplicaFailure", "Evicted: low on memory"}},
@@ -186,11 +186,11 @@ func TestStatusNamesTheLastFailureUntilItsSuccessorIsReady(t *testing.T) {
 		return c.Reason + ": " + c.Message
 	}
 	as := func(*state) {}
-	require.Contains(t, next(as, testPod(0, isStarting)), "CrashLoopBackOff: pod pool-0 crashes again and again")
-	require.Contains(t, next(as), "CrashLoopBackOff: pod pool-0 crashes again and again")
-	require.Equal(t, "Ready: every worker is ready", next(as, testPod(0, isReady)))
+	require.Contains(t, next(as, testPod(0, isStarting)), "CrashLoopBackOff: pod pool-0 keeps crashing")
+	require.Contains(t, next(as), "CrashLoopBackOff: pod pool-0 keeps crashing")
+	require.Equal(t, "Ready: all workers are ready", next(as, testPod(0, isReady)))
 	corrected := func(s *state) { s.replace = backoff{} }
-	require.Equal(t, "Scaling: pod pool-0 runs and is not ready yet: kubectl logs pool-0 says why", next(corrected, testPod(0, isStarting)))
+	require.Equal(t, "Scaling: pod pool-0 is running but not ready yet; see kubectl logs pool-0", next(corrected, testPod(0, isStarting)))
 }
 
 // A container beside the worker that crashes runs for a moment between two crashes. The pool

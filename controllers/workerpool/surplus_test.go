@@ -137,9 +137,9 @@ func TestProgressNamesTheSurplus(t *testing.T) {
 		return meta.FindStatusCondition(makeStatus(s, outcome{}).Conditions, v1alpha1.ConditionProgressing).Message
 	}
 	s := silent(2, nil)
-	require.Equal(t, "workers are starting or leaving", message(s), "nothing is decided")
-	s.order.Decision = v1alpha1.ScalingDecision{Desired: 2, Message: "The producer does not answer."}
-	require.Equal(t, "The producer does not answer.", message(s))
+	require.Equal(t, "workers are starting or stopping", message(s), "nothing is decided")
+	s.order.Decision = v1alpha1.ScalingDecision{Desired: 2, Message: "The producer is not responding."}
+	require.Equal(t, "The producer is not responding.", message(s))
 	s.forced = true
-	require.Equal(t, "the producer has not answered for 60 s: surplus workers end within drain.timeout", message(s))
+	require.Equal(t, "the producer has not responded for 60s; surplus workers will stop within spec.drain.timeout", message(s))
 }

@@ -117,8 +117,8 @@ func TestSettingsReachTheRunningProducer(t *testing.T) {
 	})
 	w.awaitProducer("jobs")
 	events := w.kubectl("get", "events", "--field-selector", "reason="+v1alpha1.EventPodsReplaced, "-o", "jsonpath={.items[*].message}")
-	want := "a change of spec.template.spec.nodeSelector replaces pod " + pod.Name +
-		". The queue is in the pod's memory: accepted jobs that are not done are lost, 5 at this moment"
+	want := "replacing pod " + pod.Name + " because of a change to spec.template.spec.nodeSelector" +
+		"; the queue is in memory, so unfinished jobs will be lost (currently 5)"
 	if events != want {
 		t.Errorf("want one event %q, got %q", want, events)
 	}
