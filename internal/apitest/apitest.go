@@ -74,6 +74,9 @@ func start(environment *envtest.Environment, scripts string) error {
 	}
 	environment.ControlPlane.Etcd = &envtest.Etcd{Path: etcd}
 	environment.ControlPlane.GetAPIServer().Path = apiServer
+	// All operators of a test process share an HTTP/2 connection, and their watches fill the default
+	// of 100 streams. At that limit, the server can reset a request with PROTOCOL_ERROR.
+	environment.ControlPlane.GetAPIServer().Configure().Set("http2-max-streams-per-connection", "1000")
 	environment.ControlPlaneStartTimeout = await.Patience
 	environment.ControlPlaneStopTimeout = await.Patience
 	environment.CRDInstallOptions.MaxTime = await.Patience
