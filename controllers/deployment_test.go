@@ -62,7 +62,7 @@ func TestTemplateOfADeploymentIsTaken(t *testing.T) {
 	operator(t, ns)
 	template := exported(t)
 	err := api.Create(t.Context(), pasted(t, ns, poolOfMails, template), client.DryRunAll, client.FieldValidation("Strict"))
-	require.ErrorContains(t, err, `rename the one that does the jobs to "worker"`)
+	require.ErrorContains(t, err, `rename the container that runs the jobs to "worker"`)
 
 	nameContainer(template, "worker")
 	pool := pasted(t, ns, poolOfMails, template)

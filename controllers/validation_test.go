@@ -82,7 +82,7 @@ func TestInvalidManifestsAreRefusedWithFieldAndWish(t *testing.T) {
 		"producer: backoff":         {producer("{queue: {memory: {}}, delivery: {backoff: {initial: 0s}}}"), []string{"backoff.initial", "between 1ms and 24h"}},
 		"producer: backoff max":     {producer("{queue: {memory: {}}, delivery: {backoff: {max: 25h}}}"), []string{"backoff.max", "between 1ms and 24h"}},
 		"producer: backoff word":    {producer("{queue: {memory: {}}, delivery: {backoff: {max: later}}}"), []string{"backoff.max", "such as 1m"}},
-		"producer: backoff shrinks": {producer("{queue: {memory: {}}, delivery: {backoff: {initial: 2m}}}"), []string{"backoff.max must not be below backoff.initial"}},
+		"producer: backoff shrinks": {producer("{queue: {memory: {}}, delivery: {backoff: {initial: 2m}}}"), []string{"backoff.max must not be less than backoff.initial"}},
 		"producer: window":          {producer("{queue: {memory: {}}, delivery: {deduplicationWindow: 169h}}"), []string{"deduplicationWindow", "between 0s and 168h"}},
 		"producer: queue attempts":  {producer("{queue: {memory: {}}, delivery: {queueRetry: {attempts: 0}}}"), []string{"queueRetry.attempts", "between 1 and 100"}},
 		"producer: queue backoff":   {producer("{queue: {memory: {}}, delivery: {queueRetry: {backoff: 2m}}}"), []string{"queueRetry.backoff", "between 1ms and 1m"}},
@@ -131,9 +131,9 @@ func TestInvalidManifestsAreRefusedWithFieldAndWish(t *testing.T) {
 		"pool: no jobs":         {with("recycle: {maxJobs: 0}"), []string{"spec.recycle.maxJobs", "between 1 and"}},
 		"pool: age in days":     {with("recycle: {maxAge: 1d}"), []string{"spec.recycle.maxAge", "such as 24h"}},
 		"pool: no template":     {pool("{producerRef: {name: jobs}}"), []string{"spec.template"}},
-		"pool: no worker":       {pool("{producerRef: {name: jobs}, template: {spec: {containers: [{name: main, image: x}]}}}"), []string{"spec.template", `a container named "worker"`, "rename the one that does the jobs"}},
+		"pool: no worker":       {pool("{producerRef: {name: jobs}, template: {spec: {containers: [{name: main, image: x}]}}}"), []string{"spec.template", `a container named "worker"`, "rename the container that runs the jobs"}},
 		"pool: grace period": {pool("{producerRef: {name: jobs}, template: {spec: {terminationGracePeriodSeconds: 600, containers: [{name: worker, image: x}]}}}"),
-			[]string{"template.spec.terminationGracePeriodSeconds is 600, but a job is ended after drain.timeout (30s): set drain.timeout: 600s"}},
+			[]string{"template.spec.terminationGracePeriodSeconds is 600, but running jobs are interrupted after drain.timeout (30s): set drain.timeout: 600s"}},
 		"pool: bare template":  {pool("{producerRef: {name: jobs}, template: {}}"), []string{`a container named "worker"`}},
 		"pool: quantity":       {pool("{producerRef: {name: jobs}, template: {spec: {overhead: {cpu: 1e1.5}, containers: [{name: worker, image: x}]}}}"), []string{"spec.template.spec.overhead.cpu", "1e1.5", "match"}},
 		"pool: huge quantity":  {pool("{producerRef: {name: jobs}, template: {spec: {overhead: {cpu: '1e-999999999'}, containers: [{name: worker, image: x}]}}}"), []string{"spec.template.spec.overhead.cpu", "1e-999999999", "match"}},
@@ -190,7 +190,7 @@ func TestQueuesAreImmutable(t *testing.T) {
 			case from == to:
 				require.NoError(t, err)
 			case both == "volume ephemeral" || both == "ephemeral volume":
-				require.ErrorContains(t, err, "volumeClaimTemplate and ephemeral cannot replace each other", both)
+				require.ErrorContains(t, err, "cannot switch between volumeClaimTemplate and ephemeral", both)
 			default:
 				require.ErrorContains(t, err, "the kind of queue is immutable", both)
 			}
@@ -199,15 +199,15 @@ func TestQueuesAreImmutable(t *testing.T) {
 	require.NoError(t, change("postgres", "{postgres: {urlSecretKeyRef: {name: other, key: url}}}"), "the database may move")
 	require.NoError(t, change("volume", volume("{resources: {requests: {storage: 1025Mi}}}")))
 	require.NoError(t, change("volume", volume("{resources: {requests: {storage: 1024Mi}}}")), "the same size")
-	require.ErrorContains(t, change("volume", volume("{resources: {requests: {storage: 1023Mi}}}")), "can grow and not shrink")
-	require.ErrorContains(t, change("volume", volume("{resources: {requests: {storage: 1048576}}}")), "can grow and not shrink")
+	require.ErrorContains(t, change("volume", volume("{resources: {requests: {storage: 1023Mi}}}")), "cannot be decreased")
+	require.ErrorContains(t, change("volume", volume("{resources: {requests: {storage: 1048576}}}")), "cannot be decreased")
 	for _, other := range []string{
 		"{storageClassName: fast, resources: {requests: {storage: 1Gi}}}",
 		"{accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}",
 		"{volumeName: v, resources: {requests: {storage: 1Gi}}}",
 		"{dataSource: {kind: PersistentVolumeClaim, name: c}, resources: {requests: {storage: 1Gi}}}",
 	} {
-		require.ErrorContains(t, change("volume", volume(other)), "volumeClaimTemplate.spec is immutable but for", other)
+		require.ErrorContains(t, change("volume", volume(other)), "volumeClaimTemplate.spec is immutable, except that", other)
 	}
 }
 

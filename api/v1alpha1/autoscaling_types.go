@@ -2,50 +2,50 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// Autoscaling lets the operator set the number of workers by the jobs of their Producer.
+// Autoscaling lets the operator set the number of workers from their Producer's jobs.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.minReplicas) || self.minReplicas <= self.maxReplicas",message="autoscaling.minReplicas must not be greater than autoscaling.maxReplicas"
 // +kubebuilder:validation:XValidation:rule="!has(self.targetDrainSeconds) || !has(self.targetJobsPerSlot)",message="set either autoscaling.targetDrainSeconds or autoscaling.targetJobsPerSlot, and remove the other"
 type Autoscaling struct {
-	// MinReplicas is the least number of workers, also when there are no jobs. With 0 the first
-	// job starts the first worker.
+	// Minimum number of workers, even without jobs. With 0, the first job starts the first worker.
 	// +optional
 	// +kubebuilder:default=0
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="autoscaling.minReplicas must be between 0 and 1000"
 	MinReplicas *int32 `json:"minReplicas,omitempty"`
 
-	// MaxReplicas is the greatest number of workers. When it is lowered, busy workers finish
-	// their jobs before they are removed.
+	// Maximum number of workers. When you lower it, busy workers finish their jobs before they are removed. A
+	// rollout can add maxSurge pods. Retired workers that are leaving a node do not count.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="autoscaling.maxReplicas must be between 0 and 1000"
 	MaxReplicas int32 `json:"maxReplicas"`
 
-	// TargetDrainSeconds is the time in which the waiting jobs should be done. The operator
-	// measures how long jobs take. Before the first is done, it counts one slot for each job.
-	// The default is 30, unless targetJobsPerSlot is set.
+	// Time in which the waiting jobs should be finished. A lower value creates more workers. The operator measures
+	// how long jobs take. Until the first job has finished, it plans one slot for each job. Not used with
+	// targetJobsPerSlot. Defaults to 30.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 86400",message="autoscaling.targetDrainSeconds must be between 1 and 86400 seconds"
 	TargetDrainSeconds *int32 `json:"targetDrainSeconds,omitempty"`
 
-	// TargetJobsPerSlot is the number of jobs, waiting or running, for each slot of the workers.
-	// It replaces targetDrainSeconds, and the number of workers does not depend on how long jobs take.
+	// Target number of jobs, waiting or running, for each slot. A worker has worker.concurrency slots. Set it
+	// instead of targetDrainSeconds if the number of workers should not depend on how long jobs take.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 100000",message="autoscaling.targetJobsPerSlot must be between 1 and 100000 jobs"
 	TargetJobsPerSlot *int32 `json:"targetJobsPerSlot,omitempty"`
 
-	// IdleTimeoutSeconds is how long a surplus worker must be without a job before it is
-	// removed.
+	// How long a surplus worker must be idle before it is removed. If this is shorter than the time between two
+	// jobs, a pod is created and deleted for each job.
 	// +optional
 	// +kubebuilder:default=60
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 86400",message="autoscaling.idleTimeoutSeconds must be between 0 and 86400 seconds"
 	IdleTimeoutSeconds *int32 `json:"idleTimeoutSeconds,omitempty"`
 
-	// Behavior limits how fast the number of workers changes.
+	// Limits how fast the number of workers changes. It has the fields of a HorizontalPodAutoscaler's behavior,
+	// except tolerance. By default there is no limit and no stabilization.
 	// +optional
 	Behavior *ScalingBehavior `json:"behavior,omitempty"`
 
-	// Schedules replace minReplicas and maxReplicas at certain times. If several apply, the largest
-	// minReplicas and the largest maxReplicas count.
+	// Schedules that override minReplicas, maxReplicas or both, from each start to the next end. If several are
+	// active, the largest minReplicas and the largest maxReplicas apply.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
@@ -57,29 +57,29 @@ type Autoscaling struct {
 // mean the same, but their defaults differ: without policies there is no limit, and without a window there
 // is no stabilization.
 type ScalingBehavior struct {
-	// ScaleUp limits how fast workers are added.
+	// Limits how fast workers are added.
 	// +optional
 	ScaleUp *ScalingRules `json:"scaleUp,omitempty"`
 
-	// ScaleDown limits how fast workers are removed. idleTimeoutSeconds applies too.
+	// Limits how fast workers are removed. idleTimeoutSeconds applies too.
 	// +optional
 	ScaleDown *ScalingRules `json:"scaleDown,omitempty"`
 }
 
 // ScalingRules limit how fast the number of workers rises or falls.
 type ScalingRules struct {
-	// StabilizationWindowSeconds is how long more workers must have been needed before any are
-	// added, or fewer before any are removed. The default is 0.
+	// How long a change in this direction must have been needed before the number of workers changes. Defaults to
+	// 0.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 3600",message="stabilizationWindowSeconds must be between 0 and 3600 seconds"
 	StabilizationWindowSeconds *int32 `json:"stabilizationWindowSeconds,omitempty"`
 
-	// SelectPolicy says which of several policies applies. Max, the default, is the policy with the
-	// highest limit, and Min the one with the lowest. Disabled turns off scaling in this direction.
+	// Which of several policies applies. Max selects the policy that allows the largest change, and Min the
+	// smallest. Disabled turns off scaling in this direction. Defaults to Max.
 	// +optional
 	SelectPolicy *ScalingPolicySelect `json:"selectPolicy,omitempty"`
 
-	// Policies limit the change. Without any, there is no limit.
+	// Limits on the change within a period. Without policies there is no limit.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=20
@@ -102,17 +102,17 @@ const (
 
 // ScalingPolicy limits the change of the number of workers within a period.
 type ScalingPolicy struct {
-	// Type is Pods or Percent.
+	// Unit of the value: a number of workers (Pods), or a percentage of the workers at the start of the period
+	// (Percent).
 	// +required
 	Type ScalingPolicyType `json:"type"`
 
-	// Value is the greatest change: a number of workers, or a percentage of those at the start of
-	// the period.
+	// Maximum change within the period.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="self >= 1",message="the value of a policy must be at least 1"
 	Value int32 `json:"value"`
 
-	// PeriodSeconds is the length of the period.
+	// Length of the period.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1800",message="periodSeconds must be between 1 and 1800 seconds"
 	PeriodSeconds int32 `json:"periodSeconds"`
@@ -135,40 +135,38 @@ const (
 // +kubebuilder:validation:XValidation:rule="has(self.minReplicas) || has(self.maxReplicas)",message="a schedule must set minReplicas, maxReplicas or both"
 // +kubebuilder:validation:XValidation:rule="!has(self.minReplicas) || !has(self.maxReplicas) || self.minReplicas <= self.maxReplicas",message="minReplicas of a schedule must not be greater than its maxReplicas"
 type ScalingSchedule struct {
-	// Name tells the schedules of a pool apart.
+	// Name of the schedule, unique within the pool.
 	// +required
 	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="the name of a schedule must be lower-case letters, digits or dashes, such as office-hours"
 	Name string `json:"name"`
 
-	// TimeZone is a name of the IANA time zone database, such as Europe/Paris. The default is UTC.
+	// Time zone of `start` and `end`: a name from the IANA time zone database, such as Europe/Paris.
 	// +optional
 	// +kubebuilder:default=UTC
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="self != 'Local' && !self.contains(':') && timestamp('2000-01-01T00:00:00Z').getFullYear(self) > 0",message="timeZone must be a name of the IANA time zone database, such as Europe/Paris"
 	TimeZone string `json:"timeZone,omitempty"`
 
-	// Start is a cron expression in the local time of the time zone: minute, hour, day of the month,
-	// month, and day of the week from 0 (Sunday) to 6. For example, "0 8 * * 1-5" is 08:00 from Monday to
-	// Friday.
+	// When the schedule becomes active, as a cron expression: minute, hour, day of the month, month, and day of
+	// the week from 0 (Sunday) to 6. For example, "0 8 * * 1-5" is 08:00 from Monday to Friday.
 	// +required
 	// +kubebuilder:validation:MaxLength=100
 	// +kubebuilder:validation:XValidation:rule="isCron(self)",message="start must be a cron expression of minute, hour, day of the month, month, and day of the week from 0 to 6, such as 0 8 * * 1-5"
 	Start string `json:"start"`
 
-	// End is a cron expression, as Start is.
+	// When the schedule becomes inactive, as a cron expression like `start`.
 	// +required
 	// +kubebuilder:validation:MaxLength=100
 	// +kubebuilder:validation:XValidation:rule="isCron(self)",message="end must be a cron expression of minute, hour, day of the month, month, and day of the week from 0 to 6, such as 0 20 * * 1-5"
 	End string `json:"end"`
 
-	// MinReplicas replaces autoscaling.minReplicas. The number of workers is never above the maxReplicas
-	// that applies.
+	// Overrides autoscaling.minReplicas. If it is above the maxReplicas in effect, the maximum applies.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="minReplicas of a schedule must be between 0 and 1000"
 	MinReplicas *int32 `json:"minReplicas,omitempty"`
 
-	// MaxReplicas replaces autoscaling.maxReplicas.
+	// Overrides autoscaling.maxReplicas.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="maxReplicas of a schedule must be between 0 and 1000"
 	MaxReplicas *int32 `json:"maxReplicas,omitempty"`
@@ -176,34 +174,50 @@ type ScalingSchedule struct {
 
 // ScalingDecision is the number of workers that the operator chose last, and why.
 type ScalingDecision struct {
-	// Time is when the operator wrote this decision.
+	// When the operator wrote this decision.
 	// +optional
 	Time metav1.Time `json:"time,omitzero"`
 
-	// Desired is the number of workers.
+	// Number of workers that the operator chose.
 	// +optional
 	Desired int32 `json:"desired"`
 
-	// LimitedBy names what keeps the number from following the jobs alone, such as MaxReplicas.
-	// It is empty when nothing does.
+	// The limit that set the number of workers. It is empty if the pool has the workers that its jobs need.
+	//
+	//   - MaxReplicas: The jobs need more workers than autoscaling.maxReplicas allows.
+	//   - MinReplicas: The jobs need fewer workers than autoscaling.minReplicas.
+	//   - ScheduleMax: The jobs need more workers than the maxReplicas of an active schedule allows.
+	//   - ScheduleMin: The jobs need fewer workers than the minReplicas of an active schedule.
+	//   - Suspended: spec.suspend is true. All workers are removed. Busy workers finish first.
+	//   - Jobs: There is one slot for each job. More workers would be idle.
+	//   - Busy: Fewer workers are needed, but the surplus workers are busy.
+	//   - IdleTime: The surplus workers have not been idle for idleTimeoutSeconds yet.
+	//   - RecentArrival: The last worker is kept, because a job arrived within idleTimeoutSeconds.
+	//   - ScaleUpPolicy: behavior.scaleUp allows no more workers yet.
+	//   - ScaleDownPolicy: behavior.scaleDown allows no fewer workers yet.
+	//   - Stabilized: A stabilization window of autoscaling.behavior keeps an earlier number.
+	//   - StuckPods: Pods cannot be scheduled, fail or are not ready, or the API server refuses more pods.
+	//   - NoProgress: The workers that were added last did not raise the throughput.
+	//   - ProducerUnknown: The producer does not answer, so no worker is removed.
+	//   - ProducerNotFound: The Producer does not exist or is being deleted. All workers are removed. Busy workers
+	//     finish first.
 	// +optional
 	LimitedBy string `json:"limitedBy,omitempty"`
 
-	// Message says why, for a person.
+	// Human-readable explanation of the decision.
 	// +optional
 	Message string `json:"message,omitempty"`
 
-	// Waiting is the number of jobs that no worker has. Absent when the producer did not say it.
+	// Number of jobs that are not dispatched to a worker. Absent if the producer did not report it.
 	// +optional
 	Waiting *int64 `json:"waiting,omitempty"`
 
-	// Buffered is the number of jobs that a worker has and has not started. Absent when the
-	// producer did not say it.
+	// Number of jobs that are dispatched to a worker and have not started. Absent if the producer did not report
+	// it.
 	// +optional
 	Buffered *int64 `json:"buffered,omitempty"`
 
-	// Running is the number of jobs that workers are doing. Absent when the producer did not
-	// say it.
+	// Number of running jobs. Absent if the producer did not report it.
 	// +optional
 	Running *int64 `json:"running,omitempty"`
 }

@@ -1,156 +1,303 @@
 package v1alpha1
 
-// Condition types of both kinds. Ready, Available, Progressing and Degraded are on
-// each; ReplicaFailure is on WorkerPools only.
+// docs/reference/conditions.md is generated from the comments in this file. The last lines of each comment say
+// where the constant appears, for each kind: the conditions of a reason, and the type of an Event.
+
+// Condition types. Each comment says what True means.
 const (
-	// ConditionReady is True when the object is as its spec says: it is available, its
-	// pods are of the current template, and it is not degraded. Otherwise its reason and
-	// message name the most telling cause. `kubectl wait`, `helm --wait` and Flux read it.
+	// ConditionReady: The object is available, its pods have the current template, and it is not degraded. Old
+	// workers may still be finishing their jobs, and a paused pool may have an old template. When Ready is False,
+	// its reason and message name the main cause.
+	//
+	// Producer: yes
+	// WorkerPool: yes
 	ConditionReady = "Ready"
-	// ConditionAvailable is True when the object does its work: a Producer
-	// takes jobs, a WorkerPool has every worker that it should have.
+
+	// ConditionAvailable: The Producer accepts jobs, or the WorkerPool has all its desired workers.
+	//
+	// Producer: yes
+	// WorkerPool: yes
 	ConditionAvailable = "Available"
-	// ConditionProgressing is True while the operator, or the cluster on its
-	// behalf, is changing something.
+
+	// ConditionProgressing: Pods are being created, replaced or removed.
+	//
+	// Producer: yes
+	// WorkerPool: yes
 	ConditionProgressing = "Progressing"
-	// ConditionDegraded is True when somebody has to act: the cause will not
-	// go away by itself.
+
+	// ConditionDegraded: There is a fault that you need to fix. It will not go away by itself.
+	//
+	// Producer: yes
+	// WorkerPool: yes
 	ConditionDegraded = "Degraded"
-	// ConditionReplicaFailure is True when pods of a WorkerPool cannot be made
-	// or do not stay alive.
+
+	// ConditionReplicaFailure: Pods of the pool cannot be created, do not start, or do not keep running.
+	//
+	// WorkerPool: yes
 	ConditionReplicaFailure = "ReplicaFailure"
 )
 
-// Reasons of Available.
+// Reasons for normal states and changes in progress.
 const (
-	// ReasonReady: the producer's pod is ready, or every desired worker is.
+	// ReasonReady: The producer's active pod is ready, or all desired workers are ready.
+	//
+	// Producer: Available=True, Ready=True
+	// WorkerPool: Available=True, Ready=True
 	ReasonReady = "Ready"
-	// ReasonScaledToZero: the pool wants no worker and has none.
+
+	// ReasonScaledToZero: The desired number of workers is 0.
+	//
+	// WorkerPool: Available=True, Ready=True
 	ReasonScaledToZero = "ScaledToZero"
-	// ReasonSuspended: spec.suspend is true, so the pool wants no worker.
+
+	// ReasonSuspended: spec.suspend is true, so all workers are removed.
+	//
+	// WorkerPool: Available=True, Ready=True
 	ReasonSuspended = "Suspended"
-	// ReasonPodNotReady: the producer has no ready pod. Its log and its
-	// readiness say why, for instance that its queue cannot be reached.
+
+	// ReasonPodNotReady: The producer has no ready pod. If this lasts, the pod's log and its readiness probe give
+	// the cause, such as a database that cannot be reached.
+	//
+	// Producer: Available=False, Ready=False
 	ReasonPodNotReady = "PodNotReady"
-	// ReasonWorkersNotReady: fewer workers are ready than are desired.
+
+	// ReasonWorkersNotReady: Fewer workers are ready than desired.
+	//
+	// WorkerPool: Available=False, Ready=False
 	ReasonWorkersNotReady = "WorkersNotReady"
-	// ReasonProducerNotReady: the workers wait for their Producer, which is not available.
+
+	// ReasonProducerNotReady: The workers wait for their Producer, which is not available.
+	//
+	// WorkerPool: Ready=False
 	ReasonProducerNotReady = "ProducerNotReady"
-)
 
-// Reasons of Progressing.
-const (
-	// ReasonStable: nothing is changing.
+	// ReasonStable: No pod is being created, replaced or removed.
+	//
+	// Producer: Progressing=False
+	// WorkerPool: Progressing=False
 	ReasonStable = "Stable"
-	// ReasonDeploying: the producer's Deployment is rolling out.
+
+	// ReasonDeploying: The producer's Deployment or StatefulSet is rolling out.
+	//
+	// Producer: Progressing=True, Ready=False
 	ReasonDeploying = "Deploying"
-	// ReasonScaling: workers are being added or removed.
+
+	// ReasonScaling: Workers are being added or removed, or replaced outside a rollout.
+	//
+	// WorkerPool: Progressing=True, Ready=False
 	ReasonScaling = "Scaling"
-	// ReasonRollingOut: workers of an older template are being replaced.
+
+	// ReasonRollingOut: Workers with an old template are being replaced.
+	//
+	// WorkerPool: Progressing=True, Ready=False
 	ReasonRollingOut = "RollingOut"
-	// ReasonPaused: spec.paused is true, and the template has changed. Workers of the older one stay.
+
+	// ReasonPaused: spec.paused is true, and the template has changed. Workers with the old template are kept.
+	//
+	// WorkerPool: Progressing=False, Ready=True
 	ReasonPaused = "Paused"
-	// ReasonProgressDeadlineExceeded: no new worker became available for spec.progressDeadlineSeconds.
-	// The operator still tries.
-	ReasonProgressDeadlineExceeded = "ProgressDeadlineExceeded"
-)
 
-// Reasons of Degraded, and of any condition that follows from it.
-const (
-	// ReasonAsExpected: no fault is known that needs a correction.
+	// ReasonAsExpected: There is no known fault to fix.
+	//
+	// Producer: Degraded=False
+	// WorkerPool: Degraded=False
 	ReasonAsExpected = "AsExpected"
-	// ReasonInvalidSpec: the stored object breaks a rule of this API; nothing
-	// is changed until it is corrected.
-	ReasonInvalidSpec = "InvalidSpec"
-	// ReasonInvalidSchedule: a schedule of spec.autoscaling has an invalid time. The pool works without
-	// this schedule until it is corrected.
-	ReasonInvalidSchedule = "InvalidSchedule"
-	// ReasonNameConflict: an object that belongs to somebody else has the name
-	// of one that the operator has to make. It is never taken over.
-	ReasonNameConflict = "NameConflict"
-	// ReasonProducerNotFound: the pool's Producer does not exist or is being
-	// deleted. No worker is made. Existing ones are kept, or leave when they have finished their
-	// jobs if the pool has autoscaling.
-	ReasonProducerNotFound = "ProducerNotFound"
-	// ReasonChildFailed: the API server refuses an object that the operator
-	// has to make.
-	ReasonChildFailed = "ChildFailed"
-	// ReasonQueueSecretNotFound: the Secret that spec.queue.postgres names does
-	// not exist or lacks the key. The pod starts when it is there.
-	ReasonQueueSecretNotFound = "QueueSecretNotFound"
-	// ReasonContainerConfigError: the kubelet cannot configure a container. It refers to a
-	// Secret or a ConfigMap that does not exist, its image runs as root, or its memory
-	// limit is less than 1 KiB.
-	ReasonContainerConfigError = "ContainerConfigError"
-	// ReasonContainerStartFailed: the kubelet cannot make or start a container for another
-	// cause, which the message names.
-	ReasonContainerStartFailed = "ContainerStartFailed"
-	// ReasonPodStartFailed: the kubelet cannot set up a pod, for instance because it mounts
-	// a Secret that does not exist.
-	ReasonPodStartFailed = "PodStartFailed"
+
+	// ReasonNoFailure: No pod is failing, and the API server refuses none.
+	//
+	// WorkerPool: ReplicaFailure=False
+	ReasonNoFailure = "NoFailure"
 )
 
-// Reasons of ReplicaFailure. Those of pods that do not start or do not stay alive are also
-// given for a Producer, as reasons of Available, Degraded and Ready.
+// Reasons for failures.
 const (
-	// ReasonNoFailure: no pod fails and none is refused.
-	ReasonNoFailure = "NoFailure"
-	// ReasonQuotaExceeded: a ResourceQuota refuses a pod. What runs is kept,
-	// and the create is tried again with a capped backoff.
+	// ReasonProgressDeadlineExceeded: No new worker became available for spec.progressDeadlineSeconds during a
+	// rollout. The operator keeps trying.
+	//
+	// WorkerPool: Progressing=False, Degraded=True, Ready=False
+	ReasonProgressDeadlineExceeded = "ProgressDeadlineExceeded"
+
+	// ReasonInvalidSpec: The stored object breaks a validation rule. The operator changes nothing until you fix
+	// the spec.
+	//
+	// Producer: Degraded=True, Ready=False
+	// WorkerPool: Degraded=True, Ready=False
+	ReasonInvalidSpec = "InvalidSpec"
+
+	// ReasonInvalidSchedule: An entry of spec.autoscaling.schedules has an invalid time, such as 31 February. The
+	// pool works without this schedule until you fix it.
+	//
+	// WorkerPool: Degraded=True, Ready=False
+	ReasonInvalidSchedule = "InvalidSchedule"
+
+	// ReasonNameConflict: The operator needs to create an object, but an object with that name exists and has
+	// another owner or none. The operator never adopts it.
+	//
+	// Producer: Degraded=True, Ready=False
+	// WorkerPool: Degraded=True, Ready=False
+	ReasonNameConflict = "NameConflict"
+
+	// ReasonProducerNotFound: The pool's Producer does not exist or is being deleted. No worker is created. With
+	// spec.autoscaling, existing workers are removed when they have finished their jobs. Without it, they are
+	// kept.
+	//
+	// WorkerPool: Degraded=True, Ready=False
+	ReasonProducerNotFound = "ProducerNotFound"
+
+	// ReasonChildFailed: The API server refuses an object that the operator needs to create or update, or the
+	// producer's rollout is stuck.
+	//
+	// Producer: Degraded=True, Ready=False
+	// WorkerPool: Degraded=True, Ready=False
+	ReasonChildFailed = "ChildFailed"
+
+	// ReasonQueueSecretNotFound: The Secret that spec.queue.postgres names does not exist or lacks the key. The
+	// pod starts as soon as the key exists.
+	//
+	// Producer: Available=False, Degraded=True, Ready=False
+	ReasonQueueSecretNotFound = "QueueSecretNotFound"
+
+	// ReasonContainerConfigError: The kubelet cannot configure a container. The container refers to a Secret or
+	// ConfigMap that does not exist, its image runs as root, or its memory limit is less than 1 KiB.
+	//
+	// Producer: Available=False, Degraded=True, Ready=False
+	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
+	ReasonContainerConfigError = "ContainerConfigError"
+
+	// ReasonContainerStartFailed: The kubelet cannot create or start a container. The message gives the cause.
+	//
+	// Producer: Available=False, Degraded=True, Ready=False
+	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
+	ReasonContainerStartFailed = "ContainerStartFailed"
+
+	// ReasonPodStartFailed: The kubelet cannot set up a pod, for example because it mounts a Secret that does not
+	// exist.
+	//
+	// Producer: Available=False, Degraded=True, Ready=False
+	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
+	ReasonPodStartFailed = "PodStartFailed"
+
+	// ReasonQuotaExceeded: A ResourceQuota refuses a pod. Running pods are kept, and the creation is retried with
+	// a capped backoff.
+	//
+	// Producer: Degraded=True, Ready=False
+	// WorkerPool: ReplicaFailure=True, Ready=False
 	ReasonQuotaExceeded = "QuotaExceeded"
-	// ReasonPodForbidden: an admission rule other than a quota refuses a pod.
+
+	// ReasonPodForbidden: An admission rule other than a quota refuses a pod.
+	//
+	// Producer: Degraded=True, Ready=False
+	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
 	ReasonPodForbidden = "PodForbidden"
-	// ReasonInvalidTemplate: the API server refuses the pod as invalid.
+
+	// ReasonInvalidTemplate: The API server refuses a pod as invalid.
+	//
+	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
 	ReasonInvalidTemplate = "InvalidTemplate"
-	// ReasonCreateFailed: a pod could not be made for another cause.
+
+	// ReasonCreateFailed: Reserved for other failures to create a pod. The operator does not report it.
 	ReasonCreateFailed = "CreateFailed"
-	// ReasonCrashLoopBackOff: a container crashes again and again. A worker's pod is
-	// replaced with a capped backoff.
+
+	// ReasonCrashLoopBackOff: A container keeps crashing. A worker's pod is replaced with a capped backoff.
+	//
+	// Producer: Available=False, Degraded=True, Ready=False
+	// WorkerPool: ReplicaFailure=True, Ready=False
 	ReasonCrashLoopBackOff = "CrashLoopBackOff"
-	// ReasonSidecarFailed: a container beside the worker does not run. The worker does, and
-	// its pod is left alone.
+
+	// ReasonSidecarFailed: A container other than "worker" is not running. The worker still runs, so the pod is
+	// kept and keeps its jobs.
+	//
+	// WorkerPool: ReplicaFailure=True
 	ReasonSidecarFailed = "SidecarFailed"
-	// ReasonPodFailed: a pod ended although it should not, for instance by
-	// eviction, and waits for its replacement.
+
+	// ReasonPodFailed: A pod ended unexpectedly, for example by an eviction, and is being replaced.
+	//
+	// WorkerPool: ReplicaFailure=True, Ready=False
 	ReasonPodFailed = "PodFailed"
-	// ReasonImagePullFailed: an image of a pod cannot be pulled.
+
+	// ReasonImagePullFailed: An image of a pod cannot be pulled.
+	//
+	// Producer: Available=False, Degraded=True, Ready=False
+	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
 	ReasonImagePullFailed = "ImagePullFailed"
-	// ReasonUnschedulable: no node can take a pod.
+
+	// ReasonUnschedulable: A pod fits on no node. A Producer is Degraded only if the cause is a claim without a
+	// volume.
+	//
+	// Producer: Available=False, Degraded=True, Ready=False
+	// WorkerPool: ReplicaFailure=True, Ready=False
 	ReasonUnschedulable = "Unschedulable"
-	// ReasonStartupDeadlineExceeded: a pod was not ready within
-	// spec.startupDeadlineSeconds. It is replaced with a capped backoff.
+
+	// ReasonStartupDeadlineExceeded: A pod was not ready within spec.startupDeadlineSeconds. It is replaced with a
+	// capped backoff.
+	//
+	// WorkerPool: ReplicaFailure=True, Ready=False
 	ReasonStartupDeadlineExceeded = "StartupDeadlineExceeded"
-	// ReasonNodeLost: a worker's node does not report. The worker was replaced
-	// on another node. Of a Producer: the node of its pod does not report, and
-	// with an embedded queue on a volume somebody has to say that it is gone.
+
+	// ReasonNodeLost: The node of a pod has stopped reporting. A worker is replaced on another node. A Producer is
+	// Degraded only if it has an embedded queue on a volume: it waits until the node returns or you mark the node
+	// as out of service.
+	//
+	// Producer: Available=False, Degraded=True, Ready=False
+	// WorkerPool: ReplicaFailure=True, Ready=False
 	ReasonNodeLost = "NodeLost"
 )
 
-// Reasons of events. An event is recorded only after the status that it
-// belongs to was written, except for EventPodsReplaced.
+// Reasons of Events. An Event is recorded only after the status was written, except for EventPodsReplaced.
 const (
-	// EventScaled: the operator chose another number of workers for a pool with autoscaling.
+	// EventScaled: The operator changed the desired number of workers of a pool with spec.autoscaling. The message
+	// says why.
+	//
+	// WorkerPool: Normal
 	EventScaled = "Scaled"
-	// EventWorkerCreated: pods were made.
+
+	// EventWorkerCreated: The operator created worker pods.
+	//
+	// WorkerPool: Normal
 	EventWorkerCreated = "WorkersCreated"
-	// EventWorkerDeleted: pods were deleted; the message says why.
+
+	// EventWorkerDeleted: The operator deleted worker pods. The message says why.
+	//
+	// WorkerPool: Normal
 	EventWorkerDeleted = "WorkersDeleted"
-	// EventAnnotationFailed: the annotations for node autoscalers could not be written to a worker's pod.
+
+	// EventAnnotationFailed: The operator could not write the annotations for node autoscalers to a worker's pod.
+	//
+	// WorkerPool: Warning
 	EventAnnotationFailed = "AnnotationFailed"
-	// EventActivated: another pod of a Producer is the active one.
+
+	// EventActivated: A pod became the active producer.
+	//
+	// Producer: Normal
 	EventActivated = "Activated"
-	// EventPodsReplaced: a change of the Producer is about to replace its pods. The
-	// message names the fields, and says how many jobs are lost.
+
+	// EventPodsReplaced: A change of the Producer is about to replace its pods. The message names the changed
+	// fields. With queue.memory or queue.embedded.ephemeral, it also says how many jobs will be lost.
+	//
+	// Producer: Warning
 	EventPodsReplaced = "PodsReplaced"
-	// EventSettingsChanged: a pod of a Producer takes up a change of its settings
-	// while it runs.
+
+	// EventSettingsChanged: The operator sent changed settings to a running producer pod, which applies them
+	// without a restart.
+	//
+	// Producer: Normal
 	EventSettingsChanged = "SettingsChanged"
-	// EventFieldsOverridden: an object that belongs to a Producer or a WorkerPool has
-	// other values than the operator writes. The message names the fields.
+
+	// EventFieldsOverridden: An object that the operator manages has other values than the operator wrote, for
+	// example because of an admission webhook. The message names the fields.
+	//
+	// Producer: Warning
+	// WorkerPool: Warning
 	EventFieldsOverridden = "FieldsOverridden"
-	// EventVolumeEnlarged: the claim of an embedded queue was enlarged.
+
+	// EventVolumeEnlarged: The operator raised the storage request of the embedded queue's claim.
+	//
+	// Producer: Normal
 	EventVolumeEnlarged = "VolumeEnlarged"
-	// EventChildApplied: an object that belongs to a Producer or a WorkerPool
-	// was made or changed.
+
+	// EventChildApplied: The operator created or updated objects that belong to the Producer. The message names
+	// them.
+	//
+	// Producer: Normal
 	EventChildApplied = "ChildApplied"
 )

@@ -2,24 +2,24 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// Delivery is how jobs are handed to workers.
+// Delivery configures how jobs are retried and deduplicated.
 type Delivery struct {
-	// MaxAttempts is how often a job is tried: one that was rejected, or whose
-	// worker died while it ran, is charged an attempt. After the last it is a
-	// dead letter, which is kept and not tried.
+	// Maximum number of attempts of a job. An attempt counts if the worker rejects the job, or dies while it runs
+	// the job. After the last attempt the job is a dead letter: it is kept, and not retried. A job that crashes
+	// its worker can run up to two more times.
 	// +optional
 	// +kubebuilder:default=10
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000",message="maxAttempts must be between 1 and 1000"
 	MaxAttempts int32 `json:"maxAttempts,omitempty"`
 
-	// Backoff is the pause before a job is tried again.
+	// Delay before a failed job is retried. It doubles with each attempt.
 	// +optional
 	// +kubebuilder:default={}
 	Backoff Backoff `json:"backoff,omitzero"`
 
-	// DeduplicationWindow is how long a job that is done is still known, so
-	// that the same id submitted again runs nothing, whatever restarts in
-	// between. With a memory queue it is the last 10,000 jobs of an hour instead.
+	// How long the producer remembers a finished job, also across restarts. If a client submits the same id within
+	// this time, the job does not run again. It does not apply to queue.memory, which remembers the last 10,000
+	// jobs of the last hour.
 	// +optional
 	// +kubebuilder:default="5m"
 	// +kubebuilder:validation:Type=string
@@ -27,8 +27,8 @@ type Delivery struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('0s') && duration(self) <= duration('168h')",message="deduplicationWindow must be a duration between 0s and 168h, such as 5m or 1h"
 	DeduplicationWindow *metav1.Duration `json:"deduplicationWindow,omitempty"`
 
-	// RetryInterval is the cadence at which the producer repeats what was not
-	// answered.
+	// Interval at which the producer resends messages that a worker has not answered. The delay before a failed
+	// job is retried is delivery.backoff.
 	// +optional
 	// +kubebuilder:default="500ms"
 	// +kubebuilder:validation:Type=string
@@ -36,18 +36,17 @@ type Delivery struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('10ms') && duration(self) <= duration('1m')",message="retryInterval must be a duration between 10ms and 1m, such as 500ms or 2s"
 	RetryInterval metav1.Duration `json:"retryInterval,omitzero"`
 
-	// QueueRetry is how an operation of the queue that failed is tried again
-	// before the intake is closed.
+	// How a failed queue operation, such as a database write, is retried before the intake stops accepting jobs.
 	// +optional
 	// +kubebuilder:default={}
 	QueueRetry QueueRetry `json:"queueRetry,omitzero"`
 }
 
-// Backoff doubles from Initial up to Max.
+// Backoff is a delay that doubles from Initial up to Max.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.initial) || !has(self.max) || !self.initial.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || !self.max.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || duration(self.initial) <= duration(self.max)",message="backoff.max must not be below backoff.initial"
+// +kubebuilder:validation:XValidation:rule="!has(self.initial) || !has(self.max) || !self.initial.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || !self.max.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || duration(self.initial) <= duration(self.max)",message="backoff.max must not be less than backoff.initial"
 type Backoff struct {
-	// Initial is the pause after the first failed attempt.
+	// Delay after the first failed attempt.
 	// +optional
 	// +kubebuilder:default="1s"
 	// +kubebuilder:validation:Type=string
@@ -55,7 +54,7 @@ type Backoff struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1ms') && duration(self) <= duration('24h')",message="backoff.initial must be a duration between 1ms and 24h, such as 1s"
 	Initial metav1.Duration `json:"initial,omitzero"`
 
-	// Max is the longest pause.
+	// Maximum delay.
 	// +optional
 	// +kubebuilder:default="1m"
 	// +kubebuilder:validation:Type=string
@@ -64,15 +63,15 @@ type Backoff struct {
 	Max metav1.Duration `json:"max,omitzero"`
 }
 
-// QueueRetry is how an operation of the queue is tried again.
+// QueueRetry configures how a failed queue operation is retried.
 type QueueRetry struct {
-	// Attempts of one operation, the first included.
+	// Maximum number of attempts of one operation, including the first.
 	// +optional
 	// +kubebuilder:default=3
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 100",message="queueRetry.attempts must be between 1 and 100"
 	Attempts int32 `json:"attempts,omitempty"`
 
-	// Backoff is the pause between two attempts.
+	// Delay between two attempts.
 	// +optional
 	// +kubebuilder:default="100ms"
 	// +kubebuilder:validation:Type=string

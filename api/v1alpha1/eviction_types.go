@@ -21,10 +21,10 @@ const autoscalerGrace = 10 * time.Minute
 
 // Eviction says what may evict the workers of a pool.
 type Eviction struct {
-	// Safe is Always, OnUpgrade or Never. With Always, node autoscalers and node drains may evict every worker. With
-	// OnUpgrade, node autoscalers may evict only idle workers. With Never, a PodDisruptionBudget refuses evictions,
-	// and workers on a cordoned node are removed when they have finished their jobs. The default is Always if
-	// drain.timeout is at most 10m, otherwise OnUpgrade. A change applies to existing pods and restarts none.
+	// Always lets node autoscalers and node drains evict any worker. OnUpgrade lets node drains evict any worker,
+	// and node autoscalers only idle workers. Never refuses evictions with a PodDisruptionBudget: workers on a
+	// cordoned node are deleted when they have finished their jobs. A change applies to existing pods and restarts
+	// none. Defaults to Always if drain.timeout is at most 10m, and to OnUpgrade otherwise.
 	// +optional
 	Safe EvictionSafe `json:"safe,omitempty"`
 }

@@ -1,6 +1,6 @@
 package v1alpha1
 
-// Labels that the operator puts on what it makes.
+// Labels that the operator puts on the objects that it creates.
 const (
 	// LabelName, LabelInstance, LabelComponent and LabelManagedBy are the
 	// recommended labels of Kubernetes.
@@ -14,12 +14,12 @@ const (
 	// LabelPool is the name of the WorkerPool that a pod or a revision
 	// belongs to.
 	LabelPool = "workpull.dev/pool"
-	// LabelRevision is the hash of the template that a worker pod was made
+	// LabelRevision is the hash of the template that a worker pod was created
 	// from.
 	LabelRevision = "workpull.dev/revision"
 	// LabelRole marks the producer pod that serves the intake (RoleActive).
-	// Where there are standbys, pods are made as RoleStandby and the operator
-	// sets it by the Lease.
+	// With standbys, pods are created as RoleStandby, and the operator
+	// labels the pod that holds the Lease.
 	LabelRole = "workpull.dev/role"
 	// LabelMembership is MembershipMember on pods that are members of the
 	// producer's GoAkt cluster; its discovery selects them by it.

@@ -5,58 +5,55 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// ProducerSpec says how jobs are taken in and handed out.
+// ProducerSpec configures how jobs are accepted, stored and dispatched.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.replicas) || self.replicas <= 1 || has(self.queue.postgres)",message="replicas above 1 need queue.postgres: a standby has to reach what the active producer has stored"
+// +kubebuilder:validation:XValidation:rule="!has(self.replicas) || self.replicas <= 1 || has(self.queue.postgres)",message="replicas above 1 need queue.postgres, because a standby must be able to read the jobs that the active producer stored"
 type ProducerSpec struct {
-	// Replicas is the number of producer pods. One is active; the others are
-	// standbys that take over, and more than one needs queue.postgres.
+	// Number of producer pods. One pod is active. The others are standbys that take over if it fails. More than
+	// one pod requires queue.postgres.
 	// +optional
 	// +kubebuilder:default=1
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 10",message="replicas must be between 1 and 10"
 	Replicas *int32 `json:"replicas,omitempty"`
 
-	// Queue is where accepted jobs wait. Exactly one kind has to be set, and
-	// the kind cannot be changed later.
+	// Where accepted jobs are stored. Set exactly one of `memory`, `embedded` and `postgres`. The kind of queue
+	// cannot be changed later.
 	// +required
 	Queue Queue `json:"queue"`
 
-	// Intake is where jobs are submitted.
+	// The HTTP endpoint to which clients submit jobs.
 	// +optional
 	// +kubebuilder:default={}
 	Intake Intake `json:"intake,omitzero"`
 
-	// Delivery is how jobs are handed to workers.
+	// How jobs are retried and deduplicated.
 	// +optional
 	// +kubebuilder:default={}
 	Delivery Delivery `json:"delivery,omitzero"`
 
-	// Template is the producer's pod. When it is absent, or its container
-	// named "producer" has no image, the operator's stock intake image runs.
-	// The container named "producer" is the reserved one: the operator adds
-	// its environment, ports and probes.
+	// Template of the producer's pods. The operator adds environment variables, ports and probes to the container
+	// named "producer". If there is no template, or that container has no image, the operator's stock producer
+	// image runs.
 	// +optional
 	Template *corev1.PodTemplateSpec `json:"template,omitempty"`
 }
 
-// Intake is the HTTP interface that takes jobs.
+// Intake is the HTTP endpoint to which clients submit jobs.
 type Intake struct {
-	// MaxPending is the number of accepted jobs that may wait before the
-	// intake answers 429.
+	// Maximum number of accepted jobs that may wait. Beyond it, the intake answers 429.
 	// +optional
 	// +kubebuilder:default=10000
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="maxPending must be between 1 and 1000000 jobs"
 	MaxPending int32 `json:"maxPending,omitempty"`
 
-	// MaxJobBytes is the size of the largest job in bytes. Larger ones are
-	// answered with 413. A frame between pods holds 16 MiB, hence the bound.
+	// Maximum size of a job in bytes. The intake answers 413 to a larger job. The upper bound exists because a
+	// message between pods holds at most 16 MiB.
 	// +optional
 	// +kubebuilder:default=1048576
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 15728640",message="maxJobBytes must be between 1 and 15728640 bytes (15 MiB)"
 	MaxJobBytes int32 `json:"maxJobBytes,omitempty"`
 
-	// Service is the Service in front of the intake. It has the Producer's
-	// name.
+	// The Service in front of the intake. It has the same name as the Producer.
 	// +optional
 	// +kubebuilder:default={}
 	Service IntakeService `json:"service,omitzero"`
@@ -64,42 +61,42 @@ type Intake struct {
 
 // IntakeService is the Service in front of the intake.
 type IntakeService struct {
-	// Type is the type of the Service.
+	// Type of the Service.
 	// +optional
 	// +kubebuilder:default=ClusterIP
 	// +kubebuilder:validation:Enum=ClusterIP;NodePort;LoadBalancer
 	Type corev1.ServiceType `json:"type,omitempty"`
 
-	// Port is the port of the Service.
+	// Port of the Service.
 	// +optional
 	// +kubebuilder:default=80
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 65535",message="port must be between 1 and 65535"
 	Port int32 `json:"port,omitempty"`
 }
 
-// ProducerStatus is what the operator saw last.
+// ProducerStatus is the state of a Producer as the operator last observed it.
 type ProducerStatus struct {
-	// ObservedGeneration is the generation of the spec that this status is
-	// about.
+	// The metadata.generation that this status describes. It is -1 in a new object, so that tools such as Helm
+	// wait for the operator.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// Conditions are Ready, Available, Progressing and Degraded.
+	// The conditions Ready, Available, Progressing and Degraded.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// Endpoint is the URL of the intake inside the cluster.
+	// URL of the intake inside the cluster.
 	// +optional
 	Endpoint string `json:"endpoint,omitempty"`
 
-	// ActivePod is the name of the pod that serves the intake.
+	// Name of the pod that serves the intake. With standbys, it is the pod that holds the Lease.
 	// +optional
 	ActivePod string `json:"activePod,omitempty"`
 }
 
-// Producer takes jobs in and hands each to one worker at a time.
+// Producer accepts jobs over HTTP, keeps them in a queue, and dispatches each job to one worker at a time.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -115,12 +112,11 @@ type Producer struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// Spec is what is wanted.
+	// Desired state of the Producer.
 	// +required
 	Spec ProducerSpec `json:"spec"`
 
-	// Status is what the operator saw last. A new object has an observedGeneration of -1,
-	// so that tools such as Helm wait until the operator has seen it.
+	// State of the Producer as the operator last observed it.
 	// +optional
 	// +kubebuilder:default={"observedGeneration":-1}
 	Status ProducerStatus `json:"status,omitzero"`

@@ -10,15 +10,15 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// leastStorage is the smallest volume that makes sense.
+// leastStorage is the smallest volume that is accepted.
 var leastStorage = resource.MustParse("1Mi")
 
-// secretKey is what a key within a Secret may be.
+// secretKey matches a valid key of a Secret.
 var secretKey = regexp.MustCompile(`^[-._a-zA-Z0-9]+$`)
 
 // Validate repeats the rules of the CRD, for objects that were stored before a
-// rule existed. It expects defaults to be set. The errors name the field and
-// what it wants.
+// rule existed. It expects defaults to be set. Each error names the field and
+// its allowed values.
 func (p *Producer) Validate() field.ErrorList {
 	var errs field.ErrorList
 	spec := field.NewPath("spec")
@@ -30,7 +30,7 @@ func (p *Producer) Validate() field.ErrorList {
 	errs = append(errs, between(spec.Child("replicas"), replicas, 1, 10)...)
 	if replicas > 1 && p.Spec.Queue.Postgres == nil {
 		errs = append(errs, field.Invalid(spec.Child("replicas"), replicas,
-			"above 1 need queue.postgres: a standby has to reach what the active producer has stored"))
+			"replicas above 1 need queue.postgres, because a standby must be able to read the jobs that the active producer stored"))
 	}
 	errs = append(errs, p.Spec.Queue.validate(spec.Child("queue"))...)
 	intake := spec.Child("intake")
@@ -47,7 +47,7 @@ func (q *Queue) validate(path *field.Path) field.ErrorList {
 			kinds++
 		}
 	}
-	const one = "set exactly one kind of queue, for instance queue: {memory: {}}; the kinds are memory, embedded and postgres"
+	const one = "set exactly one kind of queue, for example queue: {memory: {}}; the kinds are memory, embedded and postgres"
 	switch {
 	case kinds == 0:
 		return field.ErrorList{field.Required(path, one)}
@@ -103,7 +103,7 @@ func (d *Delivery) validate(path *field.Path) field.ErrorList {
 	errs = append(errs, within(backoff.Child("initial"), d.Backoff.Initial.Duration, time.Millisecond, 24*time.Hour, "1ms and 24h")...)
 	errs = append(errs, within(backoff.Child("max"), d.Backoff.Max.Duration, time.Millisecond, 24*time.Hour, "1ms and 24h")...)
 	if d.Backoff.Max.Duration < d.Backoff.Initial.Duration {
-		errs = append(errs, field.Invalid(backoff.Child("max"), d.Backoff.Max.Duration.String(), "must not be below backoff.initial"))
+		errs = append(errs, field.Invalid(backoff.Child("max"), d.Backoff.Max.Duration.String(), "must not be less than backoff.initial"))
 	}
 	errs = append(errs, within(path.Child("deduplicationWindow"), d.DeduplicationWindow.Duration, 0, 168*time.Hour, "0s and 168h")...)
 	errs = append(errs, within(path.Child("retryInterval"), d.RetryInterval.Duration, 10*time.Millisecond, time.Minute, "10ms and 1m")...)
@@ -112,7 +112,7 @@ func (d *Delivery) validate(path *field.Path) field.ErrorList {
 	return append(errs, within(retry.Child("backoff"), d.QueueRetry.Backoff.Duration, time.Millisecond, time.Minute, "1ms and 1m")...)
 }
 
-// within refuses a duration outside of the bounds, which the words name.
+// within refuses a duration outside the bounds. words states them for the message.
 func within(path *field.Path, value, low, high time.Duration, words string) field.ErrorList {
 	if value >= low && value <= high {
 		return nil

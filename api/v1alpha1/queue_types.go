@@ -8,21 +8,19 @@ import (
 
 // Queue is a union: exactly one member is set.
 //
-// +kubebuilder:validation:XValidation:rule="(has(self.memory) ? 1 : 0) + (has(self.embedded) ? 1 : 0) + (has(self.postgres) ? 1 : 0) == 1",message="set exactly one kind of queue, for instance queue: {memory: {}}; the kinds are memory, embedded and postgres"
+// +kubebuilder:validation:XValidation:rule="(has(self.memory) ? 1 : 0) + (has(self.embedded) ? 1 : 0) + (has(self.postgres) ? 1 : 0) == 1",message="set exactly one kind of queue, for example queue: {memory: {}}; the kinds are memory, embedded and postgres"
 // +kubebuilder:validation:XValidation:rule="has(self.memory) == has(oldSelf.memory) && has(self.embedded) == has(oldSelf.embedded) && has(self.postgres) == has(oldSelf.postgres)",message="the kind of queue is immutable; delete the Producer and create it with the other queue"
 type Queue struct {
-	// Memory keeps accepted jobs in the producer's memory only: a restart of
-	// the producer loses those that no worker has confirmed.
+	// Keeps jobs in the producer's memory only. A restart of the producer loses all jobs that no worker has
+	// confirmed. It has no fields: write `memory: {}`.
 	// +optional
 	Memory *MemoryQueue `json:"memory,omitempty"`
 
-	// Embedded keeps accepted jobs in a database within the producer's
-	// process, on a volume of its own.
+	// Keeps jobs in a database inside the producer's process, on a dedicated volume.
 	// +optional
 	Embedded *EmbeddedQueue `json:"embedded,omitempty"`
 
-	// Postgres keeps accepted jobs in a PostgreSQL database, which standbys
-	// can take over.
+	// Keeps jobs in a PostgreSQL database. Only this kind of queue supports standbys.
 	// +optional
 	Postgres *PostgresQueue `json:"postgres,omitempty"`
 }
@@ -30,45 +28,40 @@ type Queue struct {
 // MemoryQueue has no settings.
 type MemoryQueue struct{}
 
-// EmbeddedQueue says where the producer's database lies: on a volume that
-// outlives the pod, or in one that ends with it.
+// EmbeddedQueue selects the volume of the producer's database: a persistent volume, or an emptyDir.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.volumeClaimTemplate) != (has(self.ephemeral) && self.ephemeral)",message="set either volumeClaimTemplate or ephemeral: true"
-// +kubebuilder:validation:XValidation:rule="has(self.volumeClaimTemplate) == has(oldSelf.volumeClaimTemplate)",message="volumeClaimTemplate and ephemeral cannot replace each other; delete the Producer and create it with the other volume"
+// +kubebuilder:validation:XValidation:rule="has(self.volumeClaimTemplate) == has(oldSelf.volumeClaimTemplate)",message="cannot switch between volumeClaimTemplate and ephemeral; delete the Producer and create it with the other volume"
 // +kubebuilder:validation:XValidation:rule="!has(self.persistentVolumeClaimRetentionPolicy) || has(self.volumeClaimTemplate)",message="persistentVolumeClaimRetentionPolicy needs volumeClaimTemplate"
 type EmbeddedQueue struct {
-	// VolumeClaimTemplate is the claim of the volume that holds the jobs.
-	// Where it names no accessModes it asks for ReadWriteOncePod. Its storage
-	// request may grow; nothing else of it can be changed.
+	// Template of the PersistentVolumeClaim that holds the jobs. In its spec, only the storage request can be
+	// changed later, and only upwards.
 	// +optional
 	VolumeClaimTemplate *VolumeClaimTemplate `json:"volumeClaimTemplate,omitempty"`
 
-	// PersistentVolumeClaimRetentionPolicy says what becomes of the claim. By
-	// default it is kept, and a Producer that is made again under the same name
-	// goes on with the jobs in it.
+	// What happens to the claim when the Producer is deleted. By default the claim is kept.
 	// +optional
 	PersistentVolumeClaimRetentionPolicy *ClaimRetentionPolicy `json:"persistentVolumeClaimRetentionPolicy,omitempty"`
 
-	// Ephemeral keeps the jobs in an emptyDir: they survive the end of the
-	// producer's process, not that of its pod.
+	// Keeps the jobs in an emptyDir, instead of a volumeClaimTemplate. They survive a restart of the container,
+	// and are lost when the pod is deleted.
 	// +optional
 	Ephemeral bool `json:"ephemeral,omitempty"`
 }
 
-// VolumeClaimTemplate is a PersistentVolumeClaim to be made.
+// VolumeClaimTemplate describes the PersistentVolumeClaim of an embedded queue.
 type VolumeClaimTemplate struct {
-	// Metadata are labels and annotations of the claim. A claim that exists keeps
-	// its own. A change holds for claims that are made after the next enlargement.
+	// Labels and annotations of the claim. A change does not affect an existing claim. It applies to claims that
+	// are created after the storage request is next raised.
 	// +optional
 	Metadata ClaimMetadata `json:"metadata,omitzero"`
 
-	// Spec is that of the claim, with those fields of a PersistentVolumeClaim
-	// that make sense here.
+	// Spec of the claim: a subset of the fields of a PersistentVolumeClaim.
 	// +required
 	Spec ClaimSpec `json:"spec"`
 }
 
-// ClaimMetadata is what a claim may carry beside the operator's own labels.
+// ClaimMetadata is the metadata that a claim gets in addition to the operator's labels.
 type ClaimMetadata struct {
 	// Labels of the claim.
 	// +optional
@@ -79,13 +72,12 @@ type ClaimMetadata struct {
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
-// ClaimSpec is a part of a PersistentVolumeClaim's, with bounds and without
-// what has only one sensible value.
+// ClaimSpec is a subset of a PersistentVolumeClaim's spec. It omits fields that have only one useful value.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.accessModes) == has(oldSelf.accessModes) && (!has(self.accessModes) || self.accessModes == oldSelf.accessModes) && has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName) && has(self.volumeName) == has(oldSelf.volumeName) && (!has(self.volumeName) || self.volumeName == oldSelf.volumeName) && has(self.dataSource) == has(oldSelf.dataSource) && (!has(self.dataSource) || self.dataSource == oldSelf.dataSource)",message="volumeClaimTemplate.spec is immutable but for resources.requests.storage, which can grow"
+// +kubebuilder:validation:XValidation:rule="has(self.accessModes) == has(oldSelf.accessModes) && (!has(self.accessModes) || self.accessModes == oldSelf.accessModes) && has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName) && has(self.volumeName) == has(oldSelf.volumeName) && (!has(self.volumeName) || self.volumeName == oldSelf.volumeName) && has(self.dataSource) == has(oldSelf.dataSource) && (!has(self.dataSource) || self.dataSource == oldSelf.dataSource)",message="volumeClaimTemplate.spec is immutable, except that resources.requests.storage can be increased"
 type ClaimSpec struct {
-	// AccessModes of the volume; ReadWriteOncePod when absent. A class that
-	// does not know that one needs ReadWriteOnce.
+	// Access modes of the volume. Set `[ReadWriteOnce]` if the storage class does not support ReadWriteOncePod.
+	// Defaults to [ReadWriteOncePod].
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1
@@ -93,29 +85,28 @@ type ClaimSpec struct {
 	// +kubebuilder:validation:items:Enum=ReadWriteOncePod;ReadWriteOnce;ReadWriteMany
 	AccessModes []corev1.PersistentVolumeAccessMode `json:"accessModes,omitempty"`
 
-	// StorageClassName is the class of the volume; the cluster's default class
-	// when absent, and none when empty.
+	// Storage class of the volume. If unset, the cluster's default class is used. An empty string means no class.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	StorageClassName *string `json:"storageClassName,omitempty"`
 
-	// VolumeName binds the claim to one PersistentVolume.
+	// Name of a PersistentVolume to bind the claim to.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	VolumeName string `json:"volumeName,omitempty"`
 
-	// DataSource fills the new volume, for instance from a snapshot.
+	// Object from which the new volume is populated, such as a snapshot.
 	// +optional
 	DataSource *ClaimSource `json:"dataSource,omitempty"`
 
-	// Resources is the size.
+	// Resources of the volume.
 	// +required
 	Resources ClaimResources `json:"resources"`
 }
 
-// ClaimSource is an object that a volume is filled from.
+// ClaimSource is an object from which a volume is populated.
 type ClaimSource struct {
-	// APIGroup of the object; empty for a PersistentVolumeClaim.
+	// API group of the object. Leave it empty for a PersistentVolumeClaim.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	APIGroup string `json:"apiGroup,omitempty"`
@@ -133,25 +124,24 @@ type ClaimSource struct {
 
 // ClaimResources is the size of a volume.
 type ClaimResources struct {
-	// Requests is what the volume has to have at least.
+	// Minimum resources of the volume.
 	// +required
 	Requests ClaimRequests `json:"requests"`
 }
 
-// ClaimRequests is what a volume has to have at least.
+// ClaimRequests is the minimum size of a volume.
 type ClaimRequests struct {
-	// Storage is the size of the volume, such as 10Gi. It can grow, where the
-	// storage class allows that.
+	// Size of the volume, such as 10Gi. It can be raised if the storage class allows volume expansion.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('1Mi')) >= 0",message="resources.requests.storage must be at least 1Mi"
-	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0",message="resources.requests.storage can grow and not shrink"
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0",message="resources.requests.storage cannot be decreased"
 	Storage resource.Quantity `json:"storage"`
 }
 
-// ClaimRetentionPolicy says what becomes of the claim.
+// ClaimRetentionPolicy says what happens to the claim when the Producer is deleted.
 type ClaimRetentionPolicy struct {
-	// WhenDeleted is what becomes of it when the Producer is deleted: Retain
-	// or Delete.
+	// Retain keeps the claim: a new Producer with the same name continues with its jobs. Delete deletes the claim
+	// with the Producer.
 	// +optional
 	// +kubebuilder:default=Retain
 	// +kubebuilder:validation:Enum=Retain;Delete
@@ -160,8 +150,8 @@ type ClaimRetentionPolicy struct {
 
 // PostgresQueue names the database.
 type PostgresQueue struct {
-	// URLSecretKeyRef is the key of a Secret in the same namespace that holds
-	// the database's URL (postgres://user:password@host:port/database).
+	// Key of a Secret, in the same namespace, that holds the database URL in the form
+	// postgres://user:password@host:port/database.
 	// +required
 	URLSecretKeyRef SecretKeyRef `json:"urlSecretKeyRef"`
 }

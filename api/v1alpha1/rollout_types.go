@@ -7,12 +7,14 @@ import (
 
 // RolloutStrategy is how workers are replaced.
 type RolloutStrategy struct {
-	// Type can only be RollingUpdate. It exists so that the strategy of a Deployment can be copied.
+	// The only type is RollingUpdate. The field exists so that you can copy the strategy of a Deployment. Defaults
+	// to RollingUpdate.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self == 'RollingUpdate'",message="strategy.type must be RollingUpdate; to replace all workers at once, set strategy.rollingUpdate: {maxSurge: 0, maxUnavailable: 100%}"
 	Type string `json:"type,omitempty"`
 
-	// RollingUpdate limits how many workers are replaced at once.
+	// Limits how many workers are replaced at once. As in a Deployment, each limit is a number of workers or a
+	// percentage of the desired number.
 	// +optional
 	RollingUpdate RollingUpdate `json:"rollingUpdate,omitzero"`
 }
@@ -22,14 +24,15 @@ type RolloutStrategy struct {
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.maxSurge) || !has(self.maxUnavailable) || !string(self.maxSurge).matches('^0+%?$') || !string(self.maxUnavailable).matches('^0+%?$')",message="strategy.rollingUpdate.maxSurge and maxUnavailable must not both be 0"
 type RollingUpdate struct {
-	// MaxSurge is how many pods there may be above the desired number of workers, including older ones that
-	// finish their jobs. The default is 25%. A percentage is rounded up.
+	// Maximum number of pods above the desired number of workers. Old workers that are finishing their jobs count.
+	// A percentage is rounded up. Defaults to 25%.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 1000 : self.matches('^(100|[0-9]{1,2})%$')",message="strategy.rollingUpdate.maxSurge must be a number from 0 to 1000 or a percentage from 0% to 100%"
 	MaxSurge *intstr.IntOrString `json:"maxSurge,omitempty"`
 
-	// MaxUnavailable is how many of the desired workers may be missing. By default none is, unless maxSurge is 0
-	// or the cluster has no room for another pod: then one is. A percentage is rounded down.
+	// Maximum number of the desired workers that may be unavailable. Retired workers count as unavailable. A
+	// percentage is rounded down. Defaults to 0, or to 1 if maxSurge is 0 or the cluster has no room for another
+	// pod.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 1000 : self.matches('^(100|[0-9]{1,2})%$')",message="strategy.rollingUpdate.maxUnavailable must be a number from 0 to 1000 or a percentage from 0% to 100%"
 	MaxUnavailable *intstr.IntOrString `json:"maxUnavailable,omitempty"`
@@ -37,13 +40,13 @@ type RollingUpdate struct {
 
 // Recycle says when a worker is replaced. Both limits can be set.
 type Recycle struct {
-	// MaxJobs is the number of jobs that the worker process does, including rejected ones. It can do some more
-	// before it is replaced.
+	// Number of jobs after which a worker is replaced, including rejected jobs. It counts from the start of the
+	// worker process. The worker can run a few more jobs before it is replaced.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000000",message="recycle.maxJobs must be between 1 and 1000000000 jobs"
 	MaxJobs *int32 `json:"maxJobs,omitempty"`
 
-	// MaxAge is the age of the pod.
+	// Age of the pod at which a worker is replaced. It must be longer than a worker takes to start.
 	// +optional
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20

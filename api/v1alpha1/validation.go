@@ -20,7 +20,7 @@ const (
 )
 
 // Defaults of fields that an object may lack when it was stored before the
-// field existed. Absent is never zero (S26). They equal the schema's defaults.
+// field existed. An absent field gets its default, not zero. They equal the schema's defaults.
 const (
 	DefaultReplicas                int32 = 1
 	DefaultMaxPending              int32 = 10_000
@@ -44,7 +44,7 @@ const (
 	DefaultIdleTimeoutSeconds      int32 = 60
 )
 
-// GraceBeyondDrain is what a worker's pod gets beyond its drain timeout to take leave.
+// GraceBeyondDrain is the time that a worker's pod gets, after its drain timeout, to shut down.
 const GraceBeyondDrain = 5 * time.Second
 
 var (
@@ -52,7 +52,7 @@ var (
 	poolName     = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`)
 )
 
-// SetDefaults fills what is absent, in memory only.
+// SetDefaults sets absent fields to their defaults, in memory only.
 func (p *Producer) SetDefaults() {
 	spec := &p.Spec
 	fillPointer(&spec.Replicas, DefaultProducerReplicas)
@@ -73,7 +73,7 @@ func (p *Producer) SetDefaults() {
 	}
 }
 
-// SetDefaults fills what is absent, in memory only.
+// SetDefaults sets absent fields to their defaults, in memory only.
 func (w *WorkerPool) SetDefaults() {
 	spec := &w.Spec
 	fillPointer(&spec.Replicas, DefaultReplicas)
@@ -109,8 +109,8 @@ func fillPointer[T any](v **T, value T) {
 }
 
 // Validate repeats the rules of the CRD, for objects that were stored before a
-// rule existed. It expects defaults to be set. The errors name the field and
-// what it wants.
+// rule existed. It expects defaults to be set. Each error names the field and
+// its allowed values.
 func (w *WorkerPool) Validate() field.ErrorList {
 	var errs field.ErrorList
 	spec := field.NewPath("spec")
@@ -151,13 +151,13 @@ func validateWorkerTemplate(path *field.Path, pod corev1.PodSpec, drain time.Dur
 		found = found || c.Name == WorkerContainer
 	}
 	if !found {
-		errs = append(errs, field.Required(path.Child("containers"), `must have a container named "worker": rename the one that does the jobs to "worker"`))
+		errs = append(errs, field.Required(path.Child("containers"), `must have a container named "worker": rename the container that runs the jobs to "worker"`))
 	}
-	// Kubernetes fills in 30 s, so that value is nobody's wish.
+	// Kubernetes fills in 30 s, so that value does not show that the user asked for it.
 	longest := max(corev1.DefaultTerminationGracePeriodSeconds, int64((drain+GraceBeyondDrain)/time.Second))
 	if grace := pod.TerminationGracePeriodSeconds; grace != nil && *grace > longest {
 		errs = append(errs, field.Invalid(path.Child("terminationGracePeriodSeconds"), *grace,
-			fmt.Sprintf("a job is ended after drain.timeout (%s): set drain.timeout: %ds", drain, *grace)))
+			fmt.Sprintf("running jobs are interrupted after drain.timeout (%s): set drain.timeout: %ds", drain, *grace)))
 	}
 	if p := pod.RestartPolicy; p != "" && p != corev1.RestartPolicyAlways {
 		errs = append(errs, field.Invalid(path.Child("restartPolicy"), p, "must be absent or Always"))

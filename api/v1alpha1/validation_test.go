@@ -19,7 +19,7 @@ func validProducer() *Producer {
 	return p
 }
 
-// embedded makes the queue one on a volume, changed.
+// embedded sets an embedded queue on a volume, and applies change to it.
 func embedded(change func(*EmbeddedQueue)) func(*Producer) {
 	return func(p *Producer) {
 		claim := &VolumeClaimTemplate{}
@@ -29,7 +29,7 @@ func embedded(change func(*EmbeddedQueue)) func(*Producer) {
 	}
 }
 
-// postgres makes the queue one in PostgreSQL, its Secret changed.
+// postgres sets a PostgreSQL queue, and applies change to its Secret reference.
 func postgres(change func(*SecretKeyRef)) func(*Producer) {
 	return func(p *Producer) {
 		p.Spec.Queue = Queue{Postgres: &PostgresQueue{URLSecretKeyRef: SecretKeyRef{Name: "database", Key: "url"}}}
@@ -66,8 +66,7 @@ func validPool() *WorkerPool {
 	return w
 }
 
-// S26: a field that an older CRD did not have is absent, and absent is never
-// zero.
+// A field that an older CRD did not have is absent. It gets its default, not zero (S26).
 func TestAbsentFieldsTakeTheirDefaultsAndAreNeverZero(t *testing.T) {
 	pool := validPool()
 	require.Equal(t, int32(1), *pool.Spec.Replicas)
@@ -95,7 +94,7 @@ func TestGracePeriodOfADeploymentIsTaken(t *testing.T) {
 	require.Empty(t, pool.Validate())
 }
 
-func TestInvalidProducersAreNamedWithFieldAndWish(t *testing.T) {
+func TestInvalidProducersAreNamedWithFieldAndAllowedValues(t *testing.T) {
 	tests := map[string]struct {
 		change func(*Producer)
 		want   []string
@@ -124,7 +123,7 @@ func TestInvalidProducersAreNamedWithFieldAndWish(t *testing.T) {
 		"attempts":         {func(p *Producer) { p.Spec.Delivery.MaxAttempts = -1 }, []string{"spec.delivery.maxAttempts", "between 1 and 1000"}},
 		"backoff":          {func(p *Producer) { p.Spec.Delivery.Backoff.Initial.Duration = time.Microsecond }, []string{"spec.delivery.backoff.initial", "between 1ms and 24h"}},
 		"backoff max":      {func(p *Producer) { p.Spec.Delivery.Backoff.Max.Duration = 25 * time.Hour }, []string{"spec.delivery.backoff.max", "between 1ms and 24h"}},
-		"backoff shrunk":   {func(p *Producer) { p.Spec.Delivery.Backoff.Max.Duration = time.Millisecond }, []string{"spec.delivery.backoff.max", "not be below backoff.initial"}},
+		"backoff shrunk":   {func(p *Producer) { p.Spec.Delivery.Backoff.Max.Duration = time.Millisecond }, []string{"spec.delivery.backoff.max", "not be less than backoff.initial"}},
 		"window":           {func(p *Producer) { p.Spec.Delivery.DeduplicationWindow.Duration = -1 }, []string{"spec.delivery.deduplicationWindow", "between 0s and 168h"}},
 		"queue attempts":   {func(p *Producer) { p.Spec.Delivery.QueueRetry.Attempts = 101 }, []string{"spec.delivery.queueRetry.attempts", "between 1 and 100"}},
 		"queue backoff":    {func(p *Producer) { p.Spec.Delivery.QueueRetry.Backoff.Duration = time.Hour }, []string{"spec.delivery.queueRetry.backoff", "between 1ms and 1m"}},
@@ -146,7 +145,7 @@ func TestInvalidProducersAreNamedWithFieldAndWish(t *testing.T) {
 	}
 }
 
-func TestInvalidWorkerPoolsAreNamedWithFieldAndWish(t *testing.T) {
+func TestInvalidWorkerPoolsAreNamedWithFieldAndAllowedValues(t *testing.T) {
 	scaleDown := func(rules ScalingRules) func(*WorkerPool) {
 		return func(w *WorkerPool) { w.Spec.Autoscaling = &Autoscaling{Behavior: &ScalingBehavior{ScaleDown: &rules}} }
 	}

@@ -5,108 +5,106 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// WorkerPoolSpec says which workers there should be.
+// WorkerPoolSpec describes the desired workers.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.minReadySeconds) || !has(self.progressDeadlineSeconds) || self.minReadySeconds < self.progressDeadlineSeconds",message="progressDeadlineSeconds (600 by default) must be greater than minReadySeconds"
-// +kubebuilder:validation:XValidation:rule="!has(self.template.spec) || !has(self.template.spec.terminationGracePeriodSeconds) || self.template.spec.terminationGracePeriodSeconds <= 30 || !self.drain.timeout.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || self.template.spec.terminationGracePeriodSeconds <= duration(self.drain.timeout).getSeconds() + 5",message="template.spec.terminationGracePeriodSeconds is longer than drain.timeout, after which a job is ended: set drain.timeout",messageExpression="'template.spec.terminationGracePeriodSeconds is %s, but a job is ended after drain.timeout (%s): set drain.timeout: %ss'.format([string(self.template.spec.terminationGracePeriodSeconds), self.drain.timeout, string(self.template.spec.terminationGracePeriodSeconds)])"
+// +kubebuilder:validation:XValidation:rule="!has(self.template.spec) || !has(self.template.spec.terminationGracePeriodSeconds) || self.template.spec.terminationGracePeriodSeconds <= 30 || !self.drain.timeout.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || self.template.spec.terminationGracePeriodSeconds <= duration(self.drain.timeout).getSeconds() + 5",message="template.spec.terminationGracePeriodSeconds is longer than drain.timeout, after which running jobs are interrupted: set drain.timeout",messageExpression="'template.spec.terminationGracePeriodSeconds is %s, but running jobs are interrupted after drain.timeout (%s): set drain.timeout: %ss'.format([string(self.template.spec.terminationGracePeriodSeconds), self.drain.timeout, string(self.template.spec.terminationGracePeriodSeconds)])"
 type WorkerPoolSpec struct {
-	// ProducerRef names the Producer, in the same namespace, whose jobs the
-	// workers do.
+	// The Producer whose jobs the workers run. It must be in the same namespace, and cannot be changed later.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="producerRef is immutable; create another WorkerPool for the other Producer"
 	ProducerRef ProducerReference `json:"producerRef"`
 
-	// Replicas is the number of worker pods. The user, kubectl scale or an
-	// autoscaler that uses /scale owns it. With autoscaling the operator writes
-	// its own number here, so leave it out of the manifest.
+	// Number of worker pods. You can also set it with `kubectl scale`, or with an autoscaler that uses the scale
+	// subresource. With spec.autoscaling the operator writes this field, so leave it out of the manifest.
 	// +optional
 	// +kubebuilder:default=1
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="replicas must be between 0 and 1000"
 	Replicas *int32 `json:"replicas,omitempty"`
 
-	// Autoscaling lets the operator set the number of workers. Without it the pool has
-	// spec.replicas of them.
+	// Lets the operator set the number of workers from the Producer's jobs. If unset, the pool has spec.replicas
+	// workers.
 	// +optional
 	Autoscaling *Autoscaling `json:"autoscaling,omitempty"`
 
-	// Weight orders the pools of a Producer. Those of a greater weight get jobs first, and grow first.
-	// Existing pods keep their weight.
+	// Priority among the pools of one Producer. A pool with a greater weight gets jobs first and grows first.
+	// Existing pods keep the weight that they were created with. Defaults to 0.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="weight must be between 0 and 1000"
 	Weight int32 `json:"weight,omitempty"`
 
-	// Suspend removes all workers, also from a pool without autoscaling. Busy ones finish their jobs
-	// first. The Producer still accepts jobs. When it is false again, the pool has workers as before.
+	// Removes all workers, with or without spec.autoscaling. Busy workers finish their jobs first. The Producer
+	// still accepts jobs. Set it to false to get workers again.
 	// +optional
 	Suspend bool `json:"suspend,omitempty"`
 
-	// Worker is how each pod takes part.
+	// How each pod connects to the producer and receives jobs.
 	// +optional
 	// +kubebuilder:default={}
 	Worker Worker `json:"worker,omitzero"`
 
-	// Drain is how a worker that has to go finishes its work.
+	// How a worker shuts down when its pod is deleted or evicted.
 	// +optional
 	// +kubebuilder:default={}
 	Drain Drain `json:"drain,omitzero"`
 
-	// Eviction says whether node autoscalers and node drains may evict workers.
+	// Whether node autoscalers and node drains may evict workers.
 	// +optional
 	Eviction Eviction `json:"eviction,omitzero"`
 
-	// Strategy is how workers are replaced when the template or the membership changes. The older ones get no
-	// more jobs, and are removed when the producer confirms that they have finished.
+	// How workers are replaced when spec.template or worker.membership changes. Old workers get no more jobs, and
+	// are deleted when the producer confirms that they have finished.
 	// +optional
 	Strategy RolloutStrategy `json:"strategy,omitzero"`
 
-	// Paused keeps a change of the template from the workers until it is false again. New pods are made
-	// from the template that was rolled out before.
+	// Pauses rollouts: a change of the template reaches no worker until this is false again. New pods are created
+	// from the template that was rolled out last.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
 
-	// MinReadySeconds is how long a new worker must have been ready before an older one is removed for it.
+	// How long a new worker must be ready before a rollout retires an old worker for it. Defaults to 0.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 86400",message="minReadySeconds must be between 0 and 86400 seconds"
 	MinReadySeconds int32 `json:"minReadySeconds,omitempty"`
 
-	// ProgressDeadlineSeconds is how long a rollout may wait for new workers before the pool reports
-	// ProgressDeadlineExceeded. The time in which older workers finish their jobs does not count.
+	// How long a rollout may wait for a new worker before the pool reports ProgressDeadlineExceeded. The time in
+	// which old workers finish their jobs does not count.
 	// +optional
 	// +kubebuilder:default=600
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 86400",message="progressDeadlineSeconds must be between 1 and 86400 seconds"
 	ProgressDeadlineSeconds *int32 `json:"progressDeadlineSeconds,omitempty"`
 
-	// Recycle replaces workers after some time or some jobs, for instance because they leak memory. They are
-	// replaced as in a rollout, and finish their jobs first.
+	// Replaces workers after a time or a number of jobs, for example because they leak memory. They are replaced
+	// as in a rollout, and finish their jobs first.
 	// +optional
 	Recycle Recycle `json:"recycle,omitzero"`
 
-	// RevisionHistoryLimit is the number of older templates that are kept.
+	// Number of old templates to keep.
 	// +optional
 	// +kubebuilder:default=10
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="revisionHistoryLimit must be between 0 and 1000"
 	RevisionHistoryLimit *int32 `json:"revisionHistoryLimit,omitempty"`
 
-	// StartupDeadlineSeconds is how long a scheduled pod may take until it is
-	// ready for the first time. After that it is replaced.
+	// How long a worker may take to become ready, for example to load a model. After that its pod is replaced. The
+	// time starts when the pod is scheduled, and again when its container restarts. It does not run while the
+	// Producer is unavailable.
 	// +optional
 	// +kubebuilder:default=600
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 86400",message="startupDeadlineSeconds must be between 1 and 86400 seconds"
 	StartupDeadlineSeconds *int32 `json:"startupDeadlineSeconds,omitempty"`
 
-	// Template is the worker's pod. The container named "worker" is the
-	// reserved one: the operator adds its environment, ports and probes. A
-	// template of a Deployment can be copied here, once the container that does
-	// the jobs is named "worker".
+	// Template of the worker pods. The container that runs the jobs must be named "worker". The operator adds
+	// environment variables, ports and probes to it, and keeps a serviceAccountName that you set. You can copy the
+	// template of a Deployment. A change replaces the pods, which finish their jobs first.
 	// +required
-	// +kubebuilder:validation:XValidation:rule="has(self.spec) && self.spec.containers.exists(c, c.name == 'worker')",message="template.spec.containers must have a container named \"worker\": rename the one that does the jobs to \"worker\""
-	// +kubebuilder:validation:XValidation:rule="!has(self.spec) || !has(self.spec.restartPolicy) || self.spec.restartPolicy in ['', 'Always']",message="template.spec.restartPolicy must be absent or Always, because a worker that ends is started again"
+	// +kubebuilder:validation:XValidation:rule="has(self.spec) && self.spec.containers.exists(c, c.name == 'worker')",message="template.spec.containers must have a container named \"worker\": rename the container that runs the jobs to \"worker\""
+	// +kubebuilder:validation:XValidation:rule="!has(self.spec) || !has(self.spec.restartPolicy) || self.spec.restartPolicy in ['', 'Always']",message="template.spec.restartPolicy must be absent or Always, because a worker that exits must be restarted"
 	Template corev1.PodTemplateSpec `json:"template"`
 }
 
 // ProducerReference names a Producer in the same namespace.
 type ProducerReference struct {
-	// Name is the name of the Producer.
+	// Name of the Producer.
 	// +required
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:XValidation:rule="self.size() >= 1 && self.size() <= 40",message="producerRef.name must be the name of a Producer, 1 to 40 characters"
@@ -119,43 +117,44 @@ type ProducerReference struct {
 type Membership string
 
 const (
-	// MembershipAttached workers know the producer by its address and hold no
-	// part of the cluster's registry: any number may come or die at once.
+	// MembershipAttached workers connect to the producer's address and hold no
+	// part of the cluster's registry. Any number can start or die at once.
 	MembershipAttached Membership = "Attached"
 	// MembershipMember workers are full members of the producer's GoAkt
-	// cluster. Their actors can be addressed by name. Meant for pools of up
-	// to some tens.
+	// cluster. Their actors can be addressed by name. Use it for pools of up
+	// to a few tens of workers.
 	MembershipMember Membership = "Member"
 )
 
-// Worker is how each pod takes part. Concurrency and flowControlWindow are not
-// part of the template: a change restarts nothing and applies to pods made
-// after it. A change of membership replaces the pods.
+// Worker configures how each pod connects to the producer and receives jobs.
 type Worker struct {
-	// Concurrency is the number of jobs that a pod works on at once.
+	// Number of jobs that a pod runs at once, also called its slots. A change restarts no pod, and applies to pods
+	// that are created later.
 	// +optional
 	// +kubebuilder:default=1
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 100",message="concurrency must be between 1 and 100 jobs per pod"
 	Concurrency int32 `json:"concurrency,omitempty"`
 
-	// FlowControlWindow is the number of jobs that may be under way to one
-	// slot of a worker, including the one it works on.
+	// Maximum number of jobs that are dispatched to one slot, including the running job. The others are buffered
+	// in the worker. A change restarts no pod, and applies to pods that are created later.
 	// +optional
 	// +kubebuilder:default=50
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 10000",message="flowControlWindow must be between 1 and 10000 jobs"
 	FlowControlWindow int32 `json:"flowControlWindow,omitempty"`
 
-	// Membership is Attached (the default) or Member.
+	// How workers connect to the producer. Attached workers connect to its address, and any number of them can
+	// start or die at once. Member workers join its GoAkt cluster, so their actors can be addressed by name. Use
+	// Member only for up to a few tens of workers. A change replaces the pods.
 	// +optional
 	// +kubebuilder:default=Attached
 	Membership Membership `json:"membership,omitempty"`
 }
 
-// Drain is how a worker that has to go finishes its work.
+// Drain configures how a worker shuts down when its pod is deleted or evicted.
 type Drain struct {
-	// Timeout is how long a worker may finish what it is running. The pod's
-	// grace period is this plus 5 seconds, or that of the template if it is
-	// longer. It applies to pods made after a change.
+	// How long running jobs may continue after the pod is deleted or evicted. The pod's grace period is this plus
+	// 5 s, or that of the template if it is longer. A change restarts no pod, and applies to pods that are created
+	// later.
 	// +optional
 	// +kubebuilder:default="30s"
 	// +kubebuilder:validation:Type=string
@@ -164,86 +163,82 @@ type Drain struct {
 	Timeout *metav1.Duration `json:"timeout,omitempty"`
 }
 
-// WorkerPoolStatus is what the operator saw last.
+// WorkerPoolStatus is the state of a WorkerPool as the operator last observed it.
 type WorkerPoolStatus struct {
-	// ObservedGeneration is the generation of the spec that this status is
-	// about.
+	// The metadata.generation that this status describes. It is -1 in a new object, so that tools such as Helm
+	// wait for the operator.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// Selector selects the pool's pods. The scale subresource shows it to
-	// autoscalers.
+	// Label selector of the pool's pods. Autoscalers read it through the scale subresource.
 	// +optional
 	Selector string `json:"selector,omitempty"`
 
-	// Replicas is the number of pods that are neither finished nor
-	// terminating, and never more than are desired, so that a rollout does not
-	// mislead an autoscaler.
+	// Number of pods that are neither finished nor terminating. It is capped at desiredReplicas, so that a rollout
+	// does not mislead an autoscaler.
 	// +optional
 	Replicas int32 `json:"replicas"`
 
-	// DesiredReplicas is the number of pods that the operator works towards.
+	// Number of pods that the pool should have.
 	// +optional
 	DesiredReplicas int32 `json:"desiredReplicas"`
 
-	// StartingReplicas have not been ready yet since they last started.
+	// Number of pods that wait for a node, or have not been ready since they last started.
 	// +optional
 	StartingReplicas int32 `json:"startingReplicas"`
 
-	// ReadyReplicas are ready: registered with the producer.
+	// Number of ready pods. A pod is ready when it is registered with the producer.
 	// +optional
 	ReadyReplicas int32 `json:"readyReplicas"`
 
-	// BusyReplicas have a job. Absent while the producer does not say which workers have one.
+	// Number of pods that have a job. Absent while the producer does not report which workers have jobs.
 	// +optional
 	BusyReplicas *int32 `json:"busyReplicas,omitempty"`
 
-	// IdleReplicas are registered with the producer and have no job. Absent while the producer
-	// does not say which workers have one.
+	// Number of pods that are registered with the producer and have no job. Absent while the producer does not
+	// report which workers have jobs.
 	// +optional
 	IdleReplicas *int32 `json:"idleReplicas,omitempty"`
 
-	// RetiringReplicas get no more jobs and are deleted when they have finished those that they
-	// have.
+	// Number of pods that get no more jobs, and are deleted when they have finished their current jobs.
 	// +optional
 	RetiringReplicas int32 `json:"retiringReplicas"`
 
-	// TerminatingReplicas are being deleted. They are no capacity.
+	// Number of pods that are being deleted. They do not count as capacity.
 	// +optional
 	TerminatingReplicas int32 `json:"terminatingReplicas"`
 
-	// UpdatedReplicas were made from the template in spec.template.
+	// Number of pods that were created from the current spec.template.
 	// +optional
 	UpdatedReplicas int32 `json:"updatedReplicas"`
 
-	// CurrentRevision is the template that was rolled out last. The label workpull.dev/revision of its pods
-	// has this value.
+	// Revision of the template that was rolled out last. Its pods have this value in the label
+	// workpull.dev/revision.
 	// +optional
 	CurrentRevision string `json:"currentRevision,omitempty"`
 
-	// RolloutBaseline is the greatest number of workers that were available at once during the rollout, up to the
-	// desired number. To make room on a full cluster, the rollout goes at most one below it. It is absent while no
-	// worker is to be replaced.
+	// Highest number of workers that were available at once during the rollout, up to the desired number. To make
+	// room on a full cluster, the rollout goes at most one below it. Absent while no worker needs to be replaced.
 	// +optional
 	RolloutBaseline int32 `json:"rolloutBaseline,omitempty"`
 
-	// FailedReplicas failed, crash again and again, missed their start-up
-	// deadline, or are on a lost node.
+	// Number of pods that failed, keep crashing, missed their startup deadline, or are on a lost node.
 	// +optional
 	FailedReplicas int32 `json:"failedReplicas"`
 
-	// LastDecision is why a pool with autoscaling has its number of workers.
+	// Why a pool with spec.autoscaling has its number of workers. A change of the desired number, and a change to
+	// or from ProducerUnknown, is written at once. Other changes are written at most every 5 s.
 	// +optional
 	LastDecision *ScalingDecision `json:"lastDecision,omitempty"`
 
-	// Conditions are Ready, Available, Progressing, ReplicaFailure and Degraded.
+	// The conditions Ready, Available, Progressing, ReplicaFailure and Degraded.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// WorkerPool is a set of uniform worker pods that do the jobs of one Producer.
+// WorkerPool is a set of identical worker pods that run the jobs of one Producer.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -269,12 +264,12 @@ type WorkerPool struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// Spec is what is wanted.
+	// Desired state of the WorkerPool.
 	// +required
 	Spec WorkerPoolSpec `json:"spec"`
 
-	// Status is what the operator saw last. A new object has an observedGeneration of -1,
-	// so that tools such as Helm wait until the operator has seen it.
+	// State of the WorkerPool as the operator last observed it. Changes of the pod counts, except desiredReplicas,
+	// are written at most every 5 s.
 	// +optional
 	// +kubebuilder:default={"observedGeneration":-1}
 	Status WorkerPoolStatus `json:"status,omitzero"`

@@ -1,7 +1,7 @@
 // Command crdgen rewrites the CRDs that controller-gen wrote. It strips the
 // descriptions below a pod template, which are 570 KB of each, so that client-side
 // apply can hold a CRD in its annotation. And it corrects the schemas of quantities
-// and ports, which take values that Go cannot read, and refuse some that it can.
+// and ports, which accept values that Go cannot parse, and refuse some that it can.
 //
 //	go run ./internal/crdgen config/crd/bases
 package main

@@ -2,13 +2,13 @@ package main
 
 import "math"
 
-// quantityPattern is what a string has to be to be read as a resource.Quantity.
-// controller-gen's own pattern takes an exponent with a fraction, which cannot be read.
-// An exponent has at most three digits: one with nine takes minutes and gigabytes.
+// quantityPattern matches the strings that parse as a resource.Quantity.
+// controller-gen's own pattern accepts an exponent with a fraction, which does not parse.
+// An exponent has at most three digits: parsing nine digits takes minutes and gigabytes.
 const quantityPattern = `^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$`
 
-// correctNumbers rewrites the schemas in and below one that take both numbers and
-// strings, so that Go reads what they take.
+// correctNumbers rewrites the int-or-string schemas in and below a schema, so that
+// they accept only values that Go can parse.
 func correctNumbers(schema map[string]any) {
 	for _, child := range children(schema) {
 		correctNumbers(child)
@@ -28,9 +28,9 @@ func correctQuantity(schema map[string]any) {
 	if _, rules := schema["x-kubernetes-validations"]; rules {
 		return // CEL reads only values that have a type
 	}
-	// A Deployment takes cpu: 0.5 without quotes. int-or-string refuses a fraction, and
-	// no other type takes both numbers and strings. So there is none, and what is
-	// neither is refused by bounds that no object, list or boolean meets.
+	// A Deployment accepts cpu: 0.5 without quotes. int-or-string refuses a fraction, and
+	// no other type accepts both numbers and strings. So the schema has no type. Bounds
+	// that cannot be met refuse objects, lists and booleans.
 	delete(schema, "anyOf")
 	delete(schema, "x-kubernetes-int-or-string")
 	schema["x-kubernetes-preserve-unknown-fields"] = true

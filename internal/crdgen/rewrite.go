@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -10,8 +11,9 @@ import (
 )
 
 // Rewrite takes a CustomResourceDefinition as YAML and returns it without the
-// descriptions below spec.template of its objects, with schemas of numbers that take
-// what Go reads, with templates that take what kubectl prints, and with rules for cron expressions.
+// descriptions below spec.template of its objects, with schemas of numbers that accept
+// what Go parses, with templates that accept what kubectl prints, with rules for cron
+// expressions, and with descriptions that have one line for each paragraph.
 func Rewrite(crd []byte) ([]byte, error) {
 	var doc map[string]any
 	if err := yaml.Unmarshal(crd, &doc); err != nil {
@@ -32,6 +34,7 @@ func Rewrite(crd []byte) ([]byte, error) {
 		declareCreation(template)
 		allowNull(template)
 		expandCron(schema)
+		unwrap(schema)
 		if err := unstructured.SetNestedMap(version.(map[string]any), schema, "schema", "openAPIV3Schema"); err != nil {
 			return nil, fmt.Errorf("write schema: %w", err)
 		}
@@ -60,6 +63,20 @@ func stripBelow(schema map[string]any) {
 	for _, child := range children(schema) {
 		delete(child, "description")
 		stripBelow(child)
+	}
+}
+
+// lineBreak matches a line break inside a paragraph or an item of a list.
+var lineBreak = regexp.MustCompile(`(\S)\n *([^\s-]|-\S)`)
+
+// unwrap joins the lines of the descriptions in and below a schema. `kubectl explain` wraps at its own
+// width and keeps the line breaks of the Go comment, which would leave short lines.
+func unwrap(schema map[string]any) {
+	if text, ok := schema["description"].(string); ok {
+		schema["description"] = lineBreak.ReplaceAllString(text, "$1 $2")
+	}
+	for _, child := range children(schema) {
+		unwrap(child)
 	}
 }
 

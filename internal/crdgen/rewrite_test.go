@@ -99,6 +99,13 @@ func TestRewriteLetsTemplatesBeThoseOfADeployment(t *testing.T) {
 		spec: {nullable: true, required: [name], properties: {name: {type: string}, protocol: {type: string, default: TCP}, image: {type: string, nullable: true}}}}}}}}}}}]}`, string(out))
 }
 
+func TestRewriteJoinsTheLinesOfAParagraph(t *testing.T) {
+	const head, tail = "spec: {versions: [{name: v1alpha1, schema: {openAPIV3Schema: {properties: {spec: {description: ", "}}}}}]}"
+	out, err := Rewrite([]byte(head + `"It is\n-1 at\nfirst.\n\n  - One: a long\n    item.\n  - Two"` + tail))
+	require.NoError(t, err)
+	require.YAMLEq(t, head+`"It is -1 at first.\n\n  - One: a long item.\n  - Two"`+tail, string(out))
+}
+
 func TestRewriteRefusesWhatIsNoCRD(t *testing.T) {
 	_, err := Rewrite([]byte("kind: ConfigMap"))
 	require.ErrorContains(t, err, "no spec.versions")

@@ -41,39 +41,36 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: Producer takes jobs in and hands each to one worker at a time.
+        description: Producer accepts jobs over HTTP, keeps them in a queue, and dispatches
+          each job to one worker at a time.
         properties:
           apiVersion:
-            description: |-
-              APIVersion defines the versioned schema of this representation of an object.
-              Servers should convert recognized schemas to the latest internal value, and
-              may reject unrecognized values.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            description: 'APIVersion defines the versioned schema of this representation
+              of an object. Servers should convert recognized schemas to the latest
+              internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources'
             type: string
           kind:
-            description: |-
-              Kind is a string value representing the REST resource this object represents.
-              Servers may infer this from the endpoint the client submits requests to.
-              Cannot be updated.
-              In CamelCase.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            description: 'Kind is a string value representing the REST resource this
+              object represents. Servers may infer this from the endpoint the client
+              submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds'
             type: string
           metadata:
             type: object
           spec:
-            description: Spec is what is wanted.
+            description: Desired state of the Producer.
             properties:
               delivery:
                 default: {}
-                description: Delivery is how jobs are handed to workers.
+                description: How jobs are retried and deduplicated.
                 properties:
                   backoff:
                     default: {}
-                    description: Backoff is the pause before a job is tried again.
+                    description: Delay before a failed job is retried. It doubles
+                      with each attempt.
                     properties:
                       initial:
                         default: 1s
-                        description: Initial is the pause after the first failed attempt.
+                        description: Delay after the first failed attempt.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -84,7 +81,7 @@ spec:
                             <= duration('24h')
                       max:
                         default: 1m
-                        description: Max is the longest pause.
+                        description: Maximum delay.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -95,16 +92,16 @@ spec:
                             <= duration('24h')
                     type: object
                     x-kubernetes-validations:
-                    - message: backoff.max must not be below backoff.initial
+                    - message: backoff.max must not be less than backoff.initial
                       rule: '!has(self.initial) || !has(self.max) || !self.initial.matches(''^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$'')
                         || !self.max.matches(''^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$'')
                         || duration(self.initial) <= duration(self.max)'
                   deduplicationWindow:
                     default: 5m
-                    description: |-
-                      DeduplicationWindow is how long a job that is done is still known, so
-                      that the same id submitted again runs nothing, whatever restarts in
-                      between. With a memory queue it is the last 10,000 jobs of an hour instead.
+                    description: How long the producer remembers a finished job, also
+                      across restarts. If a client submits the same id within this
+                      time, the job does not run again. It does not apply to queue.memory,
+                      which remembers the last 10,000 jobs of the last hour.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -114,10 +111,11 @@ spec:
                         && duration(self) >= duration('0s') && duration(self) <= duration('168h')
                   maxAttempts:
                     default: 10
-                    description: |-
-                      MaxAttempts is how often a job is tried: one that was rejected, or whose
-                      worker died while it ran, is charged an attempt. After the last it is a
-                      dead letter, which is kept and not tried.
+                    description: 'Maximum number of attempts of a job. An attempt
+                      counts if the worker rejects the job, or dies while it runs
+                      the job. After the last attempt the job is a dead letter: it
+                      is kept, and not retried. A job that crashes its worker can
+                      run up to two more times.'
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -125,13 +123,13 @@ spec:
                       rule: self >= 1 && self <= 1000
                   queueRetry:
                     default: {}
-                    description: |-
-                      QueueRetry is how an operation of the queue that failed is tried again
-                      before the intake is closed.
+                    description: How a failed queue operation, such as a database
+                      write, is retried before the intake stops accepting jobs.
                     properties:
                       attempts:
                         default: 3
-                        description: Attempts of one operation, the first included.
+                        description: Maximum number of attempts of one operation,
+                          including the first.
                         format: int32
                         type: integer
                         x-kubernetes-validations:
@@ -139,7 +137,7 @@ spec:
                           rule: self >= 1 && self <= 100
                       backoff:
                         default: 100ms
-                        description: Backoff is the pause between two attempts.
+                        description: Delay between two attempts.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -151,9 +149,9 @@ spec:
                     type: object
                   retryInterval:
                     default: 500ms
-                    description: |-
-                      RetryInterval is the cadence at which the producer repeats what was not
-                      answered.
+                    description: Interval at which the producer resends messages that
+                      a worker has not answered. The delay before a failed job is
+                      retried is delivery.backoff.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -165,13 +163,13 @@ spec:
                 type: object
               intake:
                 default: {}
-                description: Intake is where jobs are submitted.
+                description: The HTTP endpoint to which clients submit jobs.
                 properties:
                   maxJobBytes:
                     default: 1048576
-                    description: |-
-                      MaxJobBytes is the size of the largest job in bytes. Larger ones are
-                      answered with 413. A frame between pods holds 16 MiB, hence the bound.
+                    description: Maximum size of a job in bytes. The intake answers
+                      413 to a larger job. The upper bound exists because a message
+                      between pods holds at most 16 MiB.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -180,9 +178,8 @@ spec:
                       rule: self >= 1 && self <= 15728640
                   maxPending:
                     default: 10000
-                    description: |-
-                      MaxPending is the number of accepted jobs that may wait before the
-                      intake answers 429.
+                    description: Maximum number of accepted jobs that may wait. Beyond
+                      it, the intake answers 429.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -190,13 +187,12 @@ spec:
                       rule: self >= 1 && self <= 1000000
                   service:
                     default: {}
-                    description: |-
-                      Service is the Service in front of the intake. It has the Producer's
-                      name.
+                    description: The Service in front of the intake. It has the same
+                      name as the Producer.
                     properties:
                       port:
                         default: 80
-                        description: Port is the port of the Service.
+                        description: Port of the Service.
                         format: int32
                         type: integer
                         x-kubernetes-validations:
@@ -204,7 +200,7 @@ spec:
                           rule: self >= 1 && self <= 65535
                       type:
                         default: ClusterIP
-                        description: Type is the type of the Service.
+                        description: Type of the Service.
                         enum:
                         - ClusterIP
                         - NodePort
@@ -213,46 +209,41 @@ spec:
                     type: object
                 type: object
               queue:
-                description: |-
-                  Queue is where accepted jobs wait. Exactly one kind has to be set, and
-                  the kind cannot be changed later.
+                description: Where accepted jobs are stored. Set exactly one of `memory`,
+                  `embedded` and `postgres`. The kind of queue cannot be changed later.
                 properties:
                   embedded:
-                    description: |-
-                      Embedded keeps accepted jobs in a database within the producer's
-                      process, on a volume of its own.
+                    description: Keeps jobs in a database inside the producer's process,
+                      on a dedicated volume.
                     properties:
                       ephemeral:
-                        description: |-
-                          Ephemeral keeps the jobs in an emptyDir: they survive the end of the
-                          producer's process, not that of its pod.
+                        description: Keeps the jobs in an emptyDir, instead of a volumeClaimTemplate.
+                          They survive a restart of the container, and are lost when
+                          the pod is deleted.
                         type: boolean
                       persistentVolumeClaimRetentionPolicy:
-                        description: |-
-                          PersistentVolumeClaimRetentionPolicy says what becomes of the claim. By
-                          default it is kept, and a Producer that is made again under the same name
-                          goes on with the jobs in it.
+                        description: What happens to the claim when the Producer is
+                          deleted. By default the claim is kept.
                         properties:
                           whenDeleted:
                             default: Retain
-                            description: |-
-                              WhenDeleted is what becomes of it when the Producer is deleted: Retain
-                              or Delete.
+                            description: 'Retain keeps the claim: a new Producer with
+                              the same name continues with its jobs. Delete deletes
+                              the claim with the Producer.'
                             enum:
                             - Retain
                             - Delete
                             type: string
                         type: object
                       volumeClaimTemplate:
-                        description: |-
-                          VolumeClaimTemplate is the claim of the volume that holds the jobs.
-                          Where it names no accessModes it asks for ReadWriteOncePod. Its storage
-                          request may grow; nothing else of it can be changed.
+                        description: Template of the PersistentVolumeClaim that holds
+                          the jobs. In its spec, only the storage request can be changed
+                          later, and only upwards.
                         properties:
                           metadata:
-                            description: |-
-                              Metadata are labels and annotations of the claim. A claim that exists keeps
-                              its own. A change holds for claims that are made after the next enlargement.
+                            description: Labels and annotations of the claim. A change
+                              does not affect an existing claim. It applies to claims
+                              that are created after the storage request is next raised.
                             properties:
                               annotations:
                                 additionalProperties:
@@ -266,14 +257,13 @@ spec:
                                 type: object
                             type: object
                           spec:
-                            description: |-
-                              Spec is that of the claim, with those fields of a PersistentVolumeClaim
-                              that make sense here.
+                            description: 'Spec of the claim: a subset of the fields
+                              of a PersistentVolumeClaim.'
                             properties:
                               accessModes:
-                                description: |-
-                                  AccessModes of the volume; ReadWriteOncePod when absent. A class that
-                                  does not know that one needs ReadWriteOnce.
+                                description: Access modes of the volume. Set `[ReadWriteOnce]`
+                                  if the storage class does not support ReadWriteOncePod.
+                                  Defaults to [ReadWriteOncePod].
                                 items:
                                   enum:
                                   - ReadWriteOncePod
@@ -285,12 +275,12 @@ spec:
                                 type: array
                                 x-kubernetes-list-type: atomic
                               dataSource:
-                                description: DataSource fills the new volume, for
-                                  instance from a snapshot.
+                                description: Object from which the new volume is populated,
+                                  such as a snapshot.
                                 properties:
                                   apiGroup:
-                                    description: APIGroup of the object; empty for
-                                      a PersistentVolumeClaim.
+                                    description: API group of the object. Leave it
+                                      empty for a PersistentVolumeClaim.
                                     maxLength: 253
                                     type: string
                                   kind:
@@ -306,19 +296,18 @@ spec:
                                 - name
                                 type: object
                               resources:
-                                description: Resources is the size.
+                                description: Resources of the volume.
                                 properties:
                                   requests:
-                                    description: Requests is what the volume has to
-                                      have at least.
+                                    description: Minimum resources of the volume.
                                     properties:
                                       storage:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: |-
-                                          Storage is the size of the volume, such as 10Gi. It can grow, where the
-                                          storage class allows that.
+                                        description: Size of the volume, such as 10Gi.
+                                          It can be raised if the storage class allows
+                                          volume expansion.
                                         pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                         x-kubernetes-int-or-string: true
                                         x-kubernetes-validations:
@@ -326,8 +315,8 @@ spec:
                                             be at least 1Mi
                                           rule: quantity(string(self)).compareTo(quantity('1Mi'))
                                             >= 0
-                                        - message: resources.requests.storage can
-                                            grow and not shrink
+                                        - message: resources.requests.storage cannot
+                                            be decreased
                                           rule: quantity(string(self)).compareTo(quantity(string(oldSelf)))
                                             >= 0
                                     required:
@@ -337,21 +326,22 @@ spec:
                                 - requests
                                 type: object
                               storageClassName:
-                                description: |-
-                                  StorageClassName is the class of the volume; the cluster's default class
-                                  when absent, and none when empty.
+                                description: Storage class of the volume. If unset,
+                                  the cluster's default class is used. An empty string
+                                  means no class.
                                 maxLength: 253
                                 type: string
                               volumeName:
-                                description: VolumeName binds the claim to one PersistentVolume.
+                                description: Name of a PersistentVolume to bind the
+                                  claim to.
                                 maxLength: 253
                                 type: string
                             required:
                             - resources
                             type: object
                             x-kubernetes-validations:
-                            - message: volumeClaimTemplate.spec is immutable but for
-                                resources.requests.storage, which can grow
+                            - message: volumeClaimTemplate.spec is immutable, except
+                                that resources.requests.storage can be increased
                               rule: has(self.accessModes) == has(oldSelf.accessModes)
                                 && (!has(self.accessModes) || self.accessModes ==
                                 oldSelf.accessModes) && has(self.storageClassName)
@@ -369,25 +359,23 @@ spec:
                     - message: 'set either volumeClaimTemplate or ephemeral: true'
                       rule: has(self.volumeClaimTemplate) != (has(self.ephemeral)
                         && self.ephemeral)
-                    - message: volumeClaimTemplate and ephemeral cannot replace each
-                        other; delete the Producer and create it with the other volume
+                    - message: cannot switch between volumeClaimTemplate and ephemeral;
+                        delete the Producer and create it with the other volume
                       rule: has(self.volumeClaimTemplate) == has(oldSelf.volumeClaimTemplate)
                     - message: persistentVolumeClaimRetentionPolicy needs volumeClaimTemplate
                       rule: '!has(self.persistentVolumeClaimRetentionPolicy) || has(self.volumeClaimTemplate)'
                   memory:
-                    description: |-
-                      Memory keeps accepted jobs in the producer's memory only: a restart of
-                      the producer loses those that no worker has confirmed.
+                    description: 'Keeps jobs in the producer''s memory only. A restart
+                      of the producer loses all jobs that no worker has confirmed.
+                      It has no fields: write `memory: {}`.'
                     type: object
                   postgres:
-                    description: |-
-                      Postgres keeps accepted jobs in a PostgreSQL database, which standbys
-                      can take over.
+                    description: Keeps jobs in a PostgreSQL database. Only this kind
+                      of queue supports standbys.
                     properties:
                       urlSecretKeyRef:
-                        description: |-
-                          URLSecretKeyRef is the key of a Secret in the same namespace that holds
-                          the database's URL (postgres://user:password@host:port/database).
+                        description: Key of a Secret, in the same namespace, that
+                          holds the database URL in the form postgres://user:password@host:port/database.
                         properties:
                           key:
                             description: Key within the Secret.
@@ -414,7 +402,7 @@ spec:
                     type: object
                 type: object
                 x-kubernetes-validations:
-                - message: 'set exactly one kind of queue, for instance queue: {memory:
+                - message: 'set exactly one kind of queue, for example queue: {memory:
                     {}}; the kinds are memory, embedded and postgres'
                   rule: '(has(self.memory) ? 1 : 0) + (has(self.embedded) ? 1 : 0)
                     + (has(self.postgres) ? 1 : 0) == 1'
@@ -424,20 +412,19 @@ spec:
                     == has(oldSelf.embedded) && has(self.postgres) == has(oldSelf.postgres)
               replicas:
                 default: 1
-                description: |-
-                  Replicas is the number of producer pods. One is active; the others are
-                  standbys that take over, and more than one needs queue.postgres.
+                description: Number of producer pods. One pod is active. The others
+                  are standbys that take over if it fails. More than one pod requires
+                  queue.postgres.
                 format: int32
                 type: integer
                 x-kubernetes-validations:
                 - message: replicas must be between 1 and 10
                   rule: self >= 1 && self <= 10
               template:
-                description: |-
-                  Template is the producer's pod. When it is absent, or its container
-                  named "producer" has no image, the operator's stock intake image runs.
-                  The container named "producer" is the reserved one: the operator adds
-                  its environment, ports and probes.
+                description: Template of the producer's pods. The operator adds environment
+                  variables, ports and probes to the container named "producer". If
+                  there is no template, or that container has no image, the operator's
+                  stock producer image runs.
                 properties:
                   metadata:
                     nullable: true
@@ -5373,51 +5360,51 @@ spec:
             - queue
             type: object
             x-kubernetes-validations:
-            - message: 'replicas above 1 need queue.postgres: a standby has to reach
-                what the active producer has stored'
+            - message: replicas above 1 need queue.postgres, because a standby must
+                be able to read the jobs that the active producer stored
               rule: '!has(self.replicas) || self.replicas <= 1 || has(self.queue.postgres)'
           status:
             default:
               observedGeneration: -1
-            description: |-
-              Status is what the operator saw last. A new object has an observedGeneration of -1,
-              so that tools such as Helm wait until the operator has seen it.
+            description: State of the Producer as the operator last observed it.
             properties:
               activePod:
-                description: ActivePod is the name of the pod that serves the intake.
+                description: Name of the pod that serves the intake. With standbys,
+                  it is the pod that holds the Lease.
                 type: string
               conditions:
-                description: Conditions are Ready, Available, Progressing and Degraded.
+                description: The conditions Ready, Available, Progressing and Degraded.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: |-
-                        lastTransitionTime is the last time the condition transitioned from one status to another.
-                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      description: lastTransitionTime is the last time the condition
+                        transitioned from one status to another. This should be when
+                        the underlying condition changed.  If that is not known, then
+                        using the time when the API field changed is acceptable.
                       format: date-time
                       type: string
                     message:
-                      description: |-
-                        message is a human readable message indicating details about the transition.
-                        This may be an empty string.
+                      description: message is a human readable message indicating
+                        details about the transition. This may be an empty string.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: |-
-                        observedGeneration represents the .metadata.generation that the condition was set based upon.
-                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
-                        with respect to the current state of the instance.
+                      description: observedGeneration represents the .metadata.generation
+                        that the condition was set based upon. For instance, if .metadata.generation
+                        is currently 12, but the .status.conditions[x].observedGeneration
+                        is 9, the condition is out of date with respect to the current
+                        state of the instance.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: |-
-                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
-                        Producers of specific condition types may define expected values and meanings for this field,
-                        and whether the values are considered a guaranteed API.
-                        The value should be a CamelCase string.
+                      description: reason contains a programmatic identifier indicating
+                        the reason for the condition's last transition. Producers
+                        of specific condition types may define expected values and
+                        meanings for this field, and whether the values are considered
+                        a guaranteed API. The value should be a CamelCase string.
                         This field may not be empty.
                       maxLength: 1024
                       minLength: 1
@@ -5447,12 +5434,11 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               endpoint:
-                description: Endpoint is the URL of the intake inside the cluster.
+                description: URL of the intake inside the cluster.
                 type: string
               observedGeneration:
-                description: |-
-                  ObservedGeneration is the generation of the spec that this status is
-                  about.
+                description: The metadata.generation that this status describes. It
+                  is -1 in a new object, so that tools such as Helm wait for the operator.
                 format: int64
                 type: integer
             type: object

@@ -71,51 +71,46 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: WorkerPool is a set of uniform worker pods that do the jobs of
-          one Producer.
+        description: WorkerPool is a set of identical worker pods that run the jobs
+          of one Producer.
         properties:
           apiVersion:
-            description: |-
-              APIVersion defines the versioned schema of this representation of an object.
-              Servers should convert recognized schemas to the latest internal value, and
-              may reject unrecognized values.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            description: 'APIVersion defines the versioned schema of this representation
+              of an object. Servers should convert recognized schemas to the latest
+              internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources'
             type: string
           kind:
-            description: |-
-              Kind is a string value representing the REST resource this object represents.
-              Servers may infer this from the endpoint the client submits requests to.
-              Cannot be updated.
-              In CamelCase.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            description: 'Kind is a string value representing the REST resource this
+              object represents. Servers may infer this from the endpoint the client
+              submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds'
             type: string
           metadata:
             type: object
           spec:
-            description: Spec is what is wanted.
+            description: Desired state of the WorkerPool.
             properties:
               autoscaling:
-                description: |-
-                  Autoscaling lets the operator set the number of workers. Without it the pool has
-                  spec.replicas of them.
+                description: Lets the operator set the number of workers from the
+                  Producer's jobs. If unset, the pool has spec.replicas workers.
                 properties:
                   behavior:
-                    description: Behavior limits how fast the number of workers changes.
+                    description: Limits how fast the number of workers changes. It
+                      has the fields of a HorizontalPodAutoscaler's behavior, except
+                      tolerance. By default there is no limit and no stabilization.
                     properties:
                       scaleDown:
-                        description: ScaleDown limits how fast workers are removed.
-                          idleTimeoutSeconds applies too.
+                        description: Limits how fast workers are removed. idleTimeoutSeconds
+                          applies too.
                         properties:
                           policies:
-                            description: Policies limit the change. Without any, there
-                              is no limit.
+                            description: Limits on the change within a period. Without
+                              policies there is no limit.
                             items:
                               description: ScalingPolicy limits the change of the
                                 number of workers within a period.
                               properties:
                                 periodSeconds:
-                                  description: PeriodSeconds is the length of the
-                                    period.
+                                  description: Length of the period.
                                   format: int32
                                   type: integer
                                   x-kubernetes-validations:
@@ -123,15 +118,15 @@ spec:
                                       seconds
                                     rule: self >= 1 && self <= 1800
                                 type:
-                                  description: Type is Pods or Percent.
+                                  description: 'Unit of the value: a number of workers
+                                    (Pods), or a percentage of the workers at the
+                                    start of the period (Percent).'
                                   enum:
                                   - Pods
                                   - Percent
                                   type: string
                                 value:
-                                  description: |-
-                                    Value is the greatest change: a number of workers, or a percentage of those at the start of
-                                    the period.
+                                  description: Maximum change within the period.
                                   format: int32
                                   type: integer
                                   x-kubernetes-validations:
@@ -147,18 +142,19 @@ spec:
                             type: array
                             x-kubernetes-list-type: atomic
                           selectPolicy:
-                            description: |-
-                              SelectPolicy says which of several policies applies. Max, the default, is the policy with the
-                              highest limit, and Min the one with the lowest. Disabled turns off scaling in this direction.
+                            description: Which of several policies applies. Max selects
+                              the policy that allows the largest change, and Min the
+                              smallest. Disabled turns off scaling in this direction.
+                              Defaults to Max.
                             enum:
                             - Max
                             - Min
                             - Disabled
                             type: string
                           stabilizationWindowSeconds:
-                            description: |-
-                              StabilizationWindowSeconds is how long more workers must have been needed before any are
-                              added, or fewer before any are removed. The default is 0.
+                            description: How long a change in this direction must
+                              have been needed before the number of workers changes.
+                              Defaults to 0.
                             format: int32
                             type: integer
                             x-kubernetes-validations:
@@ -167,18 +163,17 @@ spec:
                               rule: self >= 0 && self <= 3600
                         type: object
                       scaleUp:
-                        description: ScaleUp limits how fast workers are added.
+                        description: Limits how fast workers are added.
                         properties:
                           policies:
-                            description: Policies limit the change. Without any, there
-                              is no limit.
+                            description: Limits on the change within a period. Without
+                              policies there is no limit.
                             items:
                               description: ScalingPolicy limits the change of the
                                 number of workers within a period.
                               properties:
                                 periodSeconds:
-                                  description: PeriodSeconds is the length of the
-                                    period.
+                                  description: Length of the period.
                                   format: int32
                                   type: integer
                                   x-kubernetes-validations:
@@ -186,15 +181,15 @@ spec:
                                       seconds
                                     rule: self >= 1 && self <= 1800
                                 type:
-                                  description: Type is Pods or Percent.
+                                  description: 'Unit of the value: a number of workers
+                                    (Pods), or a percentage of the workers at the
+                                    start of the period (Percent).'
                                   enum:
                                   - Pods
                                   - Percent
                                   type: string
                                 value:
-                                  description: |-
-                                    Value is the greatest change: a number of workers, or a percentage of those at the start of
-                                    the period.
+                                  description: Maximum change within the period.
                                   format: int32
                                   type: integer
                                   x-kubernetes-validations:
@@ -210,18 +205,19 @@ spec:
                             type: array
                             x-kubernetes-list-type: atomic
                           selectPolicy:
-                            description: |-
-                              SelectPolicy says which of several policies applies. Max, the default, is the policy with the
-                              highest limit, and Min the one with the lowest. Disabled turns off scaling in this direction.
+                            description: Which of several policies applies. Max selects
+                              the policy that allows the largest change, and Min the
+                              smallest. Disabled turns off scaling in this direction.
+                              Defaults to Max.
                             enum:
                             - Max
                             - Min
                             - Disabled
                             type: string
                           stabilizationWindowSeconds:
-                            description: |-
-                              StabilizationWindowSeconds is how long more workers must have been needed before any are
-                              added, or fewer before any are removed. The default is 0.
+                            description: How long a change in this direction must
+                              have been needed before the number of workers changes.
+                              Defaults to 0.
                             format: int32
                             type: integer
                             x-kubernetes-validations:
@@ -232,9 +228,9 @@ spec:
                     type: object
                   idleTimeoutSeconds:
                     default: 60
-                    description: |-
-                      IdleTimeoutSeconds is how long a surplus worker must be without a job before it is
-                      removed.
+                    description: How long a surplus worker must be idle before it
+                      is removed. If this is shorter than the time between two jobs,
+                      a pod is created and deleted for each job.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -242,9 +238,10 @@ spec:
                         86400 seconds
                       rule: self >= 0 && self <= 86400
                   maxReplicas:
-                    description: |-
-                      MaxReplicas is the greatest number of workers. When it is lowered, busy workers finish
-                      their jobs before they are removed.
+                    description: Maximum number of workers. When you lower it, busy
+                      workers finish their jobs before they are removed. A rollout
+                      can add maxSurge pods. Retired workers that are leaving a node
+                      do not count.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -252,24 +249,24 @@ spec:
                       rule: self >= 0 && self <= 1000
                   minReplicas:
                     default: 0
-                    description: |-
-                      MinReplicas is the least number of workers, also when there are no jobs. With 0 the first
-                      job starts the first worker.
+                    description: Minimum number of workers, even without jobs. With
+                      0, the first job starts the first worker.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
                     - message: autoscaling.minReplicas must be between 0 and 1000
                       rule: self >= 0 && self <= 1000
                   schedules:
-                    description: |-
-                      Schedules replace minReplicas and maxReplicas at certain times. If several apply, the largest
-                      minReplicas and the largest maxReplicas count.
+                    description: Schedules that override minReplicas, maxReplicas
+                      or both, from each start to the next end. If several are active,
+                      the largest minReplicas and the largest maxReplicas apply.
                     items:
                       description: ScalingSchedule replaces minReplicas, maxReplicas
                         or both, from each start to the next end.
                       properties:
                         end:
-                          description: End is a cron expression, as Start is.
+                          description: When the schedule becomes inactive, as a cron
+                            expression like `start`.
                           maxLength: 100
                           type: string
                           x-kubernetes-validations:
@@ -278,7 +275,7 @@ spec:
                               to 6, such as 0 20 * * 1-5
                             rule: self.matches('^(?i)[[:space:]]*([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?(,([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[0-6]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-6]|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[0-6]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-6]|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]*)?)*[[:space:]]*$')
                         maxReplicas:
-                          description: MaxReplicas replaces autoscaling.maxReplicas.
+                          description: Overrides autoscaling.maxReplicas.
                           format: int32
                           type: integer
                           x-kubernetes-validations:
@@ -286,9 +283,8 @@ spec:
                               1000
                             rule: self >= 0 && self <= 1000
                         minReplicas:
-                          description: |-
-                            MinReplicas replaces autoscaling.minReplicas. The number of workers is never above the maxReplicas
-                            that applies.
+                          description: Overrides autoscaling.minReplicas. If it is
+                            above the maxReplicas in effect, the maximum applies.
                           format: int32
                           type: integer
                           x-kubernetes-validations:
@@ -296,7 +292,7 @@ spec:
                               1000
                             rule: self >= 0 && self <= 1000
                         name:
-                          description: Name tells the schedules of a pool apart.
+                          description: Name of the schedule, unique within the pool.
                           maxLength: 63
                           type: string
                           x-kubernetes-validations:
@@ -304,10 +300,10 @@ spec:
                               digits or dashes, such as office-hours
                             rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                         start:
-                          description: |-
-                            Start is a cron expression in the local time of the time zone: minute, hour, day of the month,
-                            month, and day of the week from 0 (Sunday) to 6. For example, "0 8 * * 1-5" is 08:00 from Monday to
-                            Friday.
+                          description: 'When the schedule becomes active, as a cron
+                            expression: minute, hour, day of the month, month, and
+                            day of the week from 0 (Sunday) to 6. For example, "0
+                            8 * * 1-5" is 08:00 from Monday to Friday.'
                           maxLength: 100
                           type: string
                           x-kubernetes-validations:
@@ -317,8 +313,8 @@ spec:
                             rule: self.matches('^(?i)[[:space:]]*([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?(,([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[0-6]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-6]|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[0-6]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-6]|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]*)?)*[[:space:]]*$')
                         timeZone:
                           default: UTC
-                          description: TimeZone is a name of the IANA time zone database,
-                            such as Europe/Paris. The default is UTC.
+                          description: 'Time zone of `start` and `end`: a name from
+                            the IANA time zone database, such as Europe/Paris.'
                           maxLength: 64
                           type: string
                           x-kubernetes-validations:
@@ -344,10 +340,11 @@ spec:
                     - name
                     x-kubernetes-list-type: map
                   targetDrainSeconds:
-                    description: |-
-                      TargetDrainSeconds is the time in which the waiting jobs should be done. The operator
-                      measures how long jobs take. Before the first is done, it counts one slot for each job.
-                      The default is 30, unless targetJobsPerSlot is set.
+                    description: Time in which the waiting jobs should be finished.
+                      A lower value creates more workers. The operator measures how
+                      long jobs take. Until the first job has finished, it plans one
+                      slot for each job. Not used with targetJobsPerSlot. Defaults
+                      to 30.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -355,9 +352,10 @@ spec:
                         86400 seconds
                       rule: self >= 1 && self <= 86400
                   targetJobsPerSlot:
-                    description: |-
-                      TargetJobsPerSlot is the number of jobs, waiting or running, for each slot of the workers.
-                      It replaces targetDrainSeconds, and the number of workers does not depend on how long jobs take.
+                    description: Target number of jobs, waiting or running, for each
+                      slot. A worker has worker.concurrency slots. Set it instead
+                      of targetDrainSeconds if the number of workers should not depend
+                      on how long jobs take.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -375,14 +373,14 @@ spec:
                   rule: '!has(self.targetDrainSeconds) || !has(self.targetJobsPerSlot)'
               drain:
                 default: {}
-                description: Drain is how a worker that has to go finishes its work.
+                description: How a worker shuts down when its pod is deleted or evicted.
                 properties:
                   timeout:
                     default: 30s
-                    description: |-
-                      Timeout is how long a worker may finish what it is running. The pod's
-                      grace period is this plus 5 seconds, or that of the template if it is
-                      longer. It applies to pods made after a change.
+                    description: How long running jobs may continue after the pod
+                      is deleted or evicted. The pod's grace period is this plus 5
+                      s, or that of the template if it is longer. A change restarts
+                      no pod, and applies to pods that are created later.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -392,15 +390,16 @@ spec:
                         && duration(self) <= duration('24h')
                 type: object
               eviction:
-                description: Eviction says whether node autoscalers and node drains
-                  may evict workers.
+                description: Whether node autoscalers and node drains may evict workers.
                 properties:
                   safe:
-                    description: |-
-                      Safe is Always, OnUpgrade or Never. With Always, node autoscalers and node drains may evict every worker. With
-                      OnUpgrade, node autoscalers may evict only idle workers. With Never, a PodDisruptionBudget refuses evictions,
-                      and workers on a cordoned node are removed when they have finished their jobs. The default is Always if
-                      drain.timeout is at most 10m, otherwise OnUpgrade. A change applies to existing pods and restarts none.
+                    description: 'Always lets node autoscalers and node drains evict
+                      any worker. OnUpgrade lets node drains evict any worker, and
+                      node autoscalers only idle workers. Never refuses evictions
+                      with a PodDisruptionBudget: workers on a cordoned node are deleted
+                      when they have finished their jobs. A change applies to existing
+                      pods and restarts none. Defaults to Always if drain.timeout
+                      is at most 10m, and to OnUpgrade otherwise.'
                     enum:
                     - Always
                     - OnUpgrade
@@ -408,25 +407,24 @@ spec:
                     type: string
                 type: object
               minReadySeconds:
-                description: MinReadySeconds is how long a new worker must have been
-                  ready before an older one is removed for it.
+                description: How long a new worker must be ready before a rollout
+                  retires an old worker for it. Defaults to 0.
                 format: int32
                 type: integer
                 x-kubernetes-validations:
                 - message: minReadySeconds must be between 0 and 86400 seconds
                   rule: self >= 0 && self <= 86400
               paused:
-                description: |-
-                  Paused keeps a change of the template from the workers until it is false again. New pods are made
-                  from the template that was rolled out before.
+                description: 'Pauses rollouts: a change of the template reaches no
+                  worker until this is false again. New pods are created from the
+                  template that was rolled out last.'
                 type: boolean
               producerRef:
-                description: |-
-                  ProducerRef names the Producer, in the same namespace, whose jobs the
-                  workers do.
+                description: The Producer whose jobs the workers run. It must be in
+                  the same namespace, and cannot be changed later.
                 properties:
                   name:
-                    description: Name is the name of the Producer.
+                    description: Name of the Producer.
                     maxLength: 253
                     type: string
                     x-kubernetes-validations:
@@ -442,21 +440,22 @@ spec:
                   rule: self == oldSelf
               progressDeadlineSeconds:
                 default: 600
-                description: |-
-                  ProgressDeadlineSeconds is how long a rollout may wait for new workers before the pool reports
-                  ProgressDeadlineExceeded. The time in which older workers finish their jobs does not count.
+                description: How long a rollout may wait for a new worker before the
+                  pool reports ProgressDeadlineExceeded. The time in which old workers
+                  finish their jobs does not count.
                 format: int32
                 type: integer
                 x-kubernetes-validations:
                 - message: progressDeadlineSeconds must be between 1 and 86400 seconds
                   rule: self >= 1 && self <= 86400
               recycle:
-                description: |-
-                  Recycle replaces workers after some time or some jobs, for instance because they leak memory. They are
-                  replaced as in a rollout, and finish their jobs first.
+                description: Replaces workers after a time or a number of jobs, for
+                  example because they leak memory. They are replaced as in a rollout,
+                  and finish their jobs first.
                 properties:
                   maxAge:
-                    description: MaxAge is the age of the pod.
+                    description: Age of the pod at which a worker is replaced. It
+                      must be longer than a worker takes to start.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -465,9 +464,9 @@ spec:
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
                         && duration(self) >= duration('1m') && duration(self) <= duration('8760h')
                   maxJobs:
-                    description: |-
-                      MaxJobs is the number of jobs that the worker process does, including rejected ones. It can do some more
-                      before it is replaced.
+                    description: Number of jobs after which a worker is replaced,
+                      including rejected jobs. It counts from the start of the worker
+                      process. The worker can run a few more jobs before it is replaced.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -476,10 +475,10 @@ spec:
                 type: object
               replicas:
                 default: 1
-                description: |-
-                  Replicas is the number of worker pods. The user, kubectl scale or an
-                  autoscaler that uses /scale owns it. With autoscaling the operator writes
-                  its own number here, so leave it out of the manifest.
+                description: Number of worker pods. You can also set it with `kubectl
+                  scale`, or with an autoscaler that uses the scale subresource. With
+                  spec.autoscaling the operator writes this field, so leave it out
+                  of the manifest.
                 format: int32
                 type: integer
                 x-kubernetes-validations:
@@ -487,8 +486,7 @@ spec:
                   rule: self >= 0 && self <= 1000
               revisionHistoryLimit:
                 default: 10
-                description: RevisionHistoryLimit is the number of older templates
-                  that are kept.
+                description: Number of old templates to keep.
                 format: int32
                 type: integer
                 x-kubernetes-validations:
@@ -496,30 +494,32 @@ spec:
                   rule: self >= 0 && self <= 1000
               startupDeadlineSeconds:
                 default: 600
-                description: |-
-                  StartupDeadlineSeconds is how long a scheduled pod may take until it is
-                  ready for the first time. After that it is replaced.
+                description: How long a worker may take to become ready, for example
+                  to load a model. After that its pod is replaced. The time starts
+                  when the pod is scheduled, and again when its container restarts.
+                  It does not run while the Producer is unavailable.
                 format: int32
                 type: integer
                 x-kubernetes-validations:
                 - message: startupDeadlineSeconds must be between 1 and 86400 seconds
                   rule: self >= 1 && self <= 86400
               strategy:
-                description: |-
-                  Strategy is how workers are replaced when the template or the membership changes. The older ones get no
-                  more jobs, and are removed when the producer confirms that they have finished.
+                description: How workers are replaced when spec.template or worker.membership
+                  changes. Old workers get no more jobs, and are deleted when the
+                  producer confirms that they have finished.
                 properties:
                   rollingUpdate:
-                    description: RollingUpdate limits how many workers are replaced
-                      at once.
+                    description: Limits how many workers are replaced at once. As
+                      in a Deployment, each limit is a number of workers or a percentage
+                      of the desired number.
                     properties:
                       maxSurge:
                         anyOf:
                         - type: integer
                         - type: string
-                        description: |-
-                          MaxSurge is how many pods there may be above the desired number of workers, including older ones that
-                          finish their jobs. The default is 25%. A percentage is rounded up.
+                        description: Maximum number of pods above the desired number
+                          of workers. Old workers that are finishing their jobs count.
+                          A percentage is rounded up. Defaults to 25%.
                         maximum: 2147483647
                         minimum: -2147483648
                         x-kubernetes-int-or-string: true
@@ -531,9 +531,10 @@ spec:
                         anyOf:
                         - type: integer
                         - type: string
-                        description: |-
-                          MaxUnavailable is how many of the desired workers may be missing. By default none is, unless maxSurge is 0
-                          or the cluster has no room for another pod: then one is. A percentage is rounded down.
+                        description: Maximum number of the desired workers that may
+                          be unavailable. Retired workers count as unavailable. A
+                          percentage is rounded down. Defaults to 0, or to 1 if maxSurge
+                          is 0 or the cluster has no room for another pod.
                         maximum: 2147483647
                         minimum: -2147483648
                         x-kubernetes-int-or-string: true
@@ -548,8 +549,9 @@ spec:
                       rule: '!has(self.maxSurge) || !has(self.maxUnavailable) || !string(self.maxSurge).matches(''^0+%?$'')
                         || !string(self.maxUnavailable).matches(''^0+%?$'')'
                   type:
-                    description: Type can only be RollingUpdate. It exists so that
-                      the strategy of a Deployment can be copied.
+                    description: The only type is RollingUpdate. The field exists
+                      so that you can copy the strategy of a Deployment. Defaults
+                      to RollingUpdate.
                     type: string
                     x-kubernetes-validations:
                     - message: 'strategy.type must be RollingUpdate; to replace all
@@ -558,16 +560,16 @@ spec:
                       rule: self == 'RollingUpdate'
                 type: object
               suspend:
-                description: |-
-                  Suspend removes all workers, also from a pool without autoscaling. Busy ones finish their jobs
-                  first. The Producer still accepts jobs. When it is false again, the pool has workers as before.
+                description: Removes all workers, with or without spec.autoscaling.
+                  Busy workers finish their jobs first. The Producer still accepts
+                  jobs. Set it to false to get workers again.
                 type: boolean
               template:
-                description: |-
-                  Template is the worker's pod. The container named "worker" is the
-                  reserved one: the operator adds its environment, ports and probes. A
-                  template of a Deployment can be copied here, once the container that does
-                  the jobs is named "worker".
+                description: Template of the worker pods. The container that runs
+                  the jobs must be named "worker". The operator adds environment variables,
+                  ports and probes to it, and keeps a serviceAccountName that you
+                  set. You can copy the template of a Deployment. A change replaces
+                  the pods, which finish their jobs first.
                 properties:
                   metadata:
                     nullable: true
@@ -5501,17 +5503,17 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - message: 'template.spec.containers must have a container named "worker":
-                    rename the one that does the jobs to "worker"'
+                    rename the container that runs the jobs to "worker"'
                   rule: has(self.spec) && self.spec.containers.exists(c, c.name ==
                     'worker')
                 - message: template.spec.restartPolicy must be absent or Always, because
-                    a worker that ends is started again
+                    a worker that exits must be restarted
                   rule: '!has(self.spec) || !has(self.spec.restartPolicy) || self.spec.restartPolicy
                     in ['''', ''Always'']'
               weight:
-                description: |-
-                  Weight orders the pools of a Producer. Those of a greater weight get jobs first, and grow first.
-                  Existing pods keep their weight.
+                description: Priority among the pools of one Producer. A pool with
+                  a greater weight gets jobs first and grows first. Existing pods
+                  keep the weight that they were created with. Defaults to 0.
                 format: int32
                 type: integer
                 x-kubernetes-validations:
@@ -5519,12 +5521,13 @@ spec:
                   rule: self >= 0 && self <= 1000
               worker:
                 default: {}
-                description: Worker is how each pod takes part.
+                description: How each pod connects to the producer and receives jobs.
                 properties:
                   concurrency:
                     default: 1
-                    description: Concurrency is the number of jobs that a pod works
-                      on at once.
+                    description: Number of jobs that a pod runs at once, also called
+                      its slots. A change restarts no pod, and applies to pods that
+                      are created later.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -5532,9 +5535,10 @@ spec:
                       rule: self >= 1 && self <= 100
                   flowControlWindow:
                     default: 50
-                    description: |-
-                      FlowControlWindow is the number of jobs that may be under way to one
-                      slot of a worker, including the one it works on.
+                    description: Maximum number of jobs that are dispatched to one
+                      slot, including the running job. The others are buffered in
+                      the worker. A change restarts no pod, and applies to pods that
+                      are created later.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -5542,7 +5546,11 @@ spec:
                       rule: self >= 1 && self <= 10000
                   membership:
                     default: Attached
-                    description: Membership is Attached (the default) or Member.
+                    description: How workers connect to the producer. Attached workers
+                      connect to its address, and any number of them can start or
+                      die at once. Member workers join its GoAkt cluster, so their
+                      actors can be addressed by name. Use Member only for up to a
+                      few tens of workers. A change replaces the pods.
                     enum:
                     - Attached
                     - Member
@@ -5558,10 +5566,10 @@ spec:
               rule: '!has(self.minReadySeconds) || !has(self.progressDeadlineSeconds)
                 || self.minReadySeconds < self.progressDeadlineSeconds'
             - message: 'template.spec.terminationGracePeriodSeconds is longer than
-                drain.timeout, after which a job is ended: set drain.timeout'
+                drain.timeout, after which running jobs are interrupted: set drain.timeout'
               messageExpression: '''template.spec.terminationGracePeriodSeconds is
-                %s, but a job is ended after drain.timeout (%s): set drain.timeout:
-                %ss''.format([string(self.template.spec.terminationGracePeriodSeconds),
+                %s, but running jobs are interrupted after drain.timeout (%s): set
+                drain.timeout: %ss''.format([string(self.template.spec.terminationGracePeriodSeconds),
                 self.drain.timeout, string(self.template.spec.terminationGracePeriodSeconds)])'
               rule: '!has(self.template.spec) || !has(self.template.spec.terminationGracePeriodSeconds)
                 || self.template.spec.terminationGracePeriodSeconds <= 30 || !self.drain.timeout.matches(''^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$'')
@@ -5570,48 +5578,49 @@ spec:
           status:
             default:
               observedGeneration: -1
-            description: |-
-              Status is what the operator saw last. A new object has an observedGeneration of -1,
-              so that tools such as Helm wait until the operator has seen it.
+            description: State of the WorkerPool as the operator last observed it.
+              Changes of the pod counts, except desiredReplicas, are written at most
+              every 5 s.
             properties:
               busyReplicas:
-                description: BusyReplicas have a job. Absent while the producer does
-                  not say which workers have one.
+                description: Number of pods that have a job. Absent while the producer
+                  does not report which workers have jobs.
                 format: int32
                 type: integer
               conditions:
-                description: Conditions are Ready, Available, Progressing, ReplicaFailure
+                description: The conditions Ready, Available, Progressing, ReplicaFailure
                   and Degraded.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: |-
-                        lastTransitionTime is the last time the condition transitioned from one status to another.
-                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      description: lastTransitionTime is the last time the condition
+                        transitioned from one status to another. This should be when
+                        the underlying condition changed.  If that is not known, then
+                        using the time when the API field changed is acceptable.
                       format: date-time
                       type: string
                     message:
-                      description: |-
-                        message is a human readable message indicating details about the transition.
-                        This may be an empty string.
+                      description: message is a human readable message indicating
+                        details about the transition. This may be an empty string.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: |-
-                        observedGeneration represents the .metadata.generation that the condition was set based upon.
-                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
-                        with respect to the current state of the instance.
+                      description: observedGeneration represents the .metadata.generation
+                        that the condition was set based upon. For instance, if .metadata.generation
+                        is currently 12, but the .status.conditions[x].observedGeneration
+                        is 9, the condition is out of date with respect to the current
+                        state of the instance.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: |-
-                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
-                        Producers of specific condition types may define expected values and meanings for this field,
-                        and whether the values are considered a guaranteed API.
-                        The value should be a CamelCase string.
+                      description: reason contains a programmatic identifier indicating
+                        the reason for the condition's last transition. Producers
+                        of specific condition types may define expected values and
+                        meanings for this field, and whether the values are considered
+                        a guaranteed API. The value should be a CamelCase string.
                         This field may not be empty.
                       maxLength: 1024
                       minLength: 1
@@ -5641,111 +5650,121 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               currentRevision:
-                description: |-
-                  CurrentRevision is the template that was rolled out last. The label workpull.dev/revision of its pods
-                  has this value.
+                description: Revision of the template that was rolled out last. Its
+                  pods have this value in the label workpull.dev/revision.
                 type: string
               desiredReplicas:
-                description: DesiredReplicas is the number of pods that the operator
-                  works towards.
+                description: Number of pods that the pool should have.
                 format: int32
                 type: integer
               failedReplicas:
-                description: |-
-                  FailedReplicas failed, crash again and again, missed their start-up
-                  deadline, or are on a lost node.
+                description: Number of pods that failed, keep crashing, missed their
+                  startup deadline, or are on a lost node.
                 format: int32
                 type: integer
               idleReplicas:
-                description: |-
-                  IdleReplicas are registered with the producer and have no job. Absent while the producer
-                  does not say which workers have one.
+                description: Number of pods that are registered with the producer
+                  and have no job. Absent while the producer does not report which
+                  workers have jobs.
                 format: int32
                 type: integer
               lastDecision:
-                description: LastDecision is why a pool with autoscaling has its number
-                  of workers.
+                description: Why a pool with spec.autoscaling has its number of workers.
+                  A change of the desired number, and a change to or from ProducerUnknown,
+                  is written at once. Other changes are written at most every 5 s.
                 properties:
                   buffered:
-                    description: |-
-                      Buffered is the number of jobs that a worker has and has not started. Absent when the
-                      producer did not say it.
+                    description: Number of jobs that are dispatched to a worker and
+                      have not started. Absent if the producer did not report it.
                     format: int64
                     type: integer
                   desired:
-                    description: Desired is the number of workers.
+                    description: Number of workers that the operator chose.
                     format: int32
                     type: integer
                   limitedBy:
                     description: |-
-                      LimitedBy names what keeps the number from following the jobs alone, such as MaxReplicas.
-                      It is empty when nothing does.
+                      The limit that set the number of workers. It is empty if the pool has the workers that its jobs need.
+
+                        - MaxReplicas: The jobs need more workers than autoscaling.maxReplicas allows.
+                        - MinReplicas: The jobs need fewer workers than autoscaling.minReplicas.
+                        - ScheduleMax: The jobs need more workers than the maxReplicas of an active schedule allows.
+                        - ScheduleMin: The jobs need fewer workers than the minReplicas of an active schedule.
+                        - Suspended: spec.suspend is true. All workers are removed. Busy workers finish first.
+                        - Jobs: There is one slot for each job. More workers would be idle.
+                        - Busy: Fewer workers are needed, but the surplus workers are busy.
+                        - IdleTime: The surplus workers have not been idle for idleTimeoutSeconds yet.
+                        - RecentArrival: The last worker is kept, because a job arrived within idleTimeoutSeconds.
+                        - ScaleUpPolicy: behavior.scaleUp allows no more workers yet.
+                        - ScaleDownPolicy: behavior.scaleDown allows no fewer workers yet.
+                        - Stabilized: A stabilization window of autoscaling.behavior keeps an earlier number.
+                        - StuckPods: Pods cannot be scheduled, fail or are not ready, or the API server refuses more pods.
+                        - NoProgress: The workers that were added last did not raise the throughput.
+                        - ProducerUnknown: The producer does not answer, so no worker is removed.
+                        - ProducerNotFound: The Producer does not exist or is being deleted. All workers are removed. Busy workers finish first.
                     type: string
                   message:
-                    description: Message says why, for a person.
+                    description: Human-readable explanation of the decision.
                     type: string
                   running:
-                    description: |-
-                      Running is the number of jobs that workers are doing. Absent when the producer did not
-                      say it.
+                    description: Number of running jobs. Absent if the producer did
+                      not report it.
                     format: int64
                     type: integer
                   time:
-                    description: Time is when the operator wrote this decision.
+                    description: When the operator wrote this decision.
                     format: date-time
                     type: string
                   waiting:
-                    description: Waiting is the number of jobs that no worker has.
-                      Absent when the producer did not say it.
+                    description: Number of jobs that are not dispatched to a worker.
+                      Absent if the producer did not report it.
                     format: int64
                     type: integer
                 type: object
               observedGeneration:
-                description: |-
-                  ObservedGeneration is the generation of the spec that this status is
-                  about.
+                description: The metadata.generation that this status describes. It
+                  is -1 in a new object, so that tools such as Helm wait for the operator.
                 format: int64
                 type: integer
               readyReplicas:
-                description: 'ReadyReplicas are ready: registered with the producer.'
+                description: Number of ready pods. A pod is ready when it is registered
+                  with the producer.
                 format: int32
                 type: integer
               replicas:
-                description: |-
-                  Replicas is the number of pods that are neither finished nor
-                  terminating, and never more than are desired, so that a rollout does not
-                  mislead an autoscaler.
+                description: Number of pods that are neither finished nor terminating.
+                  It is capped at desiredReplicas, so that a rollout does not mislead
+                  an autoscaler.
                 format: int32
                 type: integer
               retiringReplicas:
-                description: |-
-                  RetiringReplicas get no more jobs and are deleted when they have finished those that they
-                  have.
+                description: Number of pods that get no more jobs, and are deleted
+                  when they have finished their current jobs.
                 format: int32
                 type: integer
               rolloutBaseline:
-                description: |-
-                  RolloutBaseline is the greatest number of workers that were available at once during the rollout, up to the
-                  desired number. To make room on a full cluster, the rollout goes at most one below it. It is absent while no
-                  worker is to be replaced.
+                description: Highest number of workers that were available at once
+                  during the rollout, up to the desired number. To make room on a
+                  full cluster, the rollout goes at most one below it. Absent while
+                  no worker needs to be replaced.
                 format: int32
                 type: integer
               selector:
-                description: |-
-                  Selector selects the pool's pods. The scale subresource shows it to
-                  autoscalers.
+                description: Label selector of the pool's pods. Autoscalers read it
+                  through the scale subresource.
                 type: string
               startingReplicas:
-                description: StartingReplicas have not been ready yet since they last
-                  started.
+                description: Number of pods that wait for a node, or have not been
+                  ready since they last started.
                 format: int32
                 type: integer
               terminatingReplicas:
-                description: TerminatingReplicas are being deleted. They are no capacity.
+                description: Number of pods that are being deleted. They do not count
+                  as capacity.
                 format: int32
                 type: integer
               updatedReplicas:
-                description: UpdatedReplicas were made from the template in spec.template.
+                description: Number of pods that were created from the current spec.template.
                 format: int32
                 type: integer
             type: object
