@@ -9,14 +9,13 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
-// Environment variables that matter outside of Kubernetes only; the operator
-// sets none of them.
+// Environment variables that the operator does not set.
 const (
-	// Seeds lists gossip addresses (host:port) of members to join when no
-	// Kubernetes API tells of them.
+	// Seeds lists gossip addresses (host:port) of members to join outside
+	// Kubernetes.
 	Seeds = "WORKPULL_SEEDS"
 	// ProducerPort is the remoting port of the producer; 0 means the same as
-	// the node's own.
+	// the worker's own.
 	ProducerPort = "WORKPULL_PRODUCER_PORT"
 	// ListenIP restricts the intake, the control service and the health port to one address.
 	ListenIP = "WORKPULL_LISTEN_IP"
@@ -26,29 +25,33 @@ const (
 
 // Settings of a process in a pod, shared by all roles. The tags are read by
 // Parse; a role embeds Settings in its own struct.
+//
+// docs/reference/environment.md is generated from the tags. The tag from is only
+// for that page. It says where the operator gets the value: a field of the
+// manifest, "pod" for the downward API, or "operator" for a value of its own.
 type Settings struct {
-	Producer string `env:"WORKPULL_PRODUCER" required:"true" usage:"name of the Producer, and of its endpoint in the actor system"`
-	System   string `env:"WORKPULL_SYSTEM" usage:"name of the actor system; workpull-<namespace>-<producer> when empty"`
+	Producer string `env:"WORKPULL_PRODUCER" required:"true" want:"the name of a Producer in this environment variable. The operator sets it in pods, and 'kubectl workpull dev' sets it on your machine" from:"operator" usage:"name of the Producer, and of its endpoint in the actor system"`
+	System   string `env:"WORKPULL_SYSTEM" from:"operator" usage:"name of the GoAkt actor system; if unset, workpull-<namespace>-<producer>"`
 
-	PodName      string `env:"WORKPULL_POD_NAME" usage:"name of this pod"`
-	PodNamespace string `env:"WORKPULL_POD_NAMESPACE" envDefault:"default" usage:"namespace of this pod"`
-	PodUID       string `env:"WORKPULL_POD_UID" usage:"UID of this pod; names a worker together with a nonce"`
-	PodIP        string `env:"WORKPULL_POD_IP" envDefault:"127.0.0.1" want:"an IP address of this machine" usage:"address that this node binds and announces"`
-	NodeName     string `env:"WORKPULL_NODE_NAME" usage:"name of the Kubernetes node"`
+	PodName      string `env:"WORKPULL_POD_NAME" from:"pod" usage:"name of this pod"`
+	PodNamespace string `env:"WORKPULL_POD_NAMESPACE" envDefault:"default" from:"pod" usage:"namespace of this pod"`
+	PodUID       string `env:"WORKPULL_POD_UID" from:"pod" usage:"UID of this pod; with a random suffix, it identifies a worker process"`
+	PodIP        string `env:"WORKPULL_POD_IP" envDefault:"127.0.0.1" want:"an IP address of this machine" from:"pod" usage:"IP address that the actor system listens on and advertises"`
+	NodeName     string `env:"WORKPULL_NODE_NAME" from:"pod" usage:"name of the Kubernetes node"`
 
-	RemotingPort int `env:"WORKPULL_REMOTING_PORT" envDefault:"9000" min:"1" max:"65535" usage:"port of GoAkt's remoting"`
-	GossipPort   int `env:"WORKPULL_GOSSIP_PORT" envDefault:"9001" min:"1" max:"65535" usage:"port of the cluster's gossip, TCP and UDP"`
-	PeersPort    int `env:"WORKPULL_PEERS_PORT" envDefault:"9002" min:"1" max:"65535" usage:"port of the cluster's registry"`
-	LinkPort     int `env:"WORKPULL_LINK_PORT" envDefault:"9003" min:"1" max:"65535" usage:"port of the producer to which every worker holds a connection"`
-	HealthPort   int `env:"WORKPULL_HEALTH_PORT" envDefault:"8081" min:"0" max:"65535" usage:"port of probes and metrics; 0 takes any free one"`
+	RemotingPort int `env:"WORKPULL_REMOTING_PORT" envDefault:"9000" min:"1" max:"65535" from:"operator" usage:"port for messages between the producer and its workers (GoAkt remoting)"`
+	GossipPort   int `env:"WORKPULL_GOSSIP_PORT" envDefault:"9001" min:"1" max:"65535" from:"operator" usage:"port for the GoAkt cluster's gossip, TCP and UDP; Attached workers do not use it"`
+	PeersPort    int `env:"WORKPULL_PEERS_PORT" envDefault:"9002" min:"1" max:"65535" from:"operator" usage:"port for the GoAkt cluster's registry; Attached workers do not use it"`
+	LinkPort     int `env:"WORKPULL_LINK_PORT" envDefault:"9003" min:"1" max:"65535" from:"operator" usage:"port of the producer to which every worker keeps a connection open"`
+	HealthPort   int `env:"WORKPULL_HEALTH_PORT" envDefault:"8081" min:"0" max:"65535" from:"operator" usage:"port for probes and metrics; 0 picks a free port"`
 
-	ListenIP string   `env:"WORKPULL_LISTEN_IP" want:"an IP address of this machine" usage:"address of the intake, the control service and the health port; all addresses when empty"`
-	Seeds    []string `env:"WORKPULL_SEEDS" usage:"gossip addresses (host:port) of members to join outside of Kubernetes"`
-	LogLevel string   `env:"WORKPULL_LOG_LEVEL" envDefault:"info" oneof:"debug,info,warn,error" usage:"least severe level that is logged"`
+	ListenIP string   `env:"WORKPULL_LISTEN_IP" want:"an IP address of this machine" usage:"IP address that the intake, the control service and the health port listen on; if unset, all addresses"`
+	Seeds    []string `env:"WORKPULL_SEEDS" usage:"gossip addresses (IP:port, separated by commas) of cluster members to join; used only outside Kubernetes"`
+	LogLevel string   `env:"WORKPULL_LOG_LEVEL" envDefault:"info" oneof:"debug,info,warn,error" usage:"lowest level that is logged"`
 }
 
-// Complete fills what follows from other settings and checks what no tag can
-// say.
+// Complete sets derived values and checks the rules that tags cannot
+// express.
 func (s *Settings) Complete() error {
 	if _, err := netip.ParseAddr(s.PodIP); err != nil {
 		return refuse(podenv.PodIP, s.PodIP, "an IP address of this machine")
@@ -70,7 +73,7 @@ func (s *Settings) Complete() error {
 	return nil
 }
 
-// Level is LogLevel as slog has it.
+// Level returns LogLevel as a slog.Level.
 func (s *Settings) Level() slog.Level {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(s.LogLevel)); err != nil {

@@ -38,8 +38,8 @@ const (
 	LinkPort     = "WORKPULL_LINK_PORT"
 	IntakePort   = "WORKPULL_INTAKE_PORT"
 	HealthPort   = "WORKPULL_HEALTH_PORT"
-	// ControlPort is where a producer serves the control service. The operator does not
-	// set it: another environment would replace the producer's pod at an upgrade.
+	// ControlPort is where a producer serves the control service. The operator sets it only
+	// if another container has the default port: a new variable would replace the producer's pod at an upgrade.
 	ControlPort = "WORKPULL_CONTROL_PORT"
 
 	// Concurrency is the number of worker endpoints in a pod, each with one
@@ -49,7 +49,7 @@ const (
 	FlowControlWindow = "WORKPULL_FLOW_CONTROL_WINDOW"
 	// Weight orders the workers of a producer: those of a greater weight get jobs first.
 	Weight = "WORKPULL_WEIGHT"
-	// DrainTimeout is how long a worker may finish what runs after SIGTERM,
+	// DrainTimeout is how long running jobs may continue after SIGTERM,
 	// as a Go duration.
 	DrainTimeout = "WORKPULL_DRAIN_TIMEOUT"
 
@@ -77,18 +77,18 @@ const (
 	// the longest, as Go durations.
 	Backoff    = "WORKPULL_BACKOFF"
 	BackoffMax = "WORKPULL_BACKOFF_MAX"
-	// DeduplicationWindow is how long a job that is done is still known, as a
+	// DeduplicationWindow is how long a finished job is remembered, as a
 	// Go duration.
 	DeduplicationWindow = "WORKPULL_DEDUPLICATION_WINDOW"
 	// Lease is the name of the Lease by which the active producer is elected,
-	// in the pod's namespace; unset where there is no standby.
+	// in the pod's namespace; unset without standbys.
 	Lease = "WORKPULL_LEASE"
 )
 
 // SettingsAnnotation is the annotation by which the operator gives a producer's pod
-// other settings while it runs: a JSON object of environment variables and their
-// values. They win over the container's environment. The program says in its answer to
-// GET /v1/status, as "settings", which variables it takes.
+// new settings while it runs: a JSON object of environment variables and their
+// values. They override the container's environment. The program lists the variables that
+// it supports under "settings" in its response to GET /v1/status.
 const SettingsAnnotation = "workpull.dev/settings"
 
 // Values of Membership.
@@ -117,16 +117,27 @@ const (
 // Identity of a producer pod in its Lease.
 func Identity(podName, podUID string) string { return podName + "_" + podUID }
 
-// Default ports, and the names under which the container lists them.
+// Default ports. docs/reference/environment.md is generated from these comments.
 const (
+	// DefaultIntakePort: HTTP on the producer. Clients submit jobs here.
+	DefaultIntakePort = 8080
+	// DefaultHealthPort: HTTP on producers and workers: /healthz, /readyz and /metrics.
+	DefaultHealthPort = 8081
+	// DefaultRemotingPort: GoAkt remoting on producers and workers. Jobs and confirmations are sent here.
 	DefaultRemotingPort = 9000
-	DefaultGossipPort   = 9001
-	DefaultPeersPort    = 9002
-	DefaultLinkPort     = 9003
-	DefaultControlPort  = 9004
-	DefaultIntakePort   = 8080
-	DefaultHealthPort   = 8081
+	// DefaultGossipPort: Gossip of the GoAkt cluster, TCP and UDP, on producers and Member workers.
+	DefaultGossipPort = 9001
+	// DefaultPeersPort: Registry of the GoAkt cluster, on producers and Member workers.
+	DefaultPeersPort = 9002
+	// DefaultLinkPort: On the producer. Every worker keeps a connection to it open, so that the producer
+	// notices when a worker dies.
+	DefaultLinkPort = 9003
+	// DefaultControlPort: The producer's gRPC control service. The operator, `workpull top` and `workpull retire` use it.
+	DefaultControlPort = 9004
+)
 
+// Names under which the container lists its ports.
+const (
 	RemotingPortName = "remoting"
 	GossipPortName   = "gossip"
 	PeersPortName    = "peers"

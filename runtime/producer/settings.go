@@ -13,36 +13,36 @@ import (
 type Settings struct {
 	node.Settings
 
-	IntakePort    int           `env:"WORKPULL_INTAKE_PORT" envDefault:"8080" min:"0" max:"65535" usage:"port of the HTTP intake; 0 takes any free one"`
-	ControlPort   int           `env:"WORKPULL_CONTROL_PORT" envDefault:"9004" min:"0" max:"65535" usage:"port of the control service, which workpull top asks; 0 turns it off"`
-	MaxPending    int           `env:"WORKPULL_MAX_PENDING" envDefault:"10000" min:"1" max:"10000000" usage:"jobs that may wait before the intake answers 429"`
-	MaxJobBytes   int64         `env:"WORKPULL_MAX_JOB_BYTES" envDefault:"1048576" min:"1" max:"15728640" usage:"largest body of a job, in bytes; beyond it the intake answers 413"`
-	RetryInterval time.Duration `env:"WORKPULL_RETRY_INTERVAL" envDefault:"500ms" min:"10ms" max:"1m" usage:"interval at which the endpoint repeats what was not answered"`
-	MaxAttempts   int           `env:"WORKPULL_MAX_ATTEMPTS" envDefault:"10" min:"1" max:"1000" usage:"tries of a job before it is a dead letter"`
-	Backoff       time.Duration `env:"WORKPULL_BACKOFF" envDefault:"1s" min:"1ms" max:"24h" usage:"first pause before a job is tried again; it doubles"`
-	BackoffMax    time.Duration `env:"WORKPULL_BACKOFF_MAX" envDefault:"1m" min:"1ms" max:"24h" usage:"longest pause before a job is tried again"`
+	IntakePort    int           `env:"WORKPULL_INTAKE_PORT" envDefault:"8080" min:"0" max:"65535" from:"operator" usage:"port of the HTTP intake; 0 picks a free port"`
+	ControlPort   int           `env:"WORKPULL_CONTROL_PORT" envDefault:"9004" min:"0" max:"65535" usage:"port of the control service, used by the operator and by 'workpull top'; 0 turns it off"`
+	MaxPending    int           `env:"WORKPULL_MAX_PENDING" envDefault:"10000" min:"1" max:"10000000" from:"spec.intake.maxPending" usage:"maximum number of waiting jobs; beyond it the intake answers 429"`
+	MaxJobBytes   int64         `env:"WORKPULL_MAX_JOB_BYTES" envDefault:"1048576" min:"1" max:"15728640" from:"spec.intake.maxJobBytes" usage:"maximum size of a job in bytes; beyond it the intake answers 413"`
+	RetryInterval time.Duration `env:"WORKPULL_RETRY_INTERVAL" envDefault:"500ms" min:"10ms" max:"1m" from:"spec.delivery.retryInterval" usage:"interval at which the producer resends unanswered messages"`
+	MaxAttempts   int           `env:"WORKPULL_MAX_ATTEMPTS" envDefault:"10" min:"1" max:"1000" from:"spec.delivery.maxAttempts" usage:"attempts of a job before it is a dead letter"`
+	Backoff       time.Duration `env:"WORKPULL_BACKOFF" envDefault:"1s" min:"1ms" max:"24h" from:"spec.delivery.backoff.initial" usage:"delay before the first retry of a job; it doubles with each attempt"`
+	BackoffMax    time.Duration `env:"WORKPULL_BACKOFF_MAX" envDefault:"1m" min:"1ms" max:"24h" from:"spec.delivery.backoff.max" usage:"maximum delay before a job is retried"`
 
-	Queue               string        `env:"WORKPULL_QUEUE" envDefault:"memory" oneof:"memory,embedded,postgres" usage:"where accepted jobs are kept"`
-	QueueDir            string        `env:"WORKPULL_QUEUE_DIR" folder:"true" want:"a folder on a disk that outlives this process" usage:"folder of an embedded queue"`
-	QueueURL            string        `env:"WORKPULL_QUEUE_URL" want:"postgres://user:password@host:port/database" usage:"URL of a PostgreSQL queue's database; it is never logged"`
-	QueueAttempts       int           `env:"WORKPULL_QUEUE_ATTEMPTS" envDefault:"3" min:"1" max:"100" usage:"tries of an operation of the queue"`
-	QueueBackoff        time.Duration `env:"WORKPULL_QUEUE_BACKOFF" envDefault:"100ms" min:"1ms" max:"1m" usage:"pause between two tries of an operation of the queue"`
-	DeduplicationWindow time.Duration `env:"WORKPULL_DEDUPLICATION_WINDOW" envDefault:"5m" min:"0s" max:"168h" usage:"how long a job that is done stays known to an embedded or a PostgreSQL queue"`
-	Lease               string        `env:"WORKPULL_LEASE" usage:"name of the Lease by which the active producer is elected; empty where there is no standby"`
+	Queue               string        `env:"WORKPULL_QUEUE" envDefault:"memory" oneof:"memory,embedded,postgres" from:"spec.queue" usage:"kind of queue that stores accepted jobs"`
+	QueueDir            string        `env:"WORKPULL_QUEUE_DIR" folder:"true" want:"a folder on a disk that outlives this process" from:"operator" usage:"folder of the embedded queue; required with that queue"`
+	QueueURL            string        `env:"WORKPULL_QUEUE_URL" want:"postgres://user:password@host:port/database" from:"spec.queue.postgres.urlSecretKeyRef" usage:"URL of the PostgreSQL database; required with that queue, and never logged"`
+	QueueAttempts       int           `env:"WORKPULL_QUEUE_ATTEMPTS" envDefault:"3" min:"1" max:"100" from:"spec.delivery.queueRetry.attempts" usage:"attempts of one queue operation"`
+	QueueBackoff        time.Duration `env:"WORKPULL_QUEUE_BACKOFF" envDefault:"100ms" min:"1ms" max:"1m" from:"spec.delivery.queueRetry.backoff" usage:"delay between two attempts of a queue operation"`
+	DeduplicationWindow time.Duration `env:"WORKPULL_DEDUPLICATION_WINDOW" envDefault:"5m" min:"0s" max:"168h" from:"spec.delivery.deduplicationWindow" usage:"how long an embedded or PostgreSQL queue remembers a finished job"`
+	Lease               string        `env:"WORKPULL_LEASE" from:"spec.replicas" usage:"name of the Lease that elects the active producer; set only with standbys"`
 
 	// WorkerLease is how long a worker may be silent before its jobs go to others;
 	// 0 is the default. Only tests set it; it is not read from the environment.
 	WorkerLease time.Duration
 }
 
-// Complete fills what follows from other settings and checks those that depend
+// Complete sets derived values and checks the settings that depend
 // on each other.
 func (s *Settings) Complete() error {
 	if err := s.Settings.Complete(); err != nil {
 		return err
 	}
-	// A URL that cannot be used ends the process. The next one reads the Secret again, which
-	// somebody may have corrected.
+	// An invalid URL ends the process. The restarted container reads the Secret again, which
+	// may have been fixed by then.
 	if s.Queue == podenv.QueuePostgres && s.QueueURL != "" {
 		if err := postgres.CheckURL(s.QueueURL); err != nil {
 			cause := strings.TrimPrefix(err.Error(), postgres.ErrAddress.Error()+": ")
@@ -55,13 +55,12 @@ func (s *Settings) Complete() error {
 	case s.Queue == podenv.QueuePostgres && s.QueueURL == "":
 		return &node.SettingError{Setting: podenv.QueueURL, Want: "postgres://user:password@host:port/database"}
 	case s.Lease != "" && s.Queue != podenv.QueuePostgres:
-		return &node.SettingError{Setting: podenv.Lease, Value: s.Lease, Want: "none, unless the queue is postgres: a standby has to reach what is stored"}
+		return &node.SettingError{Setting: podenv.Lease, Value: s.Lease, Want: "no Lease unless the queue is postgres, because a standby must be able to read the stored jobs"}
 	case s.BackoffMax < s.Backoff:
-		return &node.SettingError{Setting: podenv.BackoffMax, Value: s.BackoffMax.String(), Want: "no less than " + s.Backoff.String() + ", the first pause"}
+		return &node.SettingError{Setting: podenv.BackoffMax, Value: s.BackoffMax.String(), Want: "no less than " + s.Backoff.String() + ", the value of " + podenv.Backoff}
 	}
 	return nil
 }
 
-// flow is the name of the producer's jobs in a database that holds those of
-// others too.
+// flow identifies this producer's jobs in a database that several producers share.
 func (s *Settings) flow() string { return s.PodNamespace + "/" + s.Producer }

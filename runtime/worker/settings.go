@@ -15,17 +15,17 @@ import (
 type Settings struct {
 	node.Settings
 
-	Pool              string        `env:"WORKPULL_POOL" usage:"name of the WorkerPool"`
-	Membership        string        `env:"WORKPULL_MEMBERSHIP" envDefault:"Attached" oneof:"Attached,Member" usage:"whether this node is a member of the producer's cluster"`
-	ProducerHost      string        `env:"WORKPULL_PRODUCER_HOST" want:"a DNS name or an address of the producer" usage:"name that resolves to the addresses of the producer's pods"`
-	ProducerPort      int           `env:"WORKPULL_PRODUCER_PORT" envDefault:"0" min:"0" max:"65535" usage:"port of the producer's remoting; 0 means the same as this node's"`
-	Concurrency       int           `env:"WORKPULL_CONCURRENCY" envDefault:"1" min:"1" max:"1000" usage:"jobs that run side by side in this process"`
-	FlowControlWindow int           `env:"WORKPULL_FLOW_CONTROL_WINDOW" envDefault:"50" min:"1" max:"10000" usage:"jobs that each endpoint may hold, the running one included"`
-	Weight            int           `env:"WORKPULL_WEIGHT" envDefault:"0" min:"0" max:"1000" usage:"workers of a greater weight get jobs first"`
-	DrainTimeout      time.Duration `env:"WORKPULL_DRAIN_TIMEOUT" envDefault:"30s" min:"0s" max:"24h" usage:"how long a running job may go on after SIGTERM"`
+	Pool              string        `env:"WORKPULL_POOL" from:"operator" usage:"name of the WorkerPool"`
+	Membership        string        `env:"WORKPULL_MEMBERSHIP" envDefault:"Attached" oneof:"Attached,Member" from:"spec.worker.membership" usage:"whether the worker only connects to the producer, or joins its GoAkt cluster"`
+	ProducerHost      string        `env:"WORKPULL_PRODUCER_HOST" want:"a DNS name or an address of the producer" from:"operator" usage:"DNS name or IP address of the producer's pods; required for Attached workers"`
+	ProducerPort      int           `env:"WORKPULL_PRODUCER_PORT" envDefault:"0" min:"0" max:"65535" usage:"remoting port of the producer; 0 means the same as WORKPULL_REMOTING_PORT"`
+	Concurrency       int           `env:"WORKPULL_CONCURRENCY" envDefault:"1" min:"1" max:"1000" from:"spec.worker.concurrency" usage:"number of jobs that this process runs at once (its slots)"`
+	FlowControlWindow int           `env:"WORKPULL_FLOW_CONTROL_WINDOW" envDefault:"50" min:"1" max:"10000" from:"spec.worker.flowControlWindow" usage:"maximum number of jobs that are dispatched to one slot, including the running job"`
+	Weight            int           `env:"WORKPULL_WEIGHT" envDefault:"0" min:"0" max:"1000" from:"spec.weight" usage:"priority of the worker; workers with a greater weight get jobs first"`
+	DrainTimeout      time.Duration `env:"WORKPULL_DRAIN_TIMEOUT" envDefault:"30s" min:"0s" max:"24h" from:"spec.drain.timeout" usage:"how long running jobs may continue after SIGTERM"`
 }
 
-// Complete fills what follows from other settings.
+// Complete sets derived values and checks the settings that depend on each other.
 func (s *Settings) Complete() error {
 	if err := s.Settings.Complete(); err != nil {
 		return err
@@ -39,11 +39,11 @@ func (s *Settings) Complete() error {
 	return nil
 }
 
-// otherProducer returns the error for a producer at host that is of another actor
-// system than this worker. It names the setting that makes the systems differ.
+// otherProducer returns the error for a producer at host that belongs to another
+// actor system than this worker. It names the setting that makes the systems differ.
 func (s *Settings) otherProducer(host, system string) error {
 	wanted, reached, setting := s.System, system, podenv.System
-	if s.System == node.SystemName(s.PodNamespace, s.Producer) { // made up of two other settings
+	if s.System == node.SystemName(s.PodNamespace, s.Producer) { // derived from two other settings
 		if name, ok := strings.CutPrefix(system, node.SystemName(s.PodNamespace, "")); ok {
 			wanted, reached, setting = s.Producer, name, podenv.Producer
 		} else if strings.HasSuffix(system, "-"+s.Endpoint()) {
