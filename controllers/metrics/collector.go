@@ -1,6 +1,8 @@
 // Package metrics exports the state of Producers and WorkerPools, and the numbers behind each scaling
 // decision, to Prometheus. An unknown number has no series. Only the leader reconciles, so other replicas
 // of the operator have no series of objects.
+//
+// docs/reference/metrics.md is generated from the names and help texts in this package. Keep them string literals.
 package metrics
 
 import (
@@ -43,7 +45,7 @@ func NewCollector(decisions Decisions, elected <-chan struct{}) *Collector {
 	}
 }
 
-// RecordPool takes the result of a reconcile: the status, the number of pods created, and the reason for each
+// RecordPool records the result of a reconcile: the status, the number of pods created, and the reason for each
 // pod deleted.
 func (c *Collector) RecordPool(object *v1alpha1.WorkerPool, status *v1alpha1.WorkerPoolStatus, created int, deleted []Reason) {
 	if c == nil {
@@ -64,7 +66,7 @@ func (c *Collector) RecordPool(object *v1alpha1.WorkerPool, status *v1alpha1.Wor
 	c.pools[key] = p
 }
 
-// ForgetPool ends the series of a WorkerPool.
+// ForgetPool removes the series of a WorkerPool.
 func (c *Collector) ForgetPool(key types.NamespacedName) {
 	if c == nil {
 		return
@@ -74,7 +76,7 @@ func (c *Collector) ForgetPool(key types.NamespacedName) {
 	delete(c.pools, key)
 }
 
-// RecordProducer takes the conditions of a Producer.
+// RecordProducer records the conditions of a Producer.
 func (c *Collector) RecordProducer(key types.NamespacedName, conditions []metav1.Condition) {
 	if c == nil {
 		return
@@ -84,7 +86,7 @@ func (c *Collector) RecordProducer(key types.NamespacedName, conditions []metav1
 	c.producers[key] = slices.Clone(conditions)
 }
 
-// ForgetProducer ends the series of a Producer.
+// ForgetProducer removes the series of a Producer.
 func (c *Collector) ForgetProducer(key types.NamespacedName) {
 	if c == nil {
 		return
@@ -100,13 +102,14 @@ func (c *Collector) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements prometheus.Collector.
 func (c *Collector) Collect(to chan<- prometheus.Metric) {
-	series{to: to}.flag("workpull_operator_leader", c.leads(), "1 on the operator that reconciles, 0 on a standby.")
+	series{to: to}.flag("workpull_operator_leader", c.leads(), "1 on the operator replica that is the leader, 0 on a standby.")
 	c.mu.Lock()
 	pools, producers := maps.Clone(c.pools), maps.Clone(c.producers)
 	c.mu.Unlock()
 	for key, conditions := range producers {
 		s := series{to, prometheus.Labels{"namespace": key.Namespace, "producer": key.Name}}
-		s.conditions("workpull_producer_condition", conditions)
+		s.conditions("workpull_producer_condition", conditions,
+			"1 if a condition of the Producer is True, 0 if it is False. The label `condition` is its type.")
 	}
 	for key, p := range pools {
 		s := series{to, prometheus.Labels{"namespace": key.Namespace, "producer": p.producer, "pool": key.Name}}

@@ -11,9 +11,9 @@ import (
 func (s series) decision(order *elastic.Order) {
 	n := &order.Numbers
 	s.with("limit", cmp.Or(order.Decision.LimitedBy, "None")).flag("workpull_decision_limited_by", true,
-		"Always 1. The label names the limit that set the number of workers.")
-	gauge(s, "workpull_decision_min_workers", n.Min, "The lower bound that applies now, with schedules.")
-	gauge(s, "workpull_decision_max_workers", n.Max, "The upper bound that applies now, with schedules.")
+		"Always 1. The label `limit` is status.lastDecision.limitedBy, or `None` if that is empty.")
+	gauge(s, "workpull_decision_min_workers", n.Min, "Minimum number of workers in effect, after schedules and spec.suspend.")
+	gauge(s, "workpull_decision_max_workers", n.Max, "Maximum number of workers in effect, after schedules and spec.suspend.")
 	if !order.Stale {
 		s.demand(n)
 		s.capacity(n)
@@ -23,18 +23,22 @@ func (s series) decision(order *elastic.Order) {
 // demand sends the numbers about the jobs.
 func (s series) demand(n *scaling.Numbers) {
 	for state, jobs := range map[string]*int64{"waiting": n.Waiting, "buffered": n.Buffered, "running": n.Running, "delayed": n.Delayed} {
-		optional(s.with("state", state), "workpull_decision_jobs", jobs, "Jobs of the producer.")
+		optional(s.with("state", state), "workpull_decision_jobs", jobs,
+			"Jobs of the producer, by state: `waiting` (not dispatched), `buffered` (dispatched, not started), `running`, "+
+				"or `delayed` (waiting for a retry).")
 	}
 	gauge(s, "workpull_decision_finishing_jobs", n.OnLeaving, "Running jobs on workers that are leaving. They need no other worker.")
-	optional(s, "workpull_decision_arrivals_per_second", n.ArrivalRate, "Jobs that the producer accepts, as a moving average.")
-	optional(s, "workpull_decision_completions_per_second", n.ServiceRate, "Jobs that workers confirm, as a moving average.")
+	optional(s, "workpull_decision_arrivals_per_second", n.ArrivalRate, "Accepted jobs per second, as a moving average over 30 s.")
+	optional(s, "workpull_decision_completions_per_second", n.ServiceRate, "Confirmed jobs per second, as a moving average over 30 s.")
 	if n.JobTime > 0 { // targetJobsPerSlot assumes none
 		gauge(s, "workpull_decision_job_time_seconds", n.JobTime.Seconds(), "How long a waiting job is expected to take.")
 		gauge(s, "workpull_decision_residual_time_seconds", n.Residual.Seconds(), "How much longer a running job is expected to take.")
 	}
-	s.flag("workpull_decision_job_time_measured", n.Measured, "1 if the job time was measured, 0 if it is assumed.")
+	s.flag("workpull_decision_job_time_measured", n.Measured,
+		"1 once a job was measured, 0 while the job time and the residual time are assumed.")
 	gauge(s, "workpull_decision_needed_slots", n.Slots, "Slots that all jobs of the producer need to meet this pool's target.")
-	gauge(s, "workpull_decision_wanted_workers", n.Wanted, "The pool's share of the needed slots in pods, before the idle timeout and stabilization.")
+	gauge(s, "workpull_decision_wanted_workers", n.Wanted,
+		"The pool's share of the needed slots, in pods, as far as the pool can grow. The idle timeout and stabilization are not applied yet.")
 }
 
 // capacity sends the numbers about the pods.
@@ -43,7 +47,10 @@ func (s series) capacity(n *scaling.Numbers) {
 		"busy": n.Busy, "idle": n.Idle, "starting": n.Starting, "unscheduled": n.Unscheduled, "not_ready": n.NotReady,
 		"failing": n.Failing, "lost": n.Lost, "terminating": n.Terminating, "leaving": n.Leaving,
 	} {
-		gauge(s.with("state", state), "workpull_decision_workers", pods, "Pods as the decision counted them, each in one state.")
+		gauge(s.with("state", state), "workpull_decision_workers", pods,
+			"Pods as the decision counted them, by state: `busy`, `idle`, `starting`, `unscheduled`, `not_ready`, `failing`, `lost`, "+
+				"`terminating` or `leaving`. Leaving pods are removed whatever the decision is. Other retiring pods count as busy or idle. "+
+				"Surge pods of a rollout are not counted.")
 	}
 	gauge(s, "workpull_decision_stuck_workers", n.Stuck, "Pods that have been unusable for too long to count as capacity.")
 }

@@ -50,17 +50,22 @@ func (s series) pool(p *pool, report elastic.Report) {
 	gauge(s, "workpull_pool_ready_workers", status.ReadyReplicas, "Pods that are ready.")
 	optional(s, "workpull_pool_busy_workers", status.BusyReplicas, "Pods that have a job.")
 	optional(s, "workpull_pool_idle_workers", status.IdleReplicas, "Pods that are registered and have no job.")
-	gauge(s, "workpull_pool_retiring_workers", status.RetiringReplicas, "Pods that finish their jobs and get no more.")
+	gauge(s, "workpull_pool_retiring_workers", status.RetiringReplicas, "Pods that are finishing their jobs and get no more.")
 	gauge(s, "workpull_pool_terminating_workers", status.TerminatingReplicas, "Pods that are being deleted.")
-	gauge(s, "workpull_pool_failed_workers", status.FailedReplicas, "Pods that ended, crash, missed their start-up deadline or lost their node.")
-	gauge(s, "workpull_pool_updated_workers", status.UpdatedReplicas, "Pods of the current template.")
-	s.conditions("workpull_pool_condition", status.Conditions)
+	gauge(s, "workpull_pool_failed_workers", status.FailedReplicas, "Pods that failed, keep crashing, missed their startup deadline, or are on a lost node.")
+	gauge(s, "workpull_pool_updated_workers", status.UpdatedReplicas, "Pods that have the current template.")
+	s.conditions("workpull_pool_condition", status.Conditions,
+		"1 if a condition of the pool is True, 0 if it is False. The label `condition` is its type.")
 
 	s.counter("workpull_pool_workers_created_total", p.created, "Pods that the operator created.")
 	for why, pods := range p.deleted {
-		s.with("reason", reasonLabels[why]).counter("workpull_pool_workers_deleted_total", pods, "Pods that the operator deleted.")
+		s.with("reason", reasonLabels[why]).counter("workpull_pool_workers_deleted_total", pods,
+			"Pods that the operator deleted, by reason: `surplus`, `outdated` (old template), `recycled`, `node` (had to leave its node), "+
+				"`failed`, or `unconfirmed` (the producer did not confirm that the pod had no job).")
 	}
 	if report.Silent || report.Pods != nil {
-		s.flag("workpull_pool_producer_reachable", !report.Silent, "1 if the producer answers the operator, else 0.")
+		s.flag("workpull_pool_producer_reachable", !report.Silent,
+			"0 if the producer has not answered the operator for 5 s, otherwise 1. "+
+				"Absent if the producer has neither workers nor a pool with autoscaling.")
 	}
 }

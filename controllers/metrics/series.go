@@ -37,11 +37,10 @@ func (s series) flag(name string, value bool, help string) {
 	gauge(s, name, n, help)
 }
 
-func (s series) conditions(name string, conditions []metav1.Condition) {
+func (s series) conditions(name string, conditions []metav1.Condition, help string) {
 	for _, c := range conditions {
 		if c.Status != metav1.ConditionUnknown {
-			s.with("condition", c.Type).with("reason", c.Reason).flag(name, c.Status == metav1.ConditionTrue,
-				"1 if the condition is True, 0 if it is False.")
+			s.with("condition", c.Type).with("reason", c.Reason).flag(name, c.Status == metav1.ConditionTrue, help)
 		}
 	}
 }

@@ -10,47 +10,64 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// metrics of a producer's process. The gauges and totals of the controller are
-// asked of it when they are scraped.
+// metrics of a producer's process. The job counts are read from the controller at
+// each scrape. docs/reference/metrics.md is generated from the names and help texts.
 type metrics struct {
 	requests *prometheus.CounterVec
 	seconds  prometheus.Histogram
 
 	endpoint endpoint
 	waiting, inFlight, delayed, dead, running, workers, processes, active,
-	accepted, confirmed, requeued, rejected, jobTime *prometheus.Desc
+	accepted, confirmed, requeued, rejected scraped
+	jobTime *prometheus.Desc
 }
 
-// scrapeTimeout bounds the question to the controller.
+// scraped is a gauge or a counter whose value is read at each scrape.
+type scraped struct {
+	desc *prometheus.Desc
+	kind prometheus.ValueType
+}
+
+func (s scraped) sample(value float64) prometheus.Metric {
+	return prometheus.MustNewConstMetric(s.desc, s.kind, value)
+}
+
+// scrapeTimeout is how long a scrape waits for the controller.
 const scrapeTimeout = 2 * time.Second
 
 func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
-	describe := func(name, help string) *prometheus.Desc {
-		return prometheus.NewDesc("workpull_"+name, help, nil, nil)
+	gauge := func(name, help string) scraped {
+		return scraped{prometheus.NewDesc(name, help, nil, nil), prometheus.GaugeValue}
 	}
+	counter := func(name, help string) scraped {
+		return scraped{prometheus.NewDesc(name, help, nil, nil), prometheus.CounterValue}
+	}
+	summary := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, nil, nil) }
 	m := &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "workpull_intake_requests_total", Help: "Requests to the intake, by method and code of the answer.",
+			Name: "workpull_intake_requests_total",
+			Help: "HTTP requests to the intake, by status code and by method: `GET`, `POST`, `HEAD`, `PUT`, `DELETE`, `OPTIONS`, `PATCH` or `other`.",
 		}, []string{"method", "code"}),
 		seconds: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "workpull_intake_request_duration_seconds", Help: "Time from a request to the intake to the end of its answer.",
+			Name: "workpull_intake_request_duration_seconds", Help: "Time from an HTTP request to the intake to the end of its response.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 4, 9),
 		}),
 		endpoint: of,
 
-		waiting:   describe("jobs_waiting", "Accepted jobs that have no worker."),
-		inFlight:  describe("jobs_in_flight", "Jobs that workers hold."),
-		delayed:   describe("jobs_delayed", "Rejected jobs that wait for their backoff."),
-		dead:      describe("jobs_dead", "Jobs that are out of attempts."),
-		active:    describe("producer_active", "1 on a producer that has an endpoint, 0 on one that starts or is a standby."),
-		running:   describe("jobs_running", "Jobs that are in a worker's handler."),
-		workers:   describe("workers", "Worker endpoints that are bound."),
-		processes: describe("worker_processes", "Worker processes whose connection is open."),
-		accepted:  describe("jobs_accepted_total", "Jobs that were accepted."),
-		confirmed: describe("jobs_confirmed_total", "Jobs that a worker confirmed."),
-		requeued:  describe("jobs_requeued_total", "Jobs that came back from a worker that ended."),
-		rejected:  describe("jobs_rejected_total", "Jobs that a worker rejected, each time counted."),
-		jobTime:   describe("job_duration_seconds", "How long a confirmed job kept its worker. Rejected attempts are not counted."),
+		waiting:   gauge("workpull_jobs_waiting", "Accepted jobs that are not dispatched to a worker."),
+		inFlight:  gauge("workpull_jobs_in_flight", "Jobs that are dispatched to workers, running or buffered."),
+		delayed:   gauge("workpull_jobs_delayed", "Failed jobs that wait for their next attempt."),
+		dead:      gauge("workpull_jobs_dead", "Dead letters: jobs that have used all their attempts."),
+		active:    gauge("workpull_producer_active", "1 on the active pod, 0 on a pod that is starting or is a standby."),
+		running:   gauge("workpull_jobs_running", "Jobs that are running in a worker's handler."),
+		workers:   gauge("workpull_workers", "Registered worker slots, not pods."),
+		processes: gauge("workpull_worker_processes", "Worker processes that are connected to the producer."),
+		accepted:  counter("workpull_jobs_accepted_total", "Jobs that the producer accepted."),
+		confirmed: counter("workpull_jobs_confirmed_total", "Jobs that a worker finished and confirmed."),
+		requeued:  counter("workpull_jobs_requeued_total", "Jobs that were requeued because their worker ended."),
+		rejected:  counter("workpull_jobs_rejected_total", "Attempts that a worker rejected."),
+		jobTime: summary("workpull_job_duration_seconds",
+			"Time that confirmed jobs occupied their worker, without rejected attempts. It has a sum and a count, and no quantiles."),
 	}
 	registry.MustRegister(m.requests, m.seconds, m)
 	return m
@@ -58,15 +75,16 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 
 // Describe implements prometheus.Collector.
 func (m *metrics) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes, m.accepted, m.confirmed, m.requeued, m.rejected, m.jobTime} {
-		to <- d
+	for _, s := range []scraped{m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes, m.accepted, m.confirmed, m.requeued, m.rejected} {
+		to <- s.desc
 	}
+	to <- m.jobTime
 }
 
-// Collect implements prometheus.Collector. Where the controller gives no
-// answer its figures are absent, which is not zero.
+// Collect implements prometheus.Collector. If the controller does not
+// answer, its metrics are absent, not zero.
 func (m *metrics) Collect(to chan<- prometheus.Metric) {
-	to <- prometheus.MustNewConstMetric(m.processes, prometheus.GaugeValue, float64(len(m.endpoint.pods())))
+	to <- m.processes.sample(float64(len(m.endpoint.pods())))
 	ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
 	defer cancel()
 	s, err := m.endpoint.inspect(ctx)
@@ -74,7 +92,7 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 	if errors.Is(err, errStarting) {
 		active = 0
 	}
-	to <- prometheus.MustNewConstMetric(m.active, prometheus.GaugeValue, active)
+	to <- m.active.sample(active)
 	if err != nil {
 		return
 	}
@@ -84,22 +102,16 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 			running++
 		}
 	}
-	gauge := func(d *prometheus.Desc, v int) {
-		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(v))
-	}
-	total := func(d *prometheus.Desc, v uint64) {
-		to <- prometheus.MustNewConstMetric(d, prometheus.CounterValue, float64(v))
-	}
-	gauge(m.waiting, s.Waiting)
-	gauge(m.inFlight, s.InFlight)
-	gauge(m.delayed, s.Delayed)
-	gauge(m.dead, s.Dead)
-	gauge(m.running, running)
-	gauge(m.workers, len(s.Workers))
-	total(m.accepted, s.Accepted)
-	total(m.confirmed, s.Confirmed)
-	total(m.requeued, s.Requeued)
-	total(m.rejected, s.Rejected)
+	to <- m.waiting.sample(float64(s.Waiting))
+	to <- m.inFlight.sample(float64(s.InFlight))
+	to <- m.delayed.sample(float64(s.Delayed))
+	to <- m.dead.sample(float64(s.Dead))
+	to <- m.running.sample(float64(running))
+	to <- m.workers.sample(float64(len(s.Workers)))
+	to <- m.accepted.sample(float64(s.Accepted))
+	to <- m.confirmed.sample(float64(s.Confirmed))
+	to <- m.requeued.sample(float64(s.Requeued))
+	to <- m.rejected.sample(float64(s.Rejected))
 	to <- prometheus.MustNewConstSummary(m.jobTime, s.Timed, s.Worked.Seconds(), nil)
 }
 

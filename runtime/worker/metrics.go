@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// metrics of a worker's process.
+// metrics of a worker's process. docs/reference/metrics.md is generated from the names and help texts.
 type metrics struct {
 	running prometheus.Gauge
 	seconds *prometheus.HistogramVec
@@ -15,10 +15,11 @@ type metrics struct {
 func newMetrics(registry prometheus.Registerer, registered func(context.Context) (int, error), link func() bool) *metrics {
 	m := &metrics{
 		running: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "workpull_worker_jobs_running", Help: "Jobs that are in the handler.",
+			Name: "workpull_worker_jobs_running", Help: "Jobs that are running in the handler.",
 		}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "workpull_worker_handler_duration_seconds", Help: "Time that the handler took, by outcome.",
+			Name:    "workpull_worker_handler_duration_seconds",
+			Help:    "Time that the handler took, by outcome: `confirmed`, `rejected`, or `interrupted` (the worker shut down before the job finished).",
 			Buckets: prometheus.ExponentialBuckets(0.001, 4, 10),
 		}, []string{"outcome"}),
 	}
@@ -27,15 +28,15 @@ func newMetrics(registry prometheus.Registerer, registered func(context.Context)
 	}
 	registry.MustRegister(m.running, m.seconds,
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "workpull_worker_registered_endpoints", Help: "Endpoints of this process that the producer has bound.",
+			Name: "workpull_worker_registered_endpoints", Help: "Slots of this worker that are registered with the producer.",
 		}, func() float64 {
 			ctx, cancel := context.WithTimeout(context.Background(), statusTimeout)
 			defer cancel()
-			count, _ := registered(ctx) // those that do not answer are not registered
+			count, _ := registered(ctx) // a slot that does not answer counts as unregistered
 			return float64(count)
 		}),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "workpull_worker_link_up", Help: "1 while the connection to the producer is open.",
+			Name: "workpull_worker_link_up", Help: "1 while the connection to the producer is open, otherwise 0.",
 		}, func() float64 {
 			if link() {
 				return 1
