@@ -86,7 +86,7 @@ clean: ## Remove build/ (the cache folder stays)
 PROTO := $(shell git ls-files --cached --others --exclude-standard '*.proto' | grep -v testdata)
 
 .PHONY: generate
-generate: $(CONTROLLER_GEN) ## Generate deepcopy, CRDs, RBAC, protobuf code and the charts' copies
+generate: $(CONTROLLER_GEN) ## Generate deepcopy, CRDs, RBAC, protobuf code, the charts' copies and the reference pages
 	cd tools && go run ./protogen -root .. $(PROTO)
 	cd tools && go run ./protogen -root .. -plugin 'go tool protoc-gen-go-grpc' $(PROTO)
 	$(CONTROLLER_GEN) object paths=./api/...
@@ -97,6 +97,7 @@ generate: $(CONTROLLER_GEN) ## Generate deepcopy, CRDs, RBAC, protobuf code and 
 	rm -f charts/workpull-crds/files/*.yaml
 	cp config/crd/bases/*.yaml charts/workpull-crds/files/
 	cp config/rbac/role.yaml charts/workpull/files/role.yaml
+	go run ./internal/refgen
 
 .PHONY: verify
 verify: verify-format verify-rules verify-generated verify-aligned verify-tidy ## Check formatting, the table of the rules, generated files and go.mod files
@@ -104,7 +105,8 @@ verify: verify-format verify-rules verify-generated verify-aligned verify-tidy #
 # Compares the files before and after, not with git: work in progress can be
 # verified too.
 GENERATED = git ls-files --cached --others --exclude-standard -- \
-  '*.pb.go' '*zz_generated*' config/crd/bases config/rbac/role.yaml charts/workpull-crds/files charts/workpull/files
+  '*.pb.go' '*zz_generated*' config/crd/bases config/rbac/role.yaml charts/workpull-crds/files charts/workpull/files \
+  docs/reference
 
 .PHONY: verify-generated
 verify-generated:

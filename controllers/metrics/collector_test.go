@@ -1,12 +1,13 @@
 package metrics
 
 import (
-	"os"
+	"net/http"
+	"net/http/httptest"
 	"reflect"
-	"strings"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,6 +16,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/refgen/reftest"
 	"github.com/workpull/operator/internal/scrape"
 )
 
@@ -89,12 +91,9 @@ func TestMetricsAreWellNamedAndDocumented(t *testing.T) {
 	require.NoError(t, err)
 	require.Empty(t, problems)
 
-	manual, err := os.ReadFile("../../docs/monitoring.md")
-	require.NoError(t, err)
-	for sample := range scrape.Registry(t, registry) {
-		name, _, _ := strings.Cut(sample, "{")
-		require.True(t, strings.Contains(string(manual), "`"+name+"`"), "docs/monitoring.md lacks %s", name)
-	}
+	response := httptest.NewRecorder()
+	promhttp.HandlerFor(registry, promhttp.HandlerOpts{}).ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil))
+	reftest.RequireMetrics(t, "../../docs/reference/metrics.md", response.Body.String(), "Operator", "Scaling decisions")
 }
 
 func TestUnknownNumbersHaveNoSeries(t *testing.T) {

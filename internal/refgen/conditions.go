@@ -1,0 +1,130 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+)
+
+const (
+	conditionsFile = "api/v1alpha1/conditions.go"
+	limitsFile     = "controllers/scaling/decision.go"
+	limitedByPath  = "status.lastDecision.limitedBy"
+)
+
+// term is a condition type, a reason or a scaling limit.
+type term struct {
+	Name, Meaning string
+	// Producer and WorkerPool say where it appears on that kind. They are empty if it does not.
+	Producer, WorkerPool []string
+}
+
+// reasons are the reasons of one const block.
+type reasons struct {
+	Heading string
+	Terms   []term
+}
+
+type conditions struct {
+	Types, Events, Limits []term
+	Reasons               []reasons
+}
+
+func readConditions(repo fs.FS, kinds []*kind) (*conditions, error) {
+	all, err := constants(repo, conditionsFile)
+	if err != nil {
+		return nil, err
+	}
+	var page conditions
+	for _, c := range all {
+		t, err := parseTerm(c)
+		switch {
+		case err != nil:
+		case strings.HasPrefix(c.name, "Condition"):
+			page.Types = append(page.Types, t)
+		case strings.HasPrefix(c.name, "Event"):
+			page.Events = append(page.Events, t)
+		default:
+			err = page.addReason(c.group, t)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %s: %w", conditionsFile, c.name, err)
+		}
+	}
+	byName := func(a, b term) int { return cmp.Compare(a.Name, b.Name) }
+	slices.SortFunc(page.Events, byName)
+	for _, group := range page.Reasons {
+		slices.SortFunc(group.Terms, byName)
+	}
+	page.Limits, err = readLimits(repo, kinds)
+	return &page, err
+}
+
+// parseTerm reads a comment: the meaning, an empty line, and a line "Kind: place, place" for each kind.
+func parseTerm(c constant) (term, error) {
+	meaning, places, _ := strings.Cut(c.doc, "\n\n")
+	t := term{Name: c.value, Meaning: meaning}
+	if meaning == "" {
+		return t, fmt.Errorf("no description: want a comment that begins with %q", c.name+": ")
+	}
+	if places == "" && !strings.HasPrefix(meaning, "Reserved") {
+		return t, fmt.Errorf("the comment does not say where %s appears: want a line for Producer, WorkerPool or both", t.Name)
+	}
+	for line := range strings.Lines(places) {
+		switch kind, list, _ := strings.Cut(strings.TrimSpace(line), ": "); kind {
+		case "Producer":
+			t.Producer = strings.Split(list, ", ")
+		case "WorkerPool":
+			t.WorkerPool = strings.Split(list, ", ")
+		default:
+			return t, fmt.Errorf("want Producer or WorkerPool at the start of the line %q", line)
+		}
+	}
+	return t, nil
+}
+
+func (c *conditions) addReason(group string, reason term) error {
+	for _, place := range slices.Concat(reason.Producer, reason.WorkerPool) {
+		name, status, _ := strings.Cut(place, "=")
+		if !slices.ContainsFunc(c.Types, func(t term) bool { return t.Name == name }) || status != "True" && status != "False" {
+			return fmt.Errorf("want a condition and its status, such as Ready=False, got %q", place)
+		}
+	}
+	heading := strings.TrimRight(group, ".\n")
+	if len(c.Reasons) == 0 || c.Reasons[len(c.Reasons)-1].Heading != heading {
+		c.Reasons = append(c.Reasons, reasons{Heading: heading})
+	}
+	last := &c.Reasons[len(c.Reasons)-1]
+	last.Terms = append(last.Terms, reason)
+	return nil
+}
+
+// readLimits reads the list in the description of limitedBy. It must have exactly the limits that a status can show.
+func readLimits(repo fs.FS, kinds []*kind) ([]term, error) {
+	var limits []term
+	var described, declared []string
+	for _, k := range kinds {
+		for _, item := range strings.Split(k.descriptions[limitedByPath], "\n  - ")[1:] {
+			name, meaning, _ := strings.Cut(item, ": ")
+			limits, described = append(limits, term{Name: name, Meaning: meaning}), append(described, name)
+		}
+	}
+	all, err := constants(repo, limitsFile)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range all {
+		// ExternalOwner is the limit of a pool without autoscaling, which has no lastDecision.
+		if c.typeName == "Limit" && c.value != "" && c.value != "ExternalOwner" {
+			declared = append(declared, c.value)
+		}
+	}
+	for _, name := range slices.Concat(declared, described) {
+		if !slices.Contains(declared, name) || !slices.Contains(described, name) {
+			return nil, fmt.Errorf("the limit %s must be both in %s and in the description of %s", name, limitsFile, limitedByPath)
+		}
+	}
+	return limits, nil
+}
