@@ -137,9 +137,8 @@ const (
 	// WorkerPool: Degraded=True, Ready=False
 	ReasonNameConflict = "NameConflict"
 
-	// ReasonProducerNotFound: The pool's Producer does not exist or is being deleted. No worker is created. With
-	// spec.autoscaling, existing workers are removed when they have finished their jobs. Without it, they are
-	// kept.
+	// ReasonProducerNotFound: The pool's Producer does not exist or is being deleted. No worker is
+	// created. Idle workers are removed, and busy workers when they have finished their jobs.
 	//
 	// WorkerPool: Degraded=True, Ready=False
 	ReasonProducerNotFound = "ProducerNotFound"
