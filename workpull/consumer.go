@@ -274,7 +274,7 @@ func (c *consumerController) followSuspension(ctx *actor.ReceiveContext, now tim
 	}
 	c.suspended = suspended
 	if suspended {
-		ctx.Logger().Warnf("%s is suspended: its jobs are handed back", c.endpoint.spec.name)
+		ctx.Logger().Warnf("%s is suspended: requeueing its jobs", c.endpoint.spec.name)
 		c.core.Drain(now) // first: no other job takes the place of the one that runs
 		c.core.Rejected(now, core.Peer(c.actor.ID()), c.told.session, c.told.binding, c.told.sequence, c.told.id, "the worker is suspended")
 		return

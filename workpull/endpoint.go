@@ -115,7 +115,7 @@ func (e *endpoint) hand(ctx *actor.ReceiveContext) {
 		if cause == nil {
 			return
 		}
-		ctx.Logger().Errorf("%s panicked on %T and is restarted: %v\n%s", e.spec.name, ctx.Message(), cause, debug.Stack())
+		ctx.Logger().Errorf("%s panicked on %T and will be restarted: %v\n%s", e.spec.name, ctx.Message(), cause, debug.Stack())
 		ctx.Err(e.restartInner(ctx)) // nil: a restart that worked is no failure
 	}()
 	e.spec.inner.Receive(ctx)
@@ -191,7 +191,7 @@ func (e *endpoint) spawnController(ctx *actor.ReceiveContext) error {
 	e.mu.Unlock()
 	if old != nil && old.IsRunning() {
 		if err := old.Shutdown(context.Background()); err != nil {
-			return fmt.Errorf("stop the controller before: %w", err)
+			return fmt.Errorf("stop the previous controller: %w", err)
 		}
 	}
 	controller, err := e.newController(self)

@@ -9,14 +9,14 @@ import (
 var (
 	// ErrChunkingRefused: chunking belongs to point-to-point delivery; a job
 	// goes whole to one worker.
-	ErrChunkingRefused = errors.New("chunking is not part of work pulling")
+	ErrChunkingRefused = errors.New("work pulling does not support chunking")
 	// ErrDurableQueueRefused: the point-to-point queue keeps one sequence for
 	// one consumer; work pulling needs a queue that knows jobs one by one.
-	ErrDurableQueueRefused = errors.New("the point-to-point durable queue cannot serve work pulling")
+	ErrDurableQueueRefused = errors.New("work pulling does not support the point-to-point durable queue")
 	// ErrPassivationRefused: an endpoint that passivates loses its jobs.
 	ErrPassivationRefused = errors.New("a reliable endpoint cannot be passivated")
 	// ErrResolutionConflict: a worker endpoint finds its producer in one way.
-	ErrResolutionConflict = errors.New("a worker endpoint follows one way of resolution")
+	ErrResolutionConflict = errors.New("a worker endpoint can use only one way to find its producer")
 	// ErrReservedName: the name begins with the prefix of the pattern's own
 	// actors.
 	ErrReservedName = errors.New("name is reserved")
@@ -24,7 +24,7 @@ var (
 	ErrNameTaken = errors.New("name is taken")
 	// ErrNotEndpoint: the actor was not spawned as the endpoint that the call
 	// is about.
-	ErrNotEndpoint = errors.New("actor is not such an endpoint")
+	ErrNotEndpoint = errors.New("actor is not an endpoint of the required kind")
 	// ErrNoController: the endpoint lives and its controller has ended;
 	// ReSpawn makes a new one.
 	ErrNoController = errors.New("endpoint has no live controller")
@@ -32,7 +32,7 @@ var (
 	// does not answer.
 	ErrProducerNotFound = errors.New("producer endpoint not found")
 	// ErrUnknownJob: the producer's controller does not hold the job.
-	ErrUnknownJob = errors.New("job is not held: it was never accepted, or is done")
+	ErrUnknownJob = errors.New("job not found: it was never accepted, or has finished")
 	// ErrNoDeadLetter: no dead letter has that MessageID.
 	ErrNoDeadLetter = errors.New("no such dead letter")
 

@@ -152,11 +152,11 @@ func ask[T any](ctx context.Context, pid *actor.PID, want role, question protoMe
 		return answer, err
 	}
 	if err := controller.ActorSystem().NoSender().Tell(ctx, controller, question); err != nil {
-		return answer, fmt.Errorf("ask the controller of %s: %w", pid.Name(), err)
+		return answer, fmt.Errorf("query the controller of %s: %w", pid.Name(), err)
 	}
 	answer, err = receive(ctx, controller, reply)
 	if err != nil {
-		return answer, fmt.Errorf("ask the controller of %s: %w", pid.Name(), err)
+		return answer, fmt.Errorf("query the controller of %s: %w", pid.Name(), err)
 	}
 	return answer, nil
 }
@@ -217,10 +217,10 @@ func Drain(ctx context.Context, worker *actor.PID) error {
 func PeerLost(ctx context.Context, system actor.ActorSystem, host string, port int) error {
 	n, err := nodeOf(ctx, system, nil)
 	if err != nil {
-		return fmt.Errorf("peer %s lost: %w", hostPort(host, port), err)
+		return fmt.Errorf("report lost peer %s: %w", hostPort(host, port), err)
 	}
 	if err := n.peerLost(ctx, host, port); err != nil {
-		return fmt.Errorf("peer %s lost: %w", hostPort(host, port), err)
+		return fmt.Errorf("report lost peer %s: %w", hostPort(host, port), err)
 	}
 	return nil
 }

@@ -89,7 +89,7 @@ func (l queueLane) load(ctx context.Context, own uint64) (state core.QueueState,
 				l.resume(&loaded, &state)
 			}
 			if !l.producer.Pages && slices.ContainsFunc(loaded.messages, func(m UnconfirmedMessage) bool { return m.paged }) {
-				err = fmt.Errorf("a job was loaded without its payload, from a queue that gives out none: %w", ErrQueueConflict)
+				err = fmt.Errorf("the queue loaded a job without its payload but does not implement PagingWorkQueue: %w", ErrQueueConflict)
 			}
 		}
 		return notFull(err)
@@ -180,7 +180,7 @@ func (l queueLane) operateOn(ctx context.Context, o *core.QueueOperation, accept
 func (l queueLane) fetch(ctx context.Context, epoch uint64, ids []string) (payloads []core.Payload, err error) {
 	queue, ok := l.queue.(PagingWorkQueue)
 	if !ok {
-		return nil, fmt.Errorf("queue %s: keeps no payloads for itself: %w", l.queue.ID(), ErrQueueConflict)
+		return nil, fmt.Errorf("queue %s does not implement PagingWorkQueue: %w", l.queue.ID(), ErrQueueConflict)
 	}
 	err = l.retry.do(ctx, func(ctx context.Context) error {
 		pages, err := queue.Payloads(ctx, QueueEpoch{epoch}, ids)
@@ -193,7 +193,7 @@ func (l queueLane) fetch(ctx context.Context, epoch uint64, ids []string) (paylo
 		return notFull(err)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("payloads from the queue %s: %w", l.queue.ID(), err)
+		return nil, fmt.Errorf("read payloads from the queue %s: %w", l.queue.ID(), err)
 	}
 	return payloads, nil
 }
@@ -241,7 +241,7 @@ func (l queueLane) fill(ctx context.Context, epoch uint64, letters []DeadLetter,
 		return err
 	}
 	if len(payloads) != len(places) {
-		return fmt.Errorf("%d payloads of %d jobs: %w", len(payloads), len(places), ErrQueueConflict)
+		return fmt.Errorf("got %d payloads for %d jobs: %w", len(payloads), len(places), ErrQueueConflict)
 	}
 	for n, i := range places {
 		letters[i].TypeURL, letters[i].Payload = payloads[n].TypeURL, payloads[n].Value

@@ -44,7 +44,7 @@ func WithReliableDurableWorkQueue(queue DurableWorkQueue) ProducerOption {
 		case s.queue != nil:
 			return &OptionError{Option: option, Got: "a second queue", Want: "one"}
 		case queue.ID() == "":
-			return &OptionError{Option: option, Got: "a queue without an ID", Want: "one that tells it from other dependencies"}
+			return &OptionError{Option: option, Got: "a queue without an ID", Want: "an ID that no other dependency has"}
 		}
 		s.dependencies = append(s.dependencies, queue)
 		s.keepIn(queue)

@@ -102,7 +102,7 @@ func nodeOf(ctx context.Context, system actor.ActorSystem, options []remote.Remo
 		kinds:       map[string]kind{},
 	}
 	if err := system.Register(ctx, new(endpoint)); err != nil { // see endpoint.astray
-		return nil, fmt.Errorf("make endpoints known: %w", err)
+		return nil, fmt.Errorf("register the endpoint actor type: %w", err)
 	}
 	if _, err := n.spawnActor(ctx, name, n, actor.WithLongLived(), actor.WithRelocationDisabled()); err != nil {
 		return nil, fmt.Errorf("start directory %s: %w", name, err)
@@ -341,11 +341,11 @@ func (n *node) lookup(ctx context.Context, host string, port int, question *wire
 	}
 	answer, err := client.RemoteAsk(ctx, n.self(), n.directoryAt(host, port), question, left)
 	if err != nil {
-		return nil, fmt.Errorf("ask the directory at %s: %w", net.JoinHostPort(host, strconv.Itoa(port)), err)
+		return nil, fmt.Errorf("query the endpoint directory at %s: %w", net.JoinHostPort(host, strconv.Itoa(port)), err)
 	}
 	reply := new(wire.LookupReply)
 	if err := answer.UnmarshalTo(reply); err != nil {
-		return nil, fmt.Errorf("read the answer of the directory at %s: %w", net.JoinHostPort(host, strconv.Itoa(port)), err)
+		return nil, fmt.Errorf("read the reply of the endpoint directory at %s: %w", net.JoinHostPort(host, strconv.Itoa(port)), err)
 	}
 	return reply, nil
 }

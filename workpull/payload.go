@@ -70,7 +70,7 @@ func encodePayload(payload proto.Message) (core.Payload, error) {
 	if size += len(url); size > MaxPayloadBytes {
 		return core.Payload{}, &MessageError{
 			Message: name, Field: field, Err: ErrPayloadTooLarge,
-			Reason: fmt.Sprintf("has %d bytes encoded, wanted at most %d", size, MaxPayloadBytes),
+			Reason: fmt.Sprintf("has %d bytes when encoded, wanted at most %d", size, MaxPayloadBytes),
 		}
 	}
 	value, err := proto.Marshal(payload)

@@ -133,7 +133,7 @@ func (n *node) at(ctx context.Context, host string, port int, producer string) (
 // placeOf reads what a node's directory says of a producer's controller.
 func (n *node) placeOf(reply *wire.LookupReply, host string, port int, producer string) (place, error) {
 	if !reply.GetAlive() || !isControllerName(reply.GetCompanion()) || reply.GetEndpoint() != producer {
-		return place{}, fmt.Errorf("%s is not at %s:%d", producer, host, port)
+		return place{}, fmt.Errorf("no producer endpoint %s at %s:%d", producer, host, port)
 	}
 	system := n.system.Name()
 	endpoint := address.New(producer, system, host, port)
@@ -253,7 +253,7 @@ func (n *node) remotePeer(peer core.Peer) (*address.Address, error) {
 	case err != nil:
 		return nil, fmt.Errorf("address %q: %w", peer, err)
 	case a.Parent() == nil || a.Parent().Name() == "" || !isControllerName(a.Name()):
-		return nil, fmt.Errorf("address %q: is not a controller's", peer)
+		return nil, fmt.Errorf("address %q: is not the address of a controller", peer)
 	case a.System() != n.system.Name():
 		return nil, fmt.Errorf("address %q: wanted the system %s", peer, n.system.Name())
 	case a.Host() == "" || a.Port() < 1 || n.isHere(a.Host(), a.Port()):

@@ -141,12 +141,12 @@ func (c *producerController) report(m *committed) {
 	switch full := errors.Is(m.err, ErrQueueFull); {
 	case full && !c.full:
 		c.full = true
-		log.Warnf("%s: no job is stored until there is room; those that are stored go on: %v", name, m.err)
+		log.Warnf("%s: the queue is full; new jobs are not stored, but stored jobs are still dispatched: %v", name, m.err)
 	case m.err != nil && !full:
 		log.Errorf("%s: %v", name, m.err)
 	case c.full && len(m.outcomes) > 0:
 		c.full = false
-		log.Infof("%s: the queue has room again", name)
+		log.Infof("%s: the queue is no longer full", name)
 	}
 }
 

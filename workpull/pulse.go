@@ -29,7 +29,7 @@ func Count(ctx context.Context, producer *actor.PID) (Totals, error) {
 	var totals Totals
 	err := order(ctx, producer, func(p *core.Producer, _ time.Duration) { totals = Totals(p.Totals()) })
 	if err != nil {
-		return Totals{}, fmt.Errorf("count: %w", err)
+		return Totals{}, fmt.Errorf("count jobs: %w", err)
 	}
 	return totals, nil
 }

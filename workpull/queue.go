@@ -121,7 +121,7 @@ func checkStored(message, id string, payload ReliablePayload) error {
 	case id == "":
 		return &MessageError{Message: message, Field: "messageID", Reason: "is empty"}
 	case payload.TypeURL() == "":
-		return &MessageError{Message: message, Field: "payload", Reason: "is the zero value, wanted one of NewReliablePayload"}
+		return &MessageError{Message: message, Field: "payload", Reason: "is the zero value, wanted a value from NewReliablePayload"}
 	}
 	return nil
 }
@@ -151,7 +151,7 @@ func NewStoreResult(sequence uint64, payload ReliablePayload, alreadyStored bool
 	case sequence == 0:
 		return StoreResult{}, &MessageError{Message: "StoreResult", Field: "sequence", Reason: "is zero"}
 	case payload.TypeURL() == "":
-		return StoreResult{}, &MessageError{Message: "StoreResult", Field: "payload", Reason: "is the zero value, wanted one of NewReliablePayload"}
+		return StoreResult{}, &MessageError{Message: "StoreResult", Field: "payload", Reason: "is the zero value, wanted a value from NewReliablePayload"}
 	}
 	return StoreResult{sequence: sequence, payload: payload, already: alreadyStored}, nil
 }

@@ -101,7 +101,7 @@ func NewPagedMessage(messageID string, sequence uint64, accepted bool) (Unconfir
 // a *MessageError where that is another job's.
 func (m UnconfirmedMessage) WithProgress(progress JobProgress) (UnconfirmedMessage, error) {
 	if progress.id != m.id {
-		return m, &MessageError{Message: "UnconfirmedMessage", Field: "progress", Reason: fmt.Sprintf("is that of %q, wanted that of %q", progress.id, m.id)}
+		return m, &MessageError{Message: "UnconfirmedMessage", Field: "progress", Reason: fmt.Sprintf("belongs to job %q, wanted job %q", progress.id, m.id)}
 	}
 	m.progress = &progress
 	return m, nil
@@ -202,7 +202,7 @@ func (p *JobProgress) check() error {
 		return nil
 	case FateDead, FateDropped:
 		if p.values.RetryAt != nil {
-			return refuse("retryAt", fmt.Sprintf("is set, wanted none of a job that is %s", p.values.Fate))
+			return refuse("retryAt", fmt.Sprintf("is set, wanted none for a job that is %s", p.values.Fate))
 		}
 		return nil
 	}

@@ -42,7 +42,7 @@ func (n *node) spawnActor(ctx context.Context, name string, a actor.Actor, optio
 		if err == nil || !isTransient(err) {
 			return pid, err
 		}
-		n.system.Logger().Warnf("spawn %s: %v; it is tried again", name, err)
+		n.system.Logger().Warnf("spawn %s: %v; retrying", name, err)
 		if late := sleep(ctx, spawnPause); late != nil {
 			return nil, errors.Join(err, late)
 		}
@@ -75,7 +75,7 @@ func (n *node) inTree(pid *actor.PID) error {
 	if err == nil && found == pid {
 		return nil
 	}
-	return errors.Join(fmt.Errorf("%s did not get into the actor tree", pid.Name()), pid.Shutdown(context.Background()))
+	return errors.Join(fmt.Errorf("%s was not added to the actor tree", pid.Name()), pid.Shutdown(context.Background()))
 }
 
 // isTransient tells whether the registry could not be asked, or not in time,
@@ -121,7 +121,7 @@ func (n *node) free(ctx context.Context, name string) error {
 	case n.holds(ctx, holder):
 		return &OptionError{Option: "name", Got: name + " of a live actor at " + holder.HostPort(), Want: "a free name", Err: ErrNameTaken}
 	}
-	n.system.Logger().Infof("the registry has %s at %s, where it is gone: it is removed", name, holder.HostPort())
+	n.system.Logger().Infof("removing the stale registry entry of %s at %s", name, holder.HostPort())
 	if err := n.unregister(ctx, name); err != nil {
 		return fmt.Errorf("remove the stale registry entry of %s: %w", name, err)
 	}

@@ -39,14 +39,14 @@ type kind struct {
 func Register[A actor.Actor](ctx context.Context, system actor.ActorSystem, newActor func() A, options ...SpawnOption) error {
 	t := reflect.TypeFor[A]()
 	if newActor == nil || kindOf(t) == "" {
-		return &OptionError{Option: "Register", Got: "no function, or one for " + t.String(), Want: "a function that makes actors of a named type of their own"}
+		return &OptionError{Option: "Register", Got: "a nil function or a function that returns " + t.String(), Want: "a function that returns an actor of a concrete named type"}
 	}
 	s := &spec{}
 	if err := apply(s, options); err != nil {
 		return fmt.Errorf("register %s: %w", t, err)
 	}
 	if s.role != 0 || s.stays {
-		return &OptionError{Option: "Register", Got: "options that travel with the endpoint", Want: "WithActorOptions, WithDependencies and WithRemotingOptions"}
+		return &OptionError{Option: "Register", Got: "an option that belongs in Spawn", Want: "only WithActorOptions, WithDependencies and WithRemotingOptions"}
 	}
 	k := kind{make: func() actor.Actor { return newActor() }, actor: s.actor, dependencies: map[string]reflect.Type{}}
 	for _, d := range s.dependencies {
@@ -88,15 +88,15 @@ func (n *node) stayReason(s *spec) string {
 	k, known := n.kinds[kindOf(reflect.TypeOf(s.inner))]
 	switch {
 	case !n.system.InCluster():
-		return "its system is in no cluster"
+		return "its actor system is not in a cluster"
 	case s.stays:
 		return "its relocation is disabled"
 	case s.address != nil:
-		return "the address of its producer cannot travel"
+		return "it finds its producer by address"
 	case !known:
 		return fmt.Sprintf("its kind %T is not registered", s.inner)
 	case len(s.actor) > 0 && len(k.actor) == 0:
-		return fmt.Sprintf("it has actor options, and its kind %T is registered without", s.inner)
+		return fmt.Sprintf("it has actor options, but its kind %T is registered without any", s.inner)
 	}
 	for _, d := range s.dependencies {
 		if _, ok := k.dependencies[kindOf(reflect.TypeOf(d))]; !ok {
@@ -135,7 +135,7 @@ func (e *endpoint) astray() bool { return e.spec == nil }
 // endAstray ends one as soon as it is in the tree: GoAkt posts PostStart before,
 // and an actor that stops before stays in the tree for good.
 func endAstray(system actor.ActorSystem, self *actor.PID) {
-	system.Logger().Errorf("%s was relocated without its configuration and ends: its system was stopped, and not by workpull.Stop", self.Name())
+	system.Logger().Errorf("%s was relocated without its configuration and is stopping: its actor system was not stopped with workpull.Stop", self.Name())
 	ctx, cancel := context.WithTimeout(context.Background(), astrayPatience)
 	defer cancel()
 	for {
@@ -144,13 +144,13 @@ func endAstray(system actor.ActorSystem, self *actor.PID) {
 		}
 		select {
 		case <-ctx.Done():
-			system.Logger().Errorf("%s never got into the tree", self.Name())
+			system.Logger().Errorf("%s was never added to the actor tree", self.Name())
 			return
 		case <-time.After(time.Millisecond):
 		}
 	}
 	if err := self.Shutdown(ctx); err != nil {
-		system.Logger().Errorf("end %s: %v", self.Name(), err)
+		system.Logger().Errorf("stop %s: %v", self.Name(), err)
 	}
 }
 

@@ -36,7 +36,7 @@ func (n *node) adopt(m *wire.Adopt) *wire.Adopted {
 		case err == nil:
 			log.Infof("%s was relocated to this member", d.Name)
 		case errors.Is(err, ErrNameTaken): // the first that was asked was slow to answer
-			log.Warnf("%s was relocated to this member, and lives elsewhere: %v", d.Name, err)
+			log.Warnf("%s was relocated to this member, but already runs on another one: %v", d.Name, err)
 		default:
 			log.Errorf("%s was relocated to this member, where it cannot be spawned: %v", d.Name, err)
 		}
@@ -54,11 +54,11 @@ func (n *node) adoptable(m *wire.Adopt) (*seed, kind, error) {
 	n.mu.Unlock()
 	switch {
 	case !n.system.InCluster():
-		return nil, k, fmt.Errorf("relocate %s: this system is in no cluster", d.Name)
+		return nil, k, fmt.Errorf("relocate %s: this actor system is not in a cluster", d.Name)
 	case !known:
 		return nil, k, fmt.Errorf("relocate %s: its kind %s is not registered here", d.Name, d.Kind)
 	case d.Options && len(k.actor) == 0:
-		return nil, k, fmt.Errorf("relocate %s: it has actor options, and its kind %s is registered here without", d.Name, d.Kind)
+		return nil, k, fmt.Errorf("relocate %s: it has actor options, but its kind %s is registered here without any", d.Name, d.Kind)
 	}
 	for _, dependency := range m.GetDependencies() {
 		if _, ok := k.dependencies[dependency.GetType()]; !ok {
@@ -72,7 +72,7 @@ func (n *node) adoptable(m *wire.Adopt) (*seed, kind, error) {
 func (n *node) raise(d *seed, k kind, encoded []*wire.Dependency) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			err = fmt.Errorf("make an actor of kind %s: panic: %v\n%s", d.Kind, cause, debug.Stack())
+			err = fmt.Errorf("create an actor of kind %s: panic: %v\n%s", d.Kind, cause, debug.Stack())
 		}
 	}()
 	dependencies := make([]extension.Dependency, len(encoded))

@@ -68,10 +68,10 @@ func (n *node) handOver(ctx context.Context, moving []*spec) {
 	peers, err := n.system.Peers(ctx, registryTimeout)
 	switch {
 	case err != nil:
-		log.Errorf("relocate %d endpoints: find the members that stay: %v", len(moving), err)
+		log.Errorf("relocate %d endpoints: list the remaining members: %v", len(moving), err)
 		return
 	case len(peers) == 0:
-		log.Infof("%d endpoints end here: this is the last member", len(moving))
+		log.Infof("stopping %d endpoints without relocation: this is the last member", len(moving))
 		return
 	}
 	// The youngest first: in a rolling update the oldest are the next to leave.
@@ -83,7 +83,7 @@ func (n *node) handOver(ctx context.Context, moving []*spec) {
 		group.Go(func() {
 			defer func() { <-room }()
 			if err := n.handOne(ctx, s, rotated(peers, i)); err != nil {
-				log.Errorf("%s is lost: no other member takes it: %v", s.name, err)
+				log.Errorf("%s is lost: no other member accepted it: %v", s.name, err)
 			}
 		})
 	}
@@ -164,11 +164,11 @@ func (n *node) offerTo(ctx context.Context, p *remote.Peer, name string, offer *
 	defer cancel()
 	answer, err := client.RemoteAsk(ctx, n.self(), n.directoryAt(p.Host, p.RemotingPort), offer, adoptTimeout)
 	if err != nil {
-		return fmt.Errorf("ask its directory: %w", err)
+		return fmt.Errorf("query its endpoint directory: %w", err)
 	}
 	reply := new(wire.Adopted)
 	if err := answer.UnmarshalTo(reply); err != nil {
-		return fmt.Errorf("read its directory's answer: %w", err)
+		return fmt.Errorf("read the reply of its endpoint directory: %w", err)
 	}
 	if refusal := reply.GetRefusal(); refusal != "" {
 		return errors.New(refusal)

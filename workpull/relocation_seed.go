@@ -75,7 +75,7 @@ func (d *seed) into(s *spec) error {
 func (d *seed) MarshalBinary() ([]byte, error) {
 	data, err := json.Marshal(d)
 	if err == nil && len(data) > maxSeed {
-		err = fmt.Errorf("%w: %d bytes, at most %d travel", errSeed, len(data), maxSeed)
+		err = fmt.Errorf("%w: %d bytes, wanted at most %d", errSeed, len(data), maxSeed)
 	}
 	return data, err
 }
@@ -102,7 +102,7 @@ func (d *seed) UnmarshalBinary(data []byte) error {
 		return fmt.Errorf("%w: %w", errSeed, err)
 	}
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return fmt.Errorf("%w: something follows it", errSeed)
+		return fmt.Errorf("%w: unexpected trailing data", errSeed)
 	}
 	if err := decoded.validate(); err != nil {
 		return fmt.Errorf("%w: %w", errSeed, err)
@@ -120,13 +120,13 @@ func (d *seed) validate() error {
 	case d.Producer != nil:
 		cfg := *d.Producer
 		if cfg.Name != "" || cfg.Actor != "" {
-			return errors.New("names the producer's actor, which is another one now")
+			return errors.New("must not name the producer's actor, which changes on relocation")
 		}
 		if cfg.Lease < codec.MinLease {
 			return fmt.Errorf("lease: is %v, wanted at least %v", cfg.Lease, codec.MinLease)
 		}
 		if cfg.Durable != (d.Queue != "") {
-			return errors.New("wanted a queue's name where there is a queue, and only there")
+			return errors.New("the queue name must be set for a durable producer, and empty otherwise")
 		}
 		if d.Retry.Attempts < 1 || d.Retry.Delay <= 0 {
 			return fmt.Errorf("queue retry: is %d, %v, wanted at least one attempt and a delay of more than zero", d.Retry.Attempts, d.Retry.Delay)
@@ -137,7 +137,7 @@ func (d *seed) validate() error {
 	}
 	cfg := *d.Consumer
 	if cfg.Producer != "" || cfg.Endpoint != "" || cfg.Incarnation != "" || cfg.Host != "" || cfg.Actor != "" {
-		return errors.New("names the worker's actor, which is another one now")
+		return errors.New("must not name the worker's actor, which changes on relocation")
 	}
 	cfg.Producer, cfg.Endpoint, cfg.Incarnation, cfg.Actor = d.Follows, d.Name, "any", "any"
 	if cfg.Identity == "" {

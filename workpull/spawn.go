@@ -155,7 +155,7 @@ func (n *node) spawn(ctx context.Context, s *spec) (_ *actor.PID, err error) {
 	s.dependencies = dependencies
 	n.mu.Unlock()
 	if why := n.stayReason(s); why != "" && !s.stays && n.system.InCluster() {
-		n.system.Logger().Infof("%s will end with this member and not be relocated: %s", s.name, why)
+		n.system.Logger().Infof("%s will not be relocated when this member stops: %s", s.name, why)
 	}
 	return pid, nil
 }
@@ -257,7 +257,7 @@ func poll(ctx context.Context, done func() bool) error {
 }
 
 // errStopped tells that an actor ended before it answered.
-var errStopped = errors.New("stopped before it answered")
+var errStopped = errors.New("the actor stopped before it replied")
 
 // randomID is a session or a binding: not zero.
 func randomID() uint64 {

@@ -64,7 +64,7 @@ func (n *node) awaitSwept(ctx context.Context) {
 	if err := poll(ctx, func() bool {
 		return !slices.ContainsFunc(n.system.Actors(), func(pid *actor.PID) bool { return !alive(pid) })
 	}); err != nil {
-		n.system.Logger().Warnf("stop: stopped actors are still in the tree: %v", err)
+		n.system.Logger().Warnf("stop: stopped actors are still in the actor tree: %v", err)
 	}
 }
 

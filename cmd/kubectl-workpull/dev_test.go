@@ -178,7 +178,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		"want 0 to 65535":                               {"--port=70000"},
 		"this variable is reserved":                     {"--env=WORKPULL_QUEUE=memory"},
 		"is in use: choose another --port":              {runWorker, fmt.Sprint("--port=", taken.Addr().(*net.TCPAddr).Port)},
-		"another run uses":                              {runWorker, "--data-dir=" + other + "/.workpull"},
+		"in use by another":                             {runWorker, "--data-dir=" + other + "/.workpull"},
 		"could not start Producer jobs (exit status 7)": {runWorker, "--run=producer/jobs=exit 7"},
 	} {
 		p := start(t, project(t, "replicas: 1"), flags...)

@@ -84,7 +84,7 @@ func (t *thumbnailer) do(ctx context.Context, job *worker.Job) error {
 	if text, ok := job.Header["min-duration"]; ok {
 		d, err := time.ParseDuration(text)
 		if err != nil || d < 0 {
-			return fmt.Errorf("header field min-duration is %q: want a duration such as 5s", text)
+			return fmt.Errorf("header min-duration is %q: want a duration such as 5s", text)
 		}
 		minimum = max(minimum, d)
 	}
@@ -94,7 +94,7 @@ func (t *thumbnailer) do(ctx context.Context, job *worker.Job) error {
 	if text, ok := job.Header["width"]; ok {
 		var err error
 		if width, err = parseWidth(text); err != nil {
-			return fmt.Errorf("header field width is %q: %w", text, err)
+			return fmt.Errorf("header width is %q: %w", text, err)
 		}
 	}
 	small, format, err := thumbnail.Make(job.Body, width)
@@ -127,7 +127,7 @@ func (t *thumbnailer) send(ctx context.Context, job *worker.Job, result []byte, 
 		return fmt.Errorf("send the result: %w", err)
 	}
 	if response.StatusCode/100 != 2 {
-		return fmt.Errorf("send the result: the sink answered %s", response.Status)
+		return fmt.Errorf("send the result: the sink returned %s", response.Status)
 	}
 	return nil
 }

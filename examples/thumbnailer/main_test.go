@@ -54,9 +54,9 @@ func TestResultGoesToTheSink(t *testing.T) {
 	job.ID = "refused"
 	require.ErrorContains(t, thumbnailer.do(context.Background(), job), "the sink answered 507")
 	job.Header["width"] = "0"
-	require.ErrorContains(t, thumbnailer.do(context.Background(), job), `header field width is "0"`)
+	require.ErrorContains(t, thumbnailer.do(context.Background(), job), `header width is "0"`)
 	job.Header["min-duration"] = "long"
-	require.ErrorContains(t, thumbnailer.do(context.Background(), job), `header field min-duration is "long"`)
+	require.ErrorContains(t, thumbnailer.do(context.Background(), job), `header min-duration is "long"`)
 }
 
 func TestConfigureRefuses(t *testing.T) {

@@ -62,7 +62,7 @@ func (m *machine) arguments(c *corev1.Container, p program, env map[string]strin
 	if p.stock != nil {
 		return p.stock, nil
 	}
-	hint := fmt.Sprintf("say what to run, for example --run %s='go run .'", p.runName)
+	hint := fmt.Sprintf("set the command, for example --run %s='go run .'", p.runName)
 	if len(c.Command) == 0 {
 		return nil, fmt.Errorf("container %s has no command, and images are not used: %s", c.Name, hint)
 	}

@@ -11,7 +11,7 @@ import (
 // lockDataDir creates the data folder, and keeps other runs out of it until the returned file is closed.
 func lockDataDir(dir string) (*os.File, error) {
 	if err := createDataDir(dir); err != nil {
-		return nil, fmt.Errorf("create the folder of --data-dir: %w", err)
+		return nil, fmt.Errorf("create the --data-dir folder: %w", err)
 	}
 	lock, err := os.OpenFile(filepath.Join(dir, ".lock"), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
@@ -20,7 +20,7 @@ func lockDataDir(dir string) (*os.File, error) {
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		_ = lock.Close()
 		if errors.Is(err, syscall.EWOULDBLOCK) {
-			return nil, fmt.Errorf("another run uses %s: stop it, or choose another --data-dir", dir)
+			return nil, fmt.Errorf("%s is in use by another kubectl workpull dev: stop it, or choose another --data-dir", dir)
 		}
 		return nil, fmt.Errorf("lock %s: %w", dir, err)
 	}

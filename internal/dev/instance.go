@@ -117,7 +117,7 @@ func (i *instance) checkStartup(took time.Duration) {
 		i.kill("it was not ready within its startup deadline of " + i.startupDeadline.String())
 	case took >= slowStart && !i.run.explained:
 		i.run.explained = true
-		i.machine.say("%s is not ready yet. Its program must call %s. A first `go run` compiles for some minutes.", i.pod.Name, i.mustCall)
+		i.machine.say("%s is not ready yet. Its program must call %s. The first `go run` can take a few minutes to compile.", i.pod.Name, i.mustCall)
 	}
 }
 

@@ -99,11 +99,11 @@ func (s *store) saveProgress(epoch workpull.QueueEpoch, progress []workpull.JobP
 func (q *Queue) KeepCompleted(ctx context.Context, epoch workpull.QueueEpoch, window time.Duration) error {
 	s, err := q.lock(ctx)
 	if err != nil {
-		return fmt.Errorf("set the window of queue %q: %w", q.name, err)
+		return fmt.Errorf("set the deduplication window of queue %q: %w", q.name, err)
 	}
 	defer s.Unlock()
 	if err := s.owns(epoch); err != nil {
-		return fmt.Errorf("set the window of queue %q: %w", q.name, err)
+		return fmt.Errorf("set the deduplication window of queue %q: %w", q.name, err)
 	}
 	s.window = window
 	return nil
@@ -113,7 +113,7 @@ func (q *Queue) KeepCompleted(ctx context.Context, epoch workpull.QueueEpoch, wi
 func (q *Queue) Completed(ctx context.Context, messageID string) (workpull.CompletedMessage, bool, error) {
 	s, err := q.lock(ctx)
 	if err != nil {
-		return workpull.CompletedMessage{}, false, fmt.Errorf("look for a job in queue %q: %w", q.name, err)
+		return workpull.CompletedMessage{}, false, fmt.Errorf("look up a job in queue %q: %w", q.name, err)
 	}
 	defer s.Unlock()
 	j := s.known(messageID)

@@ -73,7 +73,7 @@ func (s *store) forgets(j *job, epoch uint64) bool {
 // owns fails for an epoch that is not the latest (rule 65).
 func (s *store) owns(epoch workpull.QueueEpoch) error {
 	if epoch.Value() == 0 || epoch.Value() != s.epoch {
-		return fmt.Errorf("epoch %d, the queue's is %d: %w", epoch.Value(), s.epoch, workpull.ErrQueueFenced)
+		return fmt.Errorf("the writer has epoch %d, but the queue has epoch %d: %w", epoch.Value(), s.epoch, workpull.ErrQueueFenced)
 	}
 	return nil
 }
@@ -161,7 +161,7 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 		already := j != nil
 		if !already {
 			if proposed && request.Sequence() != cursor+1 {
-				return nil, fmt.Errorf("job %q proposes sequence %d, the cursor is %d: %w", request.MessageID(), request.Sequence(), cursor, workpull.ErrQueueConflict)
+				return nil, fmt.Errorf("job %q proposes sequence %d, but the cursor is %d: %w", request.MessageID(), request.Sequence(), cursor, workpull.ErrQueueConflict)
 			}
 			if request.MessageID() == "" {
 				return nil, fmt.Errorf("request without a MessageID: %w", workpull.ErrQueueConflict)

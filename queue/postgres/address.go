@@ -36,9 +36,9 @@ func newAddress(text, flow string) address {
 	case flow == "":
 		return refuse("the flow has no name")
 	case len(flow) > maxFlow:
-		return refuse(fmt.Sprintf("the name of the flow has %d bytes, wanted at most %d", len(flow), maxFlow))
+		return refuse(fmt.Sprintf("the flow name has %d bytes, wanted at most %d", len(flow), maxFlow))
 	case !utf8.ValidString(flow) || strings.ContainsRune(flow, 0):
-		return refuse("the name of the flow is no UTF-8 without NUL")
+		return refuse("the flow name is not valid UTF-8 or contains a NUL byte")
 	}
 	var reason string
 	if a.whole, a.public, reason = readURL(text); reason != "" {
@@ -82,7 +82,7 @@ func (q *Queue) MarshalBinary() ([]byte, error) {
 	}
 	data, err := json.Marshal(travelling{q.address.public, q.address.flow, q.budget})
 	if err != nil {
-		return nil, fmt.Errorf("write the address of flow %q: %w", q.address.flow, err)
+		return nil, fmt.Errorf("encode the address of flow %q: %w", q.address.flow, err)
 	}
 	return append([]byte(magic), data...), nil
 }
@@ -110,7 +110,7 @@ func (q *Queue) UnmarshalBinary(data []byte) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.pool != nil || q.closed {
-		return fmt.Errorf("read the address of a queue that is in use: %w", ErrAddress)
+		return fmt.Errorf("cannot unmarshal into a queue that is in use: %w", ErrAddress)
 	}
 	q.address, q.budget = a, t.LoadBudget
 	return nil

@@ -22,7 +22,7 @@ func limitSilence(network, address string, conn syscall.RawConn) error {
 		err = failed
 	}
 	if err != nil {
-		return fmt.Errorf("limit the silence of %s: %w", address, err)
+		return fmt.Errorf("set TCP_USER_TIMEOUT on the connection to %s: %w", address, err)
 	}
 	return nil
 }

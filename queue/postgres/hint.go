@@ -16,9 +16,9 @@ import (
 // wants are the parameters with values that pgx may refuse, and the values that it takes.
 var wants = []struct{ parameter, value string }{
 	{"sslmode", "disable, allow, prefer, require, verify-ca or verify-full"},
-	{"sslrootcert", "a file with certificates in PEM, or system"},
-	{"sslcert", "a file with a certificate in PEM, and sslkey beside it"},
-	{"sslkey", "a file with the key of sslcert in PEM, and sslpassword if it is encrypted"},
+	{"sslrootcert", "the path of a PEM certificate file, or system"},
+	{"sslcert", "the path of a PEM certificate file, together with sslkey"},
+	{"sslkey", "the path of the PEM key file for sslcert, with sslpassword if the key is encrypted"},
 	{"sslcertmode", "disable, allow or require"},
 	{"sslnegotiation", "postgres or direct"},
 	{"target_session_attrs", "any, read-write, read-only, primary, standby or prefer-standby"},
@@ -28,8 +28,8 @@ var wants = []struct{ parameter, value string }{
 	{"require_auth", "methods such as scram-sha-256"},
 	{"min_protocol_version", "3.0, 3.2 or latest"},
 	{"max_protocol_version", "3.0, 3.2 or latest"},
-	{"service", "a service of the file that PGSERVICEFILE names"},
-	{"pool_max_conns", "a whole number from 1"},
+	{"service", "a service defined in the PGSERVICEFILE file"},
+	{"pool_max_conns", "a whole number of at least 1"},
 	{"pool_min_conns", "a whole number"},
 	{"pool_min_idle_conns", "a whole number"},
 	{"pool_max_conn_lifetime", "a duration such as 1h"},
@@ -53,7 +53,7 @@ func whyRefused(whole string, err error) string {
 	}
 	if escaped := strings.ReplaceAll(whole, " ", "%20"); escaped != whole {
 		if _, err := pgxpool.ParseConfig(escaped); err == nil {
-			return "the URL has a blank in it: write it as %20"
+			return "the URL contains a space: write it as %20"
 		}
 	}
 	for _, want := range wants {
@@ -62,15 +62,15 @@ func whyRefused(whole string, err error) string {
 			continue
 		}
 		if _, err := pgxpool.ParseConfig(before + "?" + strings.Join(others, "&")); err == nil {
-			return fmt.Sprintf("the parameter %s of the URL cannot be used, wanted %s", want.parameter, want.value)
+			return fmt.Sprintf("the URL parameter %s is invalid, wanted %s", want.parameter, want.value)
 		}
 	}
 	for _, name := range []string{"PGPORT", "PGSSLMODE", "PGTARGETSESSIONATTRS", "PGCONNECT_TIMEOUT", "PGSERVICE"} {
 		if value := os.Getenv(name); value != strings.TrimFunc(value, stray) {
-			return name + " in the environment has a line break or a blank at an end: remove it"
+			return name + " in the environment has leading or trailing whitespace: remove it"
 		}
 	}
-	return "the URL, its parameters, the PG variables of the environment or the files that they name cannot be read"
+	return "invalid connection settings: check the URL, its parameters, the PG* environment variables and the files they refer to"
 }
 
 // whyUnreadable returns which file cannot be read, and why. The name of sslkey's file is not
@@ -80,7 +80,7 @@ func whyUnreadable(pairs []string, file *fs.PathError) string {
 		variable := "PG" + strings.ToUpper(name)
 		from := variable + " in the environment"
 		if i := slices.IndexFunc(pairs, func(pair string) bool { return parameter(pair) == name }); i >= 0 {
-			from = "the parameter " + name + " of the URL"
+			from = "the URL parameter " + name
 			_, value, _ := strings.Cut(pairs[i], "=")
 			if value, err := url.PathUnescape(value); err != nil || strings.Trim(value, " ") != file.Path {
 				continue
@@ -89,11 +89,11 @@ func whyUnreadable(pairs []string, file *fs.PathError) string {
 			continue
 		}
 		if name == "sslkey" {
-			return fmt.Sprintf("the file that %s names cannot be read: %v", from, file.Err)
+			return fmt.Sprintf("cannot read the file set by %s: %v", from, file.Err)
 		}
-		return fmt.Sprintf("the file %q that %s names cannot be read: %v", file.Path, from, file.Err)
+		return fmt.Sprintf("cannot read the file %q set by %s: %v", file.Path, from, file.Err)
 	}
-	return fmt.Sprintf("a file that the URL or the environment names cannot be read: %v", file.Err)
+	return fmt.Sprintf("cannot read a file set by the URL or the environment: %v", file.Err)
 }
 
 // withHint adds the likely cause to an error of connecting: no password was given, or a value ends
@@ -102,7 +102,7 @@ func whyUnreadable(pairs []string, file *fs.PathError) string {
 func withHint(err error, c *pgx.ConnConfig) error {
 	for _, used := range []struct{ name, value string }{{"PGHOST", c.Host}, {"PGUSER", c.User}, {"PGDATABASE", c.Database}} {
 		if used.value == os.Getenv(used.name) && used.value != strings.TrimFunc(used.value, stray) {
-			return fmt.Errorf("%w: %s in the environment has a line break or a blank at an end: remove it", err, used.name)
+			return fmt.Errorf("%w: %s in the environment has leading or trailing whitespace: remove it", err, used.name)
 		}
 	}
 	if code(err) != codeBadPassword {
@@ -111,11 +111,11 @@ func withHint(err error, c *pgx.ConnConfig) error {
 	if c.Password == "" {
 		if name := os.Getenv("PGPASSFILE"); name != "" {
 			if _, failed := os.ReadFile(name); failed != nil {
-				return fmt.Errorf("%w: no password was given, and the file %q of PGPASSFILE cannot be read", err, name)
+				return fmt.Errorf("%w: no password was given, and the PGPASSFILE file %q cannot be read", err, name)
 			}
-			return fmt.Errorf("%w: no password was given, and the file of PGPASSFILE has none for this host, port, database and user", err)
+			return fmt.Errorf("%w: no password was given, and the PGPASSFILE file has no entry for this host, port, database and user", err)
 		}
-		return fmt.Errorf("%w: no password was given, neither in the URL nor by PGPASSWORD or PGPASSFILE", err)
+		return fmt.Errorf("%w: no password was given in the URL, PGPASSWORD or PGPASSFILE", err)
 	}
 	if c.Password == strings.TrimFunc(c.Password, stray) {
 		return err
@@ -124,5 +124,5 @@ func withHint(err error, c *pgx.ConnConfig) error {
 	if c.Password == os.Getenv("PGPASSWORD") {
 		from = "PGPASSWORD"
 	}
-	return fmt.Errorf("%w: %s has a line break or a blank at an end, which counts as a part of it", err, from)
+	return fmt.Errorf("%w: %s has leading or trailing whitespace, which is sent as part of the password", err, from)
 }

@@ -55,7 +55,7 @@ func (q *Queue) load(ctx context.Context, writer *int64) (state workpull.WorkQue
 			})
 		})
 		if err != nil {
-			return workpull.WorkQueueState{}, workpull.QueueEpoch{}, fmt.Errorf("forget completed jobs: %w", err)
+			return workpull.WorkQueueState{}, workpull.QueueEpoch{}, fmt.Errorf("delete expired completed jobs: %w", err)
 		}
 		failpoint.Hit("postgres-load-forgot")
 	}

@@ -43,7 +43,7 @@ var compatible = map[int]bool{3: true}
 
 // Migrate brings the schema workpull of the database to the version of this
 // package, so that queues need not be allowed to. It is what a queue does when
-// it is first used; docs/operations.md tells who may do what. The error is
+// it is first used; docs/operate/postgresql.md lists the privileges. The error is
 // ErrNewerSchema for a database that is ahead, and ErrAddress for a URL that
 // cannot be used.
 func Migrate(ctx context.Context, url string) error {
@@ -72,7 +72,7 @@ func migrate(ctx context.Context, conn *pgx.Conn, files fs.FS) error {
 	}
 	for i, name := range names {
 		if number, _, _ := strings.Cut(name, "_"); number != fmt.Sprintf("%04d", i+1) {
-			return fmt.Errorf("migration %s is the %dth", name, i+1)
+			return fmt.Errorf("migration %s is out of order: found at position %d", name, i+1)
 		}
 	}
 	version, err := version(ctx, conn)
@@ -94,7 +94,7 @@ func checkNewer(ctx context.Context, conn *pgx.Conn, known int) error {
 	var needed int
 	err := conn.QueryRow(ctx, "SELECT coalesce(max(version), 0) FROM workpull.migrations").Scan(&needed)
 	if err == nil && needed > known {
-		err = fmt.Errorf("it has version %d, this program knows up to %d: %w", needed, known, ErrNewerSchema)
+		err = fmt.Errorf("the schema has version %d, but this program supports versions up to %d: %w", needed, known, ErrNewerSchema)
 	}
 	return err
 }
@@ -156,7 +156,7 @@ func step(ctx context.Context, conn *pgx.Conn, files fs.FS, names []string) (rea
 	failpoint.Hit("postgres-migration-after-commit")
 	var refused *pgconn.PgError
 	if errors.As(err, &refused) && refused.Code == codeNoRight {
-		err = fmt.Errorf("the role %s may not (let one that may call Migrate, docs/operations.md): %w", strconv.Quote(conn.Config().User), err)
+		err = fmt.Errorf("role %s lacks the privileges to migrate: call postgres.Migrate with a role that has them (see docs/operate/postgresql.md): %w", strconv.Quote(conn.Config().User), err)
 	}
 	return reached, err
 }

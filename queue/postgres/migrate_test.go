@@ -253,7 +253,7 @@ func TestNewerSchema(t *testing.T) {
 	}
 }
 
-// TestGrants: with the rights that docs/operations.md lists, and no others, a
+// TestGrants: with the rights that docs/operate/postgresql.md lists, and no others, a
 // role does all that a queue does, but for the migrations, which it says. It needs
 // none of those after oldestUsable.
 func TestGrants(t *testing.T) {
@@ -268,7 +268,7 @@ func TestGrants(t *testing.T) {
 	as := "postgres://writer:w@" + rest
 	q := New(as, "granted")
 	defer q.Close()
-	if _, _, err := q.Load(t.Context()); err == nil || !strings.Contains(err.Error(), `role "writer" may not`) {
+	if _, _, err := q.Load(t.Context()); err == nil || !strings.Contains(err.Error(), `role "writer" lacks the privileges`) {
 		t.Fatalf("load without rights: %v", err)
 	}
 	if err := migrate(t.Context(), connect(t, url), first(t, oldestUsable)); err != nil {
@@ -315,7 +315,7 @@ func TestGrants(t *testing.T) {
 	if _, _, err := q.Reload(t.Context(), epoch); err != nil { // and forgets
 		t.Error(err)
 	}
-	if err := Migrate(t.Context(), as); err == nil || !strings.Contains(err.Error(), `role "writer" may not`) {
+	if err := Migrate(t.Context(), as); err == nil || !strings.Contains(err.Error(), `role "writer" lacks the privileges`) {
 		t.Errorf("migrate without rights: %v", err)
 	}
 }

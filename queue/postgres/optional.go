@@ -25,7 +25,7 @@ func (q *Queue) Payloads(ctx context.Context, epoch workpull.QueueEpoch, message
 
 func (q *Queue) page(ctx context.Context, epoch workpull.QueueEpoch, ids []string) ([]workpull.ReliablePayload, error) {
 	if len(ids) > workpull.MaxPage {
-		return nil, fmt.Errorf("%d of %d: %w", len(ids), workpull.MaxPage, ErrPage)
+		return nil, fmt.Errorf("%d requested, the limit is %d: %w", len(ids), workpull.MaxPage, ErrPage)
 	}
 	keys := make([][]byte, len(ids))
 	for i, id := range ids {
@@ -72,7 +72,7 @@ func (q *Queue) save(ctx context.Context, epoch workpull.QueueEpoch, progress []
 		seen[id] = true
 		value, err := p.MarshalJSON()
 		if err != nil {
-			return fmt.Errorf("write the progress of job %q: %w", id, err)
+			return fmt.Errorf("encode the progress of job %q: %w", id, err)
 		}
 		key, _ := keyOf(id)
 		keys, values, dropped = append(keys, key), append(values, value), append(dropped, p.Fate() == workpull.FateDropped)
@@ -100,13 +100,13 @@ func (q *Queue) KeepCompleted(ctx context.Context, epoch workpull.QueueEpoch, wi
 		q.unsettled(conn)
 		return err
 	})
-	return q.failed("keep completed jobs of", err)
+	return q.failed("set the deduplication window of", err)
 }
 
 // Completed implements workpull.DeduplicatingWorkQueue.
 func (q *Queue) Completed(ctx context.Context, messageID string) (workpull.CompletedMessage, bool, error) {
 	message, known, err := q.completed(ctx, messageID)
-	return message, known, q.failed("look for a completed job in", err)
+	return message, known, q.failed("look up a completed job in", err)
 }
 
 func (q *Queue) completed(ctx context.Context, id string) (message workpull.CompletedMessage, known bool, err error) {

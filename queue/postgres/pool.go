@@ -109,7 +109,7 @@ func use(url string) (*pool, error) {
 		}
 		opened, err := pgxpool.NewWithConfig(context.Background(), c)
 		if err != nil {
-			return nil, fmt.Errorf("open the pool of connections: %w", err)
+			return nil, fmt.Errorf("open the connection pool: %w", err)
 		}
 		p = &pool{Pool: opened, url: url, migrating: make(chan struct{}, 1)}
 		pools.open[url] = p

@@ -36,16 +36,16 @@ import (
 var (
 	// ErrAddress: the URL or the name of the flow cannot be used. The message
 	// tells why, and never shows the URL.
-	ErrAddress = errors.New("bad address of a queue in PostgreSQL")
+	ErrAddress = errors.New("invalid PostgreSQL queue address")
 	// ErrNotPostgres: the bytes are not what MarshalBinary of a Queue returned.
-	ErrNotPostgres = errors.New("not a queue in PostgreSQL")
+	ErrNotPostgres = errors.New("not a PostgreSQL queue")
 	// ErrClosed: the queue was closed.
-	ErrClosed = errors.New("queue in PostgreSQL is closed")
+	ErrClosed = errors.New("PostgreSQL queue is closed")
 	// ErrNewerSchema: a newer version of this package migrated the database.
 	ErrNewerSchema = errors.New("the database was migrated by a newer version")
 	// ErrNotReplicated: the server committed, and gave up waiting for its
 	// synchronous standby. Nobody knows whether that has it.
-	ErrNotReplicated = errors.New("the commit may not be on the standby")
+	ErrNotReplicated = errors.New("the commit may not have reached the database standby")
 )
 
 // DefaultLoadBudget is how many bytes of payloads Load returns.

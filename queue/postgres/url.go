@@ -48,7 +48,7 @@ func stray(r rune) bool {
 func readURL(text string) (whole, public, reason string) {
 	text = strings.TrimFunc(text, stray)
 	if strings.Contains(text, "\x00") || strings.HasPrefix(text, "\xff\xfe") || strings.HasPrefix(text, "\xfe\xff") {
-		return "", "", "the URL is in UTF-16, as some editors and PowerShell save files, wanted UTF-8"
+		return "", "", "the URL is encoded as UTF-16 (the default of PowerShell and some editors), wanted UTF-8"
 	}
 	text = tidy(text)
 	scheme, rest, found := strings.Cut(text, "://")
@@ -99,13 +99,13 @@ func whyNoURL(text string) string {
 	case text == "":
 		return "the URL is empty, " + form
 	case driver.MatchString(text):
-		return "the URL names a driver, as SQLAlchemy and JDBC want it: begin it with postgres://"
+		return "the URL has a JDBC or SQLAlchemy driver prefix: begin it with postgres://"
 	case stranger.MatchString(text):
-		return "the URL is not one of PostgreSQL, " + form
+		return "the URL is not a PostgreSQL URL, " + form
 	case keywords.MatchString(text):
 		return "the address has the form host=... dbname=..., " + form
 	case isEncoded(text):
-		return "the URL is encoded in base64 once too often: a Secret has it encoded once in data, and as it is in stringData"
+		return "the URL is still base64-encoded: encode it once in a Secret's data, or not at all in stringData"
 	case strings.ContainsAny(text, "\r\n"):
 		return "the text has several lines and does not begin with a URL, wanted one URL on one line"
 	}
@@ -133,21 +133,21 @@ func isEncoded(text string) bool {
 func withoutPassword(scheme, rest string) (public, reason string) {
 	user, rest := cutUser(rest)
 	if strings.Contains(rest, " #") {
-		return "", "the URL has a comment behind it: remove the comment"
+		return "", "the URL is followed by a comment: remove the comment"
 	}
 	if strings.ContainsAny(rest, "\r\n") {
-		return "", "the URL has a line break in it, wanted one URL on one line"
+		return "", "the URL contains a line break, wanted one URL on one line"
 	}
 	// The user ends at the first slash, so a password with one leaves its @ here.
 	if strings.ContainsAny(rest, "@#") {
 		return "", "the URL has an @ or # that is not escaped: in the user and the password write / as %2F, @ as %40, # as %23 and % as %25"
 	}
 	if badEscape.MatchString(user) || badEscape.MatchString(rest) {
-		return "", "the URL has a % without the two hexadecimal digits of a character: write % as %25"
+		return "", "the URL has an invalid percent escape: write % as %25"
 	}
 	for _, r := range rest {
 		if r != ' ' && stray(r) {
-			return "", fmt.Sprintf("the URL has the invisible character %U in it: remove it", r)
+			return "", fmt.Sprintf("the URL contains the invisible character %U: remove it", r)
 		}
 	}
 	rest, query, _ := strings.Cut(rest, "?")
@@ -172,7 +172,7 @@ func withoutPassword(scheme, rest string) (public, reason string) {
 	separator := "?"
 	for pair := range strings.SplitSeq(strings.TrimSuffix(query, "&"), "&") {
 		if strings.Count(pair, "=") != 1 {
-			return "", "a parameter of the URL is not of the form name=value: in a value write & as %26 and = as %3D"
+			return "", "a URL parameter is not of the form name=value: in a value write & as %26 and = as %3D"
 		}
 		if !slices.Contains(secret, parameter(pair)) {
 			b.WriteString(separator + pair)
@@ -205,12 +205,12 @@ func whyNoHost(host string) string {
 	parts := port.FindStringSubmatch(host)
 	if parts == nil {
 		if _, err := netip.ParseAddr(host); err == nil {
-			return "an IPv6 address of the URL has no brackets, wanted [address]:port"
+			return "an IPv6 address in the URL has no brackets, wanted [address]:port"
 		}
-		return "a port of the URL is no number, or the @ between password and host is missing, " + form
+		return "a port in the URL is not a number, or the @ between password and host is missing, " + form
 	}
 	if n, err := strconv.Atoi(parts[2]); parts[2] != "" && (err != nil || n < 1 || n > 65535) {
-		return "a port of the URL is not from 1 to 65535"
+		return "a port in the URL is out of range, wanted 1 to 65535"
 	}
 	return ""
 }

@@ -84,7 +84,7 @@ func (c Candidate) Campaign(ctx context.Context) (*Term, error) {
 		t.Resign()
 		return nil, context.Cause(ctx)
 	case <-t.ended:
-		return nil, fmt.Errorf("campaign for Lease %s/%s: the settings are refused", c.Namespace, c.Name)
+		return nil, fmt.Errorf("start leader election for Lease %s/%s: invalid settings", c.Namespace, c.Name)
 	}
 }
 
@@ -113,7 +113,7 @@ func (t *Term) Resign() {
 	ctx, cancel := context.WithTimeout(context.Background(), resignTimeout)
 	defer cancel()
 	if err := t.release(ctx); err != nil {
-		t.candidate.Logger.Warn("the Lease was not given back and has to run out", "lease", t.candidate.Name, "error", err)
+		t.candidate.Logger.Warn("failed to release the Lease; a standby takes over when it expires", "lease", t.candidate.Name, "error", err)
 	}
 }
 
@@ -161,7 +161,7 @@ func (t *Term) run(ctx context.Context) {
 		})
 		if err != nil {
 			cancel()
-			t.candidate.Logger.Error("cannot elect", "lease", t.candidate.Name, "error", err)
+			t.candidate.Logger.Error("failed to start leader election", "lease", t.candidate.Name, "error", err)
 			return
 		}
 		elector.Run(electing)
@@ -170,9 +170,9 @@ func (t *Term) run(ctx context.Context) {
 		case ctx.Err() != nil:
 		case lock.held: // and then not
 			failing = true
-			t.candidate.Logger.Warn("the Lease cannot be renewed; this producer goes on until it sees another holder or its queue is fenced", "lease", t.candidate.Name)
+			t.candidate.Logger.Warn("failed to renew the Lease; staying active until another pod acquires the Lease or takes over the queue", "lease", t.candidate.Name)
 		case failing:
-			t.candidate.Logger.Info("the Lease is read again", "lease", t.candidate.Name)
+			t.candidate.Logger.Info("the Lease is readable again", "lease", t.candidate.Name)
 			failing = false
 		}
 	}
@@ -198,7 +198,7 @@ func (t *Term) other(holder string) {
 	switch {
 	case again:
 	case active:
-		t.candidate.Logger.Warn("another pod has the Lease", "lease", t.candidate.Name, "holder", holder)
+		t.candidate.Logger.Warn("lost the Lease to another pod", "lease", t.candidate.Name, "holder", holder)
 		t.cancel()
 		close(t.lost)
 	case t.candidate.Standby != nil:
@@ -211,7 +211,7 @@ func (t *Term) other(holder string) {
 const blindness = 2 * RetryPeriod
 
 // errBlind keeps an elector from deciding by what it saw long ago.
-var errBlind = errors.New("the Lease could not be read for a while: it is observed anew")
+var errBlind = errors.New("restarting leader election because the Lease was unreadable for too long")
 
 // watchedLock sees what the elector reads and writes, one after another.
 type watchedLock struct {

@@ -76,7 +76,7 @@ func ServeHealth(s *Settings, registry *prometheus.Registry, ready func(context.
 	}}
 	go func() {
 		if err := h.server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
-			logger.Error("the health server ended", "error", err)
+			logger.Error("health server failed", "error", err)
 		}
 	}()
 	return h, nil

@@ -115,7 +115,7 @@ func serveLinks(address string, o LinkOptions, c clock.PassiveClock) (*LinkServe
 	config := net.ListenConfig{KeepAliveConfig: keepAlive}
 	listener, err := config.Listen(context.Background(), "tcp", address)
 	if err != nil {
-		return nil, fmt.Errorf("listen for links: %w", err)
+		return nil, fmt.Errorf("listen for worker connections: %w", err)
 	}
 	l := &LinkServer{options: o, refusals: newPace(c), listener: listener, open: map[net.Conn]Hello{}}
 	l.group.Go(l.accept)
@@ -130,7 +130,7 @@ func (l *LinkServer) accept() {
 		}
 		if err != nil {
 			// Out of file descriptors, most likely: others may close theirs.
-			l.options.Logger.Warn("cannot accept a link", "error", err)
+			l.options.Logger.Warn("failed to accept a worker connection", "error", err)
 			time.Sleep(linkBackoff)
 			continue
 		}
@@ -147,7 +147,7 @@ func (l *LinkServer) serve(connection net.Conn) {
 	if err != nil {
 		l.leave(connection)
 		if unlogged, ok := l.refusals.pass(hello.System); ok {
-			l.options.Logger.Warn("a link was refused", "from", connection.RemoteAddr().String(), "pod", hello.Pod, "error", err, "unlogged", unlogged)
+			l.options.Logger.Warn("rejected a worker connection", "from", connection.RemoteAddr().String(), "pod", hello.Pod, "error", err, "unlogged", unlogged)
 		}
 		return
 	}
@@ -161,7 +161,7 @@ func (l *LinkServer) serve(connection net.Conn) {
 	}
 	_, _ = io.Copy(io.Discard, connection) // ends when the link does
 	if l.leave(connection) {
-		l.options.Logger.Info("a worker's connection ended", "pod", hello.Pod, "host", hello.Host, "port", hello.Port)
+		l.options.Logger.Info("worker disconnected", "pod", hello.Pod, "host", hello.Host, "port", hello.Port)
 		l.options.Lost(hello)
 	}
 }
@@ -183,20 +183,20 @@ func (l *LinkServer) greet(connection net.Conn) (Hello, error) {
 	}
 	line, err := bufio.NewReader(io.LimitReader(connection, greetBytes)).ReadBytes('\n')
 	if err != nil {
-		return hello, fmt.Errorf("read the greeting: %w", err)
+		return hello, fmt.Errorf("read the handshake: %w", err)
 	}
 	if err := json.Unmarshal(line, &hello); err != nil {
-		return hello, fmt.Errorf("read the greeting: %w", err)
+		return hello, fmt.Errorf("read the handshake: %w", err)
 	}
 	if hello.System != l.options.System {
 		if hello.System != "" {
 			// The refusal holds without the answer too.
 			_ = json.NewEncoder(connection).Encode(refusal{System: l.options.System})
 		}
-		return hello, fmt.Errorf("it is of system %q, this producer is of %q", hello.System, l.options.System)
+		return hello, fmt.Errorf("the worker belongs to actor system %q, but this producer belongs to %q", hello.System, l.options.System)
 	}
 	if _, err := io.WriteString(connection, "ok\n"); err != nil {
-		return hello, fmt.Errorf("answer the greeting: %w", err)
+		return hello, fmt.Errorf("reply to the handshake: %w", err)
 	}
 	return hello, connection.SetDeadline(time.Time{})
 }
@@ -285,7 +285,7 @@ func (l *Link) Run(ctx context.Context) {
 		other := errors.As(err, new(otherProducerError))
 		if failures == 1 || failures%30 == 0 || other && !named {
 			named = named || other
-			l.Logger.Warn("no connection to the producer", "attempts", failures, "error", err)
+			l.Logger.Warn("not connected to the producer; retrying", "attempts", failures, "error", err)
 		}
 		timer := time.NewTimer(pause)
 		select {
@@ -315,14 +315,14 @@ func (l *Link) hold(ctx context.Context) error {
 	answers := bufio.NewReaderSize(connection, greetBytes)
 	other, err := l.greet(connection, answers)
 	if err != nil {
-		return fmt.Errorf("greet the producer at %s: %w", host, err)
+		return fmt.Errorf("handshake with the producer at %s: %w", host, err)
 	}
 	if other != "" {
 		return otherProducerError{l.otherProducer(host, other)}
 	}
 	l.up.Store(true)
 	l.Logger.Info("connected to the producer", "host", host)
-	return errors.Join(errors.New("the connection ended"), l.attend(answers))
+	return errors.Join(errors.New("connection closed"), l.attend(answers))
 }
 
 // attend reads what the producer says until the link ends.
@@ -353,7 +353,7 @@ func (l *Link) otherProducer(host, system string) error {
 	if l.OtherProducer != nil {
 		return l.OtherProducer(host, system)
 	}
-	return fmt.Errorf("the producer at %s is of system %q, wanted %q", host, system, l.Hello.System)
+	return fmt.Errorf("the producer at %s belongs to actor system %q, but this worker belongs to %q", host, system, l.Hello.System)
 }
 
 // greet returns the name of the producer's actor system when it is another one.
@@ -381,7 +381,7 @@ func (l *Link) greet(connection net.Conn, answers *bufio.Reader) (other string, 
 	if json.Unmarshal(answer, &r) == nil && r.System != "" {
 		return r.System, nil
 	}
-	return "", fmt.Errorf("the answer was %q", answer)
+	return "", fmt.Errorf("unexpected reply %q", answer)
 }
 
 // Up tells whether the link is open.

@@ -39,7 +39,7 @@ func TestProducerLogsRefusedWorkersOnceAMinute(t *testing.T) {
 		greet("workpull-other")
 	}
 	require.Len(t, log.lines(""), 1)
-	require.Regexp(t, `level=WARN msg="a link was refused" .* pod=thumbs-0 .*workpull-other.*workpull-test`, log.lines("")[0])
+	require.Regexp(t, `level=WARN msg="rejected a worker connection" .* pod=thumbs-0 .*workpull-other.*workpull-test`, log.lines("")[0])
 	greet("workpull-third")
 	require.Len(t, log.lines("workpull-third"), 1)
 	clock.SetTime(clock.Now().Add(paceInterval))
@@ -73,7 +73,7 @@ func TestWorkerNamesTheOtherProducer(t *testing.T) {
 	other, err := ListenLinks(address, "workpull-other", func(Hello) {}, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	defer other.Close()
-	const reason = `the producer at 127.0.0.1 is of system \"workpull-other\", wanted \"workpull-test\"`
+	const reason = `the producer at 127.0.0.1 belongs to actor system \"workpull-other\", but this worker belongs to \"workpull-test\"`
 	await.True(t, "the worker names the other producer", func() bool { return len(log.lines(reason)) == 1 })
 	require.False(t, link.Up())
 	other.Close()
@@ -88,9 +88,9 @@ func TestWorkerNamesTheOtherProducer(t *testing.T) {
 func TestWorkerLogsTheAnswer(t *testing.T) {
 	for answer, want := range map[string]string{
 		"":                      "EOF",
-		"no\n":                  `the answer was "no\n"`,
-		"{}\n":                  `the answer was "{}\n"`,
-		`{"system":"b"}` + "\n": `the producer at 127.0.0.1 is of system "b", wanted "a"`,
+		"no\n":                  `unexpected reply "no\n"`,
+		"{}\n":                  `unexpected reply "{}\n"`,
+		`{"system":"b"}` + "\n": `the producer at 127.0.0.1 belongs to actor system "b", but this worker belongs to "a"`,
 	} {
 		t.Run(answer, func(t *testing.T) {
 			listener, err := net.Listen("tcp", "127.0.0.1:0")

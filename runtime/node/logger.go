@@ -86,7 +86,7 @@ func missingIn(text string) string {
 // endpoint of a worker with a wrong producer name calls once a second.
 func (b bridge) stray(system, text string) {
 	if unlogged, ok := b.calls.pass(system); ok {
-		b.to.Warn("a process of another producer calls this one: "+text, "unlogged", unlogged)
+		b.to.Warn("received a message for another producer's actor system: "+text, "unlogged", unlogged)
 	}
 }
 

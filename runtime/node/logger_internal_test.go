@@ -107,7 +107,7 @@ func TestCallsOfAnotherSystemAreLoggedOnceAMinute(t *testing.T) {
 		call()
 	}
 	require.Len(t, log.lines(""), 1)
-	require.Regexp(t, `level=WARN msg="a process of another producer calls this one: .*workpull-other@`, log.lines("")[0])
+	require.Regexp(t, `level=WARN msg="received a message for another producer's actor system: .*workpull-other@`, log.lines("")[0])
 	clock.SetTime(clock.Now().Add(paceInterval))
 	call()
 	require.Len(t, log.lines(""), 2)

@@ -24,7 +24,7 @@ const (
 )
 
 // ErrNoProducer ends a member that found no producer to join.
-var ErrNoProducer = errors.New("no producer can be reached by gossip")
+var ErrNoProducer = errors.New("no producer is reachable on the gossip port")
 
 // membership decides whom this node joins. GoAkt asks it as a discovery
 // provider; the order in which nodes start, which keeps a cluster from forming
@@ -64,7 +64,7 @@ func (m *membership) DiscoverPeers() ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.logger.Info("members found", "gossip", live)
+	m.logger.Info("discovered gossip peers", "gossip", live)
 	return live, nil
 }
 

@@ -116,7 +116,7 @@ func Start(ctx context.Context, s *Settings, o Options) (*Node, error) {
 		return nil, fmt.Errorf("start the actor system %s on %s: %w",
 			s.System, net.JoinHostPort(s.PodIP, strconv.Itoa(s.RemotingPort)), err)
 	}
-	o.Logger.Info("actor system runs", "system", s.System, "host", s.PodIP, "port", s.RemotingPort, "member", o.Role != Attached)
+	o.Logger.Info("actor system started", "system", s.System, "host", s.PodIP, "port", s.RemotingPort, "member", o.Role != Attached)
 	return n, nil
 }
 
@@ -162,7 +162,7 @@ func ensureHome() error {
 	}
 	dir, err := os.MkdirTemp("", "workpull-home-*")
 	if err != nil {
-		return fmt.Errorf("make a home folder for the cluster's store: %w", err)
+		return fmt.Errorf("create a home directory for the actor registry: %w", err)
 	}
 	return os.Setenv("HOME", dir)
 }
@@ -175,11 +175,11 @@ func peersOf(s *Settings, successor bool) (Peers, error) {
 	}
 	config, err := rest.InClusterConfig()
 	if err != nil {
-		return nil, fmt.Errorf("find the API server: %w", err)
+		return nil, fmt.Errorf("load the in-cluster Kubernetes configuration: %w", err)
 	}
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
-		return nil, fmt.Errorf("make a client of the API server: %w", err)
+		return nil, fmt.Errorf("create the Kubernetes client: %w", err)
 	}
 	return &PodPeers{
 		Client: client, Namespace: s.PodNamespace, Producer: s.Producer, Self: s.PodIP, GossipPort: s.GossipPort,

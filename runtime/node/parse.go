@@ -209,7 +209,7 @@ func (s *Setting) bound(tag string, value reflect.Value) int64 {
 }
 
 func (s *Setting) want(t reflect.Type) string {
-	what := "a text"
+	what := "a string"
 	switch {
 	case len(s.oneof) > 0:
 		return "one of " + strings.Join(s.oneof, ", ")
@@ -220,7 +220,7 @@ func (s *Setting) want(t reflect.Type) string {
 	case t.Kind() == reflect.Bool:
 		what = "true or false"
 	case t.Kind() == reflect.Slice:
-		what = "a list separated by commas"
+		what = "a comma-separated list"
 	}
 	switch {
 	case s.min != "" && s.max != "":

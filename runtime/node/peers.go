@@ -83,7 +83,7 @@ func (p *PodPeers) List(ctx context.Context) ([]Peer, error) {
 	selector := labels.Set{producerLabel: p.Producer, membershipLabel: podenv.MembershipMember}
 	pods, err := p.Client.CoreV1().Pods(p.Namespace).List(ctx, metav1.ListOptions{LabelSelector: selector.String()})
 	if err != nil {
-		return nil, fmt.Errorf("list the pods %s in namespace %s: %w", selector, p.Namespace, err)
+		return nil, fmt.Errorf("list pods with labels %s in namespace %s: %w", selector, p.Namespace, err)
 	}
 	peers := make([]Peer, 0, len(pods.Items))
 	for i := range pods.Items {

@@ -83,5 +83,5 @@ func TestPodPeers(t *testing.T) {
 	canceled, cancel := context.WithCancel(ctx)
 	cancel()
 	_, err = peers.List(canceled)
-	require.ErrorContains(t, err, "list the pods")
+	require.ErrorContains(t, err, "list pods with labels")
 }

@@ -50,12 +50,12 @@ func FindPods(s *Settings, logger *slog.Logger) (*Pods, error) {
 	}
 	config, err := rest.InClusterConfig()
 	if err != nil {
-		return nil, fmt.Errorf("find the API server: %w", err)
+		return nil, fmt.Errorf("load the in-cluster Kubernetes configuration: %w", err)
 	}
 	config.QPS, config.Burst = podQPS, podBurst
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
-		return nil, fmt.Errorf("make a client of the API server: %w", err)
+		return nil, fmt.Errorf("create the Kubernetes client: %w", err)
 	}
 	return NewPods(client.CoreV1(), s.PodNamespace, logger), nil
 }
@@ -144,7 +144,7 @@ func (p *Pods) annotations(ctx context.Context, name string, tell func(map[strin
 
 func (p *Pods) failed(name string, err error) {
 	if unlogged, ok := p.failures.pass(""); ok {
-		p.logger.Warn("cannot read a pod", "pod", name, "error", err, "unlogged", unlogged)
+		p.logger.Warn("failed to read a pod from the API server", "pod", name, "error", err, "unlogged", unlogged)
 	}
 }
 

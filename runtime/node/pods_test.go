@@ -95,7 +95,7 @@ func TestNoPodsOutsideOfKubernetes(t *testing.T) {
 	t.Setenv("KUBERNETES_SERVICE_HOST", "127.0.0.1")
 	t.Setenv("KUBERNETES_SERVICE_PORT", "1")
 	_, err = node.FindPods(&node.Settings{}, quiet())
-	require.ErrorContains(t, err, "find the API server", "there is no token of a ServiceAccount")
+	require.ErrorContains(t, err, "load the in-cluster Kubernetes configuration", "there is no token of a ServiceAccount")
 }
 
 // A worker whose pod was deleted before it could be told by a signal hears of it

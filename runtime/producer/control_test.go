@@ -67,12 +67,12 @@ func TestControlServiceOutlivesTheQueue(t *testing.T) {
 	}))
 	r.runs(t, p)
 	w := watch(t, port)
-	r.logged(t, "it is tried again")
+	r.logged(t, "reopening the queue")
 	w.sees(t, "the producer says that its queue fails", func(v control.View) bool {
-		return v.Err != nil && strings.Contains(v.Err.Error(), "this producer hands out no jobs: the queue fails")
+		return v.Err != nil && strings.Contains(v.Err.Error(), "this producer hands out no jobs: the queue is unavailable")
 	})
 	_, err := w.Explain(t.Context(), "a")
-	require.ErrorContains(t, err, "the queue fails")
+	require.ErrorContains(t, err, "the queue is unavailable")
 
 	require.NoError(t, os.Remove(dir))
 	r.becomesReady(t, "the producer recovers")

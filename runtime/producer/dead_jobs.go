@@ -37,13 +37,13 @@ func (i *intake) changeDead(w http.ResponseWriter, r *http.Request, id string, d
 		return true
 	}
 	if !errors.Is(err, workpull.ErrNoDeadLetter) { // it may still be done
-		i.denyUnclear(w, id, "the same request later")
+		i.denyUnclear(w, id, tryLater)
 		return false
 	}
 	status, known, err := i.statusOf(ctx, id)
 	switch {
 	case err != nil, status.State == Dead: // it has died since
-		i.denyUnclear(w, id, "the same request later")
+		i.denyUnclear(w, id, tryLater)
 	case !known:
 		i.denyUnknown(w, id)
 	case status.State == end:

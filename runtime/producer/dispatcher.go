@@ -60,7 +60,7 @@ func (d *dispatcher) Receive(ctx *actor.ReceiveContext) {
 
 func (d *dispatcher) request(ctx *actor.ReceiveContext, m *workpull.RequestNext) {
 	if lost := d.ledger.enter(m.Session()); lost > 0 {
-		d.logger.Error("the controller was restarted: jobs that it had accepted are lost", "queue", podenv.QueueMemory, "lost", lost)
+		d.logger.Error("dispatcher restarted; unfinished jobs are lost because the queue is in memory", "queue", podenv.QueueMemory, "lost", lost)
 	}
 	if len(d.credits) > 0 && d.credits[0].request.Session() != m.Session() {
 		d.credits = d.credits[:0]
@@ -110,7 +110,7 @@ func (d *dispatcher) serve(ctx *actor.ReceiveContext) {
 func (d *dispatcher) stored(ctx *actor.ReceiveContext, m *workpull.Stored) {
 	ack, err := workpull.NewStoredAck(m)
 	if err != nil {
-		d.logger.Error("cannot acknowledge a stored job", "id", m.MessageID(), "error", err)
+		d.logger.Error("failed to acknowledge a stored job", "id", m.MessageID(), "error", err)
 		return
 	}
 	ctx.Tell(ctx.Sender(), ack)

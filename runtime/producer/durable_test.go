@@ -136,12 +136,12 @@ func TestAcceptedJobsOutliveTheProcess(t *testing.T) {
 	}
 	require.Equal(t, 429, first.call(t, "POST", "/v1/jobs?id=d", "x").code)
 	require.NoError(t, first.stop())
-	kept := first.logs.line(t, "jobs that were accepted and not done are in the queue")
+	kept := first.logs.line(t, "unfinished jobs remain in the queue")
 	require.EqualValues(t, 3, kept["kept"])
 	require.Equal(t, "embedded", kept["queue"])
 
 	second := start(t, set)
-	require.EqualValues(t, 3, second.logs.line(t, "jobs are taken")["backlog"])
+	require.EqualValues(t, 3, second.logs.line(t, `"msg":"accepting jobs"`)["backlog"])
 	s := second.status(t)
 	require.Equal(t, "embedded", s.Queue)
 	require.Equal(t, 3, s.Waiting)
@@ -251,10 +251,10 @@ func TestQueueTroubleClosesTheIntakeAndEndsByItself(t *testing.T) {
 	require.NoError(t, os.WriteFile(dir, []byte("a file where the folder should be"), 0o600))
 	p, r := inProcess(t, settings(t, map[string]string{podenv.Queue: podenv.QueueEmbedded, podenv.QueueDir: filepath.Join(dir, "queue")}))
 	r.runs(t, p)
-	r.logged(t, "it is tried again")
+	r.logged(t, "reopening the queue")
 	a := r.call(t, "POST", "/v1/jobs?id=a", "x")
 	require.Equal(t, 503, a.code)
-	require.Equal(t, "no job is taken now: the queue fails", a.problem(t).Error)
+	require.Equal(t, "not accepting jobs: the queue is unavailable", a.problem(t).Error)
 	require.NotEmpty(t, a.header.Get("Retry-After"))
 	code, body := r.get(t, podenv.ReadinessPath)
 	require.Equal(t, 503, code)
@@ -276,7 +276,7 @@ func TestQueueTroubleClosesTheIntakeAndEndsByItself(t *testing.T) {
 func TestABadURLIsTold(t *testing.T) {
 	err := node.Parse(new(Settings), map[string]string{podenv.Producer: "thumbs", podenv.Queue: podenv.QueuePostgres,
 		podenv.QueueURL: "postgres://u:s3cr3t@127.0.0.1:1/db?sslmode=on\n"})
-	require.EqualError(t, err, "setting WORKPULL_QUEUE_URL (--queue-url) cannot be used: the parameter sslmode of the URL cannot be used, "+
+	require.EqualError(t, err, "setting WORKPULL_QUEUE_URL (--queue-url) cannot be used: the URL parameter sslmode is invalid, "+
 		"wanted disable, allow, prefer, require, verify-ca or verify-full")
 	require.Equal(t, 2, node.ExitCode(err))
 }

@@ -101,7 +101,7 @@ const (
 	// accepting is what accepting returns when jobs are taken.
 	accepting = "yes"
 	// queueFails and queueFull are why they are not, in the words for clients.
-	queueFails = "the queue fails"
+	queueFails = "the queue is unavailable"
 	queueFull  = "the queue is full"
 )
 
@@ -119,7 +119,7 @@ func (i *intake) handler() http.Handler {
 	mux.HandleFunc("GET /v1/status", i.status)
 	mux.HandleFunc("/v1/status", only("GET"))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		deny(w, http.StatusNotFound, fmt.Sprintf("nothing is at %q", r.URL.Path),
+		deny(w, http.StatusNotFound, fmt.Sprintf("path %q not found", r.URL.Path),
 			"/v1/jobs, /v1/jobs/{id}, /v1/jobs/{id}/redrive, /v1/jobs/{id}/drop or /v1/status")
 	})
 	return mux
@@ -128,7 +128,7 @@ func (i *intake) handler() http.Handler {
 func only(method string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Allow", method)
-		deny(w, http.StatusMethodNotAllowed, "method "+r.Method+" is not served here", method)
+		deny(w, http.StatusMethodNotAllowed, "method "+r.Method+" is not allowed", method)
 	}
 }
 
@@ -136,7 +136,7 @@ func only(method string) http.HandlerFunc {
 func (i *intake) submit(w http.ResponseWriter, r *http.Request) {
 	id, err := jobID(r)
 	if err != nil {
-		deny(w, http.StatusBadRequest, err.Error(), fmt.Sprintf("at most %d characters of printable text in the header %s or the parameter id, in one of them", maxIDLength, IDHeader))
+		deny(w, http.StatusBadRequest, err.Error(), fmt.Sprintf("one id of at most %d printable characters, in the %s header or the id query parameter", maxIDLength, IDHeader))
 		return
 	}
 	switch known, _ := i.ledger.find(id); known.phase {
@@ -148,7 +148,7 @@ func (i *intake) submit(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if reason := i.accepting(); reason != accepting {
-		denyFor(w, http.StatusServiceUnavailable, retryAfter, "no job is taken now: "+reason, "the same request later")
+		denyFor(w, http.StatusServiceUnavailable, retryAfter, "not accepting jobs: "+reason, tryLater)
 		return
 	}
 	job, ok := i.read(w, r)
@@ -168,13 +168,13 @@ func (i *intake) hand(w http.ResponseWriter, r *http.Request, id string, job *jo
 	if i.ledger.full() {
 		// What is known of the jobs at workers may be old.
 		if _, err := i.endpoint.inspect(ctx); err != nil {
-			i.logger.Warn("cannot ask the controller", "error", err)
+			i.logger.Warn("failed to read the dispatch state", "error", err)
 		}
 	}
 	full := i.watch.isFull()
 	entry, known, err := i.ledger.submit(id, job)
 	if err != nil {
-		denyFor(w, http.StatusTooManyRequests, retryAfter, fmt.Sprintf("%d jobs wait", i.ledger.limit), "the same request later, when fewer wait")
+		denyFor(w, http.StatusTooManyRequests, retryAfter, err.Error(), tryLater)
 		return
 	}
 	before := false // the job was accepted before this request came
@@ -185,7 +185,7 @@ func (i *intake) hand(w http.ResponseWriter, r *http.Request, id string, job *jo
 		default:
 		}
 	} else if err := i.endpoint.wake(ctx); err != nil {
-		i.logger.Error("cannot reach the endpoint", "error", err)
+		i.logger.Error("failed to notify the dispatcher of a new job", "error", err)
 	}
 	select {
 	case <-entry.settled:
@@ -203,7 +203,7 @@ func (i *intake) hand(w http.ResponseWriter, r *http.Request, id string, job *jo
 	case now.phase == confirmed:
 		answer(w, http.StatusAccepted, Submitted{ID: id, State: Done})
 	case errors.Is(now.err, workpull.ErrPayloadTooLarge):
-		deny(w, http.StatusRequestEntityTooLarge, "the job with its header fields is too large", fmt.Sprintf("at most %d bytes", workpull.MaxPayloadBytes))
+		deny(w, http.StatusRequestEntityTooLarge, "the job is too large, including its headers", fmt.Sprintf("at most %d bytes", workpull.MaxPayloadBytes))
 	case now.phase == refused && entryRefused(now):
 		deny(w, http.StatusBadRequest, now.err.Error(), "a job that can be encoded")
 	case i.accepting() == queueFull:
@@ -220,9 +220,12 @@ func (i *intake) hand(w http.ResponseWriter, r *http.Request, id string, job *jo
 	}
 }
 
+// tryLater is the advice for a request that failed for a temporary reason.
+const tryLater = "a retry later"
+
 // postAgain tells a client what to do about a job that may or may not be accepted later.
 func postAgain(id string) string {
-	return fmt.Sprintf("the same request later, with %s: %s, so that the job runs once", IDHeader, id)
+	return fmt.Sprintf("a retry later with the header %s: %s, so that the job is not duplicated", IDHeader, id)
 }
 
 func entryRefused(v view) bool {
@@ -233,17 +236,17 @@ func entryRefused(v view) bool {
 // read takes the job out of a request; where it cannot it has answered.
 func (i *intake) read(w http.ResponseWriter, r *http.Request) (*jobpb.Job, bool) {
 	if encoding := r.Header.Get("Content-Encoding"); encoding != "" && !strings.EqualFold(encoding, "identity") {
-		deny(w, http.StatusUnsupportedMediaType, fmt.Sprintf("content encoding %q is not decoded", encoding), "a body without Content-Encoding")
+		deny(w, http.StatusUnsupportedMediaType, fmt.Sprintf("Content-Encoding %q is not supported", encoding), "a body without Content-Encoding")
 		return nil, false
 	}
 	kind := r.Header.Get("Content-Type")
 	if _, _, err := mime.ParseMediaType(kind); kind != "" && (err != nil || len(kind) > maxTypeBytes) {
-		deny(w, http.StatusBadRequest, "the Content-Type cannot be read", fmt.Sprintf("a media type of at most %d bytes, or none", maxTypeBytes))
+		deny(w, http.StatusBadRequest, "the Content-Type header is invalid", fmt.Sprintf("a media type of at most %d bytes, or none", maxTypeBytes))
 		return nil, false
 	}
 	fields, err := fieldsOf(r.Header)
 	if err != nil {
-		deny(w, http.StatusBadRequest, err.Error(), fmt.Sprintf("at most %d headers %s*, each once, of at most %d bytes together", maxFields, FieldPrefix, maxFieldBytes))
+		deny(w, http.StatusBadRequest, err.Error(), fmt.Sprintf("at most %d %s* headers, each with a unique name and a UTF-8 value, and at most %d bytes in total", maxFields, FieldPrefix, maxFieldBytes))
 		return nil, false
 	}
 	var body []byte
@@ -259,10 +262,10 @@ func (i *intake) read(w http.ResponseWriter, r *http.Request) (*jobpb.Job, bool)
 		deny(w, http.StatusRequestEntityTooLarge, "the body is too large", fmt.Sprintf("at most %d bytes", maxBytes))
 		return nil, false
 	case err != nil && i.connections.receiving.Err() != nil:
-		denyFor(w, http.StatusServiceUnavailable, retryAfter, "the body was not read to its end: "+i.accepting(), "the same request later")
+		denyFor(w, http.StatusServiceUnavailable, retryAfter, "the upload was interrupted: "+i.accepting(), tryLater)
 		return nil, false
 	case err != nil:
-		deny(w, http.StatusBadRequest, "the body could not be read to its end", "a whole body within the time-out")
+		deny(w, http.StatusBadRequest, "failed to read the request body", fmt.Sprintf("a complete request within %s", readTimeout))
 		return nil, false
 	}
 	return &jobpb.Job{Body: body, ContentType: kind, Header: fields}, true
@@ -274,7 +277,7 @@ func jobID(r *http.Request) (string, error) {
 	for _, named := range [][]string{r.Header.Values(IDHeader), r.URL.Query()["id"]} {
 		for _, value := range named {
 			if ok && value != id {
-				return "", errors.New("the request names two ids")
+				return "", errors.New("the request has two different ids")
 			}
 			id, ok = value, true
 		}
@@ -290,9 +293,9 @@ func checkID(id string) error {
 	case strings.TrimSpace(id) == "":
 		return errors.New("the id is blank")
 	case utf8.RuneCountInString(id) > maxIDLength:
-		return fmt.Errorf("the id has %d characters", utf8.RuneCountInString(id))
+		return fmt.Errorf("the id is too long: %d characters", utf8.RuneCountInString(id))
 	case !utf8.ValidString(id) || strings.ContainsFunc(id, func(r rune) bool { return !unicode.IsPrint(r) }):
-		return errors.New("the id is not printable")
+		return errors.New("the id contains unprintable characters")
 	case strings.HasPrefix(id, workpull.ReservedIDPrefix):
 		return fmt.Errorf("ids that begin with %q are reserved", workpull.ReservedIDPrefix)
 	}
@@ -308,8 +311,11 @@ func fieldsOf(header http.Header) (map[string]string, error) {
 		if !ok {
 			continue
 		}
-		if len(values) > 1 || field == "" {
-			return nil, fmt.Errorf("header %s comes %d times", name, len(values))
+		if field == "" {
+			return nil, fmt.Errorf("header %s has no name after the prefix", name)
+		}
+		if len(values) > 1 {
+			return nil, fmt.Errorf("header %s appears %d times", name, len(values))
 		}
 		if !utf8.ValidString(values[0]) {
 			return nil, fmt.Errorf("header %s is not UTF-8", name)
@@ -318,7 +324,7 @@ func fieldsOf(header http.Header) (map[string]string, error) {
 		size += len(field) + len(values[0])
 	}
 	if len(fields) > maxFields || size > maxFieldBytes {
-		return nil, fmt.Errorf("there are %d headers %s* of %d bytes", len(fields), FieldPrefix, size)
+		return nil, fmt.Errorf("the request has %d %s* headers with %d bytes in total", len(fields), FieldPrefix, size)
 	}
 	return fields, nil
 }

@@ -190,22 +190,23 @@ func TestIntake(t *testing.T) {
 		problem, wanted    string
 	}{
 		"too large":         {"POST", "/v1/jobs", strings.Repeat("x", 101), nil, 413, "the body is too large", "at most 100 bytes"},
-		"id too long":       {"POST", "/v1/jobs", "x", []string{"Workpull-Id", strings.Repeat("日", 257)}, 400, "the id has 257 characters", "at most 256 characters"},
-		"id not printable":  {"POST", "/v1/jobs?id=a%00b", "x", nil, 400, "the id is not printable", "printable"},
-		"id not UTF-8":      {"POST", "/v1/jobs?id=%ff", "x", nil, 400, "the id is not printable", "printable"},
+		"id too long":       {"POST", "/v1/jobs", "x", []string{"Workpull-Id", strings.Repeat("日", 257)}, 400, "too long: 257 characters", "at most 256 printable characters"},
+		"id not printable":  {"POST", "/v1/jobs?id=a%00b", "x", nil, 400, "unprintable characters", "printable"},
+		"id not UTF-8":      {"POST", "/v1/jobs?id=%ff", "x", nil, 400, "unprintable characters", "printable"},
 		"id blank":          {"POST", "/v1/jobs?id=%20", "x", nil, 400, "the id is blank", "printable"},
 		"id reserved":       {"POST", "/v1/jobs?id=workpull:1", "x", nil, 400, "reserved", "printable"},
-		"two ids":           {"POST", "/v1/jobs?id=a", "x", []string{"Workpull-Id", "b"}, 400, "two ids", "in one of them"},
-		"content type":      {"POST", "/v1/jobs", "x", []string{"Content-Type", "//"}, 400, "Content-Type cannot be read", "a media type"},
+		"two ids":           {"POST", "/v1/jobs?id=a", "x", []string{"Workpull-Id", "b"}, 400, "two different ids", "one id"},
+		"content type":      {"POST", "/v1/jobs", "x", []string{"Content-Type", "//"}, 400, "Content-Type header is invalid", "a media type"},
 		"content encoding":  {"POST", "/v1/jobs", "x", []string{"Content-Encoding", "gzip"}, 415, "gzip", "without Content-Encoding"},
-		"a field twice":     {"POST", "/v1/jobs", "x", []string{"Workpull-Header-A", "1", "Workpull-Header-A", "2"}, 400, "comes 2 times", "each once"},
+		"a field twice":     {"POST", "/v1/jobs", "x", []string{"Workpull-Header-A", "1", "Workpull-Header-A", "2"}, 400, "appears 2 times", "a unique name"},
+		"a field, no name":  {"POST", "/v1/jobs", "x", []string{"Workpull-Header-", "1"}, 400, "no name after the prefix", "a unique name"},
 		"fields too large":  {"POST", "/v1/jobs", "x", []string{"Workpull-Header-A", strings.Repeat("x", 17<<10)}, 400, "1 headers", "16384 bytes"},
 		"method":            {"PUT", "/v1/jobs", "x", nil, 405, "method PUT", "POST"},
 		"method of a job":   {"DELETE", "/v1/jobs/a", "", nil, 405, "method DELETE", "GET"},
 		"method of status":  {"POST", "/v1/status", "", nil, 405, "method POST", "GET"},
 		"method of redrive": {"GET", "/v1/jobs/a/redrive", "", nil, 405, "method GET", "POST"},
 		"method of drop":    {"DELETE", "/v1/jobs/a/drop", "", nil, 405, "method DELETE", "POST"},
-		"elsewhere":         {"GET", "/jobs", "", nil, 404, `nothing is at "/jobs"`, "/v1/jobs"},
+		"elsewhere":         {"GET", "/jobs", "", nil, 404, `path "/jobs" not found`, "/v1/jobs"},
 		"a job not known":   {"GET", "/v1/jobs/none", "", nil, 404, `job "none" is not known`, "the queue is in memory"},
 		"an escaped job id": {"GET", "/v1/jobs/a%2Fb", "", nil, 404, `job "a/b" is not known`, "since"},
 	} {
@@ -289,7 +290,7 @@ func TestIntake(t *testing.T) {
 	})
 
 	require.NoError(t, r.stop())
-	lost := r.logs.line(t, "jobs that were accepted and not done are lost")
+	lost := r.logs.line(t, "unfinished jobs are lost")
 	require.EqualValues(t, 3, lost["lost"], "what a restart loses is reported, not hidden")
 	require.Equal(t, "memory", lost["queue"])
 	require.NotContains(t, r.logs.String(), "xxxx", "payloads are not logged")
@@ -303,7 +304,7 @@ func TestIntakeIsClosedAtFirst(t *testing.T) {
 	r := &running{base: "http://127.0.0.1:" + strconv.Itoa(p.settings.IntakePort)}
 	a := r.call(t, "POST", "/v1/jobs", "x")
 	require.Equal(t, 503, a.code)
-	require.Equal(t, "no job is taken now: the producer is starting", a.problem(t).Error)
+	require.Equal(t, "not accepting jobs: the producer is starting", a.problem(t).Error)
 	require.NotEmpty(t, a.header.Get("Retry-After"))
 	a = r.call(t, "GET", "/v1/status", "")
 	require.Equal(t, 503, a.code)
@@ -332,7 +333,7 @@ func TestStopAnswersWhatIsInFlight(t *testing.T) {
 	await.True(t, "the farewell begins", clock.HasWaiters)
 	a := r.call(t, "POST", "/v1/jobs?id=late", "x")
 	require.Equal(t, 503, a.code, "new jobs are refused, not left without an answer")
-	require.Equal(t, "no job is taken now: the producer is stopping", a.problem(t).Error)
+	require.Equal(t, "not accepting jobs: the producer is stopping", a.problem(t).Error)
 	require.NotEmpty(t, a.header.Get("Retry-After"))
 	require.True(t, a.last, "a next request on this connection could be cut off")
 	require.Equal(t, "HTTP/1.1 202 Accepted", finishes())
@@ -341,8 +342,8 @@ func TestStopAnswersWhatIsInFlight(t *testing.T) {
 	await.True(t, "the last answers are waited for", clock.HasWaiters)
 	clock.Step(answerTimeout)
 	require.NoError(t, await.Value(t, "the producer ends", stopped))
-	require.NotContains(t, r.logs.String(), "cut off")
-	require.EqualValues(t, 2, r.logs.line(t, "jobs that were accepted and not done are lost")["lost"])
+	require.NotContains(t, r.logs.String(), "unfinished HTTP requests")
+	require.EqualValues(t, 2, r.logs.line(t, "unfinished jobs are lost")["lost"])
 	require.Equal(t, "HTTP/1.1 503 Service Unavailable", hangs())
 }
 

@@ -30,7 +30,7 @@ const (
 const stopping = "the producer is stopping"
 
 // errSuperseded ends the turn of a producer whose queue is another's.
-var errSuperseded = errors.New("another producer has the queue")
+var errSuperseded = errors.New("another producer took over the queue")
 
 // run serves until ctx ends or something happens that cannot be mended. In the latter
 // case, clients that wait for their job to be accepted get 503 at once.
@@ -47,7 +47,7 @@ func (p *process) run(ctx context.Context) error {
 	case err == nil, errors.Is(err, context.Canceled) && ctx.Err() != nil && !p.begun: // told to stop before it began
 		return nil
 	case errors.Is(err, errSuperseded):
-		reason = "another producer has the queue"
+		reason = "another producer took over the queue"
 	case !p.begun: // it could not start
 		return err
 	}
@@ -60,7 +60,7 @@ func (p *process) run(ctx context.Context) error {
 // told by a signal.
 func (p *process) endDeleted(ctx context.Context, stop context.CancelFunc, s *Settings) {
 	if p.pods.Deleted(ctx, s.PodName, s.PodUID) {
-		p.logger.Info("this pod is being deleted: stopping")
+		p.logger.Info("pod is being deleted; shutting down")
 		stop()
 	}
 }
@@ -76,21 +76,21 @@ func (p *process) serve(ctx context.Context) error {
 	}
 	for {
 		p.stand("this pod is a standby")
-		p.logger.Info("a standby: waiting for the Lease", "lease", candidate.Name, "identity", candidate.Identity)
+		p.logger.Info("running as a standby; waiting for the Lease", "lease", candidate.Name, "identity", candidate.Identity)
 		if p.turn, err = candidate.Campaign(ctx); err != nil {
 			if ctx.Err() != nil {
 				return p.sayFarewell(stopping)
 			}
 			return err
 		}
-		p.logger.Info("the Lease is this pod's: taking over", "lease", candidate.Name)
-		p.intake.close("the producer is taking over")
+		p.logger.Info("acquired the Lease; becoming the active producer", "lease", candidate.Name)
+		p.intake.close("this pod is becoming the active producer")
 		p.standby.Store(false)
 		err = p.lead(ctx, p.turn.Lost())
 		if ctx.Err() != nil || !errors.Is(err, errSuperseded) {
 			return err
 		}
-		p.logger.Warn("this producer stands by from now on", "reason", err)
+		p.logger.Warn("stepping down to standby", "reason", err)
 		if err := p.stepDown(ctx); err != nil {
 			return p.sayFarewell(stopping)
 		}
@@ -102,12 +102,12 @@ func (p *process) candidate() (*election.Candidate, error) {
 	if p.leases == nil {
 		config, err := rest.InClusterConfig()
 		if err != nil {
-			return nil, fmt.Errorf("find the API server: %w", err)
+			return nil, fmt.Errorf("load the in-cluster Kubernetes configuration: %w", err)
 		}
 		config.Timeout = election.RequestTimeout
 		client, err := kubernetes.NewForConfig(config)
 		if err != nil {
-			return nil, fmt.Errorf("make a client of the API server: %w", err)
+			return nil, fmt.Errorf("create the Kubernetes client: %w", err)
 		}
 		p.leases = client.CoordinationV1()
 	}
@@ -115,7 +115,7 @@ func (p *process) candidate() (*election.Candidate, error) {
 	return &election.Candidate{
 		Leases: p.leases, Namespace: s.PodNamespace, Name: s.Lease,
 		Duration: p.lease, Identity: podenv.Identity(s.PodName, s.PodUID), Logger: p.logger,
-		Standby: func(holder string) { p.stand("this pod is a standby; the active one is " + holder) },
+		Standby: func(holder string) { p.stand("this pod is a standby; the active pod is " + holder) },
 	}, nil
 }
 
@@ -167,7 +167,7 @@ func (p *process) lead(ctx context.Context, lost <-chan struct{}) error {
 			return err
 		}
 		p.intake.close(queueFails)
-		p.logger.Error("no job is taken or handed out: it is tried again", "queue", p.settings.Queue, "pause", wait.String(), "error", err)
+		p.logger.Error("not accepting or dispatching jobs; reopening the queue after a pause", "queue", p.settings.Queue, "pause", wait.String(), "error", err)
 		closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerTimeout)
 		p.close(closing)
 		cancel()
@@ -194,7 +194,7 @@ func (p *process) fence(ctx context.Context) error {
 }
 
 func (p *process) superseded() error {
-	return fmt.Errorf("%w: %s has the Lease", errSuperseded, p.turn.Holder())
+	return fmt.Errorf("%w: %s holds the Lease", errSuperseded, p.turn.Holder())
 }
 
 // pause returns early with an error when ctx ends.
@@ -247,20 +247,20 @@ func (p *process) open(ctx context.Context) error {
 	pid, err := workpull.Spawn(spawning, p.node.System, s.Endpoint(), &dispatcher{ledger: p.ledger, logger: p.logger},
 		append(node.SpawnOptions(), workpull.AsReliableWorkPullingProducer(p.endpointOptions(p.queue)...))...)
 	if err != nil {
-		return fmt.Errorf("start the producer endpoint %s: %w", s.Producer, err)
+		return fmt.Errorf("start the dispatcher of producer %s: %w", s.Producer, err)
 	}
 	p.endpoint = pid
 	p.source.connect(pid, p.queue)
 	p.control.Set(pid)
 	held, err := p.source.inspect(ctx) // so that the backlog counts from the first job on
 	if err != nil {
-		p.logger.Warn("cannot ask the controller", "error", err)
+		p.logger.Warn("failed to read the dispatch state", "error", err)
 	}
 	p.begun = true
 	p.intake.open()
-	message := "jobs are taken; they are kept in a queue that outlives this process"
+	message := "accepting jobs"
 	if s.Queue == podenv.QueueMemory {
-		message = "jobs are taken; the queue is in memory: those that are accepted are lost when this process ends, and those of an earlier one are not known"
+		message = "accepting jobs; the queue is in memory, so a restart loses all unfinished jobs"
 	}
 	p.logger.Info(message, "producer", s.Producer, "queue", s.Queue, "backlog", held.Waiting+held.Delayed+held.Dead,
 		"intake", p.listener.Addr().String(), "maxPending", s.MaxPending, "maxJobBytes", s.MaxJobBytes)
@@ -275,7 +275,7 @@ func (p *process) attend(ctx context.Context, lost <-chan struct{}) error {
 		case <-ctx.Done():
 			return nil
 		case <-lost:
-			p.intake.close("another producer takes over")
+			p.intake.close("another producer is taking over")
 			return p.superseded()
 		case err := <-p.served:
 			return fmt.Errorf("serve the intake: %w", err)
@@ -283,13 +283,13 @@ func (p *process) attend(ctx context.Context, lost <-chan struct{}) error {
 			p.tune(ctx, s)
 		case failure, ok := <-p.failures.C():
 			if !ok {
-				return errors.New("the actor system ended")
+				return errors.New("the actor system stopped unexpectedly")
 			}
 			if failure.Endpoint() != p.settings.Endpoint() {
 				continue
 			}
-			p.intake.close("the controller stopped")
-			return fmt.Errorf("the controller stopped at stage %s: %w", failure.Stage(), failure.Err())
+			p.intake.close("the dispatcher stopped")
+			return fmt.Errorf("the dispatcher stopped at stage %s: %w", failure.Stage(), failure.Err())
 		}
 	}
 }
@@ -298,7 +298,7 @@ func (p *process) attend(ctx context.Context, lost <-chan struct{}) error {
 func (p *process) sayFarewell(reason string) error {
 	p.intake.close(reason)
 	p.intake.connections.leaving.Store(true)
-	p.logger.Info("stopping: no more jobs are taken")
+	p.logger.Info("shutting down; no longer accepting jobs")
 	timer := p.clock.NewTimer(farewell)
 	defer timer.Stop()
 	select {
@@ -315,13 +315,13 @@ func (p *process) close(ctx context.Context) {
 	p.control.Set(nil)
 	if p.endpoint != nil {
 		if err := p.endpoint.Shutdown(ctx); err != nil {
-			p.logger.Warn("the endpoint did not stop cleanly", "error", err)
+			p.logger.Warn("the dispatcher did not stop cleanly", "error", err)
 		}
 		p.endpoint = nil
 	}
 	if p.queue != nil {
 		if err := p.queue.Close(); err != nil {
-			p.logger.Warn("the queue was not closed cleanly", "error", err)
+			p.logger.Warn("failed to close the queue", "error", err)
 		}
 		p.queue = nil
 	}

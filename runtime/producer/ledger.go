@@ -3,6 +3,7 @@ package producer
 import (
 	"container/list"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -59,7 +60,7 @@ type view struct {
 
 var (
 	// errFull refuses a job because too many wait.
-	errFull = errors.New("too many jobs wait")
+	errFull = errors.New("the backlog is at its limit")
 	// errAbandoned tells a client that its job was not accepted here.
 	errAbandoned = errors.New("another producer took over before the job was accepted")
 )
@@ -114,7 +115,7 @@ func (l *ledger) submit(id string, job *jobpb.Job) (r *record, known bool, err e
 		return r, true, nil
 	}
 	if l.pending() >= l.limit {
-		return nil, false, errFull
+		return nil, false, fmt.Errorf("%w of %d jobs (maxPending)", errFull, l.limit)
 	}
 	r = &record{id: id, job: job, received: l.clock.Now(), settled: make(chan struct{}), waiters: 1}
 	r.place = l.queue.PushBack(r)
@@ -130,7 +131,7 @@ func (l *ledger) leave(r *record) view {
 	defer l.mu.Unlock()
 	r.waiters--
 	if r.waiters == 0 && r.phase == queued {
-		l.drop(r, errors.New("given up"))
+		l.drop(r, errors.New("the request ended before the job was accepted"))
 	}
 	return r.view()
 }

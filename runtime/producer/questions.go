@@ -17,7 +17,7 @@ func (i *intake) job(w http.ResponseWriter, r *http.Request) {
 	status, known, err := i.statusOf(r.Context(), id)
 	switch {
 	case err != nil:
-		i.denyUnclear(w, id, "the same request later")
+		i.denyUnclear(w, id, tryLater)
 	case !known:
 		i.denyUnknown(w, id)
 	default:
@@ -32,7 +32,7 @@ func (i *intake) denyUnclear(w http.ResponseWriter, id, wanted string) {
 
 // denyUnknown answers that there is no such job, and which ones are remembered.
 func (i *intake) denyUnknown(w http.ResponseWriter, id string) {
-	deny(w, http.StatusNotFound, fmt.Sprintf("job %q is not known", id), i.remembered())
+	deny(w, http.StatusNotFound, fmt.Sprintf("job %q not found", id), i.remembered())
 }
 
 // statusOf returns what is known of one job: by this process, by the controller that
@@ -71,10 +71,10 @@ func (i *intake) statusOf(ctx context.Context, id string) (status JobStatus, kno
 // remembered says which jobs are known.
 func (i *intake) remembered() string {
 	if i.ledger.durable {
-		return fmt.Sprintf("a job that the queue (%s) holds, or that was done within the last %s, or is among the last %d finished since %s of the last %s",
+		return fmt.Sprintf("the id of a job that is in the %s queue or finished within the last %s; this process also remembers the last %d jobs finished since %s, for %s each",
 			i.queue, i.window, maxFinished, i.started.Format(time.RFC3339), finishedAge)
 	}
-	return fmt.Sprintf("a job that was accepted since %s (the queue is in memory) and is among the last %d finished of the last %s",
+	return fmt.Sprintf("the id of a job accepted since %s (the queue is in memory); only the last %d finished jobs are remembered, for %s each",
 		i.started.Format(time.RFC3339), maxFinished, finishedAge)
 }
 

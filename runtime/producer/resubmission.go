@@ -16,9 +16,9 @@ func (i *intake) answerKnown(w http.ResponseWriter, r *http.Request, id string) 
 	case status.State == Dead:
 		path := "/v1/jobs/" + url.PathEscape(id)
 		conflict(w, status, fmt.Sprintf("job %q is dead after %d attempts: %s", id, status.Attempt, status.Reason),
-			fmt.Sprintf("POST %s/redrive to try it again, POST %s/drop to give it up, or another id for another job", path, path))
+			fmt.Sprintf("POST %s/redrive to retry the job, POST %s/drop to discard it, or a new id to submit a new job", path, path))
 	case status.State == Dropped:
-		conflict(w, status, fmt.Sprintf("job %q was dropped", id), "another id: this one is known still, and nothing runs under it")
+		conflict(w, status, fmt.Sprintf("job %q was dropped", id), "a new id: the producer still remembers this one and will not run it again")
 	case status.State == Done:
 		answer(w, http.StatusOK, Submitted{ID: id, State: Done})
 	default:

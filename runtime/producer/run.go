@@ -138,7 +138,7 @@ func (p *process) lost(system actor.ActorSystem) func(node.Hello) {
 		ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
 		defer cancel()
 		if err := workpull.PeerLost(ctx, system, worker.Host, worker.Port); err != nil {
-			p.logger.Error("cannot report a lost worker", "pod", worker.Pod, "host", worker.Host, "error", err)
+			p.logger.Error("failed to report a disconnected worker to the dispatcher", "pod", worker.Pod, "host", worker.Host, "error", err)
 		}
 	}
 }
@@ -156,7 +156,7 @@ func (p *process) ready(ctx context.Context) error {
 		return errors.New(*reason)
 	}
 	if _, err := p.source.inspect(ctx); err != nil {
-		return fmt.Errorf("the controller does not answer: %w", err)
+		return fmt.Errorf("the dispatcher is not responding: %w", err)
 	}
 	return nil
 }
@@ -169,7 +169,7 @@ func (p *process) endIntake() {
 	if !p.answered(answerTimeout) {
 		p.intake.connections.hurry()
 		if !p.answered(lastAnswers) {
-			p.logger.Warn("some requests were cut off")
+			p.logger.Warn("closing connections with unfinished HTTP requests")
 		}
 	}
 	_ = p.server.Close()
@@ -202,14 +202,14 @@ func (p *process) end() {
 	switch {
 	case !p.begun:
 	case p.settings.Queue != podenv.QueueMemory && err != nil:
-		p.logger.Info("stopped; jobs that were accepted and not done are in the queue", "queue", p.settings.Queue)
+		p.logger.Info("producer stopped; unfinished jobs remain in the queue", "queue", p.settings.Queue)
 	case p.settings.Queue != podenv.QueueMemory:
-		p.logger.Info("stopped; jobs that were accepted and not done are in the queue", "queue", p.settings.Queue,
+		p.logger.Info("producer stopped; unfinished jobs remain in the queue", "queue", p.settings.Queue,
 			"kept", kept.Waiting+kept.InFlight+kept.Delayed+kept.Dead)
 	case lost > 0:
-		p.logger.Error("jobs that were accepted and not done are lost: the queue is in memory", "queue", p.settings.Queue, "lost", lost)
+		p.logger.Error("producer stopped; unfinished jobs are lost because the queue is in memory", "queue", p.settings.Queue, "lost", lost)
 	default:
-		p.logger.Info("stopped; every accepted job was done", "queue", p.settings.Queue, "lost", 0)
+		p.logger.Info("producer stopped; no jobs were unfinished", "queue", p.settings.Queue, "lost", 0)
 	}
 	p.control.stop()
 	_ = p.health.Close()

@@ -23,7 +23,7 @@ const (
 )
 
 // errStarting is the answer before there is an endpoint.
-var errStarting = errors.New("the endpoint is starting")
+var errStarting = errors.New("the dispatcher is starting")
 
 // source is the endpoint that runs in this process.
 type source struct {
@@ -87,7 +87,7 @@ func (s *source) inspect(ctx context.Context) (workpull.Snapshot, error) {
 	case s.asking <- struct{}{}:
 		defer func() { <-s.asking }()
 	case <-ctx.Done():
-		return workpull.Snapshot{}, fmt.Errorf("wait for the controller's answer to another question: %w", ctx.Err())
+		return workpull.Snapshot{}, fmt.Errorf("wait for an earlier status query to finish: %w", ctx.Err())
 	}
 	if !s.asked.IsZero() && time.Since(s.asked) < inspectAge {
 		return s.last, nil

@@ -75,7 +75,7 @@ func TestFencedProducerEnds(t *testing.T) {
 	require.NoError(t, err)
 	a := r.call(t, "POST", "/v1/jobs?id=a", "x")
 	require.Equal(t, 503, a.code, "the client is not cut off")
-	require.Equal(t, `job "a" was not accepted: another producer has the queue`, a.problem(t).Error)
+	require.Equal(t, `job "a" was not accepted: another producer took over the queue`, a.problem(t).Error)
 	require.NotEmpty(t, a.header.Get("Retry-After"))
 	require.ErrorIs(t, await.Value(t, "the fenced producer ends", ended), errSuperseded)
 }
@@ -99,9 +99,9 @@ func TestStandbyTakesOver(t *testing.T) {
 		return p, r
 	}
 	_, a := pod("a")
-	a.logged(t, "jobs are taken")
+	a.logged(t, `"msg":"accepting jobs"`)
 	_, b := pod("b")
-	b.refuses(t, "the active one is a_uid-of-a")
+	b.refuses(t, "the active pod is a_uid-of-a")
 	b.becomesReady(t, "a standby is ready")
 	_, metrics := b.get(t, podenv.MetricsPath)
 	require.Contains(t, metrics, "workpull_producer_active 0")
@@ -123,9 +123,9 @@ func TestStandbyTakesOver(t *testing.T) {
 		}
 		return nil
 	})
-	b.logged(t, "jobs are taken")
-	require.EqualValues(t, 5, b.logs.line(t, "jobs are taken")["backlog"], "all that a acknowledged")
-	a.logged(t, "this producer stands by from now on")
+	b.logged(t, `"msg":"accepting jobs"`)
+	require.EqualValues(t, 5, b.logs.line(t, `"msg":"accepting jobs"`)["backlog"], "all that a acknowledged")
+	a.logged(t, "stepping down to standby")
 	a.refuses(t, "standby")
 	a.becomesReady(t, "what was active is a ready standby")
 	b.answers(t, 202, "POST", "/v1/jobs?id=0", "x")

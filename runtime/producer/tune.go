@@ -66,13 +66,13 @@ func (p *process) followSettings(ctx context.Context, first *Settings) {
 		values := map[string]string{}
 		if text != "" {
 			if err := json.Unmarshal([]byte(text), &values); err != nil {
-				p.logger.Error("the annotation with settings cannot be read", "annotation", podenv.SettingsAnnotation, "error", err)
+				p.logger.Error("failed to parse the settings annotation; keeping the current settings", "annotation", podenv.SettingsAnnotation, "error", err)
 				return
 			}
 		}
 		next, err := first.changed(values)
 		if err != nil {
-			p.logger.Error("other settings are refused: those before stay", "annotation", podenv.SettingsAnnotation, "error", err)
+			p.logger.Error("invalid value in the settings annotation; keeping the current settings", "annotation", podenv.SettingsAnnotation, "error", err)
 			return
 		}
 		select {
@@ -107,8 +107,8 @@ func (p *process) tune(ctx context.Context, s *Settings) {
 		MaxAttempts: s.MaxAttempts, Backoff: s.Backoff, MaxBackoff: s.BackoffMax,
 	})
 	if err != nil { // the endpoint ends: the next one has them
-		p.logger.Warn("the endpoint did not take up other settings", "error", err)
+		p.logger.Warn("failed to update the dispatcher's settings; they apply when it restarts", "error", err)
 	}
 	maps.DeleteFunc(after, func(name, value string) bool { return before[name] == value })
-	p.logger.Info("other settings are in force", "changed", after)
+	p.logger.Info("settings updated", "changed", after)
 }

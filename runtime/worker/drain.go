@@ -30,7 +30,7 @@ func (p *process) drain(interrupt context.CancelFunc) {
 	defer timer.Stop()
 	ticker := p.clock.NewTicker(drainPoll)
 	defer ticker.Stop()
-	p.logger.Info("draining: no more jobs are taken", "timeout", p.settings.DrainTimeout.String())
+	p.logger.Info("draining: finishing running jobs and starting no new ones", "timeout", p.settings.DrainTimeout.String())
 
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -42,7 +42,7 @@ func (p *process) drain(interrupt context.CancelFunc) {
 			p.logger.Info("drained", "after", p.clock.Since(begun).String())
 			return
 		case <-timer.C():
-			p.logger.Warn("the drain time-out is over: running jobs are left to others", "timeout", p.settings.DrainTimeout.String())
+			p.logger.Warn("drain timeout exceeded; canceling running jobs, which the producer will requeue", "timeout", p.settings.DrainTimeout.String())
 			p.interrupt(interrupt, drained)
 			return
 		case <-ticker.C():
@@ -51,7 +51,7 @@ func (p *process) drain(interrupt context.CancelFunc) {
 				lastSeen = p.clock.Now()
 			}
 			if p.clock.Since(lastSeen) >= orphanTimeout || p.idle(ctx, linked) {
-				p.logger.Warn("the producer is gone: leaving", "after", p.clock.Since(begun).String())
+				p.logger.Warn("lost the producer during the drain; exiting", "after", p.clock.Since(begun).String())
 				p.interrupt(interrupt, drained)
 				return
 			}
@@ -72,7 +72,7 @@ func (p *process) release(ctx context.Context) <-chan struct{} {
 				clean = false
 				mu.Unlock()
 				if ctx.Err() == nil {
-					p.logger.Error("cannot drain an endpoint", "endpoint", pid.Name(), "error", err)
+					p.logger.Error("failed to drain a worker endpoint", "endpoint", pid.Name(), "error", err)
 				}
 			}
 		})

@@ -85,7 +85,7 @@ func (e *endpoint) start(ctx *actor.ReceiveContext, d delivery) {
 		r.err = e.call(d)
 		// The mailbox orders this write before the actor's read.
 		if err := actor.Tell(context.WithoutCancel(e.handlers), self, &jobpb.Finished{Run: r.number}); err != nil {
-			e.logger.Error("a handler returned after its endpoint had ended", "id", d.MessageID(), "error", err)
+			e.logger.Error("handler returned after its worker endpoint stopped; the result is discarded", "id", d.MessageID(), "error", err)
 		}
 	}()
 }
@@ -95,12 +95,12 @@ func (e *endpoint) call(d delivery) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("the handler panicked: %v", cause)
-			e.logger.Error("a handler panicked", "id", d.MessageID(), "attempt", d.Attempt(), "panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
+			e.logger.Error("handler panicked", "id", d.MessageID(), "attempt", d.Attempt(), "panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
 		}
 	}()
 	payload, ok := d.Payload().(*jobpb.Job)
 	if !ok {
-		return fmt.Errorf("the payload is a %s, wanted a %s", name(d.Payload()), name(&jobpb.Job{}))
+		return fmt.Errorf("unexpected payload type %s, wanted %s", name(d.Payload()), name(&jobpb.Job{}))
 	}
 	return e.handler(e.handlers, &Job{
 		ID: d.MessageID(), Attempt: d.Attempt(),
@@ -127,7 +127,7 @@ func (e *endpoint) finished(ctx *actor.ReceiveContext, number uint64) {
 	e.metrics.seconds.WithLabelValues(outcome).Observe(time.Since(r.begun).Seconds())
 	switch {
 	case err != nil:
-		e.logger.Error("cannot tell the outcome of a job", "id", r.job.MessageID(), "error", err)
+		e.logger.Error("failed to report the job's result", "id", r.job.MessageID(), "error", err)
 	case reply != nil:
 		ctx.Tell(r.job.from, reply)
 	}
@@ -155,7 +155,7 @@ func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
 	case e.handlers.Err() != nil:
 		return interrupted, nil, nil
 	}
-	e.logger.Warn("a job was rejected", "id", r.job.MessageID(), "attempt", r.job.Attempt(), "error", r.err)
+	e.logger.Warn("job failed", "id", r.job.MessageID(), "attempt", r.job.Attempt(), "error", r.err)
 	reply, err := workpull.NewRejected(r.job.Delivery, r.err.Error())
 	return failed, reply, err
 }

@@ -47,7 +47,7 @@ func (l *locator) findHost(ctx context.Context) (string, error) {
 	addresses, err := l.lookup(ctx, l.host)
 	switch {
 	case err != nil:
-		return "", fmt.Errorf("resolve the producer's name %s: %w", l.host, err)
+		return "", fmt.Errorf("resolve producer host %s: %w", l.host, err)
 	case len(addresses) == 1:
 		return addresses[0], nil
 	}
@@ -98,7 +98,7 @@ func (l *locator) choose(ctx context.Context, addresses []string) (string, error
 			answers <- answer{address, workpull.Locate(ctx, l.system, address, l.port, l.endpoint)}
 		}()
 	}
-	errs := []error{fmt.Errorf("none of the %d addresses of %s hosts the producer", len(addresses), l.host)}
+	errs := []error{fmt.Errorf("producer not found at any of the %d addresses of %s", len(addresses), l.host)}
 	other := ""
 	for range addresses {
 		a := <-answers

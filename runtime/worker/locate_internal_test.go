@@ -43,12 +43,12 @@ func TestLinkGoesToTheOtherProducer(t *testing.T) {
 		return err
 	})
 	_, err = l.findHost(t.Context())
-	require.ErrorContains(t, err, "none of the 2 addresses of localhost hosts the producer")
+	require.ErrorContains(t, err, "producer not found at any of the 2 addresses of localhost")
 
 	silent := *l
 	silent.port = ports[2] // nobody listens
 	_, err = silent.findLink(t.Context())
-	require.ErrorContains(t, err, "none of the 2 addresses of localhost hosts the producer")
+	require.ErrorContains(t, err, "producer not found at any of the 2 addresses of localhost")
 }
 
 func TestOtherProducerNamesTheSetting(t *testing.T) {

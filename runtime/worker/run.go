@@ -163,7 +163,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 		Hello: node.Hello{System: s.System, Host: s.PodIP, Port: s.RemotingPort, Process: p.id, Pod: s.PodName},
 		Find:  locator.findLink, Port: s.LinkPort, Logger: p.logger, OtherProducer: s.otherProducer,
 		Deleted: func() {
-			p.logger.Info("this pod is being deleted: leaving")
+			p.logger.Info("pod is being deleted; shutting down")
 			leave()
 		},
 	})
@@ -177,7 +177,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 			return err
 		}
 	}
-	p.logger.Info("working", "producer", s.Producer, "pool", s.Pool, "identity", p.id,
+	p.logger.Info("worker started", "producer", s.Producer, "pool", s.Pool, "identity", p.id,
 		"concurrency", s.Concurrency, "window", s.FlowControlWindow, "membership", s.Membership)
 	if role == node.Worker {
 		err = p.watchSplit(ctx)
@@ -225,7 +225,7 @@ func (p *process) spawn(ctx context.Context, system actor.ActorSystem, index int
 		if attempt == spawnAttempts || ctx.Err() != nil {
 			return fmt.Errorf("start worker endpoint %s: %w", name, err)
 		}
-		p.logger.Warn("cannot start a worker endpoint yet", "name", name, "attempt", attempt, "of", spawnAttempts, "error", err)
+		p.logger.Warn("failed to start a worker endpoint; retrying", "name", name, "attempt", attempt, "of", spawnAttempts, "error", err)
 		select {
 		case <-ctx.Done():
 		case <-p.clock.After(spawnPause):
@@ -278,5 +278,5 @@ func (p *process) ready(ctx context.Context) error {
 	if count == p.settings.Concurrency {
 		return nil
 	}
-	return errors.Join(fmt.Errorf("%d of %d endpoints are registered with producer %s", count, p.settings.Concurrency, p.settings.Producer), err)
+	return errors.Join(fmt.Errorf("%d of %d worker endpoints are registered with producer %s", count, p.settings.Concurrency, p.settings.Producer), err)
 }

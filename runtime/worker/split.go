@@ -18,7 +18,7 @@ const (
 // errSplit ends a member that is in another cluster than its producer: nothing
 // merges two halves again (docs/decisions/002-discovery.md). The process that
 // follows joins anew.
-var errSplit = errors.New("the producer can be reached and has not registered this member for a minute: its cluster is another one")
+var errSplit = errors.New("the producer is reachable but has not registered this worker for a minute: they are in separate gossip clusters, so the worker must restart to rejoin")
 
 // watchSplit returns errSplit, or nil when ctx ends.
 func (p *process) watchSplit(ctx context.Context) error {

@@ -322,7 +322,7 @@ func TestReadinessFollowsTheRegistration(t *testing.T) {
 	f.stop()
 	await.Until(t, "the worker is not ready", func() error {
 		code, body := ready(environment)
-		if code != 503 || !strings.Contains(body, "0 of 2 endpoints are registered with producer thumbs") {
+		if code != 503 || !strings.Contains(body, "0 of 2 worker endpoints are registered with producer thumbs") {
 			return fmt.Errorf("%d: %s", code, body)
 		}
 		return nil
@@ -466,7 +466,7 @@ func TestMemberOfAnotherClusterEnds(t *testing.T) {
 	}()
 	await.Until(t, "it works, in a cluster of its own", func() error {
 		_, body := ready(environment)
-		if !strings.Contains(body, "0 of 1 endpoints are registered") || !time.HasWaiters() {
+		if !strings.Contains(body, "0 of 1 worker endpoints are registered") || !time.HasWaiters() {
 			return errors.New(body)
 		}
 		return nil
@@ -475,7 +475,7 @@ func TestMemberOfAnotherClusterEnds(t *testing.T) {
 		time.Step(5 * 1e9)
 		return len(ended) == 1
 	})
-	require.ErrorContains(t, <-ended, "its cluster is another one")
+	require.ErrorContains(t, <-ended, "separate gossip clusters")
 }
 
 func TestRunRefusesSettings(t *testing.T) {

@@ -293,7 +293,7 @@ func TestStandbyTakesOver(t *testing.T) {
 	w.kill(frozen, "SIGCONT")
 	w.eventually("the frozen producer a standby, or started again", func() error {
 		log, err := logs(w.ctx, w.ns, frozen.Name, "producer", false)
-		if err != nil || strings.Contains(log, "this producer stands by from now on") {
+		if err != nil || strings.Contains(log, "stepping down to standby") {
 			return err
 		}
 		pod := &corev1.Pod{}

@@ -105,7 +105,7 @@ func (s *sink) put(w http.ResponseWriter, r *http.Request) {
 	defer s.mu.Unlock()
 	result, known := s.results[id]
 	if !known && (len(s.results) >= maxResults || s.bytes+len(body) > maxBytes) {
-		http.Error(w, "the sink is full: DELETE /results", http.StatusInsufficientStorage)
+		http.Error(w, "the sink is full: clear it with DELETE /results", http.StatusInsufficientStorage)
 		return
 	}
 	if !known {

@@ -22,7 +22,7 @@ func Make(file []byte, width int) (thumbnail []byte, format string, err error) {
 		return nil, "", fmt.Errorf("read the picture's size: %w", err)
 	}
 	if config.Width*config.Height > maxPixels {
-		return nil, "", fmt.Errorf("the picture has %d × %d pixels, wanted at most %d in all", config.Width, config.Height, maxPixels)
+		return nil, "", fmt.Errorf("the picture has %d × %d pixels, wanted at most %d in total", config.Width, config.Height, maxPixels)
 	}
 	picture, _, err := image.Decode(bytes.NewReader(file))
 	if err != nil {
@@ -36,7 +36,7 @@ func Make(file []byte, width int) (thumbnail []byte, format string, err error) {
 	case "png":
 		err = png.Encode(&out, small)
 	default:
-		err = fmt.Errorf("format %s is not served, wanted jpeg or png", format)
+		err = fmt.Errorf("format %s is not supported, wanted jpeg or png", format)
 	}
 	if err != nil {
 		return nil, "", fmt.Errorf("encode the thumbnail: %w", err)

@@ -85,7 +85,7 @@ func decodePool(object map[string]any, pool *v1alpha1.WorkerPool) error {
 		return err
 	}
 	if _, found, _ := unstructured.NestedFieldNoCopy(object, "spec", "autoscaling", "maxReplicas"); !found {
-		return field.Required(field.NewPath("spec", "autoscaling", "maxReplicas"), "set the greatest number of workers")
+		return field.Required(field.NewPath("spec", "autoscaling", "maxReplicas"), "set the maximum number of workers")
 	}
 	_, errs := workerpool.AutoscalingOf(pool.Spec.Autoscaling)
 	return errs.ToAggregate()
