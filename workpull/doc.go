@@ -1,14 +1,14 @@
-// Package workpull is the work-pulling pattern on GoAkt v3: one producer, a
-// dynamic set of uniform workers, each job handed to exactly one worker at a
-// time, each worker pulling at its own pace.
+// Package workpull implements the work-pulling pattern on GoAkt v3. One producer
+// dispatches jobs to a changing set of interchangeable workers. Each job is at
+// one worker at a time, and each worker pulls jobs at its own pace.
 //
 // # Producer
 //
-// A producer endpoint is an actor spawned with AsReliableWorkPullingProducer.
-// It is asked for a job by RequestNext and answers with Produced. Once its job
-// is stored it is told Stored and answers with StoredAck; the job is accepted
-// from then on. With WithReliableDeliveryConfirmation it is told
-// DeliveryConfirmed when a worker has done the job.
+// A producer endpoint is an actor spawned with [AsReliableWorkPullingProducer].
+// It receives [RequestNext] and replies with a job in [Produced]. When the job is
+// stored, it receives [Stored] and replies with [StoredAck]. The job is then
+// accepted. With [WithReliableDeliveryConfirmation], it also receives
+// [DeliveryConfirmed] when a worker has completed the job.
 //
 //	dispatcher, err := workpull.Spawn(ctx, system, "dispatcher", &Dispatcher{},
 //		workpull.AsReliableWorkPullingProducer(
@@ -17,42 +17,60 @@
 //
 // # Worker
 //
-// A worker endpoint is an actor spawned with AsReliableWorkPullingWorker. It
-// is given one Delivery at a time and answers with Confirmed, or with Rejected
-// when it cannot do the job now. It finds its producer in its own system, in
-// its cluster, or with WithReliableRemoteProducer at an address.
+// A worker endpoint is an actor spawned with [AsReliableWorkPullingWorker]. It
+// receives one [Delivery] at a time. It replies with [Confirmed], or with
+// [Rejected] if it cannot complete the job now. It finds its producer in its own
+// actor system, in its cluster, or at the address set with
+// [WithReliableRemoteProducer].
 //
 //	_, err := workpull.Spawn(ctx, system, "worker-1", &Worker{},
 //		workpull.AsReliableWorkPullingWorker("dispatcher",
 //			workpull.WithReliableFlowControlWindow(10)))
 //
-// # What is guaranteed
+// # Guarantees
 //
-// Nothing is sent to a worker beyond the demand that it granted. A job is at
-// one worker at a time; what a worker held when it ended goes back to the head
-// of the queue. A live worker's running job never expires, however long it
-// takes. A job may run twice when its worker was cut off for longer than the
-// lease, or died between the end of the job and its confirmation: handlers
-// should be idempotent, and Delivery.AttemptToken fences their side effects.
+// A worker never receives more jobs than it has asked for. When a worker stops,
+// its jobs are requeued at the head of the queue. A running job never times out
+// while its worker is alive.
 //
-// Jobs are kept in the memory of the producer's controller and end with it,
-// unless they are kept in a queue: see WithReliableDurableWorkQueue. With one,
-// Stored and DeliveryConfirmed are told when they are durable. The producer actor
-// keeps a job until it is told Stored: a RequestNext of another session says that
-// whoever asked before has ended.
+// A job can run twice: if its worker is unreachable for longer than the lease, or
+// dies after the job and before the confirmation. Handlers should therefore be
+// idempotent. Use [Delivery.AttemptToken] as a fencing token for side effects.
 //
-// # Failures
+// Each endpoint has a controller, an actor that runs the protocol for it. By
+// default, jobs are kept in the memory of the producer's controller and are lost
+// when it stops. With [WithReliableDurableWorkQueue] they are kept in a durable
+// queue, and Stored and DeliveryConfirmed are sent only after the queue has
+// recorded the change.
 //
-// Subscribe gives the terminal failures of controllers and the jobs that are
-// out of attempts. Inspect tells what a producer's controller holds, Explain
-// where one job is, WorkerStatus what a worker holds. Drain has a worker leave
-// in order, Retire has a producer give a worker nothing more.
+// The producer actor must keep each job until it receives Stored. A RequestNext
+// with a new session means that the previous controller has stopped.
 //
-// # A map of the package
+// # Monitoring and control
 //
-// Each part has an example that runs, in the file that is named.
+//   - [Subscribe] delivers an event when a controller fails permanently or a job
+//     runs out of attempts.
+//   - [Inspect] returns the state of a producer, [Explain] the state of one job,
+//     and [WorkerStatus] the state of a worker.
+//   - [Drain] lets a worker finish its running job and leave.
+//   - [Retire] makes a producer stop dispatching jobs to a worker.
 //
-//   - The whole, in small, and a dispatcher and a worker to begin with: Spawn,
+// # Relocation
+//
+// When a cluster member is stopped with [Stop], its endpoints move to another
+// member that has registered their kind. See [Register] and
+// [WithRelocationDisabled].
+//
+// # Shutdown
+//
+// Stop the actor system with [Stop], not with its own Stop method. The
+// documentation of Stop explains why.
+//
+// # Examples
+//
+// Each feature has a runnable example in the named file.
+//
+//   - Getting started, with a dispatcher and workers: Spawn,
 //     AsReliableWorkPullingProducer, AsReliableWorkPullingWorker, Inspect and
 //     Stop (example_test.go).
 //   - Confirmation notices: WithReliableDeliveryConfirmation, DeliveryConfirmed
@@ -62,28 +80,21 @@
 //   - Rejection, attempts and dead letters: NewRejected,
 //     WithReliableRetryPolicy, DeadLetters, Redrive and Drop
 //     (example_rejection_test.go).
-//   - Drain of a worker: Drain (example_drain_test.go).
-//   - Retirement by the producer: Retire and Release (example_retire_test.go).
-//   - Jobs before there are workers, and several credits:
+//   - Draining a worker: Drain (example_drain_test.go).
+//   - Retiring a worker: Retire and Release (example_retire_test.go).
+//   - Accepting jobs before workers ask for them, and several at once:
 //     WithReliableStoreAhead, WithReliableCredits (example_store_ahead_test.go).
-//   - A worker attached by address: WithReliableRemoteProducer,
+//   - Attaching a worker by address: WithReliableRemoteProducer,
 //     WithReliableIdentity and Locate (example_attached_test.go).
-//   - A queue that outlives the controller, deduplication and adoption:
+//   - Durable queues, deduplication, and adopting running jobs after a restart:
 //     WithReliableDurableWorkQueue, WithReliableDeduplicationWindow,
 //     WithReliableAdoption (example_queue_test.go).
-//   - Snapshot and explanation: Inspect, Explain (example_inspect_test.go).
-//   - Other settings while the endpoint runs: Tune (example_tune_test.go).
+//   - Inspecting a producer or a job: Inspect, Explain (example_inspect_test.go).
+//   - Changing settings at run time: Tune (example_tune_test.go).
 //
-// Beneath the package, internal/core holds both controllers as pure state
-// machines, internal/codec and internal/wire what they say to each other
-// between nodes, internal/outbox how it is sent.
+// # Internal packages
 //
-// # Members that leave
-//
-// In a cluster an endpoint goes to another member when its own is stopped with
-// Stop, if its kind is known there: see Register and WithRelocationDisabled.
-//
-// # The end
-//
-// Stop the actor system with Stop, not with its own method: see there.
+// internal/core implements both controllers as pure state machines.
+// internal/codec and internal/wire define the messages between actor systems,
+// and internal/outbox sends them.
 package workpull

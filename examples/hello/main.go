@@ -13,9 +13,9 @@ import (
 func main() {
 	worker.Main(func(_ context.Context, job *worker.Job) error {
 		if len(job.Body) == 0 {
-			return errors.New("the job has no name") // it is tried again later
+			return errors.New("the job has no name") // the job is retried later
 		}
-		time.Sleep(time.Second) // the work
+		time.Sleep(time.Second) // stands in for real work
 		fmt.Printf("Hello, %s!\n", job.Body)
 		return nil
 	})

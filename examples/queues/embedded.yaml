@@ -7,13 +7,13 @@ spec:
     embedded:
       volumeClaimTemplate:
         spec:
-          # storageClassName: the cluster's default class when absent
-          # accessModes: [ReadWriteOnce] where the class has no ReadWriteOncePod
+          # storageClassName: defaults to the cluster's default class
+          # accessModes: [ReadWriteOnce] if the class does not support ReadWriteOncePod
           resources:
             requests:
-              storage: 10Gi # can grow later
+              storage: 10Gi # can be increased later
       persistentVolumeClaimRetentionPolicy:
-        whenDeleted: Retain # the default: a Producer made again goes on with it
+        whenDeleted: Retain # the default: a recreated Producer reuses the volume
   delivery:
     maxAttempts: 10
     backoff: {initial: 1s, max: 5m}

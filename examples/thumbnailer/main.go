@@ -1,13 +1,13 @@
-// Command thumbnailer is a worker: each job is a JPEG or PNG file, of which it
-// makes a thumbnail that it sends to a sink.
+// Command thumbnailer is an example worker. Each job is a JPEG or PNG file. The
+// worker creates a thumbnail of it and sends the thumbnail to a sink.
 //
-// A job's header field "width" (Workpull-Header-Width) is the width of its
-// thumbnail in pixels. Its field "min-duration" makes the job take longer than
-// MIN_JOB_DURATION. The environment has the rest:
+// The job header "width" (Workpull-Header-Width) sets the thumbnail's width in
+// pixels. The header "min-duration" makes one job take longer than
+// MIN_JOB_DURATION. The other settings are environment variables:
 //
 //	SINK_URL           where results go, by PUT to <SINK_URL>/results/<job id>
-//	THUMBNAIL_WIDTH    the width for jobs that name none (64)
-//	MIN_JOB_DURATION   how long a job takes at least, such as 200ms (0s)
+//	THUMBNAIL_WIDTH    the width for jobs without a width header (64)
+//	MIN_JOB_DURATION   the minimum duration of a job, such as 200ms (0s)
 package main
 
 import (
@@ -40,7 +40,7 @@ func main() {
 	worker.Main(t.do)
 }
 
-// thumbnailer does jobs.
+// thumbnailer holds the worker's settings.
 type thumbnailer struct {
 	sink    *url.URL
 	width   int
@@ -77,8 +77,8 @@ func parseWidth(text string) (int, error) {
 	return width, nil
 }
 
-// do is the handler. Sending the same result twice is harmless: a job that is
-// given out again after a death replaces it.
+// do is the handler. Sending the same result twice is harmless: if the job runs
+// again after a worker died, the new result replaces the old one.
 func (t *thumbnailer) do(ctx context.Context, job *worker.Job) error {
 	minimum := t.minimum
 	if text, ok := job.Header["min-duration"]; ok {

@@ -1,10 +1,10 @@
-// Package memory keeps a durable work queue in the memory of the process, for
-// tests and examples. What it stores outlives controllers, endpoints and actor
-// systems, and dies with the process.
+// Package memory implements the durable work queue interfaces in process memory,
+// for tests and examples. Jobs survive restarts of controllers, endpoints and
+// actor systems, and are lost when the process exits.
 //
-// A store has a name. All queues of one name in one process are writers of one
-// store, also those that were made of another's MarshalBinary, so that a
-// restart or a relocation between two systems of one process can be tried:
+// Within a process, all queues with the same name share one store, including
+// queues unmarshaled from another queue's MarshalBinary. A test can therefore
+// restart an endpoint, or relocate it between two actor systems in one process:
 //
 //	queue := memory.New("jobs")
 //	defer memory.Drop("jobs")
@@ -12,10 +12,10 @@
 //		workpull.AsReliableWorkPullingProducer(
 //			workpull.WithReliableDurableWorkQueue(queue)))
 //
-// It offers all that a queue may: batches, paging, attempts, deduplication and
-// conditional reload. The identities of what is compacted are kept until the
-// next Load, or for as long as the window of KeepCompleted wants: a queue for
-// production has to do better than to keep all of them in memory.
+// The queue supports every optional feature: batches, paging, attempts,
+// deduplication and conditional reload. It keeps the ids of all completed jobs in
+// memory until the next Load, or for the window set with [Queue.KeepCompleted].
+// That memory use makes it unsuitable for production.
 package memory
 
 import (

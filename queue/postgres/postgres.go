@@ -1,4 +1,4 @@
-// Package postgres is a durable work queue in PostgreSQL, from version 15 on.
+// Package postgres is a durable work queue in PostgreSQL 15 or later.
 //
 //	queue := postgres.New("postgres://workpull@db-1,db-2/jobs?target_session_attrs=read-write", "thumbnails")
 //	defer queue.Close()
@@ -6,20 +6,21 @@
 //		workpull.AsReliableWorkPullingProducer(
 //			workpull.WithReliableDurableWorkQueue(queue)))
 //
-// A database holds any number of flows, which have nothing to do with each
-// other; each is the queue of one producer endpoint. The tables lie in the
-// schema workpull, and are made and migrated when a queue is first used, or by
-// Migrate.
+// A flow is the queue of one producer endpoint. A database can hold any number of
+// independent flows. The tables are in the schema workpull. They are created and
+// migrated when a queue is first used, or by [Migrate].
 //
-// One operation is one round trip, and one transaction that locks the row of
-// its flow first and writes only if that has the writer's epoch. So of two
-// writers the later one wins, whatever the earlier one still has on its way
-// (rule 65). Whatever is acknowledged is as safe as the server makes it:
-// sessions set synchronous_commit to on, and docs/operations.md tells what a
-// standby adds to that.
+// Each operation is one round trip and one transaction. The transaction locks the
+// flow's row, and writes only if that row has the writer's epoch. The writer that
+// loaded the queue last therefore wins, even if an earlier writer still has
+// requests in flight.
 //
-// Of jobs that are both accepted and confirmed the latest 8192 stay known, for
-// as long as nobody loads the queue, and those that KeepCompleted keeps.
+// Acknowledged writes are as durable as the server makes them: sessions set
+// synchronous_commit to on. See docs/operate/postgresql.md for replication.
+//
+// The queue remembers the last 8192 completed (accepted and confirmed) jobs until
+// it is next loaded. It also remembers the jobs completed within the window set
+// with [Queue.KeepCompleted].
 package postgres
 
 import (

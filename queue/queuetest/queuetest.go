@@ -1,6 +1,6 @@
-// Package queuetest is the suite that a durable work queue has to pass: rules
-// 64 to 72 of the work-pulling pattern, one subtest or more for each. It tests
-// any workpull.DurableWorkQueue, and Commit where it is a
+// Package queuetest is the conformance suite for durable work queues. It has at
+// least one subtest for each rule of the queue contract (docs/library/queues.md).
+// It tests any workpull.DurableWorkQueue, and also tests Commit if the queue is a
 // workpull.BatchWorkQueue:
 //
 //	func TestQueue(t *testing.T) {
@@ -16,10 +16,12 @@
 //		})
 //	}
 //
-// What is random follows fixed seeds, but for the property tests, which print
-// the seed and a minimised history when they fail; the flags -rapid.checks and
-// -rapid.seed are theirs. Beyond the rules it wants that an operation whose
-// context is over before it begins returns an error at once.
+// The suite also requires an operation to return an error at once if its context
+// is already done.
+//
+// Random tests use fixed seeds, except for the property tests. A failing property
+// test prints its seed and a minimized history. The flags -rapid.checks and
+// -rapid.seed control the property tests.
 package queuetest
 
 import (

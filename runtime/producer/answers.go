@@ -8,123 +8,128 @@ import (
 	"time"
 )
 
-// State of a job, as a client sees it.
+// State is the state of a job in the HTTP API.
 type State string
 
-// States of a job.
+// The states of a job.
 const (
 	// Waiting jobs are accepted and have not reached a worker's handler.
 	Waiting State = "waiting"
-	// Running jobs are at a worker.
+	// Running jobs are in a worker's handler.
 	Running State = "running"
-	// Delayed jobs failed and wait for their next try.
+	// Delayed jobs failed and will be retried after a backoff.
 	Delayed State = "delayed"
-	// Dead jobs are out of attempts. They are kept and not tried.
+	// Dead jobs have run out of attempts. They are kept until they are redriven or dropped.
 	Dead State = "dead"
-	// Done jobs were confirmed by a worker.
+	// Done jobs were completed and confirmed by a worker.
 	Done State = "confirmed"
-	// Dropped jobs were dead and were given up.
+	// Dropped jobs were dead and have been discarded.
 	Dropped State = "dropped"
 )
 
-// Problem is the body of every answer that is no success.
+// Problem is the body of an error response.
 type Problem struct {
 	// Error says what is wrong.
 	Error string `json:"error"`
-	// Wanted says what would be right.
+	// Wanted says what the producer expects instead.
 	Wanted string `json:"wanted"`
 }
 
-// Submitted is the answer to a job that was accepted, redriven or dropped.
+// Submitted is the response for a job that was accepted, redriven or dropped.
 type Submitted struct {
-	// ID of the job: the client's, or a new one.
+	// ID is the id that the client chose, or else a generated one.
 	ID string `json:"id"`
-	// State of the job.
+	// State is the job's state.
 	State State `json:"state"`
 }
 
-// JobStatus is the answer to a question about one job.
+// JobStatus is the response of GET /v1/jobs/{id}.
 type JobStatus struct {
-	// ID of the job.
+	// ID is the job's id.
 	ID string `json:"id"`
-	// State of the job.
+	// State is the job's state.
 	State State `json:"state"`
-	// Attempt counts from 1; it is the one that runs, or the next one, and of a dead
-	// job the last one.
+	// Attempt counts from 1. It is the current attempt of a running job, the last
+	// attempt of a dead job, and otherwise the next attempt.
 	Attempt int `json:"attempt,omitempty"`
-	// Reason is why the last attempt of a delayed or a dead job failed.
+	// Reason is why the last attempt of a delayed or dead job failed.
 	Reason string `json:"reason,omitempty"`
-	// Worker is the identity of the endpoint that has it, and Pod the name of
-	// that endpoint's pod, while it runs.
+	// Worker is the identity of the worker endpoint that runs the job, and Pod is
+	// the name of its pod. Both are set only while the job is running.
 	Worker string `json:"worker,omitempty"`
 	Pod    string `json:"pod,omitempty"`
-	// Received, Accepted and Confirmed are when it came to that, as far as this
-	// process knows: it does not of what came before it.
+	// Received, Accepted and Confirmed are the times of these steps. A time may be
+	// missing if the step happened before this process started.
 	Received  *time.Time `json:"received,omitempty"`
 	Accepted  *time.Time `json:"accepted,omitempty"`
 	Confirmed *time.Time `json:"confirmed,omitempty"`
 }
 
-// Conflict is the answer to a request that the state of its job does not allow.
+// Conflict is the body of a 409 response: the job's state does not allow the request.
 type Conflict struct {
 	Problem
 	JobStatus
 }
 
-// Status is the answer to a question about the producer.
+// Status is the response of GET /v1/status.
 type Status struct {
-	// Producer is its name.
+	// Producer is the name of the Producer.
 	Producer string `json:"producer"`
-	// Queue is where accepted jobs are kept: "memory" loses them at a restart,
-	// "embedded" and "postgres" do not.
+	// Queue is where accepted jobs are kept: "memory", "embedded" or "postgres".
+	// Only "memory" loses them in a restart.
 	Queue string `json:"queue"`
-	// Since is when this process started. With a queue in memory it knows no
-	// job from before.
+	// Since is when this process started. The memory queue has no older jobs.
 	Since time.Time `json:"since"`
-	// Accepting is "yes", or why it is not.
+	// Accepting is "yes", or the reason why new jobs are rejected.
 	Accepting string `json:"accepting"`
-	// Settings are those that can change while the process runs, by their
-	// environment variables.
+	// Settings holds the current values of the settings that can change without a
+	// restart, keyed by environment variable.
 	Settings map[string]string `json:"settings"`
-	// Waiting jobs have no worker, InFlight jobs are at one (running there, or
-	// next), Delayed jobs wait for their backoff after a rejection.
-	Waiting  int `json:"waiting"`
+	// Waiting is the number of jobs that have not been dispatched to a worker.
+	Waiting int `json:"waiting"`
+	// InFlight is the number of jobs at workers, running or buffered.
 	InFlight int `json:"inFlight"`
-	// Dead jobs are out of attempts.
+	// Delayed is the number of failed jobs that wait for their backoff to end.
 	Delayed int `json:"delayed"`
-	Dead    int `json:"dead"`
-	// Running jobs are in a handler: one for each worker that holds any.
+	// Dead is the number of jobs that have run out of attempts.
+	Dead int `json:"dead"`
+	// Running is the number of in-flight jobs that workers have reported as started.
 	Running int `json:"running"`
-	// Accepted, Confirmed, Requeued and Rejected are totals of the controller,
-	// which begins anew when its queue has failed; Lost is one of this process.
+	// Accepted, Confirmed, Requeued and Rejected are counters. They restart from 0
+	// when the process restarts or reopens its queue.
 	Accepted  uint64 `json:"accepted"`
 	Confirmed uint64 `json:"confirmed"`
 	Requeued  uint64 `json:"requeued"`
 	Rejected  uint64 `json:"rejected"`
-	Lost      uint64 `json:"lost"`
-	// Workers are the endpoints that are bound now.
+	// Lost counts the jobs that the memory queue lost because the dispatcher
+	// restarted inside this process.
+	Lost uint64 `json:"lost"`
+	// Workers lists the registered worker endpoints.
 	Workers []WorkerStatus `json:"workers"`
 }
 
-// WorkerStatus is one worker endpoint.
+// WorkerStatus describes one worker endpoint. An endpoint runs one job at a time,
+// so a pod has as many endpoints as its pool's concurrency.
 type WorkerStatus struct {
-	// Identity of the endpoint, and Pod, the name of its pod when it is known.
+	// Identity identifies the endpoint.
 	Identity string `json:"identity"`
-	Pod      string `json:"pod,omitempty"`
-	// Host is the host:port of its actor system.
+	// Pod is the name of the endpoint's pod, if it is known.
+	Pod string `json:"pod,omitempty"`
+	// Host is the host:port of the endpoint's actor system.
 	Host string `json:"host,omitempty"`
-	// Demand is how many jobs it would take now, InFlight how many it holds.
-	Demand   int `json:"demand"`
+	// Demand is the number of further jobs that the endpoint has asked for.
+	Demand int `json:"demand"`
+	// InFlight is the number of jobs that the endpoint holds, running or buffered.
 	InFlight int `json:"inFlight"`
-	// Running is the id of the job in its handler, and Attempt its number.
+	// Running is the id of the job in the handler, and Attempt is that job's attempt.
 	Running string `json:"running,omitempty"`
 	Attempt int    `json:"attempt,omitempty"`
-	// Since is when it was bound.
+	// Since is when the endpoint registered.
 	Since time.Time `json:"since"`
-	// Suspended workers get nothing until they answer, Draining ones nothing
-	// any more.
+	// Suspended endpoints are not responding. They get no jobs until they respond.
 	Suspended bool `json:"suspended,omitempty"`
-	Draining  bool `json:"draining,omitempty"`
+	// Draining endpoints are shutting down. They get no more jobs.
+	Draining bool `json:"draining,omitempty"`
 }
 
 // answer writes a body of JSON, with its length: the client knows that it has all

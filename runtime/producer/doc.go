@@ -1,13 +1,13 @@
-// Package producer is the stock intake: an HTTP server that takes jobs, and
-// the producer endpoint that hands them to workers.
+// Package producer is the program of a Producer's pod. It accepts jobs over HTTP,
+// keeps them in a queue, and dispatches them to workers.
 //
-// Jobs are kept where the settings say. In memory, a job that was accepted
-// survives the death of any worker, and not the end of this process, which
-// therefore says at its start what it cannot know, and at its end how many jobs
-// are lost. In a folder or in PostgreSQL it survives both, and a client is told
-// that it was accepted only once it is stored.
+// The settings select the queue. With the memory queue, an accepted job survives
+// the death of any worker, but is lost when this process exits. The process logs
+// that risk when it starts, and the number of lost jobs when it stops. With the
+// embedded or the PostgreSQL queue, a job also survives a restart, and the client
+// is told that a job is accepted only after it is stored.
 //
-// A queue that fails closes the intake and is tried again for as long as it
-// takes. Where there are standbys, a Lease says which process serves, and the
-// queue sees to it that no other writes (docs/decisions/006-producer-failover.md).
+// While the queue is unavailable, the producer rejects new jobs and keeps trying
+// to reopen the queue. With standbys, a Lease elects the active process, and the
+// queue rejects writes from any other (docs/decisions/006-producer-failover.md).
 package producer

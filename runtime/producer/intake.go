@@ -19,12 +19,12 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// Headers of the intake.
+// Request headers of POST /v1/jobs.
 const (
-	// IDHeader carries the id of a job; the query parameter "id" does the same.
+	// IDHeader sets the job's id. The query parameter "id" is an alternative.
 	IDHeader = "Workpull-Id"
-	// FieldPrefix begins the headers that are handed to the worker, without
-	// the prefix and in lower case.
+	// FieldPrefix marks the headers that are passed to the worker. The worker sees
+	// their names without the prefix and in lower case.
 	FieldPrefix = "Workpull-Header-"
 )
 

@@ -45,12 +45,13 @@ const (
 	maxHeaderBytes    = 64 << 10
 )
 
-// Run serves until ctx ends, and then gives requests in flight their answer
-// and stops, within some fifteen seconds. It returns an error when it could not start,
-// when the endpoint's controller stopped, or when another process has its
-// queue. A queue that fails is tried again for as long as it takes. Where
-// there are standbys it serves when it is its turn, and is one of them before
-// and after.
+// Run serves until ctx is done. It then answers the requests in flight and
+// returns, within about 15 seconds.
+//
+// It returns an error if the producer cannot start, if dispatching stops, or if
+// another process takes over the queue. An unavailable queue is retried without
+// limit. With a Lease, Run serves while it holds the Lease and is a standby
+// before and after that.
 func Run(ctx context.Context, s *Settings, logger *slog.Logger) error {
 	p, err := listen(s, logger)
 	if err != nil {

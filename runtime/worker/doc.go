@@ -1,5 +1,5 @@
-// Package worker is the Go SDK of workers: a program that gives Run a handler
-// is a worker of a pool.
+// Package worker is the Go SDK for workers. Pass a [Handler] to [Main] or [Run],
+// and the program can run in a WorkerPool:
 //
 //	func main() {
 //		worker.Main(func(ctx context.Context, job *worker.Job) error {
@@ -7,12 +7,14 @@
 //		})
 //	}
 //
-// The operator sets everything else in the pod's environment. Outside of
-// Kubernetes WORKPULL_PRODUCER and WORKPULL_PRODUCER_HOST do.
+// The operator configures the worker through the pod's environment. Outside
+// Kubernetes, set WORKPULL_PRODUCER and WORKPULL_PRODUCER_HOST yourself.
 //
-// A job is handed to one worker at a time. It is done when the handler returns
-// nil; an error or a panic rejects it, and it is given out again after a
-// pause. A worker that dies takes nothing along: its job is given to another.
-// So a handler may meet a job a second time, and has its id and attempt to
-// tell by.
+// A job is dispatched to one worker at a time. It is done when the handler
+// returns nil. If the handler returns an error or panics, the job is retried
+// after a backoff, until it runs out of attempts. If a worker dies, its jobs are
+// requeued for other workers.
+//
+// A job can therefore run more than once, so handlers should be idempotent.
+// [Job.ID] is the same in every run.
 package worker

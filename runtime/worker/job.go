@@ -2,23 +2,28 @@ package worker
 
 import "context"
 
-// Job is one job, as it was posted to the intake.
+// Job is a job as the client submitted it.
 type Job struct {
-	// ID of the job, the client's or the intake's.
+	// ID is the id that the client chose, or else one that the producer generated.
 	ID string
-	// Attempt counts from 1 and goes up with each rejection. A run that ended
-	// with its worker is not counted.
+	// Attempt counts from 1. It increases each time the handler fails, and can
+	// increase when a worker dies while running the job. Two runs of a job can
+	// have the same Attempt.
 	Attempt int
-	// Body as it was posted; the handler may change it.
+	// Body is the request body. The handler may modify it.
 	Body []byte
-	// ContentType as it was posted; may be empty.
+	// ContentType is the request's Content-Type header. It may be empty.
 	ContentType string
-	// Header has the fields that were posted as Workpull-Header-<name>, by
-	// name in lower case. It may be nil.
+	// Header holds the request's Workpull-Header-<name> headers, keyed by <name>
+	// in lower case. It may be nil.
 	Header map[string]string
 }
 
-// Handler does one job. Calls run side by side where the pool's concurrency is
-// above one. The context ends when the worker has to leave and its drain
-// time-out is over: the job is then given to another worker.
+// Handler runs one job. It returns nil when the job is done, and an error when
+// the attempt failed. It is called concurrently if the pool's concurrency is
+// above 1.
+//
+// The context is canceled when the worker is shutting down and its drain timeout
+// has passed, or it has lost the producer during the drain. The job is then
+// requeued for another worker.
 type Handler func(ctx context.Context, job *Job) error

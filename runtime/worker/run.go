@@ -41,27 +41,28 @@ type options struct {
 	peers       node.Peers
 }
 
-// Option changes how Run works.
+// Option configures [Run].
 type Option func(*options)
 
-// WithEnvironment is read in place of the process's environment.
+// WithEnvironment makes Run read its settings from environment instead of the
+// process's environment variables.
 func WithEnvironment(environment map[string]string) Option {
 	return func(o *options) { o.environment = environment }
 }
 
-// WithLogger is used in place of one that writes JSON to standard error.
+// WithLogger sets the logger. The default logger writes JSON to standard error.
 func WithLogger(logger *slog.Logger) Option {
 	return func(o *options) { o.logger = logger }
 }
 
-// WithClock is used in place of the system's clock to time a drain.
+// WithClock sets the clock that times a drain. The default is the system clock.
 func WithClock(c clock.WithTicker) Option {
 	return func(o *options) { o.clock = c }
 }
 
-// Main runs a worker and ends the process: with status 0 after an orderly end,
-// 2 when a setting is refused, and 1 for anything else, with one line that
-// says why.
+// Main calls [Run] and then exits the process. The exit status is 0 after a clean
+// shutdown, 2 for an invalid setting, and 1 for any other error. Main prints the
+// error to standard error and writes it to the container's termination message.
 func Main(handler Handler) {
 	err := Run(context.Background(), handler)
 	if err != nil {
@@ -71,10 +72,12 @@ func Main(handler Handler) {
 	os.Exit(node.ExitCode(err))
 }
 
-// Run works until ctx ends or the process gets SIGTERM or SIGINT. It then
-// takes no more jobs, hands back what has not started, lets what runs go on
-// for the drain time-out, and returns nil. The error is a *node.SettingError
-// when a setting is refused.
+// Run calls handler for each job until ctx is done or the process receives
+// SIGTERM or SIGINT. It then drains: it stops pulling jobs, returns the jobs that
+// have not started to the producer, and waits up to the drain timeout for running
+// jobs. After the drain it returns nil. A second signal ends the process at once.
+//
+// If a setting is invalid, the error is a [*node.SettingError].
 func Run(ctx context.Context, handler Handler, opts ...Option) error {
 	o := options{clock: clock.RealClock{}}
 	for _, option := range opts {

@@ -4,7 +4,7 @@ metadata:
   name: thumbnails
 spec:
   queue:
-    memory: {} # a restart of the producer loses what is not confirmed
+    memory: {} # a restart of the producer loses all unfinished jobs
   intake:
     maxPending: 10000
     maxJobBytes: 4194304

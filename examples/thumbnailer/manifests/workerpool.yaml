@@ -12,7 +12,7 @@ spec:
     idleTimeoutSeconds: 5 # short enough to watch; the default is 60
   worker:
     concurrency: 1
-    flowControlWindow: 2 # jobs take long enough that none need wait at a worker
+    flowControlWindow: 2 # these jobs are slow, so a worker needs only a small buffer
   drain:
     timeout: 20s
   template:

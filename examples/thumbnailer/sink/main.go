@@ -1,10 +1,10 @@
-// Command sink keeps the results of the thumbnailer example in memory, for
-// somebody to look at:
+// Command sink keeps the results of the thumbnailer example in memory and serves
+// them over HTTP:
 //
-//	PUT    /results/{id}   keep a result; a second one replaces the first
-//	GET    /results/{id}   the result
-//	GET    /results        a list: id, size, SHA-256, type, how often it came
-//	DELETE /results        forget all
+//	PUT    /results/{id}   store a result, replacing an earlier one
+//	GET    /results/{id}   return a result
+//	GET    /results        list the results: id, size, SHA-256, type, times received
+//	DELETE /results        delete all results
 package main
 
 import (
@@ -65,10 +65,10 @@ type Result struct {
 	Bytes  int    `json:"bytes"`
 	SHA256 string `json:"sha256"`
 	Type   string `json:"type"`
-	// Count is how often a result came under this id; above one, the job ran
-	// more than once.
+	// Count is how many results were received for this id. If it is above 1, the
+	// job ran more than once.
 	Count int `json:"count"`
-	// Worker and Attempt are of the last.
+	// Worker and Attempt are those of the latest result.
 	Worker  string `json:"worker"`
 	Attempt string `json:"attempt"`
 
@@ -134,7 +134,7 @@ func (s *sink) get(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", kind)
 	w.Header().Set("X-Content-Type-Options", "nosniff")
-	_, _ = w.Write(body) // the client is gone, or gets it
+	_, _ = w.Write(body) // fails only if the client has disconnected
 }
 
 func (s *sink) list(w http.ResponseWriter, _ *http.Request) {
@@ -146,7 +146,7 @@ func (s *sink) list(w http.ResponseWriter, _ *http.Request) {
 	s.mu.Unlock()
 	sort.Slice(all, func(i, j int) bool { return all[i].ID < all[j].ID })
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(all) // the client is gone, or gets it
+	_ = json.NewEncoder(w).Encode(all) // fails only if the client has disconnected
 }
 
 func (s *sink) clear(w http.ResponseWriter, _ *http.Request) {

@@ -1,4 +1,4 @@
-// Package thumbnail makes small pictures of large ones.
+// Package thumbnail scales pictures down.
 package thumbnail
 
 import (
@@ -15,7 +15,7 @@ import (
 const maxPixels = 64 << 20
 
 // Make decodes a JPEG or PNG file and returns it width pixels wide, in the same
-// format, with its proportions. A picture that is not wider keeps its size.
+// format and aspect ratio. A narrower picture keeps its size.
 func Make(file []byte, width int) (thumbnail []byte, format string, err error) {
 	config, format, err := image.DecodeConfig(bytes.NewReader(file))
 	if err != nil {
