@@ -52,7 +52,7 @@ func TestResultGoesToTheSink(t *testing.T) {
 	require.GreaterOrEqual(t, time.Since(begun), 100*time.Millisecond)
 
 	job.ID = "refused"
-	require.ErrorContains(t, thumbnailer.do(context.Background(), job), "the sink answered 507")
+	require.ErrorContains(t, thumbnailer.do(context.Background(), job), "the sink returned 507")
 	job.Header["width"] = "0"
 	require.ErrorContains(t, thumbnailer.do(context.Background(), job), `header width is "0"`)
 	job.Header["min-duration"] = "long"

@@ -152,7 +152,7 @@ func TestAcceptedJobsOutliveTheProcess(t *testing.T) {
 	require.Equal(t, 429, second.call(t, "POST", "/v1/jobs?id=d", "x").code, "the backlog of before counts")
 	a := second.call(t, "GET", "/v1/jobs/d", "")
 	require.Equal(t, 404, a.code)
-	require.Contains(t, a.problem(t).Wanted, "the queue (embedded) holds")
+	require.Contains(t, a.problem(t).Wanted, "is in the embedded queue")
 	require.NoError(t, second.stop())
 
 	set[podenv.MaxPending] = "10"

@@ -200,15 +200,15 @@ func TestIntake(t *testing.T) {
 		"content encoding":  {"POST", "/v1/jobs", "x", []string{"Content-Encoding", "gzip"}, 415, "gzip", "without Content-Encoding"},
 		"a field twice":     {"POST", "/v1/jobs", "x", []string{"Workpull-Header-A", "1", "Workpull-Header-A", "2"}, 400, "appears 2 times", "a unique name"},
 		"a field, no name":  {"POST", "/v1/jobs", "x", []string{"Workpull-Header-", "1"}, 400, "no name after the prefix", "a unique name"},
-		"fields too large":  {"POST", "/v1/jobs", "x", []string{"Workpull-Header-A", strings.Repeat("x", 17<<10)}, 400, "1 headers", "16384 bytes"},
+		"fields too large":  {"POST", "/v1/jobs", "x", []string{"Workpull-Header-A", strings.Repeat("x", 17<<10)}, 400, "1 Workpull-Header-* headers", "16384 bytes"},
 		"method":            {"PUT", "/v1/jobs", "x", nil, 405, "method PUT", "POST"},
 		"method of a job":   {"DELETE", "/v1/jobs/a", "", nil, 405, "method DELETE", "GET"},
 		"method of status":  {"POST", "/v1/status", "", nil, 405, "method POST", "GET"},
 		"method of redrive": {"GET", "/v1/jobs/a/redrive", "", nil, 405, "method GET", "POST"},
 		"method of drop":    {"DELETE", "/v1/jobs/a/drop", "", nil, 405, "method DELETE", "POST"},
 		"elsewhere":         {"GET", "/jobs", "", nil, 404, `path "/jobs" not found`, "/v1/jobs"},
-		"a job not known":   {"GET", "/v1/jobs/none", "", nil, 404, `job "none" is not known`, "the queue is in memory"},
-		"an escaped job id": {"GET", "/v1/jobs/a%2Fb", "", nil, 404, `job "a/b" is not known`, "since"},
+		"a job not known":   {"GET", "/v1/jobs/none", "", nil, 404, `job "none" not found`, "the queue is in memory"},
+		"an escaped job id": {"GET", "/v1/jobs/a%2Fb", "", nil, 404, `job "a/b" not found`, "since"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := r.call(t, test.method, test.path, test.body, test.header...)
@@ -257,7 +257,7 @@ func TestIntake(t *testing.T) {
 	t.Run("too many", func(t *testing.T) {
 		a := r.call(t, "POST", "/v1/jobs?id=fourth", "x")
 		require.Equal(t, 429, a.code, a.body)
-		require.Equal(t, "3 jobs wait", a.problem(t).Error)
+		require.Equal(t, "the backlog is at its limit of 3 jobs (maxPending)", a.problem(t).Error)
 		after, err := strconv.Atoi(a.header.Get("Retry-After"))
 		require.NoError(t, err)
 		require.Positive(t, after)

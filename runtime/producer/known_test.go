@@ -110,8 +110,8 @@ func TestAKnownJobIsToldAsItIs(t *testing.T) {
 				code    int
 				problem string
 			}{
-				"/v1/jobs/none/redrive":    {404, `job "none" is not known`},
-				"/v1/jobs/none/drop":       {404, `job "none" is not known`},
+				"/v1/jobs/none/redrive":    {404, `job "none" not found`},
+				"/v1/jobs/none/drop":       {404, `job "none" not found`},
 				"/v1/jobs/done/redrive":    {409, `job "done" is not dead: its state is confirmed`},
 				"/v1/jobs/done/drop":       {409, `job "done" is not dead: its state is confirmed`},
 				"/v1/jobs/dropped/redrive": {409, `job "dropped" is not dead: its state is dropped`},
