@@ -127,7 +127,7 @@ func TestMembersJoinTheProducerAndItsSuccessor(t *testing.T) {
 	p.awaitLog("done b")
 	require.NotContains(t, p.log(), "Restarting mailers-0")
 	// After a short outage the members would also find the producer, so the job alone proves nothing.
-	require.Regexp(t, `jobs-producer +\| INFO members found gossip=\["127`, p.log())
+	require.Regexp(t, `jobs-producer +\| INFO discovered gossip peers gossip=\["127`, p.log())
 }
 
 func TestOneWorkerTriesABrokenCommandUntilItWorks(t *testing.T) {
