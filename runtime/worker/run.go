@@ -91,7 +91,7 @@ func Run(ctx context.Context, handler Handler, opts ...Option) error {
 	}
 	s := new(Settings)
 	if err := node.Parse(s, o.environment); err != nil {
-		return err
+		return withoutFlag{err}
 	}
 	if o.logger == nil {
 		o.logger = node.NewLogger(os.Stderr, s.Level())

@@ -486,6 +486,6 @@ func TestRunRefusesSettings(t *testing.T) {
 	var exit *exec.ExitError
 	require.ErrorAs(t, err, &exit)
 	require.Equal(t, 2, exit.ExitCode())
-	require.Equal(t, "setting WORKPULL_PRODUCER_HOST (--producer-host) is missing: want a DNS name or an address of the producer\n", string(output))
+	require.Equal(t, "setting WORKPULL_PRODUCER_HOST is missing: want a DNS name or an address of the producer\n", string(output))
 	require.ErrorContains(t, worker.Run(context.Background(), nil), "the handler is nil")
 }
