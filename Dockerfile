@@ -2,8 +2,8 @@
 #
 #   docker build --target operator -t workpull/operator:dev .
 #
-# Targets: operator, workpull, example-thumbnailer, example-sink. Each is one
-# static binary, /tmp and a user without rights.
+# Targets: operator, workpull, example-hello, example-thumbnailer, example-sink.
+# Each is one static binary, CA certificates, /tmp and a user without rights.
 ARG GO_VERSION=1.26
 
 FROM golang:${GO_VERSION} AS build
@@ -18,11 +18,13 @@ RUN mkdir -p /root-fs/etc /root-fs/tmp /out \
  && printf 'root:x:0:\nnobody:x:65534:\nnonroot:x:65532:\n' > /root-fs/etc/group
 RUN go build -trimpath -tags grpcnotrace -ldflags "-s -w" -o /out/operator ./cmd/operator \
  && go build -trimpath -tags grpcnotrace -ldflags "-s -w" -o /out/workpull ./cmd/workpull \
+ && go build -trimpath -tags grpcnotrace -ldflags "-s -w" -o /out/example-hello ./examples/hello \
  && go build -trimpath -tags grpcnotrace -ldflags "-s -w" -o /out/example-thumbnailer ./examples/thumbnailer \
  && go build -trimpath -tags grpcnotrace -ldflags "-s -w" -o /out/example-sink ./examples/thumbnailer/sink
 
 FROM scratch AS base
 COPY --from=build /root-fs/ /
+COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 USER 65532:65532
 
 FROM base AS operator
@@ -32,6 +34,10 @@ ENTRYPOINT ["/operator"]
 FROM base AS workpull
 COPY --from=build /out/workpull /workpull
 ENTRYPOINT ["/workpull"]
+
+FROM base AS example-hello
+COPY --from=build /out/example-hello /example-hello
+ENTRYPOINT ["/example-hello"]
 
 FROM base AS example-thumbnailer
 COPY --from=build /out/example-thumbnailer /example-thumbnailer

@@ -33,11 +33,12 @@ func command() *cobra.Command {
 			return image.Write(o, out)
 		},
 	}
-	cmd.Flags().StringVar(&o.Ref, "ref", "", "reference of the image, with registry and tag, as localhost/workpull/operator:dev")
+	cmd.Flags().StringVar(&o.Ref, "ref", "", "reference of the image, with a tag, as localhost/workpull/operator:dev")
 	cmd.Flags().StringVar(&out, "out", "", "file to write")
 	cmd.Flags().StringSliceVar(&o.Entrypoint, "entrypoint", nil, "what the container runs, comma-separated (default: the first binary)")
 	cmd.Flags().StringToStringVar(&o.Labels, "label", nil, "label of the image, KEY=VALUE; may be repeated")
 	cmd.Flags().StringVar(&o.CABundle, "ca-bundle", "", "certificates for /etc/ssl/certs/ca-certificates.crt")
+	cmd.Flags().BoolVar(&o.PublicCAs, "public-cas", false, "add Mozilla's root certificates to /etc/ssl/certs/ca-certificates.crt")
 	cmd.Flags().StringVar(&o.User, "user", image.User, "whom containers run as, as in a Dockerfile's USER")
 	for _, required := range []string{"ref", "out"} {
 		if err := cmd.MarkFlagRequired(required); err != nil {

@@ -7,6 +7,7 @@ import (
 	"archive/tar"
 	"bytes"
 	"cmp"
+	"compress/gzip"
 	"debug/elf"
 	"encoding/json"
 	"errors"
@@ -19,28 +20,35 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/go-containerregistry/pkg/name"
+	"github.com/distribution/reference"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/empty"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/static"
+	"github.com/google/go-containerregistry/pkg/v1/tarball"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
 // User is whom the containers run as unless the pod says otherwise: numeric, so that runAsNonRoot can be checked.
 const User = "65532:65532"
 
+// nameAnnotation holds the name under which containerd stores an image. containerd does not complete that name, but
+// it completes the name that a pod asks for, so the annotation must include the registry.
+const nameAnnotation = "io.containerd.image.name"
+
 // epoch is the time of everything in an image.
 var epoch = time.Unix(0, 0).UTC()
 
 // Options say what an image holds.
 type Options struct {
-	Ref        string            // with registry and tag, as localhost/workpull/operator:dev
+	Ref        string            // with a tag, as localhost/workpull/operator:dev or workpull/operator:v0.1.0
 	Binaries   []string          // each becomes /NAME
 	Entrypoint []string          // the first binary if empty
 	Labels     map[string]string // of the image's configuration
 	CABundle   string            // file that becomes /etc/ssl/certs/ca-certificates.crt; none if empty
+	PublicCAs  bool              // add Mozilla's root certificates to that file
 	User       string            // whom containers run as; User if empty
+	Compress   bool              // gzip the layer, for an image that is downloaded
 }
 
 // Write writes the archive to out, whole or not at all.
@@ -65,18 +73,32 @@ func Write(o Options, out string) error {
 
 // WriteTo writes the archive to w.
 func WriteTo(w io.Writer, o Options) error {
-	ref, err := name.NewTag(o.Ref, name.StrictValidation)
+	ref, err := ParseRef(o.Ref)
 	if err != nil {
-		return fmt.Errorf("image reference %q: %w", o.Ref, err)
+		return err
 	}
 	img, err := build(o)
 	if err != nil {
 		return fmt.Errorf("image %s: %w", o.Ref, err)
 	}
-	if err := writeArchive(w, ref, img); err != nil {
+	if err := writeArchive(w, o.Ref, ref, img); err != nil {
 		return fmt.Errorf("write image %s: %w", o.Ref, err)
 	}
 	return nil
+}
+
+// ParseRef reads NAME:TAG with the parser of containerd and docker. Like them, it completes a name that has no
+// registry.
+func ParseRef(text string) (reference.NamedTagged, error) {
+	named, err := reference.ParseNormalizedNamed(text)
+	if err != nil {
+		return nil, fmt.Errorf("image reference %q: %w", text, err)
+	}
+	tagged, hasTag := named.(reference.NamedTagged)
+	if _, hasDigest := named.(reference.Digested); !hasTag || hasDigest {
+		return nil, fmt.Errorf("image reference %q: want NAME:TAG, such as workpull/operator:v0.1.0", text)
+	}
+	return tagged, nil
 }
 
 func build(o Options) (v1.Image, error) {
@@ -105,14 +127,11 @@ func build(o Options) (v1.Image, error) {
 		arch = a
 		files = append(files, file{path: filepath.Base(b), mode: 0o755, data: data})
 	}
-	if o.CABundle != "" {
-		data, err := os.ReadFile(o.CABundle)
-		if err != nil {
-			return nil, fmt.Errorf("read CA bundle: %w", err)
-		}
-		files = append(files, file{path: "etc/ssl/", mode: 0o755}, file{path: "etc/ssl/certs/", mode: 0o755},
-			file{path: "etc/ssl/certs/ca-certificates.crt", mode: 0o644, data: data})
+	certificates, err := certificateFiles(o)
+	if err != nil {
+		return nil, err
 	}
+	files = append(files, certificates...)
 	entrypoint := o.Entrypoint
 	if len(entrypoint) == 0 {
 		entrypoint = []string{"/" + filepath.Base(o.Binaries[0])}
@@ -120,7 +139,7 @@ func build(o Options) (v1.Image, error) {
 	if !slices.ContainsFunc(files, func(f file) bool { return "/"+f.path == path.Clean(entrypoint[0]) }) {
 		return nil, fmt.Errorf("entrypoint %s is not in the image", entrypoint[0])
 	}
-	layer, err := layerOf(files)
+	layer, err := layerOf(files, o.Compress)
 	if err != nil {
 		return nil, err
 	}
@@ -160,14 +179,23 @@ type file struct {
 	data []byte
 }
 
-// layerOf is not compressed: the archive goes from one disk to another on the same machine.
-func layerOf(files []file) (v1.Layer, error) {
+func layerOf(files []file, compress bool) (v1.Layer, error) {
 	slices.SortFunc(files, func(a, b file) int { return strings.Compare(a.path, b.path) })
 	var out bytes.Buffer
 	if err := writeTar(&out, files); err != nil {
 		return nil, fmt.Errorf("write the layer: %w", err)
 	}
-	return static.NewLayer(out.Bytes(), types.OCIUncompressedLayer), nil
+	if !compress {
+		return static.NewLayer(out.Bytes(), types.OCIUncompressedLayer), nil
+	}
+	var packed bytes.Buffer
+	zw := gzip.NewWriter(&packed)
+	_, err := out.WriteTo(zw)
+	if err := errors.Join(err, zw.Close()); err != nil {
+		return nil, fmt.Errorf("compress the layer: %w", err)
+	}
+	open := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(packed.Bytes())), nil }
+	return tarball.LayerFromOpener(open, tarball.WithMediaType(types.OCILayer))
 }
 
 func writeTar(w io.Writer, files []file) error {
@@ -190,8 +218,9 @@ func writeTar(w io.Writer, files []file) error {
 	return tw.Close()
 }
 
-// writeArchive writes an OCI image layout whose blobs are also listed the way docker does.
-func writeArchive(w io.Writer, ref name.Tag, img v1.Image) error {
+// writeArchive writes an OCI image layout whose blobs are also listed the way docker does. Docker gets the name
+// as it was given, and completes it itself.
+func writeArchive(w io.Writer, given string, ref reference.NamedTagged, img v1.Image) error {
 	manifest, err := img.RawManifest()
 	if err != nil {
 		return err
@@ -218,8 +247,8 @@ func writeArchive(w io.Writer, ref name.Tag, img v1.Image) error {
 			MediaType: types.OCIManifestSchema1, Digest: digest, Size: int64(len(manifest)),
 			Platform: &v1.Platform{Architecture: parsed.Architecture, OS: parsed.OS},
 			Annotations: map[string]string{
-				"io.containerd.image.name":          ref.String(),
-				"org.opencontainers.image.ref.name": ref.TagStr(),
+				nameAnnotation:                      ref.String(),
+				"org.opencontainers.image.ref.name": ref.Tag(),
 			},
 		}},
 	})
@@ -247,7 +276,7 @@ func writeArchive(w io.Writer, ref name.Tag, img v1.Image) error {
 		files, layerPaths = append(files, f), append(layerPaths, f.path)
 	}
 	docker, err := json.Marshal([]map[string]any{{
-		"Config": blob(configDigest), "RepoTags": []string{ref.String()}, "Layers": layerPaths,
+		"Config": blob(configDigest), "RepoTags": []string{given}, "Layers": layerPaths,
 	}})
 	if err != nil {
 		return err

@@ -4,7 +4,9 @@ import (
 	"archive/tar"
 	"bytes"
 	"crypto/sha256"
+	"crypto/x509"
 	"encoding/json"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
@@ -14,8 +16,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/distribution/reference"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/layout"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 	"github.com/google/go-containerregistry/pkg/v1/validate"
 )
@@ -181,6 +185,46 @@ func TestLayerHoldsWhatAProgramNeeds(t *testing.T) {
 	}
 	if string(contents["etc/ssl/certs/ca-certificates.crt"]) != "certificates" {
 		t.Error("the CA bundle is not the one given")
+	}
+}
+
+func TestPublicCAsAreWhereGoLooks(t *testing.T) {
+	img, err := build(Options{Binaries: []string{program(t, "hello")}, PublicCAs: true, Compress: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, contents := untar(t, mutate.Extract(img))
+	roots := 0
+	for block, rest := pem.Decode(contents["etc/ssl/certs/ca-certificates.crt"]); block != nil; block, rest = pem.Decode(rest) {
+		if root, err := x509.ParseCertificate(block.Bytes); err != nil || !root.IsCA {
+			t.Fatalf("certificate %d is not that of a CA: %v", roots, err)
+		}
+		roots++
+	}
+	if roots < 50 {
+		t.Errorf("the image has %d root certificates, want at least 50", roots)
+	}
+}
+
+// TestImageWithoutRegistryIsFound in test/e2e starts a pod with such an image.
+func TestNameWithoutRegistry(t *testing.T) {
+	const ref = "workpull/operator:v0.1.0"
+	var out bytes.Buffer
+	if err := WriteTo(&out, Options{Ref: ref, Binaries: []string{program(t, "hello")}}); err != nil {
+		t.Fatal(err)
+	}
+	_, contents := untar(t, &out)
+	asked, err := reference.ParseDockerRef(ref) // as containerd does with the image of a pod
+	if err != nil {
+		t.Fatal(err)
+	}
+	for file, want := range map[string]string{
+		"index.json":    `"io.containerd.image.name":"` + asked.String() + `"`,
+		"manifest.json": `"RepoTags":["` + ref + `"]`,
+	} {
+		if !strings.Contains(string(contents[file]), want) {
+			t.Errorf("%s is %s, want %s in it", file, contents[file], want)
+		}
 	}
 }
 
