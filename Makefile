@@ -333,10 +333,14 @@ postgres-setup:
 E2E_CLUSTER := $(CURDIR)/build/bin/cluster
 RUN ?= .
 
-# What the gate runs: an installation, jobs, the death and the removal of workers.
+# The release that the tests install. Each further platform would compile everything again.
+E2E_RELEASE := $(CURDIR)/build/e2e-release/v0.0.0-e2e
+export E2E_RELEASE
+
+# What the gate runs: installations from the checkout and from a release, jobs, the death and the removal of workers.
 SMOKE := TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestRejectedJobIsTriedAgain \
   TestKilledWorkerLosesNothing TestDeletedWorkerFinishesItsJob TestPoolRisesFromZeroAndReturns \
-  TestNewTemplateStopsNoLongJob TestDrainWaitsForALongJob
+  TestNewTemplateStopsNoLongJob TestDrainWaitsForALongJob TestRelease TestImageWithoutRegistryIsFound
 empty :=
 space := $(empty) $(empty)
 
@@ -357,6 +361,9 @@ e2e-smoke: testrun ## The most important of them, which a change has to pass (ne
 e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup images
 	$(MAKE) images IMAGES=e2e-worker:./test/e2e/worker
 	$(MAKE) images IMAGES=e2e-root:./test/e2e/worker IMAGE_USER=0
+	$(MAKE) images IMAGES=e2e-no-registry:./examples/thumbnailer/sink IMAGE_PREFIX=workpull
+	$(MAKE) release VERSION=$(notdir $(E2E_RELEASE)) RELEASE_DIR=$(dir $(E2E_RELEASE)) \
+	  IMAGE_PREFIX=localhost/release PLATFORMS=linux/$$(go env GOHOSTARCH)
 	@mkdir -p build/bin
 	cd test/cluster && go build -o $(E2E_CLUSTER) ./cmd/cluster
 	$(E2E_CLUSTER) --name e2e up --nodes 3
@@ -376,6 +383,7 @@ e2e-down:
 IMAGES := \
   operator:./cmd/operator \
   workpull:./cmd/workpull \
+  example-hello:./examples/hello \
   example-thumbnailer:./examples/thumbnailer \
   example-sink:./examples/thumbnailer/sink
 
@@ -386,7 +394,7 @@ images: ## Build the images as archives into build/images (no daemon needed)
 	  name="$${image%%:*}"; \
 	  GOOS=linux $(GO_BUILD) -o "build/images/bin/$$name" "$${image#*:}"; \
 	  (cd test/cluster && go run ./cmd/mkimage --ref "$(IMAGE_PREFIX)/$$name:$(IMAGE_TAG)" $(if $(IMAGE_USER),--user $(IMAGE_USER)) \
-	    --out "$(CURDIR)/build/images/$$name.tar" --entrypoint "/$$name" "$(CURDIR)/build/images/bin/$$name"); \
+	    --public-cas --out "$(CURDIR)/build/images/$$name.tar" --entrypoint "/$$name" "$(CURDIR)/build/images/bin/$$name"); \
 	done
 
 .PHONY: cluster-build
@@ -400,6 +408,33 @@ cluster-up: ## Bring a cluster of two nodes up (needs root)
 .PHONY: cluster-down
 cluster-down: ## Bring the cluster down
 	$(CLUSTER_TOOL) down
+
+##@ Release
+
+# RELEASING.md describes the variables. A release is written to $(RELEASE_DIR)/$(VERSION).
+RELEASE_DIR ?= build/release
+RELEASE_TOOL := $(CURDIR)/build/bin/release
+
+# This file's default IMAGE_PREFIX is for development. A release takes only the caller's.
+RELEASE_FLAGS = --version '$(VERSION)' --dir '$(RELEASE_DIR)' \
+  --image-prefix '$(if $(filter file,$(origin IMAGE_PREFIX)),,$(IMAGE_PREFIX))'
+RELEASE_BUILD = $(RELEASE_TOOL) build $(RELEASE_FLAGS) --platforms '$(PLATFORMS)' --download-url '$(DOWNLOAD_URL)' \
+  --kustomize $(KUSTOMIZE) $(IMAGES)
+
+.PHONY: release-tool
+release-tool:
+	@cd test/cluster && CGO_ENABLED=0 go build -buildvcs=false -trimpath -o $(RELEASE_TOOL) ./cmd/release
+
+# The variables are checked first, because the first build of kustomize takes a while.
+.PHONY: release
+release: release-tool ## Write charts, install.yaml, images and the plug-in into build/release: make release VERSION=v0.1.0
+	@$(RELEASE_BUILD) --check
+	@test -x $(KUSTOMIZE) || $(MAKE) $(KUSTOMIZE)
+	@$(RELEASE_BUILD)
+
+.PHONY: release-push
+release-push: release-tool $(filter release,$(MAKECMDGOALS)) ## Push the images of a release to the registry of its IMAGE_PREFIX: make release-push VERSION=v0.1.0
+	@$(RELEASE_TOOL) push $(RELEASE_FLAGS)
 
 ##@ Demo
 

@@ -1,0 +1,41 @@
+package release
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+)
+
+// buildTags are those of GO_BUILD in the Makefile, which explains them.
+const buildTags = "grpcnotrace"
+
+// compile builds a package for a platform and returns the path of the program.
+func (b builder) compile(ctx context.Context, p platform, name, pkg string) (string, error) {
+	program := filepath.Join(b.scratch, p.os(), p.arch(), name)
+	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-trimpath", "-tags", buildTags,
+		"-ldflags", "-s -w -X "+module+"/internal/version.release="+b.Version, "-o", program, pkg)
+	cmd.Dir = b.Root
+	// The caller's workspace and processor level must not reach a release.
+	cmd.Env = append(os.Environ(), "GOOS="+p.os(), "GOARCH="+p.arch(), "CGO_ENABLED=0", "GOWORK=off", "GOAMD64=v1", "GOARM64=v8.0")
+	if _, err := output(ctx, cmd); err != nil {
+		return "", fmt.Errorf("build %s for %s: %w", pkg, p, err)
+	}
+	return program, nil
+}
+
+// output runs a command and returns its standard output. An error includes its standard error.
+func output(ctx context.Context, cmd *exec.Cmd) ([]byte, error) {
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if ctx.Err() != nil {
+		return nil, context.Cause(ctx)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w\n%s", err, bytes.TrimSpace(stderr.Bytes()))
+	}
+	return out, nil
+}

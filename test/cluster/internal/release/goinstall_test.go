@@ -1,0 +1,58 @@
+package release
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// TestGoInstallFromGit installs the real plug-in from a tag of a git repository. That fails if go.mod has a replace
+// directive, or if the plug-in needs a file that is not part of the module.
+func TestGoInstallFromGit(t *testing.T) {
+	const version = "v0.0.1-test"
+	origin, outside := t.TempDir(), t.TempDir()
+	copyWorkingTree(t, origin)
+	config := filepath.Join(outside, "gitconfig")
+	write(t, config, []byte(`[user]
+	name = Test
+	email = test@example.com
+[url "file://`+origin+`"]
+	insteadOf = https://`+module+"\n"))
+	git := []string{"GIT_CONFIG_GLOBAL=" + config, "GIT_CONFIG_NOSYSTEM=1", "GIT_ALLOW_PROTOCOL=file"}
+	for _, args := range [][]string{{"init"}, {"add", "--force", "."}, {"commit", "--message", "Release"}, {"tag", version}} {
+		run(t, origin, git, "git", args...)
+	}
+
+	// The invented version must stay out of the user's module cache, so the installation gets its own. The user's cache
+	// is its proxy for the dependencies. These two commands fill that cache and check it against go.sum.
+	run(t, repository, nil, "go", "mod", "graph")
+	run(t, repository, nil, "go", "list", "-deps", "./cmd/"+plugin)
+	downloads := filepath.Join(strings.TrimSpace(run(t, repository, nil, "go", "env", "GOMODCACHE")), "cache", "download")
+
+	// With -trimpath, the dependencies that the other tests compiled are found in the build cache.
+	run(t, outside, append(git,
+		"GOMODCACHE="+filepath.Join(outside, "modules"), "GOPROXY=file://"+downloads, "GOSUMDB=off",
+		"GOPRIVATE="+module, "GONOPROXY="+module, "GOBIN="+outside, "CGO_ENABLED=0",
+	), "go", "install", "-trimpath", "-modcacherw", module+"/cmd/"+plugin+"@"+version)
+
+	if got := run(t, outside, nil, filepath.Join(outside, plugin), "version"); !strings.HasPrefix(got, version+" ") {
+		t.Errorf("the plug-in prints %q, want the version %s", got, version)
+	}
+}
+
+// copyWorkingTree copies the repository's files, with the changes that are not committed yet.
+func copyWorkingTree(t *testing.T, to string) {
+	t.Helper()
+	list := run(t, repository, nil, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
+	for file := range strings.SplitSeq(strings.TrimSuffix(list, "\x00"), "\x00") {
+		data, err := os.ReadFile(filepath.Join(repository, file))
+		if errors.Is(err, fs.ErrNotExist) {
+			continue // deleted
+		}
+		must(t, err)
+		write(t, filepath.Join(to, file), data)
+	}
+}

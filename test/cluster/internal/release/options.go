@@ -1,0 +1,123 @@
+package release
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"net/url"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/semver"
+
+	"github.com/workpull/operator/test/cluster/internal/image"
+)
+
+const (
+	// module is the Go module of the product, and the address of its repository.
+	module = "github.com/workpull/operator"
+	// defaultPrefix is the prefix of the image names in charts/, config/ and the examples.
+	defaultPrefix = "workpull"
+	// maxVersion is the length at which the label helm.sh/chart, workpull-crds-VERSION, reaches 63 characters.
+	maxVersion = 50
+)
+
+var (
+	allPlatforms = []platform{"linux/amd64", "linux/arm64", "darwin/amd64", "darwin/arm64"}
+	// prefixCharacters excludes what an image name allows but the chart's schema does not, such as IPv6 addresses.
+	prefixCharacters = regexp.MustCompile(`^[a-z0-9._:/-]+$`)
+)
+
+// platform is OS/ARCH in Go's terms.
+type platform string
+
+func (p platform) os() string   { return strings.Split(string(p), "/")[0] }
+func (p platform) arch() string { return strings.Split(string(p), "/")[1] }
+
+// Options describe a release. Push reads only the first group.
+type Options struct {
+	Version     string    // vX.Y.Z, with an optional pre-release
+	Dir         string    // the release is the folder Dir/Version
+	ImagePrefix string    // images are named ImagePrefix/NAME:Version; optional
+	Log         io.Writer // for progress
+
+	Root        string   // of the repository
+	Images      []string // each is NAME:PACKAGE
+	Platforms   string   // separated by commas or spaces; all if empty
+	DownloadURL string   // where the folder will be published; the repository's releases if empty
+	Kustomize   string   // the program
+}
+
+// Check returns an error for the first option that Build would refuse.
+func (o Options) Check() error {
+	if err := o.checkNames(); err != nil {
+		return err
+	}
+	for _, entry := range o.Images {
+		if name, pkg, _ := strings.Cut(entry, ":"); name == "" || pkg == "" {
+			return fmt.Errorf("IMAGES has %q: want NAME:PACKAGE, such as operator:./cmd/operator", entry)
+		}
+	}
+	if u, err := url.Parse(o.downloadURL()); err != nil || u.Host == "" || (u.Scheme != "https" && u.Scheme != "http") {
+		return fmt.Errorf("DOWNLOAD_URL is %q: want the URL of a folder, such as https://downloads.example/workpull/%s", o.DownloadURL, o.Version)
+	}
+	_, err := o.platforms()
+	return err
+}
+
+// checkNames checks the options from which the names of the folder and the images are formed.
+func (o Options) checkNames() error {
+	const want = "want vX.Y.Z with an optional pre-release, such as VERSION=v0.1.0 or VERSION=v0.2.0-rc.1"
+	switch v := o.Version; {
+	case v == "":
+		return fmt.Errorf("VERSION is not set: %s", want)
+	case semver.Canonical(v) != v, strings.HasSuffix(v, "-"): // a label cannot end in a dash
+		return fmt.Errorf("VERSION is %q: %s", v, want)
+	case len(v) > maxVersion:
+		return fmt.Errorf("VERSION has %d characters: want at most %d, so that it fits into a label", len(v), maxVersion)
+	case o.Dir == "":
+		return fmt.Errorf("RELEASE_DIR is empty: want a folder, such as RELEASE_DIR=build/release")
+	}
+	if _, err := image.ParseRef(o.imageRef("operator")); err != nil || !prefixCharacters.MatchString(o.prefix()) {
+		return fmt.Errorf("IMAGE_PREFIX is %q: want [HOST[:PORT]/]PATH in lower case, without a scheme, a tag or a final slash, "+
+			"such as IMAGE_PREFIX=registry.example/workpull", o.ImagePrefix)
+	}
+	return nil
+}
+
+// platforms returns the chosen platforms, each once and in a fixed order.
+func (o Options) platforms() ([]platform, error) {
+	chosen := strings.Fields(strings.ReplaceAll(o.Platforms, ",", " "))
+	for _, p := range chosen {
+		if !slices.Contains(allPlatforms, platform(p)) {
+			return nil, fmt.Errorf("PLATFORMS has %q: want some of %v, such as PLATFORMS=linux/arm64,darwin/arm64", p, allPlatforms)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(allPlatforms), func(p platform) bool {
+		return len(chosen) > 0 && !slices.Contains(chosen, string(p))
+	}), nil
+}
+
+func (o Options) folder() string { return filepath.Join(o.Dir, o.Version) }
+
+func (o Options) prefix() string { return cmp.Or(o.ImagePrefix, defaultPrefix) }
+
+func (o Options) imageRef(name string) string { return o.prefix() + "/" + name + ":" + o.Version }
+
+func (o Options) downloadURL() string {
+	return strings.TrimSuffix(cmp.Or(o.DownloadURL, "https://"+module+"/releases/download/"+o.Version), "/")
+}
+
+func (o Options) logf(format string, args ...any) { fmt.Fprintf(o.Log, format+"\n", args...) }
+
+// splitRegistry separates the registry's host from an image name. The host is empty if the name has none. As in
+// containerd and docker, the first part is a host if it is localhost or has a dot or a port.
+func splitRegistry(name string) (host, repository string) {
+	first, rest, _ := strings.Cut(name, "/")
+	if first == "localhost" || strings.ContainsAny(first, ".:") {
+		return first, rest
+	}
+	return "", name
+}
