@@ -27,7 +27,7 @@ func TestRelease(t *testing.T) {
 	r := copyRelease(t)
 	load := []string{"load-image"}
 	for _, name := range []string{"operator", "workpull", "example-hello"} {
-		load = append(load, r.path("image-"+name+"-"+r.version+"-"+runtime.GOARCH+".tar"))
+		load = append(load, r.path("image-"+name+"-"+r.version+"-linux-"+runtime.GOARCH+".tar"))
 	}
 	succeed(t.Context(), t, env.cluster, load...)
 

@@ -27,8 +27,8 @@ func TestFolderHoldsTheRelease(t *testing.T) {
 	t.Run("files", func(t *testing.T) {
 		want := []string{
 			"checksums.txt",
-			"image-operator-v1.2.3-rc.1-amd64.tar", "image-operator-v1.2.3-rc.1-arm64.tar",
-			"image-workpull-v1.2.3-rc.1-amd64.tar", "image-workpull-v1.2.3-rc.1-arm64.tar",
+			"image-operator-v1.2.3-rc.1-linux-amd64.tar", "image-operator-v1.2.3-rc.1-linux-arm64.tar",
+			"image-workpull-v1.2.3-rc.1-linux-amd64.tar", "image-workpull-v1.2.3-rc.1-linux-arm64.tar",
 			"install.yaml", "krew.yaml",
 			"kubectl-workpull-v1.2.3-rc.1-darwin-arm64.tar.gz",
 			"kubectl-workpull-v1.2.3-rc.1-linux-amd64.tar.gz", "kubectl-workpull-v1.2.3-rc.1-linux-arm64.tar.gz",
@@ -115,7 +115,7 @@ func TestArchivesChartAndManifestNameTheSameImages(t *testing.T) {
 			must(t, Build(t.Context(), o))
 			operator, producer := want+"/operator:v1.2.3-rc.1", want+"/workpull:v1.2.3-rc.1"
 			for name, ref := range map[string]string{"operator": operator, "workpull": producer} {
-				archive, err := image.Read(bytes.NewReader(read(t, o.folder(), "image-"+name+"-v1.2.3-rc.1-amd64.tar")))
+				archive, err := image.Read(bytes.NewReader(read(t, o.folder(), "image-"+name+"-v1.2.3-rc.1-linux-amd64.tar")))
 				must(t, err)
 				if archive.Ref != ref {
 					t.Errorf("the archive names %s, want %s", archive.Ref, ref)

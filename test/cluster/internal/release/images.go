@@ -21,7 +21,7 @@ func (b builder) writeImages(ctx context.Context, p platform) error {
 	}
 	for _, entry := range b.Images {
 		name, pkg, _ := strings.Cut(entry, ":")
-		file := fmt.Sprintf("%s%s-%s-%s.tar", imageFilePrefix, name, b.Version, p.arch())
+		file := fmt.Sprintf("%s%s-%s-%s-%s.tar", imageFilePrefix, name, b.Version, p.os(), p.arch())
 		b.logf("  %s", file)
 		program, err := b.compile(ctx, p, name, pkg)
 		if err != nil {

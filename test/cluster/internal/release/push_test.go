@@ -80,7 +80,7 @@ func (r *localRegistry) wantImages(t *testing.T, o Options, architectures ...str
 			got = append(got, m.Platform.String()+" "+m.Digest.String())
 		}
 		for _, arch := range architectures {
-			archive, err := image.Read(bytes.NewReader(read(t, o.folder(), "image-"+short+"-"+o.Version+"-"+arch+".tar")))
+			archive, err := image.Read(bytes.NewReader(read(t, o.folder(), "image-"+short+"-"+o.Version+"-linux-"+arch+".tar")))
 			must(t, err)
 			digest, err := archive.Image.Digest()
 			must(t, err)
@@ -132,7 +132,7 @@ func TestPushRefusesAnIncompleteRelease(t *testing.T) {
 	wantError(t, Push(t.Context(), o, r.network), "make release VERSION="+o.Version)
 
 	must(t, Build(t.Context(), o))
-	last := filepath.Join(o.folder(), "image-workpull-"+o.Version+"-amd64.tar")
+	last := filepath.Join(o.folder(), "image-workpull-"+o.Version+"-linux-amd64.tar")
 	must(t, os.Truncate(last, 2048))
 	wantError(t, Push(t.Context(), o, r.network), "does not match checksums.txt")
 	must(t, os.Remove(last))
