@@ -1,9 +1,9 @@
 # kubectl apply -k config/default
 #
-# Other image names and tags: `kustomize edit set image` here, or `images` in a
-# kustomization of your own that has this folder as a resource; the stock intake
-# image (workpull/workpull) stands in an environment variable, so that yours
-# needs a copy of images.yaml among its `configurations` to reach that one.
+# To use other image names or tags, run `kustomize edit set image` here, or set
+# `images` in a kustomization that has this folder as a resource. That one also
+# needs a copy of images.yaml in its `configurations`, because the stock producer
+# image (workpull/workpull) is named in an environment variable.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

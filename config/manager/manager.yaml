@@ -47,9 +47,9 @@ spec:
             - --producer-image=$(WORKPULL_IMAGE)
             - --image-pull-policy=IfNotPresent
           env:
-            # The stock intake image of Producers without a template. An
-            # environment variable, so that kustomize's images reach it
-            # (config/default).
+            # The stock image of Producers without a template. It is an
+            # environment variable, so that `images` in config/default can
+            # change it.
             - name: WORKPULL_IMAGE
               value: workpull/workpull
           ports:

@@ -1,5 +1,5 @@
-# Aggregated into the cluster's own view, edit and admin roles: whoever may see
-# or change Deployments in a namespace may do so with producers and pools.
+# Aggregated into the cluster's own view, edit and admin roles: users who may see
+# or change Deployments in a namespace may also see or change Producers and WorkerPools.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

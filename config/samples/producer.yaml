@@ -4,7 +4,7 @@ metadata:
   name: thumbnails
 spec:
   queue:
-    # In memory only: a restart of the producer loses what is not confirmed.
+    # In memory only: a restart of the producer loses all unconfirmed jobs.
     memory: {}
   intake:
     maxPending: 10000
