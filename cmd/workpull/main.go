@@ -35,7 +35,10 @@ func run(ctx context.Context, arguments []string, environment map[string]string,
 	root.SetArgs(arguments)
 	root.SetOut(out)
 	root.SetErr(errors)
-	root.AddCommand(producerCommand(environment, errors), topCommand(environment, out), retireCommand(environment, out), releaseCommand(environment, out), version.Command())
+	root.AddCommand(
+		producerCommand(environment, errors), topCommand(environment, out), retireCommand(environment, out), releaseCommand(environment, out),
+		backupCommand(environment, out), restoreCommand(environment), version.Command(),
+	)
 	command, err := root.ExecuteContextC(ctx)
 	if err != nil {
 		fmt.Fprintln(errors, "workpull:", strings.ReplaceAll(err.Error(), "\n", "; "))

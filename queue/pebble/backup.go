@@ -42,7 +42,7 @@ func (s *store) backup(ctx context.Context, dir string) (err error) {
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	partial := dir + ".partial"
+	partial := dir + partialSuffix
 	if err := s.settings.fs.RemoveAll(partial); err != nil {
 		return err
 	}
@@ -50,23 +50,11 @@ func (s *store) backup(ctx context.Context, dir string) (err error) {
 	err = s.db.Checkpoint(partial)
 	err = errors.Join(err, s.disk.broken(), ctx.Err())
 	if err == nil {
-		err = s.publish(partial, dir)
+		err = s.rename(partial, dir)
 	}
 	hit("after-backup")
 	if err != nil {
 		return errors.Join(err, s.settings.fs.RemoveAll(partial))
 	}
 	return nil
-}
-
-// publish renames a backup that is whole and on the disk.
-func (s *store) publish(partial, dir string) error {
-	if err := s.settings.fs.Rename(partial, dir); err != nil {
-		return err
-	}
-	parent, err := s.settings.fs.OpenDir(s.settings.fs.PathDir(dir))
-	if err != nil {
-		return err
-	}
-	return errors.Join(parent.Sync(), parent.Close())
 }

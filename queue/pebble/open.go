@@ -134,10 +134,11 @@ func (s *store) options() *pebble.Options {
 		L0CompactionThreshold:       2,
 		// Writers never wait for merges: on a full volume these wait for the room that
 		// the writers' confirmations make.
-		L0StopWritesThreshold: 1 << 20,
-		LBaseMaxBytes:         64 << 20,
-		MaxOpenFiles:          1000,
-		EventListener:         s.listener(),
+		L0StopWritesThreshold:       1 << 20,
+		LBaseMaxBytes:               64 << 20,
+		MaxOpenFiles:                1000,
+		DisableAutomaticCompactions: s.noMerges,
+		EventListener:               s.listener(),
 	}
 	// Small tables, most of which have payloads only: those go without a merge once all of
 	// their jobs are done.

@@ -18,6 +18,8 @@ type settings struct {
 	memory  uint64
 	page    int
 	reserve uint64
+	// noMerges keeps Pebble from merging tables while a restore checks the store.
+	noMerges bool
 	// What tests put in place of the real ones.
 	fs       vfs.FS
 	now      func() time.Time

@@ -17,9 +17,10 @@ const (
 	leastMemory  = 1 << 20
 )
 
-// usage of the store's volume. Where the file system does not tell there is room.
-func (s *store) usage() (vfs.DiskUsage, error) {
-	usage, err := s.settings.fs.GetDiskUsage(s.dir)
+// usageOf returns the usage of a directory's volume. A file system that does not report it counts
+// as unlimited.
+func (s settings) usageOf(dir string) (vfs.DiskUsage, error) {
+	usage, err := s.fs.GetDiskUsage(dir)
 	switch {
 	case errors.Is(err, vfs.ErrUnsupported):
 		return vfs.DiskUsage{AvailBytes: 1 << 62, TotalBytes: 1 << 62}, nil
@@ -29,12 +30,20 @@ func (s *store) usage() (vfs.DiskUsage, error) {
 	return usage, nil
 }
 
+// reserveOf returns the reserve on a volume, in bytes.
+func (s settings) reserveOf(usage vfs.DiskUsage) uint64 {
+	if s.reserve > 0 {
+		return s.reserve
+	}
+	return min(DefaultReserve, usage.TotalBytes/reserveShare)
+}
+
 // sizeMemtables sets how much is collected in memory, and in a log.
 func (s *store) sizeMemtables() error {
 	if s.memory > 0 {
 		return nil
 	}
-	usage, err := s.usage()
+	usage, err := s.usageOf(s.dir)
 	s.memory = min(DefaultMemory, max(leastMemory, usage.TotalBytes/logShare))
 	return err
 }
@@ -54,14 +63,11 @@ func (s *store) look() error {
 	if !s.free.asked.IsZero() && s.free.written <= s.free.reserve/8 && now.Sub(s.free.asked).Abs() < time.Second {
 		return nil
 	}
-	usage, err := s.usage()
+	usage, err := s.usageOf(s.dir)
 	if err != nil {
 		return err
 	}
-	s.free = free{asked: now, left: usage.AvailBytes, reserve: s.reserve}
-	if s.reserve == 0 {
-		s.free.reserve = min(DefaultReserve, usage.TotalBytes/reserveShare)
-	}
+	s.free = free{asked: now, left: usage.AvailBytes, reserve: s.reserveOf(usage)}
 	s.disk.kept.Store(s.free.reserve / 2)
 	return nil
 }

@@ -20,6 +20,8 @@ const controlRetry = 2 * time.Second
 type controlService struct {
 	*controlendpoint.Current
 	ledger *ledger
+	source *source
+	watch  *queueWatch
 	stop   func()
 }
 
@@ -34,7 +36,7 @@ func (c *controlService) Drop(ctx context.Context, id string) error {
 
 // startControl serves the control service until its stop is called. With port 0 it is off.
 func (p *process) startControl() *controlService {
-	c := &controlService{Current: controlendpoint.NewCurrent(p.source.pods, p.intake.accepting), ledger: p.ledger}
+	c := &controlService{Current: controlendpoint.NewCurrent(p.source.pods, p.intake.accepting), ledger: p.ledger, source: p.source, watch: p.watch}
 	ctx, cancel := context.WithCancel(context.Background())
 	var serving sync.WaitGroup
 	switch s, port := p.settings, p.settings.ControlPort; port {

@@ -8,10 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/workpull/operator/queue/pebble"
 	"github.com/workpull/operator/queue/postgres"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
@@ -62,8 +60,7 @@ func (q *loadedQueue) note(state workpull.WorkQueueState, epoch workpull.QueueEp
 func (p *process) openQueue() durable {
 	switch p.settings.Queue {
 	case podenv.QueueEmbedded:
-		log := logr.FromSlogHandler(p.logger.With("from", "queue").Handler())
-		return &loadedQueue{pebble.New(p.settings.QueueDir, pebble.WithLogger(log)), p.ledger}
+		return &loadedQueue{p.openEmbedded(), p.ledger}
 	case podenv.QueuePostgres:
 		return &loadedQueue{postgres.New(p.settings.QueueURL, p.settings.flow()), p.ledger}
 	}

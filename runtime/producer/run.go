@@ -83,6 +83,7 @@ type process struct {
 	health   *node.Health
 	source   *source
 	control  *controlService
+	restore  restore
 	standby  atomic.Bool
 	wanted   chan *Settings // with what changed while it runs; has room for the latest
 

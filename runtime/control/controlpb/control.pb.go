@@ -1717,6 +1717,97 @@ func (*DropResponse) Descriptor() ([]byte, []int) {
 	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{25}
 }
 
+type CheckpointRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Name of a directory that the caller has created on the queue's volume, 1 to
+	// 64 bytes long. It proves that the caller has access to the volume.
+	Token         string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CheckpointRequest) Reset() {
+	*x = CheckpointRequest{}
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CheckpointRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CheckpointRequest) ProtoMessage() {}
+
+func (x *CheckpointRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CheckpointRequest.ProtoReflect.Descriptor instead.
+func (*CheckpointRequest) Descriptor() ([]byte, []int) {
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{26}
+}
+
+func (x *CheckpointRequest) GetToken() string {
+	if x != nil {
+		return x.Token
+	}
+	return ""
+}
+
+type CheckpointResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Unfinished jobs in the copy, dead letters included.
+	Jobs          *uint64 `protobuf:"varint,1,opt,name=jobs,proto3,oneof" json:"jobs,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CheckpointResponse) Reset() {
+	*x = CheckpointResponse{}
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CheckpointResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CheckpointResponse) ProtoMessage() {}
+
+func (x *CheckpointResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CheckpointResponse.ProtoReflect.Descriptor instead.
+func (*CheckpointResponse) Descriptor() ([]byte, []int) {
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *CheckpointResponse) GetJobs() uint64 {
+	if x != nil && x.Jobs != nil {
+		return *x.Jobs
+	}
+	return 0
+}
+
 var File_runtime_control_controlpb_control_proto protoreflect.FileDescriptor
 
 const file_runtime_control_controlpb_control_proto_rawDesc = "" +
@@ -1920,7 +2011,12 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x0fRedriveResponse\"$\n" +
 	"\vDropRequest\x12\x15\n" +
 	"\x06job_id\x18\x01 \x01(\tR\x05jobId\"\x0e\n" +
-	"\fDropResponse2\x84\a\n" +
+	"\fDropResponse\")\n" +
+	"\x11CheckpointRequest\x12\x14\n" +
+	"\x05token\x18\x01 \x01(\tR\x05token\"6\n" +
+	"\x12CheckpointResponse\x12\x17\n" +
+	"\x04jobs\x18\x01 \x01(\x04H\x00R\x04jobs\x88\x01\x01B\a\n" +
+	"\x05_jobs2\xe5\a\n" +
 	"\aControl\x12I\n" +
 	"\x05Watch\x12!.workpull.control.v1.WatchRequest\x1a\x1b.workpull.control.v1.Update0\x01\x12Q\n" +
 	"\x06Retire\x12\".workpull.control.v1.RetireRequest\x1a#.workpull.control.v1.RetireResponse\x12T\n" +
@@ -1933,7 +2029,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\aExplain\x12#.workpull.control.v1.ExplainRequest\x1a$.workpull.control.v1.ExplainResponse\x12l\n" +
 	"\x0fListDeadLetters\x12+.workpull.control.v1.ListDeadLettersRequest\x1a,.workpull.control.v1.ListDeadLettersResponse\x12T\n" +
 	"\aRedrive\x12#.workpull.control.v1.RedriveRequest\x1a$.workpull.control.v1.RedriveResponse\x12K\n" +
-	"\x04Drop\x12 .workpull.control.v1.DropRequest\x1a!.workpull.control.v1.DropResponseB8Z6github.com/workpull/operator/runtime/control/controlpbb\x06proto3"
+	"\x04Drop\x12 .workpull.control.v1.DropRequest\x1a!.workpull.control.v1.DropResponse\x12_\n" +
+	"\n" +
+	"Checkpoint\x12&.workpull.control.v1.CheckpointRequest\x1a'.workpull.control.v1.CheckpointResponse0\x01B8Z6github.com/workpull/operator/runtime/control/controlpbb\x06proto3"
 
 var (
 	file_runtime_control_controlpb_control_proto_rawDescOnce sync.Once
@@ -1947,7 +2045,7 @@ func file_runtime_control_controlpb_control_proto_rawDescGZIP() []byte {
 	return file_runtime_control_controlpb_control_proto_rawDescData
 }
 
-var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
 var file_runtime_control_controlpb_control_proto_goTypes = []any{
 	(*WatchRequest)(nil),            // 0: workpull.control.v1.WatchRequest
 	(*Update)(nil),                  // 1: workpull.control.v1.Update
@@ -1975,6 +2073,8 @@ var file_runtime_control_controlpb_control_proto_goTypes = []any{
 	(*RedriveResponse)(nil),         // 23: workpull.control.v1.RedriveResponse
 	(*DropRequest)(nil),             // 24: workpull.control.v1.DropRequest
 	(*DropResponse)(nil),            // 25: workpull.control.v1.DropResponse
+	(*CheckpointRequest)(nil),       // 26: workpull.control.v1.CheckpointRequest
+	(*CheckpointResponse)(nil),      // 27: workpull.control.v1.CheckpointResponse
 }
 var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	2,  // 0: workpull.control.v1.Update.state:type_name -> workpull.control.v1.State
@@ -1994,18 +2094,20 @@ var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	19, // 14: workpull.control.v1.Control.ListDeadLetters:input_type -> workpull.control.v1.ListDeadLettersRequest
 	22, // 15: workpull.control.v1.Control.Redrive:input_type -> workpull.control.v1.RedriveRequest
 	24, // 16: workpull.control.v1.Control.Drop:input_type -> workpull.control.v1.DropRequest
-	1,  // 17: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
-	5,  // 18: workpull.control.v1.Control.Retire:output_type -> workpull.control.v1.RetireResponse
-	8,  // 19: workpull.control.v1.Control.Release:output_type -> workpull.control.v1.ReleaseResponse
-	10, // 20: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
-	13, // 21: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
-	15, // 22: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
-	17, // 23: workpull.control.v1.Control.Explain:output_type -> workpull.control.v1.ExplainResponse
-	20, // 24: workpull.control.v1.Control.ListDeadLetters:output_type -> workpull.control.v1.ListDeadLettersResponse
-	23, // 25: workpull.control.v1.Control.Redrive:output_type -> workpull.control.v1.RedriveResponse
-	25, // 26: workpull.control.v1.Control.Drop:output_type -> workpull.control.v1.DropResponse
-	17, // [17:27] is the sub-list for method output_type
-	7,  // [7:17] is the sub-list for method input_type
+	26, // 17: workpull.control.v1.Control.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
+	1,  // 18: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
+	5,  // 19: workpull.control.v1.Control.Retire:output_type -> workpull.control.v1.RetireResponse
+	8,  // 20: workpull.control.v1.Control.Release:output_type -> workpull.control.v1.ReleaseResponse
+	10, // 21: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
+	13, // 22: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
+	15, // 23: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
+	17, // 24: workpull.control.v1.Control.Explain:output_type -> workpull.control.v1.ExplainResponse
+	20, // 25: workpull.control.v1.Control.ListDeadLetters:output_type -> workpull.control.v1.ListDeadLettersResponse
+	23, // 26: workpull.control.v1.Control.Redrive:output_type -> workpull.control.v1.RedriveResponse
+	25, // 27: workpull.control.v1.Control.Drop:output_type -> workpull.control.v1.DropResponse
+	27, // 28: workpull.control.v1.Control.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
+	18, // [18:29] is the sub-list for method output_type
+	7,  // [7:18] is the sub-list for method input_type
 	7,  // [7:7] is the sub-list for extension type_name
 	7,  // [7:7] is the sub-list for extension extendee
 	0,  // [0:7] is the sub-list for field type_name
@@ -2028,13 +2130,14 @@ func file_runtime_control_controlpb_control_proto_init() {
 	file_runtime_control_controlpb_control_proto_msgTypes[19].OneofWrappers = []any{}
 	file_runtime_control_controlpb_control_proto_msgTypes[20].OneofWrappers = []any{}
 	file_runtime_control_controlpb_control_proto_msgTypes[21].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[27].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_runtime_control_controlpb_control_proto_rawDesc), len(file_runtime_control_controlpb_control_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   26,
+			NumMessages:   28,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -35,6 +35,7 @@ const (
 	Control_ListDeadLetters_FullMethodName = "/workpull.control.v1.Control/ListDeadLetters"
 	Control_Redrive_FullMethodName         = "/workpull.control.v1.Control/Redrive"
 	Control_Drop_FullMethodName            = "/workpull.control.v1.Control/Drop"
+	Control_Checkpoint_FullMethodName      = "/workpull.control.v1.Control/Checkpoint"
 )
 
 // ControlClient is the client API for Control service.
@@ -77,6 +78,11 @@ type ControlClient interface {
 	Redrive(ctx context.Context, in *RedriveRequest, opts ...grpc.CallOption) (*RedriveResponse, error)
 	// Drop forgets a dead letter.
 	Drop(ctx context.Context, in *DropRequest, opts ...grpc.CallOption) (*DropResponse, error)
+	// Checkpoint writes a copy of the embedded queue on the queue's volume, for
+	// workpull backup in the same pod. No job is sent. The one response comes when
+	// the copy is complete, and the copy is removed when the caller ends the call.
+	// FAILED_PRECONDITION: the token is unknown, or the queue cannot be copied.
+	Checkpoint(ctx context.Context, in *CheckpointRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckpointResponse], error)
 }
 
 type controlClient struct {
@@ -196,6 +202,25 @@ func (c *controlClient) Drop(ctx context.Context, in *DropRequest, opts ...grpc.
 	return out, nil
 }
 
+func (c *controlClient) Checkpoint(ctx context.Context, in *CheckpointRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckpointResponse], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &Control_ServiceDesc.Streams[1], Control_Checkpoint_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[CheckpointRequest, CheckpointResponse]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Control_CheckpointClient = grpc.ServerStreamingClient[CheckpointResponse]
+
 // ControlServer is the server API for Control service.
 // All implementations must embed UnimplementedControlServer
 // for forward compatibility.
@@ -236,6 +261,11 @@ type ControlServer interface {
 	Redrive(context.Context, *RedriveRequest) (*RedriveResponse, error)
 	// Drop forgets a dead letter.
 	Drop(context.Context, *DropRequest) (*DropResponse, error)
+	// Checkpoint writes a copy of the embedded queue on the queue's volume, for
+	// workpull backup in the same pod. No job is sent. The one response comes when
+	// the copy is complete, and the copy is removed when the caller ends the call.
+	// FAILED_PRECONDITION: the token is unknown, or the queue cannot be copied.
+	Checkpoint(*CheckpointRequest, grpc.ServerStreamingServer[CheckpointResponse]) error
 	mustEmbedUnimplementedControlServer()
 }
 
@@ -275,6 +305,9 @@ func (UnimplementedControlServer) Redrive(context.Context, *RedriveRequest) (*Re
 }
 func (UnimplementedControlServer) Drop(context.Context, *DropRequest) (*DropResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Drop not implemented")
+}
+func (UnimplementedControlServer) Checkpoint(*CheckpointRequest, grpc.ServerStreamingServer[CheckpointResponse]) error {
+	return status.Error(codes.Unimplemented, "method Checkpoint not implemented")
 }
 func (UnimplementedControlServer) mustEmbedUnimplementedControlServer() {}
 func (UnimplementedControlServer) testEmbeddedByValue()                 {}
@@ -470,6 +503,17 @@ func _Control_Drop_Handler(srv interface{}, ctx context.Context, dec func(interf
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Control_Checkpoint_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(CheckpointRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(ControlServer).Checkpoint(m, &grpc.GenericServerStream[CheckpointRequest, CheckpointResponse]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Control_CheckpointServer = grpc.ServerStreamingServer[CheckpointResponse]
+
 // Control_ServiceDesc is the grpc.ServiceDesc for Control service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -518,6 +562,11 @@ var Control_ServiceDesc = grpc.ServiceDesc{
 		{
 			StreamName:    "Watch",
 			Handler:       _Control_Watch_Handler,
+			ServerStreams: true,
+		},
+		{
+			StreamName:    "Checkpoint",
+			Handler:       _Control_Checkpoint_Handler,
 			ServerStreams: true,
 		},
 	},

@@ -1,0 +1,93 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/workpull/operator/queue/pebble"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+func restoreCommand(environment map[string]string) *cobra.Command {
+	var verify, cancel, deleteReplaced bool
+	queue := volume{environment: environment}
+	command := &cobra.Command{
+		Use:   "restore",
+		Short: "Restore the embedded queue from a backup on standard input",
+		Long: `Restore the embedded queue from a file that workpull backup wrote, plain or gzipped.
+
+The command unpacks the backup next to the queue and checks it. The producer switches to it at
+its next start. For the Producer NAME:
+
+  kubectl exec -i NAME-producer-0 -- /workpull restore < NAME.tar
+  kubectl delete pod NAME-producer-0
+
+Jobs that finished after the backup run again. Jobs that were accepted after the backup are only
+in the replaced queue, which stays on the volume until --delete-replaced or the next restore.`,
+		Args: cobra.NoArgs,
+		RunE: func(command *cobra.Command, _ []string) error {
+			report := command.ErrOrStderr()
+			switch {
+			case cancel:
+				return queue.change((*pebble.Maintenance).CancelRestore, report, "Canceled the restore. The producer keeps its queue.")
+			case deleteReplaced:
+				return queue.change((*pebble.Maintenance).DeleteReplaced, report, "Deleted the replaced queue.")
+			}
+			in := command.InOrStdin()
+			if f, ok := in.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
+				return errors.New("standard input is a terminal: run kubectl exec with -i and without -t, and redirect the input from a backup")
+			}
+			archive := &stream{ctx: command.Context(), transfer: in.Read, name: "standard input"}
+			if verify {
+				return verifyBackup(archive, report)
+			}
+			return restore(archive, &queue, report)
+		},
+	}
+	queue.flag(command)
+	command.Flags().BoolVar(&verify, "verify", false, "only check that the backup is complete and unchanged")
+	command.Flags().BoolVar(&cancel, "cancel", false, "cancel a restore that waits for the producer's next start")
+	command.Flags().BoolVar(&deleteReplaced, "delete-replaced", false, "delete the queue that the last restore replaced")
+	command.MarkFlagsMutuallyExclusive("verify", "cancel", "delete-replaced")
+	return command
+}
+
+func verifyBackup(archive io.Reader, report io.Writer) error {
+	info, err := pebble.VerifyBackup(archive)
+	if err != nil {
+		return advise(err)
+	}
+	fmt.Fprintf(report, "The backup %s is intact.\n", describe(info))
+	return nil
+}
+
+func restore(archive *stream, queue *volume, report io.Writer) error {
+	return queue.maintain(func(m *pebble.Maintenance) error {
+		if mounts, err := os.ReadFile("/proc/self/mountinfo"); err == nil { // only Linux has the file
+			if err := checkMount(string(mounts), queue.dir); err != nil {
+				return err
+			}
+		}
+		info, err := m.Restore(archive.ctx, archive)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(report, "The backup %s is ready.\n%s\n%s\n", describe(info), nextStep(queue.environment),
+			"The present queue then stays on the volume until workpull restore --delete-replaced.")
+		return nil
+	})
+}
+
+func nextStep(environment map[string]string) string {
+	const step = "It replaces the queue when the producer restarts"
+	pod, namespace := environment[podenv.PodName], environment[podenv.PodNamespace]
+	if pod == "" || namespace == "" {
+		return step + "."
+	}
+	return fmt.Sprintf("%s. Restart it now:\n\n  kubectl delete pod -n %s %s\n", step, namespace, pod)
+}
