@@ -106,7 +106,7 @@ func (s *store) readAll(ctx context.Context) (int, error) {
 			return 0, err
 		}
 	}
-	if rows[tagIndex] != rows[tagPayload] {
+	if rows[tagIndex] > rows[tagPayload] {
 		return 0, fmt.Errorf("%w: it has %d jobs and %d payloads", ErrCorrupt, rows[tagIndex], rows[tagPayload])
 	}
 	return rows[tagIndex], nil
