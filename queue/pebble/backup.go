@@ -47,8 +47,8 @@ func (s *store) backup(ctx context.Context, dir string) (err error) {
 		return err
 	}
 	hit("before-backup")
-	err = s.db.Checkpoint(partial)
-	err = errors.Join(err, s.disk.broken(), ctx.Err())
+	err = s.copyTo(partial)
+	err = errors.Join(err, ctx.Err())
 	if err == nil {
 		err = s.rename(partial, dir)
 	}
@@ -57,4 +57,24 @@ func (s *store) backup(ctx context.Context, dir string) (err error) {
 		return errors.Join(err, s.settings.fs.RemoveAll(partial))
 	}
 	return nil
+}
+
+// copyAttempts bounds how often a backup copies the store.
+const copyAttempts = 5
+
+// copyTo writes a checkpoint whose log can be read. Pebble reuses log files, so commits can overtake
+// the copy of the newest one. The copy then has old bytes before new records, and is repeated.
+func (s *store) copyTo(dir string) error {
+	for attempt := 1; ; attempt++ {
+		if err := errors.Join(s.db.Checkpoint(dir), s.disk.broken()); err != nil {
+			return err
+		}
+		err := checkTail(s.settings.fs, dir)
+		if !errors.Is(err, ErrCorrupt) || attempt == copyAttempts {
+			return err
+		}
+		if err := s.settings.fs.RemoveAll(dir); err != nil {
+			return err
+		}
+	}
 }

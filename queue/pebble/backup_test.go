@@ -8,9 +8,13 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/workpull/operator/queue/pebble"
 	"github.com/workpull/operator/workpull"
@@ -116,5 +120,38 @@ func TestBackupsThatAreRefused(t *testing.T) {
 	left, err := os.ReadDir(dir)
 	if err != nil || len(left) != 3 {
 		t.Errorf("%v is left: %v, wanted the store, the directory and the file", left, err)
+	}
+}
+
+// Pebble reuses log files, so a writer can overtake the copy of one. That copy has a gap, and
+// would be refused as corrupt when it is opened.
+func TestBackupThatTheWriterOvertakes(t *testing.T) {
+	dir := t.TempDir()
+	var write func()
+	var reads atomic.Int64 // of logs, until the writer runs
+	disk := errorfs.Wrap(vfs.Default, errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if op.Kind == errorfs.OpFileRead && strings.HasSuffix(op.Path, ".log") && reads.Add(-1) == 0 {
+			write()
+		}
+		return nil
+	}))
+	q, l := filled(t, filepath.Join(dir, "store"), 1, 200, pebble.WithFS(disk))
+	epoch := loadNew(t, q)
+	write = func() {
+		for range 20 {
+			if _, err := q.Commit(within(t), epoch, l.batch()); err != nil {
+				t.Error(err)
+			}
+		}
+	}
+	for n := range 20 {
+		reads.Store(int64(2 + n))
+		backup, from := filepath.Join(dir, fmt.Sprint("backup", n)), l.done()
+		if err := q.Backup(within(t), backup); err != nil {
+			t.Fatal(err)
+		}
+		again := pebble.New(backup, small...)
+		l.check(t, again, from, l.done(), 0)
+		closeQueue(t, again)
 	}
 }
