@@ -37,7 +37,7 @@ func (a *address) ask(command *cobra.Command, do func(context.Context, *control.
 		return fmt.Errorf("flag --address is %q: want host:port", a.hostPort)
 	}
 	if a.port == "0" && !command.Flags().Changed("address") {
-		return fmt.Errorf("setting %s is 0, so this producer does not serve its state: want another port", podenv.ControlPort)
+		return fmt.Errorf("setting %s is 0, so this producer's control service is off: want another port", podenv.ControlPort)
 	}
 	client, err := control.Dial(a.hostPort, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	if err != nil {
@@ -74,7 +74,7 @@ func explained(err error, address string) error {
 	case code == codes.Unavailable && errors.As(err, new(noState)):
 		return fmt.Errorf("no producer answers at %s: run this in a producer's pod, or name a producer with --address (%s)", address, reason)
 	case code == codes.Unimplemented:
-		return fmt.Errorf("the producer at %s is of an earlier release, which cannot do this: upgrade it", address)
+		return fmt.Errorf("the producer at %s runs an earlier release, which does not support this command: upgrade it", address)
 	}
 	return err
 }

@@ -61,22 +61,22 @@ func producerCommand(environment map[string]string, logs io.Writer) *cobra.Comma
 	described := node.Describe(settings)
 	command := &cobra.Command{
 		Use:   producerName,
-		Short: "Take jobs over HTTP and hand them to workers",
-		Long: `Take jobs over HTTP and hand them to workers.
+		Short: "Accept jobs over HTTP and dispatch them to workers",
+		Long: `Accept jobs over HTTP and dispatch them to workers.
 
   POST /v1/jobs        the body is the job; 202 once it is accepted
-                       header Workpull-Id or parameter id: its id, so that a
-                       repeat runs nothing again; a random one otherwise
-                       headers Workpull-Header-*: handed to the worker
-  GET  /v1/jobs/{id}   its state: waiting, running, delayed, dead, confirmed or
-                       dropped
-  GET  /v1/status      what waits, what runs where, and totals
+                       header Workpull-Id or parameter id: the job's id, so that a
+                       repeated request is deduplicated; random by default
+                       headers Workpull-Header-*: passed to the worker
+  GET  /v1/jobs/{id}   the job's state: waiting, running, delayed, dead,
+                       confirmed or dropped
+  GET  /v1/status      waiting jobs, running jobs with their workers, and totals
 
-Jobs survive the death of workers. With a queue in memory they do not survive
-that of this process, with an embedded or a PostgreSQL queue they do.
+Jobs survive the loss of a worker. They survive a restart of this process with an
+embedded or a PostgreSQL queue, but not with a memory queue.
 
-Each setting is an environment variable, or the flag that stands for it, which
-wins. Exit status: 0 after SIGTERM, 2 when a setting is refused, 1 otherwise.`,
+Each setting has an environment variable and a flag. The flag takes precedence.
+Exit status: 0 after SIGTERM, 2 for an invalid setting, 1 otherwise.`,
 		Args: cobra.NoArgs,
 	}
 	values := make(map[string]*string, len(described))

@@ -23,16 +23,16 @@ func retireCommand(environment map[string]string, out io.Writer) *cobra.Command 
 	var producer address
 	command := &cobra.Command{
 		Use:   "retire POD...",
-		Short: "Give the workers in a pod no more jobs",
-		Long: `Give the workers in a pod no more jobs until workpull release. They finish the jobs that
-they run. Jobs that wait at them go to other workers.
+		Short: "Stop dispatching jobs to the workers in a pod",
+		Long: `Stop dispatching jobs to the workers in a pod until workpull release. The workers finish
+their running jobs. Their buffered jobs are requeued.
 
-It asks the producer in whose pod it runs. For the Producer NAME:
+Run it in the producer's pod. For the Producer NAME:
 
   kubectl exec service/NAME -- /workpull retire --wait POD
 
-POD is the name of a worker's pod. A pod whose workers have not registered yet is named by
-its UID:
+POD is the name of a worker's pod. If its workers have not registered yet, use the
+pod's UID:
 
   kubectl get pod POD -o jsonpath='{.metadata.uid}'`,
 		Args: cobra.MinimumNArgs(1),
@@ -54,8 +54,8 @@ func releaseCommand(environment map[string]string, out io.Writer) *cobra.Command
 	var producer address
 	command := &cobra.Command{
 		Use:   "release POD...",
-		Short: "Give the workers in a retired pod jobs again",
-		Long:  `End what workpull retire began. POD is the pod's name or UID, as for retire.`,
+		Short: "Resume dispatching jobs to the workers in a retired pod",
+		Long:  `Undo workpull retire. POD is the pod's name or UID, as for retire.`,
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(command *cobra.Command, names []string) error {
 			return producer.ask(command, withPods(names, func(ctx context.Context, client *control.Client, pods []pod) error {
@@ -63,7 +63,7 @@ func releaseCommand(environment map[string]string, out io.Writer) *cobra.Command
 					return err
 				}
 				for _, p := range pods {
-					fmt.Fprintf(out, "%s is given jobs again\n", p.name)
+					fmt.Fprintf(out, "%s receives jobs again\n", p.name)
 				}
 				return nil
 			}))
@@ -139,7 +139,7 @@ func findIn(s *control.Snapshot, names []string) ([]pod, error) {
 		case uidForm.MatchString(name):
 			uid = strings.ToLower(name)
 		default:
-			return nil, fmt.Errorf("no worker of a pod %q is registered with this producer: want %s, or the UID of a pod that is starting", name, among(known))
+			return nil, fmt.Errorf("no worker of pod %q is registered with this producer: want %s, or the UID of a pod that is starting", name, among(known))
 		}
 		if !slices.ContainsFunc(pods, func(p pod) bool { return p.uid == uid }) {
 			pods = append(pods, pod{name: name, uid: uid, seen: registered})
@@ -156,7 +156,7 @@ func among(known map[string]string) string {
 	}
 	switch n := len(names); {
 	case n == 0:
-		return "a pod of its pools, none of which is registered now"
+		return "a pod of its pools (none is registered now)"
 	case n > 5:
 		return fmt.Sprintf("%s or one of %d others", strings.Join(names[:5], ", "), n-5)
 	}

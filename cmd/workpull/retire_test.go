@@ -52,12 +52,12 @@ func TestRetireNamesPodsAsTheirUserDoes(t *testing.T) {
 	out.Reset()
 	code, message = command(&out, "release", "mailers-1", startingPod)
 	require.Zero(t, code, message)
-	require.Equal(t, "mailers-1 is given jobs again\n"+startingPod+" is given jobs again\n", out.String())
+	require.Equal(t, "mailers-1 receives jobs again\n"+startingPod+" receives jobs again\n", out.String())
 	require.Equal(t, []string{"mailers-0"}, p.Retired())
 
 	code, message = command(io.Discard, "retire", "mailers-0", "mailer-1")
 	require.Equal(t, 1, code)
-	require.Equal(t, "workpull: no worker of a pod \"mailer-1\" is registered with this producer: want mailers-0 or mailers-1, or the UID of a pod that is starting\n", message)
+	require.Equal(t, "workpull: no worker of pod \"mailer-1\" is registered with this producer: want mailers-0 or mailers-1, or the UID of a pod that is starting\n", message)
 	require.Equal(t, []string{"mailers-0"}, p.Retired())
 
 	code, message = command(io.Discard, "retire")
@@ -86,7 +86,7 @@ func TestRetireWaitsUntilAPodHoldsNoJob(t *testing.T) {
 	next, code := waiting(t, p, "mailers-0")
 	require.Equal(t, "mailers-0 is retired and holds 1 job", next())
 	p.Fail(errors.New("the queue is opened again"))
-	require.Regexp(t, "^the producer does not answer and is asked again: .*the queue is opened again$", next())
+	require.Regexp(t, "^the producer does not answer; retrying: .*the queue is opened again$", next())
 	p.Hold("mailers-0", 0)
 	p.Fail(nil)
 	require.Equal(t, "mailers-0 is retired and holds no job", next())
@@ -105,7 +105,7 @@ func TestAReleaseEndsTheWait(t *testing.T) {
 	next, code := waiting(t, p, "mailers-0")
 	require.Equal(t, "mailers-0 is retired and holds 1 job", next())
 	require.NoError(t, p.ReleasePods(t.Context(), []string{"mailers-0"}))
-	require.Contains(t, next(), "mailers-0 is given jobs again: it was released")
+	require.Contains(t, next(), "mailers-0 receives jobs again: it was released")
 	require.Equal(t, 1, await.Value(t, "the command ends", code))
 	require.Empty(t, p.Retired())
 }
@@ -160,5 +160,5 @@ func TestRetireSaysThatTheProducerIsTooOld(t *testing.T) {
 	command := serve(t, earlier{controltest.New()})
 	code, message := command(io.Discard, "retire", startingPod)
 	require.Equal(t, 1, code)
-	require.True(t, strings.HasSuffix(message, "is of an earlier release, which cannot do this: upgrade it\n"), message)
+	require.True(t, strings.HasSuffix(message, "runs an earlier release, which does not support this command: upgrade it\n"), message)
 }

@@ -39,7 +39,7 @@ const (
 func frame(text string, lines, columns int) string {
 	rows := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 	if len(rows) > lines {
-		rows = append(rows[:lines-1:lines-1], "… there are more; --once prints all")
+		rows = append(rows[:lines-1:lines-1], "… more rows; --once prints all")
 	}
 	var b strings.Builder
 	b.WriteString(beginFrame)

@@ -31,7 +31,7 @@ const (
 func text(v control.View, now time.Time) string {
 	var b strings.Builder
 	if v.Err != nil {
-		fmt.Fprintf(&b, "The producer was last heard %s ago: %s\n\n", duration.HumanDuration(now.Sub(v.Heard)), plain(v.Err.Error(), shownText))
+		fmt.Fprintf(&b, "The producer last answered %s ago: %s\n\n", duration.HumanDuration(now.Sub(v.Heard)), plain(v.Err.Error(), shownText))
 	}
 	s := v.Snapshot
 	table(&b, []string{"WAITING", "BUFFERED", "RUNNING", "DELAYED", "DEAD", "OLDEST", "IN/S", "OUT/S", "JOB TIME"}, func(row func(...string)) {

@@ -21,21 +21,21 @@ func topCommand(environment map[string]string, out io.Writer) *cobra.Command {
 	var once bool
 	command := &cobra.Command{
 		Use:   "top",
-		Short: "Show what waits and what each worker does",
-		Long: `Show how many jobs wait, how long one takes, and what each worker does.
+		Short: "Show the backlog and the state of each worker",
+		Long: `Show how many jobs wait, how long a job takes, and the state of each worker.
 
-It asks the producer in whose pod it runs. For the Producer NAME:
+Run it in the producer's pod. For the Producer NAME:
 
   kubectl exec -it service/NAME -- /workpull top
 
-On a terminal it follows the producer until q or Ctrl-C. Elsewhere, or with --once,
-it prints the present state.
+On a terminal it updates until you press q or Ctrl-C. Otherwise, or with --once,
+it prints the current state.
 
   WAITING    jobs without a worker          BUFFERED  jobs that wait at a worker
-  RUNNING    jobs in a worker's handler     DELAYED   failed jobs that wait for their next try
+  RUNNING    jobs in a worker's handler     DELAYED   failed jobs that wait for a retry
   DEAD       jobs out of attempts           OLDEST    how long the oldest waiting job has waited
-  IN/S       jobs accepted a second         OUT/S     jobs done a second
-  JOB TIME   how long a job keeps a worker  ?         is not known`,
+  IN/S       jobs accepted per second       OUT/S     jobs finished per second
+  JOB TIME   how long a job takes           ?         unknown`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
 			screen := terminal(out)
@@ -53,7 +53,7 @@ it prints the present state.
 		},
 	}
 	producer.flag(command, environment)
-	command.Flags().BoolVar(&once, "once", false, "print the present state, also on a terminal")
+	command.Flags().BoolVar(&once, "once", false, "print the current state and exit, even on a terminal")
 	return command
 }
 

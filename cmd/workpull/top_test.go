@@ -75,7 +75,7 @@ func TestTopAsksTheProducerOfItsPod(t *testing.T) {
 func TestOnlyAProducerThatDoesNotAnswerIsTakenForNone(t *testing.T) {
 	for _, err := range []error{
 		fmt.Errorf("watch: %w", status.Error(codes.ResourceExhausted, "there are 16 watchers already")),
-		errors.New("this producer hands out no jobs: the queue fails"),
+		errors.New("this producer is not dispatching jobs: the queue fails"),
 	} {
 		require.Equal(t, err, explained(err, "127.0.0.1:9004"))
 	}
@@ -118,7 +118,7 @@ mailers-10  busy           1     2        90s  mail`+"\uFFFD"+`[2J
 `, text(view, now))
 
 	view.Err = fmt.Errorf("connection refused")
-	require.True(t, strings.HasPrefix(text(view, now.Add(7*time.Second)), "The producer was last heard 7s ago: connection refused\n\nWAITING"))
+	require.True(t, strings.HasPrefix(text(view, now.Add(7*time.Second)), "The producer last answered 7s ago: connection refused\n\nWAITING"))
 }
 
 func TestJobTimesAreReadable(t *testing.T) {
@@ -135,7 +135,7 @@ func TestAFrameFitsItsScreen(t *testing.T) {
 	rows := strings.Split(frame("one\ntwo, which is long\nthree\nfour\n", 3, 5), "\r\n")
 	require.Len(t, rows, 3)
 	require.Equal(t, "\x1b[Ktwo, ", rows[1])
-	require.Contains(t, rows[2], "\x1b[K… the\x1b[J")
+	require.Contains(t, rows[2], "\x1b[K… mor\x1b[J")
 }
 
 // A process that is killed restores nothing, so each frame does.
@@ -185,7 +185,7 @@ func TestTopEndsWithItsUser(t *testing.T) {
 func TestTopSaysThatTheControlServiceIsOff(t *testing.T) {
 	var out, errors bytes.Buffer
 	require.Equal(t, 1, run(t.Context(), []string{"top"}, map[string]string{podenv.ControlPort: "0"}, &out, &errors))
-	require.Equal(t, "workpull: setting WORKPULL_CONTROL_PORT is 0, so this producer does not serve its state: want another port\n", errors.String())
+	require.Equal(t, "workpull: setting WORKPULL_CONTROL_PORT is 0, so this producer's control service is off: want another port\n", errors.String())
 }
 
 func TestAVisitorLeavesNoReasonForTheContainersEnd(t *testing.T) {

@@ -95,7 +95,7 @@ func awaitEmpty(ctx context.Context, client *control.Client, pods []pod, out, er
 		now := time.Now()
 		if view.Err != nil || view.Stale(now) {
 			if !silent { // it may be about to open its queue again
-				fmt.Fprintln(errors, "the producer does not answer and is asked again:", why(&view))
+				fmt.Fprintln(errors, "the producer does not answer; retrying:", why(&view))
 			}
 			silent = true
 			for i := range pods {
@@ -114,7 +114,7 @@ func awaitEmpty(ctx context.Context, client *control.Client, pods []pod, out, er
 // why says why a view is of no use.
 func why(v *control.View) string {
 	if v.Err == nil {
-		return fmt.Sprintf("nothing was heard of it for %v", control.StaleAfter)
+		return fmt.Sprintf("no update for %v", control.StaleAfter)
 	}
 	_, reason := answer(v.Err)
 	return reason
@@ -153,7 +153,7 @@ func look(now time.Time, s *control.Snapshot, pods []pod, older bool, out io.Wri
 			continue
 		}
 		if h.released {
-			return len(pods), fmt.Errorf("%s is given jobs again: it was released, or it restarted together with the producer", p.name)
+			return len(pods), fmt.Errorf("%s receives jobs again: it was released, or it restarted together with the producer", p.name)
 		}
 		p.seen = p.seen || h.workers > 0
 		p.say(out, h.workers, h.held)

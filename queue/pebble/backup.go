@@ -9,17 +9,16 @@ import (
 )
 
 // Backup writes a copy of the store to a directory, which must not exist, while
-// the queue is in use. It holds all that was acknowledged before the call, and
-// any part of what comes meanwhile, in the order of the commits. Tables are hard
+// the queue is in use. The copy holds every commit that was acknowledged before the
+// call, and possibly some later ones, in order. Tables are hard
 // links where the directory is on the same volume, and copies otherwise; the log
 // is copied.
 //
-// A restore is a queue that is opened on the directory, or on a copy of it. It is
-// another store from then on: what the original did since, it does not know, so
-// that jobs that were done run again, and jobs that were stored are missing.
+// To restore, open a queue on the directory or on a copy of it. Jobs that finished
+// after the backup run again, and jobs that were stored after it are missing.
 //
-// Where the context ends the copy goes on, is removed again, and the error says
-// so; what is left by a process that dies is no backup and can be removed.
+// If the context ends, Backup returns its error, and the copy is removed when it is
+// complete. A process that dies leaves dir + ".partial", which is not a backup.
 func (q *Queue) Backup(ctx context.Context, dir string) error {
 	s, err := q.use(ctx)
 	if err == nil {

@@ -14,7 +14,7 @@ import (
 // the token, and passes the token to the process that has the queue open. That process calls
 // Queue.Checkpoint. So only a caller that can write to the volume can cause a checkpoint.
 
-// ErrUnknownToken: no Maintenance.Backup of this queue has issued the token.
+// ErrUnknownToken means that no Maintenance.Backup of this queue has issued the token.
 var ErrUnknownToken = errors.New("no backup on this queue's volume has this token")
 
 // tokenForm matches the result of rand.Text.

@@ -29,7 +29,7 @@ type touched struct {
 	// What was noted before this commit, and what it notes.
 	wasAccepted, wasConfirmed bool
 	accept, confirm           bool
-	// dropped and confirmed tell of a job that is or becomes confirmed.
+	// dropped and confirmed describe a job that is or becomes confirmed.
 	dropped   bool
 	confirmed uint64
 	// row is that of a completed job; stale tells that its window is over.
@@ -52,7 +52,7 @@ type change struct {
 }
 
 // commit carries out all of a batch or nothing. Proposed tells that the stores
-// propose their sequences (rule 68).
+// propose their sequences.
 func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, proposed bool) ([]workpull.StoreResult, error) {
 	if err := s.check(epoch); err != nil {
 		return nil, err
@@ -137,7 +137,7 @@ func (c *change) look(t *touched) error {
 	})
 }
 
-// add is a store (rules 68, 69).
+// add stores a job. A job that is already stored keeps its sequence and payload.
 func (c *change) add(request workpull.StoreRequest, proposed bool) (workpull.StoreResult, error) {
 	var none workpull.StoreResult
 	if request.MessageID() == "" {
@@ -180,7 +180,7 @@ func (c *change) add(request workpull.StoreRequest, proposed bool) (workpull.Sto
 	return result, nil
 }
 
-// known finds a job that has to be known (rule 70).
+// known finds a job that has to be known.
 func (c *change) known(id string) (*touched, error) {
 	t, err := c.find(id)
 	if err == nil && t.knowledge == unknown {
@@ -241,7 +241,7 @@ func (c *change) apply(now uint64) error {
 	}
 	c.writeMarks(&w)
 	if w.err != nil {
-		return c.disk.freeze("collect a batch", w.err)
+		return c.disk.freeze("build a batch", w.err)
 	}
 	c.done.trim(2 * finished)
 	if err := c.write(b); err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// complete compacts a job that is both accepted and confirmed (rule 71), and
+// complete compacts a job that is both accepted and confirmed, and
 // remembers it for the epoch and for the window.
 func (c *change) complete(w *writer, t *touched, now uint64) {
 	row := completed{sequence: t.sequence, at: now, confirmed: t.confirmed, dropped: t.dropped}
@@ -61,7 +61,7 @@ func (c *change) lookCompleted(t *touched) error {
 	return nil
 }
 
-// expired tells whether the window of a completed job is over.
+// expired reports whether the window of a completed job is over.
 func (s *store) expired(row completed, now uint64) bool {
 	return row.at+uint64(s.window) <= now
 }
@@ -97,7 +97,7 @@ func (s *store) expire(w *writer, touched map[string]int, most int, now uint64) 
 	}))
 }
 
-// keepCompleted sets the window (B9). What the epoch remembers beside the store
+// keepCompleted sets the window. What the epoch remembers beside the store
 // is kept with it from now on.
 func (s *store) keepCompleted(epoch workpull.QueueEpoch, window time.Duration) error {
 	if err := s.check(epoch); err != nil {
@@ -127,7 +127,7 @@ func (s *store) keepCompleted(epoch workpull.QueueEpoch, window time.Duration) e
 	next.window = window
 	w.failed(s.setHeader(b, next))
 	if w.err != nil {
-		return s.disk.freeze("collect a batch", w.err)
+		return s.disk.freeze("build a batch", w.err)
 	}
 	if err := s.write(b); err != nil {
 		return err
@@ -142,7 +142,7 @@ type found struct {
 	ok      bool
 }
 
-// lookUp tells of a job whether it is confirmed and still known (B10). It has
+// lookUp reports whether a job is confirmed and still known. It has
 // its turn after the commit that is on its way, for only then what that confirms
 // is durable.
 func (s *store) lookUp(id string) (found, error) {

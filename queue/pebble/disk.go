@@ -19,9 +19,9 @@ import (
 // of its log and of its manifest to be fatal: where its logger does not end the
 // process it panics, partly where a panic cannot be recovered, or acknowledges
 // what it did not write. So it never gets to see one. From the first such error
-// on the disk is frozen: nothing is written any more, by anybody, and Pebble is
+// on the disk is frozen: nothing is written any more, and Pebble is
 // told that all went well; the store asks the disk before it acknowledges
-// anything (S34). What is on the disk then is what was there at that moment, and
+// anything. What is on the disk then is what was there at that moment, and
 // is read when the store is opened again.
 //
 // Errors of tables do not freeze it. Nothing is lost, for the log still has
@@ -36,7 +36,7 @@ type disk struct {
 	ice    chan struct{} // closed when it is frozen
 	mu     sync.Mutex
 	cause  error
-	// changing is held, with others, by whoever changes what is on the disk.
+	// changing is read-locked by each operation that changes the disk.
 	changing sync.RWMutex
 
 	failures atomic.Int32  // of tables, in a row
@@ -64,7 +64,7 @@ func (d *disk) freeze(doing string, err error) error {
 	}
 	d.mu.Unlock()
 	if first {
-		d.log.Error(err, "The queue's store is broken: nothing is taken until it is opened again, what was acknowledged is safe", "directory", d.dir, "doing", doing)
+		d.log.Error(err, "The queue's store is broken: no job is accepted until it is reopened; acknowledged jobs are safe", "directory", d.dir, "doing", doing)
 	}
 	return d.broken()
 }
@@ -82,14 +82,14 @@ func (d *disk) broken() error {
 // still waits for the operations that began to change the disk before it was frozen.
 func (d *disk) still() {
 	d.changing.Lock()
-	d.changing.Unlock() //nolint:staticcheck // nobody begins any more
+	d.changing.Unlock() //nolint:staticcheck // no operation begins on a frozen disk
 }
 
 // leave ends all waiting, so that Pebble can be closed.
 func (d *disk) leave() { d.leaving.Do(func() { close(d.left) }) }
 
-// vital tells of a file that an error must not get past: the log, the manifest,
-// and the markers of which is in force.
+// vital reports whether an error of the file freezes the disk. That holds for the log,
+// the manifest, and the markers that name the current manifest.
 func (d *disk) vital(name string) bool {
 	if d.PathDir(name) != d.dir {
 		return false // of a backup
@@ -241,7 +241,7 @@ func (d *disk) Rename(old, name string) error {
 }
 
 func (d *disk) MkdirAll(name string, mode os.FileMode) error {
-	return d.change("make", name, func() error { return d.FS.MkdirAll(name, mode) })
+	return d.change("create", name, func() error { return d.FS.MkdirAll(name, mode) })
 }
 
 func (d *disk) Unwrap() vfs.FS { return d.FS }

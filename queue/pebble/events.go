@@ -14,7 +14,7 @@ func (s *store) listener() *pebble.EventListener {
 	return &pebble.EventListener{
 		BackgroundError: func(err error) {
 			if failures.begin() {
-				log.Error(err, "Pebble could not write or merge a table, and tries again", "directory", s.dir)
+				log.Error(err, "Pebble cannot write or merge a table; retrying", "directory", s.dir)
 			}
 		},
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
@@ -22,18 +22,18 @@ func (s *store) listener() *pebble.EventListener {
 		},
 		WriteStallBegin: func(info pebble.WriteStallBeginInfo) {
 			if stalls.begin() {
-				log.Info("Writes wait for tables to be written", "directory", s.dir, "reason", info.Reason)
+				log.Info("Writes are stalled until tables are written", "directory", s.dir, "reason", info.Reason)
 			}
 		},
 		WriteStallEnd: func() {
 			if stalls.end() {
-				log.Info("Writes go on", "directory", s.dir)
+				log.Info("Writes have resumed", "directory", s.dir)
 			}
 		},
 	}
 }
 
-// seldomPause is how long what happens again and again is not told once more.
+// seldomPause is the least time between two log lines about a repeating event.
 const seldomPause = time.Minute
 
 // seldom tells the first of what may happen many times a second.

@@ -182,7 +182,7 @@ func TestTablesThatCannotBeWritten(t *testing.T) {
 			ctx, giveUp := context.WithTimeout(context.Background(), await.Patience)
 			defer giveUp()
 			log.on = func(text string) {
-				if strings.Contains(text, "Writes wait") {
+				if strings.Contains(text, "Writes are stalled") {
 					giveUp()
 				}
 			}
@@ -202,7 +202,7 @@ func TestTablesThatCannotBeWritten(t *testing.T) {
 			if n := f.count(); n > 200 {
 				t.Errorf("Pebble tried %d times", n)
 			}
-			await.True(t, "the store says what it waits for", func() bool { return log.that("tries again") })
+			await.True(t, "the store says what it waits for", func() bool { return log.that("retrying") })
 			(&ledger{states: l.states, size: l.size}).check(t, reopened(t, disk), l.done()-1, l.done(), epoch.Value())
 			f.set(false)
 			// The commit that nobody waited for is done now, or later.
@@ -224,7 +224,7 @@ func TestAStoreThatBreaksWhileWritesWait(t *testing.T) {
 	defer giveUp()
 	var log said
 	log.on = func(text string) {
-		if strings.Contains(text, "Writes wait") {
+		if strings.Contains(text, "Writes are stalled") {
 			giveUp()
 		}
 	}

@@ -73,7 +73,7 @@ func (s *store) begin() error {
 		return fmt.Errorf("read: %w", corrupt(err))
 	}
 	if !empty {
-		return fmt.Errorf("%w: got a store without a number, wanted %d", ErrFormat, s.format.number)
+		return fmt.Errorf("%w: got a store without a format number, wanted %d", ErrFormat, s.format.number)
 	}
 	b := s.db.NewBatch()
 	defer b.Close()

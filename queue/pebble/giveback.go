@@ -44,7 +44,7 @@ func (s *store) makeRoom() {
 	g.next = now.Add(givesBack)
 	if g.untold*toldShare > len(s.live.jobs) {
 		if err := s.tellGaps(); err != nil {
-			s.log.Error(err, "Pebble does not give back the room of jobs that are done", "directory", s.dir)
+			s.log.Error(err, "Cannot free the disk space of finished jobs", "directory", s.dir)
 			return
 		}
 		g.untold = 0

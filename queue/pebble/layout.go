@@ -158,7 +158,7 @@ func (r *reader) number() uint64 {
 // end says whether the row was whole, and over.
 func (r *reader) end(what string) error {
 	if r.bad || len(r.b) > 0 {
-		return fmt.Errorf("row of a %s: %w", what, ErrCorrupt)
+		return fmt.Errorf("invalid %s row: %w", what, ErrCorrupt)
 	}
 	return nil
 }

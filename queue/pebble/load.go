@@ -24,9 +24,9 @@ type indexed struct {
 	sequence uint64
 }
 
-// load begins an epoch (rule 65). It reads all that it returns before it writes
-// anything, so that a load that fails changes nothing (rule 66). Owner is the
-// epoch that has to be the queue's, if any (B16).
+// load begins an epoch. It reads all that it returns before it writes
+// anything, so that a load that fails changes nothing. Owner is the
+// epoch that has to be the queue's, if any.
 func (s *store) load(ctx context.Context, owner *workpull.QueueEpoch) (loaded, error) {
 	if owner != nil {
 		if err := s.check(*owner); err != nil {
@@ -76,7 +76,7 @@ func (s *store) load(ctx context.Context, owner *workpull.QueueEpoch) (loaded, e
 	s.header = next
 	s.remembers = s.remembers && !forget
 	s.epochs.Store(next.epoch)
-	s.done.clear() // what was compacted before may be forgotten (rule 70)
+	s.done.clear() // what was compacted before may be forgotten
 	return l, nil
 }
 
@@ -102,7 +102,7 @@ func (s *store) index(ctx context.Context) ([]indexed, error) {
 }
 
 // messages are the jobs that are not confirmed. The first of them come with
-// their payloads, up to what is worth loading at once (B11).
+// their payloads, up to what is worth loading at once.
 func (s *store) messages(jobs []indexed) ([]workpull.UnconfirmedMessage, error) {
 	messages := make([]workpull.UnconfirmedMessage, 0, len(jobs))
 	at := 0
@@ -129,7 +129,7 @@ func (s *store) messages(jobs []indexed) ([]workpull.UnconfirmedMessage, error) 
 			case err != nil:
 				return false, err
 			case sequence != jobs[at].sequence:
-				return false, fmt.Errorf("payload of sequence %d, wanted that of %d, job %q: %w", sequence, jobs[at].sequence, jobs[at].id, workpull.ErrQueueConflict)
+				return false, fmt.Errorf("found the payload of sequence %d, wanted sequence %d of job %q: %w", sequence, jobs[at].sequence, jobs[at].id, workpull.ErrQueueConflict)
 			}
 			err = take(func(j indexed, accepted bool) (workpull.UnconfirmedMessage, error) {
 				payload, err := decodePayload(value)
@@ -145,7 +145,7 @@ func (s *store) messages(jobs []indexed) ([]workpull.UnconfirmedMessage, error) 
 			return nil, err
 		}
 		if at < len(jobs) && size < s.page {
-			return nil, fmt.Errorf("no payload of job %q: %w", jobs[at].id, workpull.ErrQueueConflict)
+			return nil, fmt.Errorf("job %q has no payload: %w", jobs[at].id, workpull.ErrQueueConflict)
 		}
 	}
 	for at < len(jobs) {
@@ -158,7 +158,7 @@ func (s *store) messages(jobs []indexed) ([]workpull.UnconfirmedMessage, error) 
 	return messages, nil
 }
 
-// addProgress adds what is kept of the jobs' attempts (B3).
+// addProgress adds what is kept of the jobs' attempts.
 func (s *store) addProgress(messages []workpull.UnconfirmedMessage) error {
 	return s.each(tagProgress, nil, func(key, value []byte) (bool, error) {
 		sequence, err := number(key)

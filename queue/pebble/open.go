@@ -163,9 +163,9 @@ type logger struct {
 func (l logger) Infof(string, ...any) {}
 
 func (l logger) Errorf(format string, args ...any) {
-	l.log.Error(fmt.Errorf(format, args...), "Pebble", "directory", l.disk.dir)
+	l.log.Error(fmt.Errorf(format, args...), "Pebble reported an error", "directory", l.disk.dir)
 }
 
 func (l logger) Fatalf(format string, args ...any) {
-	l.disk.freeze("go on", fmt.Errorf(format, args...)) //nolint:errcheck // whoever writes next is told
+	l.disk.freeze("fatal error in Pebble", fmt.Errorf(format, args...)) //nolint:errcheck // the next write returns the error
 }

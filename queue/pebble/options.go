@@ -37,7 +37,7 @@ const (
 	// much for logs on the volume.
 	DefaultMemory = 64 << 20
 	// DefaultPage is how much of the payloads a Load returns, in bytes; the
-	// other jobs come without (B11).
+	// other jobs come without their payloads.
 	DefaultPage = 16 << 20
 	// DefaultReserve is how much has to be free on the volume for a job to be
 	// stored, in bytes; a quarter of the volume where that is less: room

@@ -14,11 +14,12 @@
 // (ErrLocked) as long as the store is open.
 //
 // Whatever the disk does, the process lives and no operation waits beyond its
-// context. After an error of a write or a sync nobody knows what is on the disk
-// (S34): the store writes nothing more and refuses everything (ErrBroken), until
+// context. After an error of a write or a sync the content of the disk is
+// unknown: the store writes nothing more and refuses everything (ErrBroken), until
 // it is closed and opened again. All that was acknowledged is there then.
 //
-// docs/operations.md tells about volumes, backup, restore and full disks.
+// docs/operate/embedded-queue.md describes volumes and full disks, and
+// docs/operate/backup.md describes backup and restore.
 package pebble
 
 import (
@@ -32,7 +33,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// Errors of this package. None of them is final for a controller (rule 60).
+// Errors of this package. None of them is final for a controller.
 var (
 	// ErrNoDirectory: the queue has no directory, as the zero value has none.
 	ErrNoDirectory = errors.New("pebble queue has no directory")
@@ -95,8 +96,8 @@ func (q *Queue) ID() string {
 	return fmt.Sprintf("pebble-%x", digest[:12])
 }
 
-// MarshalBinary returns the directory's name, and nothing of what is stored
-// (rule 72). The name is made absolute, for whoever reads it may work elsewhere.
+// MarshalBinary returns the directory's name, and nothing of what is stored.
+// The name is made absolute, because the reader may have another working directory.
 func (q *Queue) MarshalBinary() ([]byte, error) {
 	if q.dir == "" {
 		return nil, ErrNoDirectory

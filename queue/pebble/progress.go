@@ -9,7 +9,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// saveProgress keeps the progress of jobs (B3). Only where a job has some is
+// saveProgress keeps the progress of jobs. Only where a job has some is
 // marked, so that a job that has none costs nothing.
 func (s *store) saveProgress(epoch workpull.QueueEpoch, progress []workpull.JobProgress) error {
 	if err := s.check(epoch); err != nil {
@@ -45,12 +45,12 @@ func (s *store) saveProgress(epoch workpull.QueueEpoch, progress []workpull.JobP
 	}
 	c.writeMarks(&w)
 	if w.err != nil {
-		return s.disk.freeze("collect a batch", w.err)
+		return s.disk.freeze("build a batch", w.err)
 	}
 	return s.write(b)
 }
 
-// payloads are those of stored jobs (B11). They never change, so that this needs
+// payloads are those of stored jobs. They never change, so that this needs
 // no turn: what counts is that the epoch is still the queue's in the end.
 func (s *store) payloads(epoch workpull.QueueEpoch, ids []string) ([]workpull.ReliablePayload, error) {
 	all, err := s.readPayloads(ids)

@@ -121,7 +121,7 @@ func (q *Queue) Payloads(ctx context.Context, epoch workpull.QueueEpoch, message
 		payloads, err = read(ctx, s, func() ([]workpull.ReliablePayload, error) { return s.payloads(epoch, messageIDs) })
 	}
 	if err != nil {
-		return nil, fmt.Errorf("page queue in %s: %w", q.dir, err)
+		return nil, fmt.Errorf("read payloads from queue in %s: %w", q.dir, err)
 	}
 	return payloads, nil
 }
@@ -140,8 +140,8 @@ func (q *Queue) KeepCompleted(ctx context.Context, epoch workpull.QueueEpoch, wi
 }
 
 // Completed implements workpull.DeduplicatingWorkQueue. It waits for the commit
-// that is on its way: what it tells is on the disk (B10).
+// in progress, so its answer is on the disk.
 func (q *Queue) Completed(ctx context.Context, messageID string) (workpull.CompletedMessage, bool, error) {
-	f, err := do(ctx, q, "look into", func(s *store) (found, error) { return s.lookUp(messageID) })
+	f, err := do(ctx, q, "look up a job in", func(s *store) (found, error) { return s.lookUp(messageID) })
 	return f.message, f.ok, err
 }

@@ -48,12 +48,12 @@ func (r *registry) acquire(ctx context.Context, dir string, settings settings) (
 		select {
 		case <-s.gone:
 		case <-ctx.Done():
-			return nil, fmt.Errorf("it is still being closed: %w", ctx.Err())
+			return nil, fmt.Errorf("the store is still closing: %w", ctx.Err())
 		}
 	}
 }
 
-// release closes the store when nobody else uses it. When a hung disk holds that up,
+// release closes the store when no other queue uses it. When a hung disk holds that up,
 // release returns an error after the store's patience. The close goes on in the
 // background, and acquire waits for its end.
 func (r *registry) release(s *store) error {
@@ -79,6 +79,6 @@ func (r *registry) release(s *store) error {
 	case err := <-over:
 		return err
 	case <-timer.C:
-		return fmt.Errorf("an operation does not end within %s, the store stays locked until it does: %w", s.patience, ErrBroken)
+		return fmt.Errorf("an operation did not end within %s; the store stays locked until it ends: %w", s.patience, ErrBroken)
 	}
 }

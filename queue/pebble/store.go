@@ -19,7 +19,7 @@ const closePatience = 10 * time.Second
 
 // Bounds of what is remembered of jobs beside the store.
 const (
-	// doneJobs are the latest compacted jobs of the epoch (rules 69, 70), and at
+	// doneJobs are the latest compacted jobs of the epoch, and at
 	// least as many as the last batch had.
 	doneJobs, doneBytes = 1 << 16, 32 << 20
 )
@@ -34,7 +34,7 @@ type store struct {
 	// turn holds one token for the one operation that writes, or opens. It has
 	// all that follows but for what says otherwise.
 	turn chan struct{}
-	// reading holds off the close while somebody reads without a turn.
+	// reading holds off the close during a read without a turn.
 	reading sync.RWMutex
 	opened  atomic.Bool // read by all
 	closed  bool        // under reading
@@ -72,7 +72,7 @@ type answer[T any] struct {
 
 // inTurn runs an operation when it is its turn, and returns when it is over or
 // the context is, whichever is first. An operation that has begun goes on to its
-// end, with nobody to hear of it, and keeps its turn until then.
+// end, its result is dropped, and it keeps its turn until then.
 func inTurn[T any](ctx context.Context, s *store, operation func() (T, error)) (T, error) {
 	var none T
 	if err := ctx.Err(); err != nil {
@@ -107,7 +107,7 @@ func guarded[T any](s *store, operation func() (T, error)) (value T, err error) 
 		if r := recover(); r != nil {
 			err = fmt.Errorf("panic: %v\n%s", r, debug.Stack())
 			if s.disk != nil {
-				err = s.disk.freeze("operate", err)
+				err = s.disk.freeze("run an operation", err)
 			}
 		}
 	}()
@@ -154,8 +154,8 @@ func (s *store) close() error {
 	return s.shut()
 }
 
-// shut releases all that open took. What broke before is no error of the close:
-// who was refused knows of it.
+// shut releases all that open took. Errors from before the close are not returned
+// here. The operations that failed have returned them.
 func (s *store) shut() error {
 	s.disk.leave()
 	s.endMerge()
@@ -204,7 +204,7 @@ func read[T any](ctx context.Context, s *store, operation func() (T, error)) (T,
 	}
 }
 
-// check is the fence (rule 65).
+// check fences a writer whose epoch is not the queue's.
 func (s *store) check(epoch workpull.QueueEpoch) error {
 	if epoch.Value() == 0 || epoch.Value() != s.epoch {
 		return fenced(epoch, s.epoch)
@@ -216,7 +216,7 @@ func fenced(epoch workpull.QueueEpoch, latest uint64) error {
 	return fmt.Errorf("epoch %d, the queue's is %d: %w", epoch.Value(), latest, workpull.ErrQueueFenced)
 }
 
-// get calls with with the value of a key, which is gone afterwards, and tells
+// get calls with with the value of a key, which is gone afterwards, and reports
 // whether there is one.
 func (s *store) get(key []byte, with func(value []byte) error) (bool, error) {
 	value, closer, err := s.db.Get(key)

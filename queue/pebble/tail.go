@@ -26,7 +26,7 @@ const (
 )
 
 // checkTail tells garbage in the middle of the newest log, which is loss, from
-// what a crash leaves of its end, which nobody was told of. Pebble means to do
+// what a crash leaves of its end, which was never acknowledged. Pebble means to do
 // that by what the headers say of syncs, but v2.1.7 counts only the last block
 // of each sync (record.LogWriter.flushLoop), so that of a log of large batches
 // it takes nearly all for its end. Here it follows from there being one writer

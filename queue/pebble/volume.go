@@ -25,7 +25,7 @@ func (s settings) usageOf(dir string) (vfs.DiskUsage, error) {
 	case errors.Is(err, vfs.ErrUnsupported):
 		return vfs.DiskUsage{AvailBytes: 1 << 62, TotalBytes: 1 << 62}, nil
 	case err != nil:
-		return usage, fmt.Errorf("ask what is free: %w", err)
+		return usage, fmt.Errorf("read the free disk space: %w", err)
 	}
 	return usage, nil
 }
@@ -81,7 +81,7 @@ func (s *store) room(bytes uint64) error {
 	if s.free.left < s.free.reserve+bytes {
 		s.makeRoom()
 		s.free.asked = time.Time{} // that may be over at any moment
-		return fmt.Errorf("%d bytes are free, wanted %d and room for jobs of %d: %w", s.free.left, s.free.reserve, bytes, ErrDiskFull)
+		return fmt.Errorf("%d bytes are free, wanted a reserve of %d and %d for the jobs: %w", s.free.left, s.free.reserve, bytes, ErrDiskFull)
 	}
 	return nil
 }

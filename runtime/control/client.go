@@ -49,7 +49,7 @@ func Dial(target string, options ...grpc.DialOption) (*Client, error) {
 		grpc.WithDisableServiceConfig(), grpc.WithNoProxy(), // the producer is in the cluster
 	}, options...)...)
 	if err != nil {
-		return nil, fmt.Errorf("make a client of the producer at %s: %w", target, err)
+		return nil, fmt.Errorf("create a client of the producer at %s: %w", target, err)
 	}
 	return &Client{target: target, connection: connection, api: controlpb.NewControlClient(connection)}, nil
 }
@@ -110,7 +110,7 @@ func (c *Client) Release(ctx context.Context, identities ...string) error {
 	return nil
 }
 
-// WorkerGone tells of the end of a worker's process, or of all of a pod's when
+// WorkerGone reports the end of a worker's process, or of all of a pod's when
 // the nonce is empty. It returns how many bound workers there are of it, which
 // are probed.
 func (c *Client) WorkerGone(ctx context.Context, podUID, nonce string) (int, error) {
@@ -136,7 +136,7 @@ func (c *Client) Explain(ctx context.Context, id string) (Job, error) {
 }
 
 // DeadLetters lists at most limit dead letters, 1 to 1,000, the oldest first, and
-// tells whether there are more. Fewer come where they are large.
+// reports whether there are more. Fewer come where they are large.
 func (c *Client) DeadLetters(ctx context.Context, limit int) (letters []DeadLetter, more bool, err error) {
 	asked := uint32(max(0, min(limit, maxLetters+1)))
 	r, err := call(ctx, c.api.ListDeadLetters, &controlpb.ListDeadLettersRequest{Limit: &asked})
@@ -170,7 +170,7 @@ func (c *Client) Drop(ctx context.Context, id string) error {
 }
 
 // call makes a call with a deadline. It fails at once where there is no
-// connection: whoever calls decides by what is known then.
+// connection: the caller decides what to do then.
 func call[Q, A any](ctx context.Context, do func(context.Context, *Q, ...grpc.CallOption) (*A, error), question *Q) (*A, error) {
 	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()

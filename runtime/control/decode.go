@@ -31,10 +31,10 @@ func (a *assembly) add(u *controlpb.Update) (*Snapshot, error) {
 	case a.next == 0:
 		a.pending, a.next, a.base = delta{}, u.GetVersion(), u.GetBase()
 	case u.GetVersion() != a.next || u.GetBase() != a.base:
-		return nil, fmt.Errorf("an update is of version %d over %d amid those of version %d over %d", u.GetVersion(), u.GetBase(), a.next, a.base)
+		return nil, fmt.Errorf("got an update to version %d from %d among updates to version %d from %d", u.GetVersion(), u.GetBase(), a.next, a.base)
 	}
 	if a.base != 0 && a.base != a.version {
-		return nil, fmt.Errorf("an update changes version %d, and what is known is version %d", a.base, a.version)
+		return nil, fmt.Errorf("an update changes version %d, but the client has version %d", a.base, a.version)
 	}
 	if err := a.gather(u); err != nil {
 		return nil, err
@@ -74,10 +74,10 @@ func (a *assembly) gather(u *controlpb.Update) error {
 	}
 	for _, identity := range u.GetGone() {
 		if n := len(a.pending.gone); n > 0 && identity <= a.pending.gone[n-1] {
-			return fmt.Errorf("version %d has worker %q, which is gone, out of order", a.next, Cut(identity, maxText))
+			return fmt.Errorf("version %d has removed worker %q out of order", a.next, Cut(identity, maxText))
 		}
 		if len(identity) > maxIdentity {
-			return fmt.Errorf("version %d has a worker, which is gone, whose identity is longer than %d bytes", a.next, maxIdentity)
+			return fmt.Errorf("version %d has a removed worker whose identity is longer than %d bytes", a.next, maxIdentity)
 		}
 		a.pending.gone = append(a.pending.gone, identity)
 	}

@@ -157,9 +157,9 @@ func TestAssemblyRefuses(t *testing.T) {
 	}{
 		"no version":                    {[]*controlpb.Update{{}}, "no version"},
 		"no state":                      {[]*controlpb.Update{{Version: v(1)}}, "no state"},
-		"a change to what is not known": {[]*controlpb.Update{whole(1), {Version: v(3), Base: v(2), State: &controlpb.State{}}}, "changes version 2, and what is known is version 1"},
-		"a change at first":             {[]*controlpb.Update{{Version: v(3), Base: v(2), State: &controlpb.State{}}}, "what is known is version 0"},
-		"two versions at once":          {[]*controlpb.Update{{Version: v(1), More: true}, whole(2)}, "amid those of version 1"},
+		"a change to what is not known": {[]*controlpb.Update{whole(1), {Version: v(3), Base: v(2), State: &controlpb.State{}}}, "changes version 2, but the client has version 1"},
+		"a change at first":             {[]*controlpb.Update{{Version: v(3), Base: v(2), State: &controlpb.State{}}}, "the client has version 0"},
+		"two versions at once":          {[]*controlpb.Update{{Version: v(1), More: true}, whole(2)}, "among updates to version 1"},
 		"workers out of order":          {[]*controlpb.Update{{Version: v(1), Workers: []*controlpb.Worker{{Identity: "b"}, {Identity: "a"}}}}, `worker "a" out of order`},
 		"out of order over two":         {[]*controlpb.Update{{Version: v(1), More: true, Workers: []*controlpb.Worker{{Identity: "b"}}}, whole(1)}, `worker "a" out of order`},
 		"a worker without a name":       {[]*controlpb.Update{{Version: v(1), Workers: []*controlpb.Worker{{}}}}, "out of order"},
@@ -170,7 +170,7 @@ func TestAssemblyRefuses(t *testing.T) {
 			{Version: v(1), State: &controlpb.State{}, Workers: many("a", maxWorkers)},
 			{Version: v(2), Base: v(1), State: &controlpb.State{}, Workers: many("b", 1)},
 		}, "more than 200000 workers"},
-		"gone out of order": {[]*controlpb.Update{{Version: v(1), Gone: []string{"b", "b"}}}, `worker "b", which is gone, out of order`},
+		"gone out of order": {[]*controlpb.Update{{Version: v(1), Gone: []string{"b", "b"}}}, `removed worker "b" out of order`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var a assembly

@@ -1,10 +1,10 @@
 // Package control is what the operator and a producer's pod say to each other:
 // the gRPC service workpull.control.v1, its server and its client.
 //
-// The producer's controller grants every job, so it knows what waits, what runs
-// and who is idle. It pushes that to the operator (Client.Watch), which decides
-// by it who comes and who goes, and has workers retired before it takes them
-// away (Client.Retire, Client.RetirePods, B13).
+// The producer's controller grants every job, so it knows the waiting jobs, the
+// running jobs and the idle workers. It pushes that state to the operator
+// (Client.Watch). The operator decides which workers to create and delete, and
+// retires workers before it deletes them (Client.Retire, Client.RetirePods).
 //
 // The server is in the producer's pod, at port 9004:
 //
@@ -14,10 +14,10 @@
 // A process whose producer endpoint comes and goes serves an endpoint.Current.
 //
 // Package endpoint has the Source that the work-pulling library stands behind;
-// this package and the client know nothing of it, nor of GoAkt. Whoever stands in
-// for a producer, as a load test does, serves a Source of its own.
+// this package and the client know nothing of it, nor of GoAkt. A stand-in for a
+// producer, such as a load test, serves a Source of its own.
 //
-// The operator has one client for each producer. workpull top, retire and release are clients too:
+// The operator has one client for each producer. workpull top, retire, release and backup are clients too:
 //
 //	client, err := control.Dial(podIP+":9004", credentials)
 //	client.Watch(ctx, func(view control.View) { … })
@@ -33,7 +33,7 @@
 // # What it costs
 //
 // One inspection of the controller, whose cost goes with the number of workers,
-// serves all watchers, and none is made while nobody watches. States are pushed
+// serves all watchers, and none is made without a watcher. States are pushed
 // at least once a second, and at once when waiting jobs or idle workers come to
 // be or cease; after each there is a pause of 50 ms, or of twenty times what it
 // took. A watcher is sent what has changed since the state that it was sent
@@ -48,6 +48,6 @@
 // There are no credentials yet: both ends take gRPC options (grpc.Creds and
 // interceptors for Serve, grpc.WithTransportCredentials for Dial) so that mutual
 // TLS and a check of the operator's identity can be added without a change here.
-// Dial refuses to go without any: who wants a connection in the clear says
-// insecure.NewCredentials().
+// Dial requires credentials: pass insecure.NewCredentials() for an unencrypted
+// connection. No call returns a payload. Checkpoint needs a token from the queue's volume.
 package control

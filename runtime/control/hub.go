@@ -42,7 +42,7 @@ type publication struct {
 	trouble  string
 }
 
-// hub inspects the controller while somebody watches, and measures its rates
+// hub inspects the controller while there is a watcher, and measures its rates
 // always. It keeps the latest publication only.
 type hub struct {
 	source  Source
@@ -155,7 +155,7 @@ func (h *hub) publish(s *Snapshot, trouble string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.watchers == 0 {
-		return // whoever comes next gets a state of their own time
+		return // the next watcher gets a fresh state
 	}
 	h.version++
 	h.latest = &publication{version: h.version, snapshot: s, trouble: trouble}

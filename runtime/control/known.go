@@ -15,7 +15,7 @@ func Some[T comparable](value T) Known[T] { return Known[T]{value: value, known:
 // Get returns the value, and whether it is known.
 func (k Known[T]) Get() (T, bool) { return k.value, k.known }
 
-// Is tells whether the value is known and is this one.
+// Is reports whether the value is known and is this one.
 func (k Known[T]) Is(value T) bool { return k.known && k.value == value }
 
 // Moment is a time to the millisecond, as the wire has it. The zero time is not

@@ -107,7 +107,7 @@ func (s *server) ListDeadLetters(ctx context.Context, r *controlpb.ListDeadLette
 	if limit < 1 || limit > maxLetters {
 		return nil, status.Errorf(codes.InvalidArgument, "limit: is %d, wanted 1 to %d", limit, maxLetters)
 	}
-	letters, err := s.source.DeadLetters(ctx, limit+1) // one more tells whether there is more
+	letters, err := s.source.DeadLetters(ctx, limit+1) // the extra one shows that there are more
 	if err != nil {
 		return nil, refusal(err)
 	}

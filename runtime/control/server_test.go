@@ -382,7 +382,7 @@ func TestSilenceMakesStale(t *testing.T) {
 		last := told[len(told)-1]
 		require.True(t, last.Stale(time.Now()), "it was told when it had become stale")
 		require.True(t, last.Snapshot.Waiting.Is(3))
-		require.ErrorContains(t, last.Err, "nothing came for 5s")
+		require.ErrorContains(t, last.Err, "no update for 5s")
 
 		p.set(false, func(p *pool) { p.takes = 0 })
 		time.Sleep(2 * time.Hour)

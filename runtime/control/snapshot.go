@@ -8,7 +8,7 @@ import (
 )
 
 // Snapshot is the state of a producer's pool at one moment. It is never changed
-// once it was handed out.
+// once it was published.
 type Snapshot struct {
 	State
 	// Workers in ascending order of identity.
@@ -91,8 +91,7 @@ func (s *Snapshot) Worker(identity string) (Worker, bool) {
 	return s.Workers[i], true
 }
 
-// Retirement is what a controller knows of a worker that it was told to retire
-// (B13).
+// Retirement is what a controller knows of a worker that it was told to retire.
 type Retirement struct {
 	Identity string
 	// Known is false for a worker that has no binding: it may hold anything.
@@ -129,7 +128,7 @@ type Job struct {
 	Attempt, Interruptions Known[int]
 	// History has the last 32 charged attempts.
 	History []FailedAttempt
-	// Due is when a delayed job is given out again.
+	// Due is when a delayed job is dispatched again.
 	Due Known[time.Time]
 	// Alone: it goes to a worker that holds nothing else.
 	Alone Known[bool]

@@ -115,9 +115,9 @@ func pauseAfter(failures int, chance float64) time.Duration {
 	return longest - time.Duration(chance*float64(longest/2))
 }
 
-var errSilent = fmt.Errorf("nothing came for %v", StaleAfter)
+var errSilent = fmt.Errorf("no update for %v", StaleAfter)
 
-// read reads one stream to its end, and tells whether a state came. A stream on
+// read reads one stream to its end, and reports whether a state came. A stream on
 // which nothing comes ends after StaleAfter.
 func (w *watch) read(ctx context.Context) (heard bool, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)

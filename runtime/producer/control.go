@@ -42,7 +42,7 @@ func (p *process) startControl() *controlService {
 	switch s, port := p.settings, p.settings.ControlPort; port {
 	case 0:
 	case s.RemotingPort, s.GossipPort, s.PeersPort, s.LinkPort, s.IntakePort, s.HealthPort:
-		p.logger.Warn("the control service is off, and workpull top cannot be used: this producer needs the port for something else", "port", port, "setting", podenv.ControlPort)
+		p.logger.Warn("the control service is off, because another setting uses its port; workpull top and backup do not work", "port", port, "setting", podenv.ControlPort)
 	default:
 		serving.Go(func() { c.serve(ctx, net.JoinHostPort(s.ListenIP, strconv.Itoa(port)), p.logger) })
 	}
@@ -53,7 +53,7 @@ func (p *process) startControl() *controlService {
 	return c
 }
 
-// serve returns when ctx ends. If the port is taken it tries again, because jobs can be handed out
+// serve returns when ctx ends. If the port is taken it tries again, because jobs can be dispatched
 // without the service.
 func (c *controlService) serve(ctx context.Context, address string, logger *slog.Logger) {
 	for warned := false; ; {
@@ -65,7 +65,7 @@ func (c *controlService) serve(ctx context.Context, address string, logger *slog
 			return
 		}
 		if !warned {
-			logger.Warn("the control service is not served, and workpull top cannot be used; jobs are handed out all the same, and the port is tried again", "address", address, "error", err)
+			logger.Warn("cannot serve the control service; retrying. Jobs are still dispatched, but workpull top and backup do not work", "address", address, "error", err)
 			warned = true
 		}
 		if pause(ctx, controlRetry) != nil {

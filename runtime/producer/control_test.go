@@ -69,7 +69,7 @@ func TestControlServiceOutlivesTheQueue(t *testing.T) {
 	w := watch(t, port)
 	r.logged(t, "reopening the queue")
 	w.sees(t, "the producer says that its queue fails", func(v control.View) bool {
-		return v.Err != nil && strings.Contains(v.Err.Error(), "this producer hands out no jobs: the queue is unavailable")
+		return v.Err != nil && strings.Contains(v.Err.Error(), "this producer is not dispatching jobs: the queue is unavailable")
 	})
 	_, err := w.Explain(t.Context(), "a")
 	require.ErrorContains(t, err, "the queue is unavailable")
@@ -112,7 +112,7 @@ func TestControlServiceWaitsForItsPort(t *testing.T) {
 	port := fmt.Sprint(taken.Addr().(*net.TCPAddr).Port)
 	p, r := inProcess(t, settings(t, map[string]string{podenv.ControlPort: port}))
 	r.runs(t, p)
-	r.logged(t, "the control service is not served")
+	r.logged(t, "cannot serve the control service")
 	r.becomesReady(t, "the producer becomes ready")
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
 	require.NoError(t, taken.Close())

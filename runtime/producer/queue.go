@@ -15,8 +15,8 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// settle is how long jobs that are loaded wait for workers that run them already
-// (B15). Workers ask for the producer every second, and their connections at
+// settle is how long jobs that are loaded wait for workers that run them already.
+// Workers ask for the producer every second, and their connections at
 // most two seconds apart.
 const settle = 3 * time.Second
 
@@ -32,7 +32,7 @@ type durable interface {
 
 // loadedQueue tells the ledger at each load which store sequence is the highest that the
 // queue has given. A job that is posted and gets a lower one was known before, and the
-// ledger needs to ask nobody about the others.
+// ledger does not have to look the others up.
 type loadedQueue struct {
 	durable
 	ledger *ledger

@@ -173,7 +173,7 @@ type State struct {
 	// age of anything is at minus its time. Milliseconds since 1970.
 	AtUnixMs *int64 `protobuf:"varint,1,opt,name=at_unix_ms,json=atUnixMs,proto3,oneof" json:"at_unix_ms,omitempty"`
 	// Session of the controller: it changes with each start, and counts and
-	// retirements may begin anew.
+	// retirements may start again.
 	Session *uint64 `protobuf:"varint,2,opt,name=session,proto3,oneof" json:"session,omitempty"`
 	// Epoch of its queue, which fences earlier writers; 0 without a queue.
 	Epoch *uint64 `protobuf:"varint,3,opt,name=epoch,proto3,oneof" json:"epoch,omitempty"`
@@ -1199,7 +1199,7 @@ type ExplainResponse struct {
 	Interruptions *uint32 `protobuf:"varint,4,opt,name=interruptions,proto3,oneof" json:"interruptions,omitempty"`
 	// The last 32 charged attempts.
 	History []*FailedAttempt `protobuf:"bytes,5,rep,name=history,proto3" json:"history,omitempty"`
-	// When a delayed job is given out again. Milliseconds since 1970.
+	// When a delayed job is dispatched again. Milliseconds since 1970.
 	DueUnixMs *int64 `protobuf:"varint,6,opt,name=due_unix_ms,json=dueUnixMs,proto3,oneof" json:"due_unix_ms,omitempty"`
 	// It goes to a worker that holds nothing else: workers died while they held it.
 	Alone         *bool `protobuf:"varint,7,opt,name=alone,proto3,oneof" json:"alone,omitempty"`

@@ -43,7 +43,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // Control is served by each pod of a producer, and has something to tell on the
-// active one. Errors: UNAVAILABLE when the pod hands out no jobs or the endpoint's
+// active one. Errors: UNAVAILABLE when the pod dispatches no jobs or the endpoint's
 // controller does not answer, NOT_FOUND for a job that the controller does not
 // hold, INVALID_ARGUMENT for what breaks the bounds below, RESOURCE_EXHAUSTED
 // when there are too many watchers.
@@ -65,7 +65,7 @@ type ControlClient interface {
 	RetirePods(ctx context.Context, in *RetirePodsRequest, opts ...grpc.CallOption) (*RetirePodsResponse, error)
 	// ReleasePods ends the retirement of pods and of each worker in them.
 	ReleasePods(ctx context.Context, in *ReleasePodsRequest, opts ...grpc.CallOption) (*ReleasePodsResponse, error)
-	// WorkerGone tells of the end of a worker's process: its workers are probed,
+	// WorkerGone reports the end of a worker's process: its workers are probed,
 	// and the jobs of those that are gone go elsewhere. After a report of a whole
 	// pod, a worker that does not answer the probe counts as gone. A wrong report
 	// does no harm to a worker that answers.
@@ -226,7 +226,7 @@ type Control_CheckpointClient = grpc.ServerStreamingClient[CheckpointResponse]
 // for forward compatibility.
 //
 // Control is served by each pod of a producer, and has something to tell on the
-// active one. Errors: UNAVAILABLE when the pod hands out no jobs or the endpoint's
+// active one. Errors: UNAVAILABLE when the pod dispatches no jobs or the endpoint's
 // controller does not answer, NOT_FOUND for a job that the controller does not
 // hold, INVALID_ARGUMENT for what breaks the bounds below, RESOURCE_EXHAUSTED
 // when there are too many watchers.
@@ -248,7 +248,7 @@ type ControlServer interface {
 	RetirePods(context.Context, *RetirePodsRequest) (*RetirePodsResponse, error)
 	// ReleasePods ends the retirement of pods and of each worker in them.
 	ReleasePods(context.Context, *ReleasePodsRequest) (*ReleasePodsResponse, error)
-	// WorkerGone tells of the end of a worker's process: its workers are probed,
+	// WorkerGone reports the end of a worker's process: its workers are probed,
 	// and the jobs of those that are gone go elsewhere. After a report of a whole
 	// pod, a worker that does not answer the probe counts as gone. A wrong report
 	// does no harm to a worker that answers.

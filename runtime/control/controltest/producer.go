@@ -22,7 +22,7 @@ var _ control.PodSource = (*Producer)(nil)
 
 // Producer is a controller whose workers have the jobs that a test gives them.
 type Producer struct {
-	control.Source // of the methods that are missing below, which nobody is to call
+	control.Source // of the methods that are missing below, which must not be called
 
 	mu      sync.Mutex
 	session uint64

@@ -77,7 +77,7 @@ func ask[A any](c *Current, question func(*Endpoint) (A, error)) (answer A, err 
 	e := c.endpoint
 	c.mu.Unlock()
 	if e == nil {
-		return answer, fmt.Errorf("this producer hands out no jobs: %s", c.absent())
+		return answer, fmt.Errorf("this producer is not dispatching jobs: %s", c.absent())
 	}
 	return question(e)
 }
