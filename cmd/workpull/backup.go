@@ -37,7 +37,7 @@ workpull restore reads the file.`,
 				return errors.New("standard output is a terminal: run kubectl exec without -t and redirect the output to a file")
 			}
 			return queue.maintain(func(m *pebble.Maintenance) (err error) {
-				archive := &stream{ctx: command.Context(), transfer: out.Write, name: "standard output"}
+				archive := newStream(command.Context(), "standard output", out.Write)
 				source := path.Join(environment[podenv.PodNamespace], environment[podenv.Producer])
 				var info pebble.BackupInfo
 				if replaced {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"crypto/rand"
 	"fmt"
 	"io"
@@ -250,6 +249,23 @@ func TestRefusalsOfBackupAndRestore(t *testing.T) {
 	}
 }
 
+// kubectl hangs if the process ends while there is input to send.
+func TestARefusedRestoreReadsItsInput(t *testing.T) {
+	const size = 4 << 20
+	input, err := os.Create(filepath.Join(t.TempDir(), "zeros"))
+	require.NoError(t, err)
+	defer input.Close()
+	require.NoError(t, input.Truncate(size))
+	restore := newContainer(t, "jobs").command("restore")
+	restore.Stdin = input
+	message, err := restore.CombinedOutput()
+	require.Error(t, err)
+	require.Contains(t, string(message), "not a Workpull backup")
+	read, err := input.Seek(0, io.SeekCurrent)
+	require.NoError(t, err)
+	require.EqualValues(t, size, read)
+}
+
 func TestATerminalIsRefused(t *testing.T) {
 	pty, err := os.OpenFile("/dev/ptmx", os.O_RDWR|syscall.O_NOCTTY, 0)
 	require.NoError(t, err)
@@ -281,7 +297,7 @@ func TestAStalledStreamFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		unread, out := io.Pipe()
 		defer unread.Close()
-		s := &stream{ctx: context.Background(), name: "standard output", transfer: out.Write}
+		s := newStream(t.Context(), "standard output", out.Write)
 		for range 2 {
 			_, err := s.Write([]byte("x"))
 			require.EqualError(t, err, "standard output has been blocked for 1m0s")

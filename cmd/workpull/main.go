@@ -42,6 +42,7 @@ func run(ctx context.Context, arguments []string, environment map[string]string,
 	command, err := root.ExecuteContextC(ctx)
 	if err != nil {
 		fmt.Fprintln(errors, "workpull:", strings.ReplaceAll(err.Error(), "\n", "; "))
+		drain(err)
 		if endsContainer(command.Name(), os.Getpid()) {
 			node.LeaveReason(err)
 		}

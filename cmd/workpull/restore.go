@@ -30,7 +30,7 @@ its next start. For the Producer NAME:
 Jobs that finished after the backup run again. Jobs that were accepted after the backup are only
 in the replaced queue, which stays on the volume until --delete-replaced or the next restore.`,
 		Args: cobra.NoArgs,
-		RunE: func(command *cobra.Command, _ []string) error {
+		RunE: func(command *cobra.Command, _ []string) (err error) {
 			report := command.ErrOrStderr()
 			switch {
 			case cancel:
@@ -42,11 +42,16 @@ in the replaced queue, which stays on the volume until --delete-replaced or the 
 			if f, ok := in.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 				return errors.New("standard input is a terminal: run kubectl exec with -i and without -t, and redirect the input from a backup")
 			}
-			archive := &stream{ctx: command.Context(), transfer: in.Read, name: "standard input"}
+			archive := newStream(command.Context(), "standard input", in.Read)
 			if verify {
-				return verifyBackup(archive, report)
+				err = verifyBackup(archive, report)
+			} else {
+				err = restore(archive, &queue, report)
 			}
-			return restore(archive, &queue, report)
+			if err != nil {
+				return unreadInput{err, archive}
+			}
+			return nil
 		},
 	}
 	queue.flag(command)

@@ -72,7 +72,7 @@ func advise(err error) error {
 	case errors.Is(err, context.Canceled):
 		return errInterrupted
 	case errors.Is(err, pebble.ErrBusy):
-		advice = fmt.Sprintf("wait for it; one whose kubectl is gone ends within %v", stallTimeout)
+		advice = "wait for it to end, which takes up to a minute if its kubectl was interrupted"
 	case errors.Is(err, pebble.ErrEmptyArchive):
 		advice = "run kubectl exec with -i, and check that the file is not empty"
 	case errors.Is(err, pebble.ErrRestorePending):

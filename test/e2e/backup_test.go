@@ -52,8 +52,9 @@ func TestBackupAndRestore(t *testing.T) {
 		"run kubectl exec with -i": {"exec", "jobs-producer-0", "--", "/workpull", "restore"},
 		"this queue is ephemeral":  {"exec", "-i", "service/scratch", "--", "/workpull", "restore"},
 	} {
-		if _, err := w.kubectlWith(archive, args...); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("want a refusal with %q, got %v", want, err)
+		_, err := w.kubectlWith(archive+strings.Repeat("\x00", 64<<20), args...) // more than the connection buffers
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "Copying stdin failed") {
+			t.Errorf("want only a refusal with %q, got %v", want, err)
 		}
 	}
 	runs := func(n int) {
