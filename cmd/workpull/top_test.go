@@ -75,7 +75,7 @@ func TestTopAsksTheProducerOfItsPod(t *testing.T) {
 func TestOnlyAProducerThatDoesNotAnswerIsTakenForNone(t *testing.T) {
 	for _, err := range []error{
 		fmt.Errorf("watch: %w", status.Error(codes.ResourceExhausted, "there are 16 watchers already")),
-		errors.New("this producer is not dispatching jobs: the queue fails"),
+		errors.New("this producer is not dispatching jobs: the queue is unavailable"),
 	} {
 		require.Equal(t, err, explained(err, "127.0.0.1:9004"))
 	}

@@ -56,7 +56,7 @@ func (w *watcher) sees(t *testing.T, what string, wanted func(control.View) bool
 	}
 }
 
-// Who watches a producer sees its jobs, is told why it hands out none while its queue fails, and
+// A watcher sees the jobs, is told why none is dispatched while the queue is unavailable, and
 // sees them again when that is over, without a connection that was refused.
 func TestControlServiceOutlivesTheQueue(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "volume")

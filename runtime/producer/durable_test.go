@@ -258,7 +258,7 @@ func TestQueueTroubleClosesTheIntakeAndEndsByItself(t *testing.T) {
 	require.NotEmpty(t, a.header.Get("Retry-After"))
 	code, body := r.get(t, podenv.ReadinessPath)
 	require.Equal(t, 503, code)
-	require.Contains(t, body, "queue fails")
+	require.Contains(t, body, "queue is unavailable")
 	_, metrics := r.get(t, podenv.MetricsPath)
 	require.Regexp(t, `workpull_queue_errors_total [1-9]`, metrics)
 	require.Contains(t, metrics, "workpull_producer_active 0")

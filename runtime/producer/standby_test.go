@@ -42,7 +42,7 @@ func TestDatabaseThatComesBack(t *testing.T) {
 	r.answers(t, 503, "POST", "/v1/jobs?id=b", "x")
 	await.Until(t, "the readiness says that the queue fails", func() error {
 		code, body, err := r.probe(podenv.ReadinessPath)
-		if err == nil && (code != 503 || !strings.Contains(body, "queue fails")) {
+		if err == nil && (code != 503 || !strings.Contains(body, "queue is unavailable")) {
 			err = fmt.Errorf("%d: %s", code, body)
 		}
 		return err
