@@ -70,7 +70,7 @@ $(CHECKS): export CGO_ENABLED := 0
 help: ## Show this list
 	@awk 'BEGIN { FS = ":.*## " } \
 	  /^##@ / { printf "\n%s\n", substr($$0, 5) } \
-	  /^[a-zA-Z0-9_-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	  /^[a-zA-Z0-9_-]+:.*## / { printf "  %-19s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: build
 build: ## Build the binaries into build/bin
@@ -181,7 +181,7 @@ TESTRUN := $(CURDIR)/build/bin/testrun
 # Packages whose tests meet real time, processes or servers. One runs at a time,
 # and a test that fails runs again alone, at most twice. All other packages are
 # exact: their tests have the race detector and never run again.
-REAL := /operator/(cmd/.+|controllers|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|test/demo|workpull)$$
+REAL := /operator/(cmd/.+|controllers|docs|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|test/demo|workpull)$$
 
 # Tests that need luck or minutes are left out by -short. RAPID_SEED gives
 # property tests the same values in each run; `make race` draws others. -count=1
@@ -222,14 +222,14 @@ test-modules: testrun
 	cd bench && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/bench.jsonl -again 2 ./... -- $(TEST_FLAGS)
 
 .PHONY: race
-race: test-setup ## All tests of this module with the race detector, those too that need luck or minutes
+race: test-setup ## All tests of this module with the race detector, including slow ones
 	export KUBEBUILDER_ASSETS="$$($(CLUSTER_TOOL) assets)"; \
 	CGO_ENABLED=1 go test -race -timeout 30m ./...
 
 KILLS ?= 500
 
 .PHONY: crash
-crash: ## Kill producers of each durable queue at each durable step, KILLS=500 times at any moment, and beside workers that live on
+crash: ## Kill producers of each durable queue and check that no job is lost (KILLS=500)
 	KILLS=$(KILLS) go test -count 1 -timeout 60m -v ./queue/internal/crash
 	go test -count 1 -timeout 20m -tags failpoints -run '^TestS33Crash$$' ./queue/postgres
 
@@ -243,15 +243,15 @@ verify-rules:
 	go run ./workpull/internal/conformance -early
 
 .PHONY: verify-conformance
-verify-conformance: ## Fail when no test of a rule passed in `make test`, or evidence/conformance.md is another
+verify-conformance: ## Fail if a rule has no passing test, or evidence/conformance.md is out of date
 	go run ./workpull/internal/conformance -check
 
 .PHONY: mutants
-mutants: ## Break the controllers in one place at a time, and write evidence/mutants.md: which test noticed each
+mutants: ## Inject faults into the state machines, and write the tests that detect them to evidence/mutants.md
 	go run ./workpull/internal/mutants
 
 .PHONY: verify-mutants
-verify-mutants: ## Fail when a mutant survives, or evidence/mutants.md lists others
+verify-mutants: ## Fail if a mutant survives, or evidence/mutants.md is out of date
 	go run ./workpull/internal/mutants -check
 
 .PHONY: bench-workpull
@@ -287,17 +287,17 @@ FUZZ_TARGETS = $(shell grep -roE '^func Fuzz[A-Za-z]+' --include='*_test.go' wor
 FUZZTIME ?= 30s
 
 .PHONY: fuzz
-fuzz: ## Fuzz what decodes bytes from the wire, each target in turn: make fuzz FUZZTIME=5m
+fuzz: ## Fuzz each decoder of the wire format: make fuzz FUZZTIME=5m
 	for target in $(FUZZ_TARGETS); do \
 	  go test -run '^$$' -fuzz "^$${target#*:}$$" -fuzztime $(FUZZTIME) "./$${target%%:*}"; \
 	done
 
 .PHONY: sim
-sim: ## Simulate the pattern under faults: some six million steps
+sim: ## Simulate the pattern under faults, with fixed seeds
 	go test -count 1 ./workpull/internal/sim
 
 .PHONY: soak
-soak: ## Simulate for as long as told: make soak DURATION=1h, or SEEDS=100000
+soak: ## Simulate with new seeds, for DURATION=1h or SEEDS=100000
 	go test -count 1 -timeout 0 ./workpull/internal/sim -run TestSeeds -v -args -parallel 0 -first $(or $(FIRST),100000) \
 	  $(if $(SEEDS),-seeds $(SEEDS),-duration $(or $(DURATION),10m))
 
@@ -349,7 +349,7 @@ e2e: ## End-to-end tests on a real cluster of our own (needs root)
 	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; $(MAKE) e2e-run
 
 .PHONY: e2e-smoke
-e2e-smoke: testrun ## The most important of them, which a change has to pass (needs root)
+e2e-smoke: testrun ## The end-to-end tests that a change has to pass (needs root)
 	for name in $(SMOKE); do \
 	  grep -q "^func $$name(" test/e2e/*_test.go || { echo "test/e2e has no $$name" >&2; exit 1; }; \
 	done; \

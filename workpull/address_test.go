@@ -21,7 +21,7 @@ import (
 )
 
 // Workers without cluster membership find the producer by address (B14), and
-// by a name that resolves to it (part 5, trap 7).
+// by a name that resolves to it (trap 7).
 func TestJobsByAddress(t *testing.T) {
 	for _, host := range []string{"127.0.0.1", "localhost"} {
 		t.Run(host, func(t *testing.T) {
@@ -212,7 +212,7 @@ func TestIdentitiesNotNamesTellWorkersApart(t *testing.T) {
 }
 
 // A worker that stops in order is found gone by a probe: its end is not seen
-// on another node (part 5, trap 11).
+// on another node (trap 11).
 func TestPeerLostProbes(t *testing.T) {
 	home, port := startRemote(t)
 	away, awayPort := startRemote(t)
@@ -274,7 +274,7 @@ func awaitLocated(t *testing.T, from actor.ActorSystem, port int) {
 }
 
 // Stopping any actor closes the connections of the system's client; the
-// outboxes do not use it (part 5, trap 6).
+// outboxes do not use it (trap 6).
 func TestStoppingActorsDoesNotDisturbTheOutboxes(t *testing.T) {
 	home, port := startRemote(t)
 	away, _ := startRemote(t)

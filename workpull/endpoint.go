@@ -16,8 +16,8 @@ import (
 )
 
 // endpoint wraps the user's actor. GoAkt's restart in place forgets the
-// dependencies and the supervisor and makes children relocatable (part 5,
-// trap 2), so the wrapper catches panics and restarts the inner actor itself,
+// dependencies and the supervisor and makes children relocatable
+// (trap 2), so the wrapper catches panics and restarts the inner actor itself,
 // as GoAkt would: PostStop, PreStart and PostStart of the same instance. It
 // spawns the controller as its child, and knows what entered the handler.
 //

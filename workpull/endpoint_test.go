@@ -23,7 +23,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-func TestAPanicIsRedeliveredAndTheWorkerLives(t *testing.T) { // B2, part 5 trap 2
+func TestAPanicIsRedeliveredAndTheWorkerLives(t *testing.T) { // B2, trap 2
 	system := startSystem(t)
 	d := newDispatcher(jobNames(20)...)
 	l := newLedger()

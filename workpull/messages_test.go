@@ -97,7 +97,7 @@ func TestAReasonIsCutToWhatTheWireTakes(t *testing.T) {
 	require.NoError(t, err)
 }
 
-// Dead letters and panics marshal what they hold (part 5, trap 1).
+// Dead letters and panics marshal what they hold (trap 1).
 func TestEveryMessageCanBeMarshalled(t *testing.T) {
 	d := &Delivery{sequence: 2, id: "a", session: 3, attempt: 1, payload: wrapperspb.String("secret")}
 	confirmed, err := NewConfirmed(d)

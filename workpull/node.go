@@ -122,8 +122,8 @@ func (n *node) configure(options []remote.RemotingOption) {
 func (n *node) now() time.Duration { return time.Since(n.origin) }
 
 // client returns a client toward other nodes, with connections of its own:
-// stopping any actor closes the connections of the system's client (part 5,
-// trap 6). It is closed by who asked for it.
+// stopping any actor closes the connections of the system's client
+// (trap 6). It is closed by who asked for it.
 func (n *node) client() remote.Remoting {
 	n.mu.Lock()
 	options := n.remote
@@ -271,7 +271,7 @@ func (n *node) peerLost(ctx context.Context, host string, port int) error {
 }
 
 // clusterPoll is how often the system's events are pulled: they are not pushed
-// (part 5, trap 8).
+// (trap 8).
 const clusterPoll = 100 * time.Millisecond
 
 // watchCluster reports nodes that left the cluster. The event names the node's

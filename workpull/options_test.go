@@ -78,7 +78,7 @@ func TestReservedAndTakenNames(t *testing.T) { // rule 87
 	require.NoError(t, err)
 	_, err = workpull.Spawn(ctx, system, "foreign", &worker1{}, workpull.AsReliableWorkPullingProducer())
 	require.ErrorIs(t, err, workpull.ErrNameTaken)
-	require.True(t, foreign.IsRunning(), "part 5, trap 3: GoAkt returns the existing actor, which is not ours to stop")
+	require.True(t, foreign.IsRunning(), "trap 3: GoAkt returns the existing actor, which is not ours to stop")
 }
 
 func TestASpawnThatCannotStartLeavesNothing(t *testing.T) { // rule 87

@@ -57,7 +57,7 @@ type byAddress struct {
 
 // Resolve implements peers. A Service's name or address is unknown to GoAkt,
 // which compares addresses as strings, so a name is resolved to addresses
-// first (part 5, trap 7).
+// first (trap 7).
 func (b byAddress) Resolve(ctx context.Context, producer string) (place, error) {
 	host, port, err := b.where(ctx)
 	if err != nil {
@@ -161,7 +161,7 @@ func (b byAddress) Verify(ctx context.Context, from core.Peer, r core.Registrati
 }
 
 // inCluster is the way through the cluster's registry. It knows endpoints, the
-// directory of the endpoint's node knows the controller (part 5, trap 5).
+// directory of the endpoint's node knows the controller (trap 5).
 type inCluster struct{ *node }
 
 // Resolve implements peers.

@@ -486,7 +486,7 @@ func (c *producerController) probe(now time.Duration, e *core.Effect) {
 }
 
 // bind watches a worker of this system, and looks again after the watch: one
-// that is gone already sends no Terminated (rule 32; part 5, trap 11).
+// that is gone already sends no Terminated (rule 32; trap 11).
 func (c *producerController) bind(now time.Duration, e *core.Effect) {
 	to := &carrier{peer: e.Peer, host: e.Registration.Host}
 	e.Link.Carrier, c.bound[e.Peer] = to, to

@@ -126,7 +126,7 @@ func (k kind) decode(name string, value []byte) (d extension.Dependency, err err
 }
 
 // astray tells whether the endpoint was made by GoAkt and not by Spawn. GoAkt
-// takes an endpoint for relocatable once it restarted it (part 5, trap 2), and
+// takes an endpoint for relocatable once it restarted it (trap 2), and
 // relocates it without its dependencies when its system is stopped without
 // Stop. Such a one ends at once: were it unknown, or its start an error, GoAkt
 // would relocate nothing else in the cluster any more.

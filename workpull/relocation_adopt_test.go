@@ -87,7 +87,7 @@ func TestClusterMemberAdopts(t *testing.T) {
 	require.NoError(t, err)
 	require.Same(t, pid, again)
 
-	// What GoAkt forgets when it restarts a running actor (part 5, trap 2) was
+	// What GoAkt forgets when it restarts a running actor (trap 2) was
 	// noted when the endpoint was spawned, whatever option gave it.
 	noted := specOf(t, AsReliableWorkPullingWorker("p"), WithActorOptions(actor.WithDependencies(&fragile{value: "given to GoAkt"})))
 	noted.name = "noted"

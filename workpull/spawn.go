@@ -118,7 +118,7 @@ func (n *node) spawn(ctx context.Context, s *spec) (_ *actor.PID, err error) {
 	defer n.release(s.name)
 
 	e := newEndpoint(n, s)
-	if s.queue != nil { // rule 56, and PreStart may run five times (part 5, trap 9)
+	if s.queue != nil { // rule 56, and PreStart may run five times (trap 9)
 		state, epoch, err := n.laneOf(s).load(ctx, 0)
 		if err != nil {
 			return nil, err
@@ -151,7 +151,7 @@ func (n *node) spawn(ctx context.Context, s *spec) (_ *actor.PID, err error) {
 	}
 	n.mu.Lock()
 	n.specs[s.name] = s
-	// A restart by GoAkt forgets them (part 5, trap 2).
+	// A restart by GoAkt forgets them (trap 2).
 	s.dependencies = dependencies
 	n.mu.Unlock()
 	if why := n.stayReason(s); why != "" && !s.stays && n.system.InCluster() {

@@ -189,9 +189,11 @@ func TestInterruptedCommandsLeaveNothing(t *testing.T) {
 	const checkpoints, staging = "queue.backup/*/checkpoint", "queue.restore.partial"
 	blockedBackup := func() *exec.Cmd {
 		backup := c.command("backup")
-		_, err := backup.StdoutPipe()
+		out, err := backup.StdoutPipe()
 		require.NoError(t, err)
 		require.NoError(t, backup.Start())
+		_, err = out.Read(make([]byte, 1)) // the producer has answered
+		require.NoError(t, err)
 		c.awaitFiles(checkpoints, 1)
 		return backup
 	}
@@ -234,7 +236,7 @@ func TestRefusalsOfBackupAndRestore(t *testing.T) {
 	older, _ := controltest.Serve(t, controltest.New())
 	c.refuses("earlier release", nil, "backup", "--address", "127.0.0.1:"+strconv.Itoa(older))
 	c.start()
-	c.refuses("no backup on this queue's volume has this token", nil, "backup", "--queue-dir", filepath.Join(t.TempDir(), "queue"))
+	c.refuses("the backup was not started on this queue's volume", nil, "backup", "--queue-dir", filepath.Join(t.TempDir(), "queue"))
 	c.awaitFiles("queue.backup*", 0)
 
 	c.environment[podenv.QueueDir] = ""

@@ -1,12 +1,9 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -63,51 +60,4 @@ func (v *volume) change(do func(*pebble.Maintenance) error, report io.Writer, do
 		fmt.Fprintln(report, done)
 	}
 	return err
-}
-
-// advise adds the remedy to an error, where one is known.
-func advise(err error) error {
-	var advice string
-	switch {
-	case errors.Is(err, context.Canceled):
-		return errInterrupted
-	case errors.Is(err, pebble.ErrBusy):
-		advice = "wait for it to end, which takes up to a minute if its kubectl was interrupted"
-	case errors.Is(err, pebble.ErrEmptyArchive):
-		advice = "run kubectl exec with -i, and check that the file is not empty"
-	case errors.Is(err, pebble.ErrRestorePending):
-		advice = "restart the producer to apply it, or run workpull restore --cancel"
-	case errors.Is(err, pebble.ErrNoSpace):
-		advice = "enlarge the volume, run workpull restore --delete-replaced, or restore into a new Producer"
-	case errors.Is(err, pebble.ErrFormat):
-		advice = "restore it with the release that wrote it, or a later one"
-	case errors.Is(err, pebble.ErrDamagedArchive), errors.Is(err, pebble.ErrCorrupt):
-		advice = "use another backup"
-	default:
-		return err
-	}
-	return fmt.Errorf("%w: %s", err, advice)
-}
-
-// checkMount refuses a folder in which a restore would not take effect. Mounts is the content of
-// /proc/self/mountinfo. The fourth field of a line is the source's path, the fifth the mount point.
-func checkMount(mounts, dir string) error {
-	dir, err := filepath.Abs(dir)
-	if err != nil {
-		return err
-	}
-	var source, point string
-	for line := range strings.Lines(mounts) {
-		f := strings.Fields(line)
-		if len(f) > 4 && len(f[4]) >= len(point) && strings.HasPrefix(dir+"/", strings.TrimSuffix(f[4], "/")+"/") {
-			source, point = f[3], f[4]
-		}
-	}
-	switch {
-	case point == dir:
-		return fmt.Errorf("the queue's folder %s is a mount point, which a restore cannot replace: keep the queue in a subfolder of its volume", dir)
-	case strings.Contains(source, "/kubernetes.io~empty-dir/"):
-		return errors.New("this queue is ephemeral, so the restore would be deleted with the pod: restore into a Producer with spec.queue.embedded.volumeClaimTemplate")
-	}
-	return nil
 }

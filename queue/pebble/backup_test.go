@@ -137,7 +137,9 @@ func TestBackupThatTheWriterOvertakes(t *testing.T) {
 	}))
 	q, l := filled(t, filepath.Join(dir, "store"), 1, 200, pebble.WithFS(disk))
 	epoch := loadNew(t, q)
+	overtaken := 0
 	write = func() {
+		overtaken++
 		for range 20 {
 			if _, err := q.Commit(within(t), epoch, l.batch()); err != nil {
 				t.Error(err)
@@ -153,5 +155,8 @@ func TestBackupThatTheWriterOvertakes(t *testing.T) {
 		again := pebble.New(backup, small...)
 		l.check(t, again, from, l.done(), 0)
 		closeQueue(t, again)
+	}
+	if overtaken == 0 {
+		t.Error("no backup read a log, so the writer never ran during one")
 	}
 }

@@ -15,7 +15,7 @@ import (
 // Queue.Checkpoint. So only a caller that can write to the volume can cause a checkpoint.
 
 // ErrUnknownToken means that no Maintenance.Backup of this queue has issued the token.
-var ErrUnknownToken = errors.New("no backup on this queue's volume has this token")
+var ErrUnknownToken = errors.New("the backup was not started on this queue's volume")
 
 // tokenForm matches the result of rand.Text.
 var tokenForm = regexp.MustCompile(`^[A-Z2-7]{26,64}$`)

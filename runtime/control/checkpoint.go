@@ -24,8 +24,13 @@ type CheckpointSource interface {
 	Checkpoint(ctx context.Context, token string) (jobs int, remove func(), err error)
 }
 
-// Checkpoint implements controlpb.ControlServer.
-func (s *server) Checkpoint(r *controlpb.CheckpointRequest, stream grpc.ServerStreamingServer[controlpb.CheckpointResponse]) error {
+type backupServer struct {
+	controlpb.UnimplementedBackupServer
+	source Source
+}
+
+// Checkpoint implements controlpb.BackupServer.
+func (s backupServer) Checkpoint(r *controlpb.CheckpointRequest, stream grpc.ServerStreamingServer[controlpb.CheckpointResponse]) error {
 	source, ok := s.source.(CheckpointSource)
 	if !ok {
 		return status.Error(codes.Unimplemented, "this producer cannot write checkpoints")
@@ -49,7 +54,7 @@ func (s *server) Checkpoint(r *controlpb.CheckpointRequest, stream grpc.ServerSt
 // returns the number of jobs in it. The producer removes the copy when ctx ends or the connection
 // is lost. The token comes from pebble.Maintenance.Backup.
 func (c *Client) Checkpoint(ctx context.Context, token string) (int, error) {
-	stream, err := c.api.Checkpoint(ctx, &controlpb.CheckpointRequest{Token: token})
+	stream, err := controlpb.NewBackupClient(c.connection).Checkpoint(ctx, &controlpb.CheckpointRequest{Token: token})
 	if err != nil {
 		return 0, c.failed("write a checkpoint", err)
 	}

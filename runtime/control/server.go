@@ -46,6 +46,7 @@ func Serve(ctx context.Context, listener net.Listener, source Source, options ..
 		grpc.ConnectionTimeout(pingTimeout),
 	}, options...)...)
 	controlpb.RegisterControlServer(g, s)
+	controlpb.RegisterBackupServer(g, backupServer{source: source})
 
 	running, cancel := context.WithCancel(ctx)
 	defer cancel()

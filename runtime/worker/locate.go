@@ -15,7 +15,7 @@ import (
 
 // locator finds the address of the producer's node. It asks anew each time:
 // the pod changes, and GoAkt compares addresses as strings, so that it is the
-// pod's own and never a Service's (part 5, trap 7).
+// pod's own and never a Service's.
 type locator struct {
 	system   actor.ActorSystem
 	host     string // a name or an address; empty: ask the cluster's registry

@@ -2016,7 +2016,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x05token\x18\x01 \x01(\tR\x05token\"6\n" +
 	"\x12CheckpointResponse\x12\x17\n" +
 	"\x04jobs\x18\x01 \x01(\x04H\x00R\x04jobs\x88\x01\x01B\a\n" +
-	"\x05_jobs2\xe5\a\n" +
+	"\x05_jobs2\x84\a\n" +
 	"\aControl\x12I\n" +
 	"\x05Watch\x12!.workpull.control.v1.WatchRequest\x1a\x1b.workpull.control.v1.Update0\x01\x12Q\n" +
 	"\x06Retire\x12\".workpull.control.v1.RetireRequest\x1a#.workpull.control.v1.RetireResponse\x12T\n" +
@@ -2029,7 +2029,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\aExplain\x12#.workpull.control.v1.ExplainRequest\x1a$.workpull.control.v1.ExplainResponse\x12l\n" +
 	"\x0fListDeadLetters\x12+.workpull.control.v1.ListDeadLettersRequest\x1a,.workpull.control.v1.ListDeadLettersResponse\x12T\n" +
 	"\aRedrive\x12#.workpull.control.v1.RedriveRequest\x1a$.workpull.control.v1.RedriveResponse\x12K\n" +
-	"\x04Drop\x12 .workpull.control.v1.DropRequest\x1a!.workpull.control.v1.DropResponse\x12_\n" +
+	"\x04Drop\x12 .workpull.control.v1.DropRequest\x1a!.workpull.control.v1.DropResponse2i\n" +
+	"\x06Backup\x12_\n" +
 	"\n" +
 	"Checkpoint\x12&.workpull.control.v1.CheckpointRequest\x1a'.workpull.control.v1.CheckpointResponse0\x01B8Z6github.com/workpull/operator/runtime/control/controlpbb\x06proto3"
 
@@ -2094,7 +2095,7 @@ var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	19, // 14: workpull.control.v1.Control.ListDeadLetters:input_type -> workpull.control.v1.ListDeadLettersRequest
 	22, // 15: workpull.control.v1.Control.Redrive:input_type -> workpull.control.v1.RedriveRequest
 	24, // 16: workpull.control.v1.Control.Drop:input_type -> workpull.control.v1.DropRequest
-	26, // 17: workpull.control.v1.Control.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
+	26, // 17: workpull.control.v1.Backup.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
 	1,  // 18: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
 	5,  // 19: workpull.control.v1.Control.Retire:output_type -> workpull.control.v1.RetireResponse
 	8,  // 20: workpull.control.v1.Control.Release:output_type -> workpull.control.v1.ReleaseResponse
@@ -2105,7 +2106,7 @@ var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	20, // 25: workpull.control.v1.Control.ListDeadLetters:output_type -> workpull.control.v1.ListDeadLettersResponse
 	23, // 26: workpull.control.v1.Control.Redrive:output_type -> workpull.control.v1.RedriveResponse
 	25, // 27: workpull.control.v1.Control.Drop:output_type -> workpull.control.v1.DropResponse
-	27, // 28: workpull.control.v1.Control.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
+	27, // 28: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
 	18, // [18:29] is the sub-list for method output_type
 	7,  // [7:18] is the sub-list for method input_type
 	7,  // [7:7] is the sub-list for extension type_name
@@ -2139,7 +2140,7 @@ func file_runtime_control_controlpb_control_proto_init() {
 			NumEnums:      0,
 			NumMessages:   28,
 			NumExtensions: 0,
-			NumServices:   1,
+			NumServices:   2,
 		},
 		GoTypes:           file_runtime_control_controlpb_control_proto_goTypes,
 		DependencyIndexes: file_runtime_control_controlpb_control_proto_depIdxs,

@@ -35,7 +35,6 @@ const (
 	Control_ListDeadLetters_FullMethodName = "/workpull.control.v1.Control/ListDeadLetters"
 	Control_Redrive_FullMethodName         = "/workpull.control.v1.Control/Redrive"
 	Control_Drop_FullMethodName            = "/workpull.control.v1.Control/Drop"
-	Control_Checkpoint_FullMethodName      = "/workpull.control.v1.Control/Checkpoint"
 )
 
 // ControlClient is the client API for Control service.
@@ -78,11 +77,6 @@ type ControlClient interface {
 	Redrive(ctx context.Context, in *RedriveRequest, opts ...grpc.CallOption) (*RedriveResponse, error)
 	// Drop forgets a dead letter.
 	Drop(ctx context.Context, in *DropRequest, opts ...grpc.CallOption) (*DropResponse, error)
-	// Checkpoint writes a copy of the embedded queue on the queue's volume, for
-	// workpull backup in the same pod. No job is sent. The one response comes when
-	// the copy is complete, and the copy is removed when the caller ends the call.
-	// FAILED_PRECONDITION: the token is unknown, or the queue cannot be copied.
-	Checkpoint(ctx context.Context, in *CheckpointRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckpointResponse], error)
 }
 
 type controlClient struct {
@@ -202,25 +196,6 @@ func (c *controlClient) Drop(ctx context.Context, in *DropRequest, opts ...grpc.
 	return out, nil
 }
 
-func (c *controlClient) Checkpoint(ctx context.Context, in *CheckpointRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckpointResponse], error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Control_ServiceDesc.Streams[1], Control_Checkpoint_FullMethodName, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	x := &grpc.GenericClientStream[CheckpointRequest, CheckpointResponse]{ClientStream: stream}
-	if err := x.ClientStream.SendMsg(in); err != nil {
-		return nil, err
-	}
-	if err := x.ClientStream.CloseSend(); err != nil {
-		return nil, err
-	}
-	return x, nil
-}
-
-// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
-type Control_CheckpointClient = grpc.ServerStreamingClient[CheckpointResponse]
-
 // ControlServer is the server API for Control service.
 // All implementations must embed UnimplementedControlServer
 // for forward compatibility.
@@ -261,11 +236,6 @@ type ControlServer interface {
 	Redrive(context.Context, *RedriveRequest) (*RedriveResponse, error)
 	// Drop forgets a dead letter.
 	Drop(context.Context, *DropRequest) (*DropResponse, error)
-	// Checkpoint writes a copy of the embedded queue on the queue's volume, for
-	// workpull backup in the same pod. No job is sent. The one response comes when
-	// the copy is complete, and the copy is removed when the caller ends the call.
-	// FAILED_PRECONDITION: the token is unknown, or the queue cannot be copied.
-	Checkpoint(*CheckpointRequest, grpc.ServerStreamingServer[CheckpointResponse]) error
 	mustEmbedUnimplementedControlServer()
 }
 
@@ -305,9 +275,6 @@ func (UnimplementedControlServer) Redrive(context.Context, *RedriveRequest) (*Re
 }
 func (UnimplementedControlServer) Drop(context.Context, *DropRequest) (*DropResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Drop not implemented")
-}
-func (UnimplementedControlServer) Checkpoint(*CheckpointRequest, grpc.ServerStreamingServer[CheckpointResponse]) error {
-	return status.Error(codes.Unimplemented, "method Checkpoint not implemented")
 }
 func (UnimplementedControlServer) mustEmbedUnimplementedControlServer() {}
 func (UnimplementedControlServer) testEmbeddedByValue()                 {}
@@ -503,17 +470,6 @@ func _Control_Drop_Handler(srv interface{}, ctx context.Context, dec func(interf
 	return interceptor(ctx, in, info, handler)
 }
 
-func _Control_Checkpoint_Handler(srv interface{}, stream grpc.ServerStream) error {
-	m := new(CheckpointRequest)
-	if err := stream.RecvMsg(m); err != nil {
-		return err
-	}
-	return srv.(ControlServer).Checkpoint(m, &grpc.GenericServerStream[CheckpointRequest, CheckpointResponse]{ServerStream: stream})
-}
-
-// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
-type Control_CheckpointServer = grpc.ServerStreamingServer[CheckpointResponse]
-
 // Control_ServiceDesc is the grpc.ServiceDesc for Control service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -564,9 +520,121 @@ var Control_ServiceDesc = grpc.ServiceDesc{
 			Handler:       _Control_Watch_Handler,
 			ServerStreams: true,
 		},
+	},
+	Metadata: "runtime/control/controlpb/control.proto",
+}
+
+const (
+	Backup_Checkpoint_FullMethodName = "/workpull.control.v1.Backup/Checkpoint"
+)
+
+// BackupClient is the client API for Backup service.
+//
+// For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
+//
+// Backup is served on the same port as Control.
+type BackupClient interface {
+	// Checkpoint writes a copy of the embedded queue on the queue's volume, for
+	// workpull backup in the same pod. No job is sent. The one response comes when
+	// the copy is complete, and the copy is removed when the caller ends the call.
+	// FAILED_PRECONDITION: the token is unknown, or the queue cannot be copied.
+	Checkpoint(ctx context.Context, in *CheckpointRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckpointResponse], error)
+}
+
+type backupClient struct {
+	cc grpc.ClientConnInterface
+}
+
+func NewBackupClient(cc grpc.ClientConnInterface) BackupClient {
+	return &backupClient{cc}
+}
+
+func (c *backupClient) Checkpoint(ctx context.Context, in *CheckpointRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckpointResponse], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &Backup_ServiceDesc.Streams[0], Backup_Checkpoint_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[CheckpointRequest, CheckpointResponse]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Backup_CheckpointClient = grpc.ServerStreamingClient[CheckpointResponse]
+
+// BackupServer is the server API for Backup service.
+// All implementations must embed UnimplementedBackupServer
+// for forward compatibility.
+//
+// Backup is served on the same port as Control.
+type BackupServer interface {
+	// Checkpoint writes a copy of the embedded queue on the queue's volume, for
+	// workpull backup in the same pod. No job is sent. The one response comes when
+	// the copy is complete, and the copy is removed when the caller ends the call.
+	// FAILED_PRECONDITION: the token is unknown, or the queue cannot be copied.
+	Checkpoint(*CheckpointRequest, grpc.ServerStreamingServer[CheckpointResponse]) error
+	mustEmbedUnimplementedBackupServer()
+}
+
+// UnimplementedBackupServer must be embedded to have
+// forward compatible implementations.
+//
+// NOTE: this should be embedded by value instead of pointer to avoid a nil
+// pointer dereference when methods are called.
+type UnimplementedBackupServer struct{}
+
+func (UnimplementedBackupServer) Checkpoint(*CheckpointRequest, grpc.ServerStreamingServer[CheckpointResponse]) error {
+	return status.Error(codes.Unimplemented, "method Checkpoint not implemented")
+}
+func (UnimplementedBackupServer) mustEmbedUnimplementedBackupServer() {}
+func (UnimplementedBackupServer) testEmbeddedByValue()                {}
+
+// UnsafeBackupServer may be embedded to opt out of forward compatibility for this service.
+// Use of this interface is not recommended, as added methods to BackupServer will
+// result in compilation errors.
+type UnsafeBackupServer interface {
+	mustEmbedUnimplementedBackupServer()
+}
+
+func RegisterBackupServer(s grpc.ServiceRegistrar, srv BackupServer) {
+	// If the following call panics, it indicates UnimplementedBackupServer was
+	// embedded by pointer and is nil.  This will cause panics if an
+	// unimplemented method is ever invoked, so we test this at initialization
+	// time to prevent it from happening at runtime later due to I/O.
+	if t, ok := srv.(interface{ testEmbeddedByValue() }); ok {
+		t.testEmbeddedByValue()
+	}
+	s.RegisterService(&Backup_ServiceDesc, srv)
+}
+
+func _Backup_Checkpoint_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(CheckpointRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(BackupServer).Checkpoint(m, &grpc.GenericServerStream[CheckpointRequest, CheckpointResponse]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Backup_CheckpointServer = grpc.ServerStreamingServer[CheckpointResponse]
+
+// Backup_ServiceDesc is the grpc.ServiceDesc for Backup service.
+// It's only intended for direct use with grpc.RegisterService,
+// and not to be introspected or modified (even as a copy)
+var Backup_ServiceDesc = grpc.ServiceDesc{
+	ServiceName: "workpull.control.v1.Backup",
+	HandlerType: (*BackupServer)(nil),
+	Methods:     []grpc.MethodDesc{},
+	Streams: []grpc.StreamDesc{
 		{
 			StreamName:    "Checkpoint",
-			Handler:       _Control_Checkpoint_Handler,
+			Handler:       _Backup_Checkpoint_Handler,
 			ServerStreams: true,
 		},
 	},

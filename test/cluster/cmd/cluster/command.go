@@ -135,15 +135,15 @@ type commandError int
 func (e commandError) Error() string { return fmt.Sprintf("exit status %d", int(e)) }
 
 func node(o *options) *cobra.Command {
-	parent := &cobra.Command{Use: "node", Short: "Break and mend a node (control is the control plane's)", Args: cobra.NoArgs,
+	parent := &cobra.Command{Use: "node", Short: "Crash, disconnect or recover a node (the name control is the control plane)", Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error { return errors.New("want crash, cut, mend or exec") }}
 	for _, action := range []struct {
 		use, short string
 		do         func(*cluster.Cluster, context.Context, string) error
 	}{
 		{"crash", "Kill everything on a node at once; its Node object stays", (*cluster.Cluster).Crash},
-		{"cut", "Pull a node's cable", (*cluster.Cluster).Cut},
-		{"mend", "Plug a node's cable in, or start it after a crash, and wait until it is ready", (*cluster.Cluster).Mend},
+		{"cut", "Disconnect a node from the network", (*cluster.Cluster).Cut},
+		{"mend", "Reconnect or restart a node, and wait until it is ready", (*cluster.Cluster).Mend},
 	} {
 		parent.AddCommand(&cobra.Command{Use: action.use + " NODE", Short: action.short, Args: cobra.ExactArgs(1),
 			RunE: func(cmd *cobra.Command, args []string) error {
@@ -159,7 +159,7 @@ func node(o *options) *cobra.Command {
 }
 
 func nodeExec(o *options) *cobra.Command {
-	cmd := &cobra.Command{Use: "exec NODE [--] COMMAND ARGS...", Short: "Run a command of this machine in a node's box, for instance ctr", Args: cobra.MinimumNArgs(2),
+	cmd := &cobra.Command{Use: "exec NODE [--] COMMAND ARGS...", Short: "Run a host command, such as ctr, in a node's namespaces", Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := o.open(cmd.OutOrStdout())
 			if err != nil {
@@ -184,7 +184,7 @@ func nodeExec(o *options) *cobra.Command {
 }
 
 func assets(o *options) *cobra.Command {
-	return &cobra.Command{Use: "assets", Short: "Print a folder for KUBEBUILDER_ASSETS, after building what it lacks", Args: cobra.NoArgs,
+	return &cobra.Command{Use: "assets", Short: "Print the folder for KUBEBUILDER_ASSETS, and build missing binaries", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			// The path alone goes to standard output, for $(cluster assets).
 			c, err := o.open(cmd.ErrOrStderr())

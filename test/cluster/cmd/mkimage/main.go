@@ -24,7 +24,7 @@ func command() *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
 		Use:           "mkimage --ref REF --out FILE [--entrypoint /NAME] BINARY...",
-		Short:         "Write an image of static binaries as an archive that containerd, podman and docker take",
+		Short:         "Write an image of static binaries as an archive that containerd, podman and docker can load",
 		Args:          cobra.MinimumNArgs(1),
 		SilenceUsage:  true,
 		SilenceErrors: true,
@@ -39,7 +39,7 @@ func command() *cobra.Command {
 	cmd.Flags().StringToStringVar(&o.Labels, "label", nil, "label of the image, KEY=VALUE; may be repeated")
 	cmd.Flags().StringVar(&o.CABundle, "ca-bundle", "", "certificates for /etc/ssl/certs/ca-certificates.crt")
 	cmd.Flags().BoolVar(&o.PublicCAs, "public-cas", false, "add Mozilla's root certificates to /etc/ssl/certs/ca-certificates.crt")
-	cmd.Flags().StringVar(&o.User, "user", image.User, "whom containers run as, as in a Dockerfile's USER")
+	cmd.Flags().StringVar(&o.User, "user", image.User, "user that containers run as, as in a Dockerfile's USER")
 	for _, required := range []string{"ref", "out"} {
 		if err := cmd.MarkFlagRequired(required); err != nil {
 			panic(err) // the flag is defined above

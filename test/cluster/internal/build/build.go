@@ -118,7 +118,7 @@ func (b Builder) Ensure(ctx context.Context, names ...string) (Binaries, error) 
 			continue
 		}
 		start := time.Now()
-		fmt.Fprintf(b.Out, "building %s %s (%d of %d; minutes if nothing of it was ever built here)\n", t.binary, t.version, i+1, len(missing))
+		fmt.Fprintf(b.Out, "building %s %s (%d of %d; the first build takes minutes)\n", t.binary, t.version, i+1, len(missing))
 		if err := b.one(ctx, t); err != nil {
 			return nil, err
 		}

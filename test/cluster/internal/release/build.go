@@ -42,6 +42,9 @@ func Build(ctx context.Context, o Options) error {
 	}
 	if slices.ContainsFunc(platforms, platform.hasImages) {
 		o.logf("Wrote %s. Its images are named %s.", o.folder(), o.imageRef("NAME"))
+		if host, _ := splitRegistry(o.imageRef("NAME")); host == "" {
+			o.logf("These names have no registry. Load the archives into your nodes, or they pull from their default registry.")
+		}
 	} else {
 		o.logf("Wrote %s. It has no images, because PLATFORMS has neither linux/amd64 nor linux/arm64.", o.folder())
 	}

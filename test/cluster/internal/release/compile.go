@@ -18,8 +18,9 @@ func (b builder) compile(ctx context.Context, p platform, name, pkg string) (str
 	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-trimpath", "-tags", buildTags,
 		"-ldflags", "-s -w -X "+module+"/internal/version.release="+b.Version, "-o", program, pkg)
 	cmd.Dir = b.Root
-	// The caller's workspace and processor level must not reach a release.
-	cmd.Env = append(os.Environ(), "GOOS="+p.os(), "GOARCH="+p.arch(), "CGO_ENABLED=0", "GOWORK=off", "GOAMD64=v1", "GOARM64=v8.0")
+	// The caller's workspace, experiments and processor level must not reach a release.
+	cmd.Env = append(os.Environ(), "GOOS="+p.os(), "GOARCH="+p.arch(), "CGO_ENABLED=0", "GOWORK=off", "GOAMD64=v1", "GOARM64=v8.0",
+		"GOEXPERIMENT=", "GOFIPS140=off")
 	if _, err := output(ctx, cmd); err != nil {
 		return "", fmt.Errorf("build %s for %s: %w", pkg, p, err)
 	}
