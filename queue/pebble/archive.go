@@ -174,6 +174,7 @@ func VerifyBackup(in io.Reader) (BackupInfo, error) {
 // archiveReader reads an archive whose index has been read. Its Read reads the current entry.
 type archiveReader struct {
 	input *input
+	plain *bufio.Reader // the input, without gzip
 	tar   *tar.Reader
 	sum   hash.Hash
 	index archiveIndex
@@ -203,18 +204,18 @@ func (i *input) or(err error) error {
 
 func openArchive(in io.Reader) (*archiveReader, error) {
 	r := &archiveReader{input: &input{Reader: in}, sum: sha256.New()}
-	buffered := bufio.NewReaderSize(r.input, archiveBuffer)
-	var plain io.Reader = buffered
-	switch first, _ := buffered.Peek(2); string(first) { // r.input keeps the error
+	r.plain = bufio.NewReaderSize(r.input, archiveBuffer)
+	switch first, _ := r.plain.Peek(2); string(first) { // r.input keeps the error
 	case "":
 		return nil, r.input.or(ErrEmptyArchive)
 	case "\x1f\x8b":
-		var err error
-		if plain, err = gzip.NewReader(buffered); err != nil {
+		unzipped, err := gzip.NewReader(r.plain)
+		if err != nil {
 			return nil, r.damaged(err)
 		}
+		r.plain = bufio.NewReader(unzipped)
 	}
-	r.tar = tar.NewReader(plain)
+	r.tar = tar.NewReader(r.plain)
 	header, err := r.tar.Next()
 	if err != nil {
 		return nil, r.input.or(fmt.Errorf("%w: want a tar file, plain or gzipped", ErrNotArchive))
@@ -285,6 +286,16 @@ func (r *archiveReader) checkSum() error {
 	}
 	if string(got) != want {
 		return fmt.Errorf("%w: its checksum does not match", ErrDamagedArchive)
+	}
+	return r.checkRest()
+}
+
+// checkRest refuses a file to which another backup was appended. Restoring the first one would
+// lose the newer jobs. Padding or a message after the checksum is harmless.
+func (r *archiveReader) checkRest() error {
+	rest, _ := io.ReadAll(io.LimitReader(r.plain, archiveBuffer)) // the archive itself is complete
+	if bytes.Contains(rest, []byte(indexName)) {
+		return fmt.Errorf("%w: it holds several backups, as after >> in a shell, want one", ErrNotArchive)
 	}
 	return nil
 }

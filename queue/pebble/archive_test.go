@@ -97,6 +97,9 @@ func TestRestoreRefusesBadInputAndLeavesNothing(t *testing.T) {
 		"nothing":            {nil, pebble.ErrEmptyArchive, "empty"},
 		"text":               {[]byte("apiVersion: v1\n"), pebble.ErrNotArchive, "want a tar file"},
 		"another tar":        {tarOf(t, plainFile("notes.txt", "x")), pebble.ErrNotArchive, `"notes.txt"`},
+		"appended":           {slices.Concat(good, good), pebble.ErrNotArchive, "several backups"},
+		"appended gzip":      {slices.Concat(compressed, compressed), pebble.ErrNotArchive, "several backups"},
+		"appended with log":  {slices.Concat(good, []byte("Wrote a backup.\n"), good), pebble.ErrNotArchive, "several backups"},
 		"no queue":           {signed(t, index, plainFile("notes.txt", "x")), pebble.ErrNotArchive, "holds no queue"},
 		"relative path":      {after(plainFile("../escaped", "x")), pebble.ErrNotArchive, "../escaped"},
 		"absolute path":      {after(plainFile(filepath.Join(t.TempDir(), "escaped"), "x")), pebble.ErrNotArchive, "has a path"},
@@ -144,6 +147,16 @@ func TestEveryTruncationIsDetected(t *testing.T) {
 	for size := 0; size <= len(good)-padding; size += 128 {
 		_, err := pebble.VerifyBackup(bytes.NewReader(good[:size]))
 		require.Error(t, err, "%d of %d bytes", size, len(good))
+	}
+}
+
+func TestPaddingAndMessagesAfterABackupAreIgnored(t *testing.T) {
+	good, _ := backupOf(t, 1, 1)
+	for _, plain := range [][]byte{good, gzipped(t, good)} {
+		for _, rest := range [][]byte{make([]byte, 10240), []byte("Wrote a backup.\n")} {
+			_, err := pebble.VerifyBackup(bytes.NewReader(slices.Concat(plain, rest)))
+			require.NoError(t, err)
+		}
 	}
 }
 
