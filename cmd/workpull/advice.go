@@ -18,6 +18,8 @@ func advise(err error) error {
 		advice = "wait for it to end, which takes up to a minute if its kubectl was interrupted"
 	case errors.Is(err, pebble.ErrEmptyArchive):
 		advice = "run kubectl exec with -i, and check that the file is not empty"
+	case errors.Is(err, pebble.ErrNotArchive):
+		advice = "use the file exactly as one workpull backup wrote it"
 	case errors.Is(err, pebble.ErrRestorePending):
 		advice = "restart the producer to apply it, or run workpull restore --cancel"
 	case errors.Is(err, pebble.ErrNoSpace):

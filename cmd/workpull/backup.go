@@ -31,7 +31,12 @@ Run it in the producer's pod, without -t. For the Producer NAME:
   kubectl exec service/NAME -- /workpull backup > NAME.tar
 
 workpull restore reads the file.`,
-		Args: cobra.NoArgs,
+		Args: func(_ *cobra.Command, arguments []string) error {
+			if len(arguments) > 0 {
+				return fmt.Errorf("unexpected argument %q: the backup goes to standard output, so redirect it with > FILE", arguments[0])
+			}
+			return nil
+		},
 		RunE: func(command *cobra.Command, _ []string) error {
 			if terminal(out) != nil {
 				return errors.New("standard output is a terminal: run kubectl exec without -t and redirect the output to a file")

@@ -232,6 +232,10 @@ func TestInterruptedCommandsLeaveNothing(t *testing.T) {
 
 func TestRefusalsOfBackupAndRestore(t *testing.T) {
 	c := newContainer(t, "jobs")
+	c.refuses("redirect it with > FILE", nil, "backup", "jobs.tar")
+	c.refuses("redirect it with < FILE", nil, "restore", "jobs.tar")
+	c.refuses("redirect it with < FILE", nil, "restore", "--verify", "jobs.tar")
+	c.refuses("use the file exactly as one workpull backup wrote it", []byte("text"), "restore")
 	c.refuses("no producer answers at 127.0.0.1:", nil, "backup")
 	older, _ := controltest.Serve(t, controltest.New())
 	c.refuses("earlier release", nil, "backup", "--address", "127.0.0.1:"+strconv.Itoa(older))
@@ -258,14 +262,18 @@ func TestARefusedRestoreReadsItsInput(t *testing.T) {
 	require.NoError(t, err)
 	defer input.Close()
 	require.NoError(t, input.Truncate(size))
-	restore := newContainer(t, "jobs").command("restore")
-	restore.Stdin = input
-	message, err := restore.CombinedOutput()
-	require.Error(t, err)
-	require.Contains(t, string(message), "not a Workpull backup")
-	read, err := input.Seek(0, io.SeekCurrent)
-	require.NoError(t, err)
-	require.EqualValues(t, size, read)
+	for line, want := range map[string]string{"restore": "not a Workpull backup", "restore -": "unexpected argument", "restore -f -": "unknown shorthand flag"} {
+		_, err := input.Seek(0, io.SeekStart)
+		require.NoError(t, err)
+		restore := newContainer(t, "jobs").command(strings.Fields(line)...)
+		restore.Stdin = input
+		message, err := restore.CombinedOutput()
+		require.Error(t, err)
+		require.Contains(t, string(message), want)
+		read, err := input.Seek(0, io.SeekCurrent)
+		require.NoError(t, err)
+		require.EqualValues(t, size, read, line)
+	}
 }
 
 func TestATerminalIsRefused(t *testing.T) {

@@ -29,7 +29,12 @@ its next start. For the Producer NAME:
 
 Jobs that finished after the backup run again. Jobs that were accepted after the backup are only
 in the replaced queue, which stays on the volume until --delete-replaced or the next restore.`,
-		Args: cobra.NoArgs,
+		Args: func(command *cobra.Command, arguments []string) error {
+			if len(arguments) > 0 {
+				return misuse(command, fmt.Errorf("unexpected argument %q: the backup comes from standard input, so redirect it with < FILE", arguments[0]))
+			}
+			return nil
+		},
 		RunE: func(command *cobra.Command, _ []string) (err error) {
 			report := command.ErrOrStderr()
 			switch {
@@ -39,7 +44,7 @@ in the replaced queue, which stays on the volume until --delete-replaced or the 
 				return queue.change((*pebble.Maintenance).DeleteReplaced, report, "Deleted the replaced queue.")
 			}
 			in := command.InOrStdin()
-			if f, ok := in.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
+			if interactive(in) {
 				return errors.New("standard input is a terminal: run kubectl exec with -i and without -t, and redirect the input from a backup")
 			}
 			archive := newStream(command.Context(), "standard input", in.Read)
@@ -59,7 +64,22 @@ in the replaced queue, which stays on the volume until --delete-replaced or the 
 	command.Flags().BoolVar(&cancel, "cancel", false, "cancel a restore that waits for the producer's next start")
 	command.Flags().BoolVar(&deleteReplaced, "delete-replaced", false, "delete the queue that the last restore replaced")
 	command.MarkFlagsMutuallyExclusive("verify", "cancel", "delete-replaced")
+	command.SetFlagErrorFunc(misuse)
 	return command
+}
+
+func interactive(in io.Reader) bool {
+	f, ok := in.(*os.File)
+	return ok && term.IsTerminal(int(f.Fd()))
+}
+
+// misuse returns an error of the command line. kubectl may be sending a backup already.
+func misuse(command *cobra.Command, err error) error {
+	in := command.InOrStdin()
+	if interactive(in) {
+		return err
+	}
+	return unreadInput{err, newStream(command.Context(), "standard input", in.Read)}
 }
 
 func verifyBackup(archive io.Reader, report io.Writer) error {

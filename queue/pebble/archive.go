@@ -33,6 +33,9 @@ const (
 	// Bounds of an index, in bytes: its own size, and the sizes in it.
 	maxIndex, maxArchive = 64 << 10, 1 << 60
 	archiveBuffer        = 256 << 10
+	gzipMagic            = "\x1f\x8b"
+	// shownStart is how many bytes of another kind of file an error quotes.
+	shownStart = 40
 )
 
 // Errors of reading a backup archive.
@@ -208,17 +211,24 @@ func openArchive(in io.Reader) (*archiveReader, error) {
 	switch first, _ := r.plain.Peek(2); string(first) { // r.input keeps the error
 	case "":
 		return nil, r.input.or(ErrEmptyArchive)
-	case "\x1f\x8b":
+	case gzipMagic:
 		unzipped, err := gzip.NewReader(r.plain)
 		if err != nil {
 			return nil, r.damaged(err)
 		}
 		r.plain = bufio.NewReader(unzipped)
 	}
+	peeked, err := r.plain.Peek(shownStart)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, r.damaged(err)
+	}
+	start := string(peeked)
 	r.tar = tar.NewReader(r.plain)
 	header, err := r.tar.Next()
-	if err != nil {
-		return nil, r.input.or(fmt.Errorf("%w: want a tar file, plain or gzipped", ErrNotArchive))
+	if err != nil && strings.HasPrefix(start, indexName) {
+		return nil, r.damaged(err)
+	} else if err != nil {
+		return nil, r.input.or(notTar(start))
 	}
 	if header.Name != indexName || header.Size > maxIndex {
 		return nil, fmt.Errorf("%w: the first entry of the tar file is %.100q, want %s", ErrNotArchive, header.Name, indexName)
@@ -237,6 +247,22 @@ func openArchive(in io.Reader) (*archiveReader, error) {
 	return r, nil
 }
 
+// notTar explains an input that is not a tar file, by its first bytes.
+func notTar(start string) error {
+	var found string
+	switch {
+	case start == "": // inside gzip
+		return ErrEmptyArchive
+	case strings.HasPrefix(start, gzipMagic):
+		found = "it is gzipped twice"
+	case strings.HasPrefix(start, "\xff\xfe"):
+		found = "it was converted to UTF-16 text, as by > in Windows PowerShell"
+	default:
+		found = fmt.Sprintf("it starts with %q", start)
+	}
+	return fmt.Errorf("%w: %s, want a tar file, plain or gzipped", ErrNotArchive, found)
+}
+
 func (r *archiveReader) Read(p []byte) (int, error) {
 	n, err := r.tar.Read(p)
 	r.sum.Write(p[:n])
@@ -250,6 +276,9 @@ func (r *archiveReader) Read(p []byte) (int, error) {
 func (r *archiveReader) damaged(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return r.input.or(fmt.Errorf("%w: it is truncated", ErrDamagedArchive))
+	}
+	if errors.Is(err, tar.ErrHeader) {
+		return r.input.or(fmt.Errorf("%w: a tar header is not valid, as after a conversion of line endings or of the encoding", ErrDamagedArchive))
 	}
 	return r.input.or(fmt.Errorf("%w: %w", ErrDamagedArchive, err))
 }

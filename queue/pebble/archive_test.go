@@ -96,6 +96,13 @@ func TestRestoreRefusesBadInputAndLeavesNothing(t *testing.T) {
 	}{
 		"nothing":            {nil, pebble.ErrEmptyArchive, "empty"},
 		"text":               {[]byte("apiVersion: v1\n"), pebble.ErrNotArchive, "want a tar file"},
+		"gzipped nothing":    {gzipped(t, nil), pebble.ErrEmptyArchive, "empty"},
+		"gzipped twice":      {gzipped(t, compressed), pebble.ErrNotArchive, "gzipped twice"},
+		"UTF-16":             {[]byte("\xff\xfew\x00o\x00r\x00k\x00"), pebble.ErrNotArchive, "UTF-16"},
+		"CRLF":               {bytes.ReplaceAll(good, []byte("\n"), []byte("\r\n")), pebble.ErrDamagedArchive, "line endings"},
+		"message first":      {slices.Concat([]byte("Defaulted container\n"), good), pebble.ErrNotArchive, `starts with "Defaulted container\n`},
+		"cut in the header":  {good[:300], pebble.ErrDamagedArchive, "truncated"},
+		"cut gzip early":     {compressed[:20], pebble.ErrDamagedArchive, "truncated"},
 		"another tar":        {tarOf(t, plainFile("notes.txt", "x")), pebble.ErrNotArchive, `"notes.txt"`},
 		"appended":           {slices.Concat(good, good), pebble.ErrNotArchive, "several backups"},
 		"appended gzip":      {slices.Concat(compressed, compressed), pebble.ErrNotArchive, "several backups"},
