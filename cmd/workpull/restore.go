@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
@@ -98,21 +99,38 @@ func restore(archive *stream, queue *volume, report io.Writer) error {
 				return err
 			}
 		}
+		replaced, err := m.HasReplaced()
+		if err != nil {
+			return err
+		}
 		info, err := m.Restore(archive.ctx, archive)
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(report, "The backup %s is ready.\n%s\n%s\n", describe(info), nextStep(queue.environment),
+		fmt.Fprintf(report, "The backup %s is ready.\n", describe(info))
+		if replaced {
+			fmt.Fprintln(report, "Warning: the restart deletes the queue that the last restore replaced. To keep its jobs, first save it with workpull backup --replaced.")
+		}
+		fmt.Fprintf(report, "%s\n%s\n", nextStep(queue),
 			"The present queue then stays on the volume until workpull restore --delete-replaced.")
 		return nil
 	})
 }
 
-func nextStep(environment map[string]string) string {
+func nextStep(queue *volume) string {
+	if own := queue.environment[podenv.QueueDir]; own != "" && !samePath(own, queue.dir) {
+		return fmt.Sprintf("It replaces the queue in %s when a producer starts on that folder. This pod's producer uses %s.", queue.dir, own)
+	}
 	const step = "It replaces the queue when the producer restarts"
-	pod, namespace := environment[podenv.PodName], environment[podenv.PodNamespace]
+	pod, namespace := queue.environment[podenv.PodName], queue.environment[podenv.PodNamespace]
 	if pod == "" || namespace == "" {
 		return step + "."
 	}
 	return fmt.Sprintf("%s. Restart it now:\n\n  kubectl delete pod -n %s %s\n", step, namespace, pod)
+}
+
+func samePath(a, b string) bool {
+	a, errA := filepath.Abs(a)
+	b, errB := filepath.Abs(b)
+	return errA == nil && errB == nil && a == b
 }

@@ -136,6 +136,9 @@ func (m *Maintenance) CancelRestore() error {
 	return m.settings.discard(m.dir + restoreSuffix)
 }
 
+// HasReplaced reports whether a replaced queue exists. The next FinishRestore that restores deletes it.
+func (m *Maintenance) HasReplaced() (bool, error) { return m.settings.has(m.dir + replacedSuffix) }
+
 // DeleteReplaced deletes the queue that the last restore replaced, or returns ErrNoReplaced.
 func (m *Maintenance) DeleteReplaced() error {
 	if err := m.settings.need(m.dir+replacedSuffix, ErrNoReplaced); err != nil {
