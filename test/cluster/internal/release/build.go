@@ -19,7 +19,7 @@ type builder struct {
 	scratch string // for files that are not part of the release
 }
 
-// Build writes a release into Dir/Version. An existing folder is replaced only when the new one is complete.
+// Build writes a release into Dir/Version. An earlier build is replaced only when the new one is complete.
 func Build(ctx context.Context, o Options) error {
 	if err := o.Check(); err != nil {
 		return err

@@ -163,6 +163,25 @@ func TestOnlyACompleteReleaseReplacesTheFolder(t *testing.T) {
 	}
 }
 
+func TestOnlyAReleaseIsReplaced(t *testing.T) {
+	for file, want := range map[string]string{
+		"v1.2.3/notes.txt":     "is not a release of Workpull",
+		"v1.2.3/checksums.txt": "is not a release of Workpull",
+		"v1.2.3":               "not a directory",
+	} {
+		o := Options{Version: "v1.2.3", Dir: t.TempDir()}
+		write(t, filepath.Join(o.Dir, file), []byte("0123  another-1.2.3.tgz\n"))
+		before := tree(t, o.Dir)
+		wantError(t, Build(t.Context(), o), want, "RELEASE_DIR")
+		if got := tree(t, o.Dir); !maps.Equal(got, before) {
+			t.Errorf("got %v, want %v", got, before)
+		}
+	}
+	empty := Options{Version: "v1.2.3", Dir: t.TempDir()}
+	must(t, os.Mkdir(empty.folder(), 0o755))
+	must(t, empty.Check())
+}
+
 func TestBadOptionsAreRefusedBeforeAnythingIsWritten(t *testing.T) {
 	for _, c := range []struct {
 		want   string

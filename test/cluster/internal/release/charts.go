@@ -48,7 +48,7 @@ func (b builder) writeChart(chart string) error {
 	for i := range files {
 		files[i].name = path.Join(chart, files[i].name)
 	}
-	return b.writeTarball(chart+"-"+version+".tgz", files)
+	return b.writeTarball(b.chartFile(chart), files)
 }
 
 // edit replaces whole lines of a file. Unlike decoding and encoding YAML, it keeps the comments.

@@ -2,9 +2,12 @@ package release
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/url"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -63,8 +66,26 @@ func (o Options) Check() error {
 	if u, err := url.Parse(o.downloadURL()); err != nil || u.Host == "" || (u.Scheme != "https" && u.Scheme != "http") {
 		return fmt.Errorf("DOWNLOAD_URL is %q: want the URL of a folder, such as https://downloads.example/workpull/%s", o.DownloadURL, o.Version)
 	}
-	_, err := o.platforms()
-	return err
+	if _, err := o.platforms(); err != nil {
+		return err
+	}
+	return o.checkFolder()
+}
+
+// checkFolder refuses to replace anything but an empty folder or an earlier build of this version.
+func (o Options) checkFolder() error {
+	entries, err := os.ReadDir(o.folder())
+	if errors.Is(err, fs.ErrNotExist) || (err == nil && len(entries) == 0) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("%w: want a folder for the release, such as RELEASE_DIR=build/release", err)
+	}
+	if sums, err := readChecksums(o.folder()); err != nil || sums[o.chartFile(crdChart)] == "" {
+		return fmt.Errorf("%s exists and is not a release of Workpull %s, so it is not replaced: move it away, or set another RELEASE_DIR",
+			o.folder(), o.Version)
+	}
+	return nil
 }
 
 // checkNames checks the options from which the names of the folder and the images are formed.
@@ -101,6 +122,10 @@ func (o Options) platforms() ([]platform, error) {
 }
 
 func (o Options) folder() string { return filepath.Join(o.Dir, o.Version) }
+
+func (o Options) chartFile(chart string) string {
+	return chart + "-" + strings.TrimPrefix(o.Version, "v") + ".tgz"
+}
 
 func (o Options) prefix() string { return cmp.Or(o.ImagePrefix, defaultPrefix) }
 
