@@ -415,11 +415,14 @@ cluster-down: ## Bring the cluster down
 RELEASE_DIR ?= build/release
 RELEASE_TOOL := $(CURDIR)/build/bin/release
 
+# $(call quoted,text): the text as one word of the shell.
+quoted = '$(subst ','\'',$(1))'
+
 # This file's default IMAGE_PREFIX is for development. A release takes only the caller's.
-RELEASE_FLAGS = --version '$(VERSION)' --dir '$(RELEASE_DIR)' \
-  --image-prefix '$(if $(filter file,$(origin IMAGE_PREFIX)),,$(IMAGE_PREFIX))'
-RELEASE_BUILD = $(RELEASE_TOOL) build $(RELEASE_FLAGS) --platforms '$(PLATFORMS)' --download-url '$(DOWNLOAD_URL)' \
-  --kustomize $(KUSTOMIZE) $(IMAGES)
+RELEASE_FLAGS = --version $(call quoted,$(VERSION)) --dir $(call quoted,$(RELEASE_DIR)) \
+  --image-prefix $(call quoted,$(if $(filter file,$(origin IMAGE_PREFIX)),,$(IMAGE_PREFIX)))
+RELEASE_BUILD = $(RELEASE_TOOL) build $(RELEASE_FLAGS) --platforms $(call quoted,$(PLATFORMS)) \
+  --download-url $(call quoted,$(DOWNLOAD_URL)) --kustomize $(KUSTOMIZE) $(IMAGES)
 
 .PHONY: release-tool
 release-tool:

@@ -192,10 +192,13 @@ func TestBadOptionsAreRefusedBeforeAnythingIsWritten(t *testing.T) {
 			[]string{"", "0.1.0", "v1", "v0.1", "v01.2.3", "v1.2.3+build", "v1.2.3-", "v1.2.3-rc-", "v1.2.3 ", "..", "latest"}},
 		{"at most 50", func(o *Options, v string) { o.Version = v }, []string{"v1.2.3-" + strings.Repeat("a", 44)}},
 		{"IMAGE_PREFIX=registry.example/workpull", func(o *Options, v string) { o.ImagePrefix = v },
-			[]string{"https://registry.example/a", "registry.example/", "/a", "a//b", "Team", "a b", "team:v1", "registry.example/a:v1", "[::1]:5000/a"}},
+			[]string{"https://registry.example/a", "registry.example/", "/a", "a//b", "Team", "a b", "team:v1", "registry.example/a:v1", "[::1]:5000/a",
+				"my_registry.example/a", "registry.example:99999/a", "registry.example:0"}},
+		{"RELEASE_DIR=$HOME/release", func(o *Options, v string) { o.Dir = v }, []string{"~/release"}},
 		{"PLATFORMS=linux/arm64,darwin/arm64", func(o *Options, v string) { o.Platforms = v },
 			[]string{"amd64", "linux", "linux/x86_64", "linux/amd64,windows/amd64"}},
-		{"https://downloads.example/", func(o *Options, v string) { o.DownloadURL = v }, []string{"downloads.example", "ftp://downloads.example"}},
+		{"https://downloads.example/", func(o *Options, v string) { o.DownloadURL = v },
+			[]string{"downloads.example", "ftp://downloads.example", "https://downloads.example/a?b=c", "https://downloads.example/a#b", "https://downloads.example/a b"}},
 		{"operator:./cmd/operator", func(o *Options, v string) { o.Images = []string{v} }, []string{"operator", ":./cmd/operator"}},
 	} {
 		for _, value := range c.values {
@@ -214,6 +217,15 @@ func TestBadOptionsAreRefusedBeforeAnythingIsWritten(t *testing.T) {
 func TestMakefileBuildsWithTheSameTags(t *testing.T) {
 	if want := fmt.Sprintf(" -tags %s ", buildTags); !strings.Contains(run(t, repository, nil, "make", "-n", "build"), want) {
 		t.Errorf("make build does not use%s", want)
+	}
+}
+
+func TestMakefileQuotesTheVariables(t *testing.T) {
+	for _, variable := range []string{"VERSION", "RELEASE_DIR", "IMAGE_PREFIX", "PLATFORMS", "DOWNLOAD_URL"} {
+		out := run(t, repository, nil, "env", "-u", "MAKEFLAGS", "make", "-n", "release", variable+"=Ann's files")
+		if want := `'Ann'\''s files'`; !strings.Contains(out, want) {
+			t.Errorf("make release does not pass %s as %s:\n%s", variable, want, out)
+		}
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"golang.org/x/mod/semver"
@@ -63,7 +64,8 @@ func (o Options) Check() error {
 			return fmt.Errorf("IMAGES has %q: want NAME:PACKAGE, such as operator:./cmd/operator", entry)
 		}
 	}
-	if u, err := url.Parse(o.downloadURL()); err != nil || u.Host == "" || (u.Scheme != "https" && u.Scheme != "http") {
+	if u, err := url.Parse(o.downloadURL()); err != nil || u.Host == "" || (u.Scheme != "https" && u.Scheme != "http") ||
+		strings.ContainsAny(o.DownloadURL, "?# ") { // file names are appended to it
 		return fmt.Errorf("DOWNLOAD_URL is %q: want the URL of a folder, such as https://downloads.example/workpull/%s", o.DownloadURL, o.Version)
 	}
 	if _, err := o.platforms(); err != nil {
@@ -100,12 +102,22 @@ func (o Options) checkNames() error {
 		return fmt.Errorf("VERSION has %d characters: want at most %d, so that it fits into a label", len(v), maxVersion)
 	case o.Dir == "":
 		return fmt.Errorf("RELEASE_DIR is empty: want a folder, such as RELEASE_DIR=build/release")
+	case strings.HasPrefix(o.Dir, "~"): // zsh and sh do not expand it after =
+		return fmt.Errorf("RELEASE_DIR is %q: want a path without ~, such as RELEASE_DIR=$HOME/release", o.Dir)
 	}
-	if _, err := image.ParseRef(o.imageRef("operator")); err != nil || !prefixCharacters.MatchString(o.prefix()) {
+	host, _ := splitRegistry(o.prefix())
+	if _, err := image.ParseRef(o.imageRef("operator")); err != nil || !prefixCharacters.MatchString(o.prefix()) || !validHost(host) {
 		return fmt.Errorf("IMAGE_PREFIX is %q: want [HOST[:PORT]/]PATH in lower case, without a scheme, a tag or a final slash, "+
 			"such as IMAGE_PREFIX=registry.example/workpull", o.ImagePrefix)
 	}
 	return nil
+}
+
+// validHost checks what the parser of image names does not. The chart's schema refuses an underscore in a host.
+func validHost(host string) bool {
+	_, port, hasPort := strings.Cut(host, ":")
+	number, err := strconv.ParseUint(port, 10, 16)
+	return !strings.Contains(host, "_") && (!hasPort || (err == nil && number > 0))
 }
 
 // platforms returns the chosen platforms, each once and in a fixed order.

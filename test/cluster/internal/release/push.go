@@ -33,7 +33,7 @@ func Push(ctx context.Context, o Options, network http.RoundTripper) error {
 	if err := o.checkNames(); err != nil {
 		return err
 	}
-	built, images, err := readImages(o.folder())
+	built, images, err := readImages(o.folder(), o.Version)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%w: run `make release VERSION=%s` first", err, o.Version)
 	}
@@ -65,7 +65,7 @@ func Push(ctx context.Context, o Options, network http.RoundTripper) error {
 
 // readImages returns the prefix of a release's images, and their archives by the last part of their names. It follows
 // checksums.txt, so that a missing or damaged archive is noticed before anything is pushed.
-func readImages(folder string) (prefix string, images map[string][]image.Archive, err error) {
+func readImages(folder, version string) (prefix string, images map[string][]image.Archive, err error) {
 	sums, err := readChecksums(folder)
 	if err != nil {
 		return "", nil, err
@@ -87,7 +87,10 @@ func readImages(folder string) (prefix string, images map[string][]image.Archive
 			return "", nil, fmt.Errorf("%s: %w", file, err)
 		}
 		prefix = path.Dir(archive.Ref)
-		short, _, _ := strings.Cut(path.Base(archive.Ref), ":")
+		short, tag, _ := strings.Cut(path.Base(archive.Ref), ":")
+		if tag != version { // the folder was renamed, and its chart names the other tag
+			return "", nil, fmt.Errorf("it was built as %s: move it away and run `make release VERSION=%s`", tag, version)
+		}
 		images[short] = append(images[short], archive)
 	}
 	if len(images) == 0 {

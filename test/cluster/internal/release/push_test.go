@@ -132,6 +132,11 @@ func TestPushRefusesAnIncompleteRelease(t *testing.T) {
 	wantError(t, Push(t.Context(), o, r.network), "make release VERSION="+o.Version)
 
 	must(t, Build(t.Context(), o))
+	renamed := o
+	renamed.Version = "v1.2.3"
+	must(t, os.CopyFS(renamed.folder(), os.DirFS(o.folder())))
+	wantError(t, Push(t.Context(), renamed, r.network), "was built as "+o.Version)
+
 	last := filepath.Join(o.folder(), "image-workpull-"+o.Version+"-linux-amd64.tar")
 	must(t, os.Truncate(last, 2048))
 	wantError(t, Push(t.Context(), o, r.network), "does not match checksums.txt")
