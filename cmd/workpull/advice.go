@@ -22,6 +22,8 @@ func advise(err error) error {
 		advice = "use the file exactly as one workpull backup wrote it"
 	case errors.Is(err, pebble.ErrRestorePending):
 		advice = "restart the producer to apply it, or run workpull restore --cancel"
+	case errors.Is(err, pebble.ErrRestoreBegun):
+		advice = "restart the producer to complete it; workpull backup --replaced then saves the previous queue"
 	case errors.Is(err, pebble.ErrNoSpace):
 		advice = "enlarge the volume, run workpull restore --delete-replaced, or restore into a new Producer"
 	case errors.Is(err, pebble.ErrFormat):

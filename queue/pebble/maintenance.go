@@ -29,6 +29,8 @@ var (
 	ErrRestorePending = errors.New("an earlier restore is pending")
 	// ErrNoRestore: no restore waits for FinishRestore.
 	ErrNoRestore = errors.New("no restore is pending")
+	// ErrRestoreBegun: an interrupted FinishRestore has moved the previous queue away already.
+	ErrRestoreBegun = errors.New("the restore has begun and cannot be canceled")
 	// ErrNoReplaced: no restore has replaced a queue, or that queue was deleted.
 	ErrNoReplaced = errors.New("there is no replaced queue")
 )

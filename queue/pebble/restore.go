@@ -128,10 +128,19 @@ func (s *store) resetEpoch() error {
 	return s.write(b)
 }
 
-// CancelRestore removes the pending restore, or returns ErrNoRestore.
+// CancelRestore removes the pending restore, or returns ErrNoRestore or ErrRestoreBegun.
 func (m *Maintenance) CancelRestore() error {
 	if err := m.settings.need(m.dir+restoreSuffix, ErrNoRestore); err != nil {
 		return err
+	}
+	present, err := m.settings.has(m.dir)
+	if err != nil {
+		return err
+	}
+	if replaced, err := m.HasReplaced(); err != nil {
+		return err
+	} else if replaced && !present { // between the steps of swap: the next start would find no queue
+		return ErrRestoreBegun
 	}
 	return m.settings.discard(m.dir + restoreSuffix)
 }

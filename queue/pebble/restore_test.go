@@ -151,6 +151,24 @@ func TestAPendingRestoreBlocksAnotherUntilItIsCanceled(t *testing.T) {
 	require.Equal(t, []string{"queue.lock"}, beside(t, dir))
 }
 
+// Canceling between the two renames of a restore would let the next start create an empty queue.
+func TestAnInterruptedSwapCannotBeCanceled(t *testing.T) {
+	archive, saved := backupOf(t, 1, 3)
+	dir := filepath.Join(t.TempDir(), "queue")
+	q, present := filled(t, dir, 2, 3)
+	closeQueue(t, q)
+	stage(t, dir, archive)
+	require.NoError(t, os.Rename(dir, dir+".replaced"))
+
+	m, err := pebble.Maintain(dir)
+	require.NoError(t, err)
+	require.ErrorIs(t, m.CancelRestore(), pebble.ErrRestoreBegun)
+	require.NoError(t, m.Close())
+	require.True(t, finish(t, dir))
+	saved.holds(t, dir)
+	present.holds(t, dir+".replaced")
+}
+
 func TestACheckpointNeedsTheTokenOfARunningBackup(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "queue")
 	q, _ := filled(t, dir, 1, 3)
