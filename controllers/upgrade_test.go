@@ -54,7 +54,7 @@ const upgradeOnPurpose = `{"spec":{"template":{"metadata":{"annotations":{"upgra
 // template does, and the new pods have the present image.
 func TestUpgradeOfTheOperatorReplacesNoProducer(t *testing.T) {
 	t.Parallel()
-	manual, err := os.ReadFile(filepath.Join("..", "docs", "operations.md"))
+	manual, err := os.ReadFile(filepath.Join("..", "docs", "operate", "install.md"))
 	require.NoError(t, err)
 	require.Contains(t, string(manual), "kubectl patch producer jobs --type merge -p '"+upgradeOnPurpose+"'")
 	for name, kind := range kinds {

@@ -41,6 +41,9 @@ func Rows(q *Queue, tag byte) (n int, err error) {
 	return n, err
 }
 
+// Flush writes the memtables of the queue's open store to tables, and waits for that.
+func Flush(q *Queue) error { return q.store.db.Flush() }
+
 // Break breaks the queue's open store.
 func Break(q *Queue, err error) { _ = q.store.disk.freeze("test", err) }
 

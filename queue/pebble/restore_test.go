@@ -18,15 +18,19 @@ import (
 	"github.com/workpull/operator/queue/pebble"
 )
 
-// filled returns an open queue after that many batches.
+// filled returns an open queue after that many batches. The first half is in tables: Pebble's
+// own flushes run in the background, so they may not have written any yet.
 func filled(t *testing.T, dir string, seed uint64, batches int, options ...pebble.Option) (*pebble.Queue, *ledger) {
 	t.Helper()
 	q := pebble.New(dir, slices.Concat(small, options)...)
 	t.Cleanup(func() { closeQueue(t, q) })
 	epoch, l := loadNew(t, q), newLedger(seed, 3000)
-	for range batches {
+	for i := range batches {
 		_, err := q.Commit(within(t), epoch, l.batch())
 		require.NoError(t, err)
+		if i+1 == batches/2 {
+			require.NoError(t, pebble.Flush(q))
+		}
 	}
 	return q, l
 }
