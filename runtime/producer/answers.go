@@ -37,7 +37,7 @@ type Problem struct {
 
 // Submitted is the response for a job that was accepted, redriven or dropped.
 type Submitted struct {
-	// ID is the id that the client chose, or else a generated one.
+	// ID is the job's id. The producer generates it if the client sends none.
 	ID string `json:"id"`
 	// State is the job's state.
 	State State `json:"state"`

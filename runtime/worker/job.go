@@ -4,7 +4,7 @@ import "context"
 
 // Job is a job as the client submitted it.
 type Job struct {
-	// ID is the id that the client chose, or else one that the producer generated.
+	// ID is the job's id. The producer generates it if the client sends none.
 	ID string
 	// Attempt counts from 1. It increases each time the handler fails, and can
 	// increase when a worker dies while running the job. Two runs of a job can
