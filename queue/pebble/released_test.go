@@ -3,6 +3,7 @@ package pebble_test
 import (
 	"bytes"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"testing"
@@ -86,4 +87,19 @@ func TestStoreOfTheFirstRelease(t *testing.T) {
 		defer closeQueue(t, restored)
 		requireSample(t, restored, 1)
 	})
+}
+
+// Users keep backups across upgrades. The file is a backup of the sample above, in version 1 of the
+// archive. Do not write it again: add a file for each new version.
+func TestBackupArchiveOfVersion1(t *testing.T) {
+	archive, err := os.ReadFile("testdata/backup-1.tar.gz")
+	require.NoError(t, err)
+	dir := filepath.Join(t.TempDir(), "queue")
+	info := stage(t, dir, archive, sampleDay)
+	require.Equal(t, "default/sample", info.Source)
+	require.Equal(t, "2026-12-19T00:00:00Z", info.Created.Format(time.RFC3339))
+	require.True(t, finish(t, dir))
+	restored := pebble.New(dir, sampleDay)
+	defer closeQueue(t, restored)
+	requireSample(t, restored, 1)
 }
