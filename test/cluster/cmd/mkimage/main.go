@@ -1,6 +1,7 @@
-// Command mkimage writes a container image of static binaries as an archive, without a daemon:
+// Command mkimage writes a container image of static binaries or a tree of files as an archive, without a daemon:
 //
 //	mkimage --ref localhost/workpull/operator:dev --out operator.tar --entrypoint /operator bin/operator
+//	mkimage --ref localhost/workpull/python:dev --out python.tar --entrypoint /usr/bin/python3 --tree root
 package main
 
 import (
@@ -23,9 +24,9 @@ func command() *cobra.Command {
 	var o image.Options
 	var out string
 	cmd := &cobra.Command{
-		Use:           "mkimage --ref REF --out FILE [--entrypoint /NAME] BINARY...",
-		Short:         "Write an image of static binaries as an archive that containerd, podman and docker can load",
-		Args:          cobra.MinimumNArgs(1),
+		Use:           "mkimage --ref REF --out FILE [--entrypoint /NAME] [--tree FOLDER] [BINARY...]",
+		Short:         "Write an image of static binaries or a tree of files as an archive that containerd, podman and docker can load",
+		Args:          cobra.ArbitraryArgs,
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -35,6 +36,7 @@ func command() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&o.Ref, "ref", "", "reference of the image, with a tag, as localhost/workpull/operator:dev")
 	cmd.Flags().StringVar(&out, "out", "", "file to write")
+	cmd.Flags().StringVar(&o.Tree, "tree", "", "folder whose files, folders and symbolic links are added at /, with their modes")
 	cmd.Flags().StringSliceVar(&o.Entrypoint, "entrypoint", nil, "what the container runs, comma-separated (default: the first binary)")
 	cmd.Flags().StringToStringVar(&o.Labels, "label", nil, "label of the image, KEY=VALUE; may be repeated")
 	cmd.Flags().StringVar(&o.CABundle, "ca-bundle", "", "certificates for /etc/ssl/certs/ca-certificates.crt")

@@ -1,6 +1,6 @@
-// Package image writes container images without a daemon: a few static binaries FROM scratch, as one archive that is
-// an OCI image layout and a docker-archive at once, so that containerd, podman and docker all take it. The same input
-// gives the same bytes.
+// Package image writes container images without a daemon: static binaries or a tree of files FROM scratch, as one
+// archive that is an OCI image layout and a docker-archive at once, so that containerd, podman and docker all take it.
+// The same input gives the same bytes.
 package image
 
 import (
@@ -43,6 +43,7 @@ var epoch = time.Unix(0, 0).UTC()
 type Options struct {
 	Ref        string            // with a tag, as localhost/workpull/operator:dev or workpull/operator:v0.1.0
 	Binaries   []string          // each becomes /NAME
+	Tree       string            // folder whose content is added at /; none if empty
 	Entrypoint []string          // the first binary if empty
 	Labels     map[string]string // of the image's configuration
 	CABundle   string            // file that becomes /etc/ssl/certs/ca-certificates.crt; none if empty
@@ -102,8 +103,11 @@ func ParseRef(text string) (reference.NamedTagged, error) {
 }
 
 func build(o Options) (v1.Image, error) {
-	if len(o.Binaries) == 0 {
-		return nil, errors.New("no binary given")
+	switch {
+	case len(o.Binaries) == 0 && o.Tree == "":
+		return nil, errors.New("no binary and no tree given")
+	case len(o.Binaries) == 0 && len(o.Entrypoint) == 0:
+		return nil, errors.New("a tree without a binary needs an entrypoint")
 	}
 	arch := ""
 	files := []file{
@@ -132,12 +136,25 @@ func build(o Options) (v1.Image, error) {
 		return nil, err
 	}
 	files = append(files, certificates...)
+	searchPath := "/"
+	if o.Tree != "" {
+		searchPath = treePath
+		if files, err = withTree(files, o.Tree); err != nil {
+			return nil, err
+		}
+	}
 	entrypoint := o.Entrypoint
 	if len(entrypoint) == 0 {
 		entrypoint = []string{"/" + filepath.Base(o.Binaries[0])}
 	}
-	if !slices.ContainsFunc(files, func(f file) bool { return "/"+f.path == path.Clean(entrypoint[0]) }) {
+	program, ok := resolve(files, entrypoint[0])
+	if !ok {
 		return nil, fmt.Errorf("entrypoint %s is not in the image", entrypoint[0])
+	}
+	if arch == "" {
+		if arch, err = programArchitecture(program); err != nil {
+			return nil, fmt.Errorf("entrypoint %s: %w", entrypoint[0], err)
+		}
 	}
 	layer, err := layerOf(files, o.Compress)
 	if err != nil {
@@ -145,7 +162,7 @@ func build(o Options) (v1.Image, error) {
 	}
 	base, err := mutate.ConfigFile(mutate.MediaType(mutate.ConfigMediaType(empty.Image, types.OCIConfigJSON), types.OCIManifestSchema1), &v1.ConfigFile{
 		Architecture: arch, OS: "linux", Created: v1.Time{Time: epoch}, RootFS: v1.RootFS{Type: "layers"},
-		Config: v1.Config{User: cmp.Or(o.User, User), Entrypoint: entrypoint, Env: []string{"PATH=/"}, WorkingDir: "/", Labels: o.Labels},
+		Config: v1.Config{User: cmp.Or(o.User, User), Entrypoint: entrypoint, Env: []string{"PATH=" + searchPath}, WorkingDir: "/", Labels: o.Labels},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("set the configuration: %w", err)
@@ -164,6 +181,10 @@ func architecture(binary []byte) (string, error) {
 			return "", errors.New("not static: build it with CGO_ENABLED=0")
 		}
 	}
+	return machine(f)
+}
+
+func machine(f *elf.File) (string, error) {
 	switch f.Machine {
 	case elf.EM_X86_64:
 		return "amd64", nil
@@ -177,6 +198,7 @@ type file struct {
 	path string // a folder if it ends in a slash
 	mode int64
 	data []byte
+	link string // the target, if it is a symbolic link
 }
 
 func layerOf(files []file, compress bool) (v1.Layer, error) {
@@ -207,6 +229,9 @@ func writeTar(w io.Writer, files []file) error {
 		h := &tar.Header{Name: f.path, Mode: f.mode, Size: int64(len(f.data)), ModTime: epoch, Typeflag: tar.TypeReg, Format: tar.FormatPAX}
 		if strings.HasSuffix(f.path, "/") {
 			h.Typeflag = tar.TypeDir
+		}
+		if f.link != "" {
+			h.Typeflag, h.Linkname = tar.TypeSymlink, f.link
 		}
 		if err := tw.WriteHeader(h); err != nil {
 			return err
