@@ -72,5 +72,11 @@ async function serve(request, response) {
 // SIGTERM comes after the last job. A container's first process ignores it unless it has a handler.
 process.on("SIGTERM", () => process.exit());
 
-// The time-outs limit how long a request may take to arrive. A job that blocks the event loop could make others miss them.
-createServer({ requestTimeout: 0, headersTimeout: 0 }, serve).listen(Number(process.env.PORT ?? 8080), "127.0.0.1");
+const options = {
+  // These limit how long a request may take to arrive. A job that blocks the event loop could make others miss them.
+  requestTimeout: 0,
+  headersTimeout: 0,
+  // A job's own headers can fill the default of 16 KiB.
+  maxHeaderSize: 64 * 1024,
+};
+createServer(options, serve).listen(Number(process.env.PORT ?? 8080), "127.0.0.1");
