@@ -39,6 +39,8 @@ type consumerController struct {
 	told        outcome // the delivery that the worker actor was told last
 	suspended   bool    // the worker actor is
 	drained     bool
+	paused      bool            // between Pause and Resume
+	leaving     bool            // Drain was called, which Resume does not undo
 	waiting     []chan struct{} // for Drained
 	late        lates
 	trouble     string // why the producer was not found, as last logged
@@ -55,7 +57,7 @@ func newConsumerController(e *endpoint, self *actor.PID) (*consumerController, e
 // frequent tells whether a message comes with each job.
 func (c *consumerController) frequent(ctx *actor.ReceiveContext) bool {
 	switch ctx.Message().(type) {
-	case *batch, *wire.Batch, *Confirmed, *Rejected:
+	case *batch, *wire.Batch, *Confirmed, *Rejected, *Snoozed, *Dead:
 		return true
 	}
 	return false
@@ -68,7 +70,7 @@ func (c *consumerController) fromActor(ctx *actor.ReceiveContext) bool {
 		return false
 	}
 	switch ctx.Message().(type) {
-	case *Confirmed, *Rejected:
+	case *Confirmed, *Rejected, *Snoozed, *Dead:
 		return true
 	}
 	return false
@@ -210,6 +212,10 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 		c.core.Confirmed(now, c.local(ctx), m.session, m.binding, m.sequence, m.id)
 	case *Rejected:
 		c.core.Rejected(now, c.local(ctx), m.session, m.binding, m.sequence, m.id, m.reason)
+	case *Snoozed:
+		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Snoozed, After: m.after})
+	case *Dead:
+		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Dead, Reason: m.reason})
 	case *handlerRestarted:
 		if m.outcome == c.told { // one that was confirmed before the panic is not told again
 			c.core.HandlerRestarted(now)
@@ -218,6 +224,8 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 		c.core.ProducerStopped(now, core.Peer(m.GetAddress()))
 	case *drain:
 		c.drain(now, m)
+	case *pause:
+		c.pause(now, m)
 	case *panicked:
 		panic(m.String())
 	case *inquire:
@@ -231,8 +239,11 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 func (c *consumerController) start(ctx *actor.ReceiveContext, now time.Duration) {
 	c.self, c.noSender = ctx.Self(), ctx.ActorSystem().NoSender()
 	c.node.enter(companion{pid: c.self, endpoint: c.endpoint, incarnation: c.incarnation})
-	c.place, c.drained, c.told = place{}, false, outcome{}
+	c.place, c.drained, c.leaving, c.told = place{}, false, false, outcome{}
 	c.core.Start(now)
+	if c.paused {
+		c.core.Drain(now)
+	}
 	c.arm()
 }
 
@@ -314,6 +325,7 @@ func (c *consumerController) do(now time.Duration, e *core.Effect) {
 			close(done)
 		}
 		c.waiting = nil
+		c.resume(now)
 	}
 }
 
@@ -421,6 +433,7 @@ func (c *consumerController) move(to place) {
 }
 
 func (c *consumerController) drain(now time.Duration, m *drain) {
+	c.leaving = true
 	if c.drained {
 		close(m.done)
 		return

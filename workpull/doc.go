@@ -53,6 +53,7 @@
 //   - [Inspect] returns the state of a producer, [Explain] the state of one job,
 //     and [WorkerStatus] the state of a worker.
 //   - [Drain] lets a worker finish its running job and leave.
+//   - [Pause] stops a worker from taking jobs until [Resume].
 //   - [Retire] makes a producer stop dispatching jobs to a worker.
 //
 // # Relocation

@@ -19,7 +19,7 @@ type Snapshot struct {
 	// queue, 0 without one.
 	Session, Epoch uint64
 	// Waiting jobs have no worker, InFlight jobs are at one, Delayed jobs
-	// wait for their backoff, Dead jobs are out of attempts.
+	// wait for their backoff or snooze, Dead jobs are out of attempts.
 	Waiting, InFlight, Delayed, Dead int
 	// Running jobs are those in flight that their worker says have started, the
 	// others are Buffered.
@@ -32,6 +32,8 @@ type Snapshot struct {
 	Accepted, Confirmed, Requeued, Rejected, Recalled uint64
 	// Adopted attempts outlived an earlier controller (B15).
 	Adopted uint64
+	// Snoozed counts the runs that ended with Snoozed. Rejected includes those that ended with Dead.
+	Snoozed uint64
 	// Timed counts the jobs whose time at their worker is known, and Worked is the sum of
 	// these times. A rejected attempt is not counted, nor one that began under an earlier
 	// controller or was confirmed after its worker had been given up.
@@ -78,7 +80,7 @@ func (c *producerController) snapshot(now time.Duration) Snapshot {
 		Waiting: state.Waiting, InFlight: state.InFlight, Delayed: state.Delayed, Dead: state.Dead,
 		Running: state.Running, Buffered: state.Buffered, OldestAge: state.OldestAge,
 		Accepted: state.Accepted, Confirmed: state.Confirmed, Requeued: state.Requeued, Rejected: state.Rejected, Recalled: state.Recalled, Adopted: state.Adopted, Timed: state.Timed, Worked: state.Worked,
-		Workers: make([]WorkerSnapshot, len(state.Workers)),
+		Snoozed: state.Snoozed, Workers: make([]WorkerSnapshot, len(state.Workers)),
 	}
 	for i := range state.Workers {
 		s.Workers[i] = c.node.worker(&state.Workers[i])

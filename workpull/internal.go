@@ -156,6 +156,12 @@ type (
 		internal
 		done chan struct{}
 	}
+	// pause starts or ends a pause; done is closed when the controller has it.
+	pause struct {
+		internal
+		on   bool
+		done chan struct{}
+	}
 	inspect struct {
 		internal
 		reply chan Snapshot

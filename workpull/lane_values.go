@@ -38,7 +38,7 @@ func (c clock) resume(s *WorkQueueState, state *core.QueueState) {
 			k.Failures = append(k.Failures, core.Failure{Attempt: uint32(f.Attempt), Worker: f.Worker, At: f.Time.Sub(c.origin.Round(0)), Reason: f.Reason})
 		}
 		if v.RetryAt != nil {
-			k.Delayed, k.Due = true, now+v.RetryAt.Sub(wall)
+			k.Delayed, k.Snoozed, k.Due = true, v.Snoozed, now+v.RetryAt.Sub(wall)
 		}
 		state.Jobs[i].Progress = k
 	}
@@ -69,6 +69,7 @@ func (c clock) progress(saves []core.SavedProgress) ([]JobProgress, error) {
 		if list[i], err = NewJobProgress(k.ID, counts, failures, retryAt, fate); err != nil {
 			return nil, err
 		}
+		list[i].values.Snoozed = k.Snoozed
 	}
 	return list, nil
 }

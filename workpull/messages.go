@@ -171,7 +171,7 @@ func (m *DeliveryConfirmed) ProtoReflect() protoreflect.Message {
 }
 
 // Delivery hands a job to the worker actor. It is answered with Confirmed once
-// the job is done, or with Rejected, sent to the sender of Delivery; until
+// the job is done, or with Rejected, Snoozed or Dead, sent to the sender of Delivery; until
 // then the worker gets no other job (rule 80).
 type Delivery struct {
 	parties

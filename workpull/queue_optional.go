@@ -156,6 +156,8 @@ type progressValues struct {
 	Failures      []FailedAttempt `json:"failures,omitempty"`
 	RetryAt       *time.Time      `json:"retryAt,omitempty"`
 	Fate          JobFate         `json:"fate,omitempty"`
+	// Snoozed is set if a worker chose RetryAt. The longest backoff does not bound it then.
+	Snoozed bool `json:"snoozed,omitempty"`
 }
 
 // ProgressCounts are the numbers of a JobProgress.

@@ -58,7 +58,7 @@ func EncodeRegister(r *core.Registration) *wire.Register {
 func EncodeRegisterAck(e *core.Effect) *wire.RegisterAck {
 	return &wire.RegisterAck{
 		Session: e.Session, Binding: e.Binding, Confirmed: e.Confirmed, Nonce: e.Nonce, LeaseNanos: int64(e.Lease), Retired: e.Retired,
-		Epoch: e.Epoch, Adopted: encodeHeld(e.Adopted),
+		Epoch: e.Epoch, Adopted: encodeHeld(e.Adopted), Snoozes: e.Snoozes,
 	}
 }
 
@@ -84,7 +84,7 @@ func DecodeRegisterAck(m *wire.RegisterAck) (core.Grant, bool) {
 	confirmed, ok := DecodeConfirmed(m)
 	return core.Grant{
 		Confirmed: confirmed, Nonce: m.GetNonce(), Lease: DecodeLease(m), Retired: m.GetRetired(),
-		Epoch: m.GetEpoch(), Adopted: decodeHeld(m.GetAdopted()),
+		Epoch: m.GetEpoch(), Adopted: decodeHeld(m.GetAdopted()), Snoozes: m.GetSnoozes(),
 	}, ok
 }
 
@@ -130,11 +130,15 @@ var wireKinds = map[core.ControlKind]wire.Control_Kind{
 var exceptionKinds = map[wire.Exception_Kind]core.ExceptionKind{
 	wire.Exception_KIND_REJECTED: core.Rejected,
 	wire.Exception_KIND_RECALLED: core.Recalled,
+	wire.Exception_KIND_SNOOZED:  core.Snoozed,
+	wire.Exception_KIND_DEAD:     core.Dead,
 }
 
 var wireExceptionKinds = map[core.ExceptionKind]wire.Exception_Kind{
 	core.Rejected: wire.Exception_KIND_REJECTED,
 	core.Recalled: wire.Exception_KIND_RECALLED,
+	core.Snoozed:  wire.Exception_KIND_SNOOZED,
+	core.Dead:     wire.Exception_KIND_DEAD,
 }
 
 // DecodeControl drops a message of an unknown kind, or with ranges that are not
@@ -162,7 +166,7 @@ func DecodeControl(m *wire.Control) (*core.Control, bool) {
 		if !known {
 			return nil, false
 		}
-		c.Exceptions = append(c.Exceptions, core.Exception{Sequence: x.GetSequence(), Kind: kind, Reason: Cut(x.GetReason())})
+		c.Exceptions = append(c.Exceptions, core.Exception{Sequence: x.GetSequence(), Kind: kind, Reason: Cut(x.GetReason()), After: time.Duration(x.GetAfterNanos())})
 	}
 	return c, true
 }
@@ -178,7 +182,7 @@ func EncodeControl(c *core.Control) *wire.Control {
 		m.Received = append(m.Received, &wire.Range{First: r.First, Last: r.Last})
 	}
 	for _, x := range c.Exceptions {
-		m.Exceptions = append(m.Exceptions, &wire.Exception{Sequence: x.Sequence, Kind: wireExceptionKinds[x.Kind], Reason: x.Reason})
+		m.Exceptions = append(m.Exceptions, &wire.Exception{Sequence: x.Sequence, Kind: wireExceptionKinds[x.Kind], Reason: x.Reason, AfterNanos: int64(x.After)})
 	}
 	return m
 }

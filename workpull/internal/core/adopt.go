@@ -100,11 +100,11 @@ func (c *Consumer) goOn(h *HeldAttempt) {
 		if !h.is(o.Epoch, o.Token) {
 			continue
 		}
-		if o.rejected == nil {
+		if o.declined == nil {
 			c.advance(sequence)
 			return
 		}
-		x.Kind, x.Reason = Rejected, *o.rejected
+		x.Kind, x.Reason, x.After = o.declined.Kind, o.declined.Reason, o.declined.After
 	}
 	c.exceptions = append(c.exceptions, exception{Exception: x})
 	c.advance(sequence)

@@ -152,7 +152,16 @@ func (p *Producer) retry(now time.Duration, j *Job) {
 		p.bury(j)
 		return
 	}
-	j.befallen().due = now + p.backoff(j.charged())
+	t := j.befallen()
+	t.due, t.snoozed = now+p.backoff(j.charged()), false
+	p.delay(j)
+	p.unsaved(j)
+}
+
+// snooze delays a job for the time that its worker asked for. It charges no attempt.
+func (p *Producer) snooze(now time.Duration, j *Job, after time.Duration) {
+	t := j.befallen()
+	t.due, t.snoozed = now+min(max(after, MinSnooze), MaxSnooze), true
 	p.delay(j)
 	p.unsaved(j)
 }

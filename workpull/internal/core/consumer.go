@@ -51,6 +51,7 @@ type Consumer struct {
 	session   uint64 // 0 while there is no binding
 	binding   uint64
 	lease     time.Duration
+	snoozes   bool // the producer knows the exceptions Snoozed and Dead
 
 	heard, spoke bool // since the last tick
 	silent       int  // silent ticks in a row
@@ -196,7 +197,7 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 		c.epoch = g.Epoch
 	}
 	c.hear(now)
-	c.lease, c.retiredBy = g.Lease, 0
+	c.lease, c.retiredBy, c.snoozes = g.Lease, 0, g.Snoozes
 	if g.Retired {
 		c.retiredBy = session
 	}
@@ -389,10 +390,15 @@ func (c *Consumer) Confirmed(now time.Duration, from Peer, session, binding, seq
 // Rejected tells that the worker did not do the job, or that it could not be
 // decoded (rule 85); the producer gives it out again later.
 func (c *Consumer) Rejected(now time.Duration, from Peer, session, binding, sequence uint64, id, reason string) {
-	c.finish(now, from, session, binding, sequence, id, &reason)
+	c.Declined(now, from, session, binding, id, Exception{Sequence: sequence, Kind: Rejected, Reason: reason})
 }
 
-func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequence uint64, id string, rejected *string) {
+// Declined is the worker's outcome for a job that it did not complete: Rejected, Snoozed or Dead.
+func (c *Consumer) Declined(now time.Duration, from Peer, session, binding uint64, id string, x Exception) {
+	c.finish(now, from, session, binding, x.Sequence, id, &x)
+}
+
+func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequence uint64, id string, declined *Exception) {
 	r := c.running
 	if from != c.cfg.Actor || r == nil || r.announced != 0 || r.session != session || r.binding != binding ||
 		r.delivery.Sequence != sequence || r.delivery.ID != id {
@@ -400,13 +406,14 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 	}
 	c.running = nil
 	c.done++
-	c.outcomes.note(now, r, rejected)
+	c.outcomes.note(now, r, declined)
 	if !r.stale {
 		c.advance(r.sequence)
-		if rejected != nil {
-			c.exceptions = append(c.exceptions, exception{Exception: Exception{Sequence: r.sequence, Kind: Rejected, Reason: *rejected}})
+		if declined != nil {
+			declined.Sequence = r.sequence // it differs from that of the delivery after an adoption
+			c.exceptions = append(c.exceptions, exception{Exception: *declined})
 		}
-	} else if rejected == nil && !r.disowned && c.producer != "" { // B6
+	} else if declined == nil && !r.disowned && c.producer != "" { // B6
 		c.emit(Effect{Kind: SendLate, Peer: c.producer, Session: r.session, Delivery: r.delivery})
 	}
 	if c.draining {
@@ -417,7 +424,7 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 	if r.stale {
 		c.unoccupied()
 	} else {
-		c.report(now, rejected != nil)
+		c.report(now, declined != nil)
 	}
 }
 

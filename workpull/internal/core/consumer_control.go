@@ -52,7 +52,22 @@ func (c *Consumer) message(kind ControlKind) *Control {
 		}
 		m.Exceptions = append(m.Exceptions, r.Exception)
 	}
+	if !c.snoozes {
+		asRejections(m.Exceptions)
+	}
 	return m
+}
+
+// asRejections replaces the kinds of exceptions that an older producer does not know.
+func asRejections(exceptions []Exception) {
+	for i := range exceptions {
+		switch x := &exceptions[i]; x.Kind {
+		case Snoozed:
+			x.Kind, x.Reason, x.After = Rejected, "the job was snoozed, which this producer does not support: upgrade the producer", 0
+		case Dead:
+			x.Kind = Rejected
+		}
+	}
 }
 
 func (c *Consumer) send(m *Control) {
@@ -117,6 +132,19 @@ func (c *Consumer) Drain(time.Duration) {
 	clear(c.skips)
 	c.buffered, c.highest = 0, 0
 	c.afterDrainStep()
+}
+
+// Resume ends a drain that is complete. The worker registers under a new incarnation, because the
+// producer never reopens a draining binding. It keeps its outcomes, its count of jobs and its retirement.
+func (c *Consumer) Resume(_ time.Duration, incarnation string) {
+	if !c.drained {
+		return
+	}
+	c.forget()
+	c.cfg.Incarnation = incarnation
+	c.draining, c.drained, c.drainSent = false, false, 0
+	c.nonce++ // an answer to the old incarnation no longer counts
+	c.resolve()
 }
 
 // afterDrainStep says farewell, again with each outcome, so that the producer

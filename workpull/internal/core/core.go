@@ -28,6 +28,8 @@ const (
 	// DefaultLease is how long a worker's controller may be silent before it
 	// loses its binding (B5).
 	DefaultLease = 15 * time.Second
+	// MinSnooze and MaxSnooze bound the time for which a worker can snooze a job.
+	MinSnooze, MaxSnooze = time.Second, 24 * time.Hour
 )
 
 // Peer is the address of a controller as its transport writes it. The empty
@@ -79,6 +81,7 @@ type trouble struct {
 	deaths        uint32        // workers that died while they held it
 	lived         time.Duration // the longest time for which it ran in a process that died
 	due           time.Duration
+	snoozed       bool // due is the end of a snooze, not of a backoff
 	heapIndex     int
 }
 
@@ -136,7 +139,7 @@ const (
 	jobStored     jobState = iota // told Stored, not yet acknowledged
 	jobWaiting                    // in the pool
 	jobDispatched                 // at a worker
-	jobDelayed                    // waits for its backoff
+	jobDelayed                    // waits for the end of its backoff or snooze
 	jobDead                       // out of attempts
 	jobDropping                   // given up, the queue does not know yet
 	jobConfirming                 // done, the queue does not know yet
@@ -263,6 +266,8 @@ type Grant struct {
 	// Adopted is the attempt that goes on as the binding's first sequence, nil
 	// for none (B15).
 	Adopted *HeldAttempt
+	// Snoozes reports whether the producer knows the exceptions Snoozed and Dead.
+	Snoozes bool
 }
 
 // Terminal is a failure that ends the controller.
@@ -356,6 +361,10 @@ const (
 	Rejected ExceptionKind = iota + 1
 	// Recalled: it had not started when it was asked back (B4).
 	Recalled
+	// Snoozed: the job is due again after Exception.After. No attempt is charged.
+	Snoozed
+	// Dead: the job cannot succeed, and becomes a dead letter at once.
+	Dead
 )
 
 // Exception is a sequence that the worker did not do; a cumulative
@@ -364,6 +373,7 @@ type Exception struct {
 	Sequence uint64
 	Kind     ExceptionKind
 	Reason   string
+	After    time.Duration // of a snooze
 }
 
 // Delivery is a job under its binding's sequence, as a consumer controller

@@ -80,6 +80,15 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 		case Recalled:
 			p.recalled++
 			p.handOver(now, b, x.Sequence, j)
+		case Snoozed:
+			p.snoozed++
+			b.done++
+			p.snooze(now, j, x.After)
+		case Dead:
+			p.rejected++
+			b.done++
+			p.charge(now, j, b.reg.Identity, x.Reason)
+			p.bury(j)
 		default:
 			p.rejected++
 			b.done++

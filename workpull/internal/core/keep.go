@@ -26,6 +26,7 @@ func (j *Job) progress() *Progress {
 		Attempt: j.Attempt, Interruptions: t.interruptions, Deaths: t.deaths,
 		Failures: append([]Failure(nil), t.failures...), Due: t.due,
 		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped,
+		Snoozed: j.state == jobDelayed && t.snoozed,
 	}
 }
 
@@ -85,7 +86,7 @@ func (p *Producer) Kept(id string) bool {
 
 // resume takes up what the queue kept of a job, and tells whether it waits for
 // anything but a worker. A clock that was set back delays it no further than
-// the policy does.
+// the policy or the longest snooze does.
 func (p *Producer) resume(now time.Duration, j *Job, k *Progress) (elsewhere bool) {
 	j.Attempt = max(1, k.Attempt)
 	t := j.befallen()
@@ -98,6 +99,9 @@ func (p *Producer) resume(now time.Duration, j *Job, k *Progress) (elsewhere boo
 	case k.Dead:
 		j.state = jobDead
 		p.dead.pushBack(j)
+	case k.Snoozed && k.Due > now:
+		t.due, t.snoozed = min(k.Due, now+MaxSnooze), true
+		p.delay(j)
 	case k.Delayed && k.Due > now:
 		t.due = min(k.Due, now+p.cfg.LastBackoff)
 		p.delay(j)

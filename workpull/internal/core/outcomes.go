@@ -20,7 +20,7 @@ type outcome struct {
 	HeldAttempt
 	session  uint64
 	at       time.Duration // when it ended, or was told to a new controller
-	rejected *string
+	declined *Exception    // nil for a confirmation
 }
 
 // Outcomes is how many outcomes a worker with that window remembers. While there is no
@@ -36,8 +36,8 @@ type outcomes struct {
 	oldest int // its place in a full list
 }
 
-func (o *outcomes) note(now time.Duration, r *running, rejected *string) {
-	x := outcome{HeldAttempt: r.delivery.Held(), session: r.session, at: now, rejected: rejected}
+func (o *outcomes) note(now time.Duration, r *running, declined *Exception) {
+	x := outcome{HeldAttempt: r.delivery.Held(), session: r.session, at: now, declined: declined}
 	if len(o.list) < o.most {
 		o.list = append(o.list, x)
 		return
@@ -53,7 +53,7 @@ func (o *outcome) lasting() bool { return o.Epoch != 0 && o.StoreSequence != 0 }
 // controller gives it out again unless it learns of that from this worker.
 func (c *Consumer) Unheard() bool {
 	return slices.ContainsFunc(c.outcomes.list, func(o outcome) bool {
-		return o.rejected == nil && o.lasting() && o.at > c.heardAt
+		return o.declined == nil && o.lasting() && o.at > c.heardAt
 	})
 }
 
@@ -67,7 +67,7 @@ func (c *Consumer) tellDone(now time.Duration, adopted *HeldAttempt) {
 	for i := range c.outcomes.list {
 		o := &c.outcomes.list[i]
 		switch {
-		case o.rejected != nil, o.at+CommitTime < c.heardAt, o.session != c.session && !o.lasting():
+		case o.declined != nil, o.at+CommitTime < c.heardAt, o.session != c.session && !o.lasting():
 			continue
 		case adopted != nil && adopted.is(o.Epoch, o.Token):
 			continue

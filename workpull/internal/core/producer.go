@@ -114,9 +114,9 @@ type Producer struct {
 	lastTick time.Duration
 	paused   time.Duration // time for which ticks came late: leases stood still
 
-	accepted, confirmed, requeued, rejected, recalled, adopted uint64
-	timed                                                      uint64        // jobs whose time at their worker is known
-	worked                                                     time.Duration // the sum of these times
+	accepted, confirmed, requeued, rejected, snoozed, recalled, adopted uint64
+	timed                                                               uint64        // jobs whose time at their worker is known
+	worked                                                              time.Duration // the sum of these times
 }
 
 // successor is a verified registration that waits for a probe of the binding

@@ -42,6 +42,8 @@ type Progress struct {
 	Due time.Duration
 	// Delayed waits for that, Dead is out of attempts, Dropped was given up then.
 	Delayed, Dead, Dropped bool
+	// Snoozed is set with Delayed if a worker chose Due.
+	Snoozed bool
 }
 
 // QueueState is what a queue holds when it is loaded.

@@ -41,7 +41,7 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 		s.session, s.binding = a.num("session", session1), a.num("binding", 11)
 		g := Grant{
 			Confirmed: a.num("confirmed", 0), Nonce: a.num("nonce", s.c.nonce), Lease: a.duration("lease", DefaultLease), Retired: a.has("retired"),
-			Epoch: a.num("epoch", 0), Adopted: heldAttempt(a.str("adopted", "")),
+			Epoch: a.num("epoch", 0), Adopted: heldAttempt(a.str("adopted", "")), Snoozes: !a.has("old-producer"),
 		}
 		s.c.RegisterAck(s.now, producer, s.session, s.binding, g)
 	case "batch":
@@ -58,14 +58,19 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 			})
 		}
 		s.c.Batch(s.now, producer, a.num("session", s.session), a.num("binding", s.binding), jobs)
-	case "confirm", "reject":
+	case "confirm", "reject", "snooze", "dead":
 		seq, id, _ := strings.Cut(a.first(), ":")
 		n, _ := strconv.ParseUint(seq, 10, 64)
 		from := Peer(a.str("from", "w"))
 		sess, bind := a.num("session", s.handedSession), a.num("binding", s.handedBind)
-		if d.Cmd == "confirm" {
+		switch d.Cmd {
+		case "confirm":
 			s.c.Confirmed(s.now, from, sess, bind, n, id)
-		} else {
+		case "snooze":
+			s.c.Declined(s.now, from, sess, bind, id, Exception{Sequence: n, Kind: Snoozed, After: a.duration("for", 0)})
+		case "dead":
+			s.c.Declined(s.now, from, sess, bind, id, Exception{Sequence: n, Kind: Dead, Reason: "hopeless"})
+		default:
 			s.c.Rejected(s.now, from, sess, bind, n, id, "bad")
 		}
 	case "control-ack":
@@ -83,6 +88,8 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 		s.c.Tick(s.now)
 	case "drain":
 		s.c.Drain(s.now)
+	case "resume":
+		s.c.Resume(s.now, "i2")
 	case "stop":
 		s.c.Stop(s.now)
 	case "interval":

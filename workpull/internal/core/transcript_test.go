@@ -350,6 +350,12 @@ func (s *producerScript) control(a args) {
 	for _, r := range a.ranges("rejected") {
 		m.Exceptions = append(m.Exceptions, Exception{Sequence: r.First, Kind: Rejected, Reason: "bad"})
 	}
+	for _, r := range a.ranges("snoozed") {
+		m.Exceptions = append(m.Exceptions, Exception{Sequence: r.First, Kind: Snoozed, After: a.duration("for", 0)})
+	}
+	for _, r := range a.ranges("dead") {
+		m.Exceptions = append(m.Exceptions, Exception{Sequence: r.First, Kind: Dead, Reason: "hopeless"})
+	}
 	for _, r := range a.ranges("recalled") {
 		m.Exceptions = append(m.Exceptions, Exception{Sequence: r.First, Kind: Recalled})
 	}
@@ -496,7 +502,7 @@ func describe(e Effect) string {
 			for _, flag := range []struct {
 				name string
 				on   bool
-			}{{"delayed", k.Delayed}, {"dead", k.Dead}, {"dropped", k.Dropped}} {
+			}{{"delayed", k.Delayed}, {"snoozed", k.Snoozed}, {"dead", k.Dead}, {"dropped", k.Dropped}} {
 				if flag.on {
 					s += " " + flag.name
 				}
@@ -575,7 +581,10 @@ func describeControl(m *Control) string {
 		s += fmt.Sprintf(" received=%d-%d", r.First, r.Last)
 	}
 	for _, x := range m.Exceptions {
-		s += fmt.Sprintf(" %s=%d", map[ExceptionKind]string{Rejected: "rejected", Recalled: "recalled"}[x.Kind], x.Sequence)
+		s += fmt.Sprintf(" %s=%d", map[ExceptionKind]string{Rejected: "rejected", Recalled: "recalled", Snoozed: "snoozed", Dead: "dead"}[x.Kind], x.Sequence)
+		if x.After != 0 {
+			s += " for=" + x.After.String()
+		}
 	}
 	return s
 }

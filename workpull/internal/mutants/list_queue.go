@@ -93,7 +93,7 @@ var queueMutants = []mutant{
 	{"B15", "a lost answer leaves a worker idle", "consumer.go", "c.session == 0 || !c.answered {", "c.session == 0 {"},
 	{"B15", "the attempt of an earlier job goes on as one of a resubmitted one", "adopt.go", "j.state != jobWaiting || !h.of(j) {", "j.state != jobWaiting {"},
 	{"B15, B6", "the confirmation of an earlier job completes a resubmitted one", "late.go", "j == nil || !h.of(j) || ", "j == nil || "},
-	{"B15", "an attempt that was rejected is done", "adopt.go", "if o.rejected == nil {", "if true {"},
+	{"B15", "an attempt that was rejected is done", "adopt.go", "if o.declined == nil {", "if true {"},
 	{"B15", "another attempt goes on", "adopt.go", "return h.Epoch == epoch && h.Token == token }", "return h.Epoch == epoch }"},
 	{"B15", "an attempt goes on under its old sequence", "adopt.go", "r.stale, r.sequence = false, sequence", "r.stale = false"},
 	{"B15", "an attempt that is over by then is done", "adopt.go", "\tc.exceptions = append(c.exceptions, exception{Exception: x})\n", ""},

@@ -111,7 +111,7 @@ func (x *HandshakeShadow) GetStoreSequence() uint64 {
 	return 0
 }
 
-// DeliveryShadow stands for Delivery, Confirmed and Rejected.
+// DeliveryShadow stands for Delivery, Confirmed, Rejected, Snoozed and Dead.
 type DeliveryShadow struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Message       string                 `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`

@@ -33,6 +33,10 @@ const (
 	Exception_KIND_REJECTED Exception_Kind = 1
 	// The job had not started when it was asked back (B4).
 	Exception_KIND_RECALLED Exception_Kind = 2
+	// The job is due again after after_nanos. No attempt is charged.
+	Exception_KIND_SNOOZED Exception_Kind = 3
+	// The job cannot succeed. It becomes a dead letter at once.
+	Exception_KIND_DEAD Exception_Kind = 4
 )
 
 // Enum value maps for Exception_Kind.
@@ -41,11 +45,15 @@ var (
 		0: "KIND_UNSPECIFIED",
 		1: "KIND_REJECTED",
 		2: "KIND_RECALLED",
+		3: "KIND_SNOOZED",
+		4: "KIND_DEAD",
 	}
 	Exception_Kind_value = map[string]int32{
 		"KIND_UNSPECIFIED": 0,
 		"KIND_REJECTED":    1,
 		"KIND_RECALLED":    2,
+		"KIND_SNOOZED":     3,
+		"KIND_DEAD":        4,
 	}
 )
 
@@ -368,7 +376,10 @@ type RegisterAck struct {
 	// that of a producer which was replaced (B6).
 	Epoch uint64 `protobuf:"varint,7,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// The attempt that goes on as the binding's first sequence (B15).
-	Adopted       *Held `protobuf:"bytes,8,opt,name=adopted,proto3" json:"adopted,omitempty"`
+	Adopted *Held `protobuf:"bytes,8,opt,name=adopted,proto3" json:"adopted,omitempty"`
+	// The producer knows the exceptions KIND_SNOOZED and KIND_DEAD. An older one drops
+	// a Control that has them, so the worker sends KIND_REJECTED in their place.
+	Snoozes       bool `protobuf:"varint,9,opt,name=snoozes,proto3" json:"snoozes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -459,6 +470,13 @@ func (x *RegisterAck) GetAdopted() *Held {
 	return nil
 }
 
+func (x *RegisterAck) GetSnoozes() bool {
+	if x != nil {
+		return x.Snoozes
+	}
+	return false
+}
+
 // Range is the closed interval of sequences [first, last].
 type Range struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -519,6 +537,7 @@ type Exception struct {
 	Sequence      uint64                 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	Reason        string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
 	Kind          Exception_Kind         `protobuf:"varint,3,opt,name=kind,proto3,enum=workpull.wire.v1.Exception_Kind" json:"kind,omitempty"`
+	AfterNanos    int64                  `protobuf:"varint,4,opt,name=after_nanos,json=afterNanos,proto3" json:"after_nanos,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -572,6 +591,13 @@ func (x *Exception) GetKind() Exception_Kind {
 		return x.Kind
 	}
 	return Exception_KIND_UNSPECIFIED
+}
+
+func (x *Exception) GetAfterNanos() int64 {
+	if x != nil {
+		return x.AfterNanos
+	}
+	return 0
 }
 
 // Request replaces the granted demand; Ack only confirms. Both are Control
@@ -1301,7 +1327,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\x04R\x05token\x12%\n" +
-	"\x0estore_sequence\x18\x04 \x01(\x04R\rstoreSequence\"\xf8\x01\n" +
+	"\x0estore_sequence\x18\x04 \x01(\x04R\rstoreSequence\"\x92\x02\n" +
 	"\vRegisterAck\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x1c\n" +
@@ -1311,18 +1337,23 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"leaseNanos\x12\x18\n" +
 	"\aretired\x18\x06 \x01(\bR\aretired\x12\x14\n" +
 	"\x05epoch\x18\a \x01(\x04R\x05epoch\x120\n" +
-	"\aadopted\x18\b \x01(\v2\x16.workpull.wire.v1.HeldR\aadopted\"1\n" +
+	"\aadopted\x18\b \x01(\v2\x16.workpull.wire.v1.HeldR\aadopted\x12\x18\n" +
+	"\asnoozes\x18\t \x01(\bR\asnoozes\"1\n" +
 	"\x05Range\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x01(\x04R\x04last\"\xb9\x01\n" +
+	"\x04last\x18\x02 \x01(\x04R\x04last\"\xfb\x01\n" +
 	"\tException\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x124\n" +
-	"\x04kind\x18\x03 \x01(\x0e2 .workpull.wire.v1.Exception.KindR\x04kind\"B\n" +
+	"\x04kind\x18\x03 \x01(\x0e2 .workpull.wire.v1.Exception.KindR\x04kind\x12\x1f\n" +
+	"\vafter_nanos\x18\x04 \x01(\x03R\n" +
+	"afterNanos\"c\n" +
 	"\x04Kind\x12\x14\n" +
 	"\x10KIND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rKIND_REJECTED\x10\x01\x12\x11\n" +
-	"\rKIND_RECALLED\x10\x02\"\xc7\x04\n" +
+	"\rKIND_RECALLED\x10\x02\x12\x10\n" +
+	"\fKIND_SNOOZED\x10\x03\x12\r\n" +
+	"\tKIND_DEAD\x10\x04\"\xc7\x04\n" +
 	"\aControl\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x14\n" +

@@ -1,0 +1,68 @@
+package workpull
+
+import (
+	"time"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/workpull/operator/workpull/internal/codec"
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// MinSnooze and MaxSnooze bound the time for which a job can be snoozed.
+const (
+	MinSnooze = core.MinSnooze
+	MaxSnooze = core.MaxSnooze
+)
+
+// Snoozed postpones the job of a Delivery. No attempt is charged, so a job can be
+// snoozed any number of times. A producer of the first release treats it as Rejected.
+type Snoozed struct {
+	outcome
+	after time.Duration
+}
+
+// NewSnoozed snoozes delivery. A time outside MinSnooze and MaxSnooze is replaced by the
+// nearer bound. The error is a *MessageError when delivery was not received from a controller.
+func NewSnoozed(delivery *Delivery, after time.Duration) (*Snoozed, error) {
+	o, err := outcomeOf("Snoozed", delivery)
+	if err != nil {
+		return nil, err
+	}
+	return &Snoozed{outcome: o, after: min(max(after, MinSnooze), MaxSnooze)}, nil
+}
+
+// MessageID of the job.
+func (m *Snoozed) MessageID() string { return m.id }
+
+// After is the time until the job is due again.
+func (m *Snoozed) After() time.Duration { return m.after }
+
+// ProtoReflect implements proto.Message.
+func (m *Snoozed) ProtoReflect() protoreflect.Message { return m.shadow("Snoozed", "").ProtoReflect() }
+
+// Dead reports that the job of a Delivery cannot succeed. The attempt is charged, and the
+// job becomes a dead letter at once. A producer of the first release treats it as Rejected.
+type Dead struct {
+	outcome
+	reason string
+}
+
+// NewDead gives up on delivery. A reason longer than 1 KiB is cut. The error is a
+// *MessageError when delivery was not received from a controller.
+func NewDead(delivery *Delivery, reason string) (*Dead, error) {
+	o, err := outcomeOf("Dead", delivery)
+	if err != nil {
+		return nil, err
+	}
+	return &Dead{outcome: o, reason: codec.Cut(reason)}, nil
+}
+
+// MessageID of the job.
+func (m *Dead) MessageID() string { return m.id }
+
+// Reason why the job cannot succeed.
+func (m *Dead) Reason() string { return m.reason }
+
+// ProtoReflect implements proto.Message.
+func (m *Dead) ProtoReflect() protoreflect.Message { return m.shadow("Dead", m.reason).ProtoReflect() }
