@@ -1,4 +1,4 @@
-// Command workpull is the program of a producer's pods.
+// Command workpull is the program of the stock image: the producer, and the agent of HTTP handlers.
 package main
 
 import (
@@ -14,6 +14,7 @@ import (
 
 	"github.com/workpull/operator/internal/version"
 	"github.com/workpull/operator/runtime/node"
+	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer"
 )
 
@@ -27,7 +28,7 @@ func main() {
 func run(ctx context.Context, arguments []string, environment map[string]string, out, errors io.Writer) int {
 	root := &cobra.Command{
 		Use:               "workpull",
-		Short:             "The program of a Workpull producer's pods",
+		Short:             "The program of Workpull's producers and agents",
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
@@ -37,7 +38,8 @@ func run(ctx context.Context, arguments []string, environment map[string]string,
 	root.SetErr(errors)
 	root.AddCommand(
 		producerCommand(environment, errors), topCommand(environment, out), retireCommand(environment, out), releaseCommand(environment, out),
-		backupCommand(environment, out), restoreCommand(environment), version.Command(),
+		backupCommand(environment, out), restoreCommand(environment),
+		agentCommand(environment), installCommand(), drainedCommand(), version.Command(),
 	)
 	command, err := root.ExecuteContextC(ctx)
 	if err != nil {
@@ -52,7 +54,9 @@ func run(ctx context.Context, arguments []string, environment map[string]string,
 
 // endsContainer reports whether the container ends with this process. A process that `kubectl exec`
 // started ends alone, and its error must not become the container's termination message.
-func endsContainer(command string, pid int) bool { return command == producerName || pid == 1 }
+func endsContainer(command string, pid int) bool {
+	return command == producerName || command == podenv.AgentCommand || command == podenv.InstallCommand || pid == 1
+}
 
 // producerName is the command of the container.
 const producerName = "producer"

@@ -38,6 +38,21 @@ func (e *SettingError) Error() string {
 	return fmt.Sprintf("setting %s (--%s) is %q: want %s", e.Setting, flag, e.Value, e.Want)
 }
 
+// WithoutFlag wraps an error of [Parse] for a program that has no flags. Its text names only the variable.
+func WithoutFlag(err error) error { return withoutFlag{err} }
+
+type withoutFlag struct{ error }
+
+func (e withoutFlag) Unwrap() error { return e.error }
+
+func (e withoutFlag) Error() string {
+	text := e.error.Error()
+	if refused, ok := errors.AsType[*SettingError](e.error); ok {
+		return strings.Replace(text, " (--"+FlagName(refused.Setting)+")", "", 1)
+	}
+	return text
+}
+
 func refuse(setting, value, want string) error {
 	return &SettingError{Setting: setting, Value: value, Want: want}
 }

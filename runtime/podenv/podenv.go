@@ -52,6 +52,9 @@ const (
 	// DrainTimeout is how long running jobs may continue after SIGTERM,
 	// as a Go duration.
 	DrainTimeout = "WORKPULL_DRAIN_TIMEOUT"
+	// HandlerPort and HandlerPath tell the agent where to post jobs.
+	HandlerPort = "WORKPULL_HANDLER_PORT"
+	HandlerPath = "WORKPULL_HANDLER_PATH"
 
 	// MaxPending is the number of accepted jobs that may wait before the
 	// intake answers 429.
@@ -90,6 +93,9 @@ const (
 // values. They override the container's environment. The program lists the variables that
 // it supports under "settings" in its response to GET /v1/status.
 const SettingsAnnotation = "workpull.dev/settings"
+
+// Port tells an HTTP handler where to listen. Many servers and hosting platforms use this name.
+const Port = "PORT"
 
 // Values of Membership.
 const (
@@ -153,8 +159,30 @@ const (
 	MetricsPath   = "/metrics"
 )
 
+// Draining is the body of a worker's response on ReadinessPath from SIGTERM until it exits.
+const Draining = "draining"
+
 // Names of the reserved containers.
 const (
 	ProducerContainer = "producer"
 	WorkerContainer   = "worker"
+	// AgentContainer and InstallContainer are in the pods of a pool with a handler.
+	AgentContainer   = "workpull-agent"
+	InstallContainer = "workpull-install"
+)
+
+// Commands of the stock image's program in the pods of a pool with a handler.
+const (
+	// AgentCommand pulls jobs and passes them to the handler.
+	AgentCommand = "worker"
+	// InstallCommand copies the program into a folder, as InstalledProgram.
+	InstallCommand = "install"
+	// DrainedCommand is the preStop hook of the handler's container.
+	DrainedCommand = "drained"
+)
+
+// InstallDir is the folder in the handler's container that has InstalledProgram.
+const (
+	InstallDir       = "/var/run/workpull"
+	InstalledProgram = "workpull"
 )

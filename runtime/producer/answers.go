@@ -17,9 +17,9 @@ const (
 	Waiting State = "waiting"
 	// Running jobs are in a worker's handler.
 	Running State = "running"
-	// Delayed jobs failed and will be retried after a backoff.
+	// Delayed jobs failed or were snoozed, and will run again later.
 	Delayed State = "delayed"
-	// Dead jobs have run out of attempts. They are kept until they are redriven or dropped.
+	// Dead jobs have run out of attempts, or their handler gave up. They are kept until they are redriven or dropped.
 	Dead State = "dead"
 	// Done jobs were completed and confirmed by a worker.
 	Done State = "confirmed"
@@ -52,7 +52,7 @@ type JobStatus struct {
 	// Attempt counts from 1. It is the current attempt of a running job, the last
 	// attempt of a dead job, and otherwise the next attempt.
 	Attempt int `json:"attempt,omitempty"`
-	// Reason is why the last attempt of a delayed or dead job failed.
+	// Reason is why the last failed attempt of a delayed or dead job failed.
 	Reason string `json:"reason,omitempty"`
 	// Worker is the identity of the worker endpoint that runs the job, and Pod is
 	// the name of its pod. Both are set only while the job is running.
@@ -89,18 +89,19 @@ type Status struct {
 	Waiting int `json:"waiting"`
 	// InFlight is the number of jobs at workers, running or buffered.
 	InFlight int `json:"inFlight"`
-	// Delayed is the number of failed jobs that wait for their backoff to end.
+	// Delayed is the number of jobs that wait for their backoff or snooze to end.
 	Delayed int `json:"delayed"`
-	// Dead is the number of jobs that have run out of attempts.
+	// Dead is the number of dead jobs.
 	Dead int `json:"dead"`
 	// Running is the number of in-flight jobs that workers have reported as started.
 	Running int `json:"running"`
-	// Accepted, Confirmed, Requeued and Rejected are counters. They restart from 0
-	// when the process restarts or reopens its queue.
+	// Accepted, Confirmed, Requeued, Rejected and Snoozed are counters. They restart
+	// from 0 when the process restarts or reopens its queue.
 	Accepted  uint64 `json:"accepted"`
 	Confirmed uint64 `json:"confirmed"`
 	Requeued  uint64 `json:"requeued"`
 	Rejected  uint64 `json:"rejected"`
+	Snoozed   uint64 `json:"snoozed"`
 	// Lost counts the jobs that the memory queue lost because the dispatcher
 	// restarted inside this process.
 	Lost uint64 `json:"lost"`

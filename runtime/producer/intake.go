@@ -268,7 +268,8 @@ func (i *intake) read(w http.ResponseWriter, r *http.Request) (*jobpb.Job, bool)
 		deny(w, http.StatusBadRequest, "failed to read the request body", fmt.Sprintf("a complete request within %s", readTimeout))
 		return nil, false
 	}
-	return &jobpb.Job{Body: body, ContentType: kind, Header: fields}, true
+	parent, state := traceOf(r.Header)
+	return &jobpb.Job{Body: body, ContentType: kind, Header: fields, TraceParent: parent, TraceState: state}, true
 }
 
 // jobID is the id that a request names; "" means none.

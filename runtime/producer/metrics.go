@@ -18,7 +18,7 @@ type metrics struct {
 
 	endpoint endpoint
 	waiting, inFlight, delayed, dead, running, workers, processes, active,
-	accepted, confirmed, requeued, rejected scraped
+	accepted, confirmed, requeued, rejected, snoozed scraped
 	jobTime *prometheus.Desc
 }
 
@@ -56,8 +56,8 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 
 		waiting:   gauge("workpull_jobs_waiting", "Accepted jobs that are not dispatched to a worker."),
 		inFlight:  gauge("workpull_jobs_in_flight", "Jobs that are dispatched to workers, running or buffered."),
-		delayed:   gauge("workpull_jobs_delayed", "Failed jobs that wait for their next attempt."),
-		dead:      gauge("workpull_jobs_dead", "Dead letters: jobs that have used all their attempts."),
+		delayed:   gauge("workpull_jobs_delayed", "Failed or snoozed jobs that wait for their next run."),
+		dead:      gauge("workpull_jobs_dead", "Dead letters: jobs that have used all their attempts, or that a handler declared dead."),
 		active:    gauge("workpull_producer_active", "1 on the active pod, 0 on a pod that is starting or is a standby."),
 		running:   gauge("workpull_jobs_running", "Jobs that are running in a worker's handler."),
 		workers:   gauge("workpull_workers", "Registered worker slots, not pods."),
@@ -65,7 +65,8 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 		accepted:  counter("workpull_jobs_accepted_total", "Jobs that the producer accepted."),
 		confirmed: counter("workpull_jobs_confirmed_total", "Jobs that a worker finished and confirmed."),
 		requeued:  counter("workpull_jobs_requeued_total", "Jobs that were requeued because their worker ended."),
-		rejected:  counter("workpull_jobs_rejected_total", "Attempts that a worker rejected."),
+		rejected:  counter("workpull_jobs_rejected_total", "Attempts that a worker rejected, including those that it declared dead."),
+		snoozed:   counter("workpull_jobs_snoozed_total", "Runs that ended with a snooze, also because the handler was unavailable."),
 		jobTime: summary("workpull_job_duration_seconds",
 			"Time that confirmed jobs occupied their worker, without rejected attempts. It has a sum and a count, and no quantiles."),
 	}
@@ -75,7 +76,7 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 
 // Describe implements prometheus.Collector.
 func (m *metrics) Describe(to chan<- *prometheus.Desc) {
-	for _, s := range []scraped{m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes, m.accepted, m.confirmed, m.requeued, m.rejected} {
+	for _, s := range []scraped{m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed} {
 		to <- s.desc
 	}
 	to <- m.jobTime
@@ -112,6 +113,7 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 	to <- m.confirmed.sample(float64(s.Confirmed))
 	to <- m.requeued.sample(float64(s.Requeued))
 	to <- m.rejected.sample(float64(s.Rejected))
+	to <- m.snoozed.sample(float64(s.Snoozed))
 	to <- prometheus.MustNewConstSummary(m.jobTime, s.Timed, s.Worked.Seconds(), nil)
 }
 

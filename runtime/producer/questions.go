@@ -153,7 +153,7 @@ func (i *intake) status(w http.ResponseWriter, r *http.Request) {
 func (s *Status) fill(from workpull.Snapshot, pods map[string]string) {
 	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting, from.InFlight, from.Delayed, from.Dead
 	s.Accepted, s.Confirmed, s.Requeued, s.Rejected = from.Accepted, from.Confirmed, from.Requeued, from.Rejected
-	s.Running = from.Running
+	s.Running, s.Snoozed = from.Running, from.Snoozed
 	for _, w := range from.Workers {
 		worker := WorkerStatus{
 			Identity: w.Identity, Pod: podOf(w.Identity, pods), Host: w.Host, Demand: w.Demand, InFlight: w.InFlight,

@@ -13,7 +13,8 @@
 // A job is dispatched to one worker at a time. It is done when the handler
 // returns nil. If the handler returns an error or panics, the job is retried
 // after a backoff, until it runs out of attempts. If a worker dies, its jobs are
-// requeued for other workers.
+// requeued for other workers. The errors [Snooze], [Dead] and [Unavailable] choose
+// other outcomes.
 //
 // A job can therefore run more than once, so handlers should be idempotent.
 // [Job.ID] is the same in every run.

@@ -102,7 +102,7 @@ func (e *endpoint) call(d delivery) (err error) {
 	if !ok {
 		return fmt.Errorf("unexpected payload type %s, wanted %s", name(d.Payload()), name(&jobpb.Job{}))
 	}
-	return e.handler(e.handlers, &Job{
+	return e.handler(withDelivery(e.handlers, d.Delivery, payload), &Job{
 		ID: d.MessageID(), Attempt: d.Attempt(),
 		Body: payload.GetBody(), ContentType: payload.GetContentType(), Header: payload.GetHeader(),
 	})
@@ -135,27 +135,4 @@ func (e *endpoint) finished(ctx *actor.ReceiveContext, number uint64) {
 		e.next = nil
 		e.start(ctx, *next)
 	}
-}
-
-// Outcomes of a handler, as the metrics name them.
-const (
-	done        = "confirmed"
-	failed      = "rejected"
-	interrupted = "interrupted"
-)
-
-// outcome decides what the controller is told. A handler that gave up because
-// it was told to leave says nothing of the job: that it goes to another worker
-// is then no failure of the job's.
-func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
-	switch {
-	case r.err == nil:
-		reply, err := workpull.NewConfirmed(r.job.Delivery)
-		return done, reply, err
-	case e.handlers.Err() != nil:
-		return interrupted, nil, nil
-	}
-	e.logger.Warn("job failed", "id", r.job.MessageID(), "attempt", r.job.Attempt(), "error", r.err)
-	reply, err := workpull.NewRejected(r.job.Delivery, r.err.Error())
-	return failed, reply, err
 }

@@ -1,6 +1,12 @@
 package worker
 
-import "context"
+import (
+	"context"
+	"fmt"
+
+	"github.com/workpull/operator/runtime/internal/jobpb"
+	"github.com/workpull/operator/workpull"
+)
 
 // Job is a job as the client submitted it.
 type Job struct {
@@ -20,10 +26,40 @@ type Job struct {
 }
 
 // Handler runs one job. It returns nil when the job is done, and an error when
-// the attempt failed. It is called concurrently if the pool's concurrency is
-// above 1.
+// the attempt failed. [Snooze], [Dead] and [Unavailable] return errors with other
+// effects. It is called concurrently if the pool's concurrency is above 1.
 //
 // The context is canceled when the worker is shutting down and its drain timeout
 // has passed, or it has lost the producer during the drain. The job is then
 // requeued for another worker.
 type Handler func(ctx context.Context, job *Job) error
+
+// Delivery describes one run of a job.
+type Delivery struct {
+	// Token orders the runs of a job: a later run has the greater token, compared as
+	// strings. With a memory queue, the order starts again when the producer restarts.
+	Token string
+	// TraceParent and TraceState are the W3C trace context with which the job was
+	// submitted. They may be empty.
+	TraceParent, TraceState string
+}
+
+// DeliveryOf returns the Delivery of a handler's context, and the zero value for other contexts.
+func DeliveryOf(ctx context.Context) Delivery {
+	if of, ok := ctx.Value(deliveryKey{}).(func() Delivery); ok {
+		return of()
+	}
+	return Delivery{}
+}
+
+type deliveryKey struct{}
+
+// withDelivery defers formatting the token, which most handlers do not read.
+func withDelivery(ctx context.Context, d *workpull.Delivery, job *jobpb.Job) context.Context {
+	return context.WithValue(ctx, deliveryKey{}, func() Delivery {
+		return Delivery{
+			Token:       fmt.Sprintf("%020d-%020d", d.QueueEpoch(), d.AttemptToken()),
+			TraceParent: job.GetTraceParent(), TraceState: job.GetTraceState(),
+		}
+	})
+}

@@ -39,6 +39,7 @@ type options struct {
 	logger      *slog.Logger
 	clock       clock.WithTicker
 	peers       node.Peers
+	check       func(context.Context) error
 }
 
 // Option configures [Run].
@@ -55,9 +56,16 @@ func WithLogger(logger *slog.Logger) Option {
 	return func(o *options) { o.logger = logger }
 }
 
-// WithClock sets the clock that times a drain. The default is the system clock.
+// WithClock sets the clock that times a drain and a pause. The default is the system clock.
 func WithClock(c clock.WithTicker) Option {
 	return func(o *options) { o.clock = c }
+}
+
+// WithReadyCheck makes the worker take jobs only after check has returned nil. It is called at
+// the start and after a handler has returned [Unavailable], and is repeated until it passes.
+// Meanwhile the worker is not ready. The check must return when its context ends.
+func WithReadyCheck(check func(context.Context) error) Option {
+	return func(o *options) { o.check = check }
 }
 
 // Main calls [Run] and then exits the process. The exit status is 0 after a clean
@@ -91,7 +99,7 @@ func Run(ctx context.Context, handler Handler, opts ...Option) error {
 	}
 	s := new(Settings)
 	if err := node.Parse(s, o.environment); err != nil {
-		return withoutFlag{err}
+		return node.WithoutFlag(err)
 	}
 	if o.logger == nil {
 		o.logger = node.NewLogger(os.Stderr, s.Level())
@@ -121,6 +129,7 @@ type process struct {
 	handlers context.Context
 	metrics  *metrics
 	link     *node.Link
+	gate     *gate
 
 	mu        sync.Mutex
 	endpoints []*actor.PID
@@ -134,6 +143,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	handlers, interrupt := context.WithCancel(context.WithoutCancel(ctx))
 	defer interrupt()
 	p := &process{settings: s, logger: o.logger, clock: o.clock, id: processID(s), handlers: handlers}
+	p.gate = newGate(p, o.check)
 	registry := node.NewRegistry()
 	p.metrics = newMetrics(registry, p.registered, p.linked)
 	health, err := node.ServeHealth(&s.Settings, registry, p.ready, p.logger)
@@ -172,8 +182,14 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	})
 	held.Go(func() { p.link.Run(linking) })
 
+	if !p.gate.awaitCheck(ctx) {
+		return nil
+	}
+	p.gate.open(ctx, time.Time{})
+	defer leave() // ends the gate's goroutine before held.Wait
+	held.Go(func() { p.gate.reopen(ctx) })
 	for i := range s.Concurrency {
-		if err := p.spawn(ctx, n.System, i, handler, locator); err != nil {
+		if err := p.spawn(ctx, n.System, i, p.gate.guard(handler), locator); err != nil {
 			if ctx.Err() != nil {
 				break
 			}
@@ -272,10 +288,13 @@ func (p *process) registered(ctx context.Context) (int, error) {
 	return count, errors.Join(errs...)
 }
 
-// ready is the readiness: every endpoint is registered (S38), and none leaves.
+// ready is the readiness: every endpoint is registered (S38), and none is paused or draining.
 func (p *process) ready(ctx context.Context) error {
 	if _, draining := p.pids(); draining {
-		return errors.New("draining")
+		return errors.New(podenv.Draining)
+	}
+	if err := p.gate.cause(); err != nil {
+		return err
 	}
 	count, err := p.registered(ctx)
 	if count == p.settings.Concurrency {

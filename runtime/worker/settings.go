@@ -1,7 +1,6 @@
 package worker
 
 import (
-	"errors"
 	"fmt"
 	"net"
 	"strconv"
@@ -53,17 +52,4 @@ func (s *Settings) otherProducer(host, system string) error {
 	}
 	return fmt.Errorf("this worker wants producer %q, but the producer at %s is %q: change %s, or %s and the ports if the address is wrong",
 		wanted, net.JoinHostPort(host, strconv.Itoa(s.LinkPort)), reached, setting, podenv.ProducerHost)
-}
-
-// withoutFlag is an error of a setting that does not name the setting's flag, because workers have no flags.
-type withoutFlag struct{ error }
-
-func (e withoutFlag) Unwrap() error { return e.error }
-
-func (e withoutFlag) Error() string {
-	text := e.error.Error()
-	if refused, ok := errors.AsType[*node.SettingError](e.error); ok {
-		return strings.Replace(text, " (--"+node.FlagName(refused.Setting)+")", "", 1)
-	}
-	return text
 }

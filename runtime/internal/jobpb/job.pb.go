@@ -30,7 +30,10 @@ type Job struct {
 	Body        []byte                 `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"`
 	ContentType string                 `protobuf:"bytes,2,opt,name=content_type,json=contentType,proto3" json:"content_type,omitempty"`
 	// Header fields that the client sent for the worker, by lower-case name.
-	Header        map[string]string `protobuf:"bytes,3,rep,name=header,proto3" json:"header,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Header map[string]string `protobuf:"bytes,3,rep,name=header,proto3" json:"header,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// The request's W3C trace context.
+	TraceParent   string `protobuf:"bytes,4,opt,name=trace_parent,json=traceParent,proto3" json:"trace_parent,omitempty"`
+	TraceState    string `protobuf:"bytes,5,opt,name=trace_state,json=traceState,proto3" json:"trace_state,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -84,6 +87,20 @@ func (x *Job) GetHeader() map[string]string {
 		return x.Header
 	}
 	return nil
+}
+
+func (x *Job) GetTraceParent() string {
+	if x != nil {
+		return x.TraceParent
+	}
+	return ""
+}
+
+func (x *Job) GetTraceState() string {
+	if x != nil {
+		return x.TraceState
+	}
+	return ""
 }
 
 // Wake tells the intake's actor that a job waits to be handed over.
@@ -173,11 +190,14 @@ var File_runtime_internal_jobpb_job_proto protoreflect.FileDescriptor
 
 const file_runtime_internal_jobpb_job_proto_rawDesc = "" +
 	"\n" +
-	" runtime/internal/jobpb/job.proto\x12\x0fworkpull.job.v1\"\xb1\x01\n" +
+	" runtime/internal/jobpb/job.proto\x12\x0fworkpull.job.v1\"\xf5\x01\n" +
 	"\x03Job\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12!\n" +
 	"\fcontent_type\x18\x02 \x01(\tR\vcontentType\x128\n" +
-	"\x06header\x18\x03 \x03(\v2 .workpull.job.v1.Job.HeaderEntryR\x06header\x1a9\n" +
+	"\x06header\x18\x03 \x03(\v2 .workpull.job.v1.Job.HeaderEntryR\x06header\x12!\n" +
+	"\ftrace_parent\x18\x04 \x01(\tR\vtraceParent\x12\x1f\n" +
+	"\vtrace_state\x18\x05 \x01(\tR\n" +
+	"traceState\x1a9\n" +
 	"\vHeaderEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x06\n" +

@@ -1,0 +1,87 @@
+package agent
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/workpull/operator/runtime/worker"
+	"github.com/workpull/operator/workpull"
+)
+
+// maxReasonBytes is how much of a response's body is read as the reason of a failure.
+const maxReasonBytes = 1 << 10
+
+// outcomeOf returns what a worker.Handler returns for the response.
+func outcomeOf(response *http.Response) error {
+	code := response.StatusCode
+	switch code / 100 {
+	case 2:
+		if _, err := io.Copy(io.Discard, response.Body); err != nil {
+			return fmt.Errorf("%d, but the response broke off in its body: %w", code, err)
+		}
+		return nil
+	case 3:
+		if location := response.Header.Get("Location"); location != "" {
+			return fmt.Errorf("%d: redirects are not followed; set spec.worker.handler.http.path (the handler redirected to %s)", code, oneLine(location))
+		}
+	}
+	reason := reasonOf(response)
+	switch code {
+	case http.StatusUnprocessableEntity:
+		return worker.Dead(errors.New(reason))
+	case http.StatusTooManyRequests:
+		return postpone(response, reason, worker.Snooze)
+	case http.StatusServiceUnavailable:
+		return postpone(response, reason, worker.Unavailable)
+	}
+	return errors.New(reason)
+}
+
+// postpone returns the error of by for the response's Retry-After. Without a valid one, the attempt has failed.
+func postpone(response *http.Response, reason string, by func(time.Duration) error) error {
+	value := response.Header.Get("Retry-After")
+	if value == "" {
+		return errors.New(reason)
+	}
+	after, ok := retryAfter(value, time.Now())
+	if !ok {
+		return fmt.Errorf("the header Retry-After is %.40q, wanted seconds or an HTTP date; %s", value, reason)
+	}
+	return fmt.Errorf("%s; %w", reason, by(after))
+}
+
+// seconds allows a fraction. HTTP does not, but handlers compute the value.
+var seconds = regexp.MustCompile(`^[0-9]+(\.[0-9]+)?$`)
+
+func retryAfter(value string, now time.Time) (time.Duration, bool) {
+	if seconds.MatchString(value) {
+		n, _ := strconv.ParseFloat(value, 64) // too many digits give infinity
+		return time.Duration(min(n, workpull.MaxSnooze.Seconds()) * float64(time.Second)), true
+	}
+	date, err := http.ParseTime(value)
+	return date.Sub(now), err == nil
+}
+
+// reasonOf returns the status code and the start of the body.
+func reasonOf(response *http.Response) string {
+	body, _ := io.ReadAll(io.LimitReader(response.Body, maxReasonBytes)) // the status decides, even if the body breaks off
+	text := oneLine(string(body))
+	if text == "" {
+		text = http.StatusText(response.StatusCode)
+	}
+	return strings.TrimSuffix(fmt.Sprintf("%d: %s", response.StatusCode, text), ": ")
+}
+
+// oneLine drops invalid UTF-8, and replaces each run of spaces and control characters with one space.
+func oneLine(text string) string {
+	return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(text, ""), func(r rune) bool {
+		return unicode.IsSpace(r) || unicode.IsControl(r)
+	}), " ")
+}

@@ -1,0 +1,84 @@
+package worker
+
+import (
+	"errors"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/workpull/operator/workpull"
+)
+
+// Outcomes of a handler, as the metrics name them.
+const (
+	done        = "confirmed"
+	failed      = "rejected"
+	snoozed     = "snoozed"
+	dead        = "dead"
+	interrupted = "interrupted"
+)
+
+// outcomeError is an error with which a handler chooses its outcome. If a handler's error
+// wraps several, the outermost one counts.
+type outcomeError struct {
+	error
+	outcome string        // snoozed or dead
+	after   time.Duration // of a snooze
+	pause   bool          // the worker takes no jobs during the snooze
+}
+
+func (e *outcomeError) Unwrap() error { return e.error }
+
+// Snooze returns an error with which a handler postpones its job by d. No attempt is counted, so
+// a job can be snoozed any number of times. A d below 1 s counts as 1 s, and one above 24 h as 24 h.
+// The error may be wrapped.
+func Snooze(d time.Duration) error {
+	d = snoozeTime(d)
+	return &outcomeError{error: errors.New("snoozed for " + d.String()), outcome: snoozed, after: d}
+}
+
+// Unavailable is like [Snooze], but for a cause that affects all jobs, such as a database that is
+// down. The worker also takes no jobs for d, and is not ready. Its other running jobs continue.
+func Unavailable(d time.Duration) error {
+	d = snoozeTime(d)
+	return &outcomeError{error: errors.New("unavailable for " + d.String()), outcome: snoozed, after: d, pause: true}
+}
+
+func snoozeTime(d time.Duration) time.Duration {
+	return min(max(d, workpull.MinSnooze), workpull.MaxSnooze)
+}
+
+// Dead returns an error with which a handler reports that its job can never succeed. The job is
+// dead at once, with the text of err as the reason, even if err is nil. The error may be wrapped.
+func Dead(err error) error {
+	if err == nil {
+		err = errors.New("the handler declared the job dead")
+	}
+	return &outcomeError{error: err, outcome: dead}
+}
+
+// outcome returns the name of a task's outcome and the message for the controller. A handler that
+// fails after the drain has canceled it has no outcome: its job is requeued without an attempt.
+func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
+	job := r.job.Delivery
+	if r.err == nil {
+		reply, err := workpull.NewConfirmed(job)
+		return done, reply, err
+	}
+	chosen, ok := errors.AsType[*outcomeError](r.err)
+	switch {
+	case e.handlers.Err() != nil:
+		return interrupted, nil, nil
+	case !ok:
+		e.logger.Warn("job failed", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
+		reply, err := workpull.NewRejected(job, r.err.Error())
+		return failed, reply, err
+	case chosen.outcome == dead:
+		e.logger.Warn("job failed permanently", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
+		reply, err := workpull.NewDead(job, r.err.Error())
+		return dead, reply, err
+	}
+	e.logger.Info("job snoozed", "id", job.MessageID(), "attempt", job.Attempt(), "reason", r.err)
+	reply, err := workpull.NewSnoozed(job, chosen.after)
+	return snoozed, reply, err
+}
