@@ -80,7 +80,7 @@ func CacheOptions(namespaces []string) cache.Options {
 
 // Options are the settings of the reconcilers.
 type Options struct {
-	// Image is the stock intake image.
+	// Image is the stock image, which runs producers and agents.
 	Image children.StockImage
 	// ImagePullSecrets are names of Secrets that producers and workers pull their
 	// images with. Each is looked up in the pod's namespace.
@@ -125,7 +125,7 @@ func setup(mgr ctrl.Manager, options Options, now clock.PassiveClock) error {
 	pools := &workerpool.Reconciler{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(),
 		Recorder: mgr.GetEventRecorder(eventSource), Clock: now,
-		ImagePullSecrets: options.ImagePullSecrets, Producers: listener, Metrics: collector,
+		Image: options.Image, ImagePullSecrets: options.ImagePullSecrets, Producers: listener, Metrics: collector,
 	}
 	if !options.IgnoreNodes {
 		var err error

@@ -83,6 +83,7 @@ func (w *WorkerPool) SetDefaults() {
 	fill(&spec.Worker.Concurrency, DefaultConcurrency)
 	fill(&spec.Worker.FlowControlWindow, DefaultFlowControlWindow)
 	fill(&spec.Worker.Membership, MembershipAttached)
+	spec.Worker.Handler.setDefaults()
 	if spec.Drain.Timeout == nil {
 		spec.Drain.Timeout = &metav1.Duration{Duration: DefaultDrainTimeout}
 	}
@@ -138,6 +139,9 @@ func (w *WorkerPool) Validate() field.ErrorList {
 		errs = append(errs, field.NotSupported(spec.Child("eviction", "safe"), w.Spec.Eviction.Safe, all))
 	}
 	errs = append(errs, between(spec.Child("weight"), w.Spec.Weight, 0, 1000)...)
+	if w.Spec.Worker.Handler != nil {
+		errs = append(errs, validateHandler(spec, &w.Spec)...)
+	}
 	if w.Spec.Autoscaling != nil {
 		errs = append(errs, w.Spec.Autoscaling.validate(spec.Child("autoscaling"))...)
 	}

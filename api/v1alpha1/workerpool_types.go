@@ -9,6 +9,7 @@ import (
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.minReadySeconds) || !has(self.progressDeadlineSeconds) || self.minReadySeconds < self.progressDeadlineSeconds",message="progressDeadlineSeconds (600 by default) must be greater than minReadySeconds"
 // +kubebuilder:validation:XValidation:rule="!has(self.template.spec) || !has(self.template.spec.terminationGracePeriodSeconds) || self.template.spec.terminationGracePeriodSeconds <= 30 || !self.drain.timeout.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || self.template.spec.terminationGracePeriodSeconds <= duration(self.drain.timeout).getSeconds() + 5",message="template.spec.terminationGracePeriodSeconds is longer than drain.timeout, after which running jobs are interrupted: set drain.timeout",messageExpression="'template.spec.terminationGracePeriodSeconds is %s, but running jobs are interrupted after drain.timeout (%s): set drain.timeout: %ss'.format([string(self.template.spec.terminationGracePeriodSeconds), self.drain.timeout, string(self.template.spec.terminationGracePeriodSeconds)])"
+// +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.template.spec) || self.template.spec.containers.all(c, !has(c.lifecycle) || !has(c.lifecycle.preStop) || c.name != 'worker' && c.name != 'workpull-agent')",message="template.spec.containers: worker and workpull-agent must have no lifecycle.preStop, because a pool with a handler has its own hook, which waits for running jobs: clean up on SIGTERM instead"
 type WorkerPoolSpec struct {
 	// The Producer whose jobs the workers run. It must be in the same namespace, and cannot be changed later.
 	// +required
@@ -52,8 +53,8 @@ type WorkerPoolSpec struct {
 	// +optional
 	Eviction Eviction `json:"eviction,omitzero"`
 
-	// How workers are replaced when spec.template or worker.membership changes. Old workers get no more jobs, and
-	// are deleted when the producer confirms that they have finished.
+	// How workers are replaced when spec.template, worker.handler or worker.membership changes. Old workers get no
+	// more jobs, and are deleted when the producer confirms that they have finished.
 	// +optional
 	Strategy RolloutStrategy `json:"strategy,omitzero"`
 
@@ -94,8 +95,9 @@ type WorkerPoolSpec struct {
 	StartupDeadlineSeconds *int32 `json:"startupDeadlineSeconds,omitempty"`
 
 	// Template of the worker pods. The container that runs the jobs must be named "worker". The operator adds
-	// environment variables, ports and probes to it, and keeps a serviceAccountName that you set. You can copy the
-	// template of a Deployment. A change replaces the pods, which finish their jobs first.
+	// environment variables, ports and probes to it, or to the agent if there is a worker.handler. It keeps a
+	// serviceAccountName that you set. You can copy the template of a Deployment. A change replaces the pods, which
+	// finish their jobs first.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="has(self.spec) && self.spec.containers.exists(c, c.name == 'worker')",message="template.spec.containers must have a container named \"worker\": rename the container that runs the jobs to \"worker\""
 	// +kubebuilder:validation:XValidation:rule="!has(self.spec) || !has(self.spec.restartPolicy) || self.spec.restartPolicy in ['', 'Always']",message="template.spec.restartPolicy must be absent or Always, because a worker that exits must be restarted"
@@ -127,6 +129,8 @@ const (
 )
 
 // Worker configures how each pod connects to the producer and receives jobs.
+//
+// +kubebuilder:validation:XValidation:rule="!has(self.handler) || !has(self.membership) || self.membership != 'Member'",message="membership must be Attached in a pool with a handler"
 type Worker struct {
 	// Number of jobs that a pod runs at once, also called its slots. A change restarts no pod, and applies to pods
 	// that are created later.
@@ -148,6 +152,11 @@ type Worker struct {
 	// +optional
 	// +kubebuilder:default=Attached
 	Membership Membership `json:"membership,omitempty"`
+
+	// How jobs reach a program in any language. The operator adds an agent to the pod, which pulls the jobs and
+	// passes them on. If unset, the program must use the Go SDK. A change replaces the pods.
+	// +optional
+	Handler *Handler `json:"handler,omitempty"`
 }
 
 // Drain configures how a worker shuts down when its pod is deleted or evicted.

@@ -15,7 +15,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 )
 
-// StockImage is the image of producers whose template names none.
+// StockImage is the image of producers and agents whose template names none.
 type StockImage struct {
 	// Name is the image's reference.
 	Name string

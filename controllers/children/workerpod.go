@@ -12,7 +12,7 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
-// WorkerPod is the pod of a pool in a slot. It has no finalizer (S21).
+// WorkerPod is the pod of a pool in a slot. It has no finalizer (S21). With a handler, it needs SetAgentImage too.
 func WorkerPod(w *v1alpha1.WorkerPool, slot int, revision string) *corev1.Pod {
 	template := w.Spec.Template.DeepCopy()
 	pod := &corev1.Pod{
@@ -41,7 +41,11 @@ func WorkerPod(w *v1alpha1.WorkerPool, slot int, revision string) *corev1.Pod {
 	} else if spec.AutomountServiceAccountToken == nil {
 		spec.AutomountServiceAccountToken = ptr.To(false) // an attached worker asks the API nothing
 	}
-	if main := container(spec, podenv.WorkerContainer); main != nil {
+	main := container(spec, podenv.WorkerContainer) // the container that connects to the producer
+	if handler := w.Spec.Worker.Handler; handler != nil && handler.HTTP != nil {
+		main = addAgent(spec, handler.HTTP, w.Spec.Worker.Concurrency)
+	}
+	if main != nil {
 		setEnv(main, workerEnv(w))
 		addPorts(main, workerPorts(w)...)
 		setStartupProbe(main, time.Duration(*w.Spec.StartupDeadlineSeconds)*time.Second)

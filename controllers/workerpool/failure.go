@@ -184,5 +184,8 @@ func detail(w worker) string {
 	if w.pod.Status.Reason != "" {
 		return fmt.Sprintf(": %s: %s", w.pod.Status.Reason, w.pod.Status.Message)
 	}
+	if text := awaitsHandler(w.pod); text != "" {
+		return ": " + text
+	}
 	return ""
 }

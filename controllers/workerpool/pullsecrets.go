@@ -16,11 +16,11 @@ import (
 const onlyItsSecrets = "kubernetes.io/enforce-mountable-secrets"
 
 // pullSecrets returns what a new pod should pull its image with. A template that names
-// Secrets is followed. Otherwise the API server would give the pod those of its
-// ServiceAccount, but it does so only when the pod names none: a list of ours has to
-// contain them.
+// Secrets is followed, but an agent's image needs the operator's Secrets too. Otherwise the API
+// server would give the pod those of its ServiceAccount, but it does so only when the pod
+// names none: a list of ours has to contain them.
 func (r *Reconciler) pullSecrets(ctx context.Context, pod *corev1.Pod) ([]corev1.LocalObjectReference, error) {
-	if len(r.ImagePullSecrets) == 0 || len(pod.Spec.ImagePullSecrets) > 0 {
+	if len(r.ImagePullSecrets) == 0 || len(pod.Spec.ImagePullSecrets) > 0 && !hasAgent(pod) {
 		return pod.Spec.ImagePullSecrets, nil
 	}
 	var account corev1.ServiceAccount
@@ -33,7 +33,13 @@ func (r *Reconciler) pullSecrets(ctx context.Context, pod *corev1.Pod) ([]corev1
 	if err := r.Live.Get(ctx, key, &account); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("get ServiceAccount %s: %w", key.Name, err)
 	}
-	return withAccount(&account, r.ImagePullSecrets), nil
+	if own := pod.Spec.ImagePullSecrets; len(own) > 0 {
+		account.ImagePullSecrets = own // they take the place of the account's
+	}
+	if all := withAccount(&account, r.ImagePullSecrets); all != nil {
+		return all, nil
+	}
+	return pod.Spec.ImagePullSecrets, nil
 }
 
 // withAccount returns the pull secrets of an account and those of the names that it may

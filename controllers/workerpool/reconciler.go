@@ -16,6 +16,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/metrics"
 	"github.com/workpull/operator/controllers/nodes"
@@ -40,6 +41,8 @@ type Reconciler struct {
 	Recorder events.EventRecorder
 	// Clock tells the time.
 	Clock clock.PassiveClock
+	// Image is the stock image, which runs the agents of pools with a handler.
+	Image children.StockImage
 	// ImagePullSecrets are names of Secrets that workers pull their images with, besides
 	// those of their ServiceAccount.
 	ImagePullSecrets []string

@@ -25,10 +25,11 @@ import (
 type blueprint struct {
 	Membership v1alpha1.Membership    `json:"membership"`
 	Template   corev1.PodTemplateSpec `json:"template"`
+	Handler    *v1alpha1.Handler      `json:"handler,omitempty"`
 }
 
 func blueprintOf(pool *v1alpha1.WorkerPool) blueprint {
-	return blueprint{Membership: pool.Spec.Worker.Membership, Template: pool.Spec.Template}
+	return blueprint{Membership: pool.Spec.Worker.Membership, Template: pool.Spec.Template, Handler: pool.Spec.Worker.Handler}
 }
 
 // currentRevision finds the stored revision that means the same as the pool's
@@ -71,7 +72,7 @@ func holdTemplate(pool *v1alpha1.WorkerPool, stored []*appsv1.ControllerRevision
 	for _, revision := range stored {
 		var b blueprint
 		if revision.Labels[v1alpha1.LabelRevision] == pool.Status.CurrentRevision && json.Unmarshal(revision.Data.Raw, &b) == nil {
-			pool.Spec.Template, pool.Spec.Worker.Membership = b.Template, b.Membership
+			pool.Spec.Template, pool.Spec.Worker.Membership, pool.Spec.Worker.Handler = b.Template, b.Membership, b.Handler
 			return true
 		}
 	}

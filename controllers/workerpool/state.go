@@ -23,7 +23,6 @@ import (
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/podevents"
-	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/controllers/untyped"
 )
@@ -183,7 +182,7 @@ func workersOf(s *state, pods []*corev1.Pod) []worker {
 			pod: pod, slot: slotOf(s.pool.Name, pod.Name),
 			outdated: pod.Labels[v1alpha1.LabelRevision] != revision,
 			node:     s.nodeOf(pod),
-			obstacle: podstate.ObstacleOf(pod, v1alpha1.WorkerContainer),
+			obstacle: obstacleOf(pod),
 		}
 		if s.producerWaits == "" { // else nobody could be ready
 			w.due = startBegan(pod, s.producerSince).Add(deadline)

@@ -14,7 +14,6 @@ import (
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
-	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/scaling"
 )
 
@@ -211,7 +210,7 @@ func awaits(workers []worker) string {
 		if w.class != unscheduled && w.class != starting && w.class != unready {
 			continue
 		}
-		if text := podstate.Awaits(w.pod, v1alpha1.WorkerContainer); text != "" {
+		if text := awaitsOf(w.pod); text != "" {
 			return text
 		}
 	}

@@ -69,12 +69,13 @@ func (w worker) phase() scaling.Phase {
 // crashedEarly reports whether the worker ended within a minute of its last start. One that crashes
 // again and again runs for a moment each time.
 func crashedEarly(pod *corev1.Pod) bool {
-	s := podstate.Container(pod, v1alpha1.WorkerContainer)
-	if s == nil || s.LastTerminationState.Terminated == nil {
-		return false
-	}
-	last := s.LastTerminationState.Terminated
-	return last.FinishedAt.Sub(last.StartedAt.Time) < steadyAfter
+	return anyMain(pod, func(s *corev1.ContainerStatus) bool {
+		if s == nil || s.LastTerminationState.Terminated == nil {
+			return false
+		}
+		last := s.LastTerminationState.Terminated
+		return last.FinishedAt.Sub(last.StartedAt.Time) < steadyAfter
+	})
 }
 
 // since is when the worker came into its phase, as well as its pod tells.
@@ -94,18 +95,8 @@ func (w worker) since(producerSince time.Time) time.Time {
 
 // slotsIn returns how many jobs a pod does at once. A change of the pool applies to later pods.
 func slotsIn(pod *corev1.Pod) int {
-	for i := range pod.Spec.Containers {
-		if pod.Spec.Containers[i].Name != v1alpha1.WorkerContainer {
-			continue
-		}
-		for _, e := range pod.Spec.Containers[i].Env {
-			if e.Name != podenv.Concurrency {
-				continue
-			}
-			if n, err := strconv.Atoi(e.Value); err == nil {
-				return n
-			}
-		}
+	if n, err := strconv.Atoi(envOf(pod, v1alpha1.WorkerContainer, podenv.Concurrency)); err == nil {
+		return n
 	}
 	return 1
 }

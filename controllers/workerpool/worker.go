@@ -2,6 +2,7 @@ package workerpool
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -69,9 +70,9 @@ func (w worker) serving() bool { return w.class >= unready }
 
 // neverStarted pods have never run a worker, so they have no job.
 func (w worker) neverStarted() bool {
-	s := podstate.Container(w.pod, v1alpha1.WorkerContainer)
-	return w.class == unscheduled || w.class == starting &&
-		(s == nil || s.State.Waiting != nil && s.RestartCount == 0 && s.LastTerminationState.Terminated == nil)
+	return w.class == unscheduled || w.class == starting && allMain(w.pod, func(s *corev1.ContainerStatus) bool {
+		return s == nil || s.State.Waiting != nil && s.RestartCount == 0 && s.LastTerminationState.Terminated == nil
+	})
 }
 
 // steadyAfter is how long a container beside the worker has to run after a crash until it counts
@@ -81,10 +82,11 @@ const steadyAfter = time.Minute
 // steadyAt returns when the containers beside the worker count as running again, or a past time.
 func (w worker) steadyAt() time.Time {
 	var started time.Time
+	main := mainContainers(w.pod)
 	for _, statuses := range [][]corev1.ContainerStatus{w.pod.Status.InitContainerStatuses, w.pod.Status.ContainerStatuses} {
 		for i := range statuses {
 			s := &statuses[i]
-			if s.Name != v1alpha1.WorkerContainer && s.RestartCount > 0 && s.State.Running != nil && s.State.Running.StartedAt.After(started) {
+			if !slices.Contains(main, s.Name) && s.RestartCount > 0 && s.State.Running != nil && s.State.Running.StartedAt.After(started) {
 				started = s.State.Running.StartedAt.Time
 			}
 		}
@@ -92,7 +94,7 @@ func (w worker) steadyAt() time.Time {
 	return started.Add(steadyAfter)
 }
 
-// classify returns the class of a pod. Only the worker's container decides: when one beside it
+// classify returns the class of a pod. Only the main containers decide: when a sidecar
 // crashes, the worker goes on with its jobs.
 func classify(w *worker, now time.Time) class {
 	pod := w.pod
@@ -105,7 +107,7 @@ func classify(w *worker, now time.Time) class {
 		return lost
 	case w.obstacle != nil && w.obstacle.Blocks && w.obstacle.Reason == v1alpha1.ReasonCrashLoopBackOff:
 		return crashing
-	case podstate.ContainerReady(pod, v1alpha1.WorkerContainer):
+	case mainReady(pod):
 		return ready
 	case pod.Spec.NodeName == "":
 		return unscheduled
@@ -131,7 +133,11 @@ func startBegan(pod *corev1.Pod, producerSince time.Time) time.Time {
 			began = t
 		}
 	}
-	if s := podstate.Container(pod, v1alpha1.WorkerContainer); s != nil {
+	for _, name := range mainContainers(pod) {
+		s := podstate.Container(pod, name)
+		if s == nil {
+			continue
+		}
 		for _, state := range []corev1.ContainerState{s.State, s.LastTerminationState} {
 			if state.Terminated != nil { // the kubelet starts it again
 				later(state.Terminated.FinishedAt.Time)
@@ -145,15 +151,16 @@ func startBegan(pod *corev1.Pod, producerSince time.Time) time.Time {
 	return began
 }
 
-// wasReady reports whether the worker's container has been ready since it
+// wasReady reports whether the main containers have been ready since they
 // started: Ready turned False after the start, not before it.
 func wasReady(pod *corev1.Pod) bool {
 	c := podstate.Condition(pod, corev1.PodReady)
 	if c == nil || c.Status == corev1.ConditionTrue {
 		return false
 	}
-	s := podstate.Container(pod, v1alpha1.WorkerContainer)
-	return s != nil && s.State.Running != nil && c.LastTransitionTime.After(s.State.Running.StartedAt.Time)
+	return allMain(pod, func(s *corev1.ContainerStatus) bool {
+		return s != nil && s.State.Running != nil && c.LastTransitionTime.After(s.State.Running.StartedAt.Time)
+	})
 }
 
 // readySince is when the pod became ready last. A worker that came back from a

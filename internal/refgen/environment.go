@@ -17,8 +17,8 @@ type variable struct{ Name, Values, Default, SetBy, Meaning string }
 type port struct{ Number, Variable, Meaning string }
 
 type environment struct {
-	Shared, Producer, Worker, Flags []variable
-	Ports                           []port
+	Shared, Producer, Worker, Agent, Flags []variable
+	Ports                                  []port
 }
 
 var variableName = regexp.MustCompile(`^WORKPULL_[A-Z_]+$`)
@@ -26,7 +26,9 @@ var variableName = regexp.MustCompile(`^WORKPULL_[A-Z_]+$`)
 func readEnvironment(repo fs.FS, kinds []*kind) (*environment, error) {
 	var page environment
 	var err error
-	for dir, to := range map[string]*[]variable{"runtime/node": &page.Shared, "runtime/producer": &page.Producer, "runtime/worker": &page.Worker} {
+	for dir, to := range map[string]*[]variable{
+		"runtime/node": &page.Shared, "runtime/producer": &page.Producer, "runtime/worker": &page.Worker, "runtime/agent": &page.Agent,
+	} {
 		if *to, err = readSettings(repo, dir, kinds); err != nil {
 			return nil, err
 		}
@@ -94,7 +96,7 @@ func parseSetting(tag reflect.StructTag, kinds []*kind) (variable, error) {
 
 // checkComplete fails if the source of a program names a variable that the page lacks.
 func (e *environment) checkComplete(repo fs.FS) error {
-	described := slices.Concat(e.Shared, e.Producer, e.Worker)
+	described := slices.Concat(e.Shared, e.Producer, e.Worker, e.Agent)
 	for _, dir := range []string{"runtime", "controllers", "cmd/operator", "cmd/workpull"} {
 		err := inspect(repo, dir, func(node ast.Node) error {
 			name := value(node)

@@ -26,10 +26,13 @@ func TestSetByMatchesTheOperatorsPods(t *testing.T) {
 	pool.Spec.Template.Spec.Containers = []corev1.Container{{Name: v1alpha1.WorkerContainer}}
 	pool.SetDefaults()
 	pods = append(pods, children.WorkerPod(pool, 0, "revision").Spec)
+	pool.Spec.Worker.Handler = &v1alpha1.Handler{HTTP: &v1alpha1.HTTPHandler{}}
+	pool.SetDefaults()
+	pods = append(pods, children.WorkerPod(pool, 0, "revision").Spec)
 
 	set := map[string]corev1.EnvVar{}
 	for _, pod := range pods {
-		for _, e := range pod.Containers[0].Env {
+		for _, e := range pod.Containers[len(pod.Containers)-1].Env { // with a handler, that of the agent
 			set[e.Name] = e
 		}
 	}
@@ -37,7 +40,7 @@ func TestSetByMatchesTheOperatorsPods(t *testing.T) {
 	require.NoError(t, err)
 	page, err := readEnvironment(repo, kinds)
 	require.NoError(t, err)
-	for _, v := range slices.Concat(page.Shared, page.Producer, page.Worker) {
+	for _, v := range slices.Concat(page.Shared, page.Producer, page.Worker, page.Agent) {
 		e, isSet := set[v.Name]
 		require.Equal(t, isSet, v.SetBy != "you", "%s is set by %s", v.Name, v.SetBy)
 		require.Equal(t, e.ValueFrom != nil && e.ValueFrom.FieldRef != nil, v.SetBy == "downward API", "%s is set by %s", v.Name, v.SetBy)

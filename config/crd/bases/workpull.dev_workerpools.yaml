@@ -504,9 +504,9 @@ spec:
                 - message: startupDeadlineSeconds must be between 1 and 86400 seconds
                   rule: self >= 1 && self <= 86400
               strategy:
-                description: How workers are replaced when spec.template or worker.membership
-                  changes. Old workers get no more jobs, and are deleted when the
-                  producer confirms that they have finished.
+                description: How workers are replaced when spec.template, worker.handler
+                  or worker.membership changes. Old workers get no more jobs, and
+                  are deleted when the producer confirms that they have finished.
                 properties:
                   rollingUpdate:
                     description: Limits how many workers are replaced at once. As
@@ -567,9 +567,10 @@ spec:
               template:
                 description: Template of the worker pods. The container that runs
                   the jobs must be named "worker". The operator adds environment variables,
-                  ports and probes to it, and keeps a serviceAccountName that you
-                  set. You can copy the template of a Deployment. A change replaces
-                  the pods, which finish their jobs first.
+                  ports and probes to it, or to the agent if there is a worker.handler.
+                  It keeps a serviceAccountName that you set. You can copy the template
+                  of a Deployment. A change replaces the pods, which finish their
+                  jobs first.
                 properties:
                   metadata:
                     nullable: true
@@ -5544,6 +5545,46 @@ spec:
                     x-kubernetes-validations:
                     - message: flowControlWindow must be between 1 and 10000 jobs
                       rule: self >= 1 && self <= 10000
+                  handler:
+                    description: How jobs reach a program in any language. The operator
+                      adds an agent to the pod, which pulls the jobs and passes them
+                      on. If unset, the program must use the Go SDK. A change replaces
+                      the pods.
+                    properties:
+                      http:
+                        description: Posts each job to an HTTP server in the container
+                          "worker". The status code of the response decides the outcome.
+                        properties:
+                          path:
+                            default: /
+                            description: Path to which jobs are posted. It may have
+                              a query.
+                            maxLength: 1024
+                            type: string
+                            x-kubernetes-validations:
+                            - message: path must be a URL path that begins with a
+                                slash, such as /jobs, with special characters percent-encoded
+                              rule: self.matches('^/([-A-Za-z0-9._~!&()*+,;=:@/?]|%[0-9A-Fa-f]{2})*$')
+                          port:
+                            default: 8080
+                            description: Port on which the server listens. The container
+                              gets it in the variable PORT, unless the template sets
+                              that.
+                            format: int32
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: port must be between 1 and 65535
+                              rule: self >= 1 && self <= 65535
+                            - message: 'port must not be 8081, 8082 or 9000, which
+                                are reserved for the agent: use another port, such
+                                as 8080'
+                              rule: '!(self in [8081, 8082, 9000])'
+                        type: object
+                    type: object
+                    x-kubernetes-validations:
+                    - message: 'handler must say how jobs reach the program, for example
+                        http: {port: 8080}'
+                      rule: has(self.http)
                   membership:
                     default: Attached
                     description: How workers connect to the producer. Attached workers
@@ -5556,6 +5597,10 @@ spec:
                     - Member
                     type: string
                 type: object
+                x-kubernetes-validations:
+                - message: membership must be Attached in a pool with a handler
+                  rule: '!has(self.handler) || !has(self.membership) || self.membership
+                    != ''Member'''
             required:
             - producerRef
             - template
@@ -5575,6 +5620,12 @@ spec:
                 || self.template.spec.terminationGracePeriodSeconds <= 30 || !self.drain.timeout.matches(''^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$'')
                 || self.template.spec.terminationGracePeriodSeconds <= duration(self.drain.timeout).getSeconds()
                 + 5'
+            - message: 'template.spec.containers: worker and workpull-agent must have
+                no lifecycle.preStop, because a pool with a handler has its own hook,
+                which waits for running jobs: clean up on SIGTERM instead'
+              rule: '!has(self.worker) || !has(self.worker.handler) || !has(self.template.spec)
+                || self.template.spec.containers.all(c, !has(c.lifecycle) || !has(c.lifecycle.preStop)
+                || c.name != ''worker'' && c.name != ''workpull-agent'')'
           status:
             default:
               observedGeneration: -1
