@@ -28,7 +28,7 @@ func devCommand() *cobra.Command {
 
 Producers and workers are processes that listen on 127.0.0.1. Pools scale as
 they do in a cluster. Images are not used: a worker runs the command of --run,
-or else the command of its container.
+or else the command of its container. An HTTP handler must listen on $PORT.
 
 Ctrl-C lets running jobs finish, and a second Ctrl-C kills them. Unfinished jobs
 stay in --data-dir for the next start.`,
@@ -84,7 +84,10 @@ func (f *devFlags) options(command *cobra.Command) (*dev.Options, error) {
 	if err != nil {
 		return nil, fmt.Errorf("find this program: %w", err)
 	}
-	o := &dev.Options{StockProducer: []string{self, producerCommandName}, DataDir: f.dataDir, Port: f.port, Log: command.OutOrStdout()}
+	o := &dev.Options{
+		StockProducer: []string{self, producerCommandName}, StockAgent: []string{self, agentCommandName},
+		DataDir: f.dataDir, Port: f.port, Log: command.OutOrStdout(),
+	}
 	if f.output == "json" {
 		o.JSON, o.Log = command.OutOrStdout(), command.ErrOrStderr()
 	}

@@ -26,6 +26,6 @@ func rootCommand() *cobra.Command {
 		SilenceUsage:      true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
 	}
-	root.AddCommand(devCommand(), producerCommand(), version.Command())
+	root.AddCommand(devCommand(), producerCommand(), agentCommand(), version.Command())
 	return root
 }

@@ -37,6 +37,8 @@ type Options struct {
 	Env map[string]string
 	// StockProducer is the command of a Producer without an image.
 	StockProducer []string
+	// StockAgent is the command of the agent in a pool with a handler.
+	StockAgent []string
 	// DataDir is the folder of the queues.
 	DataDir string
 	// Port is the intake port of the first Producer. The others get the following ports. With 0, all get free ports.

@@ -37,6 +37,9 @@ func differences(o *Options) []string {
 	}
 	for _, p := range o.Manifests.Pools {
 		parts := ignoredInPod(&p.Spec.Template.Spec, v1alpha1.WorkerContainer, o.Run[p.Name])
+		if p.Spec.Worker.Handler != nil {
+			parts = slices.DeleteFunc(parts, func(part string) bool { return part == "container "+v1alpha1.AgentContainer })
+		}
 		if p.Spec.Recycle != (v1alpha1.Recycle{}) {
 			parts = append(parts, "recycle")
 		}

@@ -6,7 +6,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/workpull/operator/controllers/scaling"
-	"github.com/workpull/operator/internal/dev/process"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -17,19 +16,21 @@ const (
 	steadyAfter = 10 * time.Second
 	// slowStart is the time after which the log explains what a process needs to become ready.
 	slowStart = 15 * time.Second
+	// slowCompiler follows the advice for a Go program.
+	slowCompiler = ". The first `go run` can take a few minutes to compile"
 )
 
-// instance runs the main container of a pod as a process, and restarts it when it ends.
+// instance runs the main containers of a pod as processes, and restarts them when one ends.
 type instance struct {
 	machine *machine
 	pod     *corev1.Pod
 	ports   portSet
-	// command is called before each start. It may change ports.
-	command func() (process.Command, error)
+	// commands is called before each start. It may change ports.
+	commands func() (commands, error)
 	// startupDeadline is how long a process may take to become ready.
 	startupDeadline time.Duration
-	// mustCall names the function that makes the process ready.
-	mustCall string
+	// must says what the user's program must do to become ready.
+	must string
 
 	phase    scaling.Phase
 	since    time.Time // when the phase began
@@ -38,14 +39,6 @@ type instance struct {
 	lastExit string
 	backoff  time.Duration
 	startAt  time.Time // the end of the backoff
-}
-
-// run is one start of an instance's command.
-type run struct {
-	*process.Group
-	probe             *probe
-	began             time.Time
-	explained, killed bool
 }
 
 func newInstance(m *machine, pod *corev1.Pod, now time.Time) *instance {
@@ -60,7 +53,7 @@ func (i *instance) step(now time.Time) {
 		}
 		return
 	}
-	switch exit, ended := i.run.Ended(); {
+	switch exit, ended := i.run.step(); {
 	case ended:
 		i.run.probe.stop()
 		i.run = nil
@@ -72,7 +65,7 @@ func (i *instance) step(now time.Time) {
 			i.kill("it did not stop within " + grace.String())
 		}
 	case i.run.probe.ready.Load():
-		if i.phase != scaling.Ready && i.run.probe.pid.Load() != 0 && i.pid() == 0 {
+		if i.phase != scaling.Ready && !i.run.signaled && i.run.probe.pid.Load() != 0 && i.pid() == 0 {
 			i.machine.say("%s left its process group, so it cannot be stopped. Run it without wrappers such as timeout or setsid.", i.pod.Name)
 		}
 		i.enter(scaling.Ready, now)
@@ -87,17 +80,13 @@ func (i *instance) start(now time.Time) {
 	if i.exits > 0 {
 		i.machine.say("Restarting %s.", i.pod.Name)
 	}
-	command, err := i.command()
+	c, err := i.commands()
+	if err == nil {
+		i.run, err = startRun(c, i.ports[podenv.HealthPort], func(line string) { i.machine.console.Log(i.pod.Name, line) }, now)
+	}
 	if err != nil {
 		i.fail(err.Error(), now)
-		return
 	}
-	group, err := process.Start(command, func(line string) { i.machine.console.Log(i.pod.Name, line) })
-	if err != nil {
-		i.fail(err.Error(), now)
-		return
-	}
-	i.run = &run{Group: group, probe: startProbe(i.ports[podenv.HealthPort]), began: now}
 }
 
 // fail schedules a restart. The instance is Failing until it is ready again.
@@ -117,15 +106,14 @@ func (i *instance) checkStartup(took time.Duration) {
 		i.kill("it was not ready within its startup deadline of " + i.startupDeadline.String())
 	case took >= slowStart && !i.run.explained:
 		i.run.explained = true
-		i.machine.say("%s is not ready yet. Its program must call %s. The first `go run` can take a few minutes to compile.", i.pod.Name, i.mustCall)
+		i.machine.say("%s is not ready yet. Its program must %s.", i.pod.Name, i.must)
 	}
 }
 
 func (i *instance) kill(why string) {
 	if !i.run.killed {
-		i.run.killed = true
 		i.machine.say("Killing %s: %s.", i.pod.Name, why)
-		i.run.Kill()
+		i.run.kill()
 	}
 }
 
@@ -135,10 +123,10 @@ func (i *instance) enter(phase scaling.Phase, now time.Time) {
 	}
 }
 
-// stop asks the process to end. It signals only once, because a second SIGTERM would end the drain.
+// stop asks the processes to end.
 func (i *instance) stop(now time.Time) {
-	if i.phase != scaling.Terminating && i.run != nil {
-		i.run.Terminate(i.pid())
+	if i.run != nil {
+		i.run.terminate()
 	}
 	i.enter(scaling.Terminating, now)
 }
@@ -147,10 +135,8 @@ func (i *instance) stopped() bool { return i.phase == scaling.Terminating && i.r
 
 // pid returns the ID of the process that answers the probe, or 0.
 func (i *instance) pid() int {
-	if i.run != nil {
-		if pid := int(i.run.probe.pid.Load()); i.run.Has(pid) {
-			return pid
-		}
+	if i.run == nil {
+		return 0
 	}
-	return 0
+	return i.run.pid()
 }

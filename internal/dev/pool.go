@@ -13,7 +13,6 @@ import (
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/controllers/workerpool"
-	"github.com/workpull/operator/internal/dev/process"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -43,7 +42,7 @@ func newPool(m *machine, object *v1alpha1.WorkerPool, producer *producer) (*pool
 	if object.Spec.Suspend || p.autoscaling == nil && most == 0 {
 		return p, nil // it never needs a command
 	}
-	_, err := p.command(p.pod(0), nil) // report mistakes before anything starts
+	_, err := p.commands(p.pod(0), nil) // report mistakes before anything starts
 	return p, err
 }
 
@@ -131,14 +130,19 @@ func (p *pool) carryOut(order elastic.Order, now time.Time) {
 func (p *pool) add(slot int, now time.Time) {
 	w := newInstance(p.machine, p.pod(slot), now)
 	w.startupDeadline = time.Duration(*p.object.Spec.StartupDeadlineSeconds) * time.Second
-	w.mustCall = "worker.Main or worker.Run"
-	w.command = func() (command process.Command, err error) {
+	w.must = "call worker.Main or worker.Run" + slowCompiler
+	variables := []string{podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.HealthPort}
+	if p.object.Spec.Worker.Handler != nil {
+		w.must = "listen on the port in the variable PORT, which differs for each worker"
+		variables = append(variables, podenv.HandlerPort)
+	}
+	w.commands = func() (c commands, err error) {
 		// Each start gets new ports, because the last one may have failed on a port that another program took.
 		p.machine.ports.release(w.ports)
-		if w.ports, err = p.machine.ports.take(podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.HealthPort); err != nil {
-			return command, err
+		if w.ports, err = p.machine.ports.take(variables...); err != nil {
+			return c, err
 		}
-		return p.command(w.pod, w.ports)
+		return p.commands(w.pod, w.ports)
 	}
 	p.workers = append(p.workers, w)
 	p.machine.addPod(w.pod)
@@ -162,13 +166,23 @@ func (p *pool) end() {
 
 func (p *pool) pod(slot int) *corev1.Pod { return place(children.WorkerPod(p.object, slot, "local")) }
 
-func (p *pool) command(pod *corev1.Pod, own portSet) (process.Command, error) {
+func (p *pool) commands(pod *corev1.Pod, own portSet) (commands, error) {
 	settings := own.environment()
 	settings[podenv.ProducerHost] = loopback
 	settings[node.ProducerPort] = strconv.Itoa(p.producer.ports[podenv.RemotingPort])
 	settings[podenv.LinkPort] = strconv.Itoa(p.producer.ports[podenv.LinkPort])
 	settings[node.Seeds] = address(p.producer.ports[podenv.GossipPort])
-	return p.machine.command(pod, program{container: v1alpha1.WorkerContainer, runName: p.object.Name}, settings)
+	user := program{container: v1alpha1.WorkerContainer, runName: p.object.Name}
+	if p.object.Spec.Worker.Handler == nil {
+		main, err := p.machine.command(pod, user, settings)
+		return commands{main: main}, err
+	}
+	handler, err := p.machine.command(pod, user, map[string]string{podenv.Port: settings[podenv.HandlerPort]})
+	if err != nil {
+		return commands{}, err
+	}
+	agent, err := p.machine.command(pod, program{container: v1alpha1.AgentContainer, stock: p.machine.StockAgent}, settings)
+	return commands{main: agent, handler: &handler}, err
 }
 
 func (p *pool) key() types.NamespacedName {

@@ -16,7 +16,6 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/scaling"
-	"github.com/workpull/operator/internal/dev/process"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
@@ -37,22 +36,23 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 		return nil, err
 	}
 	p := &producer{instance: newInstance(m, producerPod(object), time.Now()), name: object.Name}
-	p.startupDeadline, p.mustCall = time.Duration(v1alpha1.DefaultStartupDeadlineSeconds)*time.Second, "producer.Run"
+	p.startupDeadline, p.must = time.Duration(v1alpha1.DefaultStartupDeadlineSeconds)*time.Second, "call producer.Run"+slowCompiler
 	main := program{container: v1alpha1.ProducerContainer, runName: producerRunPrefix + p.name}
 	if container(&p.pod.Spec, main.container).Image == "" {
 		main.stock = m.StockProducer
 	}
-	p.command = func() (process.Command, error) {
+	p.commands = func() (commands, error) {
 		settings := p.ports.environment()
 		settings[podenv.QueueDir] = filepath.Join(dir, "queue")
 		settings[node.Seeds] = strings.Join(p.members(), ",")
 		if main.stock != nil && m.Run[main.runName] == "" {
 			settings["HOME"] = filepath.Dir(dir) // GoAkt writes files there
 		}
-		return m.command(p.pod, main, settings)
+		command, err := m.command(p.pod, main, settings)
+		return commands{main: command}, err
 	}
 	m.console.Reserve(p.pod.Name)
-	_, err = p.command() // report mistakes before anything starts
+	_, err = p.commands() // report mistakes before anything starts
 	return p, err
 }
 

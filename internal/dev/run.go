@@ -1,0 +1,96 @@
+package dev
+
+import (
+	"time"
+
+	"github.com/workpull/operator/internal/dev/process"
+)
+
+// commands are the processes of a pod.
+type commands struct {
+	// main answers the probes. In a pool with a handler it is the agent.
+	main process.Command
+	// handler is the user's HTTP server, or nil.
+	handler *process.Command
+}
+
+// run is one start of an instance's commands. An agent and its handler start and end together.
+type run struct {
+	main              *process.Group
+	handler           *process.Group // nil without one
+	probe             *probe
+	began             time.Time
+	explained, killed bool
+	signaled          bool   // main has got SIGTERM
+	handlerSignaled   bool   // the handler has got SIGTERM
+	exit              string // of the process that ended first
+}
+
+func startRun(c commands, healthPort int, output func(line string), now time.Time) (*run, error) {
+	r := &run{began: now}
+	var err error
+	if c.handler != nil {
+		if r.handler, err = process.Start(*c.handler, output); err != nil {
+			return nil, err
+		}
+	}
+	if r.main, err = process.Start(c.main, output); err != nil {
+		if r.handler != nil {
+			r.handler.Stop(0)
+		}
+		return nil, err
+	}
+	r.probe = startProbe(healthPort)
+	return r, nil
+}
+
+// step reports whether all processes have ended. When only one has, it ends the other. The handler
+// gets SIGTERM after the agent's drain, as in a pod.
+func (r *run) step() (exit string, ended bool) {
+	mainExit, mainEnded := r.main.Ended()
+	if r.handler == nil {
+		return mainExit, mainEnded
+	}
+	handlerExit, handlerEnded := r.handler.Ended()
+	switch {
+	case r.exit != "":
+	case handlerEnded:
+		r.exit = handlerExit
+	case mainEnded:
+		r.exit = "agent: " + mainExit
+	}
+	switch {
+	case handlerEnded && !mainEnded:
+		r.terminate() // the agent reports the failed jobs before it exits
+	case mainEnded && !r.signaled:
+		r.handler.Kill()
+	case mainEnded && !r.handlerSignaled:
+		r.handlerSignaled = true
+		r.handler.Terminate(0)
+	}
+	return r.exit, mainEnded && handlerEnded
+}
+
+// terminate signals only once, because a second SIGTERM would end the drain.
+func (r *run) terminate() {
+	if !r.signaled {
+		r.signaled = true
+		r.main.Terminate(r.pid())
+	}
+}
+
+func (r *run) kill() {
+	r.killed = true
+	r.main.Kill()
+	if r.handler != nil {
+		r.handler.Kill()
+	}
+}
+
+// pid returns the ID of the process that answers the probe, or 0.
+func (r *run) pid() int {
+	if pid := int(r.probe.pid.Load()); r.main.Has(pid) {
+		return pid
+	}
+	return 0
+}
