@@ -1,0 +1,152 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/dev"
+)
+
+func TestExamplesGreet(t *testing.T) {
+	eachExample(t, func(t *testing.T, p *plugin) {
+		p.submitJSON("grüße", `{"name":"Zoë"}`)
+		p.awaitJob("grüße", "confirmed")
+		p.awaitLog("| job grüße attempt 1 done\n")
+		require.Regexp(t, `(?s)\| job grüße attempt 1 started\n.*\| Hello, Zoë!\n`, p.log())
+	})
+}
+
+func TestExamplesMakeAnInvalidJobDeadAtOnce(t *testing.T) {
+	eachExample(t, func(t *testing.T, p *plugin) {
+		for i, c := range []struct{ body, reason string }{
+			{`Ann`, "the body is not JSON"},
+			{`null`, "the job has no name"},
+			{`{"name":7}`, "the job has no name"},
+			{`{"name":"Ann","seconds":"1"}`, "seconds must be a number"},
+			{`{"name":"Ann","seconds":-1}`, "seconds must be a number"},
+		} {
+			id := fmt.Sprint("invalid-", i)
+			p.submitJSON(id, c.body)
+			job := p.awaitJob(id, "dead")
+			require.Equal(t, 1, job.Attempt, c.body)
+			require.Contains(t, job.Reason, c.reason, c.body)
+		}
+	})
+}
+
+func TestExamplesRunAJobAgainAfterTheirProcessIsKilled(t *testing.T) {
+	eachExample(t, func(t *testing.T, p *plugin) {
+		// On a stalled machine, a job can end before the kill. Then a longer job follows.
+		for seconds := 1; ; seconds *= 2 {
+			id := fmt.Sprint("killed-", seconds)
+			p.submitJSON(id, fmt.Sprintf(`{"name":"Ann","seconds":%d}`, seconds))
+			p.awaitLog("| job " + id + " attempt 1 started\n")
+			kill(t, p.awaitNumber(`(?s).*\| handler (\d+)\n`))
+			p.awaitJob(id, "confirmed")
+			if p.awaitNumber(`\| job `+id+` attempt (\d+) done\n`) > 1 {
+				return
+			}
+		}
+	})
+}
+
+func TestExamplesFinishTheirJobAfterCtrlC(t *testing.T) {
+	eachExample(t, func(t *testing.T, p *plugin) {
+		p.submitJSON("a", `{"name":"Ann","seconds":2}`)
+		p.awaitLog("| job a attempt 1 started\n")
+		p.ctrlC()
+		require.Zero(t, p.exitCode())
+		require.Contains(t, p.log(), "| job a attempt 1 done\n")
+		require.True(t, gone(p.awaitNumber(`\| handler (\d+)\n`)), "the handler has ended")
+	})
+}
+
+// eachExample runs check on each example of an HTTP handler. A handler's process logs "handler <pid>" first.
+func eachExample(t *testing.T, check func(*testing.T, *plugin)) {
+	t.Helper()
+	for _, example := range []struct{ folder, interpreter, program string }{
+		{"python", "python3", "worker.py"},
+		{"node", "node", "worker.mjs"},
+	} {
+		t.Run(example.folder, func(t *testing.T) {
+			_, err := exec.LookPath(example.interpreter)
+			require.NoError(t, err, "install %s to test examples/%s", example.interpreter, example.folder)
+			dir := t.TempDir()
+			require.NoError(t, os.CopyFS(dir, os.DirFS("../../examples/"+example.folder)))
+			// The pool is the manifest's last object. With this field, a stalled machine cannot end a drain.
+			file := filepath.Join(dir, "workpull.yaml")
+			manifest, err := os.ReadFile(file)
+			require.NoError(t, err)
+			require.NoError(t, os.WriteFile(file, append(manifest, "  drain: {timeout: 1h}\n"...), 0o600))
+			check(t, start(t, dir, fmt.Sprintf(`--run=greeters=echo "handler $$"; exec %s %s`, example.interpreter, example.program)))
+		})
+	}
+}
+
+func (p *plugin) submitJSON(id, body string) {
+	p.t.Helper()
+	producer, _ := p.until("the producer", func(s dev.ProducerStatus, _ []dev.WorkerStatus) bool { return s.State == dev.Ready })
+	request, err := http.NewRequestWithContext(p.t.Context(), http.MethodPost, producer.URL+"/v1/jobs", strings.NewReader(body))
+	require.NoError(p.t, err)
+	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("Workpull-Id", id)
+	response, err := http.DefaultClient.Do(request)
+	require.NoError(p.t, err)
+	require.NoError(p.t, response.Body.Close())
+	require.Equal(p.t, http.StatusAccepted, response.StatusCode)
+}
+
+// exampleJob is a part of the answer to GET /v1/jobs/{id}.
+type exampleJob struct {
+	State   string `json:"state"`
+	Attempt int    `json:"attempt"`
+	Reason  string `json:"reason"`
+}
+
+func (p *plugin) awaitJob(id, state string) exampleJob {
+	p.t.Helper()
+	var job exampleJob
+	p.await("job "+id+" is "+state, func() error {
+		response, err := http.Get(p.status.Load().Producers[0].URL + "/v1/jobs/" + id)
+		if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+		job = exampleJob{}
+		if err := json.NewDecoder(response.Body).Decode(&job); err != nil {
+			return err
+		}
+		if job.State != state {
+			return fmt.Errorf("the job is %+v", job)
+		}
+		return nil
+	})
+	return job
+}
+
+// awaitNumber waits until the log matches pattern, and returns the number in its group.
+func (p *plugin) awaitNumber(pattern string) int {
+	p.t.Helper()
+	expression := regexp.MustCompile(pattern)
+	var number int
+	p.await(pattern, func() (err error) {
+		match := expression.FindStringSubmatch(p.log())
+		if match == nil {
+			return errors.New("the log does not have it")
+		}
+		number, err = strconv.Atoi(match[1])
+		return err
+	})
+	return number
+}
