@@ -78,9 +78,12 @@ func TestPullSecretsReachTheWorkers(t *testing.T) {
 		edit func(*v1alpha1.WorkerPool)
 		want []corev1.LocalObjectReference
 	}{
-		"attached":   {func(*v1alpha1.WorkerPool) {}, secrets("account", "both", "registry")},
-		"member":     {func(w *v1alpha1.WorkerPool) { w.Spec.Worker.Membership = v1alpha1.MembershipMember }, secrets("registry", "both")},
-		"own":        {func(w *v1alpha1.WorkerPool) { w.Spec.Template.Spec.ImagePullSecrets = secrets("own") }, secrets("own")},
+		"attached": {func(*v1alpha1.WorkerPool) {}, secrets("account", "both", "registry")},
+		"member":   {func(w *v1alpha1.WorkerPool) { w.Spec.Worker.Membership = v1alpha1.MembershipMember }, secrets("registry", "both")},
+		"own":      {func(w *v1alpha1.WorkerPool) { w.Spec.Template.Spec.ImagePullSecrets = secrets("own") }, secrets("own")},
+		"agent": {func(w *v1alpha1.WorkerPool) {
+			w.Spec.Template.Spec.ImagePullSecrets, w.Spec.Worker.Handler = secrets("own"), httpHandler(8080)
+		}, secrets("own", "registry", "both")},
 		"complete":   {func(w *v1alpha1.WorkerPool) { w.Spec.Template.Spec.ServiceAccountName = "complete" }, nil},
 		"strict":     {func(w *v1alpha1.WorkerPool) { w.Spec.Template.Spec.ServiceAccountName = "strict" }, nil},
 		"no-account": {func(w *v1alpha1.WorkerPool) { w.Spec.Template.Spec.ServiceAccountName = "absent" }, secrets("registry", "both")},

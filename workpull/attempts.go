@@ -61,7 +61,7 @@ func (n *node) bury(e *endpoint, j *core.Job) {
 	if len(letter.History) > 0 {
 		last = letter.History[len(letter.History)-1].Reason
 	}
-	n.system.Logger().Warnf("%s: job %s is a dead letter after %d attempts: %s", e.spec.name, j.ID, letter.Attempts, last)
+	n.system.Logger().Warnf("%s: job %s is a dead letter after attempt %d: %s", e.spec.name, j.ID, letter.Attempts, last)
 	n.events.bury(DeadLettered{endpoint: e.spec.name, job: letter})
 }
 

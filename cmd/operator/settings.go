@@ -34,7 +34,7 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 	flags := flag.NewFlagSet("operator", flag.ContinueOnError)
 	flags.SetOutput(output)
 	flags.StringVar(&s.image.Name, "producer-image", "",
-		"image for Producers that do not set one in their template (required)")
+		"image for producers and agents whose template names none (required)")
 	flags.StringVar(&pullPolicy, "image-pull-policy", "",
 		"pull policy for --producer-image: Always, IfNotPresent or Never; empty uses the Kubernetes default")
 	flags.StringVar(&pullSecrets, "image-pull-secrets", "",

@@ -194,7 +194,11 @@ func (c conditions) ready(s state) metav1.Condition {
 		}
 		return r
 	}
-	return because(c.available)
+	r = because(c.available)
+	if away := podsThat(s.workers, func(w worker) bool { return w.class == unready && awaitsHandler(w.pod) != "" }); len(away) > 0 {
+		r.Message = fmt.Sprintf("pod %s is no longer ready: %s", away[0].pod.Name, awaitsHandler(away[0].pod))
+	}
+	return r
 }
 
 func (conditions) awaitProducer(s state) metav1.Condition {

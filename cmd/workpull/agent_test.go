@@ -1,0 +1,40 @@
+package main
+
+import (
+	"bytes"
+	"io"
+	"os"
+	"path/filepath"
+	"strconv"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testport"
+)
+
+// The kubelet runs an init container again when it has to recreate the pod's sandbox.
+func TestInstallCopiesTheProgramEachTime(t *testing.T) {
+	self, err := os.Executable()
+	require.NoError(t, err)
+	want, err := os.ReadFile(self)
+	require.NoError(t, err)
+	dir := t.TempDir()
+	for range 2 {
+		var errors bytes.Buffer
+		require.Zero(t, run(t.Context(), []string{"install", dir}, nil, io.Discard, &errors), errors.String())
+		got, err := os.ReadFile(filepath.Join(dir, "workpull"))
+		require.NoError(t, err)
+		require.True(t, bytes.Equal(want, got))
+		info, err := os.Stat(filepath.Join(dir, "workpull"))
+		require.NoError(t, err)
+		require.Equal(t, os.FileMode(0o755), info.Mode())
+	}
+	require.ErrorIs(t, install(filepath.Join(dir, "absent", "workpull")), os.ErrNotExist)
+}
+
+func TestDrainedReturnsWithoutAnAgent(t *testing.T) {
+	port := strconv.Itoa(testport.Free(t, 1)[0])
+	require.Zero(t, run(t.Context(), []string{"drained", "--health-port", port}, nil, io.Discard, io.Discard))
+	require.Equal(t, 1, run(t.Context(), []string{"drained", "--health-port", "0"}, nil, io.Discard, io.Discard))
+}

@@ -1,0 +1,74 @@
+package children
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+func handlerPod(change func(*corev1.PodSpec)) corev1.PodSpec {
+	pod := WorkerPod(pool(func(w *v1alpha1.WorkerPool) {
+		w.Spec.Worker.Concurrency = 8
+		w.Spec.Worker.Handler = &v1alpha1.Handler{HTTP: &v1alpha1.HTTPHandler{Port: 3000, Path: "/jobs"}}
+		w.Spec.Template.Spec = corev1.PodSpec{Containers: []corev1.Container{{Name: "worker", Image: "mine"}}}
+		change(&w.Spec.Template.Spec)
+	}), 0, "revision")
+	SetAgentImage(pod, StockImage{Name: "stock", PullPolicy: corev1.PullNever})
+	return pod.Spec
+}
+
+func TestAgentGetsTheSettingsOfAWorker(t *testing.T) {
+	pod := handlerPod(func(*corev1.PodSpec) {})
+	handler, agent, install := pod.Containers[0], pod.Containers[1], pod.InitContainers[0]
+
+	require.Equal(t, map[string]string{"PORT": "3000", podenv.Concurrency: "8"}, env(handler))
+	require.Empty(t, handler.Ports)
+	require.Equal(t, []*corev1.Probe{nil, nil, nil}, []*corev1.Probe{handler.StartupProbe, handler.ReadinessProbe, handler.LivenessProbe})
+	require.Equal(t, []string{"/var/run/workpull/workpull", "drained"}, handler.Lifecycle.PreStop.Exec.Command)
+	require.Equal(t, []corev1.VolumeMount{{Name: pod.Volumes[0].Name, MountPath: "/var/run/workpull", ReadOnly: true}}, handler.VolumeMounts)
+	require.True(t, *pod.ShareProcessNamespace)
+
+	require.Equal(t, []string{"worker"}, agent.Args)
+	require.Subset(t, env(agent), map[string]string{podenv.HandlerPort: "3000", podenv.HandlerPath: "/jobs", podenv.Concurrency: "8", podenv.DrainTimeout: "30s"})
+	require.NotNil(t, agent.ReadinessProbe)
+	require.Nil(t, agent.Lifecycle, "the agent must get SIGTERM first")
+	require.Equal(t, []string{"install", "/var/run/workpull"}, install.Args)
+	for _, c := range []corev1.Container{agent, install} {
+		require.Equal(t, "stock Never", c.Image+" "+string(c.ImagePullPolicy), c.Name)
+		require.Equal(t, "50m", c.Resources.Requests.Cpu().String(), c.Name)
+		require.True(t, *c.SecurityContext.ReadOnlyRootFilesystem, c.Name)
+		require.False(t, *c.SecurityContext.AllowPrivilegeEscalation, c.Name)
+	}
+}
+
+func TestTemplateConfiguresTheAgent(t *testing.T) {
+	limits := corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")}}
+	postStart := &corev1.LifecycleHandler{Sleep: &corev1.SleepAction{Seconds: 1}}
+	pod := handlerPod(func(pod *corev1.PodSpec) {
+		pod.ShareProcessNamespace = new(false)
+		pod.Containers[0].Env = []corev1.EnvVar{{Name: "PORT", Value: "4000"}}
+		pod.Containers[0].Lifecycle = &corev1.Lifecycle{PostStart: postStart}
+		pod.Containers = append(pod.Containers, corev1.Container{
+			Name: v1alpha1.AgentContainer, Image: "mirror", Resources: limits, Env: []corev1.EnvVar{{Name: "WORKPULL_LOG_LEVEL", Value: "debug"}},
+		})
+	})
+	require.Len(t, pod.Containers, 2)
+	require.False(t, *pod.ShareProcessNamespace)
+	require.Equal(t, "4000", env(pod.Containers[0])["PORT"])
+	require.Equal(t, postStart, pod.Containers[0].Lifecycle.PostStart)
+	require.Equal(t, "debug", env(pod.Containers[1])["WORKPULL_LOG_LEVEL"])
+	for _, c := range []corev1.Container{pod.Containers[1], pod.InitContainers[0]} {
+		require.Equal(t, "mirror", c.Image, c.Name)
+		require.Equal(t, limits, c.Resources, c.Name)
+	}
+}
+
+// The API server refuses a pod that has both.
+func TestHostPIDIsNotCombinedWithASharedNamespace(t *testing.T) {
+	require.Nil(t, handlerPod(func(pod *corev1.PodSpec) { pod.HostPID = true }).ShareProcessNamespace)
+}

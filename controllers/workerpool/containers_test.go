@@ -1,0 +1,68 @@
+package workerpool
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/children"
+)
+
+// withAgent gives a pod the spec of a pool with a handler. The agent's status is the one that is gives a worker.
+func withAgent(is func(*corev1.Pod)) func(*corev1.Pod) {
+	return func(pod *corev1.Pod) {
+		pool := testPool(1, func(w *v1alpha1.WorkerPool) {
+			w.Spec.Worker.Concurrency = 8
+			w.Spec.Worker.Handler = &v1alpha1.Handler{HTTP: &v1alpha1.HTTPHandler{Port: 3000}}
+		})
+		pod.Spec = children.WorkerPod(pool, 0, "now").Spec
+		onNode(pod)
+		agent := testPod(0, is).Status
+		agent.ContainerStatuses[0].Name = v1alpha1.AgentContainer
+		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, agent.ContainerStatuses[0])
+		pod.Status.Conditions = agent.Conditions
+	}
+}
+
+func TestHandlerAndAgentBothDecideAPodsClass(t *testing.T) {
+	restarted := func(pod *corev1.Pod) {
+		isStarting(pod)
+		s := &pod.Status.ContainerStatuses[0]
+		s.RestartCount, s.State.Running.StartedAt = 1, metav1.NewTime(t0.Add(-5*time.Second))
+	}
+	const hint = "its handler must listen on port 3000"
+	for name, c := range map[string]struct {
+		pod     *corev1.Pod
+		class   class
+		message string // in the condition Ready
+	}{
+		"both are ready":          {testPod(0, isReady, withAgent(isReady)), ready, ""},
+		"the port is not open":    {testPod(0, isReady, withAgent(isStarting)), starting, hint},
+		"the port never opens":    {testPod(0, isOld, isReady, withAgent(isStarting)), overdue, hint},
+		"the handler is away":     {testPod(0, isOld, isReady, withAgent(isUnready)), unready, hint},
+		"its own probe fails":     {testPod(0, isStarting, withAgent(isStarting)), starting, "see kubectl logs pool-0"},
+		"the handler restarted":   {testPod(0, isOld, restarted, withAgent(isUnready)), starting, ""},
+		"the agent restarted":     {testPod(0, isOld, isReady, withAgent(restarted)), starting, ""},
+		"the handler keeps dying": {testPod(0, isCrashing, withAgent(isReady)), crashing, "container worker: exit code 2"},
+		"the agent keeps dying":   {testPod(0, isReady, withAgent(isCrashing)), crashing, "container workpull-agent: exit code 2"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := testState(testPool(1), c.pod)
+			require.Equal(t, c.class.String(), s.workers[0].class.String())
+			require.Contains(t, meta.FindStatusCondition(makeStatus(s, outcome{}).Conditions, v1alpha1.ConditionReady).Message, c.message)
+			require.Equal(t, 8, slotsIn(c.pod))
+		})
+	}
+}
+
+// A pool without a handler may have a sidecar with the agent's name.
+func TestSidecarWithTheAgentsNameDoesNotDecide(t *testing.T) {
+	pod := testPod(0, isReady, withAgent(isCrashing))
+	pod.Spec.InitContainers = nil
+	require.Equal(t, ready, testState(testPool(1), pod).workers[0].class)
+}

@@ -1,0 +1,69 @@
+package agent
+
+import (
+	"net"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/runtime/node"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+// The tests with a producer are in runtime/worker/agent_test.go.
+
+func TestRetryAfter(t *testing.T) {
+	now := time.Date(2026, 12, 1, 8, 0, 0, 0, time.UTC)
+	for value, want := range map[string]time.Duration{
+		"0": 0, "90": 90 * time.Second, "1.5": 1500 * time.Millisecond, strings.Repeat("9", 400): 24 * time.Hour,
+		"Tue, 01 Dec 2026 08:10:00 GMT": 10 * time.Minute, "Tue, 01 Dec 2026 07:59:00 GMT": -time.Minute,
+	} {
+		got, ok := retryAfter(value, now)
+		require.True(t, ok, value)
+		require.Equal(t, want, got, value)
+	}
+	for _, value := range []string{"soon", "-1", "5m", "NaN", "1e3", "0x10", "1,5"} {
+		_, ok := retryAfter(value, now)
+		require.False(t, ok, value)
+	}
+}
+
+func TestInvalidSettingsAreRefused(t *testing.T) {
+	for _, c := range []struct{ name, value, want string }{
+		{podenv.HandlerPort, "http", "a whole number from 1 to 65535"},
+		{podenv.HandlerPort, "0", "a whole number from 1 to 65535"},
+		{podenv.HandlerPath, "jobs", "a URL path such as /jobs"},
+		{podenv.HandlerPath, "http://localhost/", "a URL path such as /jobs"},
+		{podenv.HandlerPath, "/100%", "a URL path such as /jobs"},
+		{podenv.HandlerPath, "/a b", "a URL path such as /jobs"},
+	} {
+		err := Run(t.Context(), map[string]string{c.name: c.value})
+		require.EqualError(t, err, "setting "+c.name+" is "+strconv.Quote(c.value)+": want "+c.want)
+		require.Equal(t, 2, node.ExitCode(err))
+	}
+}
+
+func TestServerIsFoundOnEachOfItsAddresses(t *testing.T) {
+	const podIP = "127.0.0.2"
+	for _, host := range []string{"127.0.0.1", "::1", podIP} {
+		t.Run(host, func(t *testing.T) {
+			port := testport.Free(t, 1)[0]
+			s := newServer(port, podIP)
+			require.ErrorContains(t, s.find(t.Context()), "does not accept connections on port "+strconv.Itoa(port))
+			listener, err := net.Listen("tcp", net.JoinHostPort(host, strconv.Itoa(port)))
+			if err != nil {
+				t.Skipf("this machine lacks the address: %v", err)
+			}
+			defer listener.Close()
+			require.NoError(t, s.find(t.Context()))
+			connection, err := s.dial(t.Context(), "tcp", "")
+			require.NoError(t, err)
+			defer connection.Close()
+			require.Equal(t, listener.Addr().String(), connection.RemoteAddr().String())
+		})
+	}
+}

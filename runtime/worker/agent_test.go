@@ -1,0 +1,289 @@
+package worker_test
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"k8s.io/utils/clock"
+	clocktesting "k8s.io/utils/clock/testing"
+
+	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/runtime/agent"
+	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer"
+	"github.com/workpull/operator/runtime/worker"
+)
+
+// The tests of runtime/agent that need a producer are here, beside the farm.
+
+// agent starts an agent in this process. It returns the agent's environment, and a function that drains it.
+func (f *farm) agent(set map[string]string) (environment map[string]string, stop func() error) {
+	f.t.Helper()
+	environment = f.worker(set)
+	environment[podenv.HandlerPort] = free(f.t)
+	ctx, cancel := context.WithCancel(context.Background())
+	ended := make(chan error, 1)
+	go func() { ended <- agent.Run(ctx, environment, worker.WithLogger(slog.New(slog.DiscardHandler))) }()
+	stop = sync.OnceValue(func() error {
+		cancel()
+		select {
+		case err := <-ended:
+			return err
+		case <-time.After(await.Patience):
+			return context.DeadlineExceeded
+		}
+	})
+	f.t.Cleanup(func() { _ = stop() })
+	return environment, stop
+}
+
+// serve starts the handler of an agent. Closing the server breaks its connections, as a crash does.
+func serve(t *testing.T, environment map[string]string, handler http.HandlerFunc) *http.Server {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:"+environment[podenv.HandlerPort])
+	require.NoError(t, err)
+	server := &http.Server{Handler: handler, ReadHeaderTimeout: await.Patience}
+	go func() { _ = server.Serve(listener) }()
+	t.Cleanup(func() { _ = server.Close() })
+	return server
+}
+
+func confirm(http.ResponseWriter, *http.Request) {}
+
+func TestAgentPostsTheJobAsItWasSubmitted(t *testing.T) {
+	f := newFarm(t, nil)
+	environment, _ := f.agent(map[string]string{podenv.HandlerPath: "/jobs/a%2Fb?x=1"})
+	requests, bodies := make(chan *http.Request, 1), make(chan []byte, 1)
+	serve(t, environment, func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		requests <- r
+		bodies <- body
+	})
+	submit := func(id, body string, header http.Header) *http.Request {
+		request, err := http.NewRequest(http.MethodPost, f.intake+"/v1/jobs?id="+id, strings.NewReader(body))
+		require.NoError(t, err)
+		request.Header = header
+		response, err := http.DefaultClient.Do(request)
+		require.NoError(t, err)
+		require.NoError(t, response.Body.Close())
+		got := await.Value(t, "the handler gets the job", requests)
+		require.Equal(t, body, string(<-bodies))
+		require.Regexp(t, `^[0-9]{20}-[0-9]{20}$`, got.Header.Get("Workpull-Token"))
+		got.Header.Del("Workpull-Token")
+		return got
+	}
+
+	const parent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
+	got := submit("gr%C3%BC%C3%9Fe", "\x00\xff\r\n", http.Header{
+		"Content-Type": {"application/octet-stream"}, "Authorization": {"secret"}, "Workpull-Attempt": {"7"},
+		"Workpull-Header-Host": {"Zürich"}, "Traceparent": {parent}, "Tracestate": {"a=1", "b=2"},
+	})
+	require.Equal(t, "POST /jobs/a%2Fb?x=1", got.Method+" "+got.RequestURI)
+	require.Equal(t, http.Header{
+		"Connection": {"close"}, "Content-Length": {"4"}, "Content-Type": {"application/octet-stream"}, "User-Agent": {"workpull"},
+		"Workpull-Id": {"grüße"}, "Workpull-Attempt": {"1"}, "Workpull-Header-Host": {"Zürich"},
+		"Traceparent": {parent}, "Tracestate": {"a=1,b=2"},
+	}, got.Header)
+
+	// An unusable trace context is dropped, and does not refuse the job.
+	for i, parents := range [][]string{nil, {"\xff"}, {strings.Repeat("0", 513)}, {parent, parent}} {
+		got = submit(strconv.Itoa(i), "", http.Header{"Traceparent": parents, "Tracestate": {"a=1"}})
+		require.Equal(t, http.Header{
+			"Connection": {"close"}, "Content-Length": {"0"}, "User-Agent": {"workpull"}, "Workpull-Id": {strconv.Itoa(i)}, "Workpull-Attempt": {"1"},
+		}, got.Header)
+	}
+}
+
+func TestResponseDecidesTheOutcome(t *testing.T) {
+	f := newFarm(t, map[string]string{podenv.Backoff: "1h", podenv.BackoffMax: "1h"})
+	environment, _ := f.agent(nil)
+	// The job's body is the raw response.
+	serve(t, environment, func(w http.ResponseWriter, r *http.Request) {
+		response, _ := io.ReadAll(r.Body)
+		if connection, _, err := http.NewResponseController(w).Hijack(); err == nil {
+			_, _ = connection.Write(response)
+			_ = connection.Close()
+		}
+	})
+	confirmed, snoozed := producer.JobStatus{State: producer.Done}, producer.JobStatus{State: producer.Delayed, Attempt: 1}
+	rejected := func(reason string) producer.JobStatus {
+		return producer.JobStatus{State: producer.Delayed, Attempt: 2, Reason: reason}
+	}
+	tomorrow := time.Now().Add(20 * time.Hour).UTC().Format(http.TimeFormat)
+	for i, c := range []struct {
+		response string
+		want     producer.JobStatus // Reason is the start of the reason
+	}{
+		{"HTTP/1.1 204 No Content\r\n\r\n", confirmed},
+		{"HTTP/1.0 200 OK\n\n" + strings.Repeat("x", 500_000), confirmed},
+		{"HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 202 Accepted\r\n\r\n", confirmed},
+		{"HTTP/1.1 422 \r\n\r\nno such\r\n\x1b user\xff\n", producer.JobStatus{State: producer.Dead, Attempt: 1, Reason: "422: no such user"}},
+		{"HTTP/1.1 429 \r\nRetry-After: 3600\r\n\r\n", snoozed},
+		{"HTTP/1.1 429 \r\nRetry-After: " + tomorrow + "\r\n\r\n", snoozed},
+		{"HTTP/1.1 429 \r\n\r\n", rejected("429: Too Many Requests")},
+		{"HTTP/1.1 429 \r\nRetry-After: soon\r\n\r\n", rejected(`the header Retry-After is "soon", wanted seconds or an HTTP date; 429`)},
+		{"HTTP/1.1 503 \r\n\r\nbusy", rejected("503: busy")},
+		{"HTTP/1.1 500 \r\nRetry-After: 5\r\n\r\n" + strings.Repeat("é", 100_000), rejected("500: éé")},
+		{"HTTP/1.1 404 \r\n\r\n", rejected("404: Not Found")},
+		{"HTTP/1.1 302 \r\nLocation: /jobs/\r\n\r\n", rejected("302: redirects are not followed; set spec.worker.handler.http.path (the handler redirected to /jobs/)")},
+		{"HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nhalf", rejected("200, but the response broke off in its body")},
+		{"", rejected("the handler sent no HTTP response")},
+		{"done\n", rejected("the handler sent no HTTP response")},
+	} {
+		id, name := strconv.Itoa(i), fmt.Sprintf("%.50q", c.response)
+		f.post(id, c.response)
+		got := f.becomes(id, c.want.State)
+		require.Equal(t, c.want.Attempt, got.Attempt, name)
+		require.True(t, strings.HasPrefix(got.Reason, c.want.Reason), "%s: the reason is %q", name, got.Reason)
+		require.LessOrEqual(t, len(got.Reason), 1024, name)
+	}
+}
+
+func notReady(t *testing.T, environment map[string]string, cause string) {
+	t.Helper()
+	await.Until(t, "the agent is not ready: "+cause, func() error {
+		if code, body := ready(environment); code != http.StatusServiceUnavailable || !strings.Contains(body, cause) {
+			return fmt.Errorf("%d: %s", code, body)
+		}
+		return nil
+	})
+}
+
+// Each job has one attempt here, so a charged attempt would make it dead.
+func TestAbsentHandlerSpendsNoAttempts(t *testing.T) {
+	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
+	environment, _ := f.agent(map[string]string{podenv.Concurrency: "2"})
+	refuses := "does not accept connections on port " + environment[podenv.HandlerPort]
+	submitted := 0
+	submit := func() {
+		for range 10 {
+			submitted++
+			f.post(strconv.Itoa(submitted), "")
+		}
+	}
+	allDone := func(s producer.Status) bool { return s.Confirmed == uint64(submitted) }
+
+	submit()
+	notReady(t, environment, refuses)
+	require.Empty(t, f.status().Workers, "the agent registered before its handler listened")
+	server := serve(t, environment, confirm)
+	f.until("the first jobs are done", allDone)
+
+	require.NoError(t, server.Shutdown(t.Context()))
+	submit()
+	notReady(t, environment, refuses)
+	status := f.until("the jobs wait at the producer", func(s producer.Status) bool { return paused(s) == 2 && s.Waiting == 10 })
+	require.LessOrEqual(t, status.Snoozed, uint64(2), "more than one job for each slot met the closed port")
+
+	var once sync.Once
+	serve(t, environment, func(w http.ResponseWriter, _ *http.Request) {
+		once.Do(func() {
+			w.Header().Set("Retry-After", "1")
+			w.WriteHeader(http.StatusServiceUnavailable)
+		})
+	})
+	require.Zero(t, f.until("all jobs are done", allDone).Rejected)
+	becomesReady(t, environment)
+}
+
+func TestHandlerThatAnswers503LeavesItsJobsToOthers(t *testing.T) {
+	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
+	for i := range 10 {
+		f.post(strconv.Itoa(i), "")
+	}
+	down, _ := f.agent(map[string]string{podenv.PodUID: "down"})
+	serve(t, down, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Retry-After", "3600")
+		http.Error(w, "no database", http.StatusServiceUnavailable)
+	})
+	notReady(t, down, "503: no database; unavailable for 1h0m0s")
+	up, _ := f.agent(map[string]string{podenv.PodUID: "up"})
+	serve(t, up, confirm)
+	f.until("all jobs but the snoozed one are done", func(s producer.Status) bool { return s.Confirmed == 9 && s.Delayed == 1 && s.Snoozed == 1 })
+}
+
+func TestJobsOfACrashedHandlerAreTriedElsewhere(t *testing.T) {
+	f := newFarm(t, map[string]string{podenv.Backoff: "1ms"})
+	crashing, _ := f.agent(map[string]string{podenv.PodUID: "crashing", podenv.Concurrency: "2", podenv.FlowControlWindow: "1"})
+	started, attempts := make(chan struct{}, 2), make(chan string, 2)
+	server := serve(t, crashing, func(_ http.ResponseWriter, r *http.Request) {
+		started <- struct{}{}
+		<-r.Context().Done()
+		panic(http.ErrAbortHandler)
+	})
+	for _, id := range []string{"a", "b"} {
+		f.post(id, "")
+		await.Value(t, "the job starts", started)
+	}
+	require.NoError(t, server.Close())
+	other, _ := f.agent(map[string]string{podenv.PodUID: "other"})
+	serve(t, other, func(_ http.ResponseWriter, r *http.Request) { attempts <- r.Header.Get("Workpull-Attempt") })
+	f.until("both jobs are done", func(s producer.Status) bool { return s.Confirmed == 2 })
+	require.Equal(t, []string{"2", "2"}, []string{<-attempts, <-attempts})
+}
+
+// hook runs the preStop hook against an agent.
+func hook(t *testing.T, environment map[string]string, c clock.Clock) <-chan error {
+	t.Helper()
+	port, err := strconv.Atoi(environment[podenv.HealthPort])
+	require.NoError(t, err)
+	returned := make(chan error, 1)
+	go func() { returned <- agent.AwaitDrained(t.Context(), port, c) }()
+	return returned
+}
+
+func TestHookReturnsAfterTheDrain(t *testing.T) {
+	f := newFarm(t, nil)
+	environment, stop := f.agent(map[string]string{podenv.DrainTimeout: "1h"})
+	release := make(chan struct{})
+	serve(t, environment, func(http.ResponseWriter, *http.Request) { <-release })
+	f.post("long", "")
+	f.becomes("long", producer.Running)
+	// Each pause of the hook advances this clock at once.
+	fast := clocktesting.NewFakeClock(time.Now())
+
+	// Only the handler's container is restarted: the agent gets no signal, and the job must not hold up the restart.
+	require.NoError(t, await.Value(t, "the hook returns", hook(t, environment, fast)))
+
+	go func() { _ = stop() }()
+	notReady(t, environment, podenv.Draining)
+	begun, returned := fast.Now(), hook(t, environment, fast)
+	await.True(t, "the hook has waited for 10 s", func() bool { return fast.Since(begun) > 10*time.Second })
+	require.Empty(t, returned)
+	close(release)
+	require.NoError(t, await.Value(t, "the hook returns", returned))
+	require.NoError(t, stop())
+	f.becomes("long", producer.Done)
+}
+
+func TestDrainTimeoutClosesTheConnectionAndSpendsNoAttempt(t *testing.T) {
+	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
+	environment, stop := f.agent(map[string]string{podenv.DrainTimeout: "1ms"})
+	started, closed := make(chan struct{}, 1), make(chan struct{}, 1)
+	serve(t, environment, func(_ http.ResponseWriter, r *http.Request) {
+		started <- struct{}{}
+		<-r.Context().Done()
+		closed <- struct{}{}
+	})
+	f.post("long", "")
+	await.Value(t, "the job starts", started)
+	require.NoError(t, stop())
+	await.Value(t, "the connection is closed", closed)
+	require.Equal(t, 1, f.becomes("long", producer.Waiting).Attempt)
+}
+
+func TestAgentWithoutAHandlerShutsDown(t *testing.T) {
+	environment, stop := newFarm(t, nil).agent(map[string]string{podenv.DrainTimeout: "1h"})
+	notReady(t, environment, "does not accept connections")
+	require.NoError(t, stop())
+}
