@@ -60,7 +60,7 @@ export PROMETHEUS := $(or $(shell command -v prometheus),$(BIN)/prometheus/prome
 # Checks build without the paths of this folder, so that all clones share Go's
 # build cache.
 CHECKS := vet lint verify test test-exact test-real test-modules race conformance verify-conformance \
-  bench-elastic e2e e2e-smoke e2e-up e2e-run e2e-down cluster-build cluster-up cluster-down
+  bench-elastic e2e e2e-smoke e2e-up e2e-python-image e2e-run e2e-down cluster-build cluster-up cluster-down
 $(CHECKS): export GOFLAGS := -buildvcs=false -trimpath $(FAST)
 $(CHECKS): export CGO_ENABLED := 0
 
@@ -313,7 +313,7 @@ exact-setup: $(HELM) $(KUSTOMIZE) $(PROMTOOL)
 	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends gcc libc6-dev; \
 	fi
 
-real-setup: postgres-setup
+real-setup: postgres-setup languages-setup
 	$(CLUSTER_TOOL) assets > /dev/null
 
 # Tests run PostgreSQL servers of their own.
@@ -328,6 +328,18 @@ postgres-setup:
 	  apt-get install -y -q --no-install-recommends postgresql; \
 	fi
 
+# Tests run the examples in Python and JavaScript. The image e2e-python is made of Debian's Python.
+.PHONY: languages-setup
+languages-setup:
+	@missing=; \
+	[ -x /usr/bin/python3 ] || missing+=" python3"; \
+	command -v node > /dev/null || missing+=" nodejs"; \
+	if [ -n "$$missing" ]; then \
+	  echo "the tests run workers in Python and JavaScript: installing Debian's$$missing"; \
+	  [ "$$(id -u)" = 0 ] || { echo "not root: install$$missing yourself" >&2; exit 1; }; \
+	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends $$missing; \
+	fi
+
 # The tests' cluster, beside the demo's. `make e2e-run RUN=TestScale` repeats one
 # test on the cluster of `make e2e-up`.
 E2E_CLUSTER := $(CURDIR)/build/bin/cluster
@@ -340,7 +352,8 @@ export E2E_RELEASE
 # What the gate runs: installations from the checkout and from a release, jobs, the death and the removal of workers.
 SMOKE := TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestRejectedJobIsTriedAgain \
   TestKilledWorkerLosesNothing TestDeletedWorkerFinishesItsJob TestPoolRisesFromZeroAndReturns \
-  TestNewTemplateStopsNoLongJob TestDrainWaitsForALongJob TestRelease TestImageWithoutRegistryIsFound
+  TestNewTemplateStopsNoLongJob TestDrainWaitsForALongJob TestRelease TestImageWithoutRegistryIsFound \
+  TestDeletedHandlerFinishesItsJob TestCrashedHandlerGetsItsJobAgain
 empty :=
 space := $(empty) $(empty)
 
@@ -358,7 +371,7 @@ e2e-smoke: testrun ## The end-to-end tests that a change has to pass (needs root
 	  ./test/e2e -- -tags e2e -count=1 -timeout 20m -run '^($(subst $(space),|,$(strip $(SMOKE))))$$'
 
 .PHONY: e2e-up
-e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup images
+e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup languages-setup images e2e-python-image
 	$(MAKE) images IMAGES=e2e-worker:./test/e2e/worker
 	$(MAKE) images IMAGES=e2e-root:./test/e2e/worker IMAGE_USER=0
 	$(MAKE) images IMAGES=e2e-no-registry:./examples/thumbnailer/sink IMAGE_PREFIX=workpull
@@ -367,7 +380,15 @@ e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup images
 	@mkdir -p build/bin
 	cd test/cluster && go build -o $(E2E_CLUSTER) ./cmd/cluster
 	$(E2E_CLUSTER) --name e2e up --nodes 3
-	$(E2E_CLUSTER) --name e2e load-image build/images/{operator,workpull,e2e-worker,e2e-root}.tar
+	$(E2E_CLUSTER) --name e2e load-image build/images/{operator,workpull,e2e-worker,e2e-root,e2e-python}.tar
+
+.PHONY: e2e-python-image
+e2e-python-image: languages-setup
+	@mkdir -p build/images
+	rm -rf build/images/python
+	test/e2e/python-tree.sh build/images/python
+	cd test/cluster && go run ./cmd/mkimage --ref "$(IMAGE_PREFIX)/e2e-python:$(IMAGE_TAG)" --tree "$(CURDIR)/build/images/python" \
+	  --out "$(CURDIR)/build/images/e2e-python.tar" --entrypoint /usr/bin/python3,/app/worker.py
 
 .PHONY: e2e-run
 e2e-run: $(HELM) $(KUSTOMIZE) $(PROMETHEUS)

@@ -92,7 +92,7 @@ func (i intake) post(id string, body any) reply {
 // submit sends one job that has to be accepted. As a client should, it sends the
 // job again after a 503. When the producer had taken it the first time, the
 // answer may be that it is done: 200.
-func (i intake) submit(id string, body work) {
+func (i intake) submit(id string, body any) {
 	i.Helper()
 	var answer reply
 	i.eventually("an answer other than 503 to job "+id, func() error {
@@ -107,7 +107,7 @@ func (i intake) submit(id string, body work) {
 }
 
 // submitMany sends n jobs and returns their ids.
-func (i intake) submitMany(prefix string, n int, body work) []string {
+func (i intake) submitMany(prefix string, n int, body any) []string {
 	i.Helper()
 	ids := make([]string, n)
 	for k := range ids {
