@@ -100,4 +100,17 @@ var queueMutants = []mutant{
 	{"B6", "a producer of a lower epoch is followed", "adopt.go", "return epoch > 0 && epoch < c.epoch &&", "return epoch < 0*c.epoch &&"},
 	{"B6", "a queue that was made anew is never followed", "adopt.go", "now-c.heardAt < max(c.lease, time.Millisecond)", "c.lease >= 0"},
 	{"B6", "only answers to registrations keep a lower epoch away", "consumer.go", "c.heard, c.silent, c.heardAt = true, 0, now", "c.heard, c.silent = true, 0"},
+
+	// Snoozes, jobs that are declared dead, and pauses.
+	{"snoozing", "a snooze is charged", "flow.go", "\t\t\tp.snooze(now, j, x.After)\n", "\t\t\tp.charge(now, j, b.reg.Identity, x.Reason)\n\t\t\tp.snooze(now, j, x.After)\n"},
+	{"snoozing", "a snooze has no upper bound", "attempts.go", "min(max(after, MinSnooze), MaxSnooze)", "max(after, MinSnooze)"},
+	{"snoozing", "a snooze has no lower bound", "attempts.go", "min(max(after, MinSnooze), MaxSnooze)", "min(after, MaxSnooze)"},
+	{"snoozing", "a stored snooze is cut to the longest backoff", "keep.go", "min(k.Due, now+MaxSnooze)", "min(k.Due, now+p.cfg.LastBackoff)"},
+	{"snoozing", "a snooze is not stored", "attempts.go", "MaxSnooze), true\n\tp.delay(j)\n\tp.unsaved(j)\n", "MaxSnooze), true\n\tp.delay(j)\n"},
+	{"dead letters", "a job that is declared dead is retried", "flow.go", "case Dead:", "case Dead + 1:"},
+	{"snoozing", "an older producer is sent snoozes", "consumer_control.go", "if !c.snoozes {", "if false {"},
+	{"snoozing", "an adopted snooze becomes a rejection", "adopt.go", "= o.declined.Kind, ", "= Rejected, "},
+	{"pausing", "a worker resumes before its drain is complete", "consumer_control.go", "if !c.drained {", "if !c.draining {"},
+	{"pausing", "a worker resumes under its old incarnation", "consumer_control.go", "\tc.cfg.Incarnation = incarnation\n", ""},
+	{"pausing", "a worker resumes and takes an answer to its old incarnation", "consumer_control.go", "\tc.nonce++ // an answer to the old incarnation no longer counts\n", ""},
 }

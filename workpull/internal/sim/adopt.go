@@ -151,7 +151,7 @@ func (w *World) noteAdopted(b *binding, h *core.HeldAttempt) {
 	}
 	w.Seen[AdoptedWhenOver]++
 	if g != nil {
-		j.last = lastRun{binding: b, outcome: g.outcome}
+		j.last, b.entry(1).outcome = lastRun{binding: b, outcome: g.outcome}, g.outcome
 	}
 }
 
@@ -188,6 +188,9 @@ func (w *World) judgeTaken(v *process, before core.ConsumerStatus, m *message) {
 	}
 	if b := w.bindingOf(before.Binding); b != nil && m.session == 1 {
 		b.left = true
+	}
+	if b := w.bindingOf(m.binding); b != nil && b.drained && !after.Draining {
+		w.fail(getsJobsAgain, "%s takes binding %d, which is draining", w.identities[v.identity].name, b.id)
 	}
 	v.takenIn, v.takenAt = m.session, w.now
 	if m.session == 1 {

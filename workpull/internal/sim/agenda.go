@@ -27,6 +27,7 @@ const (
 	flush
 	finish
 	die
+	unpause
 	lookAtDead
 	answered
 	reachQueue
@@ -118,6 +119,7 @@ type message struct {
 	number  uint64 // a control number, sequence or token, as the kind has it
 	nonce   uint64 // of a registration, or the store sequence of what was done
 	retired bool
+	snoozes bool
 	epoch   uint64
 	adopted *core.HeldAttempt
 	ok      bool

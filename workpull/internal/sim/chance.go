@@ -22,6 +22,8 @@ const (
 	Delay   // for up to ten seconds
 	Hang    // a handler runs for longer than the lease, or for ever
 	Rejection
+	Snooze
+	Hopeless // a handler declares its job dead
 	Poison   // from now on a job ends each process that runs it
 	LateTick // of either party
 	LateProbe
@@ -53,6 +55,7 @@ const (
 	Partition // of one link, both ways
 	ProducerRestart
 	DrainWorker
+	PauseAndResume // a worker takes no jobs for a while; its process runs on
 	RetireWorker
 	Violation // an illegal control message
 	LostConnection
@@ -75,6 +78,8 @@ var faultTable = [faultKinds]struct {
 	Delay:               {"delay", 40, 2_000},
 	Hang:                {"hang", 200, 1_000},
 	Rejection:           {"rejection", 250, 2_000},
+	Snooze:              {"snooze", 250, 2_000},
+	Hopeless:            {"hopeless", 50, 400},
 	Poison:              {"poison", 20, 100},
 	LateTick:            {"late-tick", 500, 2_000},
 	LateProbe:           {"late-probe", 1_500, 200},
@@ -106,6 +111,7 @@ var faultTable = [faultKinds]struct {
 	Partition:           {"partition", 10, 500},
 	ProducerRestart:     {"producer-restart", 2, 100},
 	DrainWorker:         {"drain", 12, 500},
+	PauseAndResume:      {"pause-and-resume", 12, 2_000},
 	RetireWorker:        {"retire", 10, 500},
 	Violation:           {"violation", 4, 200},
 	LostConnection:      {"lost-connection", 6, 300},

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -9,11 +10,12 @@ import (
 
 // binding is what the world knows of one.
 type binding struct {
-	id       uint64
-	process  *process
-	address  int32
-	identity int32
-	ended    bool
+	id          uint64
+	incarnation string
+	process     *process
+	address     int32
+	identity    int32
+	ended       bool
 
 	last    uint64 // highest sequence dispatched
 	granted uint64 // demand of the last request that counts
@@ -40,6 +42,7 @@ type entry struct {
 	life    uint32
 	attempt uint32
 	token   uint64
+	outcome runOutcome
 }
 
 // refused stands for a binding that must not come about: its registration was
@@ -75,7 +78,7 @@ func (w *World) judgeBound(e *core.Effect) {
 	}
 	address := addressOf(e.Peer)
 	v := w.byIncarnation(e.Registration.Incarnation)
-	b := &binding{id: e.Binding, process: v, address: address, identity: v.identity, nonce: e.Registration.Nonce, first: e.Registration.Nonce, heard: w.now, late: w.late}
+	b := &binding{id: e.Binding, incarnation: e.Registration.Incarnation, process: v, address: address, identity: v.identity, nonce: e.Registration.Nonce, first: e.Registration.Nonce, heard: w.now, late: w.late}
 	b.drained = e.Registration.Draining
 	w.bindings[e.Binding-1] = b
 	id := &w.identities[v.identity]
@@ -267,7 +270,7 @@ func (w *World) stillAt(j *job) bool {
 }
 
 // judgeRun asks for the cause of a second run (B2, B4): the first was
-// rejected, its handler panicked, or one of the two bindings is over.
+// declined, its handler panicked, or one of the two bindings is over.
 func (w *World) judgeRun(v *process, d *core.Delivery, b *binding) {
 	en := b.entry(d.Sequence)
 	j := &w.jobs[en.job]
@@ -280,7 +283,7 @@ func (w *World) judgeRun(v *process, d *core.Delivery, b *binding) {
 	if last := &j.last; j.starts > 0 && last.binding != nil {
 		w.Seen[SecondRuns]++
 		again := last.binding == b && last.outcome == panicked
-		if !last.binding.ended && !last.binding.left && !b.ended && last.outcome != rejected && !again {
+		if !last.binding.ended && !last.binding.left && !b.ended && !last.outcome.declined() && !again {
 			w.fail("a second run has a cause", "%s runs at %s through binding %d, it ran through binding %d and neither is over", j.id, w.identities[v.identity].name, b.id, last.binding.id)
 		}
 	}
@@ -298,6 +301,7 @@ func (w *World) judgeRun(v *process, d *core.Delivery, b *binding) {
 // noteOutcome notes how a run ended.
 func (w *World) noteOutcome(b *binding, seq uint64, outcome runOutcome) {
 	en := b.entry(seq)
+	en.outcome = outcome
 	j := &w.jobs[en.job]
 	if j.life != en.life {
 		return
@@ -358,8 +362,10 @@ func (w *World) judgeBuried(c *core.Job) {
 	if w.tracing {
 		w.say("dead letter %s after %d attempts", j.id, len(c.Failures()))
 	}
-	if len(c.Failures()) != w.opt.Attempts || len(c.Failures()) > j.starts+j.announced {
-		w.fail("only a job that ran is charged", "%s is dead after %d charged attempts of %d, it started %d times", j.id, len(c.Failures()), w.opt.Attempts, j.starts)
+	want := cmp.Or(j.deadAfter, w.opt.Attempts)
+	j.deadAfter = 0
+	if len(c.Failures()) != want || len(c.Failures()) > j.starts+j.announced {
+		w.fail("only a job that ran is charged", "%s is dead after %d charged attempts of %d, it started %d times", j.id, len(c.Failures()), want, j.starts)
 	}
 	for _, f := range c.Failures() {
 		if !slices.ContainsFunc(j.ran, func(i int32) bool { return w.identities[i].name == f.Worker }) {

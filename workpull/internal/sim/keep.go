@@ -21,6 +21,9 @@ func (w *World) noteResumed(n int32, k *core.Progress) {
 		w.Seen[ResumedDead]++
 		j.state = jobDead
 		w.lookSoon(n)
+	case k.Snoozed && k.Due > w.now:
+		w.Seen[ResumedSnoozed]++
+		j.notBefore = k.Due
 	case k.Delayed && k.Due > w.now:
 		w.Seen[ResumedDelayed]++
 		j.notBefore = k.Due

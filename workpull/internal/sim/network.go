@@ -136,8 +136,11 @@ func (w *World) receive(m *message) {
 		w.noteRegistration(m.to, &m.reg)
 		w.core.Register(w.now, m.from, m.reg)
 	case core.SendControl:
-		over := w.noteControl(m)
+		over, declined := w.noteControl(m)
 		w.core.Control(w.now, m.from, m.control)
+		for _, x := range declined {
+			w.judgeDeclined(w.bindings[m.binding-1], x)
+		}
 		w.noteConfirmed(m, over)
 	case core.SendLate:
 		w.core.Late(w.now, m.from, m.session, core.HeldAttempt{ID: m.id, Epoch: m.epoch, Token: m.number, StoreSequence: m.nonce})
@@ -156,7 +159,7 @@ func describe(m *message) string {
 // noteRegistration: of a worker that is bound it is a sign of life (rule 29).
 func (w *World) noteRegistration(address int32, r *core.Registration) {
 	b := w.bindingAt(address)
-	if b == nil || b.process.reg.Incarnation != r.Incarnation || r.Nonce < b.nonce {
+	if b == nil || b.incarnation != r.Incarnation || r.Nonce < b.nonce {
 		return
 	}
 	b.nonce, b.heard, b.late, b.suspended = r.Nonce, w.now, w.late, false
@@ -164,13 +167,14 @@ func (w *World) noteRegistration(address int32, r *core.Registration) {
 }
 
 // noteControl notes a control message that counts (rule 33).
-// over tells that its binding had ended by then.
-func (w *World) noteControl(m *message) (over bool) {
+// over tells that its binding had ended by then. declined are its exceptions, other than
+// recalls, whose jobs the binding still holds.
+func (w *World) noteControl(m *message) (over bool, declined []core.Exception) {
 	c := m.control
 	b := w.bindingOf(c.Binding)
 	over = b == nil
 	if b == nil || c.Session != w.session || m.to != b.address || c.Nonce < b.nonce || c.Number <= b.number {
-		return over
+		return over, nil
 	}
 	b.number, b.heard, b.late, b.suspended = c.Number, w.now, w.late, false
 	for _, x := range c.Exceptions {
@@ -181,6 +185,8 @@ func (w *World) noteControl(m *message) (over bool) {
 			j.binding = nil
 			if x.Kind == core.Recalled {
 				w.Seen[GivenBack]++
+			} else if s, _ := w.core.Explain(j.id); s.Binding == b.id && s.Sequence == x.Sequence {
+				declined = append(declined, x)
 			}
 			if x.Kind == core.Recalled && x.Sequence == 1 && b.adopted != nil { // its handler was restarted before it knew
 				w.Seen[AdoptedAndBack]++
@@ -194,7 +200,7 @@ func (w *World) noteControl(m *message) (over bool) {
 	case core.Drain:
 		b.drained = true
 	}
-	return over
+	return over, declined
 }
 
 func (w *World) noteSuspension(id uint64) {

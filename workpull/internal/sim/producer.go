@@ -61,7 +61,8 @@ type job struct {
 	seq       uint64
 	last      lastRun
 	given     []given       // attempts of any life, where the queue gave them out
-	notBefore time.Duration // when its backoff is over, of one that was loaded
+	notBefore time.Duration // when its snooze is over, or the backoff of one that was loaded
+	deadAfter int           // failures that it has when a worker has just declared it dead, else 0
 	doneAt    time.Duration // when it was done, and the session in which it was
 	doneIn    uint64
 	durability
@@ -111,6 +112,10 @@ const (
 	finished
 	rejected
 	panicked
+	snoozed
+	hopeless
+
+	outcomeBits = 3
 )
 
 func (w *World) startProducer() error {
@@ -286,7 +291,7 @@ func (w *World) produce(e *core.Effect) {
 		w.judgeGrant(e)
 		m := w.mail(e.Kind)
 		m.session, m.binding, m.number, m.nonce, m.retired = e.Session, e.Binding, e.Confirmed, e.Nonce, e.Retired
-		m.epoch, m.adopted = e.Epoch, e.Adopted
+		m.epoch, m.adopted, m.snoozes = e.Epoch, e.Adopted, e.Snoozes
 		w.sendToWorker(m)
 	case core.ControlAck:
 		m := w.mail(e.Kind)

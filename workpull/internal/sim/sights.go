@@ -43,6 +43,12 @@ const (
 	LateOfEarlier
 	OlderRefused
 	UnclearStores
+	Snoozes
+	ResumedSnoozed
+	AdoptedSnoozes
+	DeclaredDead
+	EarlyResumes
+	RunAfterResume
 	sights
 )
 
@@ -65,4 +71,6 @@ var sightTable = [sights]struct {
 	ResumedDropped: {"given up after a load", 1}, ToldAgain: {"told again", 200}, ReloadsFenced: {"reload fenced", 50}, Adoptions: {"adopted", 500},
 	AdoptedWhenOver: {"adopted when it was over", 15}, AdoptedAndBack: {"adopted and given back", 2}, LateOfEarlier: {"late confirmation of an earlier epoch", 40}, OlderRefused: {"lower epoch refused", 300},
 	UnclearStores: {"unclear whether a job was done before", 20},
+	Snoozes:       {"snoozed", 1_500}, ResumedSnoozed: {"snoozed after a load", 200}, AdoptedSnoozes: {"adopted and snoozed", 2}, DeclaredDead: {"declared dead", 300},
+	EarlyResumes: {"resumed before the drain is complete", 500}, RunAfterResume: {"run after a resume", 500},
 }

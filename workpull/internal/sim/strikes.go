@@ -85,7 +85,7 @@ func (w *World) befall(kind FaultKind, k Key, d *dice, v *process) {
 			w.at(d.between(time.Second, 20*time.Second), endGhost, nobody, uint64(v.index), nil)
 		}
 	case Suspension:
-		if !v.consumer.Status().Draining {
+		if !v.leaving {
 			note()
 			w.suspend(v)
 			w.at(d.upTo(3*time.Second), restart, nobody, uint64(v.index)<<2|1, nil)
@@ -111,8 +111,13 @@ func (w *World) befall(kind FaultKind, k Key, d *dice, v *process) {
 		}
 	case DrainWorker:
 		note()
-		v.consumer.Drain(w.now)
+		w.leave(v)
 		w.settleWorker(v)
+	case PauseAndResume:
+		if !v.paused {
+			note()
+			w.pause(v, d.upTo([]time.Duration{5 * time.Millisecond, 8 * time.Second}[d.below(2)]))
+		}
 	case Violation:
 		w.violate(k, d, v)
 	}
@@ -130,7 +135,7 @@ const (
 // to its process: arg is the worker and the way.
 func (w *World) restartAs(arg int32) {
 	v := w.processes[arg>>2]
-	if w.slots[v.slot] != v.index || v.alive && !v.consumer.Status().Draining {
+	if w.slots[v.slot] != v.index || v.alive && !v.leaving {
 		return
 	}
 	if v.alive {
@@ -169,7 +174,7 @@ func (w *World) endGhost(index int32) { w.kill(w.processes[index]) }
 // suspend is what the shell does when the worker actor is suspended: what is
 // buffered goes back, what runs is rejected (rule 88).
 func (w *World) suspend(v *process) {
-	v.consumer.Drain(w.now)
+	w.leave(v)
 	if v.run != 0 {
 		w.noteEnd(v, rejected)
 		d := &v.running

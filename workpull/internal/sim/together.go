@@ -138,7 +138,7 @@ func (w *World) die(v *process, run uint64) {
 		return
 	}
 	if !w.faults {
-		w.finish(v, run<<1)
+		w.finish(v, run, finished)
 		return
 	}
 	if w.tracing {

@@ -2,12 +2,13 @@ package sim
 
 import (
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// process is one incarnation of a worker: its endpoint, its controller, and
+// process is one start of a worker: its endpoint, its controller, and
 // what the shell around the controller does.
 type process struct {
 	index    int32
@@ -27,6 +28,11 @@ type process struct {
 	cutUntil    time.Duration // nothing comes or goes
 	lastIn      time.Duration // when what was sent last arrives, each way
 	lastOut     time.Duration
+
+	leaving bool // it ends when it is drained
+	paused  bool // it takes no jobs, unlike pausedUntil, until which it stands still
+	drained bool
+	resumed bool // and has had no job since
 
 	run     uint64 // number of the delivery in the handler, 0 when idle
 	running core.Delivery
@@ -81,7 +87,7 @@ func (w *World) start(slot, id, address int32) *process {
 }
 
 func (w *World) byIncarnation(incarnation string) *process {
-	n, err := strconv.Atoi(incarnation)
+	n, err := strconv.Atoi(strings.TrimRight(incarnation, resumeMark))
 	if err != nil {
 		w.fail("a worker starts", "incarnation %q", incarnation)
 		return w.processes[0]
@@ -121,9 +127,12 @@ func (w *World) atWorker(v *process, e *event) {
 	case flush:
 		v.consumer.Flush(w.now)
 	case finish:
-		w.finish(v, e.arg)
+		w.finish(v, e.arg>>outcomeBits, runOutcome(e.arg%(1<<outcomeBits)))
 	case die:
 		w.die(v, e.arg)
+	case unpause:
+		v.paused = false
+		w.resume(v)
 	}
 	w.checkWorker(v)
 }
@@ -137,7 +146,7 @@ func (w *World) take(v *process, m *message) {
 	case core.RegisterAck:
 		before := v.consumer.Status()
 		v.consumer.RegisterAck(w.now, m.from, m.session, m.binding, core.Grant{
-			Confirmed: m.number, Nonce: m.nonce, Lease: lease, Retired: m.retired, Epoch: m.epoch, Adopted: m.adopted,
+			Confirmed: m.number, Nonce: m.nonce, Lease: lease, Retired: m.retired, Epoch: m.epoch, Adopted: m.adopted, Snoozes: m.snoozes,
 		})
 		w.judgeTaken(v, before, m)
 	case core.ControlAck:
@@ -186,14 +195,14 @@ func (w *World) consume(v *process, e *core.Effect) {
 	case core.SetFlush:
 		w.at(core.FlushDelay, flush, v.index, 0, nil)
 	case core.Drained:
-		w.left(v)
+		w.drained(v)
 	case core.Deliver:
 		w.handle(v, e)
 	}
 }
 
-// left: a worker that has left holds nothing, and the producer knows it (B13).
-func (w *World) left(v *process) {
+// drained: a worker that is drained holds nothing, and the producer knows it (B13).
+func (w *World) drained(v *process) {
 	name := w.identities[v.identity].name
 	if w.tracing {
 		w.say("%s is drained", name)
@@ -208,7 +217,11 @@ func (w *World) left(v *process) {
 			}
 		}
 	}
-	w.kill(v)
+	v.drained = true
+	if v.leaving {
+		w.kill(v)
+	}
+	w.resume(v)
 }
 
 // announced: from here on the producer cannot know whether the job ran, and
@@ -224,7 +237,7 @@ func (w *World) announced(v *process, m *core.Control) {
 }
 
 // handle is the worker actor: it runs one job at a time (rule 80) and confirms
-// or rejects it.
+// or declines it.
 func (w *World) handle(v *process, e *core.Effect) {
 	name := w.identities[v.identity].name
 	if w.tracing {
@@ -232,6 +245,13 @@ func (w *World) handle(v *process, e *core.Effect) {
 	}
 	if v.run != 0 {
 		w.fail("one job at a time", "%s got %s while it runs %s", name, e.Delivery.ID, v.running.ID)
+	}
+	if v.drained {
+		w.fail("who leaves holds nothing", "%s is drained and gets %s", name, e.Delivery.ID)
+	}
+	if v.resumed {
+		w.Seen[RunAfterResume]++
+		v.resumed = false
 	}
 	b := w.bindings[e.Binding-1]
 	if r := &v.running; r.Epoch != e.Delivery.Epoch || r.Token != e.Delivery.Token {
@@ -244,42 +264,48 @@ func (w *World) handle(v *process, e *core.Effect) {
 	w.judgeAlone(v)
 	d, k := w.roll(placeOf(v.slot, atHandler))
 	length := d.upTo(w.opt.Work)
-	fate, ok := w.fate(&d, k, Hang, Rejection, Poison)
-	reject := uint64(0)
+	fate, ok := w.fate(&d, k, Hang, Rejection, Poison, Snooze, Hopeless)
+	outcome := finished
 	j := &w.jobs[jobNumber(e.Delivery.ID)]
 	if ok {
 		w.struck(k, fate)
-		if fate == Poison {
+		switch fate {
+		case Poison:
 			j.poisonous = true
-		} else if fate == Rejection {
-			reject = 1
-		} else if length = d.between(lease, 6*lease); d.below(4) == 0 {
-			v.stuck = true
-			return
+		case Rejection:
+			outcome = rejected
+		case Snooze:
+			outcome = snoozed
+		case Hopeless:
+			outcome = hopeless
+		default:
+			if length = d.between(lease, 6*lease); d.below(4) == 0 {
+				v.stuck = true
+				return
+			}
 		}
 	}
 	if j.poisonous && w.faults {
 		w.at(length, die, v.index, v.run, nil)
 		return
 	}
-	w.at(length, finish, v.index, v.run<<1|reject, nil)
+	w.at(length, finish, v.index, v.run<<outcomeBits|uint64(outcome), nil)
 }
 
-func (w *World) finish(v *process, arg uint64) {
-	if v.run != arg>>1 {
+func (w *World) finish(v *process, run uint64, outcome runOutcome) {
+	if v.run != run {
 		return // the handler panicked meanwhile
 	}
 	v.run = 0
 	d := &v.running
 	if w.tracing {
-		w.say("%s ends %s, rejected: %v", w.identities[v.identity].name, d.ID, arg&1 == 1)
+		w.say("%s ends %s, %s", w.identities[v.identity].name, d.ID, outcome)
 	}
-	if arg&1 == 1 {
-		w.noteEnd(v, rejected)
-		v.consumer.Rejected(w.now, "worker", v.session, v.binding, d.Sequence, d.ID, "bad")
+	w.noteEnd(v, outcome)
+	if outcome.declined() {
+		v.consumer.Declined(w.now, "worker", v.session, v.binding, d.ID, outcome.exception(jobNumber(d.ID), d.Sequence))
 		return
 	}
-	w.noteEnd(v, finished)
 	v.consumer.Confirmed(w.now, "worker", v.session, v.binding, d.Sequence, d.ID)
 }
 

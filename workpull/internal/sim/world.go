@@ -247,7 +247,7 @@ func (w *World) fail(invariant, format string, args ...any) {
 }
 
 // calm ends the faults: whoever stands still goes on, who is gone comes back,
-// and whoever would never finish is replaced.
+// and whoever would never finish is replaced. A paused worker stays, and has to resume.
 func (w *World) calm() {
 	w.faults = false
 	if w.tracing {
@@ -260,7 +260,7 @@ func (w *World) calm() {
 	for slot, at := range w.slots {
 		v := w.processes[at]
 		v.pausedUntil, v.cutUntil = 0, 0
-		if v.alive && (v.stuck || v.consumer.Status().Draining) {
+		if v.alive && (v.stuck || v.leaving) {
 			w.kill(v)
 		}
 		if !v.alive {

@@ -1,0 +1,60 @@
+package sim
+
+import (
+	"time"
+
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// A handler declines a job when it rejects it, snoozes it or declares it dead.
+
+// maxFailures is how many failures the controller remembers of a job.
+const maxFailures = 32
+
+func (o runOutcome) String() string {
+	return [...]string{runs: "runs", finished: "done", rejected: "rejected", panicked: "panicked", snoozed: "snoozed", hopeless: "declared dead"}[o]
+}
+
+func (o runOutcome) declined() bool { return o == rejected || o == snoozed || o == hopeless }
+
+// exception is what a handler answers when it declines a job. Some snoozes are longer
+// than lastBackoff, so that a load which takes them for backoffs is noticed.
+func (o runOutcome) exception(job int32, sequence uint64) core.Exception {
+	switch o {
+	case snoozed:
+		return core.Exception{Sequence: sequence, Kind: core.Snoozed, After: time.Duration(1+job%8) * time.Second}
+	case hopeless:
+		return core.Exception{Sequence: sequence, Kind: core.Dead, Reason: "hopeless"}
+	default:
+		return core.Exception{Sequence: sequence, Kind: core.Rejected, Reason: "bad"}
+	}
+}
+
+// judgeDeclined holds an exception that the producer has just taken to the handler's
+// answer, and the job's state to the exception.
+func (w *World) judgeDeclined(b *binding, x core.Exception) {
+	en := b.entry(x.Sequence)
+	j := &w.jobs[en.job]
+	if want := en.outcome.exception(en.job, x.Sequence); !en.outcome.declined() || x.Kind != want.Kind || x.After != want.After {
+		w.fail("a worker tells its handler's answer", "%s: %s, and binding %d tells %+v", j.id, en.outcome, b.id, x)
+	}
+	s, _ := w.core.Explain(j.id)
+	switch x.Kind {
+	case core.Snoozed:
+		w.Seen[Snoozes]++
+		if b.adopted != nil && x.Sequence == 1 {
+			w.Seen[AdoptedSnoozes]++
+		}
+		if s.Attempt != en.attempt {
+			w.fail("a snooze charges no attempt", "%s is snoozed in attempt %d and is %+v", j.id, en.attempt, s)
+		}
+		if j.notBefore = w.now + x.After; s.State != core.StateDelayed || s.Due != j.notBefore {
+			w.fail("a job waits for its snooze", "%s is snoozed until %s and is %+v", j.id, j.notBefore, s)
+		}
+	case core.Dead:
+		w.Seen[DeclaredDead]++
+		if j.deadAfter = min(int(en.attempt), maxFailures); s.State != core.StateDead {
+			w.fail("dead letters", "%s is declared dead and is %+v", j.id, s)
+		}
+	}
+}
