@@ -9,8 +9,8 @@ import (
 )
 
 // candidates returns the workers that may be removed now, in order: retiring ones, unscheduled ones,
-// failing ones, starting ones, then idle ones. Of the idle ones, those on a node that is about to go down come first,
-// then outdated ones, then those that have been idle for longest. An idle worker must have been idle for
+// failing ones, starting ones, then idle ones. Of the idle ones, those that are not ready come first, then those
+// on a node that is about to go down, then outdated ones, then those that have been idle for longest. An idle worker must have been idle for
 // the given time, unless it is retiring. A busy worker is never a candidate.
 func (v *view) candidates(idle time.Duration, now time.Time) []*Worker {
 	out := slices.DeleteFunc(v.remaining(false), func(w *Worker) bool {
@@ -65,8 +65,10 @@ func (w *Worker) rank() int {
 		return 1
 	case Starting:
 		return 2
-	default:
+	case NotReady:
 		return 3
+	default:
+		return 4
 	}
 }
 
