@@ -263,6 +263,11 @@ bench-queue: ## Measure the durable queues: a table, and .bench/queue.jsonl
 	mkdir -p .bench
 	cd bench && go run ./queue -dir $(CURDIR)/.bench -out $(CURDIR)/.bench/queue.jsonl
 
+.PHONY: bench-handler
+bench-handler: languages-setup ## Measure a worker with an HTTP handler in Python and in Node.js: a table
+	$(GO_BUILD) -o build/bin/ ./cmd/kubectl-workpull
+	cd bench && go run ./handler -plugin $(CURDIR)/build/bin/kubectl-workpull
+
 BENCH ?= .
 ELASTIC := go test -tags e2e -run '^$$' -bench '$(BENCH)' -timeout 60m -v
 

@@ -46,6 +46,7 @@ spec:
 
 // handlers run in the folder of the examples.
 var handlers = []struct{ name, command, body string }{
+	{"Python on bare sockets, empty jobs", "python3 ../bench/handler/empty.py", ""},
 	{"Python example's server, empty jobs", `python3 -B -c 'import os; from python import worker; worker.handle = lambda job: None; ` +
 		`worker.Server(("127.0.0.1", int(os.environ["PORT"])), worker.Handler).serve_forever()'`, ""},
 	{"Python example, a greeting", "python3 python/worker.py", `{"name":"Ann"}`},
