@@ -20,7 +20,7 @@ type FailedAttempt struct {
 	Reason string    `json:"reason,omitempty"`
 }
 
-// DeadLetter is a job that is out of attempts.
+// DeadLetter is a job that is out of attempts, or that a worker answered with Dead.
 type DeadLetter struct {
 	MessageID string
 	// StoreSequence is the number that Stored carried.
@@ -54,14 +54,18 @@ func (n *node) deadLetter(j *core.Job) DeadLetter {
 	}
 }
 
-// bury tells subscribers and the log of a job that is out of attempts.
+// bury tells subscribers and the log of a new dead letter.
 func (n *node) bury(e *endpoint, j *core.Job) {
 	letter := n.deadLetter(j)
 	last := ""
 	if len(letter.History) > 0 {
 		last = letter.History[len(letter.History)-1].Reason
 	}
-	n.system.Logger().Warnf("%s: job %s is a dead letter after attempt %d: %s", e.spec.name, j.ID, letter.Attempts, last)
+	attempts := "attempts"
+	if letter.Attempts == 1 {
+		attempts = "attempt"
+	}
+	n.system.Logger().Warnf("%s: job %s is a dead letter after %d %s: %s", e.spec.name, j.ID, letter.Attempts, attempts, last)
 	n.events.bury(DeadLettered{endpoint: e.spec.name, job: letter})
 }
 

@@ -49,7 +49,7 @@
 // # Monitoring and control
 //
 //   - [Subscribe] delivers an event when a controller fails permanently or a job
-//     runs out of attempts.
+//     becomes a dead letter.
 //   - [Inspect] returns the state of a producer, [Explain] the state of one job,
 //     and [WorkerStatus] the state of a worker.
 //   - [Drain] lets a worker finish its running job and leave.

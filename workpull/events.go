@@ -53,7 +53,7 @@ func (f ReliableDeliveryFailed) String() string {
 	return fmt.Sprintf("%s controller of %s failed at stage %s: %v", f.role, f.endpoint, f.stage, f.err)
 }
 
-// DeadLettered is published when a job is out of attempts and was put aside.
+// DeadLettered is published when a job becomes a dead letter.
 // It stays with the producer's controller until Redrive or Drop.
 type DeadLettered struct {
 	endpoint string
@@ -80,7 +80,7 @@ type Subscription struct {
 // C gives terminal failures. It is closed by Close and when the system stops.
 func (s *Subscription) C() <-chan ReliableDeliveryFailed { return s.events }
 
-// DeadLetters gives jobs that are out of attempts. It is closed as C is.
+// DeadLetters gives new dead letters. It is closed as C is.
 func (s *Subscription) DeadLetters() <-chan DeadLettered { return s.dead }
 
 // Dropped counts events that found the buffer full.

@@ -19,7 +19,7 @@ type Snapshot struct {
 	// queue, 0 without one.
 	Session, Epoch uint64
 	// Waiting jobs have no worker, InFlight jobs are at one, Delayed jobs
-	// wait for their backoff or snooze, Dead jobs are out of attempts.
+	// wait for their backoff or snooze, Dead jobs are dead letters.
 	Waiting, InFlight, Delayed, Dead int
 	// Running jobs are those in flight that their worker says have started, the
 	// others are Buffered.
@@ -65,7 +65,7 @@ type WorkerSnapshot struct {
 	Done uint64
 	// Since is when it registered.
 	Since time.Time
-	// Suspended workers get nothing until they answer; draining ones leave;
+	// Suspended workers get nothing until they answer; draining ones leave or are paused;
 	// retired ones get nothing until they are released.
 	Suspended, Draining, Retired bool
 	// Uncertain workers are suspended, or there was news of their end: what they

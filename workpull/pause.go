@@ -31,7 +31,7 @@ func (c *consumerController) pause(now time.Duration, m *pause) {
 	c.resume(now)
 }
 
-// resume registers a drained endpoint again, unless it has a reason to stay drained.
+// resume registers a drained endpoint again, unless it is paused, leaving or suspended.
 func (c *consumerController) resume(now time.Duration) {
 	if !c.drained || c.paused || c.leaving || c.suspended {
 		return

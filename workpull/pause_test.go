@@ -2,6 +2,7 @@ package workpull_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/tochemey/goakt/v3/actor"
@@ -26,12 +27,29 @@ func TestPausedWorkerFinishesItsJobAndResumes(t *testing.T) {
 	awaitConfirmations(t, d, 3)
 	require.Equal(t, []int{1, 1, 1}, []int{l.ran("a"), l.ran("b"), l.ran("c")})
 
+	require.NoError(t, workpull.Pause(t.Context(), w))
+	submit(t, producer, "d")
+	awaitProducer(t, producer, "the idle worker takes no job", func(s workpull.Snapshot) bool { return s.Waiting == 1 && s.Workers[0].Draining })
+	require.Zero(t, l.ran("d"))
+	require.NoError(t, workpull.Resume(t.Context(), w))
+	awaitProducer(t, producer, "the job is done", func(s workpull.Snapshot) bool { return s.Confirmed == 4 })
+
 	require.NoError(t, workpull.Drain(t.Context(), w))
 	require.NoError(t, workpull.Resume(t.Context(), w))
 	status, err := workpull.WorkerStatus(t.Context(), w)
 	require.NoError(t, err)
 	require.True(t, status.Draining, "Resume undid Drain")
 	require.Error(t, workpull.Pause(t.Context(), producer))
+}
+
+func TestProgressKeepsItsSnooze(t *testing.T) {
+	p, err := workpull.NewJobProgress("a", workpull.ProgressCounts{Attempt: 1}, nil, time.Unix(1, 0), workpull.FateNone)
+	require.NoError(t, err)
+	data, err := p.AsSnoozed().MarshalJSON()
+	require.NoError(t, err)
+	decoded, err := workpull.DecodeJobProgress("a", data)
+	require.NoError(t, err)
+	require.Equal(t, []bool{false, true}, []bool{p.Snoozed(), decoded.Snoozed()})
 }
 
 func TestSnoozedAndDeadNeedADelivery(t *testing.T) {

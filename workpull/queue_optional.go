@@ -135,7 +135,7 @@ type JobFate string
 const (
 	// FateNone: it waits, now or after its backoff, or is at a worker.
 	FateNone JobFate = ""
-	// FateDead: it is out of attempts, a dead letter.
+	// FateDead: it is a dead letter.
 	FateDead JobFate = "dead"
 	// FateDropped: it was a dead letter and was given up. It is confirmed next.
 	FateDropped JobFate = "dropped"
@@ -156,8 +156,7 @@ type progressValues struct {
 	Failures      []FailedAttempt `json:"failures,omitempty"`
 	RetryAt       *time.Time      `json:"retryAt,omitempty"`
 	Fate          JobFate         `json:"fate,omitempty"`
-	// Snoozed is set if a worker chose RetryAt. The longest backoff does not bound it then.
-	Snoozed bool `json:"snoozed,omitempty"`
+	Snoozed       bool            `json:"snoozed,omitempty"`
 }
 
 // ProgressCounts are the numbers of a JobProgress.
@@ -247,6 +246,16 @@ func (p JobProgress) RetryAt() time.Time {
 		return time.Time{}
 	}
 	return *p.values.RetryAt
+}
+
+// Snoozed reports whether a worker chose RetryAt. If a queue loses this, a restart cuts the
+// snooze to the longest backoff.
+func (p JobProgress) Snoozed() bool { return p.values.Snoozed }
+
+// AsSnoozed returns the same progress with Snoozed set.
+func (p JobProgress) AsSnoozed() JobProgress {
+	p.values.Snoozed = true
+	return p
 }
 
 // Fate of the job.

@@ -203,8 +203,8 @@ const (
 	// WorkerPool: ReplicaFailure=True, Ready=False
 	ReasonCrashLoopBackOff = "CrashLoopBackOff"
 
-	// ReasonSidecarFailed: A container other than "worker" is not running. The worker still runs, so the pod is
-	// kept and keeps its jobs.
+	// ReasonSidecarFailed: A container other than "worker" and the agent is not running. The worker still runs, so
+	// the pod is kept and keeps its jobs.
 	//
 	// WorkerPool: ReplicaFailure=True
 	ReasonSidecarFailed = "SidecarFailed"

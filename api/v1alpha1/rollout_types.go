@@ -40,8 +40,8 @@ type RollingUpdate struct {
 
 // Recycle says when a worker is replaced. Both limits can be set.
 type Recycle struct {
-	// Number of jobs after which a worker is replaced, including rejected jobs. It counts from the start of the
-	// worker process. The worker can run a few more jobs before it is replaced.
+	// Number of jobs after which a worker is replaced, including rejected and snoozed jobs. It counts from the
+	// start of the worker process. The worker can run a few more jobs before it is replaced.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000000",message="recycle.maxJobs must be between 1 and 1000000000 jobs"
 	MaxJobs *int32 `json:"maxJobs,omitempty"`

@@ -97,14 +97,19 @@ func eachExample(t *testing.T, check func(*testing.T, *plugin)) {
 func (p *plugin) submitJSON(id, body string) {
 	p.t.Helper()
 	producer, _ := p.until("the producer", func(s dev.ProducerStatus, _ []dev.WorkerStatus) bool { return s.State == dev.Ready })
-	request, err := http.NewRequestWithContext(p.t.Context(), http.MethodPost, producer.URL+"/v1/jobs", strings.NewReader(body))
-	require.NoError(p.t, err)
-	request.Header.Set("Content-Type", "application/json")
-	request.Header.Set("Workpull-Id", id)
-	response, err := http.DefaultClient.Do(request)
-	require.NoError(p.t, err)
-	require.NoError(p.t, response.Body.Close())
-	require.Equal(p.t, http.StatusAccepted, response.StatusCode)
+	p.await("job "+id+" is accepted", func() error {
+		request, err := http.NewRequestWithContext(p.t.Context(), http.MethodPost, producer.URL+"/v1/jobs", strings.NewReader(body))
+		require.NoError(p.t, err)
+		request.Header.Set("Content-Type", "application/json")
+		request.Header.Set("Workpull-Id", id)
+		response, err := http.DefaultClient.Do(request)
+		require.NoError(p.t, err)
+		require.NoError(p.t, response.Body.Close())
+		if response.StatusCode != http.StatusAccepted && response.StatusCode != http.StatusOK {
+			return fmt.Errorf("the answer is %s", response.Status)
+		}
+		return nil
+	})
 }
 
 // exampleJob is a part of the answer to GET /v1/jobs/{id}.

@@ -57,7 +57,7 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 		return s, fmt.Errorf("unexpected argument %q: the operator takes flags only", flags.Arg(0))
 	}
 	if s.image.Name == "" {
-		return s, fmt.Errorf("--producer-image is required: it is the image for Producers that do not set one in their template")
+		return s, fmt.Errorf("--producer-image is required: it is the image for Producers that do not set one in their template, and for agents")
 	}
 	s.image.PullPolicy = corev1.PullPolicy(pullPolicy)
 	policies := []corev1.PullPolicy{"", corev1.PullAlways, corev1.PullIfNotPresent, corev1.PullNever}

@@ -89,7 +89,7 @@ func state(w *control.Worker) string {
 	case w.Suspended.Is(true), w.Uncertain.Is(true):
 		return "not answering"
 	case w.Draining.Is(true):
-		return "leaving"
+		return "draining"
 	case w.Retired.Is(true):
 		return "retired"
 	case !known:

@@ -111,7 +111,7 @@ WORKER      STATE          JOBS  ATTEMPT  FOR  RUNS
 uid/n/0     ?              ?     -        -    -
 exports-11  idle           0     -        5m   -
 mailers-3   retired        0     -        5m   -
-mailers-4   leaving        1     2        90s  e
+mailers-4   draining       1     2        90s  e
 mailers-5   not answering  1     2        90s  f
 mailers-9   busy           1     2        90s  longlonglonglonglonglonglonglonglonglong…
 mailers-10  busy           1     2        90s  mail`+"\uFFFD"+`[2J

@@ -12,7 +12,7 @@ import (
 )
 
 // mainContainers names the containers that a pod needs to run jobs: the user's, and the agent if
-// there is one. All others are sidecars. The pod decides, because the pool's handler may have changed.
+// there is one. All others are sidecars. It reads the pod, because the pool's handler may have changed.
 func mainContainers(pod *corev1.Pod) []string {
 	if hasAgent(pod) {
 		return []string{v1alpha1.WorkerContainer, v1alpha1.AgentContainer}
@@ -25,18 +25,18 @@ func hasAgent(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == podenv.InstallContainer })
 }
 
-// allMain reports whether is holds for the status of each main container. A status may be nil.
-func allMain(pod *corev1.Pod, is func(*corev1.ContainerStatus) bool) bool {
+// allMain reports whether test holds for the status of each main container. A status may be nil.
+func allMain(pod *corev1.Pod, test func(*corev1.ContainerStatus) bool) bool {
 	for _, name := range mainContainers(pod) {
-		if !is(podstate.Container(pod, name)) {
+		if !test(podstate.Container(pod, name)) {
 			return false
 		}
 	}
 	return true
 }
 
-func anyMain(pod *corev1.Pod, is func(*corev1.ContainerStatus) bool) bool {
-	return !allMain(pod, func(s *corev1.ContainerStatus) bool { return !is(s) })
+func anyMain(pod *corev1.Pod, test func(*corev1.ContainerStatus) bool) bool {
+	return !allMain(pod, func(s *corev1.ContainerStatus) bool { return !test(s) })
 }
 
 // mainReady reports whether the main containers are ready and no readiness gate holds the pod back.
@@ -60,21 +60,21 @@ func obstacleOf(pod *corev1.Pod) *podstate.Obstacle {
 	return sidecar
 }
 
-// awaitsOf says what a pod without an obstacle waits for, or "".
-func awaitsOf(pod *corev1.Pod) string {
-	if text := awaitsHandler(pod); text != "" {
+// waitReason says what a pod without an obstacle waits for, or "".
+func waitReason(pod *corev1.Pod) string {
+	if text := handlerHint(pod); text != "" {
 		return fmt.Sprintf("pod %s is running but not ready yet: %s", pod.Name, text)
 	}
 	return podstate.Awaits(pod, v1alpha1.WorkerContainer)
 }
 
-// awaitsHandler names the likely cause if the user's container is ready and its running agent is not. Otherwise it returns "".
-func awaitsHandler(pod *corev1.Pod) string {
+// handlerHint names the possible causes if the user's container is ready and its running agent is not. Otherwise it returns "".
+func handlerHint(pod *corev1.Pod) string {
 	handler, agent := podstate.Container(pod, v1alpha1.WorkerContainer), podstate.Container(pod, v1alpha1.AgentContainer)
 	if !hasAgent(pod) || handler == nil || !handler.Ready || agent == nil || agent.Ready || agent.State.Running == nil {
 		return ""
 	}
-	return fmt.Sprintf("its handler must listen on port %s and must not answer 503; see kubectl logs %s -c %s",
+	return fmt.Sprintf("its handler does not listen on port %s or has answered 503, or the producer is unreachable; see kubectl logs %s -c %s",
 		envOf(pod, v1alpha1.AgentContainer, podenv.HandlerPort), pod.Name, v1alpha1.AgentContainer)
 }
 

@@ -13,8 +13,8 @@ import (
 	"github.com/workpull/operator/controllers/children"
 )
 
-// withAgent gives a pod the spec of a pool with a handler. The agent's status is the one that is gives a worker.
-func withAgent(is func(*corev1.Pod)) func(*corev1.Pod) {
+// withAgent gives a pod the spec of a pool with a handler. agentState sets the agent's status and the pod's conditions.
+func withAgent(agentState func(*corev1.Pod)) func(*corev1.Pod) {
 	return func(pod *corev1.Pod) {
 		pool := testPool(1, func(w *v1alpha1.WorkerPool) {
 			w.Spec.Worker.Concurrency = 8
@@ -22,7 +22,7 @@ func withAgent(is func(*corev1.Pod)) func(*corev1.Pod) {
 		})
 		pod.Spec = children.WorkerPod(pool, 0, "now").Spec
 		onNode(pod)
-		agent := testPod(0, is).Status
+		agent := testPod(0, agentState).Status
 		agent.ContainerStatuses[0].Name = v1alpha1.AgentContainer
 		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, agent.ContainerStatuses[0])
 		pod.Status.Conditions = agent.Conditions
@@ -35,19 +35,19 @@ func TestHandlerAndAgentBothDecideAPodsClass(t *testing.T) {
 		s := &pod.Status.ContainerStatuses[0]
 		s.RestartCount, s.State.Running.StartedAt = 1, metav1.NewTime(t0.Add(-5*time.Second))
 	}
-	const hint = "its handler must listen on port 3000"
+	const hint = "its handler does not listen on port 3000"
 	for name, c := range map[string]struct {
 		pod     *corev1.Pod
 		class   class
 		message string // in the condition Ready
 	}{
-		"both are ready":          {testPod(0, isReady, withAgent(isReady)), ready, ""},
+		"both are ready":          {testPod(0, isReady, withAgent(isReady)), ready, "all workers are ready"},
 		"the port is not open":    {testPod(0, isReady, withAgent(isStarting)), starting, hint},
 		"the port never opens":    {testPod(0, isOld, isReady, withAgent(isStarting)), overdue, hint},
 		"the handler is away":     {testPod(0, isOld, isReady, withAgent(isUnready)), unready, hint},
 		"its own probe fails":     {testPod(0, isStarting, withAgent(isStarting)), starting, "see kubectl logs pool-0"},
-		"the handler restarted":   {testPod(0, isOld, restarted, withAgent(isUnready)), starting, ""},
-		"the agent restarted":     {testPod(0, isOld, isReady, withAgent(restarted)), starting, ""},
+		"the handler restarted":   {testPod(0, isOld, restarted, withAgent(isUnready)), starting, "see kubectl logs pool-0"},
+		"the agent restarted":     {testPod(0, isOld, isReady, withAgent(restarted)), starting, hint},
 		"the handler keeps dying": {testPod(0, isCrashing, withAgent(isReady)), crashing, "container worker: exit code 2"},
 		"the agent keeps dying":   {testPod(0, isReady, withAgent(isCrashing)), crashing, "container workpull-agent: exit code 2"},
 	} {
@@ -58,6 +58,16 @@ func TestHandlerAndAgentBothDecideAPodsClass(t *testing.T) {
 			require.Equal(t, 8, slotsIn(c.pod))
 		})
 	}
+}
+
+// The agent takes no job before the handler runs, so the pod can be removed without asking the producer.
+func TestPodWhoseHandlerNeverStartedHasNoJob(t *testing.T) {
+	noImage := func(pod *corev1.Pod) {
+		isStarting(pod)
+		pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull"}}
+	}
+	s := testState(testPool(2), testPod(0, noImage, withAgent(isStarting)), testPod(1, isReady, withAgent(isStarting)))
+	require.Equal(t, []bool{true, false}, []bool{s.workers[0].neverStarted(), s.workers[1].neverStarted()})
 }
 
 // A pool without a handler may have a sidecar with the agent's name.

@@ -184,7 +184,7 @@ func detail(w worker) string {
 	if w.pod.Status.Reason != "" {
 		return fmt.Sprintf(": %s: %s", w.pod.Status.Reason, w.pod.Status.Message)
 	}
-	if text := awaitsHandler(w.pod); text != "" {
+	if text := handlerHint(w.pod); text != "" {
 		return ": " + text
 	}
 	return ""

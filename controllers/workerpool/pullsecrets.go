@@ -15,10 +15,9 @@ import (
 // server refuses pods that name a Secret which the account does not.
 const onlyItsSecrets = "kubernetes.io/enforce-mountable-secrets"
 
-// pullSecrets returns what a new pod should pull its image with. A template that names
-// Secrets is followed, but an agent's image needs the operator's Secrets too. Otherwise the API
-// server would give the pod those of its ServiceAccount, but it does so only when the pod
-// names none: a list of ours has to contain them.
+// pullSecrets returns the pull secrets of a new pod. A pod keeps those of its template, and gets
+// the operator's too if it has an agent. A pod that names none gets its ServiceAccount's and the
+// operator's. The API server adds the account's only to an empty list, so ours has to contain them.
 func (r *Reconciler) pullSecrets(ctx context.Context, pod *corev1.Pod) ([]corev1.LocalObjectReference, error) {
 	if len(r.ImagePullSecrets) == 0 || len(pod.Spec.ImagePullSecrets) > 0 && !hasAgent(pod) {
 		return pod.Spec.ImagePullSecrets, nil

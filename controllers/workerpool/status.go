@@ -195,8 +195,8 @@ func (c conditions) ready(s state) metav1.Condition {
 		return r
 	}
 	r = because(c.available)
-	if away := podsThat(s.workers, func(w worker) bool { return w.class == unready && awaitsHandler(w.pod) != "" }); len(away) > 0 {
-		r.Message = fmt.Sprintf("pod %s is no longer ready: %s", away[0].pod.Name, awaitsHandler(away[0].pod))
+	if away := podsThat(s.workers, func(w worker) bool { return w.class == unready && handlerHint(w.pod) != "" }); len(away) > 0 {
+		r.Message = fmt.Sprintf("pod %s is no longer ready: %s", away[0].pod.Name, handlerHint(away[0].pod))
 	}
 	return r
 }
@@ -214,7 +214,7 @@ func awaits(workers []worker) string {
 		if w.class != unscheduled && w.class != starting && w.class != unready {
 			continue
 		}
-		if text := awaitsOf(w.pod); text != "" {
+		if text := waitReason(w.pod); text != "" {
 			return text
 		}
 	}

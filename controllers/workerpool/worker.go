@@ -70,7 +70,7 @@ func (w worker) serving() bool { return w.class >= unready }
 
 // neverStarted pods have never run a worker, so they have no job.
 func (w worker) neverStarted() bool {
-	return w.class == unscheduled || w.class == starting && allMain(w.pod, func(s *corev1.ContainerStatus) bool {
+	return w.class == unscheduled || w.class == starting && anyMain(w.pod, func(s *corev1.ContainerStatus) bool {
 		return s == nil || s.State.Waiting != nil && s.RestartCount == 0 && s.LastTerminationState.Terminated == nil
 	})
 }

@@ -69,7 +69,7 @@ async function serve(request, response) {
   }
 }
 
-// SIGTERM comes after the last job. A container's first process ignores it unless it has a handler.
+// SIGTERM comes after the last job. This handler makes the exit status 0.
 process.on("SIGTERM", () => process.exit());
 
 const options = {

@@ -101,7 +101,7 @@ class Server(socketserver.ThreadingTCPServer):
 if __name__ == "__main__":
     # Unlike print, logging flushes each line and does not mix the lines of threads.
     logging.basicConfig(stream=sys.stdout, level=logging.INFO, format="%(message)s")
-    # SIGTERM comes after the last job. A container's first process ignores it unless it has a handler.
+    # SIGTERM comes after the last job. This handler makes the exit status 0.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
     with Server(("127.0.0.1", int(os.environ.get("PORT", 8080))), Handler) as server:
         server.serve_forever()

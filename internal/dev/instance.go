@@ -16,8 +16,8 @@ const (
 	steadyAfter = 10 * time.Second
 	// slowStart is the time after which the log explains what a process needs to become ready.
 	slowStart = 15 * time.Second
-	// slowCompiler follows the advice for a Go program.
-	slowCompiler = ". The first `go run` can take a few minutes to compile"
+	// goRunHint follows the advice for a Go program.
+	goRunHint = ". The first `go run` can take a few minutes to compile"
 )
 
 // instance runs the main containers of a pod as processes, and restarts them when one ends.
@@ -29,8 +29,8 @@ type instance struct {
 	commands func() (commands, error)
 	// startupDeadline is how long a process may take to become ready.
 	startupDeadline time.Duration
-	// must says what the user's program must do to become ready.
-	must string
+	// readyHint says what the user's program must do to become ready.
+	readyHint string
 
 	phase    scaling.Phase
 	since    time.Time // when the phase began
@@ -106,7 +106,7 @@ func (i *instance) checkStartup(took time.Duration) {
 		i.kill("it was not ready within its startup deadline of " + i.startupDeadline.String())
 	case took >= slowStart && !i.run.explained:
 		i.run.explained = true
-		i.machine.say("%s is not ready yet. Its program must %s.", i.pod.Name, i.must)
+		i.machine.say("%s is not ready yet. Its program must %s.", i.pod.Name, i.readyHint)
 	}
 }
 

@@ -130,10 +130,10 @@ func (p *pool) carryOut(order elastic.Order, now time.Time) {
 func (p *pool) add(slot int, now time.Time) {
 	w := newInstance(p.machine, p.pod(slot), now)
 	w.startupDeadline = time.Duration(*p.object.Spec.StartupDeadlineSeconds) * time.Second
-	w.must = "call worker.Main or worker.Run" + slowCompiler
+	w.readyHint = "call worker.Main or worker.Run" + goRunHint
 	variables := []string{podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.HealthPort}
 	if p.object.Spec.Worker.Handler != nil {
-		w.must = "listen on the port in the variable PORT, which differs for each worker"
+		w.readyHint = "listen on the port in the variable PORT, which differs for each worker, and not answer 503"
 		variables = append(variables, podenv.HandlerPort)
 	}
 	w.commands = func() (c commands, err error) {

@@ -36,7 +36,7 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 		return nil, err
 	}
 	p := &producer{instance: newInstance(m, producerPod(object), time.Now()), name: object.Name}
-	p.startupDeadline, p.must = time.Duration(v1alpha1.DefaultStartupDeadlineSeconds)*time.Second, "call producer.Run"+slowCompiler
+	p.startupDeadline, p.readyHint = time.Duration(v1alpha1.DefaultStartupDeadlineSeconds)*time.Second, "call producer.Run"+goRunHint
 	main := program{container: v1alpha1.ProducerContainer, runName: producerRunPrefix + p.name}
 	if container(&p.pod.Spec, main.container).Image == "" {
 		main.stock = m.StockProducer

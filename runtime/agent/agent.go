@@ -5,8 +5,11 @@ package agent
 
 import (
 	"context"
+	"errors"
 	"net/url"
 	"strings"
+
+	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
@@ -28,13 +31,21 @@ func (s *settings) Complete() error {
 }
 
 // Run posts jobs to the handler until ctx ends or the process receives SIGTERM or SIGINT. It then
-// drains like [worker.Run]. If a setting is invalid, the error is a [*node.SettingError].
+// drains like [worker.Run]. If a setting is invalid, the error is a [*node.SettingError]. Run also
+// returns an error if the handler closes its port and does not open it again within a minute.
 func Run(ctx context.Context, environment map[string]string, options ...worker.Option) error {
 	var s settings
 	if err := node.Parse(&s, environment); err != nil {
 		return node.WithoutFlag(err)
 	}
 	server := newServer(s.Port, environment[podenv.PodIP])
-	own := []worker.Option{worker.WithEnvironment(environment), worker.WithReadyCheck(server.find)}
-	return worker.Run(ctx, newPoster(server, s.Path).post, append(own, options...)...)
+	ctx, exit := context.WithCancelCause(ctx)
+	defer exit(nil)
+	dog := &watchdog{clock: clock.RealClock{}, exit: exit}
+	own := []worker.Option{worker.WithEnvironment(environment), worker.WithReadyCheck(dog.watch(server.find))}
+	err := worker.Run(ctx, dog.count(newPoster(server, s.Path).post), append(own, options...)...)
+	if cause := context.Cause(ctx); errors.As(cause, new(*connectError)) {
+		return errors.Join(cause, err)
+	}
+	return err
 }

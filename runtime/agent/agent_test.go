@@ -1,6 +1,8 @@
 package agent
 
 import (
+	"context"
+	"errors"
 	"net"
 	"strconv"
 	"strings"
@@ -8,10 +10,12 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/workpull/operator/internal/testport"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/worker"
 )
 
 // The tests with a producer are in runtime/worker/agent_test.go.
@@ -21,6 +25,7 @@ func TestRetryAfter(t *testing.T) {
 	for value, want := range map[string]time.Duration{
 		"0": 0, "90": 90 * time.Second, "1.5": 1500 * time.Millisecond, strings.Repeat("9", 400): 24 * time.Hour,
 		"Tue, 01 Dec 2026 08:10:00 GMT": 10 * time.Minute, "Tue, 01 Dec 2026 07:59:00 GMT": -time.Minute,
+		"Tue, 01 Dec 2026 09:00:00 -0000": time.Hour,
 	} {
 		got, ok := retryAfter(value, now)
 		require.True(t, ok, value)
@@ -60,10 +65,39 @@ func TestServerIsFoundOnEachOfItsAddresses(t *testing.T) {
 			}
 			defer listener.Close()
 			require.NoError(t, s.find(t.Context()))
-			connection, err := s.dial(t.Context(), "tcp", "")
+			connection, err := s.dial(t.Context())
 			require.NoError(t, err)
 			defer connection.Close()
 			require.Equal(t, listener.Addr().String(), connection.RemoteAddr().String())
 		})
 	}
+}
+
+func TestWatchdogEndsAnIdleAgentWhosePortStaysClosed(t *testing.T) {
+	var port, cause error
+	closed := errors.New("refused")
+	clock := clocktesting.NewFakeClock(time.Now())
+	dog := &watchdog{clock: clock, exit: func(err error) { cause = err }}
+	check := dog.watch(func(context.Context) error { return port })
+	stays := func(state error, d time.Duration) {
+		port = state
+		require.Equal(t, state, check(t.Context()))
+		clock.Step(d)
+		require.Equal(t, state, check(t.Context()))
+	}
+
+	stays(closed, time.Hour)
+	require.NoError(t, cause, "the first start has the pod's deadline")
+	for range 2 {
+		stays(nil, time.Hour)
+		stays(closed, closedPortTimeout-time.Second)
+	}
+	require.NoError(t, cause, "the port opened in between")
+	require.NoError(t, dog.count(func(context.Context, *worker.Job) error {
+		stays(closed, time.Hour)
+		return nil
+	})(t.Context(), nil))
+	require.NoError(t, cause, "a job was running")
+	stays(closed, closedPortTimeout)
+	require.ErrorIs(t, cause, closed)
 }

@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	// signalPatience is how long AwaitDrained waits for the agent to begin a drain. The kubelet sends it
+	// drainStartTimeout is how long AwaitDrained waits for the agent to begin a drain. The kubelet sends it
 	// SIGTERM as it starts the hook. If only the handler's container is restarted, the agent gets none.
-	signalPatience = 2 * time.Second
-	// drainedPoll is the pause between two questions to the agent, and askTimeout bounds one.
+	drainStartTimeout = 2 * time.Second
+	// drainedPoll is the pause between two requests to the agent, and askTimeout bounds one.
 	drainedPoll, askTimeout = 100 * time.Millisecond, 5 * time.Second
 )
 
@@ -32,7 +32,7 @@ func AwaitDrained(ctx context.Context, healthPort int, c clock.Clock) error {
 	for begun := c.Now(); ctx.Err() == nil; c.Sleep(drainedPoll) {
 		waited := c.Since(begun)
 		draining, err := isDraining(ctx, client, url)
-		if errors.Is(err, syscall.ECONNREFUSED) || err == nil && !draining && waited >= signalPatience {
+		if errors.Is(err, syscall.ECONNREFUSED) || err == nil && !draining && waited >= drainStartTimeout {
 			return nil
 		}
 	}

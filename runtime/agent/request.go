@@ -1,37 +1,36 @@
 package agent
 
 import (
+	"bufio"
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
+	"io"
+	"math"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/workpull/operator/runtime/worker"
 )
 
-// maxHeaderBytes bounds the header of a handler's response.
-const maxHeaderBytes = 1 << 20
+const (
+	// maxHeaderBytes bounds the header of a handler's response.
+	maxHeaderBytes = 1 << 20
+	// crashPause is how long a slot waits after a run without a response. A dying process may close its
+	// connections before its port, and the slot's next job would spend an attempt in the listen queue.
+	crashPause = 250 * time.Millisecond
+)
 
-// poster sends jobs to the handler.
+// poster sends jobs to the handler, each on a connection of its own. It does not use http.Transport,
+// which may drop a response that arrives before the whole body of the request is written.
 type poster struct {
-	url string
-	// transport is used without an http.Client, so redirects are not followed.
-	transport *http.Transport
+	server *server
+	url    string
 }
 
 func newPoster(s *server, path string) *poster {
-	return &poster{
-		url: "http://localhost:" + strconv.Itoa(s.port) + path,
-		transport: &http.Transport{
-			DialContext: s.dial,
-			// A server may close an idle connection just as a job is sent on it, which would cost the job an attempt.
-			DisableKeepAlives:      true,
-			DisableCompression:     true,
-			MaxResponseHeaderBytes: maxHeaderBytes,
-		},
-	}
+	return &poster{server: s, url: "http://localhost:" + strconv.Itoa(s.port) + path}
 }
 
 // post is a worker.Handler. The end of ctx closes the connection.
@@ -40,16 +39,43 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 	if err != nil {
 		return fmt.Errorf("build the request: %w", err)
 	}
-	request.Header = headerOf(job, worker.DeliveryOf(ctx))
-	response, err := p.transport.RoundTrip(request)
-	if refused, ok := errors.AsType[*connectError](err); ok {
-		return fmt.Errorf("%w; %w", refused, worker.Unavailable(0))
-	}
+	request.Header, request.Close = headerOf(job, worker.DeliveryOf(ctx)), true
+	connection, err := p.server.dial(ctx)
 	if err != nil {
-		return fmt.Errorf("the handler sent no HTTP response, and may have crashed: %w", err)
+		return fmt.Errorf("%w; %w", err, worker.Unavailable(0))
 	}
-	defer response.Body.Close()
+	defer connection.Close()
+	defer context.AfterFunc(ctx, func() { _ = connection.Close() })()
+	// The handler may answer without reading the body, so only the response decides.
+	go func() { _ = request.Write(connection) }()
+	response, err := readResponse(connection, request) //nolint:bodyclose // closing the body would read all of it; the connection is closed instead
+	if err != nil {
+		select {
+		case <-ctx.Done():
+		case <-time.After(crashPause):
+		}
+		// The error may quote a whole line of the response.
+		return fmt.Errorf("the handler sent no HTTP response (it may have crashed, have a full listen queue, or expect TLS): %.200s", err.Error())
+	}
 	return outcomeOf(response)
+}
+
+// readResponse returns the final response, and skips informational ones.
+func readResponse(connection io.Reader, request *http.Request) (*http.Response, error) {
+	limited := &io.LimitedReader{R: connection, N: maxHeaderBytes}
+	reader := bufio.NewReader(limited)
+	for {
+		response, err := http.ReadResponse(reader, request)
+		switch {
+		case limited.N == 0:
+			return nil, fmt.Errorf("the header is larger than %d bytes", maxHeaderBytes)
+		case err != nil:
+			return nil, err
+		case response.StatusCode >= http.StatusOK:
+			limited.N = math.MaxInt64
+			return response, nil
+		}
+	}
 }
 
 func headerOf(job *worker.Job, d worker.Delivery) http.Header {

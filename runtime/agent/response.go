@@ -44,8 +44,8 @@ func outcomeOf(response *http.Response) error {
 	return errors.New(reason)
 }
 
-// postpone returns the error of by for the response's Retry-After. Without a valid one, the attempt has failed.
-func postpone(response *http.Response, reason string, by func(time.Duration) error) error {
+// postpone calls outcome with the response's Retry-After. Without a valid one, the attempt has failed.
+func postpone(response *http.Response, reason string, outcome func(time.Duration) error) error {
 	value := response.Header.Get("Retry-After")
 	if value == "" {
 		return errors.New(reason)
@@ -54,7 +54,7 @@ func postpone(response *http.Response, reason string, by func(time.Duration) err
 	if !ok {
 		return fmt.Errorf("the header Retry-After is %.40q, wanted seconds or an HTTP date; %s", value, reason)
 	}
-	return fmt.Errorf("%s; %w", reason, by(after))
+	return fmt.Errorf("%s; %w", reason, outcome(after))
 }
 
 // seconds allows a fraction. HTTP does not, but handlers compute the value.
@@ -66,6 +66,9 @@ func retryAfter(value string, now time.Time) (time.Duration, bool) {
 		return time.Duration(min(n, workpull.MaxSnooze.Seconds()) * float64(time.Second)), true
 	}
 	date, err := http.ParseTime(value)
+	if err != nil { // Python's email.utils writes -0000 for GMT
+		date, err = time.Parse(time.RFC1123Z, value)
+	}
 	return date.Sub(now), err == nil
 }
 

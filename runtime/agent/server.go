@@ -54,16 +54,17 @@ func (s *server) find(ctx context.Context) error {
 	return &connectError{port: s.port, cause: first}
 }
 
-// dial has the signature of http.Transport.DialContext.
-func (s *server) dial(ctx context.Context, network, _ string) (net.Conn, error) {
-	connection, err := new(net.Dialer).DialContext(ctx, network, *s.found.Load())
+// dial connects to the address that find has remembered.
+func (s *server) dial(ctx context.Context) (net.Conn, error) {
+	dialer := net.Dialer{KeepAlive: -1} // within one host, a dead peer closes its connections
+	connection, err := dialer.DialContext(ctx, "tcp", *s.found.Load())
 	if err != nil {
 		return nil, &connectError{port: s.port, cause: err}
 	}
 	return connection, nil
 }
 
-// connectError is a failure to connect, so the handler has not seen the job.
+// connectError is a failure to connect to the handler.
 type connectError struct {
 	port  int
 	cause error

@@ -68,8 +68,8 @@ type Worker struct {
 	// BoundSince is when it registered.
 	BoundSince Known[time.Time]
 	// Suspended: a send failed and it has not answered since. Draining: it will
-	// leave. Retired: it gets nothing until Release. Uncertain: something that
-	// was sent may not have arrived, or there was news of its end.
+	// leave, or is paused. Retired: it gets nothing until Release. Uncertain: something
+	// that was sent may not have arrived, or there was news of its end.
 	Suspended, Draining, Retired, Uncertain Known[bool]
 }
 
@@ -134,7 +134,7 @@ type Job struct {
 	Alone Known[bool]
 }
 
-// DeadLetter is a job that is out of attempts, without its payload.
+// DeadLetter is a dead job, without its payload.
 type DeadLetter struct {
 	ID                      string
 	StoreSequence           Known[uint64]

@@ -5,7 +5,7 @@
 package podenv
 
 // Environment variables that the operator sets on the reserved container of a
-// producer pod ("producer") and of a worker pod ("worker").
+// producer pod ("producer") and of a worker pod ("worker", or else its agent).
 const (
 	// System is the name of the GoAkt actor system, one per producer.
 	System = "WORKPULL_SYSTEM"

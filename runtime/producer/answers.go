@@ -52,7 +52,7 @@ type JobStatus struct {
 	// Attempt counts from 1. It is the current attempt of a running job, the last
 	// attempt of a dead job, and otherwise the next attempt.
 	Attempt int `json:"attempt,omitempty"`
-	// Reason is why the last failed attempt of a delayed or dead job failed.
+	// Reason is the error of the last failed attempt of a delayed or dead job.
 	Reason string `json:"reason,omitempty"`
 	// Worker is the identity of the worker endpoint that runs the job, and Pod is
 	// the name of its pod. Both are set only while the job is running.
@@ -129,7 +129,7 @@ type WorkerStatus struct {
 	Since time.Time `json:"since"`
 	// Suspended endpoints are not responding. They get no jobs until they respond.
 	Suspended bool `json:"suspended,omitempty"`
-	// Draining endpoints are shutting down. They get no more jobs.
+	// Draining endpoints are shutting down, or their handler is unavailable. They get no jobs.
 	Draining bool `json:"draining,omitempty"`
 }
 

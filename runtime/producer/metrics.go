@@ -64,7 +64,7 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 		processes: gauge("workpull_worker_processes", "Worker processes that are connected to the producer."),
 		accepted:  counter("workpull_jobs_accepted_total", "Jobs that the producer accepted."),
 		confirmed: counter("workpull_jobs_confirmed_total", "Jobs that a worker finished and confirmed."),
-		requeued:  counter("workpull_jobs_requeued_total", "Jobs that were requeued because their worker ended."),
+		requeued:  counter("workpull_jobs_requeued_total", "Jobs that were requeued because their worker ended or paused."),
 		rejected:  counter("workpull_jobs_rejected_total", "Attempts that a worker rejected, including those that it declared dead."),
 		snoozed:   counter("workpull_jobs_snoozed_total", "Runs that ended with a snooze, also because the handler was unavailable."),
 		jobTime: summary("workpull_job_duration_seconds",

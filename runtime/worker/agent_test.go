@@ -27,13 +27,14 @@ import (
 // The tests of runtime/agent that need a producer are here, beside the farm.
 
 // agent starts an agent in this process. It returns the agent's environment, and a function that drains it.
-func (f *farm) agent(set map[string]string) (environment map[string]string, stop func() error) {
+func (f *farm) agent(set map[string]string, options ...worker.Option) (environment map[string]string, stop func() error) {
 	f.t.Helper()
 	environment = f.worker(set)
 	environment[podenv.HandlerPort] = free(f.t)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- agent.Run(ctx, environment, worker.WithLogger(slog.New(slog.DiscardHandler))) }()
+	options = append(options, worker.WithLogger(slog.New(slog.DiscardHandler)))
+	go func() { ended <- agent.Run(ctx, environment, options...) }()
 	stop = sync.OnceValue(func() error {
 		cancel()
 		select {
@@ -70,12 +71,15 @@ func TestAgentPostsTheJobAsItWasSubmitted(t *testing.T) {
 		bodies <- body
 	})
 	submit := func(id, body string, header http.Header) *http.Request {
-		request, err := http.NewRequest(http.MethodPost, f.intake+"/v1/jobs?id="+id, strings.NewReader(body))
-		require.NoError(t, err)
-		request.Header = header
-		response, err := http.DefaultClient.Do(request)
-		require.NoError(t, err)
-		require.NoError(t, response.Body.Close())
+		await.True(t, "the job is accepted", func() bool {
+			request, err := http.NewRequest(http.MethodPost, f.intake+"/v1/jobs?id="+id, strings.NewReader(body))
+			require.NoError(t, err)
+			request.Header = header
+			response, err := http.DefaultClient.Do(request)
+			require.NoError(t, err)
+			require.NoError(t, response.Body.Close())
+			return response.StatusCode != http.StatusServiceUnavailable
+		})
 		got := await.Value(t, "the handler gets the job", requests)
 		require.Equal(t, body, string(<-bodies))
 		require.Regexp(t, `^[0-9]{20}-[0-9]{20}$`, got.Header.Get("Workpull-Token"))
@@ -95,6 +99,9 @@ func TestAgentPostsTheJobAsItWasSubmitted(t *testing.T) {
 		"Traceparent": {parent}, "Tracestate": {"a=1,b=2"},
 	}, got.Header)
 
+	got = submit("own-trace", "", http.Header{"Traceparent": {"of a proxy"}, "Tracestate": {"a=1"}, "Workpull-Header-Traceparent": {parent}})
+	require.Equal(t, []string{parent, ""}, []string{got.Header.Get("Traceparent"), got.Header.Get("Tracestate")})
+
 	// An unusable trace context is dropped, and does not refuse the job.
 	for i, parents := range [][]string{nil, {"\xff"}, {strings.Repeat("0", 513)}, {parent, parent}} {
 		got = submit(strconv.Itoa(i), "", http.Header{"Traceparent": parents, "Tracestate": {"a=1"}})
@@ -105,7 +112,7 @@ func TestAgentPostsTheJobAsItWasSubmitted(t *testing.T) {
 }
 
 func TestResponseDecidesTheOutcome(t *testing.T) {
-	f := newFarm(t, map[string]string{podenv.Backoff: "1h", podenv.BackoffMax: "1h"})
+	f := newFarm(t, map[string]string{podenv.Backoff: "1h", podenv.BackoffMax: "1h", podenv.MaxJobBytes: "2000000"})
 	environment, _ := f.agent(nil)
 	// The job's body is the raw response.
 	serve(t, environment, func(w http.ResponseWriter, r *http.Request) {
@@ -119,6 +126,7 @@ func TestResponseDecidesTheOutcome(t *testing.T) {
 	rejected := func(reason string) producer.JobStatus {
 		return producer.JobStatus{State: producer.Delayed, Attempt: 2, Reason: reason}
 	}
+	const noResponse = "the handler sent no HTTP response (it may have crashed, have a full listen queue, or expect TLS): "
 	tomorrow := time.Now().Add(20 * time.Hour).UTC().Format(http.TimeFormat)
 	for i, c := range []struct {
 		response string
@@ -137,8 +145,9 @@ func TestResponseDecidesTheOutcome(t *testing.T) {
 		{"HTTP/1.1 404 \r\n\r\n", rejected("404: Not Found")},
 		{"HTTP/1.1 302 \r\nLocation: /jobs/\r\n\r\n", rejected("302: redirects are not followed; set spec.worker.handler.http.path (the handler redirected to /jobs/)")},
 		{"HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nhalf", rejected("200, but the response broke off in its body")},
-		{"", rejected("the handler sent no HTTP response")},
-		{"done\n", rejected("the handler sent no HTTP response")},
+		{"HTTP/1.1 200 OK\r\nX: " + strings.Repeat("x", 1<<20), rejected(noResponse + "the header is larger")},
+		{"", rejected(noResponse)},
+		{"done\n", rejected(noResponse + "malformed HTTP response")},
 	} {
 		id, name := strconv.Itoa(i), fmt.Sprintf("%.50q", c.response)
 		f.post(id, c.response)
@@ -147,6 +156,22 @@ func TestResponseDecidesTheOutcome(t *testing.T) {
 		require.True(t, strings.HasPrefix(got.Reason, c.want.Reason), "%s: the reason is %q", name, got.Reason)
 		require.LessOrEqual(t, len(got.Reason), 1024, name)
 	}
+}
+
+func TestAnswerCountsThatComesBeforeTheBodyIsRead(t *testing.T) {
+	const jobs, size = 10, 8 << 20 // more than the sockets' buffers hold
+	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1", podenv.MaxJobBytes: strconv.Itoa(size)})
+	environment, _ := f.agent(nil)
+	serve(t, environment, func(w http.ResponseWriter, _ *http.Request) {
+		if connection, _, err := http.NewResponseController(w).Hijack(); err == nil {
+			_, _ = io.WriteString(connection, "HTTP/1.1 429 \r\nRetry-After: 3600\r\nContent-Length: 0\r\n\r\n")
+			_ = connection.Close()
+		}
+	})
+	for i := range jobs {
+		f.post(strconv.Itoa(i), strings.Repeat("x", size))
+	}
+	require.Zero(t, f.until("all jobs have an outcome", func(s producer.Status) bool { return s.Delayed+s.Dead == jobs }).Dead)
 }
 
 func notReady(t *testing.T, environment map[string]string, cause string) {
@@ -232,6 +257,21 @@ func TestJobsOfACrashedHandlerAreTriedElsewhere(t *testing.T) {
 	require.Equal(t, []string{"2", "2"}, []string{<-attempts, <-attempts})
 }
 
+// A dying process may close its connections before its port.
+func TestSlotWaitsAfterABrokenConnection(t *testing.T) {
+	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
+	f.post("a", "")
+	f.post("b", "")
+	environment, _ := f.agent(nil)
+	arrivals := make(chan time.Time, 2)
+	serve(t, environment, func(http.ResponseWriter, *http.Request) {
+		arrivals <- time.Now()
+		panic(http.ErrAbortHandler)
+	})
+	first := await.Value(t, "the first job arrives", arrivals)
+	require.GreaterOrEqual(t, await.Value(t, "the second job arrives", arrivals).Sub(first), 250*time.Millisecond)
+}
+
 // hook runs the preStop hook against an agent.
 func hook(t *testing.T, environment map[string]string, c clock.Clock) <-chan error {
 	t.Helper()
@@ -268,7 +308,8 @@ func TestHookReturnsAfterTheDrain(t *testing.T) {
 
 func TestDrainTimeoutClosesTheConnectionAndSpendsNoAttempt(t *testing.T) {
 	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
-	environment, stop := f.agent(map[string]string{podenv.DrainTimeout: "1ms"})
+	clock := clocktesting.NewFakeClock(time.Now())
+	environment, stop := f.agent(map[string]string{podenv.DrainTimeout: "1ms"}, worker.WithClock(clock))
 	started, closed := make(chan struct{}, 1), make(chan struct{}, 1)
 	serve(t, environment, func(_ http.ResponseWriter, r *http.Request) {
 		started <- struct{}{}
@@ -276,9 +317,20 @@ func TestDrainTimeoutClosesTheConnectionAndSpendsNoAttempt(t *testing.T) {
 		closed <- struct{}{}
 	})
 	f.post("long", "")
-	await.Value(t, "the job starts", started)
-	require.NoError(t, stop())
+	await.True(t, "the job starts", func() bool {
+		clock.Step(time.Second) // for the next check of the port
+		return len(started) > 0
+	})
+	go func() { _ = stop() }()
+	f.until("the producer knows of the drain", func(s producer.Status) bool { return paused(s) == 1 })
+	clock.Step(time.Millisecond)
 	await.Value(t, "the connection is closed", closed)
+	await.True(t, "the agent exits", func() bool {
+		clock.Step(time.Second) // for the time that interrupted handlers get
+		code, _ := ready(environment)
+		return code == 0
+	})
+	require.NoError(t, stop())
 	require.Equal(t, 1, f.becomes("long", producer.Waiting).Attempt)
 }
 

@@ -7,14 +7,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/tochemey/goakt/v3/actor"
-
 	"github.com/workpull/operator/workpull"
 )
 
 const (
-	// The pause between two ready checks is a tenth of the time for which they have failed, within these bounds.
-	firstCheckPause, lastCheckPause = 20 * time.Millisecond, time.Second
+	// The time between two ready checks is a tenth of the time for which they have failed, within these bounds.
+	minCheckInterval, maxCheckInterval = 20 * time.Millisecond, time.Second
 	// A failing ready check is logged after firstCheckWarning, and then every checkWarningInterval.
 	firstCheckWarning, checkWarningInterval = 5 * time.Second, time.Minute
 )
@@ -23,21 +21,23 @@ const (
 type gate struct {
 	process *process
 	check   func(context.Context) error // may be nil
-	closed  chan struct{}               // wakes reopen
+	wake    chan struct{}               // wakes reopen
 	reason  atomic.Pointer[error]       // nil while the gate is open
+	running atomic.Int32                // jobs in the handler
 
-	mu     sync.Mutex // orders pauses and resumes
+	mu     sync.Mutex // orders spawns, pauses and resumes
 	until  time.Time  // the end of the longest pause that a handler asked for
-	paused int        // the first so many endpoints are paused; more may be starting
+	paused bool       // whether the endpoints are
 }
 
 func newGate(p *process, check func(context.Context) error) *gate {
-	return &gate{process: p, check: check, closed: make(chan struct{}, 1)}
+	return &gate{process: p, check: check, wake: make(chan struct{}, 1)}
 }
 
-// cause returns why the gate is closed, or nil.
-func (g *gate) cause() error {
-	if reason := g.reason.Load(); reason != nil {
+// notReady returns why the gate is closed, or nil. A worker stays ready while it runs a job:
+// if no probe had seen it ready, it would be replaced at its startup deadline.
+func (g *gate) notReady() error {
+	if reason := g.reason.Load(); reason != nil && g.running.Load() == 0 {
 		return *reason
 	}
 	return nil
@@ -47,6 +47,8 @@ func (g *gate) cause() error {
 // are paused before the outcome is reported, because the slot would start its next job otherwise.
 func (g *gate) guard(handler Handler) Handler {
 	return func(ctx context.Context, job *Job) error {
+		g.running.Add(1)
+		defer g.running.Add(-1)
 		err := handler(ctx, job)
 		if chosen, ok := errors.AsType[*outcomeError](err); ok && chosen.pause {
 			g.close(ctx, err, chosen.after)
@@ -64,11 +66,9 @@ func (g *gate) close(ctx context.Context, cause error, d time.Duration) {
 	if g.reason.Swap(&cause) == nil {
 		g.process.logger.Warn("the handler is unavailable; taking no jobs", "error", cause)
 	}
-	endpoints, _ := g.process.pids()
-	g.each(ctx, endpoints[g.paused:], workpull.Pause)
-	g.paused = len(endpoints)
+	g.setPaused(ctx, true)
 	select {
-	case g.closed <- struct{}{}:
+	case g.wake <- struct{}{}:
 	default:
 	}
 }
@@ -79,7 +79,7 @@ func (g *gate) reopen(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-g.closed:
+		case <-g.wake:
 		}
 		g.mu.Lock()
 		until := g.until
@@ -99,9 +99,7 @@ func (g *gate) open(ctx context.Context, until time.Time) {
 	if g.until.After(until) {
 		return
 	}
-	endpoints, _ := g.process.pids()
-	g.each(ctx, endpoints[:g.paused], workpull.Resume)
-	g.paused = 0
+	g.setPaused(ctx, false)
 	if g.reason.Swap(nil) != nil {
 		g.process.logger.Info("the handler is available; taking jobs")
 	}
@@ -124,7 +122,7 @@ func (g *gate) awaitCheck(ctx context.Context) bool {
 			warnAfter = waited + checkWarningInterval
 			g.process.logger.Warn("waiting for the handler", "after", waited.Round(time.Second).String(), "error", err)
 		}
-		if !g.sleep(ctx, min(max(waited/10, firstCheckPause), lastCheckPause)) {
+		if !g.sleep(ctx, min(max(waited/10, minCheckInterval), maxCheckInterval)) {
 			return false
 		}
 	}
@@ -143,7 +141,25 @@ func (g *gate) sleep(ctx context.Context, d time.Duration) bool {
 	return ctx.Err() == nil
 }
 
-func (g *gate) each(ctx context.Context, endpoints []*actor.PID, do func(context.Context, *actor.PID) error) {
+// holdOpen keeps the gate from closing while spawn adds endpoints, so that a pause misses none.
+func (g *gate) holdOpen(spawn func() error) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.reason.Store(nil) // of the first ready check
+	return spawn()
+}
+
+// setPaused pauses or resumes all endpoints. The caller holds mu.
+func (g *gate) setPaused(ctx context.Context, paused bool) {
+	if g.paused == paused {
+		return
+	}
+	g.paused = paused
+	do := workpull.Resume
+	if paused {
+		do = workpull.Pause
+	}
+	endpoints, _ := g.process.pids()
 	for _, pid := range endpoints {
 		if err := do(ctx, pid); err != nil && ctx.Err() == nil {
 			g.process.logger.Error("failed to pause or resume a worker endpoint", "endpoint", pid.Name(), "error", err)

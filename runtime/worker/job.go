@@ -37,7 +37,7 @@ type Handler func(ctx context.Context, job *Job) error
 // Delivery describes one run of a job.
 type Delivery struct {
 	// Token orders the runs of a job: a later run has the greater token, compared as
-	// strings. With a memory queue, the order starts again when the producer restarts.
+	// strings. The order starts again when the producer loses its queue, as with a memory queue.
 	Token string
 	// TraceParent and TraceState are the W3C trace context with which the job was
 	// submitted. They may be empty.

@@ -38,7 +38,8 @@ func Snooze(d time.Duration) error {
 }
 
 // Unavailable is like [Snooze], but for a cause that affects all jobs, such as a database that is
-// down. The worker also takes no jobs for d, and is not ready. Its other running jobs continue.
+// down. The worker also takes no jobs for d. Its other running jobs continue, and once they have
+// ended it is not ready.
 func Unavailable(d time.Duration) error {
 	d = snoozeTime(d)
 	return &outcomeError{error: errors.New("unavailable for " + d.String()), outcome: snoozed, after: d, pause: true}

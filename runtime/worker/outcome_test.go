@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"strconv"
 	"sync/atomic"
 	"testing"
@@ -137,9 +136,7 @@ func TestUnavailableWorkerTakesNoJobsUntilItsTimeIsOver(t *testing.T) {
 		return paused(s) == 2 && s.InFlight == 1 && s.Waiting == 20
 	})
 	require.EqualValues(t, 1, calls.Load())
-	code, body := ready(environment)
-	require.Equal(t, http.StatusServiceUnavailable, code)
-	require.Contains(t, body, "the database is down")
+	becomesReady(t, environment) // because a job still runs
 
 	// The free slot resumes without waiting for the long job.
 	down.Store(false)
@@ -156,9 +153,10 @@ func TestUnavailableWorkerTakesNoJobsUntilItsTimeIsOver(t *testing.T) {
 
 func TestPausedWorkerShutsDownWithoutWaiting(t *testing.T) {
 	f := newFarm(t, nil)
-	stop := f.run(func(context.Context, *worker.Job) error { return worker.Unavailable(time.Hour) },
-		f.worker(map[string]string{podenv.DrainTimeout: "1h"}))
+	environment := f.worker(map[string]string{podenv.DrainTimeout: "1h"})
+	stop := f.run(func(context.Context, *worker.Job) error { return worker.Unavailable(time.Hour) }, environment)
 	f.post("a", "")
 	f.becomes("a", producer.Delayed)
+	notReady(t, environment, "unavailable for 1h0m0s")
 	require.NoError(t, stop())
 }

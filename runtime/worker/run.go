@@ -185,16 +185,10 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	if !p.gate.awaitCheck(ctx) {
 		return nil
 	}
-	p.gate.open(ctx, time.Time{})
 	defer leave() // ends the gate's goroutine before held.Wait
 	held.Go(func() { p.gate.reopen(ctx) })
-	for i := range s.Concurrency {
-		if err := p.spawn(ctx, n.System, i, p.gate.guard(handler), locator); err != nil {
-			if ctx.Err() != nil {
-				break
-			}
-			return err
-		}
+	if err := p.gate.holdOpen(func() error { return p.spawnAll(ctx, n.System, p.gate.guard(handler), locator) }); err != nil {
+		return err
 	}
 	p.logger.Info("worker started", "producer", s.Producer, "pool", s.Pool, "identity", p.id,
 		"concurrency", s.Concurrency, "window", s.FlowControlWindow, "membership", s.Membership)
@@ -215,6 +209,19 @@ func processID(s *Settings) string {
 		owner, _ = os.Hostname()
 	}
 	return owner + "/" + rand.Text()[:10]
+}
+
+// spawnAll starts an endpoint for each slot. It returns nil if ctx ends, because the started ones must drain.
+func (p *process) spawnAll(ctx context.Context, system actor.ActorSystem, handler Handler, at *locator) error {
+	for i := range p.settings.Concurrency {
+		switch err := p.spawn(ctx, system, i, handler, at); {
+		case ctx.Err() != nil:
+			return nil
+		case err != nil:
+			return err
+		}
+	}
+	return nil
 }
 
 func (p *process) spawn(ctx context.Context, system actor.ActorSystem, index int, handler Handler, at *locator) error {
@@ -288,12 +295,12 @@ func (p *process) registered(ctx context.Context) (int, error) {
 	return count, errors.Join(errs...)
 }
 
-// ready is the readiness: every endpoint is registered (S38), and none is paused or draining.
+// ready is the readiness: every endpoint is registered (S38), the worker is not draining, and its gate is open.
 func (p *process) ready(ctx context.Context) error {
 	if _, draining := p.pids(); draining {
 		return errors.New(podenv.Draining)
 	}
-	if err := p.gate.cause(); err != nil {
+	if err := p.gate.notReady(); err != nil {
 		return err
 	}
 	count, err := p.registered(ctx)

@@ -465,8 +465,9 @@ spec:
                         && duration(self) >= duration('1m') && duration(self) <= duration('8760h')
                   maxJobs:
                     description: Number of jobs after which a worker is replaced,
-                      including rejected jobs. It counts from the start of the worker
-                      process. The worker can run a few more jobs before it is replaced.
+                      including rejected and snoozed jobs. It counts from the start
+                      of the worker process. The worker can run a few more jobs before
+                      it is replaced.
                     format: int32
                     type: integer
                     x-kubernetes-validations:

@@ -157,7 +157,7 @@ groups:
           severity: warning
         annotations:
           summary: Jobs are waiting, and the workers are not finishing any.
-          description: The handlers of {{ $labels.namespace }}/{{ $labels.producer }} are stuck, or their jobs take very long.
+          description: The handlers of {{ $labels.namespace }}/{{ $labels.producer }} are stuck or unavailable, or their jobs take very long.
 
       - alert: WorkpullDeadJobs
         expr: max by (namespace, producer) (workpull_jobs_dead) > 0
@@ -165,7 +165,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Jobs have used all their attempts.
+          summary: Jobs have failed for good.
           description: "Dead jobs in Producer {{ $labels.namespace }}/{{ $labels.producer }}: {{ $value }}. Redrive or drop them."
 
       - alert: WorkpullQueueErrors

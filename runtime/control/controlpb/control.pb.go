@@ -185,7 +185,7 @@ type State struct {
 	Running *uint64 `protobuf:"varint,6,opt,name=running,proto3,oneof" json:"running,omitempty"`
 	// Jobs that wait for their backoff.
 	Delayed *uint64 `protobuf:"varint,7,opt,name=delayed,proto3,oneof" json:"delayed,omitempty"`
-	// Jobs that are out of attempts.
+	// Jobs that are out of attempts, or that a handler declared dead.
 	Dead *uint64 `protobuf:"varint,8,opt,name=dead,proto3,oneof" json:"dead,omitempty"`
 	// Jobs accepted, and jobs confirmed, a second, averaged over 30 s with older
 	// ones counting less. A rejected job is not confirmed. Absent until two
@@ -1457,7 +1457,7 @@ func (x *ListDeadLettersResponse) GetMore() bool {
 	return false
 }
 
-// DeadLetter is a job that is out of attempts, without its payload.
+// DeadLetter is a dead job, without its payload.
 type DeadLetter struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	JobId string                 `protobuf:"bytes,1,opt,name=job_id,json=jobId,proto3" json:"job_id,omitempty"`

@@ -71,7 +71,7 @@ type ControlClient interface {
 	WorkerGone(ctx context.Context, in *WorkerGoneRequest, opts ...grpc.CallOption) (*WorkerGoneResponse, error)
 	// Explain tells where a job is and why.
 	Explain(ctx context.Context, in *ExplainRequest, opts ...grpc.CallOption) (*ExplainResponse, error)
-	// ListDeadLetters lists jobs that are out of attempts, the oldest first.
+	// ListDeadLetters lists dead jobs, the oldest first.
 	ListDeadLetters(ctx context.Context, in *ListDeadLettersRequest, opts ...grpc.CallOption) (*ListDeadLettersResponse, error)
 	// Redrive gives a dead letter all its attempts again.
 	Redrive(ctx context.Context, in *RedriveRequest, opts ...grpc.CallOption) (*RedriveResponse, error)
@@ -230,7 +230,7 @@ type ControlServer interface {
 	WorkerGone(context.Context, *WorkerGoneRequest) (*WorkerGoneResponse, error)
 	// Explain tells where a job is and why.
 	Explain(context.Context, *ExplainRequest) (*ExplainResponse, error)
-	// ListDeadLetters lists jobs that are out of attempts, the oldest first.
+	// ListDeadLetters lists dead jobs, the oldest first.
 	ListDeadLetters(context.Context, *ListDeadLettersRequest) (*ListDeadLettersResponse, error)
 	// Redrive gives a dead letter all its attempts again.
 	Redrive(context.Context, *RedriveRequest) (*RedriveResponse, error)

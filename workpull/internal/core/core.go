@@ -29,7 +29,8 @@ const (
 	// loses its binding (B5).
 	DefaultLease = 15 * time.Second
 	// MinSnooze and MaxSnooze bound the time for which a worker can snooze a job.
-	MinSnooze, MaxSnooze = time.Second, 24 * time.Hour
+	MinSnooze = time.Second
+	MaxSnooze = 24 * time.Hour
 )
 
 // Peer is the address of a controller as its transport writes it. The empty
