@@ -19,7 +19,8 @@ const (
 	Running State = "running"
 	// Delayed jobs failed or were snoozed, and will run again later.
 	Delayed State = "delayed"
-	// Dead jobs have run out of attempts, or their handler gave up. They are kept until they are redriven or dropped.
+	// Dead jobs have run out of attempts, or their handler gave up. They are kept
+	// until they are redriven or dropped.
 	Dead State = "dead"
 	// Done jobs were completed and confirmed by a worker.
 	Done State = "confirmed"

@@ -27,7 +27,7 @@ type gate struct {
 
 	mu     sync.Mutex // orders spawns, pauses and resumes
 	until  time.Time  // the end of the longest pause that a handler asked for
-	paused bool       // whether the endpoints are
+	paused bool       // the endpoints are paused
 }
 
 func newGate(p *process, check func(context.Context) error) *gate {
