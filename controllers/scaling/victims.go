@@ -10,8 +10,8 @@ import (
 
 // candidates returns the workers that may be removed now, in order: retiring ones, unscheduled ones,
 // failing ones, starting ones, then idle ones. Of the idle ones, those that are not ready come first, then those
-// on a node that is about to go down, then outdated ones, then those that have been idle for longest. An idle worker must have been idle for
-// the given time, unless it is retiring. A busy worker is never a candidate.
+// on a node that is about to go down, then outdated ones, then those that have been idle for longest.
+// An idle worker must have been idle for the given time, unless it is retiring. A busy worker is never a candidate.
 func (v *view) candidates(idle time.Duration, now time.Time) []*Worker {
 	out := slices.DeleteFunc(v.remaining(false), func(w *Worker) bool {
 		return (w.Phase == Ready || w.Phase == NotReady) &&

@@ -65,6 +65,7 @@ func (i *instance) step(now time.Time) {
 			i.kill("it did not stop within " + grace.String())
 		}
 	case i.run.probe.ready.Load():
+		// A process that got SIGTERM may have exited since its last answer.
 		if i.phase != scaling.Ready && !i.run.signaled && i.run.probe.pid.Load() != 0 && i.pid() == 0 {
 			i.machine.say("%s left its process group, so it cannot be stopped. Run it without wrappers such as timeout or setsid.", i.pod.Name)
 		}

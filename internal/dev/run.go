@@ -21,8 +21,8 @@ type run struct {
 	probe             *probe
 	began             time.Time
 	explained, killed bool
-	signaled          bool   // main has got SIGTERM
-	handlerSignaled   bool   // the handler has got SIGTERM
+	signaled          bool   // main was sent SIGTERM
+	handlerSignaled   bool   // the handler was sent SIGTERM
 	exit              string // of the process that ended first
 }
 
@@ -53,7 +53,7 @@ func (r *run) step() (exit string, ended bool) {
 	}
 	handlerExit, handlerEnded := r.handler.Ended()
 	switch {
-	case r.exit != "":
+	case r.exit != "": // the first exit is the cause
 	case handlerEnded:
 		r.exit = handlerExit
 	case mainEnded:
@@ -62,7 +62,7 @@ func (r *run) step() (exit string, ended bool) {
 	switch {
 	case handlerEnded && !mainEnded:
 		r.terminate() // the agent reports the failed jobs before it exits
-	case mainEnded && !r.signaled:
+	case mainEnded && !r.signaled: // the agent has crashed
 		r.handler.Kill()
 	case mainEnded && !r.handlerSignaled:
 		r.handlerSignaled = true

@@ -3,7 +3,9 @@ package agent
 import (
 	"context"
 	"errors"
+	"io"
 	"net"
+	"net/http"
 	"strconv"
 	"strings"
 	"testing"
@@ -34,6 +36,16 @@ func TestRetryAfter(t *testing.T) {
 	for _, value := range []string{"soon", "-1", "5m", "NaN", "1e3", "0x10", "1,5"} {
 		_, ok := retryAfter(value, now)
 		require.False(t, ok, value)
+	}
+}
+
+func TestRetryAfterSetsTheLengthOfTheSnooze(t *testing.T) {
+	for code, want := range map[int]string{
+		http.StatusTooManyRequests:    "429: later; snoozed for 1m30s",
+		http.StatusServiceUnavailable: "503: later; unavailable for 1m30s",
+	} {
+		response := &http.Response{StatusCode: code, Header: http.Header{"Retry-After": {"90"}}, Body: io.NopCloser(strings.NewReader("later"))}
+		require.EqualError(t, outcomeOf(response), want)
 	}
 }
 

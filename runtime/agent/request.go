@@ -20,6 +20,8 @@ const (
 	// crashPause is how long a slot waits after a run without a response. A dying process may close its
 	// connections before its port, and the slot's next job would spend an attempt in the listen queue.
 	crashPause = 250 * time.Millisecond
+	// refusedPause is the shortest time for which the agent takes no jobs after a failed connection attempt.
+	refusedPause = time.Second
 )
 
 // poster sends jobs to the handler, each on a connection of its own. It does not use http.Transport,
@@ -42,7 +44,7 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 	request.Header, request.Close = headerOf(job, worker.DeliveryOf(ctx)), true
 	connection, err := p.server.dial(ctx)
 	if err != nil {
-		return fmt.Errorf("%w; %w", err, worker.Unavailable(0))
+		return fmt.Errorf("%w; %w", err, worker.Unavailable(refusedPause))
 	}
 	defer connection.Close()
 	defer context.AfterFunc(ctx, func() { _ = connection.Close() })()

@@ -29,7 +29,7 @@ func outcomeOf(response *http.Response) error {
 		return nil
 	case 3:
 		if location := response.Header.Get("Location"); location != "" {
-			return fmt.Errorf("%d: redirects are not followed; set spec.worker.handler.http.path (the handler redirected to %s)", code, oneLine(location))
+			return fmt.Errorf("%d: redirects are not followed; set spec.worker.handler.http.path (the handler redirected to %.200s)", code, oneLine(location))
 		}
 	}
 	reason := reasonOf(response)

@@ -144,6 +144,7 @@ func TestResponseDecidesTheOutcome(t *testing.T) {
 		{"HTTP/1.1 500 \r\nRetry-After: 5\r\n\r\n" + strings.Repeat("é", 100_000), rejected("500: éé")},
 		{"HTTP/1.1 404 \r\n\r\n", rejected("404: Not Found")},
 		{"HTTP/1.1 302 \r\nLocation: /jobs/\r\n\r\n", rejected("302: redirects are not followed; set spec.worker.handler.http.path (the handler redirected to /jobs/)")},
+		{"HTTP/1.1 308 \r\nLocation: " + strings.Repeat("x", 100_000) + "\r\n\r\n", rejected("308: redirects are not followed; set spec.worker.handler.http.path (the handler redirected to " + strings.Repeat("x", 200) + ")")},
 		{"HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nhalf", rejected("200, but the response broke off in its body")},
 		{"HTTP/1.1 200 OK\r\nX: " + strings.Repeat("x", 1<<20), rejected(noResponse + "the header is larger")},
 		{"", rejected(noResponse)},

@@ -30,8 +30,8 @@ func (o runOutcome) exception(job int32, sequence uint64) core.Exception {
 	}
 }
 
-// judgeDeclined holds an exception that the producer has just taken to the handler's
-// answer, and the job's state to the exception.
+// judgeDeclined checks that an exception matches the handler's answer, and that the
+// producer has changed the job's state accordingly.
 func (w *World) judgeDeclined(b *binding, x core.Exception) {
 	en := b.entry(x.Sequence)
 	j := &w.jobs[en.job]

@@ -61,8 +61,8 @@ type job struct {
 	seq       uint64
 	last      lastRun
 	given     []given       // attempts of any life, where the queue gave them out
-	notBefore time.Duration // when its snooze is over, or the backoff of one that was loaded
-	deadAfter int           // failures that it has when a worker has just declared it dead, else 0
+	notBefore time.Duration // the end of its snooze, or of its backoff after a load
+	deadAfter int           // its expected failures if a worker has just declared it dead, else 0
 	doneAt    time.Duration // when it was done, and the session in which it was
 	doneIn    uint64
 	durability

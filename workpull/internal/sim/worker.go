@@ -30,9 +30,9 @@ type process struct {
 	lastOut     time.Duration
 
 	leaving bool // it ends when it is drained
-	paused  bool // it takes no jobs, unlike pausedUntil, until which it stands still
+	paused  bool // it takes no jobs but keeps running; pausedUntil freezes the process
 	drained bool
-	resumed bool // and has had no job since
+	resumed bool // it has resumed, and has had no job since
 
 	run     uint64 // number of the delivery in the handler, 0 when idle
 	running core.Delivery

@@ -246,8 +246,8 @@ func (w *World) fail(invariant, format string, args ...any) {
 	}
 }
 
-// calm ends the faults: whoever stands still goes on, who is gone comes back,
-// and whoever would never finish is replaced. A paused worker stays, and has to resume.
+// calm ends the faults. Frozen processes continue, dead workers restart, and stuck or
+// leaving workers are replaced. A paused worker stays, and has to resume.
 func (w *World) calm() {
 	w.faults = false
 	if w.tracing {
