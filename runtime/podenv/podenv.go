@@ -52,6 +52,10 @@ const (
 	// DrainTimeout is how long running jobs may continue after SIGTERM,
 	// as a Go duration.
 	DrainTimeout = "WORKPULL_DRAIN_TIMEOUT"
+	// Handler is the kind of handler beside an agent: HandlerHTTP or HandlerPull. Unset, it means HandlerHTTP.
+	Handler = "WORKPULL_HANDLER"
+	// PullPort is where the agent serves a pull handler, on 127.0.0.1.
+	PullPort = "WORKPULL_PULL_PORT"
 	// HandlerPort and HandlerPath tell the agent where to post jobs.
 	HandlerPort = "WORKPULL_HANDLER_PORT"
 	HandlerPath = "WORKPULL_HANDLER_PATH"
@@ -97,6 +101,15 @@ const SettingsAnnotation = "workpull.dev/settings"
 // Port tells an HTTP handler where to listen. Many servers and hosting platforms use this name.
 const Port = "PORT"
 
+// AgentURL tells a pull handler where to ask for jobs. Its value has no path.
+const AgentURL = "WORKPULL_AGENT_URL"
+
+// Values of Handler. An exec handler has none, because its agent is started with a command.
+const (
+	HandlerHTTP = "http"
+	HandlerPull = "pull"
+)
+
 // Values of Membership.
 const (
 	MembershipAttached = "Attached"
@@ -129,6 +142,8 @@ const (
 	DefaultIntakePort = 8080
 	// DefaultHealthPort: HTTP on producers and workers: /healthz, /readyz and /metrics.
 	DefaultHealthPort = 8081
+	// DefaultPullPort: HTTP on the agent of a pull handler, on 127.0.0.1 only. The handler asks for jobs here.
+	DefaultPullPort = 8082
 	// DefaultRemotingPort: GoAkt remoting on producers and workers. Jobs and confirmations are sent here.
 	DefaultRemotingPort = 9000
 	// DefaultGossipPort: Gossip of the GoAkt cluster, TCP and UDP, on producers and Member workers.
@@ -166,14 +181,14 @@ const Draining = "draining"
 const (
 	ProducerContainer = "producer"
 	WorkerContainer   = "worker"
-	// AgentContainer and InstallContainer are in the pods of a pool with a handler.
+	// InstallContainer is in the pods of a pool with a handler. So is AgentContainer, unless it is an exec handler.
 	AgentContainer   = "workpull-agent"
 	InstallContainer = "workpull-install"
 )
 
 // Commands of the stock image's program in the pods of a pool with a handler.
 const (
-	// AgentCommand pulls jobs and passes them to the handler.
+	// AgentCommand pulls jobs and passes them to the handler. The command of an exec handler follows it, after "--".
 	AgentCommand = "worker"
 	// InstallCommand copies the program into a folder, as InstalledProgram.
 	InstallCommand = "install"
