@@ -1,12 +1,22 @@
 package v1alpha1
 
-// Handler says how jobs reach a program that does not use the Go SDK.
+// Handler says how jobs reach a program that does not use the Go SDK. Set exactly one of its fields.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.http)",message="handler must say how jobs reach the program, for example http: {port: 8080}"
+// +kubebuilder:validation:XValidation:rule="has(self.http) || has(self.exec) || has(self.pull)",message="handler must say how jobs reach the program: set http: {port: 8080}, exec: {command: [python3, job.py]} or pull: {} (with the braces)"
+// +kubebuilder:validation:XValidation:rule="(has(self.http) ? 1 : 0) + (has(self.exec) ? 1 : 0) + (has(self.pull) ? 1 : 0) <= 1",message="handler must have only one of http, exec and pull: remove the others"
 type Handler struct {
 	// Posts each job to an HTTP server in the container "worker". The status code of the response decides the outcome.
 	// +optional
 	HTTP *HTTPHandler `json:"http,omitempty"`
+
+	// Runs a command for each job in the container "worker". The exit code decides the outcome.
+	// +optional
+	Exec *ExecHandler `json:"exec,omitempty"`
+
+	// Lets a loop in the container "worker" ask for jobs over HTTP, at the address in the variable
+	// WORKPULL_AGENT_URL. It has no fields: write `pull: {}`.
+	// +optional
+	Pull *PullHandler `json:"pull,omitempty"`
 }
 
 // HTTPHandler is the address of an HTTP server in the container "worker".
@@ -25,3 +35,19 @@ type HTTPHandler struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^/([-A-Za-z0-9._~!&()*+,;=:@/?]|%[0-9A-Fa-f]{2})*$')",message="path must be a URL path that begins with a slash, such as /jobs, with special characters percent-encoded"
 	Path string `json:"path,omitempty"`
 }
+
+// ExecHandler is a command that runs once for each job.
+type ExecHandler struct {
+	// The program and its arguments, such as `[python3, job.py]`. It gets the job's body on its standard input. It
+	// runs without a shell, in place of the image's ENTRYPOINT and CMD, and the container "worker" must have no
+	// command or args. Kubernetes replaces `$(NAME)` with the container's variable, and `$$` with `$`.
+	// +required
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=256
+	// +kubebuilder:validation:items:MaxLength=32768
+	// +kubebuilder:validation:XValidation:rule="self.size() > 0 && self[0].size() > 0",message="command must begin with the name of a program, such as [python3, job.py]"
+	Command []string `json:"command"`
+}
+
+// PullHandler is a loop that asks the agent for jobs.
+type PullHandler struct{}
