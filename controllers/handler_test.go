@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -12,6 +13,31 @@ import (
 
 func httpHandler(port int32) *v1alpha1.Handler {
 	return &v1alpha1.Handler{HTTP: &v1alpha1.HTTPHandler{Port: port}}
+}
+
+func execHandler(command ...string) *v1alpha1.Handler {
+	return &v1alpha1.Handler{Exec: &v1alpha1.ExecHandler{Command: command}}
+}
+
+// The API server accepts the pods of each kind, and gives them the QoS class that the template asks for.
+func TestExecAndPullHandlersGetPods(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	operatorOf(t, ns, "example.com/workpull:1")
+	held(t, ns, 1)
+	const limits = "resources: {limits: {cpu: 1, memory: 64Mi}}"
+	for name, c := range map[string]struct{ handler, pod string }{
+		"exec":   {"exec: {command: [job]}", "containers: [{name: worker, image: x, command: null, args: [], " + limits + "}, {name: proxy, image: x, args: [a], " + limits + "}]"},
+		"listed": {"exec: {command: [job]}", "containers: [{name: worker, image: x, " + limits + "}], initContainers: [{name: workpull-install, " + limits + "}]"},
+		"pull":   {"pull: {}", "containers: [{name: worker, image: x, args: [a], " + limits + "}, {name: workpull-agent, " + limits + "}]"},
+	} {
+		create(t, manifest(t, ns, poolHead+"metadata: {name: "+name+"}\n"+
+			"spec: {producerRef: {name: jobs}, worker: {handler: {"+c.handler+"}}, template: {spec: {"+c.pod+"}}}"))
+		pod := waitForPods(t, ns, name, name+"-0")[name+"-0"]
+		require.Len(t, pod.Spec.InitContainers, 1, name)
+		require.Equal(t, "example.com/workpull:1", pod.Spec.InitContainers[0].Image, name)
+		require.Equal(t, corev1.PodQOSGuaranteed, pod.Status.QOSClass, name)
+	}
 }
 
 func TestHandlerReplacesPodsAndANewStockImageDoesNot(t *testing.T) {

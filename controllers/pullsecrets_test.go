@@ -84,6 +84,9 @@ func TestPullSecretsReachTheWorkers(t *testing.T) {
 		"agent": {func(w *v1alpha1.WorkerPool) {
 			w.Spec.Template.Spec.ImagePullSecrets, w.Spec.Worker.Handler = secrets("own"), httpHandler(8080)
 		}, secrets("own", "registry", "both")},
+		"exec": {func(w *v1alpha1.WorkerPool) {
+			w.Spec.Template.Spec.ImagePullSecrets, w.Spec.Worker.Handler = secrets("own"), execHandler("job")
+		}, secrets("own", "registry", "both")},
 		"complete":   {func(w *v1alpha1.WorkerPool) { w.Spec.Template.Spec.ServiceAccountName = "complete" }, nil},
 		"strict":     {func(w *v1alpha1.WorkerPool) { w.Spec.Template.Spec.ServiceAccountName = "strict" }, nil},
 		"no-account": {func(w *v1alpha1.WorkerPool) { w.Spec.Template.Spec.ServiceAccountName = "absent" }, secrets("registry", "both")},

@@ -44,6 +44,9 @@ func TestInvalidManifestsAreRefusedWithFieldAndWish(t *testing.T) {
 	rolling := func(fields string) string {
 		return with("strategy: {type: RollingUpdate, rollingUpdate: {" + fields + "}}")
 	}
+	exec := func(containers string) string {
+		return pool("{producerRef: {name: jobs}, worker: {handler: {exec: {command: [job]}}}, template: {spec: {containers: [" + containers + "]}}}")
+	}
 	behavior := func(rules string) string { return autoscaling("behavior: {scaleUp: " + rules + "}") }
 	schedule := func(text string) string { return autoscaling("schedules: [" + text + "]") }
 	long := "abcdefghijklmnopqrstuvwxyz-abcdefghijklmnopqrstuvwxyz"
@@ -137,8 +140,19 @@ func TestInvalidManifestsAreRefusedWithFieldAndWish(t *testing.T) {
 		"pool: member's handler": {with("worker: {membership: Member, handler: {http: {}}}"), []string{"spec.worker", "membership must be Attached"}},
 		"pool: own hook": {pool("{producerRef: {name: jobs}, worker: {handler: {http: {}}}, template: {spec: {containers: [{name: worker, image: x, lifecycle: {preStop: {sleep: {seconds: 5}}}}]}}}"),
 			[]string{"lifecycle.preStop", "clean up on SIGTERM"}},
-		"pool: no template": {pool("{producerRef: {name: jobs}}"), []string{"spec.template"}},
-		"pool: no worker":   {pool("{producerRef: {name: jobs}, template: {spec: {containers: [{name: main, image: x}]}}}"), []string{"spec.template", `a container named "worker"`, "rename the container that runs the jobs"}},
+		"pool: null pull":     {with("worker: {handler: {pull: null}}"), []string{"spec.worker.handler", "pull: {} (with the braces)"}},
+		"pool: two handlers":  {with("worker: {handler: {http: {}, pull: {}}}"), []string{"spec.worker.handler", "only one of http, exec and pull"}},
+		"pool: no command":    {with("worker: {handler: {exec: {}}}"), []string{"spec.worker.handler.exec.command", "Required"}},
+		"pool: no words":      {with("worker: {handler: {exec: {command: []}}}"), []string{"spec.worker.handler.exec.command", "such as [python3, job.py]"}},
+		"pool: no program":    {with("worker: {handler: {exec: {command: ['', job.py]}}}"), []string{"spec.worker.handler.exec.command", "the name of a program"}},
+		"pool: command line":  {with("worker: {handler: {exec: {command: python job.py}}}"), []string{"spec.worker.handler.exec.command", "must be of type array"}},
+		"pool: many words":    {with("worker: {handler: {exec: {command: [" + strings.Repeat("a,", 257) + "]}}}"), []string{"spec.worker.handler.exec.command", "at most 256"}},
+		"pool: exec, command": {exec("{name: worker, image: x, command: [a]}"), []string{"no command or args", "move them to worker.handler.exec.command"}},
+		"pool: exec, args":    {exec("{name: worker, image: x, args: [a]}"), []string{"no command or args", "move them to worker.handler.exec.command"}},
+		"pool: exec, agent":   {exec("{name: worker, image: x}, {name: workpull-agent}"), []string{"no workpull-agent", "runs in the container worker"}},
+		"pool: exec, hook":    {exec("{name: worker, image: x, lifecycle: {preStop: {sleep: {seconds: 5}}}}"), []string{"lifecycle.preStop", "before the jobs have finished"}},
+		"pool: no template":   {pool("{producerRef: {name: jobs}}"), []string{"spec.template"}},
+		"pool: no worker":     {pool("{producerRef: {name: jobs}, template: {spec: {containers: [{name: main, image: x}]}}}"), []string{"spec.template", `a container named "worker"`, "rename the container that runs the jobs"}},
 		"pool: grace period": {pool("{producerRef: {name: jobs}, template: {spec: {terminationGracePeriodSeconds: 600, containers: [{name: worker, image: x}]}}}"),
 			[]string{"template.spec.terminationGracePeriodSeconds is 600, but running jobs are interrupted after drain.timeout (30s): set drain.timeout: 600s"}},
 		"pool: bare template":  {pool("{producerRef: {name: jobs}, template: {}}"), []string{`a container named "worker"`}},

@@ -3,12 +3,13 @@ package v1alpha1
 import (
 	"regexp"
 	"slices"
+	"unicode/utf8"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// AgentContainer runs beside the container "worker" in a pool with a handler. A template may list it to configure it.
+// AgentContainer runs beside the container "worker" with an http or pull handler. A template may list it to configure it.
 const AgentContainer = "workpull-agent"
 
 // Defaults of an HTTPHandler.
@@ -17,12 +18,16 @@ const (
 	DefaultHandlerPath       = "/"
 )
 
-const maxHandlerPath = 1024
+const (
+	maxHandlerPath  = 1024
+	maxCommandWords = 256
+	maxCommandWord  = 32768 // characters; Linux limits an argument to 128 KiB
+)
 
 // handlerPath has no "$", because the kubelet would expand $(NAME) in the agent's environment.
 var handlerPath = regexp.MustCompile(`^/([-A-Za-z0-9._~!&()*+,;=:@/?]|%[0-9A-Fa-f]{2})*$`)
 
-// agentPorts are the agent's health port, a port kept for its later use, and its remoting port.
+// agentPorts are the agent's health port, its port for pull handlers, and its remoting port.
 var agentPorts = []int32{8081, 8082, 9000}
 
 const reservedPort = "must not be 8081, 8082 or 9000, which are reserved for the agent: use another port, such as 8080"
@@ -36,18 +41,59 @@ func (h *Handler) setDefaults() {
 
 // validateHandler checks the handler of a pool that has one, and the fields that conflict with it.
 func validateHandler(path *field.Path, spec *WorkerPoolSpec) field.ErrorList {
-	var errs field.ErrorList
 	worker := path.Child("worker")
-	if http := spec.Worker.Handler.HTTP; http == nil {
-		errs = append(errs, field.Required(worker.Child("handler"), "must say how jobs reach the program, for example http: {port: 8080}"))
-	} else {
-		errs = append(errs, http.validate(worker.Child("handler", "http"))...)
-	}
+	errs := spec.Worker.Handler.validate(worker.Child("handler"))
 	if spec.Worker.Membership == MembershipMember {
 		errs = append(errs, field.Invalid(worker.Child("membership"), MembershipMember, "must be Attached in a pool with a handler"))
 	}
 	for i := range spec.Template.Spec.Containers {
-		errs = append(errs, validateBesideAgent(path.Child("template", "spec", "containers").Index(i), &spec.Template.Spec.Containers[i])...)
+		at, c := path.Child("template", "spec", "containers").Index(i), &spec.Template.Spec.Containers[i]
+		errs = append(errs, validateBesideAgent(at, c)...)
+		if spec.Worker.Handler.Exec != nil {
+			errs = append(errs, validateWithExec(at, c)...)
+		}
+	}
+	return errs
+}
+
+func (h *Handler) validate(path *field.Path) field.ErrorList {
+	var errs field.ErrorList
+	kinds := 0
+	if h.HTTP != nil {
+		kinds++
+		errs = append(errs, h.HTTP.validate(path.Child("http"))...)
+	}
+	if h.Exec != nil {
+		kinds++
+		errs = append(errs, h.Exec.validate(path.Child("exec"))...)
+	}
+	if h.Pull != nil {
+		kinds++
+	}
+	switch {
+	case kinds == 0:
+		errs = append(errs, field.Required(path,
+			"must say how jobs reach the program: set http: {port: 8080}, exec: {command: [python3, job.py]} or pull: {} (with the braces)"))
+	case kinds > 1:
+		errs = append(errs, field.Forbidden(path, "must have only one of http, exec and pull: remove the others"))
+	}
+	return errs
+}
+
+// validate accepts a program's name with spaces, because a path may have them. The agent looks for the program.
+func (h *ExecHandler) validate(path *field.Path) field.ErrorList {
+	var errs field.ErrorList
+	command := path.Child("command")
+	if len(h.Command) == 0 || h.Command[0] == "" {
+		errs = append(errs, field.Required(command, "must begin with the name of a program, such as [python3, job.py]"))
+	}
+	if len(h.Command) > maxCommandWords {
+		errs = append(errs, field.TooMany(command, len(h.Command), maxCommandWords))
+	}
+	for i, word := range h.Command {
+		if utf8.RuneCountInString(word) > maxCommandWord {
+			errs = append(errs, field.TooLong(command.Index(i), "", maxCommandWord))
+		}
 	}
 	return errs
 }
@@ -73,12 +119,29 @@ func validateBesideAgent(path *field.Path, c *corev1.Container) field.ErrorList 
 	var errs field.ErrorList
 	if (c.Name == WorkerContainer || c.Name == AgentContainer) && c.Lifecycle != nil && c.Lifecycle.PreStop != nil {
 		errs = append(errs, field.Forbidden(path.Child("lifecycle", "preStop"),
-			"a pool with a handler has its own hook, which waits for running jobs: clean up on SIGTERM instead"))
+			"in a pool with a handler, the hook would run before the jobs have finished: remove it (an http or pull handler can clean up on SIGTERM)"))
 	}
 	for i, port := range c.Ports {
 		if c.Name != AgentContainer && slices.Contains(agentPorts, port.ContainerPort) && (port.Protocol == "" || port.Protocol == corev1.ProtocolTCP) {
 			errs = append(errs, field.Invalid(path.Child("ports").Index(i).Child("containerPort"), port.ContainerPort, reservedPort))
 		}
+	}
+	return errs
+}
+
+// validateWithExec checks a container of a pod whose agent is the main process of the container "worker".
+func validateWithExec(path *field.Path, c *corev1.Container) field.ErrorList {
+	const unused = "would not run with handler.exec: move it to worker.handler.exec.command"
+	var errs field.ErrorList
+	if c.Name == WorkerContainer && len(c.Command) > 0 {
+		errs = append(errs, field.Forbidden(path.Child("command"), unused))
+	}
+	if c.Name == WorkerContainer && len(c.Args) > 0 {
+		errs = append(errs, field.Forbidden(path.Child("args"), unused))
+	}
+	if c.Name == AgentContainer {
+		errs = append(errs, field.Invalid(path.Child("name"), c.Name,
+			"with handler.exec, the agent runs in the container worker: move this container's settings there"))
 	}
 	return errs
 }

@@ -9,7 +9,9 @@ import (
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.minReadySeconds) || !has(self.progressDeadlineSeconds) || self.minReadySeconds < self.progressDeadlineSeconds",message="progressDeadlineSeconds (600 by default) must be greater than minReadySeconds"
 // +kubebuilder:validation:XValidation:rule="!has(self.template.spec) || !has(self.template.spec.terminationGracePeriodSeconds) || self.template.spec.terminationGracePeriodSeconds <= 30 || !self.drain.timeout.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || self.template.spec.terminationGracePeriodSeconds <= duration(self.drain.timeout).getSeconds() + 5",message="template.spec.terminationGracePeriodSeconds is longer than drain.timeout, after which running jobs are interrupted: set drain.timeout",messageExpression="'template.spec.terminationGracePeriodSeconds is %s, but running jobs are interrupted after drain.timeout (%s): set drain.timeout: %ss'.format([string(self.template.spec.terminationGracePeriodSeconds), self.drain.timeout, string(self.template.spec.terminationGracePeriodSeconds)])"
-// +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.template.spec) || self.template.spec.containers.all(c, !has(c.lifecycle) || !has(c.lifecycle.preStop) || c.name != 'worker' && c.name != 'workpull-agent')",message="template.spec.containers: worker and workpull-agent must have no lifecycle.preStop, because a pool with a handler has its own hook, which waits for running jobs: clean up on SIGTERM instead"
+// +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.template.spec) || self.template.spec.containers.all(c, !has(c.lifecycle) || !has(c.lifecycle.preStop) || c.name != 'worker' && c.name != 'workpull-agent')",message="template.spec.containers: worker and workpull-agent must have no lifecycle.preStop in a pool with a handler, because the hook would run before the jobs have finished: remove it (an http or pull handler can clean up on SIGTERM)"
+// +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.worker.handler.exec) || !has(self.template.spec) || self.template.spec.containers.all(c, c.name != 'worker' || (!has(c.command) || c.command.size() == 0) && (!has(c.args) || c.args.size() == 0))",message="template.spec.containers: worker must have no command or args with handler.exec, because they would not run: move them to worker.handler.exec.command"
+// +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.worker.handler.exec) || !has(self.template.spec) || self.template.spec.containers.all(c, c.name != 'workpull-agent')",message="template.spec.containers must have no workpull-agent with handler.exec, because the agent runs in the container worker: move its settings there"
 type WorkerPoolSpec struct {
 	// The Producer whose jobs the workers run. It must be in the same namespace, and cannot be changed later.
 	// +required
@@ -95,9 +97,9 @@ type WorkerPoolSpec struct {
 	StartupDeadlineSeconds *int32 `json:"startupDeadlineSeconds,omitempty"`
 
 	// Template of the worker pods. The container that runs the jobs must be named "worker". The operator adds
-	// environment variables, ports and probes to it, or to the agent if there is a worker.handler. It keeps a
-	// serviceAccountName that you set. You can copy the template of a Deployment. A change replaces the pods, which
-	// finish their jobs first.
+	// environment variables, ports and probes to it, or to the agent's container with an http or pull handler. It
+	// keeps a serviceAccountName that you set. You can copy the template of a Deployment. A change replaces the pods,
+	// which finish their jobs first.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="has(self.spec) && self.spec.containers.exists(c, c.name == 'worker')",message="template.spec.containers must have a container named \"worker\": rename the container that runs the jobs to \"worker\""
 	// +kubebuilder:validation:XValidation:rule="!has(self.spec) || !has(self.spec.restartPolicy) || self.spec.restartPolicy in ['', 'Always']",message="template.spec.restartPolicy must be absent or Always, because a worker that exits must be restarted"

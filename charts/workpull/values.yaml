@@ -8,7 +8,7 @@ image:
   digest: ""
   pullPolicy: IfNotPresent
 
-# The stock image, for the agents of HTTP handlers and for Producers that do not set an image.
+# The stock image, for the agents of handlers and for Producers that do not set an image.
 workpullImage:
   registry: ""
   repository: workpull/workpull

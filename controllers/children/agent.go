@@ -1,7 +1,7 @@
 package children
 
 import (
-	"path"
+	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,15 +11,41 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
-// programVolume holds a copy of the stock image's program, so that the user's image needs no shell for its hook.
-const programVolume = "workpull-program"
-
-// addAgent prepares a pod whose container "worker" is an HTTP server, and returns the agent's container.
+// addAgent prepares the pod of a pool with a handler, and returns the container in which the agent runs.
 // docs/decisions/014-http-handlers.md has the reasons.
-func addAgent(pod *corev1.PodSpec, handler *v1alpha1.HTTPHandler, concurrency int32) *corev1.Container {
-	if main := container(pod, podenv.WorkerContainer); main != nil {
-		prepareHandler(main, handler.Port, concurrency)
+func addAgent(pod *corev1.PodSpec, handler *v1alpha1.Handler, concurrency int32) *corev1.Container {
+	main := container(pod, podenv.WorkerContainer)
+	if main == nil {
+		return nil
 	}
+	mainEnv := []corev1.EnvVar{intEnv(podenv.Concurrency, concurrency)}
+	switch {
+	case handler.Exec != nil:
+		main.Command, main.Args = []string{installedProgram, podenv.AgentCommand, "--"}, slices.Clone(handler.Exec.Command)
+		mountProgram(main)
+		addInstaller(pod, installerLike(main))
+		return main
+	case handler.Pull != nil:
+		setEnv(main, append(mainEnv, corev1.EnvVar{Name: podenv.AgentURL, Value: fmt.Sprintf("http://127.0.0.1:%d", podenv.DefaultPullPort)}))
+		return addAgentBeside(pod, main, corev1.EnvVar{Name: podenv.Handler, Value: podenv.HandlerPull}, intEnv(podenv.PullPort, podenv.DefaultPullPort))
+	case handler.HTTP != nil:
+		if !slices.ContainsFunc(main.Env, func(e corev1.EnvVar) bool { return e.Name == podenv.Port }) {
+			mainEnv = append(mainEnv, intEnv(podenv.Port, handler.HTTP.Port))
+		}
+		setEnv(main, mainEnv)
+		return addAgentBeside(pod, main, intEnv(podenv.HandlerPort, handler.HTTP.Port), corev1.EnvVar{Name: podenv.HandlerPath, Value: handler.HTTP.Path})
+	}
+	return main
+}
+
+// addAgentBeside gives the agent a container of its own, and delays the SIGTERM of main until the agent has drained.
+// The pointer main is not valid afterwards.
+func addAgentBeside(pod *corev1.PodSpec, main *corev1.Container, env ...corev1.EnvVar) *corev1.Container {
+	mountProgram(main)
+	if main.Lifecycle == nil {
+		main.Lifecycle = &corev1.Lifecycle{}
+	}
+	main.Lifecycle.PreStop = &corev1.LifecycleHandler{Exec: &corev1.ExecAction{Command: []string{installedProgram, podenv.DrainedCommand}}}
 	// Process 1 ignores SIGTERM unless it handles the signal, and the pod would stay for its whole grace period.
 	// With a shared namespace, process 1 is the pod's sandbox.
 	if pod.ShareProcessNamespace == nil && !pod.HostPID {
@@ -29,36 +55,18 @@ func addAgent(pod *corev1.PodSpec, handler *v1alpha1.HTTPHandler, concurrency in
 		pod.Containers = append(pod.Containers, corev1.Container{Name: podenv.AgentContainer})
 	}
 	agent := container(pod, podenv.AgentContainer)
-	completeAgent(agent, handler)
-	pod.InitContainers = append(pod.InitContainers, installer(agent))
-	pod.Volumes = append(pod.Volumes, corev1.Volume{
-		Name: programVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},
-	})
+	completeAgent(agent, env)
+	// A policy or quota that admits the agent admits an installer with the same settings.
+	addInstaller(pod, agent.DeepCopy())
 	return agent
 }
 
-// prepareHandler tells the user's container where to listen, and delays its SIGTERM until the agent has drained.
-func prepareHandler(c *corev1.Container, port, concurrency int32) {
-	env := []corev1.EnvVar{intEnv(podenv.Concurrency, concurrency)}
-	if !slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == podenv.Port }) {
-		env = append(env, intEnv(podenv.Port, port))
-	}
-	setEnv(c, env)
-	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: programVolume, MountPath: podenv.InstallDir, ReadOnly: true})
-	if c.Lifecycle == nil {
-		c.Lifecycle = &corev1.Lifecycle{}
-	}
-	c.Lifecycle.PreStop = &corev1.LifecycleHandler{Exec: &corev1.ExecAction{
-		Command: []string{path.Join(podenv.InstallDir, podenv.InstalledProgram), podenv.DrainedCommand},
-	}}
-}
-
 // completeAgent fills the fields that the template leaves open.
-func completeAgent(c *corev1.Container, handler *v1alpha1.HTTPHandler) {
+func completeAgent(c *corev1.Container, env []corev1.EnvVar) {
 	if c.Command == nil && c.Args == nil {
 		c.Args = []string{podenv.AgentCommand}
 	}
-	setEnv(c, []corev1.EnvVar{intEnv(podenv.HandlerPort, handler.Port), {Name: podenv.HandlerPath, Value: handler.Path}})
+	setEnv(c, env)
 	// Without a request, busy handlers could starve the agent until its lease expires.
 	// There is no limit, because the memory depends on the size of the jobs.
 	if len(c.Resources.Requests)+len(c.Resources.Limits) == 0 {
@@ -66,23 +74,15 @@ func completeAgent(c *corev1.Container, handler *v1alpha1.HTTPHandler) {
 			corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("32Mi"),
 		}
 	}
+	defaultToReadOnlyRoot(c)
+}
+
+func defaultToReadOnlyRoot(c *corev1.Container) {
 	if c.SecurityContext == nil {
 		c.SecurityContext = &corev1.SecurityContext{}
 	}
 	if c.SecurityContext.ReadOnlyRootFilesystem == nil {
 		c.SecurityContext.ReadOnlyRootFilesystem = new(true)
-	}
-}
-
-// installer is the init container that fills programVolume. It has the agent's settings, so a policy
-// or quota that admits the agent admits it too.
-func installer(agent *corev1.Container) corev1.Container {
-	return corev1.Container{
-		Name: podenv.InstallContainer, Image: agent.Image, ImagePullPolicy: agent.ImagePullPolicy,
-		Args:            []string{podenv.InstallCommand, podenv.InstallDir},
-		Resources:       *agent.Resources.DeepCopy(),
-		SecurityContext: agent.SecurityContext.DeepCopy(),
-		VolumeMounts:    []corev1.VolumeMount{{Name: programVolume, MountPath: podenv.InstallDir}},
 	}
 }
 

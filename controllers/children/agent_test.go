@@ -12,9 +12,17 @@ import (
 )
 
 func handlerPod(change func(*corev1.PodSpec)) corev1.PodSpec {
+	return podWith(v1alpha1.Handler{HTTP: &v1alpha1.HTTPHandler{Port: 3000, Path: "/jobs"}}, change)
+}
+
+func execPod(change func(*corev1.PodSpec)) corev1.PodSpec {
+	return podWith(v1alpha1.Handler{Exec: &v1alpha1.ExecHandler{Command: []string{"python3", "job.py"}}}, change)
+}
+
+func podWith(handler v1alpha1.Handler, change func(*corev1.PodSpec)) corev1.PodSpec {
 	pod := WorkerPod(pool(func(w *v1alpha1.WorkerPool) {
 		w.Spec.Worker.Concurrency = 8
-		w.Spec.Worker.Handler = &v1alpha1.Handler{HTTP: &v1alpha1.HTTPHandler{Port: 3000, Path: "/jobs"}}
+		w.Spec.Worker.Handler = &handler
 		w.Spec.Template.Spec = corev1.PodSpec{Containers: []corev1.Container{{Name: "worker", Image: "mine"}}}
 		change(&w.Spec.Template.Spec)
 	}), 0, "revision")
@@ -71,4 +79,40 @@ func TestTemplateConfiguresTheAgent(t *testing.T) {
 // The API server refuses a pod that has both.
 func TestHostPIDIsNotCombinedWithASharedNamespace(t *testing.T) {
 	require.Nil(t, handlerPod(func(pod *corev1.PodSpec) { pod.HostPID = true }).ShareProcessNamespace)
+}
+
+func TestPullHandlerDiffersFromHTTPOnlyInItsVariables(t *testing.T) {
+	pull, http := podWith(v1alpha1.Handler{Pull: &v1alpha1.PullHandler{}}, func(*corev1.PodSpec) {}), handlerPod(func(*corev1.PodSpec) {})
+	require.Equal(t, map[string]string{podenv.AgentURL: "http://127.0.0.1:8082", podenv.Concurrency: "8"}, env(pull.Containers[0]))
+
+	want := env(http.Containers[1])
+	delete(want, podenv.HandlerPort)
+	delete(want, podenv.HandlerPath)
+	want[podenv.Handler], want[podenv.PullPort] = "pull", "8082"
+	require.Equal(t, want, env(pull.Containers[1]))
+
+	for i := range pull.Containers {
+		pull.Containers[i].Env = http.Containers[i].Env
+	}
+	require.Equal(t, http, pull)
+}
+
+func TestExecHandlerIsAGoWorkerWithAnotherCommand(t *testing.T) {
+	pod := execPod(func(*corev1.PodSpec) {})
+	want := WorkerPod(pool(func(w *v1alpha1.WorkerPool) {
+		w.Spec.Worker.Concurrency = 8
+		w.Spec.Template.Spec = corev1.PodSpec{Containers: []corev1.Container{{
+			Name: "worker", Image: "mine",
+			Command: []string{"/var/run/workpull/workpull", "worker", "--"}, Args: []string{"python3", "job.py"},
+			VolumeMounts: []corev1.VolumeMount{{Name: pod.Volumes[0].Name, MountPath: "/var/run/workpull", ReadOnly: true}},
+		}}}
+	}), 0, "revision").Spec
+	require.Equal(t, want.Containers, pod.Containers)
+	require.Nil(t, pod.ShareProcessNamespace, "the agent must be process 1")
+
+	install := pod.InitContainers[0]
+	require.Equal(t, "stock Never", install.Image+" "+string(install.ImagePullPolicy))
+	require.Equal(t, []string{"install", "/var/run/workpull"}, install.Args)
+	require.Zero(t, install.Resources, "a BestEffort pod stays one")
+	require.Equal(t, handlerPod(func(*corev1.PodSpec) {}).InitContainers[0].SecurityContext, install.SecurityContext)
 }

@@ -42,8 +42,8 @@ func WorkerPod(w *v1alpha1.WorkerPool, slot int, revision string) *corev1.Pod {
 		spec.AutomountServiceAccountToken = ptr.To(false) // an attached worker asks the API nothing
 	}
 	main := container(spec, podenv.WorkerContainer) // the container that connects to the producer
-	if handler := w.Spec.Worker.Handler; handler != nil && handler.HTTP != nil {
-		main = addAgent(spec, handler.HTTP, w.Spec.Worker.Concurrency)
+	if handler := w.Spec.Worker.Handler; handler != nil {
+		main = addAgent(spec, handler, w.Spec.Worker.Concurrency)
 	}
 	if main != nil {
 		setEnv(main, workerEnv(w))

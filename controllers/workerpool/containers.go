@@ -20,9 +20,15 @@ func mainContainers(pod *corev1.Pod) []string {
 	return []string{v1alpha1.WorkerContainer}
 }
 
-// hasAgent reports whether the operator has added an agent. A container of that name alone may be a sidecar.
-func hasAgent(pod *corev1.Pod) bool {
+// hasInstaller reports whether the pod has a handler of any kind. Such a pod needs the stock image.
+func hasInstaller(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == podenv.InstallContainer })
+}
+
+// hasAgent reports whether the agent has a container of its own, which it does not with an exec handler.
+// In a pod without an installer, a container of that name is a sidecar.
+func hasAgent(pod *corev1.Pod) bool {
+	return hasInstaller(pod) && slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == v1alpha1.AgentContainer })
 }
 
 // allMain reports whether test holds for the status of each main container. A status may be nil.
@@ -74,8 +80,11 @@ func handlerHint(pod *corev1.Pod) string {
 	if !hasAgent(pod) || handler == nil || !handler.Ready || agent == nil || agent.Ready || agent.State.Running == nil {
 		return ""
 	}
-	return fmt.Sprintf("its handler does not listen on port %s or has answered 503, or the producer is unreachable; see kubectl logs %s -c %s",
-		envOf(pod, v1alpha1.AgentContainer, podenv.HandlerPort), pod.Name, v1alpha1.AgentContainer)
+	cause := fmt.Sprintf("does not listen on port %s or has answered 503", envOf(pod, v1alpha1.AgentContainer, podenv.HandlerPort))
+	if envOf(pod, v1alpha1.AgentContainer, podenv.Handler) == podenv.HandlerPull {
+		cause = fmt.Sprintf("does not ask for jobs at %s/v1/next", envOf(pod, v1alpha1.WorkerContainer, podenv.AgentURL))
+	}
+	return fmt.Sprintf("its handler %s, or the producer is unreachable; see kubectl logs %s -c %s", cause, pod.Name, v1alpha1.AgentContainer)
 }
 
 // envOf returns the value of a variable that the operator has set on a container, or "".

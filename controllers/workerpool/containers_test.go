@@ -13,15 +13,19 @@ import (
 	"github.com/workpull/operator/controllers/children"
 )
 
-// withAgent gives a pod the spec of a pool with a handler. agentState sets the agent's status and the pod's conditions.
-func withAgent(agentState func(*corev1.Pod)) func(*corev1.Pod) {
+// withHandler gives a pod the spec of a pool with that handler.
+func withHandler(handler v1alpha1.Handler) func(*corev1.Pod) {
 	return func(pod *corev1.Pod) {
-		pool := testPool(1, func(w *v1alpha1.WorkerPool) {
-			w.Spec.Worker.Concurrency = 8
-			w.Spec.Worker.Handler = &v1alpha1.Handler{HTTP: &v1alpha1.HTTPHandler{Port: 3000}}
-		})
+		pool := testPool(1, func(w *v1alpha1.WorkerPool) { w.Spec.Worker.Concurrency, w.Spec.Worker.Handler = 8, &handler })
 		pod.Spec = children.WorkerPod(pool, 0, "now").Spec
 		onNode(pod)
+	}
+}
+
+// withAgent gives a pod the spec of a pool with an HTTP handler. agentState sets the agent's status and the pod's conditions.
+func withAgent(agentState func(*corev1.Pod)) func(*corev1.Pod) {
+	return func(pod *corev1.Pod) {
+		withHandler(v1alpha1.Handler{HTTP: &v1alpha1.HTTPHandler{Port: 3000}})(pod)
 		agent := testPod(0, agentState).Status
 		agent.ContainerStatuses[0].Name = v1alpha1.AgentContainer
 		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, agent.ContainerStatuses[0])
@@ -36,6 +40,13 @@ func TestHandlerAndAgentBothDecideAPodsClass(t *testing.T) {
 		s.RestartCount, s.State.Running.StartedAt = 1, metav1.NewTime(t0.Add(-5*time.Second))
 	}
 	const hint = "its handler does not listen on port 3000"
+	const pullHint = "its handler does not ask for jobs at http://127.0.0.1:8082/v1/next"
+	pull := withHandler(v1alpha1.Handler{Pull: &v1alpha1.PullHandler{}})
+	exec := withHandler(v1alpha1.Handler{Exec: &v1alpha1.ExecHandler{Command: []string{"job"}}})
+	noCommand := func(pod *corev1.Pod) {
+		isCrashing(pod)
+		pod.Status.ContainerStatuses[0].LastTerminationState.Terminated.Message = "job is not in PATH"
+	}
 	for name, c := range map[string]struct {
 		pod     *corev1.Pod
 		class   class
@@ -50,6 +61,12 @@ func TestHandlerAndAgentBothDecideAPodsClass(t *testing.T) {
 		"the agent restarted":     {testPod(0, isOld, isReady, withAgent(restarted)), starting, hint},
 		"the handler keeps dying": {testPod(0, isCrashing, withAgent(isReady)), crashing, "container worker: exit code 2"},
 		"the agent keeps dying":   {testPod(0, isReady, withAgent(isCrashing)), crashing, "container workpull-agent: exit code 2"},
+
+		"pull: the loop never asks":  {testPod(0, isReady, withAgent(isStarting), pull), starting, pullHint},
+		"pull: the loop has stopped": {testPod(0, isOld, isReady, withAgent(isUnready), pull), unready, pullHint},
+		"exec: ready":                {testPod(0, isReady, exec), ready, "all workers are ready"},
+		"exec: starting":             {testPod(0, isStarting, exec), starting, "see kubectl logs pool-0"},
+		"exec: no command":           {testPod(0, noCommand, exec), crashing, "container worker: exit code 2: job is not in PATH"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := testState(testPool(1), c.pod)
@@ -75,4 +92,23 @@ func TestSidecarWithTheAgentsNameDoesNotDecide(t *testing.T) {
 	pod := testPod(0, isReady, withAgent(isCrashing))
 	pod.Spec.InitContainers = nil
 	require.Equal(t, ready, testState(testPool(1), pod).workers[0].class)
+}
+
+// A running exec handler may have a job although the pod has no status for an agent's container.
+func TestStartingExecHandlerMayHaveAJob(t *testing.T) {
+	exec := withHandler(v1alpha1.Handler{Exec: &v1alpha1.ExecHandler{Command: []string{"job"}}})
+	require.False(t, testState(testPool(1), testPod(0, isStarting, exec)).workers[0].neverStarted())
+}
+
+// The hash is in the labels of running pods, so new kinds of handlers must not change it.
+func TestRevisionHasOnlyTheHandlersOwnKind(t *testing.T) {
+	for want, handler := range map[string]v1alpha1.Handler{
+		`"handler":{"http":{"port":8080,"path":"/"}}}`: {HTTP: &v1alpha1.HTTPHandler{Port: 8080, Path: "/"}},
+		`"handler":{"exec":{"command":["job"]}}}`:      {Exec: &v1alpha1.ExecHandler{Command: []string{"job"}}},
+		`"handler":{"pull":{}}}`:                       {Pull: &v1alpha1.PullHandler{}},
+	} {
+		revision, _, err := currentRevision(testPool(1, func(w *v1alpha1.WorkerPool) { w.Spec.Worker.Handler = &handler }), nil)
+		require.NoError(t, err)
+		require.Contains(t, string(revision.Data.Raw), want)
+	}
 }

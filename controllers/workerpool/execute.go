@@ -177,7 +177,7 @@ func (r *Reconciler) createPods(ctx context.Context, s state, p plan, book *ledg
 	var secrets []corev1.LocalObjectReference
 	for i, slot := range p.create {
 		pod := children.WorkerPod(s.pool, slot, s.current.Labels[v1alpha1.LabelRevision])
-		if hasAgent(pod) {
+		if hasInstaller(pod) {
 			children.SetAgentImage(pod, r.Image)
 		}
 		name := pod.Name

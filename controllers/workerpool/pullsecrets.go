@@ -16,10 +16,10 @@ import (
 const onlyItsSecrets = "kubernetes.io/enforce-mountable-secrets"
 
 // pullSecrets returns the pull secrets of a new pod. A pod keeps those of its template, and gets
-// the operator's too if it has an agent. A pod that names none gets its ServiceAccount's and the
+// the operator's too if it has a handler. A pod that names none gets its ServiceAccount's and the
 // operator's. The API server adds the account's only to an empty list, so ours has to contain them.
 func (r *Reconciler) pullSecrets(ctx context.Context, pod *corev1.Pod) ([]corev1.LocalObjectReference, error) {
-	if len(r.ImagePullSecrets) == 0 || len(pod.Spec.ImagePullSecrets) > 0 && !hasAgent(pod) {
+	if len(r.ImagePullSecrets) == 0 || len(pod.Spec.ImagePullSecrets) > 0 && !hasInstaller(pod) {
 		return pod.Spec.ImagePullSecrets, nil
 	}
 	var account corev1.ServiceAccount

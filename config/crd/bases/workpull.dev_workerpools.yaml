@@ -568,10 +568,10 @@ spec:
               template:
                 description: Template of the worker pods. The container that runs
                   the jobs must be named "worker". The operator adds environment variables,
-                  ports and probes to it, or to the agent if there is a worker.handler.
-                  It keeps a serviceAccountName that you set. You can copy the template
-                  of a Deployment. A change replaces the pods, which finish their
-                  jobs first.
+                  ports and probes to it, or to the agent's container with an http
+                  or pull handler. It keeps a serviceAccountName that you set. You
+                  can copy the template of a Deployment. A change replaces the pods,
+                  which finish their jobs first.
                 properties:
                   metadata:
                     nullable: true
@@ -5552,6 +5552,30 @@ spec:
                       on. If unset, the program must use the Go SDK. A change replaces
                       the pods.
                     properties:
+                      exec:
+                        description: Runs a command for each job in the container
+                          "worker". The exit code decides the outcome.
+                        properties:
+                          command:
+                            description: The program and its arguments, such as `[python3,
+                              job.py]`. It gets the job's body on its standard input.
+                              It runs without a shell, in place of the image's ENTRYPOINT
+                              and CMD, and the container "worker" must have no command
+                              or args. Kubernetes replaces `$(NAME)` with the container's
+                              variable, and `$$` with `$`.
+                            items:
+                              maxLength: 32768
+                              type: string
+                            maxItems: 256
+                            type: array
+                            x-kubernetes-list-type: atomic
+                            x-kubernetes-validations:
+                            - message: command must begin with the name of a program,
+                                such as [python3, job.py]
+                              rule: self.size() > 0 && self[0].size() > 0
+                        required:
+                        - command
+                        type: object
                       http:
                         description: Posts each job to an HTTP server in the container
                           "worker". The status code of the response decides the outcome.
@@ -5581,11 +5605,21 @@ spec:
                                 as 8080'
                               rule: '!(self in [8081, 8082, 9000])'
                         type: object
+                      pull:
+                        description: 'Lets a loop in the container "worker" ask for
+                          jobs over HTTP, at the address in the variable WORKPULL_AGENT_URL.
+                          It has no fields: write `pull: {}`.'
+                        type: object
                     type: object
                     x-kubernetes-validations:
-                    - message: 'handler must say how jobs reach the program, for example
-                        http: {port: 8080}'
-                      rule: has(self.http)
+                    - message: 'handler must say how jobs reach the program: set http:
+                        {port: 8080}, exec: {command: [python3, job.py]} or pull:
+                        {} (with the braces)'
+                      rule: has(self.http) || has(self.exec) || has(self.pull)
+                    - message: 'handler must have only one of http, exec and pull:
+                        remove the others'
+                      rule: '(has(self.http) ? 1 : 0) + (has(self.exec) ? 1 : 0) +
+                        (has(self.pull) ? 1 : 0) <= 1'
                   membership:
                     default: Attached
                     description: How workers connect to the producer. Attached workers
@@ -5622,11 +5656,24 @@ spec:
                 || self.template.spec.terminationGracePeriodSeconds <= duration(self.drain.timeout).getSeconds()
                 + 5'
             - message: 'template.spec.containers: worker and workpull-agent must have
-                no lifecycle.preStop, because a pool with a handler has its own hook,
-                which waits for running jobs: clean up on SIGTERM instead'
+                no lifecycle.preStop in a pool with a handler, because the hook would
+                run before the jobs have finished: remove it (an http or pull handler
+                can clean up on SIGTERM)'
               rule: '!has(self.worker) || !has(self.worker.handler) || !has(self.template.spec)
                 || self.template.spec.containers.all(c, !has(c.lifecycle) || !has(c.lifecycle.preStop)
                 || c.name != ''worker'' && c.name != ''workpull-agent'')'
+            - message: 'template.spec.containers: worker must have no command or args
+                with handler.exec, because they would not run: move them to worker.handler.exec.command'
+              rule: '!has(self.worker) || !has(self.worker.handler) || !has(self.worker.handler.exec)
+                || !has(self.template.spec) || self.template.spec.containers.all(c,
+                c.name != ''worker'' || (!has(c.command) || c.command.size() == 0)
+                && (!has(c.args) || c.args.size() == 0))'
+            - message: 'template.spec.containers must have no workpull-agent with
+                handler.exec, because the agent runs in the container worker: move
+                its settings there'
+              rule: '!has(self.worker) || !has(self.worker.handler) || !has(self.worker.handler.exec)
+                || !has(self.template.spec) || self.template.spec.containers.all(c,
+                c.name != ''workpull-agent'')'
           status:
             default:
               observedGeneration: -1
