@@ -32,10 +32,20 @@ func NewSnoozed(delivery *Delivery, after time.Duration) (*Snoozed, error) {
 	return &Snoozed{outcome: o, after: min(max(after, MinSnooze), MaxSnooze)}, nil
 }
 
+// NewSnoozedForMaxBackoff is like NewSnoozed. The time is the longest backoff of the
+// producer, which a worker does not know.
+func NewSnoozedForMaxBackoff(delivery *Delivery) (*Snoozed, error) {
+	o, err := outcomeOf("Snoozed", delivery)
+	if err != nil {
+		return nil, err
+	}
+	return &Snoozed{outcome: o}, nil
+}
+
 // MessageID of the job.
 func (m *Snoozed) MessageID() string { return m.id }
 
-// After is the time until the job is due again.
+// After is the time until the job is due again. It is 0 if the producer chooses it.
 func (m *Snoozed) After() time.Duration { return m.after }
 
 // ProtoReflect implements proto.Message.

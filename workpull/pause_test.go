@@ -56,6 +56,8 @@ func TestSnoozedAndDeadNeedADelivery(t *testing.T) {
 	var invalid *workpull.MessageError
 	_, err := workpull.NewSnoozed(nil, workpull.MinSnooze)
 	require.ErrorAs(t, err, &invalid)
+	_, err = workpull.NewSnoozedForMaxBackoff(nil)
+	require.ErrorAs(t, err, &invalid)
 	_, err = workpull.NewDead(&workpull.Delivery{}, "reason")
 	require.ErrorAs(t, err, &invalid)
 }

@@ -18,13 +18,20 @@ const (
 	interruptGrace = time.Second
 )
 
+// Draining returns a channel that is closed when the worker of a handler's context begins to shut down.
+// The job may continue until the context ends. For other contexts, the channel is nil.
+func Draining(ctx context.Context) <-chan struct{} {
+	draining, _ := ctx.Value(drainingKey{}).(chan struct{})
+	return draining
+}
+
+type drainingKey struct{}
+
 // drain leaves in order: no more jobs, what has not started goes back at once,
 // what runs may go on for the drain time-out and not longer (S36, S37). Then
 // handlers are interrupted.
 func (p *process) drain(interrupt context.CancelFunc) {
-	p.mu.Lock()
-	p.draining = true
-	p.mu.Unlock()
+	close(p.draining)
 	begun := p.clock.Now()
 	timer := p.clock.NewTimer(p.settings.DrainTimeout)
 	defer timer.Stop()
@@ -61,11 +68,10 @@ func (p *process) drain(interrupt context.CancelFunc) {
 
 // release drains every endpoint; the channel closes when none holds a job.
 func (p *process) release(ctx context.Context) <-chan struct{} {
-	endpoints, _ := p.pids()
 	var group sync.WaitGroup
 	var mu sync.Mutex
 	clean := true
-	for _, pid := range endpoints {
+	for _, pid := range p.pids() {
 		group.Go(func() {
 			if err := workpull.Drain(ctx, pid); err != nil {
 				mu.Lock()
@@ -91,8 +97,7 @@ func (p *process) release(ctx context.Context) <-chan struct{} {
 // producer is gone or has not registered it: there is nothing left to hand back, and
 // nothing was done that the next producer has to hear of.
 func (p *process) idle(ctx context.Context, linked bool) bool {
-	endpoints, _ := p.pids()
-	for _, pid := range endpoints {
+	for _, pid := range p.pids() {
 		asking, cancel := context.WithTimeout(ctx, statusTimeout)
 		status, err := workpull.WorkerStatus(asking, pid)
 		cancel()

@@ -57,6 +57,23 @@ func (g *gate) guard(handler Handler) Handler {
 	}
 }
 
+// follow closes the gate for each outage, until ctx ends or the channel is closed.
+func (g *gate) follow(ctx context.Context, outages <-chan error) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case err, open := <-outages:
+			if !open {
+				return
+			}
+			if err != nil {
+				g.close(ctx, err, 0)
+			}
+		}
+	}
+}
+
 func (g *gate) close(ctx context.Context, cause error, d time.Duration) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -159,8 +176,7 @@ func (g *gate) setPaused(ctx context.Context, paused bool) {
 	if paused {
 		do = workpull.Pause
 	}
-	endpoints, _ := g.process.pids()
-	for _, pid := range endpoints {
+	for _, pid := range g.process.pids() {
 		if err := do(ctx, pid); err != nil && ctx.Err() == nil {
 			g.process.logger.Error("failed to pause or resume a worker endpoint", "endpoint", pid.Name(), "error", err)
 		}

@@ -23,7 +23,7 @@ const (
 type outcomeError struct {
 	error
 	outcome string        // snoozed or dead
-	after   time.Duration // of a snooze
+	after   time.Duration // of a snooze; 0 means the longest backoff
 	pause   bool          // the worker takes no jobs during the snooze
 }
 
@@ -35,6 +35,11 @@ func (e *outcomeError) Unwrap() error { return e.error }
 func Snooze(d time.Duration) error {
 	d = snoozeTime(d)
 	return &outcomeError{error: errors.New("snoozed for " + d.String()), outcome: snoozed, after: d}
+}
+
+// SnoozeForMaxBackoff is like [Snooze]. The time is spec.delivery.backoff.max of the Producer.
+func SnoozeForMaxBackoff() error {
+	return &outcomeError{error: errors.New("snoozed for the longest backoff"), outcome: snoozed}
 }
 
 // Unavailable is like [Snooze], but for a cause that affects all jobs, such as a database that is
@@ -80,6 +85,10 @@ func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
 		return dead, reply, err
 	}
 	e.logger.Info("job snoozed", "id", job.MessageID(), "attempt", job.Attempt(), "reason", r.err)
+	if chosen.after == 0 {
+		reply, err := workpull.NewSnoozedForMaxBackoff(job)
+		return snoozed, reply, err
+	}
 	reply, err := workpull.NewSnoozed(job, chosen.after)
 	return snoozed, reply, err
 }

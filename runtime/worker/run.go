@@ -40,6 +40,7 @@ type options struct {
 	clock       clock.WithTicker
 	peers       node.Peers
 	check       func(context.Context) error
+	outages     <-chan error
 }
 
 // Option configures [Run].
@@ -66,6 +67,12 @@ func WithClock(c clock.WithTicker) Option {
 // Meanwhile the worker is not ready. The check must return when its context ends.
 func WithReadyCheck(check func(context.Context) error) Option {
 	return func(o *options) { o.check = check }
+}
+
+// WithOutages pauses the worker whenever it receives an error from outages, as [Unavailable]
+// does. The worker takes jobs again when the check of [WithReadyCheck] passes.
+func WithOutages(outages <-chan error) Option {
+	return func(o *options) { o.outages = outages }
 }
 
 // Main calls [Run] and then exits the process. The exit status is 0 after a clean
@@ -130,19 +137,20 @@ type process struct {
 	metrics  *metrics
 	link     *node.Link
 	gate     *gate
+	draining chan struct{} // closed when the drain begins
 
 	mu        sync.Mutex
 	endpoints []*actor.PID
-	draining  bool
 }
 
 func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	ctx, leave := context.WithCancel(ctx)
 	defer leave()
 	// Handlers go on after ctx has ended, for as long as the drain lets them.
-	handlers, interrupt := context.WithCancel(context.WithoutCancel(ctx))
+	draining := make(chan struct{})
+	handlers, interrupt := context.WithCancel(context.WithValue(context.WithoutCancel(ctx), drainingKey{}, draining))
 	defer interrupt()
-	p := &process{settings: s, logger: o.logger, clock: o.clock, id: processID(s), handlers: handlers}
+	p := &process{settings: s, logger: o.logger, clock: o.clock, id: processID(s), handlers: handlers, draining: draining}
 	p.gate = newGate(p, o.check)
 	registry := node.NewRegistry()
 	p.metrics = newMetrics(registry, p.registered, p.linked)
@@ -185,11 +193,12 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	if !p.gate.awaitCheck(ctx) {
 		return nil
 	}
-	defer leave() // ends the gate's goroutine before held.Wait
+	defer leave() // ends the gate's goroutines before held.Wait
 	held.Go(func() { p.gate.reopen(ctx) })
 	if err := p.gate.holdOpen(func() error { return p.spawnAll(ctx, n.System, p.gate.guard(handler), locator) }); err != nil {
 		return err
 	}
+	held.Go(func() { p.gate.follow(ctx, o.outages) })
 	p.logger.Info("worker started", "producer", s.Producer, "pool", s.Pool, "identity", p.id,
 		"concurrency", s.Concurrency, "window", s.FlowControlWindow, "membership", s.Membership)
 	if role == node.Worker {
@@ -272,18 +281,17 @@ func (p *process) linked() bool {
 	return link != nil && link.Up()
 }
 
-func (p *process) pids() (endpoints []*actor.PID, draining bool) {
+func (p *process) pids() []*actor.PID {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.endpoints, p.draining
+	return p.endpoints
 }
 
 // registered counts the endpoints that the producer has bound.
 func (p *process) registered(ctx context.Context) (int, error) {
-	endpoints, _ := p.pids()
 	count := 0
 	var errs []error
-	for _, pid := range endpoints {
+	for _, pid := range p.pids() {
 		status, err := workpull.WorkerStatus(ctx, pid)
 		switch {
 		case err != nil:
@@ -297,8 +305,10 @@ func (p *process) registered(ctx context.Context) (int, error) {
 
 // ready is the readiness: every endpoint is registered (S38), the worker is not draining, and its gate is open.
 func (p *process) ready(ctx context.Context) error {
-	if _, draining := p.pids(); draining {
+	select {
+	case <-p.draining:
 		return errors.New(podenv.Draining)
+	default:
 	}
 	if err := p.gate.notReady(); err != nil {
 		return err

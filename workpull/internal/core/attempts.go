@@ -158,8 +158,12 @@ func (p *Producer) retry(now time.Duration, j *Job) {
 	p.unsaved(j)
 }
 
-// snooze delays a job for the time that its worker asked for. It charges no attempt.
+// snooze delays a job for the time that its worker asked for, or else for the longest backoff.
+// It charges no attempt.
 func (p *Producer) snooze(now time.Duration, j *Job, after time.Duration) {
+	if after == 0 {
+		after = p.cfg.LastBackoff
+	}
 	t := j.befallen()
 	t.due, t.snoozed = now+min(max(after, MinSnooze), MaxSnooze), true
 	p.delay(j)

@@ -374,7 +374,7 @@ type Exception struct {
 	Sequence uint64
 	Kind     ExceptionKind
 	Reason   string
-	After    time.Duration // of a snooze
+	After    time.Duration // of a snooze; 0 means the longest backoff
 }
 
 // Delivery is a job under its binding's sequence, as a consumer controller

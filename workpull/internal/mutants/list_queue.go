@@ -103,6 +103,7 @@ var queueMutants = []mutant{
 
 	// Snoozes, jobs that are declared dead, and pauses.
 	{"snoozing", "a snooze is charged", "flow.go", "\t\t\tp.snooze(now, j, x.After)\n", "\t\t\tp.charge(now, j, b.reg.Identity, x.Reason)\n\t\t\tp.snooze(now, j, x.After)\n"},
+	{"snoozing", "a snooze without a time takes the first backoff", "attempts.go", "after = p.cfg.LastBackoff", "after = p.cfg.FirstBackoff"},
 	{"snoozing", "a snooze has no upper bound", "attempts.go", "min(max(after, MinSnooze), MaxSnooze)", "max(after, MinSnooze)"},
 	{"snoozing", "a snooze has no lower bound", "attempts.go", "min(max(after, MinSnooze), MaxSnooze)", "min(after, MaxSnooze)"},
 	{"snoozing", "a stored snooze is cut to the longest backoff", "keep.go", "min(k.Due, now+MaxSnooze)", "min(k.Due, now+p.cfg.LastBackoff)"},

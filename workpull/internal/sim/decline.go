@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/workpull/operator/workpull/internal/core"
@@ -18,11 +19,11 @@ func (o runOutcome) String() string {
 func (o runOutcome) declined() bool { return o == rejected || o == snoozed || o == hopeless }
 
 // exception is what a handler answers when it declines a job. Some snoozes are longer
-// than lastBackoff, so that a load which takes them for backoffs is noticed.
+// than lastBackoff, so that a load which takes them for backoffs is noticed. Some name no time.
 func (o runOutcome) exception(job int32, sequence uint64) core.Exception {
 	switch o {
 	case snoozed:
-		return core.Exception{Sequence: sequence, Kind: core.Snoozed, After: time.Duration(1+job%8) * time.Second}
+		return core.Exception{Sequence: sequence, Kind: core.Snoozed, After: time.Duration(job%9) * time.Second}
 	case hopeless:
 		return core.Exception{Sequence: sequence, Kind: core.Dead, Reason: "hopeless"}
 	default:
@@ -48,7 +49,7 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 		if s.Attempt != en.attempt {
 			w.fail("a snooze charges no attempt", "%s is snoozed in attempt %d and is %+v", j.id, en.attempt, s)
 		}
-		if j.notBefore = w.now + x.After; s.State != core.StateDelayed || s.Due != j.notBefore {
+		if j.notBefore = w.now + cmp.Or(x.After, lastBackoff); s.State != core.StateDelayed || s.Due != j.notBefore {
 			w.fail("a job waits for its snooze", "%s is snoozed until %s and is %+v", j.id, j.notBefore, s)
 		}
 	case core.Dead:

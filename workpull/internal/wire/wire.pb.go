@@ -33,7 +33,8 @@ const (
 	Exception_KIND_REJECTED Exception_Kind = 1
 	// The job had not started when it was asked back (B4).
 	Exception_KIND_RECALLED Exception_Kind = 2
-	// The job is due again after after_nanos. No attempt is charged.
+	// The job is due again after after_nanos, or after the producer's longest backoff
+	// if that is 0. No attempt is charged.
 	Exception_KIND_SNOOZED Exception_Kind = 3
 	// The job cannot succeed. It becomes a dead letter at once.
 	Exception_KIND_DEAD Exception_Kind = 4
