@@ -6,17 +6,22 @@ import (
 	"github.com/caarlos0/env/v11"
 	"github.com/spf13/cobra"
 
+	"github.com/workpull/operator/internal/dev/process"
 	"github.com/workpull/operator/runtime/agent"
 )
 
 const agentCommandName = "dev-agent"
 
-// agentCommand is the process that dev starts beside an HTTP handler.
+// agentCommand is the process that dev starts for a pool with a handler. Its arguments are the command of an exec handler.
 func agentCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: agentCommandName, Hidden: true, Args: cobra.NoArgs,
-		RunE: func(command *cobra.Command, _ []string) error {
-			return agent.Run(command.Context(), env.ToMap(os.Environ()))
+		Use: agentCommandName, Hidden: true, DisableFlagParsing: true,
+		RunE: func(command *cobra.Command, arguments []string) error {
+			environment := env.ToMap(os.Environ())
+			if len(arguments) == 0 {
+				return agent.Run(command.Context(), environment)
+			}
+			return agent.RunCommand(command.Context(), agent.Command{Args: arguments, Stderr: os.Stderr, Guard: process.Guard}, environment)
 		},
 	}
 }

@@ -13,19 +13,29 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
-func agentCommand(environment map[string]string) *cobra.Command {
+func agentCommand(environment map[string]string, logs io.Writer) *cobra.Command {
 	return &cobra.Command{
-		Use:   podenv.AgentCommand,
-		Short: "Pull jobs and post them to an HTTP handler on this host",
-		Long: `Pull jobs and post them to an HTTP handler on this host.
+		Use:   podenv.AgentCommand + " [-- COMMAND [ARGUMENT...]]",
+		Short: "Pull jobs and pass them to a handler on this host",
+		Long: `Pull jobs and pass them to a handler on this host.
+
+With a command, each job is a process of that command. Without one, jobs are
+posted to WORKPULL_HANDLER_PORT and WORKPULL_HANDLER_PATH. With
+WORKPULL_HANDLER=pull, the handler asks for them on WORKPULL_PULL_PORT.
 
 The operator runs this command in the pods of a WorkerPool that has
-spec.worker.handler. It reads the environment variables of a worker, and
-WORKPULL_HANDLER_PORT and WORKPULL_HANDLER_PATH.
+spec.worker.handler. It also reads the environment variables of a worker.
 
-Exit status: 0 after SIGTERM, 2 for an invalid setting, 1 otherwise.`,
-		Args: cobra.NoArgs,
-		RunE: func(command *cobra.Command, _ []string) error { return agent.Run(command.Context(), environment) },
+Exit status: 0 after SIGTERM, 2 for an invalid setting or command, 1 otherwise.`,
+		RunE: func(command *cobra.Command, arguments []string) error {
+			switch dash := command.ArgsLenAtDash(); {
+			case dash == 0:
+				return agent.RunCommand(command.Context(), agent.Command{Args: arguments, Stderr: logs}, environment)
+			case len(arguments) > 0:
+				return fmt.Errorf("unexpected argument %q: put -- before the command", arguments[0])
+			}
+			return agent.Run(command.Context(), environment)
+		},
 	}
 }
 

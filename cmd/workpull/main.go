@@ -1,4 +1,4 @@
-// Command workpull is the program of the stock image: the producer, and the agent of HTTP handlers.
+// Command workpull is the program of the stock image: the producer, and the agent of handlers.
 package main
 
 import (
@@ -39,7 +39,7 @@ func run(ctx context.Context, arguments []string, environment map[string]string,
 	root.AddCommand(
 		producerCommand(environment, errors), topCommand(environment, out), retireCommand(environment, out), releaseCommand(environment, out),
 		backupCommand(environment, out), restoreCommand(environment),
-		agentCommand(environment), installCommand(), drainedCommand(), version.Command(),
+		agentCommand(environment, errors), installCommand(), drainedCommand(), version.Command(),
 	)
 	command, err := root.ExecuteContextC(ctx)
 	if err != nil {

@@ -1,7 +1,9 @@
 package dev
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"os/exec"
@@ -66,7 +68,10 @@ func (m *machine) arguments(c *corev1.Container, p program, env map[string]strin
 	if len(c.Command) == 0 {
 		return nil, fmt.Errorf("container %s has no command, and images are not used: %s", c.Name, hint)
 	}
-	if _, err := exec.LookPath(words[0]); err != nil {
+	switch _, err := exec.LookPath(words[0]); {
+	case errors.Is(err, fs.ErrPermission):
+		return nil, fmt.Errorf("the command %q of container %s is not executable: run chmod +x on it, or %s", words[0], c.Name, hint)
+	case err != nil:
 		return nil, fmt.Errorf("the command %q of container %s is not a program on this machine: %s", words[0], c.Name, hint)
 	}
 	return words, nil

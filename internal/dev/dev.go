@@ -37,7 +37,7 @@ type Options struct {
 	Env map[string]string
 	// StockProducer is the command of a Producer without an image.
 	StockProducer []string
-	// StockAgent is the command of the agent in a pool with a handler.
+	// StockAgent is the command of the agent in a pool with a handler. The command of an exec handler is appended.
 	StockAgent []string
 	// DataDir is the folder of the queues.
 	DataDir string

@@ -53,7 +53,7 @@ func (i *instance) step(now time.Time) {
 		}
 		return
 	}
-	switch exit, ended := i.run.step(); {
+	switch exit, ended := i.run.step(now); {
 	case ended:
 		i.run.probe.stop()
 		i.run = nil

@@ -132,7 +132,14 @@ func (p *pool) add(slot int, now time.Time) {
 	w.startupDeadline = time.Duration(*p.object.Spec.StartupDeadlineSeconds) * time.Second
 	w.readyHint = "call worker.Main or worker.Run" + goRunHint
 	variables := []string{podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.HealthPort}
-	if p.object.Spec.Worker.Handler != nil {
+	switch handler := p.object.Spec.Worker.Handler; {
+	case handler == nil:
+	case handler.Exec != nil:
+		w.readyHint = "be a command that the agent can start"
+	case handler.Pull != nil:
+		w.readyHint = "ask for jobs at the URL in the variable " + podenv.AgentURL + ", which differs for each worker, and retry until the agent listens"
+		variables = append(variables, podenv.PullPort)
+	default:
 		w.readyHint = "listen on the port in the variable PORT, which differs for each worker, and not answer 503"
 		variables = append(variables, podenv.HandlerPort)
 	}
@@ -173,16 +180,28 @@ func (p *pool) commands(pod *corev1.Pod, own portSet) (commands, error) {
 	settings[podenv.LinkPort] = strconv.Itoa(p.producer.ports[podenv.LinkPort])
 	settings[node.Seeds] = address(p.producer.ports[podenv.GossipPort])
 	user := program{container: v1alpha1.WorkerContainer, runName: p.object.Name}
-	if p.object.Spec.Worker.Handler == nil {
+	kind, userSettings := p.object.Spec.Worker.Handler, map[string]string{podenv.Port: settings[podenv.HandlerPort]}
+	switch {
+	case kind == nil:
 		main, err := p.machine.command(pod, user, settings)
 		return commands{main: main}, err
+	case kind.Exec != nil:
+		// The job's command is resolved like that of a container, and the agent is put before it.
+		pod = pod.DeepCopy()
+		c := container(&pod.Spec, user.container)
+		c.Command, c.Args = kind.Exec.Command, nil
+		main, err := p.machine.command(pod, user, settings)
+		main.Args = slices.Concat(p.machine.StockAgent, main.Args)
+		return commands{main: main}, err
+	case kind.Pull != nil:
+		userSettings = map[string]string{podenv.AgentURL: "http://" + address(own[podenv.PullPort])}
 	}
-	handler, err := p.machine.command(pod, user, map[string]string{podenv.Port: settings[podenv.HandlerPort]})
+	handler, err := p.machine.command(pod, user, userSettings)
 	if err != nil {
 		return commands{}, err
 	}
 	agent, err := p.machine.command(pod, program{container: v1alpha1.AgentContainer, stock: p.machine.StockAgent}, settings)
-	return commands{main: agent, handler: &handler}, err
+	return commands{main: agent, handler: &handler, pulls: kind.Pull != nil}, err
 }
 
 func (p *pool) key() types.NamespacedName {

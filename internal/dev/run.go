@@ -6,18 +6,25 @@ import (
 	"github.com/workpull/operator/internal/dev/process"
 )
 
+// lastAnswer is the time that an agent has to report the last answer of a pull handler that has exited.
+const lastAnswer = 500 * time.Millisecond
+
 // commands are the processes of a pod.
 type commands struct {
 	// main answers the probes. In a pool with a handler it is the agent.
 	main process.Command
-	// handler is the user's HTTP server, or nil.
+	// handler is the user's HTTP server or pull loop, or nil.
 	handler *process.Command
+	// pulls is set for a pull loop. Its agent does not notice its exit.
+	pulls bool
 }
 
 // run is one start of an instance's commands. An agent and its handler start and end together.
 type run struct {
 	main              *process.Group
 	handler           *process.Group // nil without one
+	pulls             bool
+	killAt            time.Time // when the agent of a pull handler that has exited is killed
 	probe             *probe
 	began             time.Time
 	explained, killed bool
@@ -27,7 +34,7 @@ type run struct {
 }
 
 func startRun(c commands, healthPort int, output func(line string), now time.Time) (*run, error) {
-	r := &run{began: now}
+	r := &run{began: now, pulls: c.pulls}
 	var err error
 	if c.handler != nil {
 		if r.handler, err = process.Start(*c.handler, output); err != nil {
@@ -46,7 +53,7 @@ func startRun(c commands, healthPort int, output func(line string), now time.Tim
 
 // step reports whether all processes have ended. When only one has, it ends the other. The handler
 // gets SIGTERM after the agent's drain, as in a pod.
-func (r *run) step() (exit string, ended bool) {
+func (r *run) step(now time.Time) (exit string, ended bool) {
 	mainExit, mainEnded := r.main.Ended()
 	if r.handler == nil {
 		return mainExit, mainEnded
@@ -60,6 +67,13 @@ func (r *run) step() (exit string, ended bool) {
 		r.exit = "agent: " + mainExit
 	}
 	switch {
+	case handlerEnded && !mainEnded && r.pulls:
+		// A drain would wait for answers that never come. After a kill, the producer requeues the jobs.
+		if r.killAt.IsZero() {
+			r.killAt = now.Add(lastAnswer)
+		} else if now.After(r.killAt) {
+			r.main.Kill()
+		}
 	case handlerEnded && !mainEnded:
 		r.terminate() // the agent reports the failed jobs before it exits
 	case mainEnded && !r.signaled: // the agent has crashed

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/workpull/operator/runtime/podenv"
 )
 
 // variable is an environment variable or a flag. Values, Default and SetBy are Markdown.
@@ -100,6 +102,9 @@ func (e *environment) checkComplete(repo fs.FS) error {
 	for _, dir := range []string{"runtime", "controllers", "cmd/operator", "cmd/workpull"} {
 		err := inspect(repo, dir, func(node ast.Node) error {
 			name := value(node)
+			if name == podenv.AgentURL || name == podenv.JobPrefix { // handlers read these, and the template describes them
+				return nil
+			}
 			if variableName.MatchString(name) && !slices.ContainsFunc(described, func(v variable) bool { return v.Name == name }) {
 				return fmt.Errorf("%s has no description: add a field with env and usage tags to a Settings struct in runtime/", name)
 			}

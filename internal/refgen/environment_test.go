@@ -26,9 +26,11 @@ func TestSetByMatchesTheOperatorsPods(t *testing.T) {
 	pool.Spec.Template.Spec.Containers = []corev1.Container{{Name: v1alpha1.WorkerContainer}}
 	pool.SetDefaults()
 	pods = append(pods, children.WorkerPod(pool, 0, "revision").Spec)
-	pool.Spec.Worker.Handler = &v1alpha1.Handler{HTTP: &v1alpha1.HTTPHandler{}}
-	pool.SetDefaults()
-	pods = append(pods, children.WorkerPod(pool, 0, "revision").Spec)
+	for _, handler := range []v1alpha1.Handler{{HTTP: &v1alpha1.HTTPHandler{}}, {Pull: &v1alpha1.PullHandler{}}} {
+		pool.Spec.Worker.Handler = &handler
+		pool.SetDefaults()
+		pods = append(pods, children.WorkerPod(pool, 0, "revision").Spec)
+	}
 
 	set := map[string]corev1.EnvVar{}
 	for _, pod := range pods {

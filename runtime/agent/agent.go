@@ -1,6 +1,6 @@
-// Package agent is the program that runs beside an HTTP handler. It is a worker of the Go SDK whose
-// handler posts each job to a server in the same pod. docs/guides/http-handlers.md has the protocol,
-// and docs/decisions/014-http-handlers.md the reasons for the design.
+// Package agent passes jobs to a handler in any language. It is a worker of the Go SDK whose handler
+// posts each job to a server, starts a command for it, or serves it to a loop that asks for jobs.
+// docs/guides has the three protocols, and docs/decisions 014 and 015 have the reasons for the design.
 package agent
 
 import (
@@ -16,10 +16,12 @@ import (
 	"github.com/workpull/operator/runtime/worker"
 )
 
-// settings are those that the agent has besides the settings of a worker.
+// settings are those that the agent of an HTTP or pull handler has besides the settings of a worker.
 type settings struct {
-	Port int    `env:"WORKPULL_HANDLER_PORT" envDefault:"8080" min:"1" max:"65535" from:"spec.worker.handler.http.port" usage:"port on which the handler listens"`
-	Path string `env:"WORKPULL_HANDLER_PATH" envDefault:"/" from:"spec.worker.handler.http.path" usage:"path, with an optional query, to which jobs are posted"`
+	Kind     string `env:"WORKPULL_HANDLER" envDefault:"http" oneof:"http,pull" from:"spec.worker.handler" usage:"whether the agent posts jobs to the handler, or the handler asks for them"`
+	Port     int    `env:"WORKPULL_HANDLER_PORT" envDefault:"8080" min:"1" max:"65535" from:"spec.worker.handler.http.port" usage:"port on which an HTTP handler listens"`
+	Path     string `env:"WORKPULL_HANDLER_PATH" envDefault:"/" from:"spec.worker.handler.http.path" usage:"path, with an optional query, to which jobs are posted"`
+	PullPort int    `env:"WORKPULL_PULL_PORT" envDefault:"8082" min:"1" max:"65535" from:"operator" usage:"port of 127.0.0.1 on which a pull handler asks for jobs"`
 }
 
 // Complete checks the path.
@@ -30,14 +32,21 @@ func (s *settings) Complete() error {
 	return nil
 }
 
-// Run posts jobs to the handler until ctx ends or the process receives SIGTERM or SIGINT. It then
-// drains like [worker.Run]. If a setting is invalid, the error is a [*node.SettingError]. Run also
-// returns an error if the handler closes its port and does not open it again within a minute.
+// Run passes jobs to an HTTP or pull handler until ctx ends or the process receives SIGTERM or SIGINT.
+// It then drains like [worker.Run]. If a setting is invalid, the error is a [*node.SettingError]. Run also
+// returns an error if an HTTP handler closes its port and does not open it again within a minute.
 func Run(ctx context.Context, environment map[string]string, options ...worker.Option) error {
 	var s settings
 	if err := node.Parse(&s, environment); err != nil {
 		return node.WithoutFlag(err)
 	}
+	if s.Kind == podenv.HandlerPull {
+		return runPull(ctx, s.PullPort, environment, options)
+	}
+	return runHTTP(ctx, &s, environment, options)
+}
+
+func runHTTP(ctx context.Context, s *settings, environment map[string]string, options []worker.Option) error {
 	server := newServer(s.Port, environment[podenv.PodIP])
 	ctx, exit := context.WithCancelCause(ctx)
 	defer exit(nil)

@@ -104,6 +104,9 @@ const Port = "PORT"
 // AgentURL tells a pull handler where to ask for jobs. Its value has no path.
 const AgentURL = "WORKPULL_AGENT_URL"
 
+// JobPrefix begins the variables that describe a job to the process of an exec handler.
+const JobPrefix = "WORKPULL_JOB_"
+
 // Values of Handler. An exec handler has none, because its agent is started with a command.
 const (
 	HandlerHTTP = "http"

@@ -5,18 +5,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"regexp"
-	"strconv"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/workpull/operator/runtime/worker"
-	"github.com/workpull/operator/workpull"
 )
-
-// maxReasonBytes is how much of a response's body is read as the reason of a failure.
-const maxReasonBytes = 1 << 10
 
 // outcomeOf returns what a worker.Handler returns for the response.
 func outcomeOf(response *http.Response) error {
@@ -57,13 +50,9 @@ func postpone(response *http.Response, reason string, outcome func(time.Duration
 	return fmt.Errorf("%s; %w", reason, outcome(after))
 }
 
-// seconds allows a fraction. HTTP does not, but handlers compute the value.
-var seconds = regexp.MustCompile(`^[0-9]+(\.[0-9]+)?$`)
-
 func retryAfter(value string, now time.Time) (time.Duration, bool) {
-	if seconds.MatchString(value) {
-		n, _ := strconv.ParseFloat(value, 64) // too many digits give infinity
-		return time.Duration(min(n, workpull.MaxSnooze.Seconds()) * float64(time.Second)), true
+	if after, ok := parseSeconds(value); ok {
+		return after, true
 	}
 	date, err := http.ParseTime(value)
 	if err != nil { // Python's email.utils writes -0000 for GMT
@@ -80,11 +69,4 @@ func reasonOf(response *http.Response) string {
 		text = http.StatusText(response.StatusCode)
 	}
 	return strings.TrimSuffix(fmt.Sprintf("%d: %s", response.StatusCode, text), ": ")
-}
-
-// oneLine drops invalid UTF-8, and replaces each run of spaces and control characters with one space.
-func oneLine(text string) string {
-	return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(text, ""), func(r rune) bool {
-		return unicode.IsSpace(r) || unicode.IsControl(r)
-	}), " ")
 }

@@ -42,6 +42,7 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 		return fmt.Errorf("build the request: %w", err)
 	}
 	request.Header, request.Close = headerOf(job, worker.DeliveryOf(ctx)), true
+	request.Header.Set("User-Agent", "workpull")
 	connection, err := p.server.dial(ctx)
 	if err != nil {
 		return fmt.Errorf("%w; %w", err, worker.Unavailable(refusedPause))
@@ -78,26 +79,4 @@ func readResponse(connection io.Reader, request *http.Request) (*http.Response, 
 			return response, nil
 		}
 	}
-}
-
-func headerOf(job *worker.Job, d worker.Delivery) http.Header {
-	header := http.Header{
-		"User-Agent":       {"workpull"},
-		"Workpull-Id":      {job.ID},
-		"Workpull-Attempt": {strconv.Itoa(job.Attempt)},
-		"Workpull-Token":   {d.Token},
-	}
-	optional := func(name, value string) {
-		if value != "" {
-			header.Set(name, value)
-		}
-	}
-	optional("Content-Type", job.ContentType)
-	optional("Traceparent", d.TraceParent)
-	optional("Tracestate", d.TraceState)
-	// Without the prefix, a client could set Host or Authorization inside the pod.
-	for name, value := range job.Header {
-		header.Set("Workpull-Header-"+name, value)
-	}
-	return header
 }

@@ -1,0 +1,151 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/worker"
+)
+
+// Exit codes with which a command chooses its outcome. They are EX_DATAERR and EX_TEMPFAIL of sysexits.h.
+const exitDead, exitSnoozed = 65, 75
+
+// startPause is how long the agent takes no jobs after it has failed to start a process.
+const startPause = time.Second
+
+// Command is an exec handler.
+type Command struct {
+	// Args begins with the program.
+	Args []string
+	// Stderr gets the standard error of all jobs, one line in each call. It must be safe for concurrent use.
+	Stderr io.Writer
+	// Guard may be nil. It is called with the process group of each job, and release is called when
+	// the job has ended. Outside a container, it can kill the groups that outlive a killed agent.
+	Guard func(group int) (release func())
+}
+
+// RunCommand starts a process for each job, and otherwise works like [Run]. It returns an error if the
+// command cannot be started. If that is known before the first job, the error is a [*node.SettingError].
+func RunCommand(ctx context.Context, c Command, environment map[string]string, options ...worker.Option) error {
+	path, err := findProgram(c.Args)
+	if err != nil {
+		return err
+	}
+	if environment[podenv.PodName] != "" {
+		// The kubelet sends the STOPSIGNAL of the user's image, such as SIGQUIT for PHP-FPM and SIGWINCH for Apache.
+		var stop context.CancelFunc
+		ctx, stop = signal.NotifyContext(ctx, syscall.SIGQUIT, syscall.SIGWINCH, syscall.SIGHUP, syscall.SIGUSR1, syscall.SIGUSR2)
+		defer stop()
+	}
+	ctx, exit := context.WithCancelCause(ctx)
+	defer exit(nil)
+	r := &runner{Command: c, path: path, inherited: inheritedEnv(environment), reaper: newReaper(), exit: exit}
+	defer r.reaper.stop()
+	err = worker.Run(ctx, r.run, append([]worker.Option{worker.WithEnvironment(environment)}, options...)...)
+	// The worker does not wait for canceled jobs, whose processes have stopGrace to end.
+	r.running.Lock()
+	defer r.running.Unlock()
+	if cause := context.Cause(ctx); errors.Is(cause, errCannotStart) {
+		return errors.Join(cause, err)
+	}
+	return err
+}
+
+var errCannotStart = errors.New("cannot start the command")
+
+// runner runs the jobs of an exec handler.
+type runner struct {
+	Command
+	path      string   // of the program
+	inherited []string // the variables that all jobs have
+	reaper    *reaper
+	exit      func(cause error) // drains the agent
+	running   sync.RWMutex      // each job holds a read lock
+}
+
+// run is a worker.Handler.
+func (r *runner) run(ctx context.Context, job *worker.Job) error {
+	r.running.RLock()
+	defer r.running.RUnlock()
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	env, err := jobEnv(r.inherited, job, worker.DeliveryOf(ctx))
+	if err != nil {
+		return worker.Dead(err)
+	}
+	p, err := r.start(env, job.Body)
+	if err != nil {
+		return r.failedToStart(err)
+	}
+	if r.Guard != nil {
+		defer r.Guard(p.pid)()
+	}
+	status, err := p.wait(ctx)
+	if err != nil {
+		return err
+	}
+	return outcomeOfExit(status, p.stderr.tail())
+}
+
+// failedToStart snoozes the job, which has not run. A shortage may pass. Any other cause ends the
+// agent, so that the message reaches the pod's status.
+func (r *runner) failedToStart(cause error) error {
+	err := fmt.Errorf("%w %q: %w%s", errCannotStart, r.Args[0], withoutPath(cause), startHint(cause))
+	switch errno, _ := errors.AsType[syscall.Errno](cause); errno {
+	case syscall.EAGAIN, syscall.ENOMEM, syscall.EMFILE, syscall.ENFILE, syscall.ETXTBSY:
+	default:
+		r.exit(err)
+	}
+	return fmt.Errorf("%w; %w", err, worker.Unavailable(startPause))
+}
+
+func startHint(cause error) string {
+	switch {
+	case errors.Is(cause, syscall.ENOENT):
+		return " (the program was removed, or it needs a loader that the image lacks, as a glibc program does on Alpine)"
+	case errors.Is(cause, syscall.ENOEXEC):
+		return " (the program may be built for another system or processor)"
+	}
+	return ""
+}
+
+// withoutPath drops the operation and the path from an error of package os.
+func withoutPath(err error) error {
+	if wrapper, ok := errors.AsType[*os.PathError](err); ok {
+		return wrapper.Err
+	}
+	return err
+}
+
+// outcomeOfExit returns what a worker.Handler returns for a process that has ended with that standard error.
+func outcomeOfExit(status syscall.WaitStatus, stderr string) error {
+	if status.ExitStatus() == 0 {
+		return nil
+	}
+	reason := fmt.Sprint("exit code ", status.ExitStatus())
+	if status.Signaled() {
+		reason = "signal: " + status.Signal().String()
+	}
+	if text := oneLine(stderr); text != "" {
+		// A longer reason would lose its end, which is where programs name the cause.
+		reason += ": "
+		reason += strings.ToValidUTF8(text[max(0, len(reason)+len(text)-maxReasonBytes):], "")
+	}
+	switch status.ExitStatus() {
+	case exitDead:
+		return worker.Dead(errors.New(reason))
+	case exitSnoozed:
+		return fmt.Errorf("%s; %w", reason, worker.SnoozeForMaxBackoff())
+	}
+	return errors.New(reason)
+}

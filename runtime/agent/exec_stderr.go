@@ -1,0 +1,69 @@
+package agent
+
+import (
+	"bufio"
+	"errors"
+	"io"
+	"slices"
+	"sync"
+	"time"
+)
+
+const (
+	// maxLineBytes is the length above which a line is written in parts. Lines of other jobs may come between them.
+	maxLineBytes = 64 << 10
+	// stderrGrace is how long a job waits for the end of its standard error. A daemon that it started may keep that open.
+	stderrGrace = time.Second
+)
+
+// stderrCopy copies a job's standard error to the log, and keeps its end.
+type stderrCopy struct {
+	done chan struct{}
+
+	mu   sync.Mutex
+	last []byte // at most maxReasonBytes
+}
+
+// copyStderr copies whole lines, so that those of concurrent jobs do not mix. It closes from at its end.
+func copyStderr(to io.Writer, from io.ReadCloser) *stderrCopy {
+	c := &stderrCopy{done: make(chan struct{})}
+	go func() {
+		defer close(c.done)
+		defer from.Close()
+		for lines, more := bufio.NewReaderSize(from, maxLineBytes), true; more; {
+			line, err := lines.ReadSlice('\n')
+			more = err == nil || errors.Is(err, bufio.ErrBufferFull)
+			if len(line) == 0 {
+				continue
+			}
+			c.keep(line)
+			if !more {
+				line = slices.Concat(line, []byte("\n"))
+			}
+			_, _ = to.Write(line) // a broken log must not block the job
+		}
+	}()
+	return c
+}
+
+func (c *stderrCopy) keep(line []byte) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.last = append(c.last, line[max(0, len(line)-maxReasonBytes):]...)
+	c.last = c.last[max(0, len(c.last)-maxReasonBytes):]
+}
+
+// await returns when the copy has ended, or after stderrGrace.
+func (c *stderrCopy) await() {
+	select {
+	case <-c.done:
+	case <-time.After(stderrGrace):
+	}
+}
+
+// tail returns the last maxReasonBytes so far.
+func (c *stderrCopy) tail() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return string(c.last)
+}

@@ -1,0 +1,30 @@
+package agent
+
+import (
+	"net/http"
+	"strconv"
+
+	"github.com/workpull/operator/runtime/worker"
+)
+
+// headerOf returns the header with which an HTTP or pull handler gets a job.
+func headerOf(job *worker.Job, d worker.Delivery) http.Header {
+	header := http.Header{
+		"Workpull-Id":      {job.ID},
+		"Workpull-Attempt": {strconv.Itoa(job.Attempt)},
+		"Workpull-Token":   {d.Token},
+	}
+	optional := func(name, value string) {
+		if value != "" {
+			header.Set(name, value)
+		}
+	}
+	optional("Content-Type", job.ContentType)
+	optional("Traceparent", d.TraceParent)
+	optional("Tracestate", d.TraceState)
+	// Without the prefix, a client could set Host or Authorization inside the pod.
+	for name, value := range job.Header {
+		header.Set("Workpull-Header-"+name, value)
+	}
+	return header
+}

@@ -1,0 +1,243 @@
+package agent
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/workpull/operator/runtime/node"
+	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/worker"
+	"github.com/workpull/operator/workpull"
+)
+
+const (
+	// heartbeatTimeout is how long an attempt lasts without a heartbeat or an answer.
+	heartbeatTimeout = time.Minute
+	// askInterval is how long a slot may be free without a request for a job. After it the handler is absent.
+	askInterval = 10 * time.Second
+	// shutdownTimeout is how long the agent waits at its exit for responses that are being written.
+	shutdownTimeout = time.Second
+)
+
+var (
+	errNoHeartbeat = errors.New("the handler sent no heartbeat and no answer for a minute")
+	errAskedAgain  = errors.New("the handler asked for the next job without answering this one: it has restarted, or it runs more loops than the concurrency of 1")
+)
+
+// runPull serves a pull handler on a port of 127.0.0.1.
+func runPull(ctx context.Context, port int, environment map[string]string, options []worker.Option) error {
+	var s worker.Settings
+	if err := node.Parse(&s, environment); err != nil {
+		return node.WithoutFlag(err)
+	}
+	listener, err := net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(port))
+	if err != nil {
+		return fmt.Errorf("listen for the handler (%s): %w", podenv.PullPort, err)
+	}
+	x := newExchange(s.Concurrency, "http://"+listener.Addr().String())
+	serving, endWaits := context.WithCancel(context.WithoutCancel(ctx))
+	server := &http.Server{
+		Handler: pullAPI{x}, BaseContext: func(net.Listener) context.Context { return serving },
+		// There is no idle time-out, because a client may not repeat an answer that meets a closing connection.
+		ReadHeaderTimeout: heartbeatTimeout, WriteTimeout: maxWait + heartbeatTimeout,
+	}
+	go func() { _ = server.Serve(listener) }() // it retries errors of Accept, and ends with Shutdown
+	defer func() {
+		endWaits()
+		closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
+		defer cancel()
+		_ = server.Shutdown(closing) // the last answer's response may not be written yet
+		_ = server.Close()
+	}()
+	own := []worker.Option{worker.WithEnvironment(environment), worker.WithReadyCheck(x.check), worker.WithOutages(x.outages)}
+	return worker.Run(ctx, x.offer, append(own, options...)...)
+}
+
+// exchange matches the jobs in the worker's slots with the requests of a pull handler.
+type exchange struct {
+	concurrency int
+	errAbsent   error
+	requests    chan chan<- *attempt // unbuffered; the slot that receives one replies at once
+	outages     chan error
+
+	mu       sync.Mutex
+	attempts map[string]*attempt // by token
+	asking   int                 // open requests for a job
+	absent   chan struct{}       // closed while the handler is absent
+	changes  uint64              // of attempts and asking; a timer for an earlier state does nothing
+	absence  *time.Timer
+}
+
+// attempt is a job that the handler has taken.
+type attempt struct {
+	job      *worker.Job
+	delivery worker.Delivery
+	expiry   *time.Timer
+	outcome  chan error // gets one value
+}
+
+func newExchange(concurrency int, url string) *exchange {
+	x := &exchange{
+		concurrency: concurrency, errAbsent: fmt.Errorf("the handler does not ask for jobs at %s%s", url, nextPath),
+		requests: make(chan chan<- *attempt), outages: make(chan error, 1),
+		attempts: map[string]*attempt{}, absent: make(chan struct{}),
+	}
+	close(x.absent) // until the first request
+	return x
+}
+
+// check is the worker's ready check.
+func (x *exchange) check(context.Context) error {
+	if closed(x.whenAbsent()) {
+		return x.errAbsent
+	}
+	return nil
+}
+
+func (x *exchange) whenAbsent() <-chan struct{} {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.absent
+}
+
+// offer is a worker.Handler. It waits until the handler takes the job, and then for its answer.
+// A job that the handler has not taken is snoozed, so it spends no attempt.
+func (x *exchange) offer(ctx context.Context, job *worker.Job) error {
+	draining := worker.Draining(ctx)
+	if !closed(draining) {
+		select {
+		case reply := <-x.requests:
+			a := x.begin(job, worker.DeliveryOf(ctx))
+			reply <- a
+			defer context.AfterFunc(ctx, func() { x.end(a.delivery.Token, ctx.Err()) })()
+			return <-a.outcome
+		case <-x.whenAbsent():
+			return fmt.Errorf("%w; %w", x.errAbsent, worker.Unavailable(workpull.MinSnooze))
+		case <-draining:
+		}
+	}
+	return fmt.Errorf("the worker is draining; %w", worker.Snooze(workpull.MinSnooze))
+}
+
+// next returns a job for the handler, or nil if none comes within wait or before ctx ends.
+func (x *exchange) next(ctx context.Context, wait time.Duration) *attempt {
+	x.beginAsking()
+	defer x.endAsking()
+	reply := make(chan *attempt, 1)
+	select {
+	case x.requests <- reply: // without this, a wait of 0 would miss a job half of the time
+		return <-reply
+	default:
+	}
+	select {
+	case x.requests <- reply:
+		return <-reply
+	case <-time.After(wait):
+	case <-ctx.Done():
+	}
+	return nil
+}
+
+func (x *exchange) beginAsking() {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.concurrency == 1 {
+		for _, a := range x.attempts {
+			x.endLocked(a, errAskedAgain)
+		}
+	}
+	if closed(x.absent) {
+		x.absent = make(chan struct{})
+	}
+	x.asking++
+	x.changed()
+}
+
+func (x *exchange) endAsking() {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.asking--
+	x.changed()
+}
+
+func (x *exchange) begin(job *worker.Job, d worker.Delivery) *attempt {
+	// Tokens repeat after a producer has lost its queue. The suffix keeps a late answer from ending another job.
+	d.Token += "-" + rand.Text()[:tokenSuffixLength]
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	a := &attempt{job: job, delivery: d, outcome: make(chan error, 1)}
+	a.expiry = time.AfterFunc(heartbeatTimeout, func() { x.end(d.Token, errNoHeartbeat) })
+	x.attempts[d.Token] = a
+	x.changed()
+	return a
+}
+
+// heartbeat extends an attempt. It reports whether the attempt was open.
+func (x *exchange) heartbeat(token string) bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	a, open := x.attempts[token]
+	if open {
+		a.expiry.Reset(heartbeatTimeout)
+	}
+	return open
+}
+
+// end gives an attempt its outcome. It reports whether the attempt was open.
+func (x *exchange) end(token string, outcome error) bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	a, open := x.attempts[token]
+	if open {
+		x.endLocked(a, outcome)
+	}
+	return open
+}
+
+func (x *exchange) endLocked(a *attempt, outcome error) {
+	a.expiry.Stop()
+	delete(x.attempts, a.delivery.Token)
+	a.outcome <- outcome
+	x.changed()
+}
+
+// changed restarts the time after which the handler is absent. That time runs only while a slot
+// is free and no request is open. The caller holds mu.
+func (x *exchange) changed() {
+	x.changes++
+	if x.absence != nil {
+		x.absence.Stop()
+	}
+	if x.asking > 0 || len(x.attempts) >= x.concurrency || closed(x.absent) {
+		return
+	}
+	changes := x.changes
+	x.absence = time.AfterFunc(askInterval, func() {
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		if x.changes != changes {
+			return
+		}
+		close(x.absent)
+		select {
+		case x.outages <- x.errAbsent:
+		default: // the worker has not read the last one yet
+		}
+	})
+}
+
+func closed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}

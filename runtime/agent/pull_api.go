@@ -1,0 +1,183 @@
+package agent
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/runtime/worker"
+)
+
+const (
+	nextPath = "/v1/next"
+	// maxWait is the longest wait for a job, and the default.
+	maxWait = 30 * time.Second
+	// tokenSuffixLength is the number of random characters at the end of a token.
+	tokenSuffixLength = 10
+)
+
+var (
+	attemptPath = regexp.MustCompile(`(?s)^/v1/attempts/([^/]*)/(confirm|reject|heartbeat)$`)
+	tokenFormat = regexp.MustCompile(fmt.Sprintf(`^[-0-9]+[A-Z2-7]{%d}$`, tokenSuffixLength))
+)
+
+// problem is the body of an error response, as on the intake.
+type problem struct {
+	status int
+	Error  string `json:"error"`
+	Wanted string `json:"wanted"`
+}
+
+// pullAPI serves the routes of docs/guides/pull-handlers.md. It does not use http.ServeMux, which
+// would redirect a path with an empty token, and give a job to a HEAD request.
+type pullAPI struct{ *exchange }
+
+func (api pullAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	var p *problem
+	match := attemptPath.FindStringSubmatch(r.URL.Path)
+	switch {
+	case r.URL.Path == nextPath && r.Method == http.MethodGet:
+		p = api.serveNext(w, r)
+	case r.URL.Path == nextPath:
+		p = wrongMethod(w, r, http.MethodGet)
+	case match != nil && r.Method == http.MethodPost:
+		p = api.serveAttempt(w, r, match[1], match[2])
+	case match != nil:
+		p = wrongMethod(w, r, http.MethodPost)
+	default:
+		p = &problem{http.StatusNotFound, fmt.Sprintf("there is no path %.200q", r.URL.Path),
+			"GET " + nextPath + ", or POST /v1/attempts/{token}/confirm, /reject or /heartbeat"}
+	}
+	if p != nil {
+		w.Header().Set("Content-Type", "application/json")
+		w.WriteHeader(p.status)
+		_ = json.NewEncoder(w).Encode(p) // the client is gone, or gets it
+	}
+}
+
+func wrongMethod(w http.ResponseWriter, r *http.Request, wanted string) *problem {
+	w.Header().Set("Allow", wanted)
+	return &problem{http.StatusMethodNotAllowed, fmt.Sprintf("the method is %.20s", r.Method), wanted}
+}
+
+func (api pullAPI) serveNext(w http.ResponseWriter, r *http.Request) *problem {
+	query, p := queryOf(r, "wait")
+	if p != nil {
+		return p
+	}
+	wait := maxWait
+	if query.Has("wait") {
+		var ok bool
+		if wait, ok = parseDuration(query.Get("wait")); !ok || wait > maxWait {
+			return &problem{http.StatusBadRequest, fmt.Sprintf("wait is %.40q", query.Get("wait")), "0s to 30s"}
+		}
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	a := api.next(r.Context(), wait)
+	if a == nil {
+		w.WriteHeader(http.StatusNoContent)
+		return nil
+	}
+	w.Header()["Content-Type"] = nil // or the server would guess one for a job that has none
+	maps.Copy(w.Header(), headerOf(a.job, a.delivery))
+	w.Header().Set("Content-Length", strconv.Itoa(len(a.job.Body)))
+	_, _ = w.Write(a.job.Body) // the handler need not read it, so only its answer or its silence decides
+	return nil
+}
+
+func (api pullAPI) serveAttempt(w http.ResponseWriter, r *http.Request, token, verb string) *problem {
+	if !tokenFormat.MatchString(token) {
+		return &problem{http.StatusBadRequest, fmt.Sprintf("the token is %.100q", token), "the value of the job's Workpull-Token header"}
+	}
+	outcome, p := readAnswer(r, verb)
+	if p != nil {
+		return p
+	}
+	if verb == "heartbeat" && api.heartbeat(token) || verb != "heartbeat" && api.end(token, outcome) {
+		w.WriteHeader(http.StatusNoContent)
+		return nil
+	}
+	return &problem{http.StatusGone, "the attempt is over: it was answered, was canceled, or had no heartbeat for a minute",
+		"no more work on this job, and a request for the next"}
+}
+
+// readAnswer returns what a worker.Handler returns for a request on an attempt.
+func readAnswer(r *http.Request, verb string) (outcome error, p *problem) {
+	var parameters []string
+	if verb == "reject" {
+		parameters = []string{"after", "dead"}
+	}
+	query, p := queryOf(r, parameters...)
+	if p != nil {
+		return nil, p
+	}
+	start, err := io.ReadAll(io.LimitReader(r.Body, maxReasonBytes))
+	if err == nil {
+		_, err = io.Copy(io.Discard, r.Body) // a client may not read the response before it has sent all
+	}
+	if err != nil {
+		return nil, &problem{http.StatusBadRequest, "the body broke off: " + err.Error(), "the whole body, or none"}
+	}
+	if verb != "reject" {
+		return nil, nil
+	}
+	return rejection(query, errors.New(cmp.Or(oneLine(string(start)), "the handler rejected the job")))
+}
+
+func rejection(query url.Values, reason error) (outcome error, p *problem) {
+	dead, err := strconv.ParseBool(query.Get("dead"))
+	after, isDuration := parseDuration(query.Get("after"))
+	switch {
+	case query.Has("dead") && err != nil:
+		return nil, &problem{http.StatusBadRequest, fmt.Sprintf("dead is %.40q", query.Get("dead")), "true or false"}
+	case query.Has("after") && !isDuration:
+		return nil, &problem{http.StatusBadRequest, fmt.Sprintf("after is %.40q", query.Get("after")), "a duration such as 90s or 5m"}
+	case dead && isDuration:
+		return nil, &problem{http.StatusBadRequest, "the request has both after and dead=true", "one of them"}
+	case dead:
+		return worker.Dead(reason), nil
+	case isDuration:
+		return fmt.Errorf("%w; %w", reason, worker.Snooze(after)), nil
+	}
+	return reason, nil
+}
+
+// queryOf refuses unknown parameters. A misspelled "after" would otherwise spend the job's attempts.
+func queryOf(r *http.Request, known ...string) (url.Values, *problem) {
+	wanted := "no parameters"
+	if len(known) > 0 {
+		wanted = strings.Join(known, " or ") + ", at most once"
+	}
+	query, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		return nil, &problem{http.StatusBadRequest, fmt.Sprintf("the query is invalid: %.100s", err.Error()), wanted}
+	}
+	for _, name := range slices.Sorted(maps.Keys(query)) {
+		switch {
+		case !slices.Contains(known, name):
+			return nil, &problem{http.StatusBadRequest, fmt.Sprintf("the parameter %.40q is unknown", name), wanted}
+		case len(query[name]) > 1:
+			return nil, &problem{http.StatusBadRequest, fmt.Sprintf("the parameter %s appears %d times", name, len(query[name])), wanted}
+		}
+	}
+	return query, nil
+}
+
+// parseDuration takes a Go duration or a number of seconds, unless it is negative.
+func parseDuration(text string) (time.Duration, bool) {
+	if d, ok := parseSeconds(text); ok {
+		return d, true
+	}
+	d, err := time.ParseDuration(text)
+	return d, err == nil && d >= 0
+}

@@ -1,0 +1,33 @@
+package agent
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/workpull/operator/workpull"
+)
+
+// maxReasonBytes is how much of a handler's text is read as the reason of a failure. The producer keeps no more.
+const maxReasonBytes = 1 << 10
+
+// oneLine drops invalid UTF-8, and replaces each run of spaces and control characters with one space.
+func oneLine(text string) string {
+	return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(text, ""), func(r rune) bool {
+		return unicode.IsSpace(r) || unicode.IsControl(r)
+	}), " ")
+}
+
+// seconds allows a fraction. HTTP does not, but handlers compute the value.
+var seconds = regexp.MustCompile(`^[0-9]+(\.[0-9]+)?$`)
+
+// parseSeconds returns at most the longest snooze.
+func parseSeconds(value string) (time.Duration, bool) {
+	if !seconds.MatchString(value) {
+		return 0, false
+	}
+	n, _ := strconv.ParseFloat(value, 64) // too many digits give infinity
+	return time.Duration(min(n, workpull.MaxSnooze.Seconds()) * float64(time.Second)), true
+}
