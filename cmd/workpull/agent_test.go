@@ -38,3 +38,19 @@ func TestDrainedReturnsWithoutAnAgent(t *testing.T) {
 	require.Zero(t, run(t.Context(), []string{"drained", "--health-port", port}, nil, io.Discard, io.Discard))
 	require.Equal(t, 1, run(t.Context(), []string{"drained", "--health-port", "0"}, nil, io.Discard, io.Discard))
 }
+
+func TestWorkerRefusesABadCommand(t *testing.T) {
+	for _, c := range []struct {
+		arguments []string
+		status    int
+		message   string
+	}{
+		{[]string{"worker", "--", "/no/such", "--help"}, 2, `workpull: the command "/no/such" does not exist`},
+		{[]string{"worker", "--"}, 2, "workpull: the command is empty"},
+		{[]string{"worker", "sh"}, 1, `workpull: unexpected argument "sh": put -- before the command`},
+	} {
+		var errors bytes.Buffer
+		require.Equal(t, c.status, run(t.Context(), c.arguments, nil, io.Discard, &errors), c.arguments)
+		require.Contains(t, errors.String(), c.message)
+	}
+}

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/caarlos0/env/v11"
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 	"github.com/stretchr/testify/require"
 	"k8s.io/utils/clock"
@@ -27,6 +28,7 @@ import (
 	"github.com/workpull/operator/internal/await"
 	"github.com/workpull/operator/internal/race"
 	"github.com/workpull/operator/internal/testchild"
+	"github.com/workpull/operator/runtime/agent"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer"
@@ -46,6 +48,8 @@ func TestMain(m *testing.M) {
 			<-ctx.Done()
 			return ctx.Err()
 		})
+	case "exec":
+		os.Exit(node.ExitCode(agent.RunCommand(context.Background(), agent.Command{Args: []string{"sh"}, Stderr: os.Stderr}, env.ToMap(os.Environ()))))
 	case "obey":
 		worker.Main(obey)
 	default:
