@@ -29,6 +29,7 @@ func devCommand() *cobra.Command {
 Producers and workers are processes that listen on 127.0.0.1. Pools scale as
 they do in a cluster. Images are not used: a worker runs the command of --run,
 or else the command of its container. An HTTP handler must listen on $PORT.
+For an exec handler, the command runs once for each job.
 
 Ctrl-C lets running jobs finish, and a second Ctrl-C kills them. Unfinished jobs
 stay in --data-dir for the next start.`,
