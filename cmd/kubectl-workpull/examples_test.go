@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -72,35 +73,51 @@ func TestExamplesFinishTheirJobAfterCtrlC(t *testing.T) {
 	})
 }
 
-// eachExample runs check on each example of an HTTP handler. A handler's process logs "handler <pid>" first.
+// eachExample runs check on each example that takes JSON jobs. A handler's process logs "handler <pid>" first.
 func eachExample(t *testing.T, check func(*testing.T, *plugin)) {
 	t.Helper()
 	for _, example := range []struct{ folder, interpreter, program string }{
 		{"python", "python3", "worker.py"},
 		{"node", "node", "worker.mjs"},
+		{"pull", "python3", "worker.py"},
 	} {
 		t.Run(example.folder, func(t *testing.T) {
 			_, err := exec.LookPath(example.interpreter)
 			require.NoError(t, err, "install %s to test examples/%s", example.interpreter, example.folder)
-			dir := t.TempDir()
-			require.NoError(t, os.CopyFS(dir, os.DirFS("../../examples/"+example.folder)))
-			// The pool is the manifest's last object. With this field, a stalled machine cannot end a drain.
-			file := filepath.Join(dir, "workpull.yaml")
-			manifest, err := os.ReadFile(file)
-			require.NoError(t, err)
-			require.NoError(t, os.WriteFile(file, append(manifest, "  drain: {timeout: 1h}\n"...), 0o600))
+			// With this timeout, a stalled machine cannot end a drain.
+			dir := copyExample(t, example.folder, "1h")
 			check(t, start(t, dir, fmt.Sprintf(`--run=greeters=echo "handler $$"; exec %s %s`, example.interpreter, example.program)))
 		})
 	}
 }
 
+// copyExample returns a copy of an example's folder, whose pool has this drain timeout.
+func copyExample(t *testing.T, folder, drainTimeout string) string {
+	t.Helper()
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, os.DirFS("../../examples/"+folder)))
+	file := filepath.Join(dir, "workpull.yaml")
+	manifest, err := os.ReadFile(file)
+	require.NoError(t, err)
+	// The pool is the manifest's last object.
+	require.NoError(t, os.WriteFile(file, fmt.Appendf(manifest, "  drain: {timeout: %s}\n", drainTimeout), 0o600))
+	return dir
+}
+
 func (p *plugin) submitJSON(id, body string) {
+	p.t.Helper()
+	p.submitWith(id, body, map[string]string{"Content-Type": "application/json"})
+}
+
+func (p *plugin) submitWith(id, body string, headers map[string]string) {
 	p.t.Helper()
 	producer, _ := p.until("the producer", func(s dev.ProducerStatus, _ []dev.WorkerStatus) bool { return s.State == dev.Ready })
 	p.await("job "+id+" is accepted", func() error {
 		request, err := http.NewRequestWithContext(p.t.Context(), http.MethodPost, producer.URL+"/v1/jobs", strings.NewReader(body))
 		require.NoError(p.t, err)
-		request.Header.Set("Content-Type", "application/json")
+		for name, value := range headers {
+			request.Header.Set(name, value)
+		}
 		request.Header.Set("Workpull-Id", id)
 		response, err := http.DefaultClient.Do(request)
 		require.NoError(p.t, err)
@@ -123,7 +140,7 @@ func (p *plugin) awaitJob(id, state string) exampleJob {
 	p.t.Helper()
 	var job exampleJob
 	p.await("job "+id+" is "+state, func() error {
-		response, err := http.Get(p.status.Load().Producers[0].URL + "/v1/jobs/" + id)
+		response, err := http.Get(p.status.Load().Producers[0].URL + "/v1/jobs/" + url.PathEscape(id))
 		if err != nil {
 			return err
 		}

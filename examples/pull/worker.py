@@ -108,7 +108,7 @@ def next_job():
             response, body = call("GET", "/v1/next")
         except UNREACHABLE as error:
             if reachable:
-                logging.info("waiting for the agent at %s: %s", AGENT, error)
+                logging.info("the agent at %s is not running: %s", AGENT, error)
             reachable = False
             time.sleep(0.2)
             continue
@@ -130,6 +130,9 @@ def run(job):
     except Exception as error:
         logging.exception("job %s failed", job.id)
         job.answer("reject", f"{type(error).__name__}: {error}")
+    except SystemExit:  # SIGTERM can come before a heartbeat has noticed the agent's exit.
+        logging.info("job %s attempt %d cancelled", job.id, job.attempt)
+        raise
     else:
         job.answer("confirm")
 
