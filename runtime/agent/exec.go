@@ -136,7 +136,13 @@ func outcomeOfExit(status syscall.WaitStatus, stderr string) error {
 	if status.Signaled() {
 		reason = "signal: " + status.Signal().String()
 	}
-	if text := oneLine(stderr); text != "" {
+	var lines []string
+	for line := range strings.Lines(stderr) {
+		if line = oneLine(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	if text := strings.Join(lines, " | "); text != "" {
 		// A longer reason would lose its end, which is where programs name the cause.
 		reason += ": "
 		reason += strings.ToValidUTF8(text[max(0, len(reason)+len(text)-maxReasonBytes):], "")

@@ -70,7 +70,7 @@ func TestReasonIsTheEndOfStderr(t *testing.T) {
 		stderr, reason string
 	}{
 		{1 << 8, "", "exit code 1"},
-		{127 << 8, "one\r\n\ttwo\x00\xff\n", "exit code 127: one two"},
+		{127 << 8, "one\r\n\n\ttwo\x00more\xff\n", "exit code 127: one | two more"},
 		{syscall.WaitStatus(syscall.SIGKILL), "half", "signal: killed: half"},
 		{65 << 8, strings.Repeat("é", 510) + "last", "exit code 65: " + strings.Repeat("é", 503) + "last"},
 		{2 << 8, strings.Repeat("é", 510) + "last", "exit code 2: " + strings.Repeat("é", 503) + "last"},

@@ -84,7 +84,8 @@ func (e *endpoint) start(ctx *actor.ReceiveContext, d delivery) {
 	go func() {
 		r.err = e.call(d)
 		// The mailbox orders this write before the actor's read.
-		if err := actor.Tell(context.WithoutCancel(e.handlers), self, &jobpb.Finished{Run: r.number}); err != nil {
+		err := actor.Tell(context.WithoutCancel(e.handlers), self, &jobpb.Finished{Run: r.number})
+		if interrupted := r.err != nil && e.handlers.Err() != nil; err != nil && !interrupted {
 			e.logger.Error("handler returned after its worker endpoint stopped; the result is discarded", "id", d.MessageID(), "error", err)
 		}
 	}()
