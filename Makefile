@@ -60,7 +60,7 @@ export PROMETHEUS := $(or $(shell command -v prometheus),$(BIN)/prometheus/prome
 # Checks build without the paths of this folder, so that all clones share Go's
 # build cache.
 CHECKS := vet lint verify test test-exact test-real test-modules race conformance verify-conformance \
-  bench-elastic e2e e2e-smoke e2e-up e2e-python-image e2e-run e2e-down cluster-build cluster-up cluster-down
+  bench-elastic e2e e2e-smoke e2e-up e2e-python-image e2e-shell-image e2e-run e2e-down cluster-build cluster-up cluster-down
 $(CHECKS): export GOFLAGS := -buildvcs=false -trimpath $(FAST)
 $(CHECKS): export CGO_ENABLED := 0
 
@@ -358,7 +358,7 @@ export E2E_RELEASE
 SMOKE := TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestRejectedJobIsTriedAgain \
   TestKilledWorkerLosesNothing TestDeletedWorkerFinishesItsJob TestPoolRisesFromZeroAndReturns \
   TestNewTemplateStopsNoLongJob TestDrainWaitsForALongJob TestRelease TestImageWithoutRegistryIsFound \
-  TestDeletedHandlerFinishesItsJob TestCrashedHandlerGetsItsJobAgain
+  TestDeletedHandlerFinishesItsJob TestCrashedHandlerGetsItsJobAgain TestExitCodesDecideAndOrphansAreReaped
 empty :=
 space := $(empty) $(empty)
 
@@ -376,7 +376,7 @@ e2e-smoke: testrun ## The end-to-end tests that a change has to pass (needs root
 	  ./test/e2e -- -tags e2e -count=1 -timeout 20m -run '^($(subst $(space),|,$(strip $(SMOKE))))$$'
 
 .PHONY: e2e-up
-e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup languages-setup images e2e-python-image
+e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup languages-setup images e2e-python-image e2e-shell-image
 	$(MAKE) images IMAGES=e2e-worker:./test/e2e/worker
 	$(MAKE) images IMAGES=e2e-root:./test/e2e/worker IMAGE_USER=0
 	$(MAKE) images IMAGES=e2e-no-registry:./examples/thumbnailer/sink IMAGE_PREFIX=workpull
@@ -385,7 +385,7 @@ e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup languages-setup images e2e-python-im
 	@mkdir -p build/bin
 	cd test/cluster && go build -o $(E2E_CLUSTER) ./cmd/cluster
 	$(E2E_CLUSTER) --name e2e up --nodes 3
-	$(E2E_CLUSTER) --name e2e load-image build/images/{operator,workpull,e2e-worker,e2e-root,e2e-python}.tar
+	$(E2E_CLUSTER) --name e2e load-image build/images/{operator,workpull,e2e-worker,e2e-root,e2e-python,e2e-shell}.tar
 
 .PHONY: e2e-python-image
 e2e-python-image: languages-setup
@@ -394,6 +394,14 @@ e2e-python-image: languages-setup
 	test/e2e/python-tree.sh build/images/python
 	cd test/cluster && go run ./cmd/mkimage --ref "$(IMAGE_PREFIX)/e2e-python:$(IMAGE_TAG)" --tree "$(CURDIR)/build/images/python" \
 	  --out "$(CURDIR)/build/images/e2e-python.tar" --entrypoint /usr/bin/python3,/app/worker.py
+
+.PHONY: e2e-shell-image
+e2e-shell-image:
+	@mkdir -p build/images
+	rm -rf build/images/shell
+	test/e2e/shell-tree.sh build/images/shell
+	cd test/cluster && go run ./cmd/mkimage --ref "$(IMAGE_PREFIX)/e2e-shell:$(IMAGE_TAG)" --tree "$(CURDIR)/build/images/shell" \
+	  --out "$(CURDIR)/build/images/e2e-shell.tar" --entrypoint /bin/sh
 
 .PHONY: e2e-run
 e2e-run: $(HELM) $(KUSTOMIZE) $(PROMETHEUS)

@@ -5,6 +5,7 @@ package e2e
 import (
 	"bufio"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -150,17 +151,21 @@ func (w *world) awaitGone(pod string) (first *life) {
 	return first
 }
 
-// The pods of two servers are deleted in the middle of a job. One server handles SIGTERM, and the other does not.
+// A pod of each kind of handler is deleted in the middle of a job. Of the two HTTP servers, only the example handles SIGTERM.
 func TestDeletedHandlerFinishesItsJob(t *testing.T) {
 	needOperator(t)
 	w := newRestrictedWorld(t, "handler-delete")
-	in := w.start(w.producer("jobs"), w.pool("example", "jobs", 1, python("")), w.pool("plain", "jobs", 1, python(plainServer)))
+	pools := []*v1alpha1.WorkerPool{
+		w.pool("example", "jobs", 1, python("")), w.pool("plain", "jobs", 1, python(plainServer)),
+		w.pool("exec", "jobs", 1, execIn("e2e-shell", shellExample)), w.pool("pull", "jobs", 1, pullExample),
+	}
+	in := w.start(w.producer("jobs"), pools...)
 
-	// Each job is submitted while the earlier one keeps its pod busy.
-	ids := []string{"first", "second"}
+	// Each job is submitted while the earlier ones keep their pods busy.
+	ids := []string{"first", "second", "third", "fourth"}
 	pods, outputs := map[string]string{}, map[string]*output{}
 	for _, id := range ids {
-		in.submit(id, greeting{Name: "Ann", Seconds: 20})
+		in.submit(id, greeting{Name: "Ann", Seconds: 20}, "Workpull-Header-Seconds", "20") // the shell example reads the header
 		w.eventually("job "+id+" running", func() error {
 			job, err := in.job(id)
 			if pods[id] = job.Pod; err == nil && job.State != producer.Running {
@@ -171,8 +176,8 @@ func TestDeletedHandlerFinishesItsJob(t *testing.T) {
 		outputs[id] = w.follow(pods[id])
 		outputs[id].await(w, "job "+id+" attempt 1 started")
 	}
-	if pods["first"] == pods["second"] {
-		t.Fatalf("both jobs run at %s, want one at each server", pods["first"])
+	if len(slices.Compact(slices.Sorted(maps.Values(pods)))) != len(pools) {
+		t.Fatalf("the jobs run at %v, want one in each pool", pods)
 	}
 	for _, name := range pods {
 		pod := w.pod(name)
@@ -193,10 +198,11 @@ func TestDeletedHandlerFinishesItsJob(t *testing.T) {
 		t.Logf("pod %s was deleted %.1f s before the end of its job, and is gone %.1f s after it",
 			pod.pod, done.Sub(pod.deleted).Seconds(), pod.gone.Sub(done).Seconds())
 	}
-	w.awaitPool("example")
-	w.awaitPool("plain")
-	if s := in.awaitWorkers(2); s.Confirmed != 2 || s.Rejected != 0 || s.Requeued != 0 {
-		t.Errorf("want 2 jobs confirmed, none rejected or requeued, got %+v", s)
+	for _, pool := range pools {
+		w.awaitPool(pool.Name)
+	}
+	if s := in.awaitWorkers(len(pools)); s.Confirmed != uint64(len(ids)) || s.Rejected != 0 || s.Requeued != 0 {
+		t.Errorf("want %d jobs confirmed, none rejected or requeued, got %+v", len(ids), s)
 	}
 }
 

@@ -81,22 +81,29 @@ type work struct {
 	Fail  int    `json:"fail,omitempty"`  // attempts that are rejected
 }
 
-// post sends one job and returns the answer, whatever it is.
-func (i intake) post(id string, body any) reply {
+// text is the body of a job that is sent as it is. Other bodies are sent as JSON.
+type text string
+
+// post sends one job and returns the answer, whatever it is. header holds pairs of a name and a value.
+func (i intake) post(id string, body any, header ...string) reply {
 	i.Helper()
 	data, err := json.Marshal(body)
 	i.must(err, "encode a job")
-	return i.call(http.MethodPost, "/v1/jobs?id="+url.QueryEscape(id), data, "Content-Type", "application/json")
+	contentType := "application/json"
+	if plain, ok := body.(text); ok {
+		data, contentType = []byte(plain), "text/plain"
+	}
+	return i.call(http.MethodPost, "/v1/jobs?id="+url.QueryEscape(id), data, append([]string{"Content-Type", contentType}, header...)...)
 }
 
 // submit sends one job that has to be accepted. As a client should, it sends the
 // job again after a 503. When the producer had taken it the first time, the
 // answer may be that it is done: 200.
-func (i intake) submit(id string, body any) {
+func (i intake) submit(id string, body any, header ...string) {
 	i.Helper()
 	var answer reply
 	i.eventually("an answer other than 503 to job "+id, func() error {
-		if answer = i.post(id, body); answer.code == http.StatusServiceUnavailable {
+		if answer = i.post(id, body, header...); answer.code == http.StatusServiceUnavailable {
 			return errors.New(answer.body)
 		}
 		return nil

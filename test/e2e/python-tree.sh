@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # python-tree.sh FOLDER: writes the files of the image e2e-python to a new FOLDER. They are Debian's
-# Python, its shared libraries, its standard library and the example's worker. There is no shell.
+# Python, its shared libraries, its standard library and the workers of two examples. There is no shell.
 set -euo pipefail
 umask 022
 tree=${1:?usage: python-tree.sh FOLDER}
@@ -9,6 +9,7 @@ stdlib=$($python -I -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')
 
 mkdir "$tree"
 install -D -m 644 "$(dirname "$0")/../../examples/python/worker.py" "$tree/app/worker.py"
+install -D -m 644 "$(dirname "$0")/../../examples/pull/worker.py" "$tree/app/pull.py"
 install -D $python "$tree$python"
 tar -C / -c --exclude={__pycache__,'config-*',sitecustomize.py,test,distutils,ensurepip,idlelib,lib2to3,pydoc_data,tkinter,'_tkinter*'} \
   "${stdlib#/}" | tar -C "$tree" -x
