@@ -46,7 +46,7 @@ func addInstaller(pod *corev1.PodSpec, defaults *corev1.Container) {
 	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: programVolume, MountPath: podenv.InstallDir})
 }
 
-// installerLike returns the installer's defaults in a pod that has no agent's container. An init container with
+// installerLike returns the installer's defaults in the pod of an exec handler. An init container with
 // the resources of main changes neither the pod's share of a quota nor its QoS class.
 func installerLike(main *corev1.Container) *corev1.Container {
 	return &corev1.Container{

@@ -25,7 +25,7 @@ func hasInstaller(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == podenv.InstallContainer })
 }
 
-// hasAgent reports whether the agent has a container of its own, which it does not with an exec handler.
+// hasAgent reports whether the agent has a container of its own. An exec handler's agent has none.
 // In a pod without an installer, a container of that name is a sidecar.
 func hasAgent(pod *corev1.Pod) bool {
 	return hasInstaller(pod) && slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == v1alpha1.AgentContainer })

@@ -53,7 +53,8 @@ func (i *instance) step(now time.Time) {
 		}
 		return
 	}
-	switch exit, ended := i.run.step(now); {
+	i.stepLoop(now)
+	switch exit, ended := i.run.step(); {
 	case ended:
 		i.run.probe.stop()
 		i.run = nil
@@ -64,6 +65,7 @@ func (i *instance) step(now time.Time) {
 		if grace := time.Duration(*i.pod.Spec.TerminationGracePeriodSeconds) * time.Second; now.Sub(i.since) >= grace {
 			i.kill("it did not stop within " + grace.String())
 		}
+	case i.run.loopAwaitsRestart: // the agent stays ready for a while
 	case i.run.probe.ready.Load():
 		// A process that got SIGTERM may have exited since its last answer.
 		if i.phase != scaling.Ready && !i.run.signaled && i.run.probe.pid.Load() != 0 && i.pid() == 0 {
@@ -83,10 +85,30 @@ func (i *instance) start(now time.Time) {
 	}
 	c, err := i.commands()
 	if err == nil {
-		i.run, err = startRun(c, i.ports[podenv.HealthPort], func(line string) { i.machine.console.Log(i.pod.Name, line) }, now)
+		i.run, err = startRun(c, i.ports[podenv.HealthPort], i.log, now)
 	}
 	if err != nil {
 		i.fail(err.Error(), now)
+	}
+}
+
+func (i *instance) log(line string) { i.machine.console.Log(i.pod.Name, line) }
+
+// stepLoop restarts a pull loop without its agent, as the kubelet does. The agent does not notice the loop's exit.
+// Its drain would wait for answers that never come, and its death would cost jobs an attempt that have not run.
+func (i *instance) stepLoop(now time.Time) {
+	switch exit, ended := i.run.loopEnded(); {
+	case !ended:
+	case !i.run.loopAwaitsRestart:
+		i.run.loopAwaitsRestart = true
+		i.fail(exit, now)
+	case !now.Before(i.startAt):
+		i.machine.say("Restarting the handler of %s.", i.pod.Name)
+		if err := i.run.restartLoop(i.log); err != nil {
+			i.fail(err.Error(), now)
+			return
+		}
+		i.run.loopAwaitsRestart = false
 	}
 }
 
@@ -97,7 +119,9 @@ func (i *instance) fail(exit string, now time.Time) {
 	}
 	i.backoff = min(max(2*i.backoff, firstBackoff), maxBackoff)
 	i.exits, i.lastExit, i.startAt = i.exits+1, exit, now.Add(i.backoff)
-	i.enter(scaling.Failing, now)
+	if i.phase != scaling.Terminating {
+		i.enter(scaling.Failing, now)
+	}
 	i.machine.say("%s ended (%s).", i.pod.Name, exit)
 }
 

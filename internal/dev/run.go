@@ -6,25 +6,23 @@ import (
 	"github.com/workpull/operator/internal/dev/process"
 )
 
-// lastAnswer is the time that an agent has to report the last answer of a pull handler that has exited.
-const lastAnswer = 500 * time.Millisecond
-
 // commands are the processes of a pod.
 type commands struct {
 	// main answers the probes. In a pool with a handler it is the agent.
 	main process.Command
 	// handler is the user's HTTP server or pull loop, or nil.
 	handler *process.Command
-	// pulls is set for a pull loop. Its agent does not notice its exit.
+	// pulls is set if the handler is a pull loop.
 	pulls bool
 }
 
-// run is one start of an instance's commands. An agent and its handler start and end together.
+// run is one start of an instance's commands. An agent and its handler start and end together,
+// except that a pull loop is restarted alone.
 type run struct {
+	commands          commands
+	loopAwaitsRestart bool
 	main              *process.Group
 	handler           *process.Group // nil without one
-	pulls             bool
-	killAt            time.Time // when the agent of a pull handler that has exited is killed
 	probe             *probe
 	began             time.Time
 	explained, killed bool
@@ -34,7 +32,7 @@ type run struct {
 }
 
 func startRun(c commands, healthPort int, output func(line string), now time.Time) (*run, error) {
-	r := &run{began: now, pulls: c.pulls}
+	r := &run{commands: c, began: now}
 	var err error
 	if c.handler != nil {
 		if r.handler, err = process.Start(*c.handler, output); err != nil {
@@ -53,9 +51,9 @@ func startRun(c commands, healthPort int, output func(line string), now time.Tim
 
 // step reports whether all processes have ended. When only one has, it ends the other. The handler
 // gets SIGTERM after the agent's drain, as in a pod.
-func (r *run) step(now time.Time) (exit string, ended bool) {
+func (r *run) step() (exit string, ended bool) {
 	mainExit, mainEnded := r.main.Ended()
-	if r.handler == nil {
+	if r.handler == nil || r.commands.pulls && !mainEnded {
 		return mainExit, mainEnded
 	}
 	handlerExit, handlerEnded := r.handler.Ended()
@@ -67,13 +65,6 @@ func (r *run) step(now time.Time) (exit string, ended bool) {
 		r.exit = "agent: " + mainExit
 	}
 	switch {
-	case handlerEnded && !mainEnded && r.pulls:
-		// A drain would wait for answers that never come. After a kill, the producer requeues the jobs.
-		if r.killAt.IsZero() {
-			r.killAt = now.Add(lastAnswer)
-		} else if now.After(r.killAt) {
-			r.main.Kill()
-		}
 	case handlerEnded && !mainEnded:
 		r.terminate() // the agent reports the failed jobs before it exits
 	case mainEnded && !r.signaled: // the agent has crashed
@@ -83,6 +74,22 @@ func (r *run) step(now time.Time) (exit string, ended bool) {
 		r.handler.Terminate(0)
 	}
 	return r.exit, mainEnded && handlerEnded
+}
+
+// loopEnded reports whether a pull loop has ended while its agent runs.
+func (r *run) loopEnded() (exit string, ended bool) {
+	if _, mainEnded := r.main.Ended(); !r.commands.pulls || mainEnded || r.killed {
+		return "", false
+	}
+	return r.handler.Ended()
+}
+
+func (r *run) restartLoop(output func(line string)) error {
+	handler, err := process.Start(*r.commands.handler, output)
+	if err == nil {
+		r.handler = handler
+	}
+	return err
 }
 
 // terminate signals only once, because a second SIGTERM would end the drain.

@@ -41,14 +41,13 @@ func RunCommand(ctx context.Context, c Command, environment map[string]string, o
 		return err
 	}
 	if environment[podenv.PodName] != "" {
-		// The kubelet sends the STOPSIGNAL of the user's image, such as SIGQUIT for PHP-FPM and SIGWINCH for Apache.
 		var stop context.CancelFunc
-		ctx, stop = signal.NotifyContext(ctx, syscall.SIGQUIT, syscall.SIGWINCH, syscall.SIGHUP, syscall.SIGUSR1, syscall.SIGUSR2)
+		ctx, stop = signal.NotifyContext(ctx, otherStopSignals()...)
 		defer stop()
 	}
 	ctx, exit := context.WithCancelCause(ctx)
 	defer exit(nil)
-	r := &runner{Command: c, path: path, inherited: inheritedEnv(environment), reaper: newReaper(), exit: exit}
+	r := &runner{Command: c, path: path, inherited: inheritedEnv(environment), reaper: newReaper(), stopGrace: stopGrace, exit: exit}
 	defer r.reaper.stop()
 	err = worker.Run(ctx, r.run, append([]worker.Option{worker.WithEnvironment(environment)}, options...)...)
 	// The worker does not wait for canceled jobs, whose processes have stopGrace to end.
@@ -60,6 +59,18 @@ func RunCommand(ctx context.Context, c Command, environment map[string]string, o
 	return err
 }
 
+// otherStopSignals are those that the kubelet may send instead of SIGTERM. It uses the STOPSIGNAL of the
+// user's image, which is SIGQUIT for PHP-FPM and SIGWINCH for Apache.
+func otherStopSignals() []os.Signal {
+	signals := []os.Signal{syscall.SIGQUIT, syscall.SIGHUP, syscall.SIGUSR1, syscall.SIGUSR2}
+	terminal, err := os.Open("/dev/tty")
+	if err != nil {
+		return append(signals, syscall.SIGWINCH)
+	}
+	_ = terminal.Close() // with a terminal, SIGWINCH means that its size has changed
+	return signals
+}
+
 var errCannotStart = errors.New("cannot start the command")
 
 // runner runs the jobs of an exec handler.
@@ -68,6 +79,7 @@ type runner struct {
 	path      string   // of the program
 	inherited []string // the variables that all jobs have
 	reaper    *reaper
+	stopGrace time.Duration
 	exit      func(cause error) // drains the agent
 	running   sync.RWMutex      // each job holds a read lock
 }
@@ -83,14 +95,14 @@ func (r *runner) run(ctx context.Context, job *worker.Job) error {
 	if err != nil {
 		return worker.Dead(err)
 	}
-	p, err := r.start(env, job.Body)
+	p, err := r.start(env)
 	if err != nil {
 		return r.failedToStart(err)
 	}
 	if r.Guard != nil {
 		defer r.Guard(p.pid)()
 	}
-	status, err := p.wait(ctx)
+	status, err := p.run(ctx, job.Body, r.stopGrace)
 	if err != nil {
 		return err
 	}

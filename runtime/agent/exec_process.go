@@ -24,7 +24,7 @@ type process struct {
 	stderr *stderrCopy
 }
 
-func (r *runner) start(env []string, body []byte) (*process, error) {
+func (r *runner) start(env []string) (*process, error) {
 	// Standard output is reserved for the job's result.
 	discard, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	if err != nil {
@@ -50,16 +50,16 @@ func (r *runner) start(env []string, body []byte) (*process, error) {
 		_ = stdin.Close()
 		return nil, err
 	}
-	go func() {
-		_, _ = stdin.Write(body) // the command need not read it
-		_ = stdin.Close()
-	}()
 	return p, nil
 }
 
-// wait returns when the command and its process group have ended. The end of ctx stops them. The error is
-// then that of ctx even if the command exits with 0, as a shell's trap does unless it names a code.
-func (p *process) wait(ctx context.Context) (status syscall.WaitStatus, err error) {
+// run writes the body, and returns when the command and its process group have ended. The end of ctx stops them.
+// The error is then that of ctx even if the command exits with 0, as a shell's trap does unless it names a code.
+func (p *process) run(ctx context.Context, body []byte, grace time.Duration) (status syscall.WaitStatus, err error) {
+	go func() {
+		_, _ = p.stdin.Write(body) // the command need not read it
+		_ = p.stdin.Close()
+	}()
 	defer p.stdin.Close() // a daemon that has left the group may hold the other end
 	select {
 	case status = <-p.exited:
@@ -67,7 +67,7 @@ func (p *process) wait(ctx context.Context) (status syscall.WaitStatus, err erro
 	case <-ctx.Done():
 		err = ctx.Err()
 		_ = syscall.Kill(-p.pid, syscall.SIGTERM) // it may just have ended
-		p.killGroupAfter(stopGrace)
+		p.killGroupAfter(grace)
 	}
 	p.stderr.await()
 	return status, err

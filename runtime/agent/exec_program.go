@@ -53,7 +53,7 @@ func lookPath(name string) (string, error) {
 	case !strings.Contains(name, "/") && statErr == nil && !file.IsDir():
 		return "", fmt.Errorf("is not in PATH: write ./%s for the file in the working directory", name)
 	case !strings.Contains(name, "/"):
-		return "", fmt.Errorf("is not an executable file in PATH (%s): install it, or give its path", os.Getenv("PATH"))
+		return "", fmt.Errorf("is not an executable file in PATH: install it, or give its path (PATH is %s)", os.Getenv("PATH"))
 	case errors.Is(statErr, fs.ErrNotExist) && !filepath.IsAbs(name):
 		directory, _ := os.Getwd()
 		return "", fmt.Errorf("does not exist in the working directory %s", directory)

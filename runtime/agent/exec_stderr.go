@@ -53,11 +53,16 @@ func (c *stderrCopy) keep(line []byte) {
 	c.last = c.last[max(0, len(c.last)-maxReasonBytes):]
 }
 
-// await returns when the copy has ended, or after stderrGrace.
+// await returns when the copy has ended, or after stderrGrace. It waits in steps, so that a time in which
+// the agent was throttled counts as one step, and the reason is not lost.
 func (c *stderrCopy) await() {
-	select {
-	case <-c.done:
-	case <-time.After(stderrGrace):
+	const steps = 20
+	for range steps {
+		select {
+		case <-c.done:
+			return
+		case <-time.After(stderrGrace / steps):
+		}
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -36,7 +37,7 @@ func shell(t *testing.T, script string) (*runner, lines) {
 	log := make(lines, 10_000)
 	return &runner{
 		Command: Command{Args: []string{"sh", "-c", script}, Stderr: log}, path: "/bin/sh",
-		inherited: []string{"PATH=" + os.Getenv("PATH")}, reaper: newReaper(),
+		inherited: []string{"PATH=" + os.Getenv("PATH")}, reaper: newReaper(), stopGrace: time.Hour,
 		exit: func(cause error) { t.Errorf("the agent exits: %v", cause) },
 	}, log
 }
@@ -55,13 +56,15 @@ func nextPID(t *testing.T, log lines) int {
 	return pid
 }
 
-// awaitDeath counts a zombie as dead, because process 1 of this machine may not reap it.
+// dead counts a zombie, because process 1 of this machine may not reap it.
+func dead(pid int) bool {
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	return syscall.Kill(pid, 0) != nil || strings.Contains(string(stat), ") Z ")
+}
+
 func awaitDeath(t *testing.T, pid int) {
 	t.Helper()
-	await.True(t, "the process has ended", func() bool {
-		stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-		return syscall.Kill(pid, 0) != nil || strings.Contains(string(stat), ") Z ")
-	})
+	await.True(t, "the process has ended", func() bool { return dead(pid) })
 }
 
 func TestReasonIsTheEndOfStderr(t *testing.T) {
@@ -133,12 +136,13 @@ func TestDaemonOutlivesTheJobWithoutHoldingItsSlot(t *testing.T) {
 	r, log := shell(t, `exec 3<&0; echo "$(setsid sh -c 'echo $$; exec sleep 100000 >/dev/null' <&3 &)" >&2`)
 	ended := runAside(t.Context(), r, &worker.Job{Body: make([]byte, 1<<20)})
 	pid := nextPID(t, log)
+	t.Cleanup(func() { _ = syscall.Kill(pid, syscall.SIGKILL) })
 	require.NoError(t, await.Value(t, "the job ends", ended))
-	require.NoError(t, syscall.Kill(pid, syscall.SIGKILL), "the daemon still runs")
+	require.False(t, dead(pid))
 }
 
 func TestCanceledJobIsNeverConfirmed(t *testing.T) {
-	r, log := shell(t, `trap 'echo stopping >&2; exit 0' TERM; sh -c 'echo $$ >&2; exec sleep 100000' & wait`)
+	r, log := shell(t, `trap 'wait; echo stopping >&2; exit 0' TERM; sh -c 'echo $$ >&2; exec sleep 100000' & wait`)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	ended := runAside(ctx, r, &worker.Job{})
@@ -151,8 +155,8 @@ func TestCanceledJobIsNeverConfirmed(t *testing.T) {
 }
 
 func TestCanceledJobThatIgnoresSIGTERMIsKilled(t *testing.T) {
-	t.Parallel()
 	r, log := shell(t, `trap '' TERM; echo $$ >&2; exec sleep 100000`)
+	r.stopGrace = time.Millisecond
 	guarded, released := make(chan int, 1), make(chan bool, 1)
 	r.Guard = func(group int) func() {
 		guarded <- group
@@ -191,7 +195,7 @@ func TestCommandIsCheckedBeforeTheFirstJob(t *testing.T) {
 	require.NoError(t, os.WriteFile("plain.sh", []byte("#!/bin/sh\n"), 0o600))
 	refused := map[string]string{
 		"":              "the command is empty",
-		"no-such-tool":  `the command "no-such-tool" is not an executable file in PATH (`,
+		"no-such-tool":  `the command "no-such-tool" is not an executable file in PATH: install it`,
 		"python job.py": "no shell splits it into words",
 		"plain.sh":      "write ./plain.sh",
 		"./plain.sh":    "is not executable by user",

@@ -20,8 +20,8 @@ import (
 const (
 	// heartbeatTimeout is how long an attempt lasts without a heartbeat or an answer.
 	heartbeatTimeout = time.Minute
-	// askInterval is how long a slot may be free without a request for a job. After it the handler is absent.
-	askInterval = 10 * time.Second
+	// absenceTimeout is how long a slot may be free without a request for a job. After it the handler is absent.
+	absenceTimeout = 10 * time.Second
 	// shutdownTimeout is how long the agent waits at its exit for responses that are being written.
 	shutdownTimeout = time.Second
 )
@@ -219,7 +219,7 @@ func (x *exchange) changed() {
 		return
 	}
 	changes := x.changes
-	x.absence = time.AfterFunc(askInterval, func() {
+	x.absence = time.AfterFunc(absenceTimeout, func() {
 		x.mu.Lock()
 		defer x.mu.Unlock()
 		if x.changes != changes {

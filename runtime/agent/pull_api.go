@@ -61,7 +61,7 @@ func (api pullAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if p != nil {
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(p.status)
-		_ = json.NewEncoder(w).Encode(p) // the client is gone, or gets it
+		_ = json.NewEncoder(w).Encode(p) // it fails only if the client is gone
 	}
 }
 

@@ -183,7 +183,7 @@ func TestHandlerThatDoesNotAskHoldsNoJob(t *testing.T) {
 		require.EqualError(t, l.check(t.Context()), absent)
 		token, running := l.take(t.Context())
 		untaken := l.slot(t.Context(), "b")
-		pass(askInterval - time.Millisecond)
+		pass(absenceTimeout - time.Millisecond)
 		require.Equal(t, http.StatusNoContent, l.post(token, "heartbeat"), "which is no request for a job")
 		require.NoError(t, l.check(t.Context()))
 		require.Empty(t, untaken)
@@ -196,7 +196,7 @@ func TestHandlerThatDoesNotAskHoldsNoJob(t *testing.T) {
 		pass(time.Hour)
 		require.EqualError(t, l.check(t.Context()), absent)
 
-		// An open request counts as asking, although it is longer than askInterval.
+		// An open request counts as asking, although it is longer than absenceTimeout.
 		require.Equal(t, http.StatusNoContent, l.call(http.MethodGet, "/v1/next", nil).Code)
 		require.NoError(t, l.check(t.Context()))
 		require.Empty(t, l.outages)
