@@ -99,7 +99,7 @@ func (api pullAPI) serveAttempt(w http.ResponseWriter, r *http.Request, token, v
 	if !tokenFormat.MatchString(token) {
 		return &problem{http.StatusBadRequest, fmt.Sprintf("the token is %.100q", token), "the value of the job's Workpull-Token header"}
 	}
-	outcome, p := readAnswer(r, verb)
+	p, outcome := readAnswer(r, verb)
 	if p != nil {
 		return p
 	}
@@ -111,22 +111,22 @@ func (api pullAPI) serveAttempt(w http.ResponseWriter, r *http.Request, token, v
 		"no more work on this job, and a request for the next"}
 }
 
-// readAnswer returns what a worker.Handler returns for a request on an attempt.
-func readAnswer(r *http.Request, verb string) (outcome error, p *problem) {
+// readAnswer returns the problem of a request on an attempt, or else what a worker.Handler returns for it.
+func readAnswer(r *http.Request, verb string) (p *problem, outcome error) {
 	var parameters []string
 	if verb == "reject" {
 		parameters = []string{"after", "dead"}
 	}
 	query, p := queryOf(r, parameters...)
 	if p != nil {
-		return nil, p
+		return p, nil
 	}
 	start, err := io.ReadAll(io.LimitReader(r.Body, maxReasonBytes))
 	if err == nil {
 		_, err = io.Copy(io.Discard, r.Body) // a client may not read the response before it has sent all
 	}
 	if err != nil {
-		return nil, &problem{http.StatusBadRequest, "the body broke off: " + err.Error(), "the whole body, or none"}
+		return &problem{http.StatusBadRequest, "the body broke off: " + err.Error(), "the whole body, or none"}, nil
 	}
 	if verb != "reject" {
 		return nil, nil
@@ -134,22 +134,22 @@ func readAnswer(r *http.Request, verb string) (outcome error, p *problem) {
 	return rejection(query, errors.New(cmp.Or(oneLine(string(start)), "the handler rejected the job")))
 }
 
-func rejection(query url.Values, reason error) (outcome error, p *problem) {
+func rejection(query url.Values, reason error) (p *problem, outcome error) {
 	dead, err := strconv.ParseBool(query.Get("dead"))
 	after, isDuration := parseDuration(query.Get("after"))
 	switch {
 	case query.Has("dead") && err != nil:
-		return nil, &problem{http.StatusBadRequest, fmt.Sprintf("dead is %.40q", query.Get("dead")), "true or false"}
+		return &problem{http.StatusBadRequest, fmt.Sprintf("dead is %.40q", query.Get("dead")), "true or false"}, nil
 	case query.Has("after") && !isDuration:
-		return nil, &problem{http.StatusBadRequest, fmt.Sprintf("after is %.40q", query.Get("after")), "a duration such as 90s or 5m"}
+		return &problem{http.StatusBadRequest, fmt.Sprintf("after is %.40q", query.Get("after")), "a duration such as 90s or 5m"}, nil
 	case dead && isDuration:
-		return nil, &problem{http.StatusBadRequest, "the request has both after and dead=true", "one of them"}
+		return &problem{http.StatusBadRequest, "the request has both after and dead=true", "one of them"}, nil
 	case dead:
-		return worker.Dead(reason), nil
+		return nil, worker.Dead(reason)
 	case isDuration:
-		return fmt.Errorf("%w; %w", reason, worker.Snooze(after)), nil
+		return nil, fmt.Errorf("%w; %w", reason, worker.Snooze(after))
 	}
-	return reason, nil
+	return nil, reason
 }
 
 // queryOf refuses unknown parameters. A misspelled "after" would otherwise spend the job's attempts.
