@@ -46,10 +46,10 @@ class Invalid(Exception):
 
 
 class Snooze(Exception):
-    """The job runs again after 1 to 86400 whole seconds. No attempt is spent."""
+    """The job runs again after 1 to 86400 seconds. No attempt is spent."""
 
     def __init__(self, seconds):
-        self.seconds = seconds
+        self.seconds = max(1, round(seconds))  # The agent refuses a negative time.
 
 
 class Job:

@@ -115,7 +115,11 @@ func (r *runner) failedToStart(cause error) error {
 	err := fmt.Errorf("%w %q: %w%s", errCannotStart, r.Args[0], withoutPath(cause), startHint(cause))
 	switch errno, _ := errors.AsType[syscall.Errno](cause); errno {
 	case syscall.EAGAIN, syscall.ENOMEM, syscall.EMFILE, syscall.ENFILE, syscall.ETXTBSY:
+	case syscall.EBADF: // the child has moved a descriptor beyond the limit of open files
 	default:
+		if _, changed := findProgram(r.Args); changed != nil { // it was fine at the start
+			err = fmt.Errorf("%w any more: %s", errCannotStart, changed.Error())
+		}
 		r.exit(err)
 	}
 	return fmt.Errorf("%w; %w", err, worker.Unavailable(startPause))
@@ -124,7 +128,7 @@ func (r *runner) failedToStart(cause error) error {
 func startHint(cause error) string {
 	switch {
 	case errors.Is(cause, syscall.ENOENT):
-		return " (the program was removed, or it needs a loader that the image lacks, as a glibc program does on Alpine)"
+		return " (the program may need a loader that the image lacks, as a glibc program does on Alpine)"
 	case errors.Is(cause, syscall.ENOEXEC):
 		return " (the program may be built for another system or processor)"
 	}

@@ -16,7 +16,8 @@ const (
 	groupPoll = 10 * time.Millisecond
 )
 
-// process is the command of one job. It leads a process group.
+// process is the command of one job. It leads a session and a process group. The session has no terminal,
+// so a prompt for a password fails instead of stopping the job.
 type process struct {
 	pid    int
 	exited <-chan syscall.WaitStatus
@@ -44,7 +45,7 @@ func (r *runner) start(env []string) (*process, error) {
 	defer childErr.Close()
 	p := &process{stdin: stdin, stderr: copyStderr(r.Stderr, stderr)}
 	p.pid, p.exited, err = r.reaper.start(r.path, r.Args, &os.ProcAttr{
-		Env: env, Files: []*os.File{childIn, discard, childErr}, Sys: &syscall.SysProcAttr{Setpgid: true},
+		Env: env, Files: []*os.File{childIn, discard, childErr}, Sys: &syscall.SysProcAttr{Setsid: true},
 	})
 	if err != nil {
 		_ = stdin.Close()

@@ -9,6 +9,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"runtime"
 	"strings"
 
 	"github.com/workpull/operator/runtime/node"
@@ -16,6 +18,9 @@ import (
 
 // headBytes is how much of a program is read to check it. Linux reads as much of a #! line.
 const headBytes = 256
+
+// plainWord is an argument of env that is no option and no variable, and needs no unquoting.
+var plainWord = regexp.MustCompile(`^[\w./][-\w./+]*$`)
 
 // commandError says why a command cannot be started.
 type commandError struct{ node.SettingError }
@@ -96,8 +101,15 @@ func checkInterpreter(words []string) error {
 		return errors.New("has no path in its first line: want a line such as #!/bin/sh")
 	}
 	programs := words[:1]
-	if filepath.Base(words[0]) == "env" && len(words) == 2 && !strings.HasPrefix(words[1], "-") {
-		programs = words
+	switch {
+	case filepath.Base(words[0]) != "env", len(words) == 1:
+	case words[1] == "-S" && len(words) > 2 && plainWord.MatchString(words[2]):
+		programs = []string{words[0], words[2]}
+	case !plainWord.MatchString(words[1]):
+	case len(words) > 2 && runtime.GOOS == "linux":
+		return fmt.Errorf("has arguments after env %s in its first line, which Linux takes as part of the name: remove them, or write env -S %[1]s", words[1])
+	default:
+		programs = words[:2]
 	}
 	for _, name := range programs {
 		if _, err := exec.LookPath(name); err != nil && !errors.Is(err, exec.ErrDot) {

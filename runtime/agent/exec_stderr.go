@@ -30,13 +30,12 @@ func copyStderr(to io.Writer, from io.ReadCloser) *stderrCopy {
 	go func() {
 		defer close(c.done)
 		defer from.Close()
-		for lines, more := bufio.NewReaderSize(from, maxLineBytes), true; more; {
+		for lines, more := bufio.NewReaderSize(io.TeeReader(from, c), maxLineBytes), true; more; {
 			line, err := lines.ReadSlice('\n')
 			more = err == nil || errors.Is(err, bufio.ErrBufferFull)
 			if len(line) == 0 {
 				continue
 			}
-			c.keep(line)
 			if !more {
 				line = slices.Concat(line, []byte("\n"))
 			}
@@ -46,11 +45,13 @@ func copyStderr(to io.Writer, from io.ReadCloser) *stderrCopy {
 	return c
 }
 
-func (c *stderrCopy) keep(line []byte) {
+// Write keeps the end of the text, including a line that is not complete yet.
+func (c *stderrCopy) Write(text []byte) (int, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.last = append(c.last, line[max(0, len(line)-maxReasonBytes):]...)
+	c.last = append(c.last, text[max(0, len(text)-maxReasonBytes):]...)
 	c.last = c.last[max(0, len(c.last)-maxReasonBytes):]
+	return len(text), nil
 }
 
 // await returns when the copy has ended, or after stderrGrace. It waits in steps, so that a time in which

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
 
 	"github.com/workpull/operator/internal/await"
 	"github.com/workpull/operator/runtime/node"
@@ -122,6 +124,17 @@ func TestLongStderrIsLoggedInPartsAndOnlyItsEndIsKept(t *testing.T) {
 	require.Equal(t, text, <-log+<-log+<-log+<-log)
 }
 
+func TestJobLeadsASession(t *testing.T) {
+	r, log := shell(t, `echo $$ >&2; exec sleep 100000`)
+	ended := runAside(t.Context(), r, &worker.Job{})
+	pid := nextPID(t, log)
+	session, err := unix.Getsid(pid)
+	require.NoError(t, syscall.Kill(pid, syscall.SIGKILL))
+	require.NoError(t, err)
+	require.Equal(t, pid, session, "in the agent's session, reading its terminal would stop the job")
+	require.EqualError(t, await.Value(t, "the job ends", ended), fmt.Sprint("signal: killed: ", pid))
+}
+
 func TestChildrenDoNotOutliveTheJob(t *testing.T) {
 	r, log := shell(t, `sleep 100000 & echo $! >&2; exit 0`)
 	require.NoError(t, await.Value(t, "the job ends", runAside(t.Context(), r, &worker.Job{})))
@@ -133,11 +146,11 @@ func TestDaemonOutlivesTheJobWithoutHoldingItsSlot(t *testing.T) {
 		t.Skip(err)
 	}
 	// The daemon holds stdin and stderr. The command exits once the daemon has left the group.
-	r, log := shell(t, `exec 3<&0; echo "$(setsid sh -c 'echo $$; exec sleep 100000 >/dev/null' <&3 &)" >&2`)
+	r, log := shell(t, `exec 3<&0; echo "$(setsid sh -c 'echo $$; exec sleep 100000 >/dev/null' <&3 &)" >&2; printf unfinished >&2; exit 1`)
 	ended := runAside(t.Context(), r, &worker.Job{Body: make([]byte, 1<<20)})
 	pid := nextPID(t, log)
 	t.Cleanup(func() { _ = syscall.Kill(pid, syscall.SIGKILL) })
-	require.NoError(t, await.Value(t, "the job ends", ended))
+	require.EqualError(t, await.Value(t, "the job ends", ended), fmt.Sprintf("exit code 1: %d | unfinished", pid))
 	require.False(t, dead(pid))
 }
 
@@ -222,10 +235,14 @@ func TestCommandIsCheckedBeforeTheFirstJob(t *testing.T) {
 		"":                              "does not name its interpreter",
 		"#!\n":                          "has no path in its first line",
 		"#!sh\n":                        "has no path in its first line",
+		"#!/usr/bin/env -S nope -u\n":   `needs the interpreter "nope"`,
 		"#!/no/bash -e\n":               `needs the interpreter "/no/bash"`,
 		"#!/usr/bin/env no-such-tool\n": `needs the interpreter "no-such-tool"`,
 	} {
 		refused[script(content)] = want
+	}
+	if runtime.GOOS == "linux" {
+		refused[script("#!/usr/bin/env sh -e\n")] = "remove them, or write env -S sh"
 	}
 	for name, want := range refused {
 		err := RunCommand(t.Context(), Command{Args: []string{name}}, nil)
@@ -234,6 +251,7 @@ func TestCommandIsCheckedBeforeTheFirstJob(t *testing.T) {
 	}
 	for _, name := range []string{
 		"sh", "/bin/sh", script("#!/bin/sh"), script("#! /bin/sh -e\nprintf '\r'\n"), script("#!/usr/bin/env sh\n\x00"), script("#!/usr/bin/env -S sh -e\n"),
+		script("#!/usr/bin/env -S A=b sh\n"),
 	} {
 		_, err := findProgram([]string{name})
 		require.NoError(t, err, name)
@@ -241,11 +259,11 @@ func TestCommandIsCheckedBeforeTheFirstJob(t *testing.T) {
 }
 
 func TestOnlyAShortageLetsTheAgentTryAgain(t *testing.T) {
-	for errno, exits := range map[syscall.Errno]bool{syscall.EAGAIN: false, syscall.ENOMEM: false, syscall.ENOENT: true, syscall.EACCES: true} {
+	for errno, exits := range map[syscall.Errno]bool{syscall.EAGAIN: false, syscall.EBADF: false, syscall.ENOENT: true, syscall.EACCES: true} {
 		exited := false
-		r := &runner{Command: Command{Args: []string{"job"}}, exit: func(error) { exited = true }}
-		err := r.failedToStart(&os.PathError{Op: "fork/exec", Path: "/bin/job", Err: errno})
-		require.ErrorContains(t, err, `cannot start the command "job": `+errno.Error())
+		r := &runner{Command: Command{Args: []string{"sh"}}, exit: func(error) { exited = true }}
+		err := r.failedToStart(&os.PathError{Op: "fork/exec", Path: "/bin/sh", Err: errno})
+		require.ErrorContains(t, err, `cannot start the command "sh": `+errno.Error())
 		require.ErrorContains(t, err, "; unavailable for 1s")
 		require.Equal(t, exits, exited, errno)
 	}

@@ -103,6 +103,6 @@ func TestCommandThatCannotStartEndsTheAgentAndSpendsNoAttempt(t *testing.T) {
 	becomesReady(t, a.environment)
 	require.NoError(t, os.Remove(program))
 	f.post("a", "")
-	require.ErrorContains(t, a.wait(), `cannot start the command "`+program+`": no such file or directory (the program was removed`)
+	require.ErrorContains(t, a.wait(), `cannot start the command any more: the command "`+program+`" does not exist`)
 	require.Equal(t, 1, f.becomes("a", producer.Waiting).Attempt)
 }
