@@ -12,7 +12,7 @@ import (
 )
 
 // addAgent prepares the pod of a pool with a handler, and returns the container in which the agent runs.
-// docs/decisions/014-http-handlers.md has the reasons.
+// docs/decisions 014 and 015 have the reasons.
 func addAgent(pod *corev1.PodSpec, handler *v1alpha1.Handler, concurrency int32) *corev1.Container {
 	main := container(pod, podenv.WorkerContainer)
 	if main == nil {

@@ -50,7 +50,7 @@ func RunCommand(ctx context.Context, c Command, environment map[string]string, o
 	r := &runner{Command: c, path: path, inherited: inheritedEnv(environment), reaper: newReaper(), stopGrace: stopGrace, exit: exit}
 	defer r.reaper.stop()
 	err = worker.Run(ctx, r.run, append([]worker.Option{worker.WithEnvironment(environment)}, options...)...)
-	// The worker does not wait for canceled jobs, whose processes have stopGrace to end.
+	// worker.Run does not wait for canceled jobs, whose processes have stopGrace to end. This lock does.
 	r.running.Lock()
 	defer r.running.Unlock()
 	if cause := context.Cause(ctx); errors.Is(cause, errCannotStart) {
@@ -148,6 +148,18 @@ func outcomeOfExit(status syscall.WaitStatus, stderr string) error {
 	if status.ExitStatus() == 0 {
 		return nil
 	}
+	reason := reasonOfExit(status, stderr)
+	switch status.ExitStatus() {
+	case exitDead:
+		return worker.Dead(errors.New(reason))
+	case exitSnoozed:
+		return fmt.Errorf("%s; %w", reason, worker.SnoozeForMaxBackoff())
+	}
+	return errors.New(reason)
+}
+
+// reasonOfExit returns the status and the end of stderr, where programs name the cause, in at most maxReasonBytes.
+func reasonOfExit(status syscall.WaitStatus, stderr string) string {
 	reason := fmt.Sprint("exit code ", status.ExitStatus())
 	if status.Signaled() {
 		reason = "signal: " + status.Signal().String()
@@ -158,16 +170,10 @@ func outcomeOfExit(status syscall.WaitStatus, stderr string) error {
 			lines = append(lines, line)
 		}
 	}
-	if text := strings.Join(lines, " | "); text != "" {
-		// A longer reason would lose its end, which is where programs name the cause.
-		reason += ": "
-		reason += strings.ToValidUTF8(text[max(0, len(reason)+len(text)-maxReasonBytes):], "")
+	if len(lines) == 0 {
+		return reason
 	}
-	switch status.ExitStatus() {
-	case exitDead:
-		return worker.Dead(errors.New(reason))
-	case exitSnoozed:
-		return fmt.Errorf("%s; %w", reason, worker.SnoozeForMaxBackoff())
-	}
-	return errors.New(reason)
+	reason += ": "
+	text, room := strings.Join(lines, " | "), maxReasonBytes-len(reason)
+	return reason + strings.ToValidUTF8(text[max(0, len(text)-room):], "")
 }

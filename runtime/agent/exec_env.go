@@ -56,7 +56,7 @@ func jobEnv(inherited []string, job *worker.Job, d worker.Delivery) ([]string, e
 	return slices.Concat(inherited, own), nil
 }
 
-// inVariableName maps a character of a header's name to one that shells accept in a variable's name.
+// inVariableName turns letters into upper case, keeps digits, and replaces all other characters with an underscore.
 func inVariableName(r rune) rune {
 	switch {
 	case 'a' <= r && r <= 'z':

@@ -96,25 +96,32 @@ func checkScript(path string) error {
 	return checkInterpreter(strings.Fields(string(line[len("#!"):])))
 }
 
+// checkInterpreter checks the words of a #! line.
 func checkInterpreter(words []string) error {
 	if len(words) == 0 || !strings.Contains(words[0], "/") {
 		return errors.New("has no path in its first line: want a line such as #!/bin/sh")
 	}
-	programs := words[:1]
-	switch {
-	case filepath.Base(words[0]) != "env", len(words) == 1:
-	case words[1] == "-S" && len(words) > 2 && plainWord.MatchString(words[2]):
-		programs = []string{words[0], words[2]}
-	case !plainWord.MatchString(words[1]):
-	case len(words) > 2 && runtime.GOOS == "linux":
-		return fmt.Errorf("has arguments after env %s in its first line, which Linux takes as part of the name: remove them, or write env -S %[1]s", words[1])
-	default:
-		programs = words[:2]
+	if err := checkInstalled(words[0]); err != nil || filepath.Base(words[0]) != "env" {
+		return err
 	}
-	for _, name := range programs {
-		if _, err := exec.LookPath(name); err != nil && !errors.Is(err, exec.ErrDot) {
-			return fmt.Errorf("needs the interpreter %q, which was not found: install it, or change the script's first line", name)
-		}
+	// env starts the real interpreter. With -S, it splits the rest of the line into words.
+	rest := words[1:]
+	splits := len(rest) > 0 && rest[0] == "-S"
+	if splits {
+		rest = rest[1:]
+	}
+	if len(rest) == 0 || !plainWord.MatchString(rest[0]) {
+		return nil // other forms are not checked
+	}
+	if len(rest) > 1 && !splits && runtime.GOOS == "linux" {
+		return fmt.Errorf("has arguments after env %s in its first line, which Linux takes as part of the name: remove them, or write env -S %[1]s", rest[0])
+	}
+	return checkInstalled(rest[0])
+}
+
+func checkInstalled(interpreter string) error {
+	if _, err := exec.LookPath(interpreter); err != nil && !errors.Is(err, exec.ErrDot) {
+		return fmt.Errorf("needs the interpreter %q, which was not found: install it, or change the script's first line", interpreter)
 	}
 	return nil
 }

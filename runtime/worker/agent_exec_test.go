@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -29,19 +30,24 @@ func (l stderrLines) Write(line []byte) (int, error) {
 type execAgent struct {
 	environment map[string]string
 	stderr      stderrLines
+	running     *atomic.Int32 // jobs
 	drain       context.CancelFunc
 	wait        func() error
 }
 
 func (f *farm) exec(set map[string]string, args ...string) execAgent {
 	f.t.Helper()
-	a := execAgent{environment: f.worker(set), stderr: make(stderrLines, 100)}
+	a := execAgent{environment: f.worker(set), stderr: make(stderrLines, 100), running: new(atomic.Int32)}
 	a.environment["PATH"] = os.Getenv("PATH")
 	var ctx context.Context
 	ctx, a.drain = context.WithCancel(context.Background())
+	command := agent.Command{Args: args, Stderr: a.stderr, Guard: func(int) func() {
+		a.running.Add(1)
+		return func() { a.running.Add(-1) }
+	}}
 	ended := make(chan error, 1)
 	go func() {
-		ended <- agent.RunCommand(ctx, agent.Command{Args: args, Stderr: a.stderr}, a.environment, worker.WithLogger(slog.New(slog.DiscardHandler)))
+		ended <- agent.RunCommand(ctx, command, a.environment, worker.WithLogger(slog.New(slog.DiscardHandler)))
 	}()
 	a.wait = sync.OnceValue(func() error { return await.Value(f.t, "the agent ends", ended) })
 	f.t.Cleanup(func() {
@@ -70,6 +76,12 @@ func TestExitCodeDecidesTheOutcome(t *testing.T) {
 		got := f.becomes(script, want.State)
 		require.Equal(t, want, producer.JobStatus{State: got.State, Attempt: got.Attempt, Reason: got.Reason}, script)
 	}
+
+	// The shortest snooze is over before this job is. Had the snoozed job run again, it would be counted twice.
+	f.post("slow", "sleep 1.5")
+	f.becomes("slow", producer.Done)
+	f.post("last", "")
+	require.EqualValues(t, 1, f.until("the last job is done", func(s producer.Status) bool { return s.Confirmed == 4 }).Snoozed)
 }
 
 func TestDrainLetsACommandFinish(t *testing.T) {
@@ -88,10 +100,12 @@ func TestDrainLetsACommandFinish(t *testing.T) {
 func TestDrainTimeoutStopsACommandAndSpendsNoAttempt(t *testing.T) {
 	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
 	a := f.exec(map[string]string{podenv.DrainTimeout: "0s"}, "sh")
-	f.post("a", `trap 'exit 0' TERM; sh -c 'echo started >&2; exec sleep 100000' & wait`)
+	// The command exits with 0, and its child outlasts the worker's own wait.
+	f.post("a", `trap 'exit 0' TERM; sh -c 'trap "" TERM; echo started >&2; exec sleep 100000' & wait`)
 	await.Value(t, "the job starts", a.stderr)
 	a.drain()
 	require.NoError(t, a.wait())
+	require.Zero(t, a.running.Load(), "the agent has left a job's processes behind")
 	require.Equal(t, 1, f.becomes("a", producer.Waiting).Attempt)
 }
 
