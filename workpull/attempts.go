@@ -228,6 +228,8 @@ type JobState struct {
 	// Alone tells that the job goes to a process that holds nothing else in any
 	// of its workers, because several processes died while they held it.
 	Alone bool
+	// Canceled reports that Cancel was called for the job, which has not ended yet.
+	Canceled bool
 }
 
 // Explain tells where a job of a producer endpoint is. It returns
@@ -248,7 +250,7 @@ func Explain(ctx context.Context, producer *actor.PID, messageID string) (JobSta
 		found = held
 		state = JobState{
 			State: s.State, Worker: s.Worker, Attempt: int(s.Attempt), Interruptions: int(s.Interruptions),
-			History: e.node.history(s.Failures), Alone: s.Alone,
+			History: e.node.history(s.Failures), Alone: s.Alone, Canceled: s.Canceled,
 		}
 		if s.State == core.StateDelayed {
 			state.Due = e.node.origin.Add(s.Due)

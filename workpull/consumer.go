@@ -205,9 +205,9 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 	case *wire.ControlAck:
 		c.core.ControlAck(now, c.remote(ctx), m.GetSession(), m.GetBinding(), m.GetControl())
 	case *recall:
-		c.core.Recall(now, c.local(ctx), m.session, m.binding, m.sequence)
+		c.recall(now, c.local(ctx), m)
 	case *wire.Recall:
-		c.core.Recall(now, c.remote(ctx), m.GetSession(), m.GetBinding(), m.GetSequence())
+		c.recall(now, c.remote(ctx), &recall{session: m.GetSession(), binding: m.GetBinding(), sequence: m.GetSequence(), cancel: m.GetCancel()})
 	case *Confirmed:
 		c.core.Confirmed(now, c.local(ctx), m.session, m.binding, m.sequence, m.id)
 	case *Rejected:
@@ -309,6 +309,8 @@ func (c *consumerController) do(now time.Duration, e *core.Effect) {
 	switch e.Kind {
 	case core.Deliver:
 		c.deliver(now, e)
+	case core.Interrupt:
+		c.interrupt(e)
 	case core.SendControl:
 		c.send(e.Peer, &control{Control: e.Message}, func() protoMessage { return codec.EncodeControl(e.Message) })
 	case core.SendRegister:

@@ -85,6 +85,7 @@ type (
 	recall struct {
 		internal
 		session, binding, sequence uint64
+		cancel                     bool
 	}
 	late struct {
 		internal

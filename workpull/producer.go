@@ -343,6 +343,8 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 			parties: c.parties(), producer: c.endpoint.spec.name, session: e.Session,
 			id: e.Job.ID, sequence: e.Job.StoreSequence,
 		})
+	case core.DeliveryCanceled:
+		c.tellActor(&DeliveryCanceled{parties: c.parties(), producer: c.endpoint.spec.name, session: e.Session, id: e.Job.ID})
 	case core.Verify:
 		c.verify(now, e.Peer, *e.Registration)
 	case core.Probe:
@@ -363,11 +365,12 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 		} else {
 			c.post(to, e.Binding, &wire.ControlAck{Session: e.Session, Binding: e.Binding, Control: e.Control})
 		}
-	case core.Recall:
+	case core.Recall, core.Cancel:
+		cancel := e.Kind == core.Cancel
 		if to := c.carrier(e); to.local != nil {
-			c.tell(to.local, &recall{session: e.Session, binding: e.Binding, sequence: e.Sequence})
+			c.tell(to.local, &recall{session: e.Session, binding: e.Binding, sequence: e.Sequence, cancel: cancel})
 		} else {
-			c.post(to, e.Binding, &wire.Recall{Session: e.Session, Binding: e.Binding, Sequence: e.Sequence})
+			c.post(to, e.Binding, &wire.Recall{Session: e.Session, Binding: e.Binding, Sequence: e.Sequence, Cancel: cancel})
 		}
 	case core.SetRecall:
 		c.setRecall()

@@ -137,7 +137,8 @@ const (
 	FateNone JobFate = ""
 	// FateDead: it is a dead letter.
 	FateDead JobFate = "dead"
-	// FateDropped: it was a dead letter and was given up. It is confirmed next.
+	// FateDropped: it was canceled, or was a dead letter and was given up. It is confirmed
+	// next. If a canceled job completes, FateNone is saved before that.
 	FateDropped JobFate = "dropped"
 )
 

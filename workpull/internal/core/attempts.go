@@ -69,6 +69,10 @@ func (p *Producer) judge(now time.Duration, b *binding, why Reason) {
 		}
 		b.held--
 		j.binding = nil
+		if j.canceled {
+			p.drop(now, j)
+			continue
+		}
 		p.requeued++
 		if why != ReasonIllegal { // it may run on there, and then its confirmation counts (B6)
 			t := j.befallen()
@@ -109,7 +113,7 @@ func (p *Producer) judge(now time.Duration, b *binding, why Reason) {
 }
 
 // handBack takes back what a leaving worker has not started.
-func (p *Producer) handBack(b *binding, keep uint64) {
+func (p *Producer) handBack(now time.Duration, b *binding, keep uint64) {
 	for b.dispatched > keep && b.jobs.length > 0 {
 		j := b.jobs.popBack()
 		b.dispatched--
@@ -118,6 +122,10 @@ func (p *Producer) handBack(b *binding, keep uint64) {
 		}
 		b.held--
 		j.binding = nil
+		if j.canceled {
+			p.drop(now, j)
+			continue
+		}
 		p.requeued++
 		p.putBack(j)
 	}
@@ -210,22 +218,14 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 	return true
 }
 
-// Drop forgets a dead letter. It tells whether there was such a one. A queue
-// that keeps what befalls jobs has to know first that it was given up, and not
-// done.
+// Drop forgets a dead letter. It reports whether there was one with that id.
 func (p *Producer) Drop(now time.Duration, id string) bool {
 	j := p.jobs[id]
 	if p.stopped || j == nil || j.state != jobDead {
 		return false
 	}
 	p.dead.remove(j)
-	j.dropped = true
-	if p.cfg.Keeps {
-		j.state = jobDropping
-		p.unsaved(j)
-	} else {
-		p.complete(now, j)
-	}
+	p.drop(now, j)
 	p.pumpLane()
 	return true
 }

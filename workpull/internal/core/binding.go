@@ -31,6 +31,7 @@ type binding struct {
 	recalls    []recall      // asked for and not answered
 	recallNext uint64        // next sequence to ask for
 	expecting  bool          // a recalled job is on its way to this one
+	canceled   []uint64      // sequences of canceled jobs; each tick removes those that have ended
 
 	emptied time.Duration // when it last came to hold nothing
 	done    uint64        // jobs that the worker has finished, including under earlier registrations

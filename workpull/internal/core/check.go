@@ -1,6 +1,9 @@
 package core
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // Check counts again what the controller keeps as sums, sets and lists, and
 // names the first that disagrees. It costs time in proportion to jobs and
@@ -168,6 +171,9 @@ func (p *Producer) checkJobs() error {
 		count[j.state]++
 		if j.ID != id || (j.state == jobDispatched) != (j.binding != nil) {
 			return fmt.Errorf("job %s is under %s, in state %d, at a binding: %v", j.ID, id, j.state, j.binding != nil)
+		}
+		if j.canceled && !j.dropped && (j.binding == nil || !slices.Contains(j.binding.canceled, j.sequence)) {
+			return fmt.Errorf("job %s is canceled and in state %d, but is neither dropped nor being stopped", j.ID, j.state)
 		}
 	}
 	lists := []struct {

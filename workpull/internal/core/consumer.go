@@ -91,7 +91,8 @@ type running struct {
 	delivery         *Delivery
 	sequence         uint64 // in the present binding
 	stale            bool
-	disowned         bool   // its queue is no more
+	disowned         bool // its queue is no more
+	canceled         bool
 	announced        uint64 // control number that announced it, until that is acknowledged: the worker does not have it yet
 }
 
@@ -327,6 +328,9 @@ func (c *Consumer) deliver() {
 func (c *Consumer) tell() {
 	r := c.running
 	c.emit(Effect{Kind: Deliver, Session: r.session, Binding: r.binding, Sequence: r.delivery.Sequence, Delivery: r.delivery})
+	if r.canceled {
+		c.interrupt()
+	}
 }
 
 // skip leaves a tombstone: there is nothing to do under this sequence, though

@@ -62,6 +62,7 @@ type Job struct {
 	accepted   bool     // durably
 	accepting  bool     // its accept waits or is under way
 	dropped    bool     // given up: its confirmation is no news
+	canceled   bool     // never starts again
 	solo       bool     // goes to a worker that holds nothing else
 	loaded     bool     // came from the queue when this session began
 	covered    bool     // in its pool
@@ -142,7 +143,7 @@ const (
 	jobDispatched                 // at a worker
 	jobDelayed                    // waits for the end of its backoff or snooze
 	jobDead                       // out of attempts
-	jobDropping                   // given up, the queue does not know yet
+	jobEnding                     // dropped, or confirmed after a cancel; the queue does not know yet which
 	jobConfirming                 // done, the queue does not know yet
 	jobFinished                   // done, and resubmitted
 )
@@ -209,6 +210,10 @@ const (
 	Restarted
 	// Failed: publish a terminal failure (Stage, Err) and stop the controller.
 	Failed
+	// Cancel: like Recall, and ask Peer to stop the job if it has started.
+	Cancel
+	// DeliveryCanceled: tell the producer actor that the canceled Job was dropped.
+	DeliveryCanceled
 )
 
 // Effects of the consumer controller.
@@ -228,6 +233,8 @@ const (
 	SendLate
 	// Drained: nothing is held any more; the worker may end.
 	Drained
+	// Interrupt: tell the worker actor that its Delivery was canceled (Session, Binding).
+	Interrupt
 )
 
 // Effect is one thing that the caller has to do. Which fields are set depends

@@ -36,10 +36,10 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 		b.requested = m.RequestedUpTo // rule 39
 	case Drain:
 		b.draining = true
-		p.handBack(b, max(m.KeepUpTo, b.confirmed))
+		p.handBack(now, b, max(m.KeepUpTo, b.confirmed))
 		p.dropRecalls(b)
 	case Stop: // its last word on what has started: the rest is under no suspicion
-		p.handBack(b, max(b.started, b.confirmed))
+		p.handBack(now, b, max(b.started, b.confirmed))
 		p.end(now, b, ReasonStopped)
 		p.pump(now)
 		return
@@ -74,6 +74,10 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 	for _, x := range m.Exceptions {
 		j := b.take(x.Sequence)
 		if j == nil {
+			continue
+		}
+		if j.canceled {
+			p.dropReturned(now, b, x, j)
 			continue
 		}
 		switch x.Kind {
@@ -114,7 +118,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64) {
 		b.held--
 		b.done++
 		j.binding = nil
-		p.complete(now, j)
+		p.succeed(now, j)
 	}
 	if b.held < held && !takenUp { // else the worker rejected what it did
 		p.timed += uint64(held - b.held)
@@ -139,6 +143,9 @@ func (p *Producer) complete(now time.Duration, j *Job) {
 func (p *Producer) done(now time.Duration, j *Job) {
 	delete(p.jobs, j.ID)
 	p.remember(now, j)
+	if j.canceled && p.cfg.Confirmations {
+		p.emit(Effect{Kind: DeliveryCanceled, Session: p.session, Job: j})
+	}
 	if j.dropped {
 		return
 	}

@@ -25,7 +25,7 @@ func (j *Job) progress() *Progress {
 	return &Progress{
 		Attempt: j.Attempt, Interruptions: t.interruptions, Deaths: t.deaths,
 		Failures: append([]Failure(nil), t.failures...), Due: t.due,
-		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped,
+		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped || j.canceled,
 		Snoozed: j.state == jobDelayed && t.snoozed,
 	}
 }
@@ -62,10 +62,10 @@ func (p *Producer) save() bool {
 	return true
 }
 
-// saved notes that the queue has it. A dead letter that is given up is
-// confirmed now, unless it was given up while what was written was older.
+// saved notes that the queue has the job's progress. An ending job is completed
+// now, unless it has changed since the write began.
 func (p *Producer) saved(now time.Duration, j *Job) {
-	if j.state == jobDropping && !j.unsaved {
+	if j.state == jobEnding && !j.unsaved {
 		p.complete(now, j)
 	}
 }

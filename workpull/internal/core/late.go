@@ -1,7 +1,6 @@
 package core
 
 import (
-	"container/heap"
 	"slices"
 	"time"
 )
@@ -58,21 +57,14 @@ func (p *Producer) forgetEnded(now time.Duration) {
 // controller of the same queue counts as well (B15).
 func (p *Producer) Late(now time.Duration, from Peer, session uint64, h HeldAttempt) {
 	j := p.jobs[h.ID]
-	if p.stopped || j == nil || !h.of(j) || j.state == jobConfirming || j.state == jobStored || j.state == jobDropping {
+	if p.stopped || j == nil || !h.of(j) || j.state == jobConfirming || j.state == jobStored || j.state == jobEnding {
 		return
 	}
 	if !p.outdated(from, h.Epoch) && (session != p.session || !slices.Contains(j.record().past, attempt{token: h.Token, peer: from})) {
 		return
 	}
-	switch j.state {
-	case jobWaiting:
-		p.line(j).remove(j)
-	case jobDead:
-		p.dead.remove(j)
-	case jobDelayed:
-		heap.Remove(&p.delayed, j.trouble.heapIndex)
-	case jobDispatched:
-		b := j.binding
+	p.unlist(j)
+	if b := j.binding; b != nil {
 		b.take(j.sequence)
 		if b.held == 0 {
 			b.emptied = now
@@ -80,6 +72,6 @@ func (p *Producer) Late(now time.Duration, from Peer, session uint64, h HeldAtte
 		p.index(b)
 		p.emit(Effect{Kind: Recall, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Sequence: j.sequence})
 	}
-	p.complete(now, j)
+	p.succeed(now, j)
 	p.pump(now)
 }

@@ -275,6 +275,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 			p.probe(b)
 		}
 		p.expireRecalls(now, b)
+		p.repeatCancels(b)
 		if b.retired {
 			p.takeBack(now, b)
 		}

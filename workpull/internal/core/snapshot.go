@@ -140,6 +140,8 @@ type JobState struct {
 	// Alone tells that it goes to a process that holds nothing else, since
 	// processes died while they held it.
 	Alone bool
+	// Canceled reports that the job never starts again.
+	Canceled bool
 }
 
 // States of a job.
@@ -161,7 +163,7 @@ func (p *Producer) Explain(id string) (JobState, bool) {
 		return JobState{}, false
 	}
 	t := j.record()
-	s := JobState{Attempt: j.Attempt, Interruptions: t.interruptions, Failures: t.failures, Alone: j.solo}
+	s := JobState{Attempt: j.Attempt, Interruptions: t.interruptions, Failures: t.failures, Alone: j.solo, Canceled: j.canceled}
 	switch j.state {
 	case jobStored:
 		s.State = StateStored
@@ -171,7 +173,7 @@ func (p *Producer) Explain(id string) (JobState, bool) {
 		s.State, s.Due = StateDelayed, t.due
 	case jobDead:
 		s.State = StateDead
-	case jobConfirming, jobDropping:
+	case jobConfirming, jobEnding:
 		s.State = StateConfirming
 	case jobDispatched:
 		s.State = StateBuffered

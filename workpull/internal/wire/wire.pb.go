@@ -1006,10 +1006,13 @@ func (x *Batch) GetJobs() []*Job {
 
 // Recall asks back a job that has not started (B4).
 type Recall struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Session       uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`
-	Binding       uint64                 `protobuf:"fixed64,2,opt,name=binding,proto3" json:"binding,omitempty"`
-	Sequence      uint64                 `protobuf:"varint,3,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Session  uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`
+	Binding  uint64                 `protobuf:"fixed64,2,opt,name=binding,proto3" json:"binding,omitempty"`
+	Sequence uint64                 `protobuf:"varint,3,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	// The job was canceled: if it has started, the worker should stop it. An older
+	// worker ignores this field, and runs the job to its end.
+	Cancel        bool `protobuf:"varint,4,opt,name=cancel,proto3" json:"cancel,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1063,6 +1066,13 @@ func (x *Recall) GetSequence() uint64 {
 		return x.Sequence
 	}
 	return 0
+}
+
+func (x *Recall) GetCancel() bool {
+	if x != nil {
+		return x.Cancel
+	}
+	return false
 }
 
 // Late is the confirmation of an attempt whose binding has ended (B6).
@@ -1403,11 +1413,12 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\x05Batch\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12)\n" +
-	"\x04jobs\x18\x03 \x03(\v2\x15.workpull.wire.v1.JobR\x04jobs\"X\n" +
+	"\x04jobs\x18\x03 \x03(\v2\x15.workpull.wire.v1.JobR\x04jobs\"p\n" +
 	"\x06Recall\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x1a\n" +
-	"\bsequence\x18\x03 \x01(\x04R\bsequence\"\x92\x01\n" +
+	"\bsequence\x18\x03 \x01(\x04R\bsequence\x12\x16\n" +
+	"\x06cancel\x18\x04 \x01(\bR\x06cancel\"\x92\x01\n" +
 	"\x04Late\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x1d\n" +
 	"\n" +

@@ -1,0 +1,119 @@
+package core
+
+import (
+	"container/heap"
+	"slices"
+	"time"
+)
+
+// A canceled job never starts again. If no worker has it, it is dropped at once. Otherwise it
+// stays with its binding until the worker answers, so that the worker counts as busy while its
+// handler runs. A confirmation still counts then, and any other end drops the job. The queue
+// stores the job as dropped from the start, so a restart forgets no cancellation.
+
+// Cancel cancels a job and returns it. It returns nil if the controller does not hold the job,
+// or has not accepted it yet. A job that is already ending does not change.
+func (p *Producer) Cancel(now time.Duration, id string) *Job {
+	j := p.jobs[id]
+	switch {
+	case p.stopped || j == nil || j.state == jobStored:
+		return nil
+	case j.canceled || j.state == jobEnding || j.state == jobConfirming:
+		return j
+	}
+	j.canceled = true
+	if b := j.binding; b != nil {
+		b.canceled = append(b.canceled, j.sequence)
+		p.unsaved(j)
+		p.sendCancel(b, j.sequence)
+	} else {
+		p.unlist(j)
+		p.drop(now, j)
+	}
+	p.pump(now)
+	return j
+}
+
+// Dropped reports whether the job was given up. It is final once the controller no longer
+// holds the job.
+func (j *Job) Dropped() bool { return j.dropped }
+
+// unlist removes a waiting, delayed or dead job from its list.
+func (p *Producer) unlist(j *Job) {
+	switch j.state {
+	case jobWaiting:
+		p.line(j).remove(j)
+	case jobDead:
+		p.dead.remove(j)
+	case jobDelayed:
+		heap.Remove(&p.delayed, j.trouble.heapIndex)
+	}
+}
+
+// drop gives up a job that is in no list and at no worker.
+func (p *Producer) drop(now time.Duration, j *Job) {
+	j.dropped = true
+	p.completeOnceSaved(now, j)
+}
+
+// dropReturned drops a canceled job that its worker has not completed. No attempt is charged.
+func (p *Producer) dropReturned(now time.Duration, b *binding, x Exception, j *Job) {
+	if x.Kind != Recalled {
+		b.done++
+	}
+	p.endRecalls(b, func(r recall) bool { return r.sequence == x.Sequence })
+	p.drop(now, j)
+}
+
+// succeed ends a job that a worker has confirmed. If it was canceled, the queue has it as
+// dropped, which is corrected first.
+func (p *Producer) succeed(now time.Duration, j *Job) {
+	if !j.canceled {
+		p.complete(now, j)
+		return
+	}
+	j.canceled = false
+	p.completeOnceSaved(now, j)
+}
+
+// completeOnceSaved completes a job after a queue that keeps progress has stored whether the
+// job was dropped.
+func (p *Producer) completeOnceSaved(now time.Duration, j *Job) {
+	if !p.cfg.Keeps {
+		p.complete(now, j)
+		return
+	}
+	j.state = jobEnding
+	p.unsaved(j)
+}
+
+// repeatCancels asks a worker again to stop the canceled jobs that it still holds.
+func (p *Producer) repeatCancels(b *binding) {
+	b.canceled = slices.DeleteFunc(b.canceled, func(sequence uint64) bool { return b.job(sequence) == nil })
+	for _, sequence := range b.canceled {
+		p.sendCancel(b, sequence)
+	}
+}
+
+func (p *Producer) sendCancel(b *binding, sequence uint64) {
+	if !b.suspended {
+		p.emit(Effect{Kind: Cancel, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Sequence: sequence})
+	}
+}
+
+// Cancel gives back a job that has not started, as Recall does. If the job runs, the worker
+// actor is told once to stop it.
+func (c *Consumer) Cancel(now time.Duration, from Peer, session, binding, sequence uint64) {
+	if r := c.running; c.current(from, session, binding) && c.holds() && r.sequence == sequence && !r.canceled {
+		r.canceled = true
+		if r.announced == 0 { // otherwise tell does it
+			c.interrupt()
+		}
+	}
+	c.Recall(now, from, session, binding, sequence)
+}
+
+func (c *Consumer) interrupt() {
+	r := c.running
+	c.emit(Effect{Kind: Interrupt, Session: r.session, Binding: r.binding, Sequence: r.delivery.Sequence, Delivery: r.delivery})
+}
