@@ -52,6 +52,7 @@
 //     becomes a dead letter.
 //   - [Inspect] returns the state of a producer, [Explain] the state of one job,
 //     and [WorkerStatus] the state of a worker.
+//   - [Cancel] drops a job, or tells its worker to stop it.
 //   - [Drain] lets a worker finish its running job and leave.
 //   - [Pause] stops a worker from taking jobs until [Resume].
 //   - [Retire] makes a producer stop dispatching jobs to a worker.
@@ -81,6 +82,8 @@
 //   - Rejection, attempts and dead letters: NewRejected,
 //     WithReliableRetryPolicy, DeadLetters, Redrive and Drop
 //     (example_rejection_test.go).
+//   - Canceling a job: Cancel, Canceled and DeliveryCanceled
+//     (example_cancel_test.go).
 //   - Draining a worker: Drain (example_drain_test.go).
 //   - Retiring a worker: Retire and Release (example_retire_test.go).
 //   - Accepting jobs before workers ask for them, and several at once:

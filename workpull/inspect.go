@@ -34,6 +34,8 @@ type Snapshot struct {
 	Adopted uint64
 	// Snoozed counts the runs that ended with Snoozed. Rejected includes those that ended with Dead.
 	Snoozed uint64
+	// Canceled counts the canceled jobs that were dropped.
+	Canceled uint64
 	// Timed counts the jobs whose time at their worker is known, and Worked is the sum of
 	// these times. A rejected attempt is not counted, nor one that began under an earlier
 	// controller or was confirmed after its worker had been given up.
@@ -80,7 +82,7 @@ func (c *producerController) snapshot(now time.Duration) Snapshot {
 		Waiting: state.Waiting, InFlight: state.InFlight, Delayed: state.Delayed, Dead: state.Dead,
 		Running: state.Running, Buffered: state.Buffered, OldestAge: state.OldestAge,
 		Accepted: state.Accepted, Confirmed: state.Confirmed, Requeued: state.Requeued, Rejected: state.Rejected, Recalled: state.Recalled, Adopted: state.Adopted, Timed: state.Timed, Worked: state.Worked,
-		Snoozed: state.Snoozed, Workers: make([]WorkerSnapshot, len(state.Workers)),
+		Snoozed: state.Snoozed, Canceled: state.Canceled, Workers: make([]WorkerSnapshot, len(state.Workers)),
 	}
 	for i := range state.Workers {
 		s.Workers[i] = c.node.worker(&state.Workers[i])

@@ -44,7 +44,9 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 	request.Header, request.Close = headerOf(job, worker.DeliveryOf(ctx)), true
 	request.Header.Set("User-Agent", "workpull")
 	connection, err := p.server.dial(ctx)
-	if err != nil {
+	if err != nil && ctx.Err() != nil {
+		return ctx.Err()
+	} else if err != nil {
 		return fmt.Errorf("%w; %w", err, worker.Unavailable(refusedPause))
 	}
 	defer connection.Close()

@@ -80,7 +80,8 @@ type attempt struct {
 	job      *worker.Job
 	delivery worker.Delivery
 	expiry   *time.Timer
-	outcome  chan error // gets one value
+	outcome  chan error      // gets one value
+	canceled <-chan struct{} // closed when the job's context ends
 }
 
 func newExchange(concurrency int, url string) *exchange {
@@ -114,10 +115,17 @@ func (x *exchange) offer(ctx context.Context, job *worker.Job) error {
 	if !closed(draining) {
 		select {
 		case reply := <-x.requests:
-			a := x.begin(job, worker.DeliveryOf(ctx))
+			a := x.begin(ctx, job)
 			reply <- a
-			defer context.AfterFunc(ctx, func() { x.end(a.delivery.Token, ctx.Err()) })()
+			defer context.AfterFunc(ctx, func() {
+				// A canceled job keeps its slot until the handler's next request, because it still runs.
+				if !errors.Is(context.Cause(ctx), worker.ErrCanceled) {
+					x.end(a.delivery.Token, ctx.Err())
+				}
+			})()
 			return <-a.outcome
+		case <-ctx.Done():
+			return ctx.Err()
 		case <-x.whenAbsent():
 			return fmt.Errorf("%w; %w", x.errAbsent, worker.Unavailable(workpull.MinSnooze))
 		case <-draining:
@@ -167,27 +175,33 @@ func (x *exchange) endAsking() {
 	x.changed()
 }
 
-func (x *exchange) begin(job *worker.Job, d worker.Delivery) *attempt {
+func (x *exchange) begin(ctx context.Context, job *worker.Job) *attempt {
+	d := worker.DeliveryOf(ctx)
 	// Tokens repeat after a producer has lost its queue. The suffix keeps a late answer from ending another job.
 	d.Token += "-" + rand.Text()[:tokenSuffixLength]
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	a := &attempt{job: job, delivery: d, outcome: make(chan error, 1)}
+	a := &attempt{job: job, delivery: d, outcome: make(chan error, 1), canceled: ctx.Done()}
 	a.expiry = time.AfterFunc(heartbeatTimeout, func() { x.end(d.Token, errNoHeartbeat) })
 	x.attempts[d.Token] = a
 	x.changed()
 	return a
 }
 
-// heartbeat extends an attempt. It reports whether the attempt was open.
+// heartbeat extends an attempt, or ends it if its job was canceled. It reports whether the attempt goes on.
 func (x *exchange) heartbeat(token string) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	a, open := x.attempts[token]
-	if open {
-		a.expiry.Reset(heartbeatTimeout)
+	if !open {
+		return false
 	}
-	return open
+	if closed(a.canceled) {
+		x.endLocked(a, context.Canceled)
+		return false
+	}
+	a.expiry.Reset(heartbeatTimeout)
+	return true
 }
 
 // end gives an attempt its outcome. It reports whether the attempt was open.

@@ -24,7 +24,7 @@ const (
 	Dead State = "dead"
 	// Done jobs were completed and confirmed by a worker.
 	Done State = "confirmed"
-	// Dropped jobs were dead and have been discarded.
+	// Dropped jobs were canceled, or were dead and have been discarded.
 	Dropped State = "dropped"
 )
 
@@ -36,7 +36,7 @@ type Problem struct {
 	Wanted string `json:"wanted"`
 }
 
-// Submitted is the response for a job that was accepted, redriven or dropped.
+// Submitted is the response for a job that was accepted, redriven, canceled or dropped.
 type Submitted struct {
 	// ID is the job's id. The producer generates it if the client sends none.
 	ID string `json:"id"`
@@ -50,6 +50,8 @@ type JobStatus struct {
 	ID string `json:"id"`
 	// State is the job's state.
 	State State `json:"state"`
+	// Canceling is set for a canceled job that has not ended yet.
+	Canceling bool `json:"canceling,omitempty"`
 	// Attempt counts from 1. It is the current attempt of a running job, the last
 	// attempt of a dead job, and otherwise the next attempt.
 	Attempt int `json:"attempt,omitempty"`
@@ -96,13 +98,14 @@ type Status struct {
 	Dead int `json:"dead"`
 	// Running is the number of in-flight jobs that workers have reported as started.
 	Running int `json:"running"`
-	// Accepted, Confirmed, Requeued, Rejected and Snoozed are counters. They restart
-	// from 0 when the process restarts or reopens its queue.
+	// Accepted, Confirmed, Requeued, Rejected, Snoozed and Canceled are counters. They
+	// restart from 0 when the process restarts or reopens its queue.
 	Accepted  uint64 `json:"accepted"`
 	Confirmed uint64 `json:"confirmed"`
 	Requeued  uint64 `json:"requeued"`
 	Rejected  uint64 `json:"rejected"`
 	Snoozed   uint64 `json:"snoozed"`
+	Canceled  uint64 `json:"canceled"`
 	// Lost counts the jobs that the memory queue lost because the dispatcher
 	// restarted inside this process.
 	Lost uint64 `json:"lost"`

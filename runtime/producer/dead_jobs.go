@@ -29,9 +29,8 @@ func (i *intake) drop(w http.ResponseWriter, r *http.Request) {
 // changeDead calls do, which redrives or drops a dead job. It reports whether that
 // succeeded, or the job was in the state end before. Otherwise it has answered why not.
 func (i *intake) changeDead(w http.ResponseWriter, r *http.Request, id string, do func(context.Context, string) error, end State) bool {
-	ctx, cancel := context.WithTimeout(r.Context(), acceptTimeout)
-	defer cancel()
-	defer context.AfterFunc(i.connections.accepting, cancel)()
+	ctx, release := i.orderContext(r)
+	defer release()
 	err := do(ctx, id)
 	if err == nil {
 		return true
@@ -52,4 +51,14 @@ func (i *intake) changeDead(w http.ResponseWriter, r *http.Request, id string, d
 		conflict(w, status, fmt.Sprintf("job %q is not dead: its state is %s", id, status.State), "a dead job")
 	}
 	return false
+}
+
+// orderContext bounds the wait for a change of a job. It also ends when the producer stops.
+func (i *intake) orderContext(r *http.Request) (ctx context.Context, release func()) {
+	ctx, cancel := context.WithTimeout(r.Context(), acceptTimeout)
+	stop := context.AfterFunc(i.connections.accepting, cancel)
+	return ctx, func() {
+		stop()
+		cancel()
+	}
 }

@@ -53,6 +53,10 @@ func (d *dispatcher) Receive(ctx *actor.ReceiveContext) {
 		if m.IsAuthorizedFor(ctx.Self(), ctx.Sender()) {
 			d.ledger.confirm(m.MessageID())
 		}
+	case *workpull.DeliveryCanceled:
+		if m.IsAuthorizedFor(ctx.Self(), ctx.Sender()) {
+			d.ledger.cancel(m.MessageID())
+		}
 	case *jobpb.Wake:
 		d.serve(ctx)
 	}

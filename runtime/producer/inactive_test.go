@@ -21,6 +21,7 @@ func (r *running) closesConnections(t *testing.T, want bool) {
 	body := strings.Repeat("x", 200<<10)
 	for _, route := range []string{
 		"POST /v1/jobs?id=%20", "GET /v1/jobs/a", "HEAD /v1/jobs/a", "POST /v1/jobs/a/redrive", "POST /v1/jobs/a/drop",
+		"POST /v1/jobs/a/cancel",
 		"GET /v1/status", "PUT /v1/jobs", "GET /elsewhere", "GET /v1//status",
 	} {
 		connection := r.dial(t)

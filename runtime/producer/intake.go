@@ -77,6 +77,8 @@ type endpoint interface {
 	// error is workpull.ErrNoDeadLetter when the job is not dead.
 	redrive(ctx context.Context, id string) error
 	drop(ctx context.Context, id string) error
+	// cancel is workpull.Cancel.
+	cancel(ctx context.Context, id string) (running bool, err error)
 	// pods maps worker processes to the names of their pods.
 	pods() map[string]string
 }
@@ -117,11 +119,13 @@ func (i *intake) handler() http.Handler {
 	mux.HandleFunc("/v1/jobs/{id}/redrive", only("POST"))
 	mux.HandleFunc("POST /v1/jobs/{id}/drop", i.drop)
 	mux.HandleFunc("/v1/jobs/{id}/drop", only("POST"))
+	mux.HandleFunc("POST /v1/jobs/{id}/cancel", i.cancel)
+	mux.HandleFunc("/v1/jobs/{id}/cancel", only("POST"))
 	mux.HandleFunc("GET /v1/status", i.status)
 	mux.HandleFunc("/v1/status", only("GET"))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		deny(w, http.StatusNotFound, fmt.Sprintf("path %q not found", r.URL.Path),
-			"/v1/jobs, /v1/jobs/{id}, /v1/jobs/{id}/redrive, /v1/jobs/{id}/drop or /v1/status")
+			"/v1/jobs, /v1/jobs/{id}, /v1/jobs/{id}/cancel, /v1/jobs/{id}/redrive, /v1/jobs/{id}/drop or /v1/status")
 	})
 	return mux
 }

@@ -28,7 +28,7 @@ const (
 	offered                // handed to the endpoint, not stored yet
 	accepted               // stored: a worker will get it
 	confirmed              // done
-	dropped                // dead, and given up
+	dropped                // canceled, or dead and given up
 	refused                // the endpoint cannot take it; see record.err
 )
 
@@ -326,6 +326,16 @@ func (l *ledger) giveUp(id string) {
 	defer l.mu.Unlock()
 	if l.finish(id, dropped) {
 		l.dead = max(0, l.dead-1)
+	}
+}
+
+// cancel notes that a canceled job was dropped. It may have been dead or at a worker, so both
+// counts are lowered: pending may be too high until the next observe, but never too low.
+func (l *ledger) cancel(id string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.finish(id, dropped) {
+		l.inFlight, l.dead = max(0, l.inFlight-1), max(0, l.dead-1)
 	}
 }
 

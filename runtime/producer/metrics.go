@@ -18,7 +18,7 @@ type metrics struct {
 
 	endpoint endpoint
 	waiting, inFlight, delayed, dead, running, workers, processes, active,
-	accepted, confirmed, requeued, rejected, snoozed scraped
+	accepted, confirmed, requeued, rejected, snoozed, canceled scraped
 	jobTime *prometheus.Desc
 }
 
@@ -67,6 +67,7 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 		requeued:  counter("workpull_jobs_requeued_total", "Jobs that were requeued because their worker ended or paused."),
 		rejected:  counter("workpull_jobs_rejected_total", "Attempts that a worker rejected, including those that it declared dead."),
 		snoozed:   counter("workpull_jobs_snoozed_total", "Runs that ended with a snooze, also because the handler was unavailable."),
+		canceled:  counter("workpull_jobs_canceled_total", "Jobs that were dropped because a client canceled them."),
 		jobTime: summary("workpull_job_duration_seconds",
 			"Time that confirmed jobs occupied their worker, without rejected attempts. It has a sum and a count, and no quantiles."),
 	}
@@ -76,7 +77,7 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 
 // Describe implements prometheus.Collector.
 func (m *metrics) Describe(to chan<- *prometheus.Desc) {
-	for _, s := range []scraped{m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed} {
+	for _, s := range []scraped{m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled} {
 		to <- s.desc
 	}
 	to <- m.jobTime
@@ -114,6 +115,7 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 	to <- m.requeued.sample(float64(s.Requeued))
 	to <- m.rejected.sample(float64(s.Rejected))
 	to <- m.snoozed.sample(float64(s.Snoozed))
+	to <- m.canceled.sample(float64(s.Canceled))
 	to <- prometheus.MustNewConstSummary(m.jobTime, s.Timed, s.Worked.Seconds(), nil)
 }
 

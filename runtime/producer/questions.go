@@ -107,10 +107,11 @@ func (i *intake) locate(ctx context.Context, status *JobStatus) (held bool, err 
 var statesOfJobs = map[string]State{"running": Running, "confirming": Running, "delayed": Delayed, "dead": Dead}
 
 func (s *JobStatus) fill(from workpull.JobState, pods map[string]string) {
-	if state, ok := statesOfJobs[from.State]; ok {
+	dropping := from.Canceled && from.State == "confirming" // it does not run, and is not stored as dropped yet
+	if state, ok := statesOfJobs[from.State]; ok && !dropping {
 		s.State = state
 	}
-	s.Attempt = from.Attempt
+	s.Attempt, s.Canceling = from.Attempt, from.Canceled
 	switch s.State {
 	case Running:
 		s.Worker, s.Pod = from.Worker, podOf(from.Worker, pods)
@@ -153,7 +154,7 @@ func (i *intake) status(w http.ResponseWriter, r *http.Request) {
 func (s *Status) fill(from workpull.Snapshot, pods map[string]string) {
 	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting, from.InFlight, from.Delayed, from.Dead
 	s.Accepted, s.Confirmed, s.Requeued, s.Rejected = from.Accepted, from.Confirmed, from.Requeued, from.Rejected
-	s.Running, s.Snoozed = from.Running, from.Snoozed
+	s.Running, s.Snoozed, s.Canceled = from.Running, from.Snoozed, from.Canceled
 	for _, w := range from.Workers {
 		worker := WorkerStatus{
 			Identity: w.Identity, Pod: podOf(w.Identity, pods), Host: w.Host, Demand: w.Demand, InFlight: w.InFlight,

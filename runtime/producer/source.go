@@ -50,7 +50,12 @@ func (s *source) connect(pid *actor.PID, queue durable) {
 	s.mu.Lock()
 	s.pid, s.queue = pid, queue
 	s.mu.Unlock()
-	s.asking <- struct{}{} // what was asked of another counts no more
+	s.expire()
+}
+
+// expire makes the next inspect ask the controller.
+func (s *source) expire() {
+	s.asking <- struct{}{}
 	defer func() { <-s.asking }()
 	s.asked = time.Time{}
 }
@@ -129,6 +134,18 @@ func (s *source) drop(ctx context.Context, id string) error {
 	}
 	s.ledger.giveUp(id)
 	return nil
+}
+
+func (s *source) cancel(ctx context.Context, id string) (running bool, err error) {
+	pid, _, _ := s.parts()
+	if pid == nil {
+		return false, errStarting
+	}
+	if running, err = workpull.Cancel(ctx, pid, id); err == nil && !running {
+		s.ledger.cancel(id) // the notice may come after the client's next request
+		s.expire()
+	}
+	return running, err
 }
 
 func (s *source) completed(ctx context.Context, id string) (workpull.CompletedMessage, bool, error) {

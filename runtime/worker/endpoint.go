@@ -36,10 +36,12 @@ type delivery struct {
 
 // task is a handler at work.
 type task struct {
-	number uint64
-	job    delivery
-	begun  time.Time
-	err    error // valid once Finished has come
+	number   uint64
+	job      delivery
+	begun    time.Time
+	cancel   context.CancelCauseFunc
+	canceled bool
+	err      error // valid once Finished has come
 }
 
 var _ actor.Actor = (*endpoint)(nil)
@@ -50,12 +52,16 @@ func (e *endpoint) PreStart(*actor.Context) error { return nil }
 // PostStop has nothing to do.
 func (e *endpoint) PostStop(*actor.Context) error { return nil }
 
-// Receive handles deliveries and the ends of handlers.
+// Receive handles deliveries, cancellations and the ends of handlers.
 func (e *endpoint) Receive(ctx *actor.ReceiveContext) {
 	switch m := ctx.Message().(type) {
 	case *workpull.Delivery:
 		if m.IsAuthorizedFor(ctx.Self(), ctx.Sender()) {
 			e.deliver(ctx, delivery{Delivery: m, from: ctx.Sender()})
+		}
+	case *workpull.Canceled:
+		if m.IsAuthorizedFor(ctx.Self(), ctx.Sender()) {
+			e.cancel(ctx, m.MessageID())
 		}
 	case *jobpb.Finished:
 		e.finished(ctx, m.GetRun())
@@ -77,12 +83,17 @@ func (e *endpoint) deliver(ctx *actor.ReceiveContext, d delivery) {
 
 func (e *endpoint) start(ctx *actor.ReceiveContext, d delivery) {
 	e.runs++
-	r := &task{number: e.runs, job: d, begun: time.Now()}
+	// The context stays open after the handler has returned, because a handler may keep it, for
+	// example in a connection. A child of e.handlers would then never be freed.
+	job, cancel := context.WithCancelCause(context.WithoutCancel(e.handlers))
+	detach := context.AfterFunc(e.handlers, func() { cancel(nil) })
+	r := &task{number: e.runs, job: d, begun: time.Now(), cancel: cancel}
 	e.current = r
 	e.metrics.running.Inc()
 	self := ctx.Self()
 	go func() {
-		r.err = e.call(d)
+		r.err = e.call(job, d)
+		detach()
 		// The mailbox orders this write before the actor's read.
 		err := actor.Tell(context.WithoutCancel(e.handlers), self, &jobpb.Finished{Run: r.number})
 		if interrupted := r.err != nil && e.handlers.Err() != nil; err != nil && !interrupted {
@@ -91,8 +102,22 @@ func (e *endpoint) start(ctx *actor.ReceiveContext, d delivery) {
 	}()
 }
 
+// cancel ends the context of a running job. A job that waits for another handler is answered at once.
+func (e *endpoint) cancel(ctx *actor.ReceiveContext, id string) {
+	switch {
+	case e.next != nil && e.next.MessageID() == id:
+		if reply, err := stopped(e.next.Delivery); err == nil {
+			ctx.Tell(e.next.from, reply)
+			e.next = nil
+		}
+	case e.current != nil && e.current.job.MessageID() == id:
+		e.current.canceled = true
+		e.current.cancel(ErrCanceled)
+	}
+}
+
 // call runs the handler; a panic becomes an error.
-func (e *endpoint) call(d delivery) (err error) {
+func (e *endpoint) call(ctx context.Context, d delivery) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("the handler panicked: %v", cause)
@@ -103,7 +128,7 @@ func (e *endpoint) call(d delivery) (err error) {
 	if !ok {
 		return fmt.Errorf("unexpected payload type %s, wanted %s", name(d.Payload()), name(&jobpb.Job{}))
 	}
-	return e.handler(withDelivery(e.handlers, d.Delivery, payload), &Job{
+	return e.handler(withDelivery(ctx, d.Delivery, payload), &Job{
 		ID: d.MessageID(), Attempt: d.Attempt(),
 		Body: payload.GetBody(), ContentType: payload.GetContentType(), Header: payload.GetHeader(),
 	})

@@ -2,6 +2,7 @@ package worker
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/workpull/operator/runtime/internal/jobpb"
@@ -30,8 +31,13 @@ type Job struct {
 // effects. It is called concurrently if the pool's concurrency is above 1.
 //
 // The context is canceled when the worker is shutting down and its drain timeout
-// has passed. The job is then requeued for another worker.
+// has passed. The job is then requeued for another worker. It is also canceled,
+// with the cause [ErrCanceled], when a client cancels the job.
 type Handler func(ctx context.Context, job *Job) error
+
+// ErrCanceled is the [context.Cause] of a handler's context when a client has canceled the job.
+// The job is confirmed if the handler returns nil. Any error drops it.
+var ErrCanceled = errors.New("the job was canceled")
 
 // Delivery describes one run of a job.
 type Delivery struct {

@@ -16,6 +16,7 @@ const (
 	snoozed     = "snoozed"
 	dead        = "dead"
 	interrupted = "interrupted"
+	canceled    = "canceled"
 )
 
 // outcomeError is an error with which a handler chooses its outcome. If a handler's error
@@ -63,6 +64,12 @@ func Dead(err error) error {
 	return &outcomeError{error: err, outcome: dead}
 }
 
+// stopped is the answer for a canceled job that was not completed. It is a snooze, which costs no
+// attempt if the producer has restarted before it stored the cancellation.
+func stopped(job *workpull.Delivery) (proto.Message, error) {
+	return workpull.NewSnoozed(job, workpull.MinSnooze)
+}
+
 // outcome returns the name of a task's outcome and the message for the controller. A handler that
 // fails after the drain has canceled it has no outcome: its job is requeued without an attempt.
 func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
@@ -73,6 +80,10 @@ func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
 	}
 	chosen, ok := errors.AsType[*outcomeError](r.err)
 	switch {
+	case r.canceled:
+		e.logger.Info("job canceled", "id", job.MessageID(), "attempt", job.Attempt())
+		reply, err := stopped(job)
+		return canceled, reply, err
 	case e.handlers.Err() != nil:
 		return interrupted, nil, nil
 	case !ok:

@@ -143,8 +143,11 @@ func (p *Producer) complete(now time.Duration, j *Job) {
 func (p *Producer) done(now time.Duration, j *Job) {
 	delete(p.jobs, j.ID)
 	p.remember(now, j)
-	if j.canceled && p.cfg.Confirmations {
-		p.emit(Effect{Kind: DeliveryCanceled, Session: p.session, Job: j})
+	if j.canceled {
+		p.canceled++
+		if p.cfg.Confirmations {
+			p.emit(Effect{Kind: DeliveryCanceled, Session: p.session, Job: j})
+		}
 	}
 	if j.dropped {
 		return

@@ -115,6 +115,7 @@ type Producer struct {
 	paused   time.Duration // time for which ticks came late: leases stood still
 
 	accepted, confirmed, requeued, rejected, snoozed, recalled, adopted uint64
+	canceled                                                            uint64        // canceled jobs that were dropped
 	timed                                                               uint64        // jobs whose time at their worker is known
 	worked                                                              time.Duration // the sum of these times
 }

@@ -17,7 +17,7 @@ type Snapshot struct {
 	// next was accepted, or loaded; 0 when none waits.
 	OldestAge time.Duration
 	// Totals of this incarnation, in jobs.
-	Accepted, Confirmed, Requeued, Rejected, Recalled, Adopted, Snoozed uint64
+	Accepted, Confirmed, Requeued, Rejected, Recalled, Adopted, Snoozed, Canceled uint64
 	// Timed counts the jobs whose time at their worker is known, and Worked is the sum of
 	// these times. A rejected attempt is not counted, nor one that began under an earlier
 	// controller or was confirmed after its binding had ended.
@@ -91,7 +91,7 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 	s := Snapshot{
 		Session: p.session, Epoch: p.lane.epoch, Waiting: p.waiting.length + p.loaded.length + p.solos.length, Delayed: len(p.delayed), Dead: p.dead.length,
 		Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued, Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked,
-		Snoozed: p.snoozed, Workers: make([]WorkerSnapshot, 0, len(p.bindings)),
+		Snoozed: p.snoozed, Canceled: p.canceled, Workers: make([]WorkerSnapshot, 0, len(p.bindings)),
 	}
 	if sequence := p.oldest(); sequence != 0 {
 		s.OldestAge = p.ages.of(now, sequence)

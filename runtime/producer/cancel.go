@@ -1,0 +1,46 @@
+package producer
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/workpull/operator/workpull"
+)
+
+// cancel drops a job, or tells its handler to stop. A job that was dropped before gets the same
+// answer, because the first one may have been lost.
+func (i *intake) cancel(w http.ResponseWriter, r *http.Request) {
+	id := r.PathValue("id")
+	ctx, release := i.orderContext(r)
+	defer release()
+	switch running, err := i.endpoint.cancel(ctx, id); {
+	case err == nil && running:
+		answer(w, http.StatusAccepted, JobStatus{ID: id, State: Running, Canceling: true})
+		return
+	case err == nil:
+		answer(w, http.StatusOK, Submitted{ID: id, State: Dropped})
+		return
+	case !errors.Is(err, workpull.ErrUnknownJob):
+		denyFor(w, http.StatusServiceUnavailable, retryAfter,
+			fmt.Sprintf("job %q may not be canceled yet: %s", id, i.whyUnanswered()), tryLater)
+		return
+	}
+	switch status, known, err := i.statusOf(ctx, id); {
+	case err == nil && !known:
+		i.denyUnknown(w, id)
+	case status.State == Dropped:
+		answer(w, http.StatusOK, Submitted{ID: id, State: Dropped})
+	case status.State == Done:
+		conflict(w, status, fmt.Sprintf("job %q is already confirmed", id), "a job that has not finished")
+	default: // it is being accepted, or has just ended
+		i.denyUnclear(w, id, tryLater)
+	}
+}
+
+func (i *intake) whyUnanswered() string {
+	if reason := i.accepting(); reason != accepting {
+		return reason
+	}
+	return "the queue or the worker that holds the job has not answered"
+}
