@@ -2,7 +2,6 @@ package producer
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -135,142 +134,85 @@ func only(method string) http.HandlerFunc {
 
 // submit takes a job and answers 202 once it is accepted.
 func (i *intake) submit(w http.ResponseWriter, r *http.Request) {
+	i.take(w, r).write(w)
+}
+
+// take returns the answer to POST /v1/jobs. A line of a batch goes through the same steps.
+func (i *intake) take(w http.ResponseWriter, r *http.Request) *reply {
 	id, err := jobID(r)
 	if err != nil {
-		deny(w, http.StatusBadRequest, err.Error(), fmt.Sprintf("one id of at most %d printable characters, in the %s header or the id query parameter", maxIDLength, IDHeader))
-		return
+		return refusal(http.StatusBadRequest, err.Error(), fmt.Sprintf("one id of at most %d printable characters, in the %s header or the id query parameter", maxIDLength, IDHeader))
 	}
-	switch known, _ := i.ledger.find(id); known.phase {
-	case confirmed:
-		answer(w, http.StatusOK, Submitted{ID: id, State: Done})
-		return
-	case dropped:
-		i.answerKnown(w, r, id)
-		return
+	if early := i.screen(r.Context(), id); early != nil {
+		return early
 	}
-	if reason := i.accepting(); reason != accepting {
-		denyFor(w, http.StatusServiceUnavailable, retryAfter, "not accepting jobs: "+reason, tryLater)
-		return
+	job, refused := i.read(w, r)
+	if refused != nil {
+		return refused
 	}
-	job, ok := i.read(w, r)
-	if !ok {
-		return
+	t, refused := i.hand(r.Context(), id, job)
+	if refused != nil {
+		return refused
 	}
-	if id == "" {
-		id = rand.Text()
-	}
-	i.hand(w, r, id, job)
+	return i.await(r.Context(), t)
 }
 
-// hand gives a job to the endpoint and waits for it to be accepted.
-func (i *intake) hand(w http.ResponseWriter, r *http.Request, id string, job *jobpb.Job) {
-	ctx, cancel := context.WithTimeout(r.Context(), acceptTimeout)
-	defer cancel()
-	if i.ledger.full() {
-		// What is known of the jobs at workers may be old.
-		if _, err := i.endpoint.inspect(ctx); err != nil {
-			i.logger.Warn("failed to read the dispatch state", "error", err)
-		}
+// read takes the job out of a request, or refuses it.
+func (i *intake) read(w http.ResponseWriter, r *http.Request) (*jobpb.Job, *reply) {
+	if refused := checkEncoding(r.Header); refused != nil {
+		return nil, refused
 	}
-	full := i.watch.isFull()
-	entry, known, err := i.ledger.submit(id, job)
-	if err != nil {
-		denyFor(w, http.StatusTooManyRequests, retryAfter, err.Error(), tryLater)
-		return
+	job, refused := jobOf(r.Header)
+	if refused != nil {
+		return nil, refused
 	}
-	before := false // the job was accepted before this request came
-	if known {
-		select {
-		case <-entry.settled:
-			before = true
-		default:
-		}
-	} else if err := i.endpoint.wake(ctx); err != nil {
-		i.logger.Error("failed to notify the dispatcher of a new job", "error", err)
-	}
-	select {
-	case <-entry.settled:
-	case <-full:
-	case <-ctx.Done():
-	case <-i.connections.accepting.Done():
-	}
-	switch now := i.ledger.leave(entry); {
-	case now.phase == dropped, now.phase == accepted && (before || now.resubmitted):
-		i.answerKnown(w, r, id)
-	case now.phase == accepted:
-		answer(w, http.StatusAccepted, Submitted{ID: id, State: Waiting})
-	case now.phase == confirmed && (known || now.resubmitted):
-		answer(w, http.StatusOK, Submitted{ID: id, State: Done})
-	case now.phase == confirmed:
-		answer(w, http.StatusAccepted, Submitted{ID: id, State: Done})
-	case errors.Is(now.err, workpull.ErrPayloadTooLarge):
-		deny(w, http.StatusRequestEntityTooLarge, "the job is too large, including its headers", fmt.Sprintf("at most %d bytes", workpull.MaxPayloadBytes))
-	case now.phase == refused && entryRefused(now):
-		deny(w, http.StatusBadRequest, now.err.Error(), "a job that can be encoded")
-	case i.accepting() == queueFull:
-		denyFor(w, http.StatusServiceUnavailable, retryAfter,
-			fmt.Sprintf("job %q was not accepted: %s", id, queueFull), postAgain(id))
-	case errors.Is(now.err, errAbandoned):
-		denyFor(w, http.StatusServiceUnavailable, retryAfter, now.err.Error(), postAgain(id))
-	case i.connections.accepting.Err() != nil:
-		denyFor(w, http.StatusServiceUnavailable, retryAfter,
-			fmt.Sprintf("job %q was not accepted: %s", id, i.accepting()), postAgain(id))
-	default:
-		denyFor(w, http.StatusServiceUnavailable, retryAfter,
-			fmt.Sprintf("job %q was not accepted within %s", id, acceptTimeout), postAgain(id))
-	}
-}
-
-// tryLater is the advice for a request that failed for a temporary reason.
-const tryLater = "a retry later"
-
-// postAgain tells a client what to do about a job that may or may not be accepted later.
-func postAgain(id string) string {
-	return fmt.Sprintf("a retry later with the header %s: %s, so that the job is not duplicated", IDHeader, id)
-}
-
-func entryRefused(v view) bool {
-	var invalid *workpull.MessageError
-	return errors.As(v.err, &invalid)
-}
-
-// read takes the job out of a request; where it cannot it has answered.
-func (i *intake) read(w http.ResponseWriter, r *http.Request) (*jobpb.Job, bool) {
-	if encoding := r.Header.Get("Content-Encoding"); encoding != "" && !strings.EqualFold(encoding, "identity") {
-		deny(w, http.StatusUnsupportedMediaType, fmt.Sprintf("Content-Encoding %q is not supported", encoding), "a body without Content-Encoding")
-		return nil, false
-	}
-	kind := r.Header.Get("Content-Type")
-	if _, _, err := mime.ParseMediaType(kind); kind != "" && (err != nil || len(kind) > maxTypeBytes) {
-		deny(w, http.StatusBadRequest, "the Content-Type header is invalid", fmt.Sprintf("a media type of at most %d bytes, or none", maxTypeBytes))
-		return nil, false
-	}
-	fields, err := fieldsOf(r.Header)
-	if err != nil {
-		deny(w, http.StatusBadRequest, err.Error(), fmt.Sprintf("at most %d %s* headers, each with a unique name and a UTF-8 value, and at most %d bytes in total", maxFields, FieldPrefix, maxFieldBytes))
-		return nil, false
-	}
-	var body []byte
 	maxBytes := i.maxBytes.Load()
-	tooLarge := r.ContentLength > maxBytes
-	if !tooLarge { // else a client that waits for "100 Continue" need not send it
-		body, err = io.ReadAll(http.MaxBytesReader(w, r.Body, maxBytes))
-		var beyond *http.MaxBytesError
-		tooLarge = errors.As(err, &beyond)
+	if r.ContentLength > maxBytes { // a client that waits for "100 Continue" need not send it
+		return nil, tooLarge(maxBytes)
 	}
+	var err error
+	job.Body, err = io.ReadAll(http.MaxBytesReader(w, r.Body, maxBytes))
+	var beyond *http.MaxBytesError
 	switch {
-	case tooLarge:
-		deny(w, http.StatusRequestEntityTooLarge, "the body is too large", fmt.Sprintf("at most %d bytes", maxBytes))
-		return nil, false
-	case err != nil && i.connections.receiving.Err() != nil:
-		denyFor(w, http.StatusServiceUnavailable, retryAfter, "the upload was interrupted: "+i.accepting(), tryLater)
-		return nil, false
+	case errors.As(err, &beyond):
+		return nil, tooLarge(maxBytes)
 	case err != nil:
-		deny(w, http.StatusBadRequest, "failed to read the request body", fmt.Sprintf("a complete request within %s", readTimeout))
-		return nil, false
+		return nil, i.brokenUpload(fmt.Sprintf("a complete request within %s", readTimeout))
 	}
-	parent, state := traceOf(r.Header)
-	return &jobpb.Job{Body: body, ContentType: kind, Header: fields, TraceParent: parent, TraceState: state}, true
+	return job, nil
+}
+
+func checkEncoding(header http.Header) *reply {
+	if encoding := header.Get("Content-Encoding"); encoding != "" && !strings.EqualFold(encoding, "identity") {
+		return refusal(http.StatusUnsupportedMediaType, fmt.Sprintf("Content-Encoding %q is not supported", encoding), "a body without Content-Encoding")
+	}
+	return nil
+}
+
+// jobOf returns the job that the headers describe, without its body, or refuses it.
+func jobOf(header http.Header) (*jobpb.Job, *reply) {
+	kind := header.Get("Content-Type")
+	if _, _, err := mime.ParseMediaType(kind); kind != "" && (err != nil || len(kind) > maxTypeBytes) {
+		return nil, refusal(http.StatusBadRequest, "the Content-Type header is invalid", fmt.Sprintf("a media type of at most %d bytes, or none", maxTypeBytes))
+	}
+	fields, err := fieldsOf(header)
+	if err != nil {
+		return nil, refusal(http.StatusBadRequest, err.Error(), fmt.Sprintf("at most %d %s* headers, each with a unique name and a UTF-8 value, and at most %d bytes in total", maxFields, FieldPrefix, maxFieldBytes))
+	}
+	parent, state := traceOf(header)
+	return &jobpb.Job{ContentType: kind, Header: fields, TraceParent: parent, TraceState: state}, nil
+}
+
+func tooLarge(maxBytes int64) *reply {
+	return refusal(http.StatusRequestEntityTooLarge, "the body is too large", fmt.Sprintf("at most %d bytes", maxBytes))
+}
+
+// brokenUpload refuses a body that could not be read to its end.
+func (i *intake) brokenUpload(wanted string) *reply {
+	if i.connections.receiving.Err() != nil {
+		return unavailable("the upload was interrupted: "+i.accepting(), tryLater)
+	}
+	return refusal(http.StatusBadRequest, "failed to read the request body", wanted)
 }
 
 // jobID is the id that a request names; "" means none.
