@@ -27,7 +27,7 @@ func (i *intake) job(w http.ResponseWriter, r *http.Request) {
 
 // denyUnclear answers that nobody can say now what became of a job.
 func (i *intake) denyUnclear(w http.ResponseWriter, id, wanted string) {
-	denyFor(w, http.StatusServiceUnavailable, retryAfter, fmt.Sprintf("the state of job %q is temporarily unavailable", id), wanted)
+	denyFor(w, http.StatusServiceUnavailable, retryAfter, unclear(id), wanted)
 }
 
 // denyUnknown answers that there is no such job, and which ones are remembered.
