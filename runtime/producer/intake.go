@@ -55,6 +55,7 @@ type intake struct {
 	started  time.Time
 	logger   *slog.Logger
 
+	batches     *batches
 	connections *connections
 	closed      atomic.Pointer[string]          // why it takes no jobs; nil when it does
 	lost        atomic.Pointer[<-chan struct{}] // closed when another pod has the Lease; nil without a Lease
@@ -110,6 +111,8 @@ func (i *intake) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /v1/jobs", i.submit)
 	mux.HandleFunc("/v1/jobs", only("POST"))
+	mux.HandleFunc("POST /v1/batch", i.submitBatch)
+	mux.HandleFunc("/v1/batch", only("POST"))
 	mux.HandleFunc("GET /v1/jobs/{id}", i.job)
 	mux.HandleFunc("/v1/jobs/{id}", only("GET"))
 	mux.HandleFunc("POST /v1/jobs/{id}/redrive", i.redrive)
@@ -120,7 +123,7 @@ func (i *intake) handler() http.Handler {
 	mux.HandleFunc("/v1/status", only("GET"))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		deny(w, http.StatusNotFound, fmt.Sprintf("path %q not found", r.URL.Path),
-			"/v1/jobs, /v1/jobs/{id}, /v1/jobs/{id}/redrive, /v1/jobs/{id}/drop or /v1/status")
+			"/v1/jobs, /v1/batch, /v1/jobs/{id}, /v1/jobs/{id}/redrive, /v1/jobs/{id}/drop or /v1/status")
 	})
 	return mux
 }

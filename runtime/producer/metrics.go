@@ -14,6 +14,7 @@ import (
 // each scrape. docs/reference/metrics.md is generated from the names and help texts.
 type metrics struct {
 	requests *prometheus.CounterVec
+	lines    *prometheus.CounterVec
 	seconds  prometheus.Histogram
 
 	endpoint endpoint
@@ -48,6 +49,10 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 			Name: "workpull_intake_requests_total",
 			Help: "HTTP requests to the intake, by status code and by method: `GET`, `POST`, `HEAD`, `PUT`, `DELETE`, `OPTIONS`, `PATCH` or `other`.",
 		}, []string{"method", "code"}),
+		lines: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "workpull_intake_batch_lines_total",
+			Help: "Lines of batches, by the status code of the line. The batch itself counts as one request.",
+		}, []string{"code"}),
 		seconds: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "workpull_intake_request_duration_seconds", Help: "Time from an HTTP request to the intake to the end of its response.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 4, 9),
@@ -70,7 +75,10 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 		jobTime: summary("workpull_job_duration_seconds",
 			"Time that confirmed jobs occupied their worker, without rejected attempts. It has a sum and a count, and no quantiles."),
 	}
-	registry.MustRegister(m.requests, m.seconds, m)
+	for _, code := range []string{"200", "202", "400", "409", "413", "429", "503"} {
+		m.lines.WithLabelValues(code) // rate() misses the first batch of a series that does not start at 0
+	}
+	registry.MustRegister(m.requests, m.lines, m.seconds, m)
 	return m
 }
 

@@ -113,6 +113,7 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	p.adopt(s)
 	p.intake.close(starting)
 	metrics := newMetrics(registry, p.source)
+	p.intake.batches = newBatches(metrics.lines)
 	listener, err := (&net.ListenConfig{KeepAliveConfig: keepAlive()}).Listen(context.Background(), "tcp", net.JoinHostPort(s.ListenIP, strconv.Itoa(s.IntakePort)))
 	if err != nil {
 		return nil, fmt.Errorf("listen on the intake port: %w", err)

@@ -1,0 +1,282 @@
+package producer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/workpull/operator/runtime/internal/jobpb"
+)
+
+const (
+	// maxBatchLines bounds the lines of a batch that are not blank. It must not exceed maxFinished,
+	// or the memory queue would run the first jobs of a repeated batch again.
+	maxBatchLines = 10_000
+	maxBatchBytes = 64 << 20
+	// maxBatches bounds the batches in progress, and so their memory.
+	maxBatches = 8
+	// A batch has at most pipelineLines lines waiting to be stored. It hands over no further line
+	// while their bodies have pipelineBytes.
+	pipelineLines = 4 * credits
+	pipelineBytes = 4 << 20
+	// roomPoll is how often a batch looks for room in a full backlog.
+	roomPoll = 5 * time.Millisecond
+)
+
+// batches is what the batches of an intake share. The time limits are fields, so that tests can set them.
+type batches struct {
+	slots chan struct{} // has a token for each batch in progress
+	lines *prometheus.CounterVec
+
+	// upload bounds the time for the whole body, and silence the wait for its next byte.
+	upload, silence time.Duration
+	// A batch waits for room in a full backlog for at most lineRoom a line, and batchRoom in total.
+	lineRoom, batchRoom time.Duration
+}
+
+func newBatches(lines *prometheus.CounterVec) *batches {
+	return &batches{
+		slots: make(chan struct{}, maxBatches), lines: lines,
+		upload: 5 * time.Minute, silence: readTimeout, lineRoom: 2 * time.Second, batchRoom: 20 * time.Second,
+	}
+}
+
+// submitBatch takes one job a line. It answers when all lines are decided, because most clients
+// do not read while they send, and because the status code depends on every line.
+func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
+	if refused := i.checkBatch(r); refused != nil {
+		refused.write(w)
+		return
+	}
+	select {
+	case i.batches.slots <- struct{}{}:
+		defer func() { <-i.batches.slots }()
+	default:
+		unavailable(fmt.Sprintf("the producer is at its limit of %d batches at a time", maxBatches), tryLater).write(w)
+		return
+	}
+	connection := http.NewResponseController(w)
+	_ = connection.SetWriteDeadline(time.Time{}) // it fails where the client is gone
+	// The lines that have arrived are submitted even if the connection breaks.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), i.batches.upload+acceptTimeout)
+	defer cancel()
+	b := &batch{intake: i, request: r, answers: newBatchAnswers(i.batches.lines), room: i.batches.batchRoom}
+	refused := b.submitAll(ctx, newLineReader(i.batchBody(w, r), i.maxBytes.Load()))
+	_ = connection.SetWriteDeadline(time.Now().Add(writeTimeout))
+	if refused != nil {
+		refused.write(w)
+		return
+	}
+	b.answers.write(w)
+}
+
+// checkBatch refuses a batch by its headers.
+func (i *intake) checkBatch(r *http.Request) *reply {
+	for name := range r.Header {
+		if name == IDHeader || strings.HasPrefix(name, FieldPrefix) {
+			return badInput(fmt.Sprintf("a batch cannot have the header %s", name), `the fields "id" and "header" in each line`)
+		}
+	}
+	switch {
+	case r.URL.Query().Has("id"):
+		return badInput("a batch cannot have the query parameter id", `the field "id" in each line`)
+	case strings.HasPrefix(strings.ToLower(r.Header.Get("Content-Type")), "multipart/"):
+		return refusal(http.StatusUnsupportedMediaType, "the batch is a multipart form, as curl -F sends it", "the file itself as the body: curl --data-binary @FILE")
+	case r.ContentLength > maxBatchBytes:
+		return batchTooLarge()
+	case r.ContentLength == 0:
+		return emptyBatch()
+	}
+	if refused := checkEncoding(r.Header); refused != nil {
+		return refused
+	}
+	return i.checkAccepting()
+}
+
+func batchTooLarge() *reply {
+	return refusal(http.StatusRequestEntityTooLarge, "the batch is too large", fmt.Sprintf("at most %d bytes (64 MiB) in one request: split the file", maxBatchBytes))
+}
+
+func emptyBatch() *reply { return badInput("the batch is empty", wantedLine) }
+
+// batch is one request to POST /v1/batch.
+type batch struct {
+	intake  *intake
+	request *http.Request
+	answers *batchAnswers
+
+	pipeline []batchLine // the lines whose answers are not noted yet, in order
+	bytes    int         // of their bodies
+	room     time.Duration
+	// halt is the answer for all further new jobs, once a line got 429 or 503. So no job overtakes
+	// one that is sent again, and the lines do not wait for a stalled queue one after the other.
+	halt *reply
+}
+
+// batchLine is a line that has either its reply or a ticket.
+type batchLine struct {
+	number int
+	id     string // "" if it names no valid id
+	bytes  int
+	reply  *reply
+	ticket *ticket
+}
+
+// submitAll submits the lines and notes their answers. It returns a refusal instead if the
+// body has no line that could be a job.
+func (b *batch) submitAll(ctx context.Context, lines *lineReader) *reply {
+	for count := 0; ; count++ {
+		line, err := lines.next()
+		if err == nil && count == 0 {
+			if refused := checkFormat(line.text); refused != nil {
+				return refused
+			}
+		}
+		if err == nil && count < maxBatchLines {
+			b.add(ctx, line)
+			continue
+		}
+		b.drain(ctx)
+		switch ended := errors.Is(err, io.EOF); {
+		case ended && count == 0:
+			return emptyBatch()
+		case count == 0:
+			return b.whyUnread(err)
+		case !ended:
+			b.answers.addUnread(line.number, b.whyUnread(err))
+		}
+		return nil
+	}
+}
+
+// whyUnread explains why the rest of the body is not read. Without an error, it has too many lines.
+func (b *batch) whyUnread(err error) *reply {
+	var beyond *http.MaxBytesError
+	switch limits := b.intake.batches; {
+	case err == nil:
+		return refusal(http.StatusRequestEntityTooLarge, "the batch has too many lines",
+			fmt.Sprintf("at most %d lines in one request: split -l %[1]d FILE", maxBatchLines))
+	case errors.As(err, &beyond):
+		return batchTooLarge()
+	default:
+		return b.intake.brokenUpload(fmt.Sprintf("a complete request within %s, with no pause of %s", limits.upload, limits.silence))
+	}
+}
+
+// add submits a line. It waits for earlier lines only while the pipeline is full.
+func (b *batch) add(ctx context.Context, text inputLine) {
+	line := batchLine{number: text.number}
+	var job *jobpb.Job
+	if line.id, job, line.reply = b.read(ctx, text); line.reply == nil {
+		line.bytes = len(job.GetBody())
+		line.ticket, line.reply = b.hand(ctx, line.id, job)
+	}
+	if line.reply != nil {
+		b.haltAfter(line.reply)
+	}
+	b.pipeline = append(b.pipeline, line)
+	b.bytes += line.bytes
+	for len(b.pipeline) > 0 && (len(b.pipeline) >= pipelineLines || b.bytes >= pipelineBytes || b.pipeline[0].decided()) {
+		b.answerFirst(ctx)
+	}
+}
+
+func (l *batchLine) decided() bool { return l.reply != nil || l.ticket.settled() }
+
+// read returns the job of a line, or its answer. It checks in the order of POST /v1/jobs.
+func (b *batch) read(ctx context.Context, text inputLine) (string, *jobpb.Job, *reply) {
+	post, refused := parseLine(text)
+	if refused != nil {
+		return post.id, nil, refused
+	}
+	if early := b.intake.screen(ctx, post.id); early != nil {
+		return post.id, nil, early
+	}
+	for _, name := range []string{"Traceparent", "Tracestate"} {
+		post.header[name] = b.request.Header[name]
+	}
+	job, refused := jobOf(post.header)
+	if refused != nil {
+		return post.id, nil, refused
+	}
+	if maxBytes := b.intake.maxBytes.Load(); int64(len(post.body)) > maxBytes {
+		return post.id, nil, tooLarge(maxBytes)
+	}
+	job.Body = post.body
+	return post.id, job, nil
+}
+
+// hand gives a job to the endpoint, unless the batch has halted.
+func (b *batch) hand(ctx context.Context, id string, job *jobpb.Job) (*ticket, *reply) {
+	if b.halt != nil {
+		if _, known := b.intake.ledger.find(id); known && b.halt.code == http.StatusTooManyRequests {
+			return b.intake.hand(ctx, id, job) // it needs no room
+		}
+		return nil, b.halt
+	}
+	if t, full := b.intake.hand(ctx, id, job); full == nil {
+		return t, nil
+	}
+	return b.handWhenRoom(ctx, id, job)
+}
+
+// handWhenRoom waits for workers to make room in the backlog. A batch arrives faster than any
+// worker runs, so it would otherwise be refused after maxPending lines however fast they are.
+func (b *batch) handWhenRoom(ctx context.Context, id string, job *jobpb.Job) (*ticket, *reply) {
+	b.drain(ctx)
+	if b.halt != nil {
+		return nil, b.halt
+	}
+	patience := min(b.intake.batches.lineRoom, b.room)
+	if held, err := b.intake.endpoint.inspect(ctx); err != nil || len(held.Workers) == 0 {
+		patience = min(patience, inspectAge) // only until the count of waiting jobs is fresh
+	}
+	began := time.Now()
+	defer func() { b.room -= time.Since(began) }()
+	poll := time.NewTicker(roomPoll)
+	defer poll.Stop()
+	for {
+		if closed := b.intake.checkAccepting(); closed != nil {
+			return nil, closed
+		}
+		last := time.Since(began) >= patience || b.request.Context().Err() != nil
+		if t, full := b.intake.hand(ctx, id, job); full == nil || last {
+			return t, full
+		}
+		<-poll.C
+	}
+}
+
+// haltAfter halts the batch if a line's answer is temporary.
+func (b *batch) haltAfter(r *reply) {
+	switch {
+	case r.code == http.StatusTooManyRequests && b.halt == nil:
+		b.halt = r
+	case r.code == http.StatusServiceUnavailable:
+		b.halt = unavailable("the job was not submitted, because an earlier line got 503", tryLater)
+	}
+}
+
+// answerFirst waits for the oldest line of the pipeline, and notes its answer.
+func (b *batch) answerFirst(ctx context.Context) {
+	line := b.pipeline[0]
+	b.pipeline[0] = batchLine{}
+	b.pipeline, b.bytes = b.pipeline[1:], b.bytes-line.bytes
+	if line.ticket != nil {
+		line.reply = b.intake.await(ctx, line.ticket)
+		b.haltAfter(line.reply)
+	}
+	b.answers.add(line)
+}
+
+func (b *batch) drain(ctx context.Context) {
+	for len(b.pipeline) > 0 {
+		b.answerFirst(ctx)
+	}
+}

@@ -1,0 +1,103 @@
+package producer
+
+import (
+	"bytes"
+	"encoding/json"
+	"net/http"
+	"strconv"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// lineAnswer is the answer to one line of a batch.
+type lineAnswer struct {
+	Line   int `json:"line"`
+	Status int `json:"status"`
+	// ID hides that of JobStatus, so that a refused line can have one too.
+	ID string `json:"id,omitempty"`
+	// DuplicateOf is the earlier line that was accepted with the same id.
+	DuplicateOf int `json:"duplicateOf,omitempty"`
+	*JobStatus
+	*Problem
+}
+
+// batchTotals is the last line of the answer to a batch.
+type batchTotals struct {
+	Accepted int `json:"accepted"`
+	Refused  int `json:"refused"`
+	// Duplicates counts the accepted lines that have DuplicateOf.
+	Duplicates int `json:"duplicates,omitempty"`
+	// UnreadFrom is the line from which on the body was not read.
+	UnreadFrom int `json:"unreadFrom,omitempty"`
+}
+
+// batchAnswers collects the response to a batch.
+type batchAnswers struct {
+	text    bytes.Buffer
+	encoder *json.Encoder
+	counted *prometheus.CounterVec
+
+	totals  batchTotals
+	first   map[string]int // the first accepted line of each id
+	retry   int            // 503 if a line got it, else 429 if a line got that, else 0
+	unnamed bool           // a line without an id may have become a job
+}
+
+func newBatchAnswers(counted *prometheus.CounterVec) *batchAnswers {
+	a := &batchAnswers{counted: counted, first: map[string]int{}}
+	a.encoder = json.NewEncoder(&a.text)
+	a.encoder.SetEscapeHTML(false)
+	return a
+}
+
+func (a *batchAnswers) add(line batchLine) {
+	r := line.reply
+	told := lineAnswer{Line: line.number, Status: r.code, ID: line.id, JobStatus: r.job, Problem: r.problem}
+	if line.id == "" && line.ticket != nil {
+		told.ID, a.unnamed = line.ticket.entry.id, true
+	}
+	if temporary(r.code) {
+		a.retry = max(a.retry, r.code)
+	}
+	if r.problem != nil {
+		a.totals.Refused++
+	} else {
+		a.totals.Accepted++
+		if told.DuplicateOf = a.first[told.ID]; told.DuplicateOf > 0 {
+			a.totals.Duplicates++
+		} else {
+			a.first[told.ID] = line.number
+		}
+	}
+	a.counted.WithLabelValues(strconv.Itoa(r.code)).Inc()
+	_ = a.encoder.Encode(told) // the answers have no value that JSON lacks
+}
+
+// addUnread notes one answer for a line and all that follow it.
+func (a *batchAnswers) addUnread(number int, why *reply) {
+	a.totals.UnreadFrom = number
+	a.add(batchLine{number: number, reply: refusal(why.code, why.problem.Error+"; this line and all later lines were not submitted", why.problem.Wanted)})
+}
+
+// code is 200 only if every line is accepted, so that a client that reads nothing else loses no job.
+// Clients and proxies repeat a request after 429 and 503, which would run the jobs without an id twice.
+func (a *batchAnswers) code() int {
+	switch {
+	case a.totals.Refused == 0:
+		return http.StatusOK
+	case a.retry != 0 && !a.unnamed:
+		return a.retry
+	default:
+		return http.StatusUnprocessableEntity
+	}
+}
+
+func (a *batchAnswers) write(w http.ResponseWriter) {
+	_ = a.encoder.Encode(a.totals)
+	adviseRetry(w, a.code())
+	w.Header().Set("Content-Type", "application/x-ndjson")
+	w.Header().Set("Content-Length", strconv.Itoa(a.text.Len()))
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	w.WriteHeader(a.code())
+	_, _ = w.Write(a.text.Bytes()) // the client is gone, or gets it
+}

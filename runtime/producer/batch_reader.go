@@ -1,0 +1,140 @@
+package producer
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"time"
+)
+
+const (
+	// A line may have escapeFactor times the bytes of a job, because JSON writes a byte as \u0000
+	// at worst. It may have lineOverhead bytes more for its other fields.
+	escapeFactor = 6
+	lineOverhead = 256 << 10
+
+	jsonSpace     = " \t\r\n"
+	byteOrderMark = "\xef\xbb\xbf"
+)
+
+// batchBody returns the body of a batch, with the limits of a batch in place of the server's.
+func (i *intake) batchBody(w http.ResponseWriter, r *http.Request) io.Reader {
+	return &timedBody{
+		body: http.MaxBytesReader(w, r.Body, maxBatchBytes), connection: http.NewResponseController(w),
+		receiving: i.connections.receiving, end: time.Now().Add(i.batches.upload), silence: i.batches.silence,
+	}
+}
+
+// timedBody is a request's body that has to arrive before end, and without a long silence.
+type timedBody struct {
+	body       io.Reader
+	connection *http.ResponseController
+	receiving  context.Context
+	end        time.Time
+	silence    time.Duration
+}
+
+// Read must not be called after the body's end. The server reads the connection itself from then
+// on, and a deadline that passes would cancel all later requests on it.
+func (b *timedBody) Read(p []byte) (int, error) {
+	until := time.Now().Add(b.silence)
+	if until.After(b.end) {
+		until = b.end
+	}
+	// In this order: hurry sets a deadline too, which has to stay.
+	if err := b.connection.SetReadDeadline(until); err != nil {
+		return 0, err
+	}
+	if err := b.receiving.Err(); err != nil {
+		_ = b.connection.SetReadDeadline(time.Unix(1, 0)) // or the server would wait for the rest
+		return 0, err
+	}
+	return b.body.Read(p)
+}
+
+// inputLine is a line of a batch that is not blank.
+type inputLine struct {
+	number int    // from 1, with the blank lines counted, as in an editor
+	text   []byte // without surrounding space; valid until the next line is read
+	// limit is the most bytes that a line may have, if this one has more. Text is then its beginning.
+	limit int
+	// continues reports that the line is indented and belongs to an object that an earlier line left open.
+	continues bool
+}
+
+// lineReader splits a body into lines. It keeps one line in memory.
+type lineReader struct {
+	from   *bufio.Reader
+	limit  int
+	line   []byte
+	number int
+	ended  bool
+	open   bool // the last line that was not indented ends inside a JSON value
+}
+
+func newLineReader(body io.Reader, maxJobBytes int64) *lineReader {
+	return &lineReader{from: bufio.NewReaderSize(body, 64<<10), limit: escapeFactor*int(maxJobBytes) + lineOverhead}
+}
+
+// next returns the next line, or io.EOF. With another error, only the line's number is set:
+// a line that was cut off is no job.
+func (r *lineReader) next() (inputLine, error) {
+	for !r.ended {
+		r.number++
+		line := inputLine{number: r.number}
+		tooLong, err := r.fill()
+		if r.ended = errors.Is(err, io.EOF); err != nil && !r.ended {
+			return line, err
+		}
+		whole := bytes.TrimPrefix(r.line, []byte(byteOrderMark)) // on any line, because files are joined with cat
+		line.text = bytes.Trim(whole, jsonSpace)
+		if tooLong {
+			line.limit, r.open = r.limit, false
+			return line, nil
+		}
+		if len(line.text) == 0 {
+			continue
+		}
+		if line.continues = r.open && whole[0] != line.text[0]; !line.continues {
+			r.open = bytes.IndexByte([]byte("{[,:"), line.text[len(line.text)-1]) >= 0
+		}
+		return line, nil
+	}
+	return inputLine{}, io.EOF
+}
+
+// fill reads to the end of a line, and keeps the bytes within the limit.
+func (r *lineReader) fill() (tooLong bool, err error) {
+	r.line = r.line[:0]
+	for {
+		part, err := r.from.ReadSlice('\n')
+		if tooLong = tooLong || len(r.line)+len(part) > r.limit; !tooLong {
+			r.line = append(r.line, part...)
+		}
+		if !errors.Is(err, bufio.ErrBufferFull) {
+			return tooLong, err
+		}
+	}
+}
+
+// checkFormat refuses a whole batch whose first line shows that the file has another format.
+// Its lines would each get a misleading answer, and a nested object could pass for a job.
+func checkFormat(first []byte) *reply {
+	begins := func(prefix string) bool { return bytes.HasPrefix(first, []byte(prefix)) }
+	inArray := bytes.TrimLeft(bytes.TrimPrefix(first, []byte("[")), jsonSpace)
+	switch {
+	case begins("\x1f\x8b"), begins("PK\x03\x04"), begins("\x28\xb5\x2f\xfd"):
+		return refusal(http.StatusUnsupportedMediaType, "the batch is a compressed file", "the unpacked file")
+	case begins("\xff\xfe"), begins("\xfe\xff"), bytes.IndexByte(first[:min(2, len(first))], 0) >= 0:
+		return badInput("the batch is UTF-16 or UTF-32, as > in Windows PowerShell writes it",
+			"UTF-8: use Set-Content -Encoding utf8, or iconv -f UTF-16 -t UTF-8 FILE")
+	case begins("[") && (len(inArray) == 0 || inArray[0] == '{' || inArray[0] == ']'):
+		return badInput("the batch is a JSON array", "one JSON object a line: convert the file with jq -c '.[]' FILE")
+	case string(first) == "{":
+		return badInput("the batch is pretty-printed: its first object has several lines", wantedCompact)
+	}
+	return nil
+}

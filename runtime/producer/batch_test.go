@@ -1,0 +1,265 @@
+package producer
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/tochemey/goakt/v3/actor"
+
+	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/runtime/internal/jobpb"
+	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/workpull"
+)
+
+// batchResponse is the response to a batch. A batch that is refused as a whole has only a problem.
+type batchResponse struct {
+	answered
+	lines  []lineAnswer
+	totals batchTotals
+}
+
+func readBatch(t *testing.T, response *http.Response, err error) batchResponse {
+	t.Helper()
+	require.NoError(t, err)
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	require.NoError(t, err)
+	b := batchResponse{answered: answered{response.StatusCode, response.Header, string(text), response.Close}}
+	if response.Header.Get("Content-Type") != "application/x-ndjson" {
+		return b
+	}
+	lines := slices.Collect(strings.Lines(b.body))
+	b.lines = make([]lineAnswer, len(lines)-1)
+	for n := range b.lines {
+		require.NoError(t, json.Unmarshal([]byte(lines[n]), &b.lines[n]))
+	}
+	require.NoError(t, json.Unmarshal([]byte(lines[len(lines)-1]), &b.totals))
+	return b
+}
+
+// batch posts a file with the Content-Type that curl sends.
+func (r *running) batch(t *testing.T, file string) batchResponse {
+	t.Helper()
+	return r.stream(t, strings.NewReader(file))
+}
+
+func (r *running) stream(t *testing.T, file io.Reader) batchResponse {
+	t.Helper()
+	response, err := http.Post(r.base+"/v1/batch", "application/x-www-form-urlencoded", file) //nolint:bodyclose // readBatch closes it
+	return readBatch(t, response, err)
+}
+
+func (b batchResponse) statuses() (codes []int) {
+	for _, line := range b.lines {
+		codes = append(codes, line.Status)
+	}
+	return codes
+}
+
+// jobLines returns the lines of the jobs job-<from> to job-<to>.
+func jobLines(from, to int) string {
+	var file strings.Builder
+	for n := from; n <= to; n++ {
+		fmt.Fprintf(&file, `{"id":"job-%d","json":{"n":%[1]d}}`+"\n", n)
+	}
+	return file.String()
+}
+
+// recorder is a worker that confirms jobs and keeps them.
+type recorder struct {
+	handler
+	mu   sync.Mutex
+	ids  []string
+	jobs map[string]*jobpb.Job
+}
+
+func (w *recorder) Receive(ctx *actor.ReceiveContext) {
+	if d, ok := ctx.Message().(*workpull.Delivery); ok {
+		w.mu.Lock()
+		w.ids = append(w.ids, d.MessageID())
+		w.jobs[d.MessageID()], _ = d.Payload().(*jobpb.Job)
+		w.mu.Unlock()
+	}
+	w.handler.Receive(ctx)
+}
+
+// ran returns the ids in the order of their runs.
+func (w *recorder) ran() []string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.Clone(w.ids)
+}
+
+func (w *recorder) job(t *testing.T, id string) (job *jobpb.Job) {
+	t.Helper()
+	await.True(t, "job "+id+" runs", func() bool {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		job = w.jobs[id]
+		return job != nil
+	})
+	return job
+}
+
+// ready starts a producer whose parts a test can reach.
+func ready(t *testing.T, set map[string]string) (*process, *running) {
+	t.Helper()
+	p, r := inProcess(t, settings(t, set))
+	r.runs(t, p)
+	r.becomesReady(t, "the producer becomes ready")
+	return p, r
+}
+
+func spawnRecorder(t *testing.T, p *process, r *running) *recorder {
+	t.Helper()
+	worker := &recorder{jobs: map[string]*jobpb.Job{}}
+	_, err := workpull.Spawn(context.Background(), p.node.System, "recorder", worker, workpull.AsReliableWorkPullingWorker(p.settings.Endpoint()))
+	require.NoError(t, err)
+	r.until(t, "the worker registers", func(s Status) bool { return len(s.Workers) == 1 })
+	return worker
+}
+
+func TestABatchThatIsCutAndSentAgainRunsEachJobOnceAndInOrder(t *testing.T) {
+	bad := map[int]string{17: "not JSON\n", 4000: `{"id":"both","json":1,"text":"a"}` + "\n", 9000: `{"text":"` + strings.Repeat("x", 101) + `"}` + "\n"}
+	var file strings.Builder
+	var good []string
+	for n := 1; n <= maxBatchLines; n++ {
+		if file.WriteString(bad[n]); bad[n] == "" {
+			file.WriteString(jobLines(n, n))
+			good = append(good, fmt.Sprint("job-", n))
+		}
+	}
+	for name, set := range map[string]map[string]string{podenv.QueueMemory: {}, podenv.QueueEmbedded: embedded(t)} {
+		t.Run(name, func(t *testing.T) {
+			set[podenv.MaxJobBytes] = "100"
+			p, r := ready(t, set)
+			worker := spawnRecorder(t, p, r)
+
+			cut := r.beginBatch(t, file.Len(), file.String()[:strings.Index(file.String(), "job-5001")])
+			require.NoError(t, cut.Close())
+			worker.job(t, "job-5000")
+
+			b := r.batch(t, file.String())
+			require.Equal(t, 422, b.code)
+			require.Equal(t, batchTotals{Accepted: 9997, Refused: 3}, b.totals)
+			for n, line := range b.lines {
+				require.Equal(t, n+1, line.Line)
+				require.Equal(t, bad[line.Line] != "", line.Status >= 400, line.Line)
+			}
+			require.Equal(t, []int{200, 400, 400, 413}, []int{b.lines[0].Status, b.lines[16].Status, b.lines[3999].Status, b.lines[8999].Status})
+			r.until(t, "all jobs are done", func(s Status) bool { return s.Confirmed >= 9997 && s.Waiting+s.InFlight == 0 })
+			require.True(t, slices.Equal(good, worker.ran()), "each job runs once, in the order of the lines")
+		})
+	}
+}
+
+func TestABatchThatIsSentAgainAfterARestartCreatesNoJob(t *testing.T) {
+	set := embedded(t)
+	p, first := ready(t, set)
+	spawnRecorder(t, p, first)
+	require.Equal(t, 200, first.batch(t, jobLines(1, 300)).code)
+	for n := 1; n <= 300; n++ {
+		first.becomes(t, fmt.Sprint("job-", n), Done)
+	}
+	require.NoError(t, first.stop())
+
+	_, second := ready(t, set)
+	b := second.batch(t, jobLines(1, 302))
+	require.Equal(t, 200, b.code)
+	require.Equal(t, append(slices.Repeat([]int{200}, 300), 202, 202), b.statuses())
+	second.until(t, "only the new jobs wait", func(s Status) bool { return s.Waiting == 2 })
+}
+
+func TestALineGetsTheAnswerOfASinglePost(t *testing.T) {
+	r, worker := withPrinter(t, twoAttempts(map[string]string{podenv.MaxJobBytes: "4"}))
+	for _, id := range []string{"dead", "dropped"} {
+		require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id="+id, "x").code)
+		r.becomes(t, id, Dead)
+	}
+	require.Equal(t, 200, r.call(t, "POST", "/v1/jobs/dropped/drop", "").code)
+	worker.broken.Store(false)
+	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=done", "x").code)
+	r.answers(t, 200, "POST", "/v1/jobs?id=done", "x")
+
+	for _, test := range []struct{ id, body, kind, field string }{
+		{id: "dead"}, {id: "dropped"}, {id: "done"}, {id: "done", body: "12345"}, {id: "large", body: "12345"},
+		{id: "type", kind: "//"}, {id: "field", field: strings.Repeat("x", maxFieldBytes)},
+	} {
+		single := r.call(t, "POST", "/v1/jobs?id="+test.id, test.body, "Content-Type", test.kind, FieldPrefix+"A", test.field)
+		want := single.fields(t)
+		want["line"], want["status"], want["id"] = 1.0, float64(single.code), test.id
+		b := r.batch(t, fmt.Sprintf(`{"id":%q,"text":%q,"contentType":%q,"header":{"a":%q}}`, test.id, test.body, test.kind, test.field))
+		first, _, _ := strings.Cut(b.body, "\n")
+		require.Equal(t, want, answered{body: first}.fields(t))
+	}
+}
+
+func TestABatchNamesRepeatedIDsAndCountsItsLines(t *testing.T) {
+	r := start(t, nil)
+	b := r.batch(t, `{"id":"a","text":"1"}`+"\n\n"+`{"id":"a","text":"2"}`+"\n"+`{"id":"b"}`)
+	require.Equal(t, 422, b.code)
+	require.Equal(t, `{"line":1,"status":202,"id":"a","state":"waiting"}
+{"line":3,"status":202,"id":"a","duplicateOf":1,"state":"waiting"}
+{"line":4,"status":400,"id":"b","error":"the line has no payload","wanted":`+fmt.Sprintf("%q", wantedBody)+`}
+{"accepted":2,"refused":1,"duplicates":1}
+`, b.body)
+	await.True(t, "one request, three lines and one job are counted", func() bool {
+		_, metrics := r.get(t, podenv.MetricsPath)
+		return !slices.ContainsFunc([]string{
+			`workpull_intake_requests_total{code="422",method="POST"} 1`, `workpull_jobs_accepted_total 1`,
+			`workpull_intake_batch_lines_total{code="202"} 2`, `workpull_intake_batch_lines_total{code="400"} 1`,
+		}, func(sample string) bool { return !strings.Contains(metrics, sample+"\n") })
+	})
+}
+
+func TestLinesBeyondTheBacklogGet429(t *testing.T) {
+	p, r := ready(t, map[string]string{podenv.MaxPending: "3"})
+	p.intake.batches.lineRoom, p.intake.batches.batchRoom = time.Hour, time.Hour // without a worker, it does not wait
+
+	b := r.batch(t, jobLines(1, 5)+jobLines(1, 1)+"{}\n")
+	require.Equal(t, []int{202, 202, 202, 429, 429, 202, 400}, b.statuses())
+	require.Equal(t, "the backlog is at its limit of 3 jobs (maxPending)", b.lines[4].Error)
+	require.Equal(t, 429, b.code)
+	require.NotEmpty(t, b.header.Get("Retry-After"))
+}
+
+func TestABatchWithJobsWithoutIDsInvitesNoRetry(t *testing.T) {
+	r := start(t, map[string]string{podenv.MaxPending: "1"})
+	b := r.batch(t, strings.Repeat(`{"text":"a"}`+"\n", 2))
+	require.Equal(t, []int{202, 429}, b.statuses())
+	require.Equal(t, Waiting, r.job(t, b.lines[0].ID).State)
+	require.Equal(t, 422, b.code)
+	require.Empty(t, b.header.Get("Retry-After"))
+}
+
+func TestABatchWaitsForWorkersToMakeRoom(t *testing.T) {
+	p, r := ready(t, map[string]string{podenv.MaxPending: "20"})
+	p.intake.batches.lineRoom, p.intake.batches.batchRoom = time.Hour, time.Hour
+	worker := spawnRecorder(t, p, r)
+	b := r.batch(t, jobLines(1, 500))
+	require.Equal(t, batchTotals{Accepted: 500}, b.totals)
+	require.Equal(t, 200, b.code)
+	worker.job(t, "job-500")
+	require.Len(t, worker.ran(), 500)
+}
+
+func TestABatchWaitsForRoomOnlyForALimitedTime(t *testing.T) {
+	p, r := ready(t, map[string]string{podenv.MaxPending: "1", podenv.Backoff: "1h", podenv.BackoffMax: "1h"})
+	spawnHandler(t, p, &handler{reject: true})
+	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
+	r.until(t, "a delayed job fills the backlog", func(s Status) bool { return s.Delayed == 1 })
+	for _, limits := range [][2]time.Duration{{time.Hour, time.Millisecond}, {time.Millisecond, time.Hour}} {
+		p.intake.batches.lineRoom, p.intake.batches.batchRoom = limits[0], limits[1]
+		require.Equal(t, []int{429, 429}, r.batch(t, jobLines(1, 2)).statuses())
+	}
+}
