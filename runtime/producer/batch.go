@@ -21,7 +21,7 @@ const (
 	maxBatchBytes = 64 << 20
 	// maxBatches bounds the batches in progress, and so their memory.
 	maxBatches = 8
-	// A batch has at most pipelineLines lines waiting to be stored. It hands over no further line
+	// A batch has at most pipelineLines lines waiting to be stored. It submits no further line
 	// while their bodies have pipelineBytes.
 	pipelineLines = 4 * credits
 	pipelineBytes = 4 << 20

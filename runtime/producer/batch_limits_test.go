@@ -34,7 +34,7 @@ func endBatch(t *testing.T, connection net.Conn, rest string) batchResponse {
 		_, err := io.WriteString(connection, rest)
 		require.NoError(t, err)
 	}
-	response, err := http.ReadResponse(bufio.NewReader(connection), nil) //nolint:bodyclose // readBatch closes it
+	response, err := http.ReadResponse(bufio.NewReader(connection), nil)
 	return readBatch(t, response, err)
 }
 

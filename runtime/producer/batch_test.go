@@ -55,7 +55,7 @@ func (r *running) batch(t *testing.T, file string) batchResponse {
 
 func (r *running) stream(t *testing.T, file io.Reader) batchResponse {
 	t.Helper()
-	response, err := http.Post(r.base+"/v1/batch", "application/x-www-form-urlencoded", file) //nolint:bodyclose // readBatch closes it
+	response, err := http.Post(r.base+"/v1/batch", "application/x-www-form-urlencoded", file)
 	return readBatch(t, response, err)
 }
 
@@ -145,7 +145,8 @@ func TestABatchThatIsCutAndSentAgainRunsEachJobOnceAndInOrder(t *testing.T) {
 			p, r := ready(t, set)
 			worker := spawnRecorder(t, p, r)
 
-			cut := r.beginBatch(t, file.Len(), file.String()[:strings.Index(file.String(), "job-5001")])
+			half, _, _ := strings.Cut(file.String(), "job-5001")
+			cut := r.beginBatch(t, file.Len(), half)
 			require.NoError(t, cut.Close())
 			worker.job(t, "job-5000")
 
