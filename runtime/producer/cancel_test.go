@@ -83,6 +83,9 @@ func TestCancelInEachState(t *testing.T) {
 			for _, state := range []State{Delayed, Dead} {
 				r.answers(t, 202, "POST", "/v1/jobs?id="+string(state), "x")
 				r.becomes(t, string(state), state)
+				if state == Dead {
+					require.Equal(t, `job "dead" is dead after 1 attempt: no such printer`, r.answers(t, 409, "POST", "/v1/jobs?id=dead", "x").problem(t).Error)
+				}
 				r.dropsByCancel(t, string(state))
 			}
 			cancelRunning := func(id string) (confirm func()) {
@@ -92,6 +95,7 @@ func TestCancelInEachState(t *testing.T) {
 				require.Equal(t, 202, a.code, a.body)
 				require.JSONEq(t, `{"id":"`+id+`","state":"running","canceling":true}`, a.body)
 				require.True(t, r.job(t, id).Canceling)
+				r.answers(t, 409, "POST", "/v1/jobs?id="+id, "x")
 				return await.Value(t, "the worker has the job", worker.confirm)
 			}
 			cancelRunning("completed")()

@@ -4,6 +4,8 @@ import (
 	"container/list"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -11,13 +13,6 @@ import (
 
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/workpull"
-)
-
-// What is remembered of finished jobs, so that a client can ask for them and
-// a job that is posted twice runs once: the last maxFinished, for finishedAge.
-const (
-	maxFinished = 10_000
-	finishedAge = time.Hour
 )
 
 // phase is how far a job has come with this intake.
@@ -211,11 +206,11 @@ func (l *ledger) enter(session uint64) int {
 	if !l.durable {
 		l.stored = 0
 	}
-	for token, r := range l.offers {
-		delete(l.offers, token)
-		r.phase = queued
-		r.place = l.queue.PushFront(r)
+	for _, token := range slices.Backward(slices.Sorted(maps.Keys(l.offers))) { // they keep their order
+		r := l.offers[token]
+		r.phase, r.place = queued, l.queue.PushFront(r)
 	}
+	clear(l.offers)
 	if first {
 		return 0
 	}
@@ -309,77 +304,6 @@ func (l *ledger) accept(token, sequence uint64) {
 	r.resubmitted = sequence <= l.stored
 	l.stored = max(l.stored, sequence)
 	close(r.settled)
-}
-
-// confirm notes that a job is done. A repeat changes nothing (rule 53).
-func (l *ledger) confirm(id string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.finish(id, confirmed) {
-		l.inFlight = max(0, l.inFlight-1)
-	}
-}
-
-// giveUp notes that a dead job was dropped. A repeat changes nothing.
-func (l *ledger) giveUp(id string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.finish(id, dropped) {
-		l.dead = max(0, l.dead-1)
-	}
-}
-
-// cancel notes that a canceled job was dropped. It may have been dead or at a worker, so both
-// counts are lowered: pending may be too high until the next observe, but never too low.
-func (l *ledger) cancel(id string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.finish(id, dropped) {
-		l.inFlight, l.dead = max(0, l.inFlight-1), max(0, l.dead-1)
-	}
-}
-
-// finish remembers how an accepted job ended, and reports whether that is news.
-func (l *ledger) finish(id string, end phase) bool {
-	r, ok := l.records[id]
-	switch {
-	case !ok && l.durable: // from before this process, or this session
-		r = &record{id: id, settled: make(chan struct{})}
-		close(r.settled)
-		l.records[id] = r
-		l.foreign = max(0, l.foreign-1)
-	case !ok || r.phase != accepted:
-		return false
-	default:
-		l.open--
-	}
-	r.phase, r.finished = end, l.clock.Now()
-	r.place = l.done.PushBack(r)
-	l.forget()
-	return true
-}
-
-// release forgets an accepted job that the queue does not hold any more.
-func (l *ledger) release(id string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if r, ok := l.records[id]; ok && r.phase == accepted {
-		delete(l.records, id)
-		l.open--
-	}
-}
-
-// forget drops finished jobs beyond what is remembered.
-func (l *ledger) forget() {
-	before := l.clock.Now().Add(-finishedAge)
-	for first := l.done.Front(); first != nil; first = l.done.Front() {
-		r := first.Value.(*record)
-		if l.done.Len() <= maxFinished && r.finished.After(before) {
-			return
-		}
-		l.done.Remove(first)
-		delete(l.records, r.id)
-	}
 }
 
 // unfinished counts jobs that were accepted and are not done.

@@ -240,3 +240,17 @@ func TestDroppedJobsTakeNoRoom(t *testing.T) {
 	require.NoError(t, err)
 	require.True(t, l.full())
 }
+
+func TestOffersKeepTheirOrderInANewSession(t *testing.T) {
+	l := newLedger(clocktesting.NewFakePassiveClock(time.Unix(0, 0)), credits, true)
+	l.enter(1)
+	for token := range uint64(credits) {
+		_, _, err := l.submit(fmt.Sprint("job-", token), &jobpb.Job{})
+		require.NoError(t, err)
+		l.offer(token + 1)
+	}
+	l.enter(2)
+	for token := range uint64(credits) {
+		require.Equal(t, fmt.Sprint("job-", token), l.offer(token+1).id)
+	}
+}

@@ -7,19 +7,27 @@ import (
 	"net/url"
 )
 
+const newID = "a new id: the producer still remembers this one and will not run it again"
+
 // answerKnown returns the answer to a client that posts a job which was accepted before, with the
-// job's state. A job that is dead or was dropped is refused, because nothing runs it.
+// job's state. A job that is dead, canceled or dropped is refused, because nothing runs it.
 func (i *intake) answerKnown(ctx context.Context, id string) *reply {
 	status, known, err := i.statusOf(ctx, id)
 	switch {
 	case err != nil, !known: // not known: it was forgotten in this moment, and is a new job next time
 		return unavailable(unclear(id), postAgain(id))
+	case status.Canceling:
+		return conflicting(status, fmt.Sprintf("job %q is being canceled", id), newID)
 	case status.State == Dead:
+		attempts := "attempts"
+		if status.Attempt == 1 {
+			attempts = "attempt"
+		}
 		path := "/v1/jobs/" + url.PathEscape(id)
-		return conflicting(status, fmt.Sprintf("job %q is dead after %d attempts: %s", id, status.Attempt, status.Reason),
+		return conflicting(status, fmt.Sprintf("job %q is dead after %d %s: %s", id, status.Attempt, attempts, status.Reason),
 			fmt.Sprintf("POST %s/redrive to retry the job, POST %s/drop to discard it, or a new id to submit a new job", path, path))
 	case status.State == Dropped:
-		return conflicting(status, fmt.Sprintf("job %q was dropped", id), "a new id: the producer still remembers this one and will not run it again")
+		return conflicting(status, fmt.Sprintf("job %q was dropped", id), newID)
 	case status.State == Done:
 		return submitted(http.StatusOK, id, Done)
 	default:
