@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"testing"
 	"time"
@@ -78,6 +79,27 @@ func TestPoolRisesFromZeroAndReturns(t *testing.T) {
 	w.ranOnce(append(slices.Clone(ids), "long")...)
 	if s := in.now(); s.Requeued != 0 {
 		t.Errorf("want no job requeued, got %+v", s)
+	}
+}
+
+// A batch wakes a pool. Its jobs never end by themselves, so only their cancellation lets the pool return to zero.
+func TestCanceledJobsKeepNoWorker(t *testing.T) {
+	needOperator(t)
+	w := newWorld(t, "cancel")
+	in := w.open(w.pool("workers", "jobs", 0, autoscaled(1, 2)))
+	ids := []string{"running", "second", "third"}
+	var batch []byte
+	for _, id := range ids {
+		batch = fmt.Appendf(batch, `{"id":%q,"json":{"hold":"never"}}`+"\n", id)
+	}
+	in.succeed("submit a batch", func() reply { return in.call(http.MethodPost, "/v1/batch", batch) })
+	w.awaitRun("running", 1)
+	for _, id := range slices.Backward(ids) {
+		in.succeed("cancel "+id, func() reply { return in.call(http.MethodPost, "/v1/jobs/"+id+"/cancel", nil) })
+	}
+	w.awaitSize("workers", 0)
+	if s, started := in.now(), w.of("start"); s.Canceled != 3 || len(started) != 1 {
+		t.Errorf("want 3 canceled jobs of which one started, got %+v and %v", s, started)
 	}
 }
 

@@ -57,7 +57,8 @@ func send(request *http.Request) (reply, error) {
 		return reply{}, err
 	}
 	body := strings.TrimSpace(string(text))
-	if !json.Valid([]byte(body)) || strings.Contains(body, `"kind":"Status"`) {
+	first, _, _ := strings.Cut(body, "\n") // the answer to a batch has several lines
+	if !json.Valid([]byte(first)) || strings.Contains(body, `"kind":"Status"`) {
 		return reply{}, fmt.Errorf("the API server answers: %d %s", answer.StatusCode, body)
 	}
 	return reply{answer.StatusCode, answer.Header, body}, nil
@@ -101,15 +102,21 @@ func (i intake) post(id string, body any, header ...string) reply {
 // answer may be that it is done: 200.
 func (i intake) submit(id string, body any, header ...string) {
 	i.Helper()
+	i.succeed("submit job "+id, func() reply { return i.post(id, body, header...) })
+}
+
+// succeed repeats a request while it gets 503. The last answer has to be 200 or 202.
+func (i intake) succeed(what string, request func() reply) {
+	i.Helper()
 	var answer reply
-	i.eventually("an answer other than 503 to job "+id, func() error {
-		if answer = i.post(id, body, header...); answer.code == http.StatusServiceUnavailable {
+	i.eventually("an answer other than 503 to: "+what, func() error {
+		if answer = request(); answer.code == http.StatusServiceUnavailable {
 			return errors.New(answer.body)
 		}
 		return nil
 	})
 	if answer.code != http.StatusAccepted && answer.code != http.StatusOK {
-		i.Fatalf("submit job %s: want 202, got %d %s", id, answer.code, answer.body)
+		i.Fatalf("%s: want 200 or 202, got %d %s", what, answer.code, answer.body)
 	}
 }
 
