@@ -12,7 +12,6 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/remote"
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/workpull"
@@ -126,8 +125,8 @@ func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, e
 	}
 	if err != nil {
 		cancel()
-		return nil, fmt.Errorf("start the actor system %s on %s: %w",
-			s.System, net.JoinHostPort(s.PodIP, strconv.Itoa(s.RemotingPort)), err)
+		return nil, explainPort(fmt.Errorf("start the actor system %s on %s: %w",
+			s.System, net.JoinHostPort(s.PodIP, strconv.Itoa(s.RemotingPort)), err))
 	}
 	o.Logger.Info("actor system started", "system", s.System, "host", s.PodIP, "port", s.RemotingPort, "member", o.Role != Attached)
 	return n, nil
@@ -186,9 +185,9 @@ func peersOf(s *Settings, successor bool) (Peers, error) {
 	if os.Getenv("KUBERNETES_SERVICE_HOST") == "" {
 		return StaticPeers(s.Seeds), nil
 	}
-	config, err := rest.InClusterConfig()
+	config, err := KubernetesConfig()
 	if err != nil {
-		return nil, fmt.Errorf("load the in-cluster Kubernetes configuration: %w", err)
+		return nil, err
 	}
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {

@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/client-go/kubernetes"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 )
 
@@ -48,9 +47,9 @@ func FindPods(s *Settings, logger *slog.Logger) (*Pods, error) {
 	if os.Getenv("KUBERNETES_SERVICE_HOST") == "" {
 		return nil, nil
 	}
-	config, err := rest.InClusterConfig()
+	config, err := KubernetesConfig()
 	if err != nil {
-		return nil, fmt.Errorf("load the in-cluster Kubernetes configuration: %w", err)
+		return nil, err
 	}
 	config.QPS, config.Burst = podQPS, podBurst
 	client, err := kubernetes.NewForConfig(config)

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"io/fs"
 	"net"
 	"net/http"
 	"strings"
@@ -95,7 +96,20 @@ func TestNoPodsOutsideOfKubernetes(t *testing.T) {
 	t.Setenv("KUBERNETES_SERVICE_HOST", "127.0.0.1")
 	t.Setenv("KUBERNETES_SERVICE_PORT", "1")
 	_, err = node.FindPods(&node.Settings{}, quiet())
-	require.ErrorContains(t, err, "load the in-cluster Kubernetes configuration", "there is no token of a ServiceAccount")
+	require.Error(t, err, "there is no token of a ServiceAccount")
+}
+
+func TestPodWithoutATokenIsToldToMountIt(t *testing.T) {
+	t.Setenv("KUBERNETES_SERVICE_HOST", "127.0.0.1")
+	t.Setenv("KUBERNETES_SERVICE_PORT", "1")
+	t.Setenv("HOME", t.TempDir())
+	_, producer := node.FindPods(&node.Settings{}, quiet())
+	_, member := node.Start(t.Context(), &node.Settings{}, node.Options{Role: node.Worker, Logger: quiet()})
+	for _, err := range []error{producer, member} {
+		require.ErrorIs(t, err, fs.ErrNotExist)
+		require.Regexp(t, "^set spec.template.spec.automountServiceAccountToken: true", err.Error())
+		require.LessOrEqual(t, len(err.Error()), 300, "conditions cut the rest")
+	}
 }
 
 // A worker whose pod was deleted before it could be told by a signal hears of it

@@ -10,7 +10,6 @@ import (
 
 	"github.com/tochemey/goakt/v3/actor"
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/rest"
 
 	"github.com/workpull/operator/runtime/election"
 	"github.com/workpull/operator/runtime/node"
@@ -104,9 +103,9 @@ func (p *process) serve(ctx context.Context) error {
 // candidate is this pod in the election.
 func (p *process) candidate() (*election.Candidate, error) {
 	if p.leases == nil {
-		config, err := rest.InClusterConfig()
+		config, err := node.KubernetesConfig()
 		if err != nil {
-			return nil, fmt.Errorf("load the in-cluster Kubernetes configuration: %w", err)
+			return nil, err
 		}
 		config.Timeout = election.RequestTimeout
 		client, err := kubernetes.NewForConfig(config)
