@@ -127,8 +127,13 @@ func producerStartup(stock bool) startup {
 
 // setStartupProbe keeps the operator's other probes from counting while the program starts.
 func setStartupProbe(c *corev1.Container, s startup) {
-	if c.StartupProbe != nil || c.LivenessProbe != nil {
-		return // the user's liveness probe may be all that the program answers
+	if c.StartupProbe != nil {
+		return
+	}
+	// The user's liveness probe may be all that the program answers, or allow it a longer start. A startup probe is
+	// added beside it only if it waits, and so keeps the operator's readiness probe on the same port from failing.
+	if c.LivenessProbe != nil && (c.ReadinessProbe != nil || s.wait == 0) {
+		return
 	}
 	path, timeout := podenv.LivenessPath, time.Second
 	if s.wait > 0 {
