@@ -123,8 +123,8 @@ func howItEnded(pod *corev1.Pod, container string, end *corev1.ContainerStateTer
 		return "exit code 137: killed, possibly out of memory"
 	case message != "":
 		return fmt.Sprintf("exit code %d: %s", end.ExitCode, message)
-	default:
-		return fmt.Sprintf("exit code %d (%s)", end.ExitCode, end.Reason)
+	default: // without the pod's name: a pool keeps the message when it has replaced the pod
+		return fmt.Sprintf("exit code %d (%s); see kubectl logs POD -c %s --previous", end.ExitCode, end.Reason, container)
 	}
 }
 
@@ -143,7 +143,10 @@ func remedy(message string) string {
 	return message
 }
 
-// tinyMemory complains about a limit in which no container starts, such as 512m, which is
+// leastMemory is the smallest limit, in bytes, that is not taken for a number of mebibytes without its unit.
+const leastMemory = 256 << 10
+
+// tinyMemory complains about a limit in which no container starts, such as 2048 bytes, or 512m, which is
 // half a byte. Kubernetes takes it, and only an event says that the pod cannot be set up.
 func tinyMemory(pod *corev1.Pod, name string) string {
 	c := specOf(pod, name)
@@ -151,10 +154,11 @@ func tinyMemory(pod *corev1.Pod, name string) string {
 		return ""
 	}
 	limit := c.Resources.Limits.Memory()
-	if limit.IsZero() || limit.Value() >= 1<<10 {
+	if limit.IsZero() || limit.Value() >= leastMemory {
 		return ""
 	}
-	return fmt.Sprintf(`resources.limits.memory is %s, less than 1 KiB: use Mi for mebibytes ("m" means a thousandth of a byte)`, limit)
+	return fmt.Sprintf(`resources.limits.memory is %s, less than %d KiB: use Mi for mebibytes, as in 512Mi `+
+		`(a plain number means bytes, and "m" a thousandth of a byte)`, limit, leastMemory>>10)
 }
 
 // specOf returns the container of that name, or nil.

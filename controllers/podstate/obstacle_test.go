@@ -37,7 +37,7 @@ func TestObstaclesOfRealPods(t *testing.T) {
 		"initcrash":  {"first", true, "CrashLoopBackOff", "executable file `/nope` not found in $PATH: No such file or directory"},
 		"initroot":   {"first", true, "ContainerConfigError", rootImage},
 		"mem-512m": {"worker", true, "ContainerConfigError",
-			`resources.limits.memory is 512m, less than 1 KiB: use Mi for mebibytes ("m" means a thousandth of a byte)`},
+			`resources.limits.memory is 512m, less than 256 KiB: use Mi for mebibytes, as in 512Mi (a plain number means bytes, and "m" a thousandth of a byte)`},
 		"mem-small": {"worker", true, "CrashLoopBackOff", "OOMKilled: exceeded resources.limits.memory (1Mi)"},
 		"never":     {"worker", true, "ImagePullFailed", `image localhost/none:2: Container image "localhost/none:2" is not present with pull policy of Never`},
 		"nocommand": {"worker", true, "CrashLoopBackOff", "executable file `/nope` not found in $PATH: No such file or directory"},
@@ -107,7 +107,7 @@ func TestObstacleOfAContainerBesideTheWorker(t *testing.T) {
 	// Between its end and the next pause it is the same complaint.
 	pod.Status.ContainerStatuses[0].RestartCount = 2
 	pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"}}
-	require.Equal(t, &Obstacle{"shipper", false, "CrashLoopBackOff", "exit code 1 (Error)"}, ObstacleOf(pod, "worker"))
+	require.Equal(t, &Obstacle{"shipper", false, "CrashLoopBackOff", "exit code 1 (Error); see kubectl logs POD -c shipper --previous"}, ObstacleOf(pod, "worker"))
 
 	// What keeps the worker from running is told before it.
 	pod.Status.ContainerStatuses[1].State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CreateContainerError", Message: "no"}}
@@ -119,6 +119,7 @@ func TestMemoryWithTheWrongUnit(t *testing.T) {
 	for quantity, good := range map[string]bool{
 		"512Mi": true, "512M": true, "0.5Gi": true, "0.1Gi": true, "1.2Gi": true, "1e9": true, "9Ei": true,
 		"512m": false, "2048m": false, "512": false, "0.5": false, "100u": false,
+		"1024": false, "2048": false, "4096": false, "2000": false, "131072": false, "1Mi": true,
 	} {
 		pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "worker", Resources: corev1.ResourceRequirements{
 			Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(quantity)}}}}}}
