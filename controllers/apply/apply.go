@@ -109,5 +109,11 @@ func ConflictMessage(ownerKind string, objects []string) string {
 	if len(objects) == 1 {
 		exist, them = "already exists and is", "it"
 	}
-	return fmt.Sprintf("%s %s not owned by this %s; delete %s, or use another name for the %[3]s", strings.Join(objects, ", "), exist, ownerKind, them)
+	keep := ""
+	for _, object := range objects {
+		if name, ok := strings.CutPrefix(object, "ServiceAccount "); ok {
+			keep = fmt.Sprintf("to use the ServiceAccount, set spec.template.spec.serviceAccountName: %s; otherwise ", name)
+		}
+	}
+	return fmt.Sprintf("%s %s not owned by this %s; %sdelete %s, or use another name for the %[3]s", strings.Join(objects, ", "), exist, ownerKind, keep, them)
 }
