@@ -54,7 +54,7 @@ func TestFailedMountIsNamed(t *testing.T) {
 	schedule(t, worker)
 	report(t, worker, settingUp)
 	record(t, worker, corev1.EventTypeWarning, "FailedMount", `MountVolume.SetUp failed for volume "v" : secret "none" not found`)
-	o.pass(time.Minute)
+	o.pass(time.Hour)
 	report(t, worker, func(s *corev1.PodStatus) { s.HostIP = "10.0.0.1" })
 	want := `pod pool-0 cannot start: MountVolume.SetUp failed for volume "v" : secret "none" not found`
 	require.Equal(t, want, waitForCondition(t, pool, v1alpha1.ConditionReady, "False PodStartFailed"))

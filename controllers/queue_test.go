@@ -2,6 +2,7 @@ package controllers_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -159,13 +160,14 @@ func TestVolumeIsEnlarged(t *testing.T) {
 func TestMissingSecretIsTold(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
-	operator(t, ns)
+	o, _ := operator(t, ns)
 	p := inPostgres(newProducer(ns, "jobs"), 1)
 	create(t, p)
 	waitForCondition(t, p, "Available", "False PodNotReady")
 	var deployment appsv1.Deployment
 	read(t, ns, "jobs-producer", &deployment)
 	pod := producerPod(t, ns, "jobs-producer-x", &deployment.Spec.Template)
+	o.pass(time.Hour) // beyond the grace for a Secret that follows
 	report(t, pod, func(s *corev1.PodStatus) {
 		runs(false)(s)
 		s.ContainerStatuses[0].State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{

@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -13,11 +12,9 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/grace"
 	"github.com/workpull/operator/controllers/podstate"
 )
-
-// provisioningTime is how long a claim may wait for its volume without a complaint, before a cause is suggested.
-const provisioningTime = time.Minute
 
 var (
 	// modeRefused matches how provisioners, CSI drivers and Kubernetes refuse an access mode. CSI calls it a capability.
@@ -56,7 +53,7 @@ func claimUnbound(s *state, pod *corev1.Pod) trouble {
 			cause = podstate.Plain(c.Message)
 		}
 		waitsForVolume := !podstate.Unschedulable(pod) || strings.Contains(strings.ToLower(cause), "volume")
-		if s.setup.Text != "" || !waitsForVolume || s.now.Sub(pod.CreationTimestamp.Time) < provisioningTime {
+		if s.setup.Text != "" || !waitsForVolume || s.now.Sub(pod.CreationTimestamp.Time) < grace.ForVolume {
 			return trouble{}
 		}
 	}

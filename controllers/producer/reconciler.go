@@ -108,7 +108,8 @@ func next(s state, out outcome) time.Duration {
 	if len(out.conflicts) > 0 || out.childErr != nil || claimRemark(&s) != "" { // none of these is watched
 		after = conflictInterval
 	}
-	for _, again := range []time.Time{s.setup.Again, s.again, s.unready.Again} {
+	_, graceEnd := dueTrouble(s)
+	for _, again := range []time.Time{s.setup.Again, s.again, s.unready.Again, graceEnd} {
 		if d := again.Sub(s.now); d > 0 && (after == 0 || d < after) {
 			after = d
 		}
@@ -116,14 +117,14 @@ func next(s state, out outcome) time.Duration {
 	return after
 }
 
-// warnOfNoNode records an event when the producer begins to wait for a node. The wait is no
+// warnOfNoNode records an event when the producer waits for a node, after any grace. The wait is no
 // degradation, since the cluster may add a node by itself.
 func (r *Reconciler) warnOfNoNode(producer *v1alpha1.Producer, after v1alpha1.ProducerStatus) {
-	before := meta.FindStatusCondition(producer.Status.Conditions, v1alpha1.ConditionAvailable)
-	now := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionAvailable)
-	told := before != nil && before.Reason == now.Reason || meta.IsStatusConditionTrue(after.Conditions, v1alpha1.ConditionDegraded)
-	if now.Reason == v1alpha1.ReasonUnschedulable && !told {
-		r.Recorder.Eventf(producer, nil, corev1.EventTypeWarning, now.Reason, "Reconcile", "%s", now.Message)
+	const reason = v1alpha1.ReasonUnschedulable
+	told := reported(producer.Status.Conditions, reason) || meta.IsStatusConditionTrue(after.Conditions, v1alpha1.ConditionDegraded)
+	if reported(after.Conditions, reason) && !told {
+		message := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionAvailable).Message
+		r.Recorder.Eventf(producer, nil, corev1.EventTypeWarning, reason, "Reconcile", "%s", message)
 	}
 }
 

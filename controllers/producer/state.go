@@ -103,7 +103,7 @@ func (r *Reconciler) observeRefusal(ctx context.Context, s *state) {
 	if _, cause, found := strings.Cut(text, " failed error: "); found {
 		text = cause
 	}
-	s.workload.refused, s.again = text, again
+	s.workload.refused, s.workload.refusedSince, s.again = text, since, again
 }
 
 func (r *Reconciler) observeChildren(ctx context.Context, s *state) error {

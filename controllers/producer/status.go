@@ -12,6 +12,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/grace"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -22,8 +23,14 @@ func makeStatus(s state, out outcome) v1alpha1.ProducerStatus {
 	status.ObservedGeneration = s.producer.Generation
 	status.ActivePod = s.activePod()
 	status.Endpoint = children.Endpoint(s.producer.Namespace, s.producer.Name, s.producer.Spec.Intake.Service.Port)
-	a, p, d := available(s), progressing(s, out), degraded(s, out)
-	for _, c := range []metav1.Condition{ready(s, a, p, d), a, p, d} {
+	a, p, d := available(s), progressing(s, out), degraded(s, out, troubleOf(s))
+	r := ready(s, a, p, d) // it names a cause also during its grace
+	if due, graceEnd := dueTrouble(s); !graceEnd.IsZero() {
+		if d = degraded(s, out, due); d.Status == metav1.ConditionFalse && due.reason == "" {
+			d.Message = grace.Message
+		}
+	}
+	for _, c := range []metav1.Condition{r, a, p, d} {
 		c.ObservedGeneration = s.producer.Generation
 		c.LastTransitionTime = metav1.NewTime(s.now)
 		meta.SetStatusCondition(&status.Conditions, c)
@@ -93,9 +100,9 @@ func progressing(s state, out outcome) metav1.Condition {
 	return c
 }
 
-func degraded(s state, out outcome) metav1.Condition {
+func degraded(s state, out outcome, t trouble) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue}
-	switch t := troubleOf(s); {
+	switch {
 	case len(s.invalid) > 0:
 		c.Reason, c.Message = v1alpha1.ReasonInvalidSpec, s.invalid.ToAggregate().Error()
 	case len(out.conflicts) > 0:

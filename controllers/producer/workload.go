@@ -2,6 +2,7 @@ package producer
 
 import (
 	"slices"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -19,6 +20,8 @@ type workload struct {
 	rolledOut bool   // every pod is of the current template and available
 	refused   string // why a pod cannot be made, or ""
 	stuck     string // why the rollout does not go on, or ""
+	// refusedSince is when the refusals began.
+	refusedSince time.Time
 	// events is the object whose events tell of refused pods, or nil where its status does.
 	events client.Object
 }
@@ -28,11 +31,12 @@ func workloadOf(live client.Object) (w workload, ok bool) {
 	switch o := live.(type) {
 	case *appsv1.Deployment:
 		want := ptr.Deref(o.Spec.Replicas, 1)
+		refusal := deploymentSays(o, appsv1.DeploymentReplicaFailure, corev1.ConditionTrue)
 		return workload{
 			rolledOut: o.Status.ObservedGeneration >= o.Generation && o.Status.Replicas == want &&
 				o.Status.UpdatedReplicas == want && o.Status.AvailableReplicas == want,
-			refused: deploymentSays(o, appsv1.DeploymentReplicaFailure, corev1.ConditionTrue),
-			stuck:   deploymentSays(o, appsv1.DeploymentProgressing, corev1.ConditionFalse),
+			refused: refusal.Message, refusedSince: refusal.LastTransitionTime.Time,
+			stuck: deploymentSays(o, appsv1.DeploymentProgressing, corev1.ConditionFalse).Message,
 		}, true
 	case *appsv1.StatefulSet:
 		want := ptr.Deref(o.Spec.Replicas, 1)
@@ -59,16 +63,15 @@ func podTemplateOf(live client.Object) *corev1.PodTemplateSpec {
 	return nil
 }
 
-// deploymentSays is the message of a Deployment's condition when it has the
-// status, or "".
-func deploymentSays(d *appsv1.Deployment, t appsv1.DeploymentConditionType, status corev1.ConditionStatus) string {
+// deploymentSays returns a Deployment's condition if it has the status, and otherwise the zero value.
+func deploymentSays(d *appsv1.Deployment, t appsv1.DeploymentConditionType, status corev1.ConditionStatus) appsv1.DeploymentCondition {
 	i := slices.IndexFunc(d.Status.Conditions, func(c appsv1.DeploymentCondition) bool {
 		return c.Type == t && c.Status == status
 	})
 	if i < 0 {
-		return ""
+		return appsv1.DeploymentCondition{}
 	}
-	return d.Status.Conditions[i].Message
+	return d.Status.Conditions[i]
 }
 
 // recreation is a StatefulSet whose template of the claim is not what it should

@@ -250,10 +250,14 @@ func refusedCreate(err error, before *refusal, now time.Time) *refusal {
 		}
 	}
 	var b backoff
+	since := now
 	if before != nil {
 		b = before.backoff
+		if before.reason == reason {
+			since = before.since
+		}
 	}
-	return &refusal{reason: reason, message: err.Error(), backoff: b.fail(now, refusalBackoffFirst, refusalBackoffCap)}
+	return &refusal{reason: reason, message: err.Error(), since: since, backoff: b.fail(now, refusalBackoffFirst, refusalBackoffCap)}
 }
 
 // podRefused reports whether validation, a quota or a policy refused the write of a pod.

@@ -31,7 +31,7 @@ var failures = []failure{
 
 func replicaFailure(s state, status v1alpha1.WorkerPoolStatus, out outcome) metav1.Condition {
 	c := podFailure(s, status)
-	if out.refusal == nil || s.awaitsAccount(out.refusal) {
+	if out.refusal == nil {
 		return c
 	}
 	// A full quota refuses the surge pod throughout a rollout, so the failure of another pod is reported first.
@@ -40,12 +40,6 @@ func replicaFailure(s state, status v1alpha1.WorkerPoolStatus, out outcome) meta
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, out.refusal.reason, out.refusal.message
 	}
 	return c
-}
-
-// awaitsAccount reports whether the pods of a new pool are refused because their ServiceAccount does not exist yet. It may
-// follow in the same file, and a new namespace gets its default account a moment late.
-func (s *state) awaitsAccount(r *refusal) bool {
-	return strings.Contains(r.message, "error looking up service account") && s.now.Before(s.pool.CreationTimestamp.Add(applyGrace))
 }
 
 // podFailure is the condition ReplicaFailure for the pods that exist.

@@ -68,6 +68,7 @@ type pending struct {
 type refusal struct {
 	reason  string // of the ReplicaFailure condition
 	message string
+	since   time.Time // the first refusal in a row with this reason
 	backoff backoff
 }
 
@@ -200,7 +201,7 @@ func (ls *ledgers) open(pool *v1alpha1.WorkerPool) *ledger {
 		delete(l.deleted, uid)
 	}
 	if len(ls.gone[key]) > 0 && l.refusal != nil { // there may be room in a quota now
-		l.refusal = &refusal{reason: l.refusal.reason, message: l.refusal.message}
+		l.refusal = &refusal{reason: l.refusal.reason, message: l.refusal.message, since: l.refusal.since}
 	}
 	delete(ls.gone, key)
 	return l

@@ -152,6 +152,8 @@ func next(s state, p plan, out outcome, book *ledger, wait time.Duration) time.D
 	if out.refusal != nil {
 		sooner(out.refusal.backoff.until.Sub(s.now))
 	}
+	_, _, graceEnd := withoutGraced(s, out)
+	sooner(graceEnd.Sub(s.now))
 	sooner(book.marking.retryAt.Sub(s.now))
 	if len(out.conflicts) > 0 || out.childErr != nil {
 		sooner(conflictInterval)

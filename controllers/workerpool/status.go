@@ -40,11 +40,14 @@ func makeStatus(s state, out outcome) v1alpha1.WorkerPoolStatus {
 		available: available(s, status), progressing: progressing(s, status), failure: replicaFailure(s, status, out),
 	}
 	parts.degraded = degraded(s, out, parts.failure, parts.progressing)
+	ready := parts.ready(s) // it names a cause also during its grace
+	parts.failure = dueFailure(s, status, out, parts.failure)
+	parts.degraded = degraded(s, out, parts.failure, parts.progressing)
 	status.RolloutBaseline = int32(s.baseline(int(desired)))
 	if len(s.invalid) == 0 && (status.CurrentRevision == "" || !s.rollingOut() && !s.pool.Spec.Paused) {
 		status.CurrentRevision = s.current.Labels[v1alpha1.LabelRevision]
 	}
-	for _, c := range []metav1.Condition{parts.ready(s), parts.available, parts.progressing, parts.failure, parts.degraded} {
+	for _, c := range []metav1.Condition{ready, parts.available, parts.progressing, parts.failure, parts.degraded} {
 		c.ObservedGeneration = s.pool.Generation
 		c.LastTransitionTime = metav1.NewTime(s.now)
 		meta.SetStatusCondition(&status.Conditions, c)
@@ -127,7 +130,7 @@ var lasting = []string{
 	v1alpha1.ReasonContainerConfigError, v1alpha1.ReasonContainerStartFailed, v1alpha1.ReasonPodStartFailed,
 }
 
-// applyGrace is how long a new pool may be without its Producer or ServiceAccount before that is a fault:
+// applyGrace is how long a new pool may be without its Producer before that is a fault:
 // `kubectl apply` makes the objects of a file one after the other.
 const applyGrace = 5 * time.Second
 

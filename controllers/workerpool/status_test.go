@@ -84,7 +84,7 @@ func TestStatusReplicasNeverExceedTheDesired(t *testing.T) {
 }
 
 func TestStatusConditions(t *testing.T) {
-	noAccount := outcome{refusal: &refusal{reason: v1alpha1.ReasonPodForbidden,
+	noAccount := outcome{refusal: &refusal{reason: v1alpha1.ReasonPodForbidden, since: t0,
 		message: `pods "pool-0" is forbidden: error looking up service account ns/default: serviceaccount "default" not found`}}
 	refused := outcome{refusal: &refusal{reason: v1alpha1.ReasonQuotaExceeded, message: "exceeded quota: q"}}
 	noProducer := func(s *state) { s.producer = false }
@@ -154,9 +154,9 @@ func TestStatusConditions(t *testing.T) {
 		}, want: map[string]string{"Degraded": "False AsExpected", "Ready": "False ProducerNotReady"},
 			message: [2]string{"Ready", "Producer jobs is not available: it does not exist yet"}},
 		"account not there yet": {replicas: 1, out: noAccount,
-			change: func(s *state) { s.pool.CreationTimestamp = metav1.NewTime(t0.Add(-4 * time.Second)) },
-			want:   map[string]string{"ReplicaFailure": "False NoFailure", "Degraded": "False AsExpected", "Ready": "False Scaling"}},
-		"account not found": {replicas: 1, out: noAccount, want: map[string]string{"Degraded": "True PodForbidden"}},
+			want: map[string]string{"ReplicaFailure": "False NoFailure", "Degraded": "False AsExpected", "Ready": "False PodForbidden"}},
+		"account not found": {replicas: 1, out: noAccount, change: func(s *state) { s.now = t0.Add(30 * time.Second) },
+			want: map[string]string{"Degraded": "True PodForbidden"}},
 		"name taken": {replicas: 1, out: outcome{conflicts: []string{"Pod pool-0"}},
 			want: map[string]string{"Degraded": "True NameConflict"}, message: [2]string{"Degraded", "Pod pool-0"}},
 		"account refused": {replicas: 1, out: outcome{childErr: errors.New("no such verb")},
