@@ -3,6 +3,7 @@ package release
 import (
 	"bytes"
 	"context"
+	"crypto/x509"
 	"debug/buildinfo"
 	"fmt"
 	"maps"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"sigs.k8s.io/yaml"
 
 	"github.com/workpull/operator/test/cluster/internal/image"
@@ -74,6 +76,19 @@ func TestFolderHoldsTheRelease(t *testing.T) {
 				if !strings.Contains(info.String(), want+"\n") {
 					t.Errorf("%s was not built with %s:\n%s", file, want, info)
 				}
+			}
+		}
+	})
+
+	t.Run("the stock image has the public root certificates", func(t *testing.T) {
+		for _, arch := range []string{"amd64", "arm64"} {
+			archive, err := image.Read(bytes.NewReader(read(t, o.folder(), "image-workpull-v1.2.3-rc.1-linux-"+arch+".tar")))
+			must(t, err)
+			layers := mutate.Extract(archive.Image)
+			bundle := untar(t, layers)["etc/ssl/certs/ca-certificates.crt"]
+			must(t, layers.Close())
+			if !x509.NewCertPool().AppendCertsFromPEM(bundle.data) {
+				t.Errorf("the image for %s has no certificate in etc/ssl/certs/ca-certificates.crt", arch)
 			}
 		}
 	})

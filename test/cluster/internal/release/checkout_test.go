@@ -118,8 +118,14 @@ func unpack(t *testing.T, path ...string) map[string]member {
 	t.Helper()
 	zr, err := gzip.NewReader(bytes.NewReader(read(t, path...)))
 	must(t, err)
+	return untar(t, zr)
+}
+
+// untar returns the files of a tar stream by name.
+func untar(t *testing.T, r io.Reader) map[string]member {
+	t.Helper()
 	members := map[string]member{}
-	for tr := tar.NewReader(zr); ; {
+	for tr := tar.NewReader(r); ; {
 		h, err := tr.Next()
 		if errors.Is(err, io.EOF) {
 			return members
