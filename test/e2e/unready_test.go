@@ -6,13 +6,16 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/runtime/podenv"
 )
 
 // A pod that runs and is not ready gives its cause to the operator.
@@ -44,18 +47,45 @@ func TestWhatKeepsRunningPodsFromBeingReadyIsNamed(t *testing.T) {
 	})
 }
 
-// A pool that comes before its Producer, as in one file, causes no Warning.
+// A pool that comes before its Producer, as in one file, causes no Warning. Neither do a ServiceAccount, a Secret and a
+// ConfigMap that come after the pods that need them.
 func TestObjectsAppliedTogetherGiveNoWarning(t *testing.T) {
 	needOperator(t)
 	w := newWorld(t, "together")
-	w.create(w.pool("workers", "jobs", 3), w.pool("members", "jobs", 1, asMembers), w.producer("jobs"))
-	w.awaitPool("workers")
-	w.awaitPool("members")
+	named := metav1.ObjectMeta{Namespace: w.ns, Name: "late"}
+	late := corev1.LocalObjectReference{Name: named.Name}
+	fromSecret := []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{LocalObjectReference: late}}}
+	graceEnd := time.Now().Add(29 * time.Second) // at the earliest: the time of a pod's creation has whole seconds
+	w.create(
+		w.pool("workers", "jobs", 3), w.pool("members", "jobs", 1, asMembers),
+		w.pool("probed", "jobs", 1, func(p *v1alpha1.WorkerPool) {
+			p.Spec.Template.Spec.Containers[0].LivenessProbe = &corev1.Probe{ProbeHandler: corev1.ProbeHandler{
+				TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromInt32(podenv.DefaultHealthPort)}}}
+		}),
+		w.pool("reads", "jobs", 1, func(p *v1alpha1.WorkerPool) { p.Spec.Template.Spec.Containers[0].EnvFrom = fromSecret }),
+		w.pool("account", "jobs", 1, func(p *v1alpha1.WorkerPool) { p.Spec.Template.Spec.ServiceAccountName = late.Name }),
+		w.producer("jobs"),
+		w.producer("account", onSafeNode, func(p *v1alpha1.Producer) { p.Spec.Template.Spec.ServiceAccountName = late.Name }),
+		w.producer("reads", onSafeNode, func(p *v1alpha1.Producer) {
+			p.Spec.Template.Spec.Containers[0].EnvFrom = []corev1.EnvFromSource{{ConfigMapRef: &corev1.ConfigMapEnvSource{LocalObjectReference: late}}}
+		}),
+	)
+	w.awaitCause("account", v1alpha1.ReasonPodForbidden, `serviceaccount "late" not found`)
+	w.awaitCause("reads", v1alpha1.ReasonContainerConfigError, `secret "late" not found`)
+	w.create(&corev1.ServiceAccount{ObjectMeta: named}, &corev1.Secret{ObjectMeta: named}, &corev1.ConfigMap{ObjectMeta: named})
+	for _, pool := range []string{"workers", "members", "probed", "reads", "account"} {
+		w.awaitPool(pool)
+	}
+	w.awaitProducer("account")
+	w.awaitProducer("reads")
+
 	var events corev1.EventList
 	w.must(env.api.List(w.ctx, &events, client.InNamespace(w.ns), client.MatchingFields{"type": corev1.EventTypeWarning}), "list events")
 	for _, e := range events.Items {
-		report := t.Logf // a busy node causes others, such as a probe that comes before the port is open
-		if e.ReportingController == "workpull-operator" || strings.HasSuffix(e.Message, "statuscode: 503") {
+		report := t.Logf // Kubernetes warns of the late objects, and of a probe that comes before the port is open
+
+		afterGrace := e.EventTime.After(graceEnd) && strings.Contains(e.Message, `"late" not found`) // on a slow machine
+		if e.ReportingController == "workpull-operator" && !afterGrace || strings.HasSuffix(e.Message, "statuscode: 503") {
 			report = t.Errorf
 		}
 		report("%s %s: %s: %s", e.InvolvedObject.Kind, e.InvolvedObject.Name, e.Reason, e.Message)
