@@ -103,7 +103,8 @@ const (
 	// WorkerPool: Degraded=False
 	ReasonAsExpected = "AsExpected"
 
-	// ReasonNoFailure: No pod is failing, and the API server refuses none.
+	// ReasonNoFailure: No pod is failing, and the API server refuses none. A pod may be in its short wait for
+	// a missing object.
 	//
 	// WorkerPool: ReplicaFailure=False
 	ReasonNoFailure = "NoFailure"
@@ -163,7 +164,7 @@ const (
 	ReasonQueueSecretNotFound = "QueueSecretNotFound"
 
 	// ReasonContainerConfigError: The kubelet cannot configure a container. The container refers to a Secret or
-	// ConfigMap that does not exist, its image runs as root, or its memory limit is less than 1 KiB.
+	// ConfigMap that does not exist, its image runs as root, or its memory limit is less than 256 KiB.
 	//
 	// Producer: Available=False, Degraded=True, Ready=False
 	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
