@@ -55,7 +55,7 @@ type Health struct {
 func ServeHealth(s *Settings, registry *prometheus.Registry, ready func(context.Context) error, logger *slog.Logger) (*Health, error) {
 	listener, err := net.Listen("tcp", net.JoinHostPort(s.ListenIP, strconv.Itoa(s.HealthPort)))
 	if err != nil {
-		return nil, explainPort(fmt.Errorf("listen on the health port: %w", err))
+		return nil, ExplainPort(fmt.Errorf("listen on the health port: %w", err))
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+podenv.LivenessPath, func(w http.ResponseWriter, r *http.Request) {

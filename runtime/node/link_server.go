@@ -55,7 +55,7 @@ func serveLinks(address string, o LinkOptions, c clock.PassiveClock) (*LinkServe
 	config := net.ListenConfig{KeepAliveConfig: keepAlive}
 	listener, err := config.Listen(context.Background(), "tcp", address)
 	if err != nil {
-		return nil, explainPort(fmt.Errorf("listen for worker connections: %w", err))
+		return nil, ExplainPort(fmt.Errorf("listen for worker connections: %w", err))
 	}
 	l := &LinkServer{options: o, refusals: newPace(c), listener: listener, open: map[net.Conn]Hello{}}
 	l.group.Go(l.accept)

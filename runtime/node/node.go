@@ -125,7 +125,7 @@ func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, e
 	}
 	if err != nil {
 		cancel()
-		return nil, explainPort(fmt.Errorf("start the actor system %s on %s: %w",
+		return nil, ExplainPort(fmt.Errorf("start the actor system %s on %s: %w",
 			s.System, net.JoinHostPort(s.PodIP, strconv.Itoa(s.RemotingPort)), err))
 	}
 	o.Logger.Info("actor system started", "system", s.System, "host", s.PodIP, "port", s.RemotingPort, "member", o.Role != Attached)

@@ -116,7 +116,7 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	p.intake.batches = newBatches(metrics.lines)
 	listener, err := (&net.ListenConfig{KeepAliveConfig: keepAlive()}).Listen(context.Background(), "tcp", net.JoinHostPort(s.ListenIP, strconv.Itoa(s.IntakePort)))
 	if err != nil {
-		return nil, fmt.Errorf("listen on the intake port: %w", err)
+		return nil, node.ExplainPort(fmt.Errorf("listen on the intake port: %w", err))
 	}
 	p.listener = listener
 	if p.health, err = node.ServeHealth(&s.Settings, registry, p.ready, logger); err != nil {
