@@ -2,6 +2,7 @@
 // descriptions below a pod template, which are 570 KB of each, so that client-side
 // apply can hold a CRD in its annotation. And it corrects the schemas of quantities
 // and ports, which accept values that Go cannot parse, and refuse some that it can.
+// It also adds examples to the errors about a value of the wrong type.
 //
 //	go run ./internal/crdgen config/crd/bases
 package main
@@ -43,7 +44,7 @@ func rewrite(file string) error {
 	if err != nil {
 		return fmt.Errorf("read CRD: %w", err)
 	}
-	after, err := Rewrite(before)
+	after, err := Rewrite(before, addExamples)
 	if err != nil {
 		return fmt.Errorf("rewrite %s: %w", file, err)
 	}

@@ -1,11 +1,10 @@
 package main
 
-import "math"
+import (
+	"math"
 
-// quantityPattern matches the strings that parse as a resource.Quantity.
-// controller-gen's own pattern accepts an exponent with a fraction, which does not parse.
-// An exponent has at most three digits: parsing nine digits takes minutes and gigabytes.
-const quantityPattern = `^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$`
+	"github.com/workpull/operator/internal/wanted"
+)
 
 // correctNumbers rewrites the int-or-string schemas in and below a schema, so that
 // they accept only values that Go can parse.
@@ -24,7 +23,7 @@ func correctNumbers(schema map[string]any) {
 }
 
 func correctQuantity(schema map[string]any) {
-	schema["pattern"] = quantityPattern
+	schema["pattern"] = wanted.QuantityPattern
 	if _, rules := schema["x-kubernetes-validations"]; rules {
 		return // CEL reads only values that have a type
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
+
+	"github.com/workpull/operator/internal/wanted"
 )
 
 const crd = `
@@ -75,7 +77,7 @@ func TestRewriteCorrectsTheSchemasOfNumbers(t *testing.T) {
 	require.NoError(t, err)
 	require.YAMLEq(t, head+`{port: {x-kubernetes-int-or-string: true, minimum: -2147483648, maximum: 2147483647}, limits: {additionalProperties: {
 		x-kubernetes-preserve-unknown-fields: true,
-		pattern: '`+quantityPattern+`',
+		pattern: '`+wanted.QuantityPattern+`',
 		minProperties: 1, maxProperties: 0, minItems: 1, maxItems: 0, not: {enum: [true, false]}}}}}}}}}]}`, string(out))
 	again, err := Rewrite(out)
 	require.NoError(t, err)
@@ -85,7 +87,7 @@ func TestRewriteCorrectsTheSchemasOfNumbers(t *testing.T) {
 	out, err = Rewrite([]byte(head + "{storage: " + strings.TrimSuffix(quantity, "}") + ", x-kubernetes-validations: [{rule: 'true'}]}}}}}}}]}"))
 	require.NoError(t, err)
 	require.Contains(t, string(out), "x-kubernetes-int-or-string: true")
-	require.Contains(t, string(out), quantityPattern)
+	require.Contains(t, string(out), wanted.QuantityPattern)
 }
 
 // The template of a Deployment has null where a chart's value is empty, and in
