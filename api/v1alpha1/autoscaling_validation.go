@@ -27,7 +27,11 @@ func (a *Autoscaling) validate(path *field.Path) field.ErrorList {
 		errs = append(errs, a.Behavior.ScaleDown.validate(path.Child("behavior", "scaleDown"))...)
 	}
 	for i := range a.Schedules {
-		errs = append(errs, a.Schedules[i].validate(path.Child("schedules").Index(i))...)
+		at, name := path.Child("schedules").Index(i), a.Schedules[i].Name
+		errs = append(errs, a.Schedules[i].validate(at)...)
+		if slices.ContainsFunc(a.Schedules[:i], func(s ScalingSchedule) bool { return s.Name == name }) {
+			errs = append(errs, field.Duplicate(at.Child("name"), name))
+		}
 	}
 	return errs
 }
@@ -54,14 +58,17 @@ func (r *ScalingRules) validate(path *field.Path) field.ErrorList {
 	return errs
 }
 
-// validate checks the bounds. The cron expressions and the time zone are checked when they are parsed.
+// validate checks the name and the bounds. The cron expressions and the time zone are checked when they are parsed.
 func (s *ScalingSchedule) validate(path *field.Path) field.ErrorList {
 	if s.MinReplicas == nil && s.MaxReplicas == nil {
 		return field.ErrorList{field.Required(path, "set minReplicas, maxReplicas or both")}
 	}
 	var errs field.ErrorList
+	if len(s.Name) > 63 || !poolName.MatchString(s.Name) {
+		errs = append(errs, field.Invalid(path.Child("name"), s.Name, "must be at most 63 lower-case letters, digits or dashes, such as office-hours"))
+	}
 	if s.MinReplicas != nil {
-		errs = between(path.Child("minReplicas"), *s.MinReplicas, 0, 1000)
+		errs = append(errs, between(path.Child("minReplicas"), *s.MinReplicas, 0, 1000)...)
 	}
 	if s.MaxReplicas != nil {
 		errs = append(errs, between(path.Child("maxReplicas"), *s.MaxReplicas, 0, 1000)...)

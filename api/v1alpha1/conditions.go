@@ -295,6 +295,13 @@ const (
 	// WorkerPool: Warning
 	EventFieldsOverridden = "FieldsOverridden"
 
+	// EventSuspiciousValue: The spec has a valid value that is almost certainly a mistake, such as `memory: 512m`,
+	// which is half a byte. The message names the field and gives an example.
+	//
+	// Producer: Warning
+	// WorkerPool: Warning
+	EventSuspiciousValue = "SuspiciousValue"
+
 	// EventVolumeEnlarged: The operator raised the storage request of the embedded queue's claim.
 	//
 	// Producer: Normal

@@ -17,9 +17,9 @@ type Delivery struct {
 	// +kubebuilder:default={}
 	Backoff Backoff `json:"backoff,omitzero"`
 
-	// How long the producer remembers a finished job, also across restarts. If a client submits the same id within
-	// this time, the job does not run again. It does not apply to queue.memory, which remembers the last 10,000
-	// jobs of the last hour.
+	// How long the producer remembers a finished job, such as `5m` or `24h`, also across restarts. If a client
+	// submits the same id within this time, the job does not run again. It does not apply to queue.memory, which
+	// remembers the last 10,000 jobs of the last hour.
 	// +optional
 	// +kubebuilder:default="5m"
 	// +kubebuilder:validation:Type=string
@@ -27,8 +27,8 @@ type Delivery struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('0s') && duration(self) <= duration('168h')",message="deduplicationWindow must be a duration between 0s and 168h, such as 5m or 1h"
 	DeduplicationWindow *metav1.Duration `json:"deduplicationWindow,omitempty"`
 
-	// Interval at which the producer resends messages that a worker has not answered. The delay before a failed
-	// job is retried is delivery.backoff.
+	// Interval at which the producer resends messages that a worker has not answered, such as `500ms`. The delay
+	// before a failed job is retried is delivery.backoff.
 	// +optional
 	// +kubebuilder:default="500ms"
 	// +kubebuilder:validation:Type=string
@@ -46,7 +46,7 @@ type Delivery struct {
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.initial) || !has(self.max) || !self.initial.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || !self.max.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') || duration(self.initial) <= duration(self.max)",message="backoff.max must not be less than backoff.initial"
 type Backoff struct {
-	// Delay after the first failed attempt.
+	// Delay after the first failed attempt, such as `1s`.
 	// +optional
 	// +kubebuilder:default="1s"
 	// +kubebuilder:validation:Type=string
@@ -54,7 +54,7 @@ type Backoff struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1ms') && duration(self) <= duration('24h')",message="backoff.initial must be a duration between 1ms and 24h, such as 1s"
 	Initial metav1.Duration `json:"initial,omitzero"`
 
-	// Maximum delay.
+	// Maximum delay, such as `1m`.
 	// +optional
 	// +kubebuilder:default="1m"
 	// +kubebuilder:validation:Type=string
@@ -71,7 +71,7 @@ type QueueRetry struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 100",message="queueRetry.attempts must be between 1 and 100"
 	Attempts int32 `json:"attempts,omitempty"`
 
-	// Delay between two attempts.
+	// Delay between two attempts, such as `100ms`.
 	// +optional
 	// +kubebuilder:default="100ms"
 	// +kubebuilder:validation:Type=string

@@ -21,14 +21,15 @@ type Handler struct {
 
 // HTTPHandler is the address of an HTTP server in the container "worker".
 type HTTPHandler struct {
-	// Port on which the server listens. The container gets it in the variable PORT, unless the template sets that.
+	// Number of the port on which the server listens, such as 8080. The container gets it in the variable PORT,
+	// unless the template sets that.
 	// +optional
 	// +kubebuilder:default=8080
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 65535",message="port must be between 1 and 65535"
 	// +kubebuilder:validation:XValidation:rule="!(self in [8081, 8082, 9000])",message="port must not be 8081, 8082 or 9000, which are reserved for the agent: use another port, such as 8080"
 	Port int32 `json:"port,omitempty"`
 
-	// Path to which jobs are posted. It may have a query.
+	// Path to which jobs are posted, such as `/jobs`. It may have a query.
 	// +optional
 	// +kubebuilder:default="/"
 	// +kubebuilder:validation:MaxLength=1024

@@ -86,6 +86,7 @@ type LabelValue string
 
 func (s *IntakeService) validate(path *field.Path) field.ErrorList {
 	errs := slices.Concat(between(path.Child("port"), s.Port, 1, 65_535), s.validateMetadata(path), s.validateType(path))
+	errs = append(errs, oneOf(path.Child("type"), s.Type, corev1.ServiceTypeClusterIP, corev1.ServiceTypeNodePort, corev1.ServiceTypeLoadBalancer)...)
 	if s.LoadBalancerClass != "" {
 		errs = append(errs, qualified(path.Child("loadBalancerClass"), s.LoadBalancerClass, "example.com/internal")...)
 	}

@@ -16,8 +16,8 @@ type ProducerSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 10",message="replicas must be between 1 and 10"
 	Replicas *int32 `json:"replicas,omitempty"`
 
-	// Where accepted jobs are stored. Set exactly one of `memory`, `embedded` and `postgres`. The kind of queue
-	// cannot be changed later.
+	// Where accepted jobs are stored. Set exactly one of `memory`, `embedded` and `postgres`, such as
+	// `queue: {memory: {}}`. The kind of queue cannot be changed later.
 	// +required
 	Queue Queue `json:"queue"`
 
@@ -46,8 +46,8 @@ type Intake struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="maxPending must be between 1 and 1000000 jobs"
 	MaxPending int32 `json:"maxPending,omitempty"`
 
-	// Maximum size of a job in bytes. The intake answers 413 to a larger job. The upper bound exists because a
-	// message between pods holds at most 16 MiB.
+	// Maximum size of a job in bytes, without a unit: 1048576 is 1 MiB. The intake answers 413 to a larger job. The
+	// upper bound exists because a message between pods holds at most 16 MiB.
 	// +optional
 	// +kubebuilder:default=1048576
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 15728640",message="maxJobBytes must be between 1 and 15728640 bytes (15 MiB)"
@@ -92,7 +92,7 @@ type ProducerStatus struct {
 // +kubebuilder:printcolumn:name="Active Pod",type=string,JSONPath=`.status.activePod`,priority=1
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
-// +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must be at most 40 lower-case letters, digits or dashes and begin with a letter, because Services get their names from it"
+// +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must be at most 40 lower-case letters, digits or dashes and begin with a letter, such as mail-jobs, because Services get their names from it"
 type Producer struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`

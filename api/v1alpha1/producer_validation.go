@@ -6,7 +6,9 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
@@ -24,7 +26,7 @@ func (p *Producer) Validate() field.ErrorList {
 	spec := field.NewPath("spec")
 	if len(p.Name) > 40 || !producerName.MatchString(p.Name) {
 		errs = append(errs, field.Invalid(field.NewPath("metadata", "name"), p.Name,
-			"must be at most 40 lower-case letters, digits or dashes and begin with a letter"))
+			"must be at most 40 lower-case letters, digits or dashes and begin with a letter, such as mail-jobs"))
 	}
 	replicas := *p.Spec.Replicas
 	errs = append(errs, between(spec.Child("replicas"), replicas, 1, 10)...)
@@ -64,7 +66,8 @@ func (q *Queue) validate(path *field.Path) field.ErrorList {
 func (q *EmbeddedQueue) validate(path *field.Path) field.ErrorList {
 	claim := q.VolumeClaimTemplate
 	if (claim != nil) == q.Ephemeral {
-		return field.ErrorList{field.Invalid(path, fmt.Sprintf("ephemeral: %t", q.Ephemeral), "set either volumeClaimTemplate or ephemeral: true")}
+		return field.ErrorList{field.Invalid(path, fmt.Sprintf("ephemeral: %t", q.Ephemeral),
+			"set either volumeClaimTemplate or ephemeral: true, for example volumeClaimTemplate: {spec: {resources: {requests: {storage: 10Gi}}}}")}
 	}
 	var errs field.ErrorList
 	if policy := q.PersistentVolumeClaimRetentionPolicy; policy != nil {
@@ -80,7 +83,11 @@ func (q *EmbeddedQueue) validate(path *field.Path) field.ErrorList {
 	}
 	if claim != nil {
 		if size := claim.Spec.Resources.Requests.Storage; size.Cmp(leastStorage) < 0 {
-			errs = append(errs, field.Invalid(path.Child("volumeClaimTemplate", "spec", "resources", "requests", "storage"), size.String(), "must be at least 1Mi"))
+			errs = append(errs, field.Invalid(path.Child("volumeClaimTemplate", "spec", "resources", "requests", "storage"), size.String(), "must be at least 1Mi, with a unit such as 10Gi"))
+		}
+		for i, mode := range claim.Spec.AccessModes {
+			errs = append(errs, oneOf(path.Child("volumeClaimTemplate", "spec", "accessModes").Index(i), mode,
+				corev1.ReadWriteOncePod, corev1.ReadWriteOnce, corev1.ReadWriteMany)...)
 		}
 	}
 	return errs
@@ -88,11 +95,11 @@ func (q *EmbeddedQueue) validate(path *field.Path) field.ErrorList {
 
 func (r *SecretKeyRef) validate(path *field.Path) field.ErrorList {
 	var errs field.ErrorList
-	if r.Name == "" || len(r.Name) > 253 {
-		errs = append(errs, field.Invalid(path.Child("name"), r.Name, "must be the name of a Secret"))
+	if len(validation.IsDNS1123Subdomain(r.Name)) > 0 {
+		errs = append(errs, field.Invalid(path.Child("name"), r.Name, "must be the lower-case name of a Secret in the same namespace, such as database"))
 	}
 	if len(r.Key) > 253 || !secretKey.MatchString(r.Key) {
-		errs = append(errs, field.Invalid(path.Child("key"), r.Key, "must be the name of a key: letters, digits, -, _ and ."))
+		errs = append(errs, field.Invalid(path.Child("key"), r.Key, "must be the name of a key: letters, digits, -, _ and ., such as url"))
 	}
 	return errs
 }

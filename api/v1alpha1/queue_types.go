@@ -30,7 +30,7 @@ type MemoryQueue struct{}
 
 // EmbeddedQueue selects the volume of the producer's database: a persistent volume, or an emptyDir.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.volumeClaimTemplate) != (has(self.ephemeral) && self.ephemeral)",message="set either volumeClaimTemplate or ephemeral: true"
+// +kubebuilder:validation:XValidation:rule="has(self.volumeClaimTemplate) != (has(self.ephemeral) && self.ephemeral)",message="set either volumeClaimTemplate or ephemeral: true, for example volumeClaimTemplate: {spec: {resources: {requests: {storage: 10Gi}}}}"
 // +kubebuilder:validation:XValidation:rule="has(self.volumeClaimTemplate) == has(oldSelf.volumeClaimTemplate)",message="cannot switch between volumeClaimTemplate and ephemeral; delete the Producer and create it with the other volume"
 // +kubebuilder:validation:XValidation:rule="!has(self.persistentVolumeClaimRetentionPolicy) || has(self.volumeClaimTemplate)",message="persistentVolumeClaimRetentionPolicy needs volumeClaimTemplate"
 type EmbeddedQueue struct {
@@ -133,7 +133,7 @@ type ClaimResources struct {
 type ClaimRequests struct {
 	// Size of the volume, such as 10Gi. It can be raised if the storage class allows volume expansion.
 	// +required
-	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('1Mi')) >= 0",message="resources.requests.storage must be at least 1Mi"
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('1Mi')) >= 0",message="resources.requests.storage must be at least 1Mi, with a unit such as 10Gi"
 	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0",message="resources.requests.storage cannot be decreased"
 	Storage resource.Quantity `json:"storage"`
 }
@@ -162,11 +162,12 @@ type SecretKeyRef struct {
 	// +required
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:XValidation:rule="self.size() >= 1",message="urlSecretKeyRef.name must be the name of a Secret"
+	// +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() && oldSelf.value() == self || self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')",optionalOldSelf=true,message="urlSecretKeyRef.name must be the lower-case name of a Secret in the same namespace, such as database"
 	Name string `json:"name"`
 
 	// Key within the Secret.
 	// +required
 	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:XValidation:rule="self.matches('^[-._a-zA-Z0-9]+$')",message="urlSecretKeyRef.key must be the name of a key: letters, digits, -, _ and ."
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[-._a-zA-Z0-9]+$')",message="urlSecretKeyRef.key must be the name of a key: letters, digits, -, _ and ., such as url"
 	Key string `json:"key"`
 }

@@ -27,14 +27,14 @@ type RollingUpdate struct {
 	// Maximum number of pods above the desired number of workers. Old workers that are finishing their jobs count.
 	// A percentage is rounded up. Defaults to 25%.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 1000 : self.matches('^(100|[0-9]{1,2})%$')",message="strategy.rollingUpdate.maxSurge must be a number from 0 to 1000 or a percentage from 0% to 100%"
+	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 1000 : self.matches('^(100|[0-9]{1,2})%$')",message="strategy.rollingUpdate.maxSurge must be a number from 0 to 1000 or a percentage from 0% to 100%, such as 1 (without quotes) or 25%"
 	MaxSurge *intstr.IntOrString `json:"maxSurge,omitempty"`
 
 	// Maximum number of the desired workers that may be unavailable. Retired workers count as unavailable. A
 	// percentage is rounded down. Defaults to 0, or to 1 if maxSurge is 0 or the cluster has no room for another
 	// pod.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 1000 : self.matches('^(100|[0-9]{1,2})%$')",message="strategy.rollingUpdate.maxUnavailable must be a number from 0 to 1000 or a percentage from 0% to 100%"
+	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 1000 : self.matches('^(100|[0-9]{1,2})%$')",message="strategy.rollingUpdate.maxUnavailable must be a number from 0 to 1000 or a percentage from 0% to 100%, such as 1 (without quotes) or 25%"
 	MaxUnavailable *intstr.IntOrString `json:"maxUnavailable,omitempty"`
 }
 
@@ -46,7 +46,7 @@ type Recycle struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000000",message="recycle.maxJobs must be between 1 and 1000000000 jobs"
 	MaxJobs *int32 `json:"maxJobs,omitempty"`
 
-	// Age of the pod at which a worker is replaced. It must be longer than a worker takes to start.
+	// Age of the pod at which a worker is replaced, such as `24h`. It must be longer than a worker takes to start.
 	// +optional
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20

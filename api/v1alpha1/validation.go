@@ -117,11 +117,11 @@ func (w *WorkerPool) Validate() field.ErrorList {
 	spec := field.NewPath("spec")
 	if len(w.Name) > 50 || !poolName.MatchString(w.Name) {
 		errs = append(errs, field.Invalid(field.NewPath("metadata", "name"), w.Name,
-			"must be at most 50 lower-case letters, digits or dashes"))
+			"must be at most 50 lower-case letters, digits or dashes, such as mail-workers"))
 	}
-	if name := w.Spec.ProducerRef.Name; name == "" || len(name) > 40 {
+	if name := w.Spec.ProducerRef.Name; len(name) > 40 || !producerName.MatchString(name) {
 		errs = append(errs, field.Invalid(spec.Child("producerRef", "name"), name,
-			"must be the name of a Producer, 1 to 40 characters"))
+			"must be the lower-case name of a Producer in the same namespace, 1 to 40 characters, such as jobs, without a namespace or a kind"))
 	}
 	errs = append(errs, between(spec.Child("replicas"), *w.Spec.Replicas, 0, 1000)...)
 	errs = append(errs, between(spec.Child("revisionHistoryLimit"), *w.Spec.RevisionHistoryLimit, 0, 1000)...)
@@ -139,6 +139,7 @@ func (w *WorkerPool) Validate() field.ErrorList {
 		errs = append(errs, field.NotSupported(spec.Child("eviction", "safe"), w.Spec.Eviction.Safe, all))
 	}
 	errs = append(errs, between(spec.Child("weight"), w.Spec.Weight, 0, 1000)...)
+	errs = append(errs, validateRollout(spec, &w.Spec)...)
 	if w.Spec.Worker.Handler != nil {
 		errs = append(errs, validateHandler(spec, &w.Spec)...)
 	}

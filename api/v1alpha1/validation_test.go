@@ -151,7 +151,7 @@ func TestInvalidWorkerPoolsAreNamedWithFieldAndAllowedValues(t *testing.T) {
 	}
 	schedule := func(low, high int32) func(*WorkerPool) {
 		return func(w *WorkerPool) {
-			w.Spec.Autoscaling = &Autoscaling{Schedules: []ScalingSchedule{{MinReplicas: &low, MaxReplicas: &high}}}
+			w.Spec.Autoscaling = &Autoscaling{Schedules: []ScalingSchedule{{Name: "day", MinReplicas: &low, MaxReplicas: &high}}}
 		}
 	}
 	tests := map[string]struct {

@@ -13,7 +13,8 @@ import (
 // +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.worker.handler.exec) || !has(self.template.spec) || self.template.spec.containers.all(c, c.name != 'worker' || (!has(c.command) || c.command.size() == 0) && (!has(c.args) || c.args.size() == 0))",message="template.spec.containers: worker must have no command or args with handler.exec, because they would not run: move them to worker.handler.exec.command"
 // +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.worker.handler.exec) || !has(self.template.spec) || self.template.spec.containers.all(c, c.name != 'workpull-agent')",message="template.spec.containers must have no workpull-agent with handler.exec, because the agent runs in the container worker: move its settings there"
 type WorkerPoolSpec struct {
-	// The Producer whose jobs the workers run. It must be in the same namespace, and cannot be changed later.
+	// The Producer whose jobs the workers run, such as `producerRef: {name: jobs}`. It must be in the same
+	// namespace, and cannot be changed later.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="producerRef is immutable; create another WorkerPool for the other Producer"
 	ProducerRef ProducerReference `json:"producerRef"`
@@ -25,8 +26,8 @@ type WorkerPoolSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="replicas must be between 0 and 1000"
 	Replicas *int32 `json:"replicas,omitempty"`
 
-	// Lets the operator set the number of workers from the Producer's jobs. If unset, the pool has spec.replicas
-	// workers.
+	// Lets the operator set the number of workers from the Producer's jobs, such as
+	// `autoscaling: {minReplicas: 0, maxReplicas: 10}`. If unset, the pool has spec.replicas workers.
 	// +optional
 	Autoscaling *Autoscaling `json:"autoscaling,omitempty"`
 
@@ -112,6 +113,7 @@ type ProducerReference struct {
 	// +required
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:XValidation:rule="self.size() >= 1 && self.size() <= 40",message="producerRef.name must be the name of a Producer, 1 to 40 characters"
+	// +kubebuilder:validation:XValidation:rule="oldSelf.hasValue() || self.matches('^[a-z]([-a-z0-9]{0,38}[a-z0-9])?$')",optionalOldSelf=true,message="producerRef.name must be the lower-case name of a Producer in the same namespace, such as jobs, without a namespace or a kind"
 	Name string `json:"name"`
 }
 
@@ -155,17 +157,18 @@ type Worker struct {
 	// +kubebuilder:default=Attached
 	Membership Membership `json:"membership,omitempty"`
 
-	// How jobs reach a program in any language. The operator adds an agent to the pod, which pulls the jobs and
-	// passes them on. If unset, the program must use the Go SDK. A change replaces the pods.
+	// How jobs reach a program in any language, such as `handler: {http: {port: 8080}}`. The operator adds an agent
+	// to the pod, which pulls the jobs and passes them on. If unset, the program must use the Go SDK. A change
+	// replaces the pods.
 	// +optional
 	Handler *Handler `json:"handler,omitempty"`
 }
 
 // Drain configures how a worker shuts down when its pod is deleted or evicted.
 type Drain struct {
-	// How long running jobs may continue after the pod is deleted or evicted. The pod's grace period is this plus
-	// 5 s, or that of the template if it is longer. A change restarts no pod, and applies to pods that are created
-	// later.
+	// How long running jobs may continue after the pod is deleted or evicted, such as `30s` or `10m`. The pod's
+	// grace period is this plus 5 s, or that of the template if it is longer. A change restarts no pod, and applies
+	// to pods that are created later.
 	// +optional
 	// +kubebuilder:default="30s"
 	// +kubebuilder:validation:Type=string
@@ -270,7 +273,7 @@ type WorkerPoolStatus struct {
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
-// +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 50 && self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must be at most 50 lower-case letters, digits or dashes, because pods get their names from it"
+// +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 50 && self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must be at most 50 lower-case letters, digits or dashes, such as mail-workers, because pods get their names from it"
 type WorkerPool struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`

@@ -187,9 +187,9 @@ var boundsMessages = []struct {
 	short   string
 }{
 	{regexp.MustCompile(`^[^;]* must be (?:a duration )?between (\w+) and (\w+)[^;]*$`), "$1 to $2"},
-	{regexp.MustCompile(`^[^;]* must be (at least \w+)$`), "$1"},
+	{regexp.MustCompile(`^[^;]* must be (at least \w+)(?:, [^;]*)?$`), "$1"},
 	{regexp.MustCompile(`^[^;]*, (\d+ to \d+ characters)$`), "$1"},
-	{regexp.MustCompile(`^[^;]* must be a number from (\d+ to \d+) or a percentage from (\S+ to \S+)$`), "$1, or $2"},
+	{regexp.MustCompile(`^[^;]* must be a number from (\d+ to \d+) or a percentage from (\S+ to \S+%)(?:, [^;]*)?$`), "$1, or $2"},
 }
 
 // bounds returns the bounds that a rule's message states, or "".

@@ -1,0 +1,107 @@
+package v1alpha1
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+)
+
+// Bounds beyond which a number has probably lost its unit.
+const (
+	fewestBytes    = 100_000 // 65536 is a size in MiB
+	mostCores      = 200     // 250 is a number of millicores
+	fewestJobBytes = 16      // up to 15 is a size in MiB
+)
+
+// Warnings returns a sentence for each value that is valid and almost certainly a mistake. Such values are not refused,
+// because stored objects and Deployments may have them.
+func (p *Producer) Warnings() []string {
+	var warnings []string
+	if size := p.Spec.Intake.MaxJobBytes; size > 0 && size < fewestJobBytes {
+		warnings = append(warnings, fmt.Sprintf("spec.intake.maxJobBytes is %d, which counts bytes: write %d for %[1]d MiB", size, size<<20))
+	}
+	if embedded := p.Spec.Queue.Embedded; embedded != nil && embedded.VolumeClaimTemplate != nil {
+		if class := orZero(embedded.VolumeClaimTemplate.Spec.StorageClassName); class != "" && len(validation.IsDNS1123Subdomain(class)) > 0 {
+			warnings = append(warnings, fmt.Sprintf("spec.queue.embedded.volumeClaimTemplate.spec.storageClassName is %q, "+
+				"which no StorageClass can be named: write a lower-case name, such as fast-ssd", class))
+		}
+	}
+	if p.Spec.Template == nil {
+		return warnings
+	}
+	pod := &p.Spec.Template.Spec
+	return slices.Concat(warnings, misnamed(pod, ProducerContainer), lostUnits(pod))
+}
+
+// Warnings returns a sentence for each value that is valid and almost certainly a mistake.
+func (w *WorkerPool) Warnings() []string {
+	return lostUnits(&w.Spec.Template.Spec)
+}
+
+var podPath = field.NewPath("spec", "template", "spec")
+
+// misnamed finds containers that were meant to configure the container whose image the operator sets.
+func misnamed(pod *corev1.PodSpec, name string) (warnings []string) {
+	for i, c := range pod.Containers {
+		if c.Name != name && c.Image == "" {
+			warnings = append(warnings, fmt.Sprintf("%s is %q, and the container has no image: write name: %s to configure the %[3]s",
+				podPath.Child("containers").Index(i).Child("name"), c.Name, name))
+		}
+	}
+	return warnings
+}
+
+// lostUnits finds the quantities of a pod that have no unit or the wrong one.
+func lostUnits(pod *corev1.PodSpec) (warnings []string) {
+	for i := range pod.InitContainers {
+		warnings = append(warnings, oddResources(podPath.Child("initContainers").Index(i), &pod.InitContainers[i].Resources)...)
+	}
+	for i := range pod.Containers {
+		warnings = append(warnings, oddResources(podPath.Child("containers").Index(i), &pod.Containers[i].Resources)...)
+	}
+	if pod.Resources != nil {
+		warnings = append(warnings, oddResources(podPath, pod.Resources)...)
+	}
+	for i, volume := range pod.Volumes {
+		at := podPath.Child("volumes").Index(i)
+		if dir := volume.EmptyDir; dir != nil && dir.SizeLimit != nil {
+			warnings = append(warnings, oddSize(at.Child("emptyDir", "sizeLimit"), *dir.SizeLimit)...)
+		}
+		if v := volume.Ephemeral; v != nil && v.VolumeClaimTemplate != nil {
+			warnings = append(warnings, oddAmounts(at.Child("ephemeral", "volumeClaimTemplate", "spec", "resources", "requests"),
+				v.VolumeClaimTemplate.Spec.Resources.Requests)...)
+		}
+	}
+	return warnings
+}
+
+func oddResources(owner *field.Path, r *corev1.ResourceRequirements) []string {
+	return append(oddAmounts(owner.Child("resources", "requests"), r.Requests), oddAmounts(owner.Child("resources", "limits"), r.Limits)...)
+}
+
+func oddAmounts(path *field.Path, amounts corev1.ResourceList) (warnings []string) {
+	for _, name := range slices.Sorted(maps.Keys(amounts)) {
+		at, amount := path.Child(string(name)), amounts[name]
+		switch name {
+		case corev1.ResourceMemory, corev1.ResourceStorage, corev1.ResourceEphemeralStorage:
+			warnings = append(warnings, oddSize(at, amount)...)
+		case corev1.ResourceCPU:
+			if amount.CmpInt64(mostCores) >= 0 {
+				warnings = append(warnings, fmt.Sprintf("%s is %s, which counts whole cores: write 500m for half a core", at, &amount))
+			}
+		}
+	}
+	return warnings
+}
+
+func oddSize(path *field.Path, size resource.Quantity) []string {
+	if size.Sign() <= 0 || size.Format == resource.BinarySI || size.CmpInt64(fewestBytes) >= 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s is %s, which is %g bytes: write the unit Mi or Gi, such as 512Mi", path, &size, float64(size.MilliValue())/1000)}
+}

@@ -1,0 +1,48 @@
+package v1alpha1
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/yaml"
+)
+
+func TestValuesThatAreValidAndNotMeantGetAWarning(t *testing.T) {
+	pod := func(spec string) string { return "template: {spec: {" + spec + "}}" }
+	requests := func(amounts string) string {
+		return pod("containers: [{name: producer, resources: {requests: {" + amounts + "}}}]")
+	}
+	class := func(name string) string {
+		return "queue: {embedded: {volumeClaimTemplate: {spec: {storageClassName: " + name + "}}}}"
+	}
+	for spec, want := range map[string]string{
+		requests("memory: 512m"):           "requests.memory is 512m, which is 0.512 bytes",
+		requests("memory: 512"):            "which is 512 bytes",
+		requests("memory: 0.5"):            "which is 0.5 bytes",
+		requests("ephemeral-storage: 10"):  "requests.ephemeral-storage is 10",
+		requests("cpu: 500"):               "requests.cpu is 500, which counts whole cores",
+		requests("cpu: 100Mi"):             "write 500m for half a core",
+		requests("cpu: 96, memory: 0.1Gi"): "",
+		requests("cpu: 0.5, memory: 512M"): "",
+		requests("memory: 0, a.b/gpu: 1"):  "",
+
+		pod("initContainers: [{name: a, resources: {limits: {memory: 64m}}}]"): "initContainers[0].resources.limits.memory",
+		pod("volumes: [{name: a, emptyDir: {sizeLimit: 500m}}]"):               "volumes[0].emptyDir.sizeLimit",
+		pod("containers: [{name: main}]"):                                      "write name: producer",
+		pod("containers: [{name: proxy, image: proxy}]"):                       "",
+
+		"intake: {maxJobBytes: 10}":   "write 10485760 for 10 MiB",
+		"intake: {maxJobBytes: 1024}": "",
+		class("Fast_SSD"):             "such as fast-ssd",
+		class(`""`):                   "",
+	} {
+		var p Producer
+		require.NoError(t, yaml.UnmarshalStrict([]byte(spec), &p.Spec))
+		if want == "" {
+			require.Empty(t, p.Warnings(), spec)
+		} else {
+			require.Contains(t, strings.Join(p.Warnings(), "\n"), want, spec)
+		}
+	}
+}
