@@ -65,6 +65,9 @@ func dropNulls(object map[string]any) {
 
 // decodeValid decodes an object, sets its defaults and validates it.
 func decodeValid(object map[string]any, into workload) error {
+	if err := checkShape(object, into); err != nil {
+		return err
+	}
 	if err := decode(object, into); err != nil {
 		return err
 	}
@@ -85,7 +88,7 @@ func decodePool(object map[string]any, pool *v1alpha1.WorkerPool) error {
 		return err
 	}
 	if _, found, _ := unstructured.NestedFieldNoCopy(object, "spec", "autoscaling", "maxReplicas"); !found {
-		return field.Required(field.NewPath("spec", "autoscaling", "maxReplicas"), "set the maximum number of workers")
+		return field.Required(field.NewPath("spec", "autoscaling", "maxReplicas"), "set the maximum number of workers, such as maxReplicas: 10")
 	}
 	_, errs := workerpool.AutoscalingOf(pool.Spec.Autoscaling)
 	return errs.ToAggregate()

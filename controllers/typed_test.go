@@ -1,0 +1,149 @@
+package controllers_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	local "github.com/workpull/operator/internal/dev/manifest"
+)
+
+// verdicts returns the errors of the API server and of local mode about a manifest.
+func verdicts(t *testing.T, ns, text string) map[string]error {
+	t.Helper()
+	cluster := api.Create(t.Context(), manifest(t, ns, text), client.DryRunAll, client.FieldValidation("Strict"))
+	if strings.Contains(text, v1alpha1.WorkerPoolKind) {
+		text += "\n---\n" + typedProducer("")
+	}
+	_, err := local.Read([]string{"-"}, strings.NewReader(text))
+	return map[string]error{"the API server": cluster, "local mode": err}
+}
+
+func typedQueue(queue string) string {
+	return producerHead + "metadata: {name: jobs}\nspec: {queue: " + queue + "}"
+}
+
+func typedProducer(fields string) string { return typedQueue("{memory: {}}, " + fields) }
+
+func typedPool(fields string) string {
+	return poolHead + "metadata: {name: pool}\nspec: {producerRef: {name: jobs}, " + worker + ", " + fields + "}"
+}
+
+func typedContainer(fields string) string {
+	return strings.Replace(typedPool(""), "image: x", "image: x, "+fields, 1)
+}
+
+func TestValuesAsPeopleTypeThem(t *testing.T) {
+	ns := namespace(t)
+	volume := func(fields string) string {
+		return typedQueue("{embedded: {volumeClaimTemplate: {spec: {" + fields + "}}}}")
+	}
+	// Each value replaces the @ of its manifest. The values are separated by " | ".
+	for _, test := range []struct{ manifest, field, example, accepted, refused string }{
+		{typedPool("drain: {timeout: @}"), "drain.timeout", "such as 30s", "30s | 1.5h | 1h30m | 0s | null",
+			`30 | "30" | 30 s | 1d | 1w | 5min | 30sec | 1H | PT30S | 00:30 | 0 | "0" | -1s | +1s | .5s | 10us | "" | 1.5 | off`},
+		{typedPool("drain: @"), "spec.drain", "drain: {timeout: 30s}", "{}", "30s | 30 | true"},
+		{typedPool("recycle: {maxAge: @}"), "recycle.maxAge", "such as 24h", "168h", "7d | 86400"},
+		{typedPool("recycle: {maxAge: @}"), "recycle.maxAge", "between 1m and 8760h", "", "1s"},
+		{typedPool("autoscaling: {maxReplicas: 2, idleTimeoutSeconds: @}"), "idleTimeoutSeconds", "such as 300", "0 | 60.0", `5m | "60" | 0.5`},
+		{typedPool("replicas: @"), "spec.replicas", "such as 3", "0", `"2" | two | 1.5 | 50%`},
+		{typedPool("suspend: @"), "spec.suspend", "true or false", "yes | no | True", `"true" | 1 | "yes"`},
+		{typedPool("worker: {membership: @}"), "membership", `"Attached", "Member"`, "Member", "member | ATTACHED"},
+		{typedPool("strategy: {type: @}"), "strategy.type", "must be RollingUpdate", "RollingUpdate", "Recreate | rollingUpdate"},
+		{typedPool("strategy: {rollingUpdate: {maxSurge: @}}"), "maxSurge", "or 25%", `0 | 25% | "100%"`, `"1" | 0.25 | 25 % | 12.5% | 200% | true`},
+		{typedPool("worker: {handler: @}"), "worker.handler", "http: {port: 8080}", "{pull: {}}", "http | [http] | {pull: }"},
+		{typedPool("worker: {handler: {http: {port: @}}}"), "http.port", "such as 8080", "80", `"8080" | http | ":8080"`},
+		{typedPool("worker: {handler: {http: {path: @}}}"), "http.path", "such as /jobs", "/jobs", `jobs | "http://localhost/jobs" | 1`},
+		{typedPool("worker: {handler: {exec: {command: @}}}"), "exec.command", "[python3, job.py]", "[./job]", "python job.py | []"},
+		{typedPool("worker: {handler: {exec: {command: [sleep, @]}}}"), "command[1]", "put it in quotes", `"5"`, "5 | true"},
+		{typedPool("autoscaling: {maxReplicas: 2, schedules: [{name: @, start: 0 8 * * *, end: 0 9 * * *, minReplicas: 1}]}"),
+			"schedules[0].name", "such as office-hours", "day", "Day | at_night | 1"},
+		{strings.Replace(typedPool(""), "{name: jobs}", "@", 1), "spec.producerRef", "producerRef: {name: jobs}", "", "jobs | [jobs]"},
+		{strings.Replace(typedPool(""), "jobs", "@", 1), "producerRef.name", "such as jobs", "", `Jobs | mail/jobs | jobs.mail | my_jobs | 1st | "jobs "`},
+		{strings.Replace(typedPool(""), "{name: pool}", "{name: @}", 1), "metadata.name", "such as mail-workers", "1st", "Pool | my_pool | a.b | " + strings.Repeat("a", 51)},
+		{strings.Replace(typedProducer(""), "jobs", "@", 1), "metadata.name", "such as mail-jobs", "a-1", "Jobs | my_jobs | a.b | 1st"},
+		{typedContainer("resources: {limits: {memory: @}}"), "memory", "such as 512Mi", "512Mi | 1G | 0.5Gi | 1e9", `512MB | 512mi | 1 Gi | 1GiB | 1g | " 1Gi" | Gi`},
+		{typedContainer("resources: {limits: {cpu: @}}"), "cpu", "500m or 2 for cpu", `0.5 | "0.5" | 500m`, `"0,5" | 2 cores | 50%`},
+		{typedContainer("env: [{name: A, value: @}]"), "env[0].value", "put it in quotes", `"1" | "" | null`, "8080 | true | 1.5"},
+		{typedContainer("command: @"), "containers[0].command", "[python3, job.py]", "[] | null", "python job.py"},
+		{typedContainer("ports: @"), "ports[0]", "8080", "[{containerPort: 80}]", `[80] | [{containerPort: "80"}]`},
+		{typedContainer("securityContext: {runAsUser: @}"), "runAsUser", "such as 1000", "0 | 1000680000", `"1000" | nobody`},
+		{typedProducer("intake: {maxJobBytes: @}"), "maxJobBytes", "such as 1048576", "1e6 | 1_000_000", `1Mi | 1MB | "1048576" | 1.5`},
+		{typedProducer("intake: {service: {type: @}}"), "service.type", `"LoadBalancer"`, "NodePort", "loadbalancer | Nodeport"},
+		{typedProducer("delivery: {backoff: @}"), "delivery.backoff", "{initial: 1s, max: 1m}", "{initial: 2s}", "2s | exponential"},
+		{typedQueue("@"), "spec.queue", "queue: {memory: {}}", "{embedded: {ephemeral: yes}}", "memory | [memory] | {memory: null} | {}"},
+		{typedQueue("{memory: @}"), "queue.memory", "memory: {}", "", `true | ""`},
+		{typedQueue("{embedded: @}"), "queue.embedded", "storage: 10Gi", "", "true | 10Gi | {}"},
+		{typedQueue("{postgres: {urlSecretKeyRef: {key: url, name: @}}}"), "urlSecretKeyRef.name", "such as database", "db.main", `mail/db | DB_URL | "postgres://db/jobs"`},
+		{volume("resources: {requests: {storage: @}}"), "requests.storage", "such as 10Gi", "10G | 1.5Gi | 10737418240", "10GB | 10gi | 10 Gi | 10 | 500m | 1.5"},
+		{volume("resources: {requests: {storage: 1Gi}}, accessModes: @"), "accessModes", "ReadWriteOnce", "[ReadWriteOnce]", "ReadWriteOnce | [RWO]"},
+	} {
+		t.Run(test.field, func(t *testing.T) {
+			t.Parallel()
+			for value := range strings.SplitSeq(test.accepted, " | ") {
+				if value == "" {
+					continue
+				}
+				for judge, err := range verdicts(t, ns, strings.Replace(test.manifest, "@", value, 1)) {
+					require.NoError(t, err, "%s, about %s", judge, value)
+				}
+			}
+			for value := range strings.SplitSeq(test.refused, " | ") {
+				for judge, err := range verdicts(t, ns, strings.Replace(test.manifest, "@", value, 1)) {
+					require.ErrorContains(t, err, test.field, "%s, about %s", judge, value)
+					require.ErrorContains(t, err, test.example, "%s, about %s", judge, value)
+				}
+			}
+		})
+	}
+}
+
+// The fields come from the schemas, so a new field is not forgotten.
+func TestAWrongTypeGetsAnExampleInEveryField(t *testing.T) {
+	ns := namespace(t)
+	for _, kind := range []string{v1alpha1.ProducerKind, v1alpha1.WorkerPoolKind} {
+		spec := schemaOf(t, kind)
+		eachField(spec, []string{"spec"}, func(schema object, path []string) {
+			at := place{kind: kind, path: path}
+			t.Run(at.String(), func(t *testing.T) {
+				t.Parallel()
+				wrong := map[any][]string{
+					"string": {"1", "true"}, "integer": {`"1"`, "1.5"}, "boolean": {`"true"`, "1"}, "object": {`"a"`, "[]"}, "array": {`"a"`, "{}"}, nil: {"true", "[]"},
+				}
+				want := "such as|true or false"
+				if values, ok := schema["enum"].([]any); ok {
+					want = values[0].(string)
+				}
+				for _, value := range wrong[schema["type"]] {
+					for judge, err := range verdicts(t, ns, string(objectWith(t, spec, at, value))) {
+						require.Error(t, err, "%s, about %s", judge, value)
+						require.Regexp(t, want, err.Error(), "%s, about %s", judge, value)
+						require.NotRegexp(t, `\{name: value\}|: \[\.\.\.\]"?$`, err.Error(), "add an example to internal/wanted")
+					}
+				}
+			})
+		})
+	}
+}
+
+// eachField visits the schemas below one, except those inside a pod template.
+func eachField(schema object, path []string, visit func(schema object, path []string)) {
+	below := object{"[]": schema["items"], "{}": schema["additionalProperties"]}
+	properties, _ := schema["properties"].(object)
+	for name, child := range properties {
+		below[name] = child
+	}
+	for name, child := range below {
+		if child, ok := child.(object); ok {
+			path := append(slices.Clone(path), name)
+			visit(child, path)
+			if name != "template" {
+				eachField(child, path, visit)
+			}
+		}
+	}
+}
