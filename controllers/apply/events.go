@@ -17,6 +17,9 @@ import (
 // noteLimit keeps notes within the 1,024 bytes that an event may have.
 const noteLimit = 1000
 
+// mostWarnings limits the events about the values of one spec.
+const mostWarnings = 5
+
 // Record records an event that is merged only with events of the same note. Each new note costs a write to the API
 // server, so a note must not change from one retry to the next. For such a note, use Topic.
 func Record(recorder events.EventRecorder, object runtime.Object, eventType, reason, action, format string, args ...any) {
@@ -63,6 +66,13 @@ func Warn(recorder events.EventRecorder, object runtime.Object, before, after []
 func WarnOfOverrides(recorder events.EventRecorder, object runtime.Object, overrides []*Override) {
 	for _, o := range overrides {
 		recorder.Eventf(object, o.object, corev1.EventTypeWarning, v1alpha1.EventFieldsOverridden, "Apply", "%s", shorten(o.note))
+	}
+}
+
+// WarnOfValues records an event for each suspicious value of a spec. Call it once for each generation.
+func WarnOfValues(recorder events.EventRecorder, object runtime.Object, warnings []string) {
+	for _, warning := range warnings[:min(len(warnings), mostWarnings)] {
+		Record(recorder, object, corev1.EventTypeWarning, v1alpha1.EventSuspiciousValue, "Validate", "%s", warning)
 	}
 }
 

@@ -94,6 +94,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		apply.Warn(r.Recorder, s.producer, s.producer.Status.Conditions, status.Conditions, v1alpha1.ConditionDegraded)
 		r.warnOfNoNode(s.producer, status)
 		r.warnOfClaim(&s, status)
+		if status.ObservedGeneration != s.producer.Status.ObservedGeneration {
+			apply.WarnOfValues(r.Recorder, s.producer, s.producer.Warnings())
+		}
 	}
 	r.announceWrites(s.producer, out)
 	if err := errors.Join(executeErr, err); err != nil {

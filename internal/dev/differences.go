@@ -18,6 +18,11 @@ func differences(o *Options) []string {
 			notes = append(notes, fmt.Sprintf("Ignored in %s: %s.", where, strings.Join(parts, ", ")))
 		}
 	}
+	warn := func(where string, warnings []string) {
+		for _, warning := range warnings {
+			notes = append(notes, fmt.Sprintf("%s: %s.", where, warning))
+		}
+	}
 	ignore("the manifests", o.Manifests.Ignored)
 	for _, p := range o.Manifests.Producers {
 		if p.Spec.Queue.Embedded == nil {
@@ -37,6 +42,7 @@ func differences(o *Options) []string {
 			parts = append(parts, "intake.service")
 		}
 		ignore("Producer "+p.Name, parts)
+		warn("Producer "+p.Name, p.Warnings())
 	}
 	for _, p := range o.Manifests.Pools {
 		parts := ignoredInPod(&p.Spec.Template.Spec, v1alpha1.WorkerContainer, o.Run[p.Name])
@@ -47,6 +53,7 @@ func differences(o *Options) []string {
 			parts = append(parts, "recycle")
 		}
 		ignore("WorkerPool "+p.Name, parts)
+		warn("WorkerPool "+p.Name, p.Warnings())
 	}
 	return notes
 }
