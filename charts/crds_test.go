@@ -27,6 +27,7 @@ func TestCRDsAreThoseOfConfig(t *testing.T) {
 		"kept by default":           {"", "keep"},
 		"kept with null":            {"keep:", "keep"},
 		"deleted with keep: false":  {"keep: false", ""},
+		"deleted with a string":     {`keep: "false"`, ""},
 		"kept when a chart says so": {"{keep: true, global: {x: 1}}", "keep"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -42,8 +43,10 @@ func TestCRDsAreThoseOfConfig(t *testing.T) {
 }
 
 func TestWrongValuesOfTheCRDChartAreRefused(t *testing.T) {
-	for _, values := range []string{"keep: yes please", "kept: true", "enable: true"} {
+	for _, values := range []string{"kept: true", "enable: true"} {
 		_, err := helmTemplate(t, crdChart, values)
 		require.ErrorContains(t, err, "values don't meet the specifications of the schema")
 	}
+	_, err := helmTemplate(t, crdChart, "keep: yes please")
+	require.ErrorContains(t, err, `keep is "yes please": write true or false`)
 }

@@ -80,8 +80,14 @@ metrics:
 		"strings as lists": {
 			`{watchNamespaces: "a, b,a", imagePullSecrets: pull, extraArgs: --zap-devel --zap-log-level=2, metrics: {prometheusRule: {enabled: true, disabled: WorkpullDeadJobs}}}`,
 			`{watchNamespaces: [a, b], imagePullSecrets: [pull], extraArgs: [--zap-devel, --zap-log-level=2], metrics: {prometheusRule: {enabled: true, disabled: [WorkpullDeadJobs]}}}`},
-		"a global string": {"global: {imagePullSecrets: pull}", "imagePullSecrets: [pull]"},
-		"items as lists":  {"{tolerations: {operator: Exists}, imagePullSecrets: {name: pull}}", "{tolerations: [{operator: Exists}], imagePullSecrets: [pull]}"},
+		"numbers in quotes": {`{replicas: "2", metrics: {port: "9090"}}`, "{replicas: 2, metrics: {port: 9090}}"},
+		"switches in quotes": {
+			`{leaderElection: "false", userRoles: {create: "No"}, metrics: {service: {enabled: "off"}, podMonitor: {enabled: "True", workers: "false"}}}`,
+			"{leaderElection: false, userRoles: {create: false}, metrics: {service: {enabled: false}, podMonitor: {enabled: true, workers: false}}}"},
+		"a policy in lower case": {"{image: {pullPolicy: always}, workpullImage: {pullPolicy: never}}", "{image: {pullPolicy: Always}, workpullImage: {pullPolicy: Never}}"},
+		"numbers as names":       {"{nameOverride: 1, priorityClassName: 2, serviceAccount: {name: 3}}", `{nameOverride: "1", priorityClassName: "2", serviceAccount: {name: "3"}}`},
+		"a global string":        {"global: {imagePullSecrets: pull}", "imagePullSecrets: [pull]"},
+		"items as lists":         {"{tolerations: {operator: Exists}, imagePullSecrets: {name: pull}}", "{tolerations: [{operator: Exists}], imagePullSecrets: [pull]}"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -92,27 +98,47 @@ metrics:
 
 func TestAmbiguousValuesAreRefusedWithAnExample(t *testing.T) {
 	for values, want := range map[string]string{
-		"image: {tag: 1.10}":                         `image.tag was read as 1.1: put it in quotes, such as tag: "1.10"`,
-		"workpullImage: {tag: 1.0}":                  "workpullImage.tag was read as 1: put it in quotes",
-		"image: {tag: true}":                         "image.tag was read as true: put it in quotes",
-		"image: {tag: 12345e67}":                     "image.tag was read as 1.2345e+71: put it in quotes",
-		"image: example/operator:1":                  `image is "example/operator:1": write a map, such as image: {registry:`,
-		"podLabels: {version: 1.10}":                 `podLabels.version was read as 1.1: put it in quotes, such as "1.10"`,
-		"podLabels: team=blue":                       `podLabels is "team=blue": write a map, such as podLabels: {team: blue}`,
-		"podAnnotations: {prometheus: {io/port: 1}}": "podAnnotations.prometheus is a map: write a string. With --set, escape the dots",
-		"resources: {limits: 1Gi}":                   `resources.limits is "1Gi": write a map, such as limits: {memory: 1Gi}`,
-		"metrics: false":                             "metrics is false: write a map, such as metrics: {enabled: false}",
-		"metrics: {dashboard: true}":                 "metrics.dashboard is true: write a map, such as dashboard: {enabled: true}",
-		"tolerations: dedicated":                     `tolerations is "dedicated": write a list, such as tolerations: [{key:`,
-		"watchNamespaces: true":                      "watchNamespaces is true: write a list, such as watchNamespaces: [blue, green]",
-		"producerFSGroup: false":                     "producerFSGroup is false: write auto, none or a group ID",
-		"producerFSGroup: 0":                         "producerFSGroup is 0: write auto, none or a group ID",
+		"image: {tag: 1.10}":                            `image.tag was read as 1.1: put it in quotes, such as tag: "1.10"`,
+		"workpullImage: {tag: 1.0}":                     "workpullImage.tag was read as 1: put it in quotes",
+		"image: {tag: true}":                            "image.tag was read as true: put it in quotes",
+		"image: {tag: 12345e67}":                        "image.tag was read as 1.2345e+71: put it in quotes",
+		"image: example/operator:1":                     `image is "example/operator:1": write a map, such as image: {registry:`,
+		"podLabels: {version: 1.10}":                    `podLabels.version was read as 1.1: put it in quotes, such as "1.10"`,
+		"podLabels: team=blue":                          `podLabels is "team=blue": write a map, such as podLabels: {team: blue}`,
+		"podAnnotations: {prometheus: {io/port: 1}}":    "podAnnotations.prometheus is a map: write a string. With --set, escape the dots",
+		"resources: {limits: 1Gi}":                      `resources.limits is "1Gi": write a map, such as limits: {memory: 1Gi}`,
+		"metrics: false":                                "metrics is false: write a map, such as metrics: {enabled: false}",
+		"metrics: {dashboard: true}":                    "metrics.dashboard is true: write a map, such as dashboard: {enabled: true}",
+		"tolerations: dedicated":                        `tolerations is "dedicated": write a list, such as tolerations: [{key:`,
+		"watchNamespaces: true":                         "watchNamespaces is true: write a list, such as watchNamespaces: [blue, green]",
+		"producerFSGroup: false":                        "producerFSGroup is false: write auto, none or a group ID",
+		"replicas: two":                                 `replicas is "two": write a whole number from 0 to 10, such as replicas: 2`,
+		"replicas: 1.5":                                 "replicas is 1.5: write a whole number",
+		"metrics: {port: ':8080'}":                      `metrics.port is ":8080": write a whole number from 1024 to 65535, such as port: 8080`,
+		"metrics: {enabled: disabled}":                  `metrics.enabled is "disabled": write true or false`,
+		"metrics: {podMonitor: {interval: 30}}":         "metrics.podMonitor.interval is 30: write a duration with the unit ms, s, m or h, such as interval: 30s",
+		"metrics: {serviceMonitor: {interval: 1min}}":   "such as interval: 30s",
+		"image: {pullPolicy: Sometimes}":                `image.pullPolicy is "Sometimes": write Always, IfNotPresent or Never`,
+		"image: {registry: 'https://registry.example'}": "a host without a scheme, such as registry.example:5000",
+		"watchNamespaces: [Team_A]":                     "a lower-case name, such as team-a",
+		"resources: {limits: {memory: 512MB}}":          `resources.limits.memory is "512MB": write a quantity, such as memory: 512Mi or cpu: 500m`,
+		"resources: {limits: {memory: 512m}}":           `resources.limits.memory is "512m", in which the operator cannot start`,
+		"resources: {limits: {memory: 512}}":            "such as memory: 512Mi",
+		"producerFSGroup: 0":                            "producerFSGroup is 0: write auto, none or a group ID",
 	} {
 		t.Run(values, func(t *testing.T) {
 			t.Parallel()
 			_, err := helmTemplate(t, operatorChart, values)
 			require.ErrorContains(t, err, want)
 		})
+	}
+}
+
+func TestQuantitiesAreKept(t *testing.T) {
+	for typed, want := range map[string]int64{"1Gi": 1 << 30, "1G": 1e9, "536870912": 1 << 29, "0.5Gi": 1 << 29, "'5e8'": 5e8, "0": 0} {
+		limits := deployment(t, mustTemplate(t, operatorChart, "resources: {limits: {cpu: 0.5, memory: "+typed+"}}")).Spec.Template.Spec.Containers[0].Resources.Limits
+		require.Equal(t, want, limits.Memory().Value())
+		require.EqualValues(t, 500, limits.Cpu().MilliValue())
 	}
 }
 

@@ -85,6 +85,7 @@ not have. A template cannot read values.yaml, so the defaults for both cases are
 {{- fail (printf "producerFSGroup is %s: write auto, none or a group ID above 0, such as producerFSGroup: 2000" $group) -}}
 {{- end -}}
 {{- $_ := set $values "producerFSGroup" $group -}}
+{{- include "workpull.checkScalars" $values -}}
 {{- end -}}
 
 {{- /* Removes the nulls in and below some keys of a map; takes the map and the keys. */ -}}
