@@ -3,8 +3,8 @@ package main
 import (
 	"errors"
 	"fmt"
-	"math"
 	"os"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,11 +16,26 @@ import (
 type devFlags struct {
 	files, run, env []string
 	dataDir, output string
-	port            int
+	port            portFlag
+}
+
+// portFlag is a port in decimal digits. The error of an integer flag has no example.
+type portFlag uint16
+
+func (p *portFlag) String() string { return strconv.Itoa(int(*p)) }
+func (p *portFlag) Type() string   { return "int" }
+
+func (p *portFlag) Set(text string) error {
+	port, err := strconv.ParseUint(text, 10, 16)
+	if err != nil {
+		return errors.New("want 0 to 65535, such as 8080")
+	}
+	*p = portFlag(port)
+	return nil
 }
 
 func devCommand() *cobra.Command {
-	var f devFlags
+	f := devFlags{port: 8080}
 	command := &cobra.Command{
 		Use:   "dev -f FILE_OR_FOLDER",
 		Short: "Run Producers and WorkerPools on this machine, without Kubernetes",
@@ -57,7 +72,7 @@ stay in --data-dir for the next start.`,
 	flags.StringArrayVarP(&f.files, "filename", "f", nil, "`path` of a manifest or a folder of them, or - for stdin (repeatable)")
 	flags.StringArrayVar(&f.run, "run", nil, "shell command of a pool's workers, as `POOL=COMMAND` (repeatable)")
 	flags.StringArrayVar(&f.env, "env", nil, "variable for all processes, as `NAME=VALUE`; overrides the manifests (repeatable)")
-	flags.IntVar(&f.port, "port", 8080, "port of the first Producer; others get the next ones, and 0 picks free ports")
+	flags.Var(&f.port, "port", "port of the first Producer; others get the next ones, and 0 picks free ports")
 	flags.StringVar(&f.dataDir, "data-dir", ".workpull", "`folder` that keeps the jobs")
 	flags.StringVarP(&f.output, "output", "o", "table", "`format` of the status: table, or json with the logs on stderr")
 	return command
@@ -67,8 +82,6 @@ func (f *devFlags) check() error {
 	switch {
 	case len(f.files) == 0:
 		return errors.New("-f is missing: want a file or a folder with Producer and WorkerPool manifests")
-	case f.port < 0 || f.port > math.MaxUint16:
-		return fmt.Errorf("--port is %d: want 0 to 65535", f.port)
 	case f.dataDir == "":
 		return errors.New("--data-dir is empty: want a folder")
 	case f.output != "table" && f.output != "json":
@@ -87,7 +100,7 @@ func (f *devFlags) options(command *cobra.Command) (*dev.Options, error) {
 	}
 	o := &dev.Options{
 		StockProducer: []string{self, producerCommandName}, StockAgent: []string{self, agentCommandName},
-		DataDir: f.dataDir, Port: f.port, Log: command.OutOrStdout(),
+		DataDir: f.dataDir, Port: int(f.port), Log: command.OutOrStdout(),
 	}
 	if f.output == "json" {
 		o.JSON, o.Log = command.OutOrStdout(), command.ErrOrStderr()

@@ -176,6 +176,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		"--run mailers has no command":                  {"--run=mailers="},
 		"quotes around the command":                     {"--run=mailers=go", "run"},
 		"want 0 to 65535":                               {"--port=70000"},
+		"such as 8080":                                  {"--port=localhost:8080"},
 		"this variable is reserved":                     {"--env=WORKPULL_QUEUE=memory"},
 		"is in use: choose another --port":              {runWorker, fmt.Sprint("--port=", taken.Addr().(*net.TCPAddr).Port)},
 		"in use by another":                             {runWorker, "--data-dir=" + other + "/.workpull"},

@@ -58,7 +58,7 @@ func parseSettings(args []string, output io.Writer) (settings, error) {
 		return s, err
 	}
 	if flags.NArg() > 0 {
-		return s, fmt.Errorf("unexpected argument %q: the operator takes flags only", flags.Arg(0))
+		return s, fmt.Errorf("unexpected argument %q: the operator takes flags only, such as --leader-elect=true or --watch-namespaces=blue,green", flags.Arg(0))
 	}
 	if s.image.Name == "" {
 		return s, fmt.Errorf("--producer-image is required: it is the image for Producers that do not set one in their template, and for agents")
@@ -106,7 +106,7 @@ func checkAddress(name, address string) error {
 		return nil
 	}
 	if _, _, err := net.SplitHostPort(address); err != nil {
-		return fmt.Errorf("--%s is %q: it must be host:port, :port or 0", name, address)
+		return fmt.Errorf("--%s is %q: it must be host:port, :port or 0, such as :8080", name, address)
 	}
 	return nil
 }

@@ -76,6 +76,7 @@ type Setting struct {
 	index    []int
 	free     bool // takes any text, and blanks at its ends are part of it
 	folder   bool // the text is a path
+	whole    bool // takes a whole number
 }
 
 // FlagName is the command-line flag that stands for an environment variable:
@@ -114,6 +115,7 @@ func describe(t reflect.Type, path []int) []Setting {
 			s.oneof = strings.Split(list, ",")
 		}
 		s.free, s.folder = field.Type.Kind() == reflect.String && s.oneof == nil, field.Tag.Get("folder") == "true"
+		s.whole = field.Type == reflect.TypeFor[int]() || field.Type == reflect.TypeFor[int64]()
 		if s.Want == "" {
 			s.Want = s.want(field.Type)
 		}
@@ -173,11 +175,19 @@ func firstRefused(all []Setting, given map[string]string, err error) error {
 		for _, cause := range flatten(err) {
 			var parse env.ParseError
 			if errors.As(cause, &parse) && parse.Name == s.field {
-				return refuse(s.Name, given[s.Name], s.Want)
+				return refuse(s.Name, given[s.Name], s.Want+s.withoutUnit(given[s.Name]))
 			}
 		}
 	}
 	return fmt.Errorf("read the settings: %w", err)
+}
+
+// withoutUnit continues Want for a whole number that was typed as 1Mi, 10k, 1e6 or 10,000.
+func (s *Setting) withoutUnit(value string) string {
+	if !s.whole || s.Default == "" || !strings.ContainsAny(value, "0123456789") {
+		return ""
+	}
+	return ", in digits only, such as " + s.Default
 }
 
 func flatten(err error) []error {
@@ -230,6 +240,9 @@ func (s *Setting) want(t reflect.Type) string {
 		return "one of " + strings.Join(s.oneof, ", ")
 	case t == durationType:
 		what = "a duration such as 30s or 5m"
+		if most, err := time.ParseDuration(s.max); err == nil && most < 5*time.Minute {
+			what = "a duration such as 500ms or 2s"
+		}
 	case t.Kind() == reflect.Int || t.Kind() == reflect.Int64:
 		what = "a whole number"
 	case t.Kind() == reflect.Bool:
