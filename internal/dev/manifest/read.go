@@ -138,10 +138,31 @@ func collect(next func() ([]byte, error)) (documents [][]byte, err error) {
 
 func parse(document []byte) (value any, err error) {
 	if !json.Valid(document) {
-		if document, err = yaml.YAMLToJSON(document); err != nil {
-			return nil, err
+		text := document
+		if document, err = yaml.YAMLToJSON(text); err != nil {
+			return nil, explainSyntax(text, err)
 		}
 	}
 	err = utiljson.Unmarshal(document, &value)
 	return value, err
+}
+
+// pasted are the usual causes of a syntax error that an editor does not show, or that the parser does not name.
+var pasted = []struct {
+	pattern *regexp.Regexp
+	remedy  string
+}{
+	{regexp.MustCompile(`(?m)^ *\t`), "is indented with a tab: use spaces"},
+	{regexp.MustCompile(`(?m)(^ *|:|- ?)[\x{a0}\x{2007}\x{202f}\x{3000}]`), "has a no-break or wide space: use a plain space"},
+	{regexp.MustCompile("(?m)^```"), "is a fence of Markdown: remove it"},
+}
+
+// explainSyntax adds a probable cause to the parser's error.
+func explainSyntax(document []byte, err error) error {
+	for _, cause := range pasted {
+		if at := cause.pattern.FindIndex(document); at != nil {
+			return fmt.Errorf("%w (line %d %s)", err, bytes.Count(document[:at[0]], []byte("\n"))+1, cause.remedy)
+		}
+	}
+	return err
 }
