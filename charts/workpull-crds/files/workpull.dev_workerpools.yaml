@@ -90,26 +90,69 @@ spec:
             description: Desired state of the WorkerPool.
             properties:
               autoscaling:
-                description: Lets the operator set the number of workers from the
-                  Producer's jobs. If unset, the pool has spec.replicas workers.
+                anyOf:
+                - enum:
+                  - 'a map, such as autoscaling: {minReplicas: 0, maxReplicas: 10}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
+                description: 'Lets the operator set the number of workers from the
+                  Producer''s jobs, such as `autoscaling: {minReplicas: 0, maxReplicas:
+                  10}`. If unset, the pool has spec.replicas workers.'
                 properties:
                   behavior:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as behavior: {scaleDown: {stabilizationWindowSeconds:
+                        300}}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
                     description: Limits how fast the number of workers changes. It
                       has the fields of a HorizontalPodAutoscaler's behavior, except
                       tolerance. By default there is no limit and no stabilization.
                     properties:
                       scaleDown:
+                        anyOf:
+                        - enum:
+                          - 'a map, such as scaleDown: {stabilizationWindowSeconds:
+                            300}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         description: Limits how fast workers are removed. idleTimeoutSeconds
                           applies too.
                         properties:
                           policies:
+                            anyOf:
+                            - enum:
+                              - 'a list, such as policies: [{type: Percent, value:
+                                50, periodSeconds: 60}]'
+                            - not:
+                                maxItems: 0
+                                minItems: 1
                             description: Limits on the change within a period. Without
                               policies there is no limit.
                             items:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as {type: Percent, value: 50, periodSeconds:
+                                  60}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
                               description: ScalingPolicy limits the change of the
                                 number of workers within a period.
                               properties:
                                 periodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 300
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   description: Length of the period.
                                   format: int32
                                   type: integer
@@ -126,6 +169,14 @@ spec:
                                   - Percent
                                   type: string
                                 value:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number without a unit or quotes, such
+                                      as 50
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   description: Maximum change within the period.
                                   format: int32
                                   type: integer
@@ -152,6 +203,14 @@ spec:
                             - Disabled
                             type: string
                           stabilizationWindowSeconds:
+                            anyOf:
+                            - enum:
+                              - a whole number of seconds without a unit or quotes,
+                                such as 300
+                            - multipleOf: 1
+                              not:
+                                maximum: 0
+                                minimum: 1
                             description: How long a change in this direction must
                               have been needed before the number of workers changes.
                               Defaults to 0.
@@ -163,16 +222,45 @@ spec:
                               rule: self >= 0 && self <= 3600
                         type: object
                       scaleUp:
+                        anyOf:
+                        - enum:
+                          - 'a map, such as scaleUp: {policies: [{type: Pods, value:
+                            4, periodSeconds: 60}]}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         description: Limits how fast workers are added.
                         properties:
                           policies:
+                            anyOf:
+                            - enum:
+                              - 'a list, such as policies: [{type: Percent, value:
+                                50, periodSeconds: 60}]'
+                            - not:
+                                maxItems: 0
+                                minItems: 1
                             description: Limits on the change within a period. Without
                               policies there is no limit.
                             items:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as {type: Percent, value: 50, periodSeconds:
+                                  60}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
                               description: ScalingPolicy limits the change of the
                                 number of workers within a period.
                               properties:
                                 periodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 300
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   description: Length of the period.
                                   format: int32
                                   type: integer
@@ -189,6 +277,14 @@ spec:
                                   - Percent
                                   type: string
                                 value:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number without a unit or quotes, such
+                                      as 50
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   description: Maximum change within the period.
                                   format: int32
                                   type: integer
@@ -215,6 +311,14 @@ spec:
                             - Disabled
                             type: string
                           stabilizationWindowSeconds:
+                            anyOf:
+                            - enum:
+                              - a whole number of seconds without a unit or quotes,
+                                such as 300
+                            - multipleOf: 1
+                              not:
+                                maximum: 0
+                                minimum: 1
                             description: How long a change in this direction must
                               have been needed before the number of workers changes.
                               Defaults to 0.
@@ -227,6 +331,14 @@ spec:
                         type: object
                     type: object
                   idleTimeoutSeconds:
+                    anyOf:
+                    - enum:
+                      - a whole number of seconds without a unit or quotes, such as
+                        300
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
                     default: 60
                     description: How long a surplus worker must be idle before it
                       is removed. If this is shorter than the time between two jobs,
@@ -238,6 +350,13 @@ spec:
                         86400 seconds
                       rule: self >= 0 && self <= 86400
                   maxReplicas:
+                    anyOf:
+                    - enum:
+                      - a whole number without a unit or quotes, such as 3
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
                     description: Maximum number of workers. When you lower it, busy
                       workers finish their jobs before they are removed. A rollout
                       can add maxSurge pods. Retired workers that are leaving a node
@@ -248,6 +367,13 @@ spec:
                     - message: autoscaling.maxReplicas must be between 0 and 1000
                       rule: self >= 0 && self <= 1000
                   minReplicas:
+                    anyOf:
+                    - enum:
+                      - a whole number without a unit or quotes, such as 3
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
                     default: 0
                     description: Minimum number of workers, even without jobs. With
                       0, the first job starts the first worker.
@@ -257,14 +383,35 @@ spec:
                     - message: autoscaling.minReplicas must be between 0 and 1000
                       rule: self >= 0 && self <= 1000
                   schedules:
+                    anyOf:
+                    - enum:
+                      - 'a list, such as schedules: [{name: day, start: ''0 8 * *
+                        *'', end: ''0 20 * * *'', minReplicas: 2}]'
+                    - not:
+                        maxItems: 0
+                        minItems: 1
                     description: Schedules that override minReplicas, maxReplicas
                       or both, from each start to the next end. If several are active,
                       the largest minReplicas and the largest maxReplicas apply.
                     items:
+                      anyOf:
+                      - enum:
+                        - 'a map, such as {name: day, start: ''0 8 * * *'', end: ''0
+                          20 * * *'', minReplicas: 2}'
+                      - not:
+                          maxProperties: 0
+                          minProperties: 1
                       description: ScalingSchedule replaces minReplicas, maxReplicas
                         or both, from each start to the next end.
                       properties:
                         end:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as ''0 20 * * 1-5'': put it in quotes
+                              if it is a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
                           description: When the schedule becomes inactive, as a cron
                             expression like `start`.
                           maxLength: 100
@@ -275,6 +422,13 @@ spec:
                               to 6, such as 0 20 * * 1-5
                             rule: self.matches('^(?i)[[:space:]]*([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?(,([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[0-6]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-6]|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[0-6]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-6]|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]*)?)*[[:space:]]*$')
                         maxReplicas:
+                          anyOf:
+                          - enum:
+                            - a whole number without a unit or quotes, such as 3
+                          - multipleOf: 1
+                            not:
+                              maximum: 0
+                              minimum: 1
                           description: Overrides autoscaling.maxReplicas.
                           format: int32
                           type: integer
@@ -283,6 +437,13 @@ spec:
                               1000
                             rule: self >= 0 && self <= 1000
                         minReplicas:
+                          anyOf:
+                          - enum:
+                            - a whole number without a unit or quotes, such as 3
+                          - multipleOf: 1
+                            not:
+                              maximum: 0
+                              minimum: 1
                           description: Overrides autoscaling.minReplicas. If it is
                             above the maxReplicas in effect, the maximum applies.
                           format: int32
@@ -292,6 +453,13 @@ spec:
                               1000
                             rule: self >= 0 && self <= 1000
                         name:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as office-hours: put it in quotes if
+                              it is a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
                           description: Name of the schedule, unique within the pool.
                           maxLength: 63
                           type: string
@@ -300,6 +468,13 @@ spec:
                               digits or dashes, such as office-hours
                             rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                         start:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as ''0 8 * * 1-5'': put it in quotes
+                              if it is a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
                           description: 'When the schedule becomes active, as a cron
                             expression: minute, hour, day of the month, month, and
                             day of the week from 0 (Sunday) to 6. For example, "0
@@ -312,6 +487,13 @@ spec:
                               to 6, such as 0 8 * * 1-5
                             rule: self.matches('^(?i)[[:space:]]*([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?(,([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]*)?)*[[:space:]]+([*?]|(0?[0-6]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-6]|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[0-6]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-6]|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]*)?)*[[:space:]]*$')
                         timeZone:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as Europe/Paris: put it in quotes if
+                              it is a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
                           description: 'Time zone of `start` and `end`: a name from
                             the IANA time zone database, such as Europe/Paris. Defaults
                             to UTC.'
@@ -340,6 +522,14 @@ spec:
                     - name
                     x-kubernetes-list-type: map
                   targetDrainSeconds:
+                    anyOf:
+                    - enum:
+                      - a whole number of seconds without a unit or quotes, such as
+                        300
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
                     description: Time in which the waiting jobs should be finished.
                       A lower value creates more workers. The operator measures how
                       long jobs take. Until the first job has finished, it plans one
@@ -352,6 +542,13 @@ spec:
                         86400 seconds
                       rule: self >= 1 && self <= 86400
                   targetJobsPerSlot:
+                    anyOf:
+                    - enum:
+                      - a whole number without a unit or quotes, such as 3
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
                     description: Target number of jobs, waiting or running, for each
                       slot. A worker has worker.concurrency slots. Set it instead
                       of targetDrainSeconds if the number of workers should not depend
@@ -372,15 +569,28 @@ spec:
                     and remove the other
                   rule: '!has(self.targetDrainSeconds) || !has(self.targetJobsPerSlot)'
               drain:
+                anyOf:
+                - enum:
+                  - 'a map, such as drain: {timeout: 30s}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
                 default: {}
                 description: How a worker shuts down when its pod is deleted or evicted.
                 properties:
                   timeout:
+                    anyOf:
+                    - enum:
+                      - a duration with the unit ms, s, m or h, such as 30s
+                    - not:
+                        maxLength: 0
+                        minLength: 1
                     default: 30s
                     description: How long running jobs may continue after the pod
-                      is deleted or evicted. The pod's grace period is this plus 5
-                      s, or that of the template if it is longer. A change restarts
-                      no pod, and applies to pods that are created later.
+                      is deleted or evicted, such as `30s` or `10m`. The pod's grace
+                      period is this plus 5 s, or that of the template if it is longer.
+                      A change restarts no pod, and applies to pods that are created
+                      later.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -390,6 +600,12 @@ spec:
                         && duration(self) <= duration('24h')
                 type: object
               eviction:
+                anyOf:
+                - enum:
+                  - 'a map, such as eviction: {safe: Never}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
                 description: Whether node autoscalers and node drains may evict workers.
                 properties:
                   safe:
@@ -407,6 +623,13 @@ spec:
                     type: string
                 type: object
               minReadySeconds:
+                anyOf:
+                - enum:
+                  - a whole number of seconds without a unit or quotes, such as 300
+                - multipleOf: 1
+                  not:
+                    maximum: 0
+                    minimum: 1
                 description: How long a new worker must be ready before a rollout
                   retires an old worker for it. Defaults to 0.
                 format: int32
@@ -415,15 +638,35 @@ spec:
                 - message: minReadySeconds must be between 0 and 86400 seconds
                   rule: self >= 0 && self <= 86400
               paused:
+                anyOf:
+                - enum:
+                  - true or false, without quotes
+                - enum:
+                  - true
+                  - false
                 description: 'Pauses rollouts: a change of the template reaches no
                   worker until this is false again. New pods are created from the
                   template that was rolled out last.'
                 type: boolean
               producerRef:
-                description: The Producer whose jobs the workers run. It must be in
-                  the same namespace, and cannot be changed later.
+                anyOf:
+                - enum:
+                  - 'a map, such as producerRef: {name: jobs}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
+                description: 'The Producer whose jobs the workers run, such as `producerRef:
+                  {name: jobs}`. It must be in the same namespace, and cannot be changed
+                  later.'
                 properties:
                   name:
+                    anyOf:
+                    - enum:
+                      - 'a string, such as jobs: put it in quotes if it is a number
+                        or a word like true, yes or off'
+                    - not:
+                        maxLength: 0
+                        minLength: 1
                     description: Name of the Producer.
                     maxLength: 253
                     type: string
@@ -431,6 +674,11 @@ spec:
                     - message: producerRef.name must be the name of a Producer, 1
                         to 40 characters
                       rule: self.size() >= 1 && self.size() <= 40
+                    - message: producerRef.name must be the lower-case name of a Producer
+                        in the same namespace, such as jobs, without a namespace or
+                        a kind
+                      optionalOldSelf: true
+                      rule: oldSelf.hasValue() || self.matches('^[a-z]([-a-z0-9]{0,38}[a-z0-9])?$')
                 required:
                 - name
                 type: object
@@ -439,6 +687,13 @@ spec:
                     the other Producer
                   rule: self == oldSelf
               progressDeadlineSeconds:
+                anyOf:
+                - enum:
+                  - a whole number of seconds without a unit or quotes, such as 300
+                - multipleOf: 1
+                  not:
+                    maximum: 0
+                    minimum: 1
                 default: 600
                 description: How long a rollout may wait for a new worker before the
                   pool reports ProgressDeadlineExceeded. The time in which old workers
@@ -449,13 +704,25 @@ spec:
                 - message: progressDeadlineSeconds must be between 1 and 86400 seconds
                   rule: self >= 1 && self <= 86400
               recycle:
+                anyOf:
+                - enum:
+                  - 'a map, such as recycle: {maxAge: 24h}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
                 description: Replaces workers after a time or a number of jobs, for
                   example because they leak memory. They are replaced as in a rollout,
                   and finish their jobs first.
                 properties:
                   maxAge:
-                    description: Age of the pod at which a worker is replaced. It
-                      must be longer than a worker takes to start.
+                    anyOf:
+                    - enum:
+                      - a duration with the unit ms, s, m or h, such as 24h
+                    - not:
+                        maxLength: 0
+                        minLength: 1
+                    description: Age of the pod at which a worker is replaced, such
+                      as `24h`. It must be longer than a worker takes to start.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -464,6 +731,13 @@ spec:
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
                         && duration(self) >= duration('1m') && duration(self) <= duration('8760h')
                   maxJobs:
+                    anyOf:
+                    - enum:
+                      - a whole number without a unit or quotes, such as 1000
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
                     description: Number of jobs after which a worker is replaced,
                       including rejected and snoozed jobs. It counts from the start
                       of the worker process. The worker can run a few more jobs before
@@ -475,6 +749,13 @@ spec:
                       rule: self >= 1 && self <= 1000000000
                 type: object
               replicas:
+                anyOf:
+                - enum:
+                  - a whole number without a unit or quotes, such as 3
+                - multipleOf: 1
+                  not:
+                    maximum: 0
+                    minimum: 1
                 default: 1
                 description: Number of worker pods. You can also set it with `kubectl
                   scale`, or with an autoscaler that uses the scale subresource. With
@@ -486,6 +767,13 @@ spec:
                 - message: replicas must be between 0 and 1000
                   rule: self >= 0 && self <= 1000
               revisionHistoryLimit:
+                anyOf:
+                - enum:
+                  - a whole number without a unit or quotes, such as 3
+                - multipleOf: 1
+                  not:
+                    maximum: 0
+                    minimum: 1
                 default: 10
                 description: Number of old templates to keep.
                 format: int32
@@ -494,6 +782,13 @@ spec:
                 - message: revisionHistoryLimit must be between 0 and 1000
                   rule: self >= 0 && self <= 1000
               startupDeadlineSeconds:
+                anyOf:
+                - enum:
+                  - a whole number of seconds without a unit or quotes, such as 300
+                - multipleOf: 1
+                  not:
+                    maximum: 0
+                    minimum: 1
                 default: 600
                 description: How long a worker may take to become ready, for example
                   to load a model. After that its pod is replaced. The time starts
@@ -505,11 +800,24 @@ spec:
                 - message: startupDeadlineSeconds must be between 1 and 86400 seconds
                   rule: self >= 1 && self <= 86400
               strategy:
+                anyOf:
+                - enum:
+                  - 'a map, such as strategy: {rollingUpdate: {maxSurge: 25%}}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
                 description: How workers are replaced when spec.template, worker.handler
                   or worker.membership changes. Old workers get no more jobs, and
                   are deleted when the producer confirms that they have finished.
                 properties:
                   rollingUpdate:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as rollingUpdate: {maxSurge: 25%, maxUnavailable:
+                        0}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
                     description: Limits how many workers are replaced at once. As
                       in a Deployment, each limit is a number of workers or a percentage
                       of the desired number.
@@ -523,10 +831,23 @@ spec:
                           A percentage is rounded up. Defaults to 25%.
                         maximum: 2147483647
                         minimum: -2147483648
+                        oneOf:
+                        - enum:
+                          - a whole number or a string, such as 1 or 25%
+                        - maxItems: 0
+                          maxProperties: 0
+                          minItems: 1
+                          minProperties: 1
+                          multipleOf: 1
+                          not:
+                            enum:
+                            - true
+                            - false
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
                         - message: strategy.rollingUpdate.maxSurge must be a number
-                            from 0 to 1000 or a percentage from 0% to 100%
+                            from 0 to 1000 or a percentage from 0% to 100%, such as
+                            1 (without quotes) or 25%
                           rule: 'type(self) == int ? self >= 0 && self <= 1000 : self.matches(''^(100|[0-9]{1,2})%$'')'
                       maxUnavailable:
                         anyOf:
@@ -538,10 +859,23 @@ spec:
                           is 0 or the cluster has no room for another pod.
                         maximum: 2147483647
                         minimum: -2147483648
+                        oneOf:
+                        - enum:
+                          - a whole number or a string, such as 1 or 25%
+                        - maxItems: 0
+                          maxProperties: 0
+                          minItems: 1
+                          minProperties: 1
+                          multipleOf: 1
+                          not:
+                            enum:
+                            - true
+                            - false
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
                         - message: strategy.rollingUpdate.maxUnavailable must be a
-                            number from 0 to 1000 or a percentage from 0% to 100%
+                            number from 0 to 1000 or a percentage from 0% to 100%,
+                            such as 1 (without quotes) or 25%
                           rule: 'type(self) == int ? self >= 0 && self <= 1000 : self.matches(''^(100|[0-9]{1,2})%$'')'
                     type: object
                     x-kubernetes-validations:
@@ -550,6 +884,13 @@ spec:
                       rule: '!has(self.maxSurge) || !has(self.maxUnavailable) || !string(self.maxSurge).matches(''^0+%?$'')
                         || !string(self.maxUnavailable).matches(''^0+%?$'')'
                   type:
+                    anyOf:
+                    - enum:
+                      - 'a string, such as RollingUpdate: put it in quotes if it is
+                        a number or a word like true, yes or off'
+                    - not:
+                        maxLength: 0
+                        minLength: 1
                     description: The only type is RollingUpdate. The field exists
                       so that you can copy the strategy of a Deployment. Defaults
                       to RollingUpdate.
@@ -561,11 +902,23 @@ spec:
                       rule: self == 'RollingUpdate'
                 type: object
               suspend:
+                anyOf:
+                - enum:
+                  - true or false, without quotes
+                - enum:
+                  - true
+                  - false
                 description: Removes all workers, with or without spec.autoscaling.
                   Busy workers finish their jobs first. The Producer still accepts
                   jobs. Set it to false to get workers again.
                 type: boolean
               template:
+                anyOf:
+                - enum:
+                  - 'a map, such as template: {spec: {containers: [...]}}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
                 description: Template of the worker pods. The container that runs
                   the jobs must be named "worker". The operator adds environment variables,
                   ports and probes to it, or to the agent's container with an http
@@ -574,11 +927,30 @@ spec:
                   which finish their jobs first.
                 properties:
                   metadata:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as metadata: {labels: {team: media}}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
                     nullable: true
                     properties:
                       annotations:
                         additionalProperties:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as ''true'': put it in quotes if it
+                              is a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
                           type: string
+                        anyOf:
+                        - enum:
+                          - 'a map, such as annotations: {example.com/team: media}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         nullable: true
                         type: object
                       creationTimestamp:
@@ -595,7 +967,20 @@ spec:
                         type: array
                       labels:
                         additionalProperties:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as ''1'': put it in quotes if it is
+                              a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
                           type: string
+                        anyOf:
+                        - enum:
+                          - 'a map, such as labels: {team: media}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         nullable: true
                         type: object
                       name:
@@ -1117,26 +1502,85 @@ spec:
                         nullable: true
                         type: boolean
                       containers:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as containers: [{name: ..., image: ...}]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
                         items:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as {name: ..., image: ...}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
                           properties:
                             args:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as args: [--port, ''8080'']'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as ''8080'': put it in quotes
+                                    if it is a number or a word like true, yes or
+                                    off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
                                 type: string
                               nullable: true
                               type: array
                               x-kubernetes-list-type: atomic
                             command:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as command: [python3, job.py]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as ''5'': put it in quotes if
+                                    it is a number or a word like true, yes or off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
                                 type: string
                               nullable: true
                               type: array
                               x-kubernetes-list-type: atomic
                             env:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as env: [{name: MODE, value: fast}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {name: MODE, value: fast}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   name:
                                     type: string
                                   value:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as ''8080'': put it in quotes
+                                        if it is a number or a word like true, yes
+                                        or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
                                     nullable: true
                                     type: string
                                   valueFrom:
@@ -1180,6 +1624,14 @@ spec:
                                           path:
                                             type: string
                                           volumeName:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as jobs-volume: put
+                                                it in quotes if it is a number or
+                                                a word like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                         required:
                                         - key
@@ -1203,7 +1655,8 @@ spec:
                                               - true
                                               - false
                                             nullable: true
-                                            pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                            pattern: (a quantity such as 512Mi or
+                                              2Gi for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                             x-kubernetes-preserve-unknown-fields: true
                                           resource:
                                             type: string
@@ -1236,9 +1689,27 @@ spec:
                               - name
                               x-kubernetes-list-type: map
                             envFrom:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as envFrom: [{secretRef: {name: mail}}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {secretRef: {name: mail}}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   configMapRef:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as configMapRef: {name: mail}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
                                     nullable: true
                                     properties:
                                       name:
@@ -1253,6 +1724,12 @@ spec:
                                     nullable: true
                                     type: string
                                   secretRef:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as secretRef: {name: mail}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
                                     nullable: true
                                     properties:
                                       name:
@@ -1268,6 +1745,14 @@ spec:
                               type: array
                               x-kubernetes-list-type: atomic
                             image:
+                              anyOf:
+                              - enum:
+                                - 'a string, such as example/mailer:1.0: put it in
+                                  quotes if it is a number or a word like true, yes
+                                  or off'
+                              - not:
+                                  maxLength: 0
+                                  minLength: 1
                               nullable: true
                               type: string
                             imagePullPolicy:
@@ -1283,7 +1768,22 @@ spec:
                                       nullable: true
                                       properties:
                                         command:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as command: [python3,
+                                              job.py]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''5'': put it in
+                                                quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                           nullable: true
                                           type: array
@@ -1361,7 +1861,22 @@ spec:
                                       nullable: true
                                       properties:
                                         command:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as command: [python3,
+                                              job.py]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''5'': put it in
+                                                quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                           nullable: true
                                           type: array
@@ -1443,7 +1958,21 @@ spec:
                                   nullable: true
                                   properties:
                                     command:
+                                      anyOf:
+                                      - enum:
+                                        - 'a list, such as command: [python3, job.py]'
+                                      - not:
+                                          maxItems: 0
+                                          minItems: 1
                                       items:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as ''5'': put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       nullable: true
                                       type: array
@@ -1536,6 +2065,14 @@ spec:
                                   - port
                                   type: object
                                 terminationGracePeriodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 30
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -1547,9 +2084,28 @@ spec:
                             name:
                               type: string
                             ports:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as ports: [{containerPort: 8080}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {containerPort: 8080}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   containerPort:
+                                    anyOf:
+                                    - enum:
+                                      - a port number without quotes, such as 8080
+                                    - multipleOf: 1
+                                      not:
+                                        maximum: 0
+                                        minimum: 1
                                     format: int32
                                     type: integer
                                   hostIP:
@@ -1581,7 +2137,21 @@ spec:
                                   nullable: true
                                   properties:
                                     command:
+                                      anyOf:
+                                      - enum:
+                                        - 'a list, such as command: [python3, job.py]'
+                                      - not:
+                                          maxItems: 0
+                                          minItems: 1
                                       items:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as ''5'': put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       nullable: true
                                       type: array
@@ -1674,6 +2244,14 @@ spec:
                                   - port
                                   type: object
                                 terminationGracePeriodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 30
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -1697,6 +2275,13 @@ spec:
                               type: array
                               x-kubernetes-list-type: atomic
                             resources:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as resources: {requests: {cpu: 500m,
+                                  memory: 512Mi}}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
                               nullable: true
                               properties:
                                 claims:
@@ -1725,8 +2310,15 @@ spec:
                                       enum:
                                       - true
                                       - false
-                                    pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                    pattern: (a quantity such as 512Mi or 2Gi for
+                                      a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                     x-kubernetes-preserve-unknown-fields: true
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as limits: {memory: 512Mi}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
                                   nullable: true
                                   type: object
                                 requests:
@@ -1739,8 +2331,16 @@ spec:
                                       enum:
                                       - true
                                       - false
-                                    pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                    pattern: (a quantity such as 512Mi or 2Gi for
+                                      a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                     x-kubernetes-preserve-unknown-fields: true
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as requests: {cpu: 500m, memory:
+                                      512Mi}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
                                   nullable: true
                                   type: object
                               type: object
@@ -1816,6 +2416,14 @@ spec:
                                   nullable: true
                                   type: boolean
                                 runAsGroup:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number without a unit or quotes, such
+                                      as 1000
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -1823,6 +2431,14 @@ spec:
                                   nullable: true
                                   type: boolean
                                 runAsUser:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number without a unit or quotes, such
+                                      as 1000
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -1877,7 +2493,21 @@ spec:
                                   nullable: true
                                   properties:
                                     command:
+                                      anyOf:
+                                      - enum:
+                                        - 'a list, such as command: [python3, job.py]'
+                                      - not:
+                                          maxItems: 0
+                                          minItems: 1
                                       items:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as ''5'': put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       nullable: true
                                       type: array
@@ -1970,6 +2600,14 @@ spec:
                                   - port
                                   type: object
                                 terminationGracePeriodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 30
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -2010,7 +2648,20 @@ spec:
                               - devicePath
                               x-kubernetes-list-type: map
                             volumeMounts:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as volumeMounts: [{name: scratch,
+                                  mountPath: /tmp}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {name: scratch, mountPath: /tmp}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   bindMountOptions:
                                     items:
@@ -3095,7 +3746,19 @@ spec:
                         nullable: true
                         type: string
                       imagePullSecrets:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as imagePullSecrets: [{name: registry}]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
                         items:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as {name: registry}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
                           properties:
                             name:
                               default: ""
@@ -3108,26 +3771,85 @@ spec:
                         - name
                         x-kubernetes-list-type: map
                       initContainers:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as initContainers: [{name: ..., image: ...}]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
                         items:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as {name: ..., image: ...}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
                           properties:
                             args:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as args: [--port, ''8080'']'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as ''8080'': put it in quotes
+                                    if it is a number or a word like true, yes or
+                                    off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
                                 type: string
                               nullable: true
                               type: array
                               x-kubernetes-list-type: atomic
                             command:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as command: [python3, job.py]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as ''5'': put it in quotes if
+                                    it is a number or a word like true, yes or off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
                                 type: string
                               nullable: true
                               type: array
                               x-kubernetes-list-type: atomic
                             env:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as env: [{name: MODE, value: fast}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {name: MODE, value: fast}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   name:
                                     type: string
                                   value:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as ''8080'': put it in quotes
+                                        if it is a number or a word like true, yes
+                                        or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
                                     nullable: true
                                     type: string
                                   valueFrom:
@@ -3171,6 +3893,14 @@ spec:
                                           path:
                                             type: string
                                           volumeName:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as jobs-volume: put
+                                                it in quotes if it is a number or
+                                                a word like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                         required:
                                         - key
@@ -3194,7 +3924,8 @@ spec:
                                               - true
                                               - false
                                             nullable: true
-                                            pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                            pattern: (a quantity such as 512Mi or
+                                              2Gi for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                             x-kubernetes-preserve-unknown-fields: true
                                           resource:
                                             type: string
@@ -3227,9 +3958,27 @@ spec:
                               - name
                               x-kubernetes-list-type: map
                             envFrom:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as envFrom: [{secretRef: {name: mail}}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {secretRef: {name: mail}}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   configMapRef:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as configMapRef: {name: mail}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
                                     nullable: true
                                     properties:
                                       name:
@@ -3244,6 +3993,12 @@ spec:
                                     nullable: true
                                     type: string
                                   secretRef:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as secretRef: {name: mail}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
                                     nullable: true
                                     properties:
                                       name:
@@ -3259,6 +4014,14 @@ spec:
                               type: array
                               x-kubernetes-list-type: atomic
                             image:
+                              anyOf:
+                              - enum:
+                                - 'a string, such as example/mailer:1.0: put it in
+                                  quotes if it is a number or a word like true, yes
+                                  or off'
+                              - not:
+                                  maxLength: 0
+                                  minLength: 1
                               nullable: true
                               type: string
                             imagePullPolicy:
@@ -3274,7 +4037,22 @@ spec:
                                       nullable: true
                                       properties:
                                         command:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as command: [python3,
+                                              job.py]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''5'': put it in
+                                                quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                           nullable: true
                                           type: array
@@ -3352,7 +4130,22 @@ spec:
                                       nullable: true
                                       properties:
                                         command:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as command: [python3,
+                                              job.py]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''5'': put it in
+                                                quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                           nullable: true
                                           type: array
@@ -3434,7 +4227,21 @@ spec:
                                   nullable: true
                                   properties:
                                     command:
+                                      anyOf:
+                                      - enum:
+                                        - 'a list, such as command: [python3, job.py]'
+                                      - not:
+                                          maxItems: 0
+                                          minItems: 1
                                       items:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as ''5'': put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       nullable: true
                                       type: array
@@ -3527,6 +4334,14 @@ spec:
                                   - port
                                   type: object
                                 terminationGracePeriodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 30
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -3538,9 +4353,28 @@ spec:
                             name:
                               type: string
                             ports:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as ports: [{containerPort: 8080}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {containerPort: 8080}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   containerPort:
+                                    anyOf:
+                                    - enum:
+                                      - a port number without quotes, such as 8080
+                                    - multipleOf: 1
+                                      not:
+                                        maximum: 0
+                                        minimum: 1
                                     format: int32
                                     type: integer
                                   hostIP:
@@ -3572,7 +4406,21 @@ spec:
                                   nullable: true
                                   properties:
                                     command:
+                                      anyOf:
+                                      - enum:
+                                        - 'a list, such as command: [python3, job.py]'
+                                      - not:
+                                          maxItems: 0
+                                          minItems: 1
                                       items:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as ''5'': put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       nullable: true
                                       type: array
@@ -3665,6 +4513,14 @@ spec:
                                   - port
                                   type: object
                                 terminationGracePeriodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 30
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -3688,6 +4544,13 @@ spec:
                               type: array
                               x-kubernetes-list-type: atomic
                             resources:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as resources: {requests: {cpu: 500m,
+                                  memory: 512Mi}}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
                               nullable: true
                               properties:
                                 claims:
@@ -3716,8 +4579,15 @@ spec:
                                       enum:
                                       - true
                                       - false
-                                    pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                    pattern: (a quantity such as 512Mi or 2Gi for
+                                      a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                     x-kubernetes-preserve-unknown-fields: true
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as limits: {memory: 512Mi}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
                                   nullable: true
                                   type: object
                                 requests:
@@ -3730,8 +4600,16 @@ spec:
                                       enum:
                                       - true
                                       - false
-                                    pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                    pattern: (a quantity such as 512Mi or 2Gi for
+                                      a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                     x-kubernetes-preserve-unknown-fields: true
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as requests: {cpu: 500m, memory:
+                                      512Mi}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
                                   nullable: true
                                   type: object
                               type: object
@@ -3807,6 +4685,14 @@ spec:
                                   nullable: true
                                   type: boolean
                                 runAsGroup:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number without a unit or quotes, such
+                                      as 1000
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -3814,6 +4700,14 @@ spec:
                                   nullable: true
                                   type: boolean
                                 runAsUser:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number without a unit or quotes, such
+                                      as 1000
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -3868,7 +4762,21 @@ spec:
                                   nullable: true
                                   properties:
                                     command:
+                                      anyOf:
+                                      - enum:
+                                        - 'a list, such as command: [python3, job.py]'
+                                      - not:
+                                          maxItems: 0
+                                          minItems: 1
                                       items:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as ''5'': put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       nullable: true
                                       type: array
@@ -3961,6 +4869,14 @@ spec:
                                   - port
                                   type: object
                                 terminationGracePeriodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 30
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -4001,7 +4917,20 @@ spec:
                               - devicePath
                               x-kubernetes-list-type: map
                             volumeMounts:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as volumeMounts: [{name: scratch,
+                                  mountPath: /tmp}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {name: scratch, mountPath: /tmp}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   bindMountOptions:
                                     items:
@@ -4053,7 +4982,20 @@ spec:
                         type: string
                       nodeSelector:
                         additionalProperties:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as ''true'': put it in quotes if it
+                              is a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
                           type: string
+                        anyOf:
+                        - enum:
+                          - 'a map, such as nodeSelector: {kubernetes.io/arch: arm64}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         nullable: true
                         type: object
                         x-kubernetes-map-type: atomic
@@ -4075,7 +5017,8 @@ spec:
                             enum:
                             - true
                             - false
-                          pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                          pattern: (a quantity such as 512Mi or 2Gi for a size, or
+                            500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                           x-kubernetes-preserve-unknown-fields: true
                         nullable: true
                         type: object
@@ -4120,6 +5063,13 @@ spec:
                         - name
                         x-kubernetes-list-type: map
                       resources:
+                        anyOf:
+                        - enum:
+                          - 'a map, such as resources: {requests: {cpu: 500m, memory:
+                            512Mi}}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         nullable: true
                         properties:
                           claims:
@@ -4148,7 +5098,8 @@ spec:
                                 enum:
                                 - true
                                 - false
-                              pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                              pattern: (a quantity such as 512Mi or 2Gi for a size,
+                                or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                               x-kubernetes-preserve-unknown-fields: true
                             nullable: true
                             type: object
@@ -4162,8 +5113,15 @@ spec:
                                 enum:
                                 - true
                                 - false
-                              pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                              pattern: (a quantity such as 512Mi or 2Gi for a size,
+                                or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                               x-kubernetes-preserve-unknown-fields: true
+                            anyOf:
+                            - enum:
+                              - 'a map, such as requests: {cpu: 500m, memory: 512Mi}'
+                            - not:
+                                maxProperties: 0
+                                minProperties: 1
                             nullable: true
                             type: object
                         type: object
@@ -4211,6 +5169,13 @@ spec:
                             - type
                             type: object
                           fsGroup:
+                            anyOf:
+                            - enum:
+                              - a whole number without a unit or quotes, such as 1000
+                            - multipleOf: 1
+                              not:
+                                maximum: 0
+                                minimum: 1
                             format: int64
                             nullable: true
                             type: integer
@@ -4218,6 +5183,13 @@ spec:
                             nullable: true
                             type: string
                           runAsGroup:
+                            anyOf:
+                            - enum:
+                              - a whole number without a unit or quotes, such as 1000
+                            - multipleOf: 1
+                              not:
+                                maximum: 0
+                                minimum: 1
                             format: int64
                             nullable: true
                             type: integer
@@ -4225,6 +5197,13 @@ spec:
                             nullable: true
                             type: boolean
                           runAsUser:
+                            anyOf:
+                            - enum:
+                              - a whole number without a unit or quotes, such as 1000
+                            - multipleOf: 1
+                              not:
+                                maximum: 0
+                                minimum: 1
                             format: int64
                             nullable: true
                             type: integer
@@ -4315,11 +5294,32 @@ spec:
                         nullable: true
                         type: string
                       terminationGracePeriodSeconds:
+                        anyOf:
+                        - enum:
+                          - a whole number of seconds without a unit or quotes, such
+                            as 30
+                        - multipleOf: 1
+                          not:
+                            maximum: 0
+                            minimum: 1
                         format: int64
                         nullable: true
                         type: integer
                       tolerations:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as tolerations: [{key: dedicated, operator:
+                            Exists}]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
                         items:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as {key: dedicated, operator: Exists}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
                           properties:
                             effect:
                               nullable: true
@@ -4335,6 +5335,13 @@ spec:
                               nullable: true
                               type: integer
                             value:
+                              anyOf:
+                              - enum:
+                                - 'a string, such as ''true'': put it in quotes if
+                                  it is a number or a word like true, yes or off'
+                              - not:
+                                  maxLength: 0
+                                  minLength: 1
                               nullable: true
                               type: string
                           type: object
@@ -4409,6 +5416,12 @@ spec:
                         - whenUnsatisfiable
                         x-kubernetes-list-type: map
                       volumes:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as volumes: [{name: scratch, emptyDir: {}}]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
                         items:
                           properties:
                             awsElasticBlockStore:
@@ -4635,7 +5648,8 @@ spec:
                                               - true
                                               - false
                                             nullable: true
-                                            pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                            pattern: (a quantity such as 512Mi or
+                                              2Gi for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                             x-kubernetes-preserve-unknown-fields: true
                                           resource:
                                             type: string
@@ -4655,6 +5669,12 @@ spec:
                                   x-kubernetes-list-type: atomic
                               type: object
                             emptyDir:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as emptyDir: {}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
                               nullable: true
                               properties:
                                 medium:
@@ -4674,7 +5694,7 @@ spec:
                                     - true
                                     - false
                                   nullable: true
-                                  pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                  pattern: (a quantity such as 1Gi){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                   x-kubernetes-preserve-unknown-fields: true
                               type: object
                             ephemeral:
@@ -4684,11 +5704,33 @@ spec:
                                   nullable: true
                                   properties:
                                     metadata:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as metadata: {labels: {team:
+                                          media}}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
                                       nullable: true
                                       properties:
                                         annotations:
                                           additionalProperties:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''true'': put it
+                                                in quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as annotations: {example.com/team:
+                                              media}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           type: object
                                         creationTimestamp:
@@ -4705,7 +5747,21 @@ spec:
                                           type: array
                                         labels:
                                           additionalProperties:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''1'': put it in
+                                                quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as labels: {team: media}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           type: object
                                         name:
@@ -4716,22 +5772,76 @@ spec:
                                           type: string
                                       type: object
                                     spec:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as spec: {resources: {requests:
+                                          {storage: 10Gi}}}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
                                       properties:
                                         accessModes:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as accessModes: [ReadWriteOnce]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ReadWriteOncePod
+                                                or ReadWriteOnce: put it in quotes
+                                                if it is a number or a word like true,
+                                                yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                           nullable: true
                                           type: array
                                           x-kubernetes-list-type: atomic
                                         dataSource:
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as dataSource: {apiGroup:
+                                              snapshot.storage.k8s.io, kind: VolumeSnapshot,
+                                              name: nightly}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             apiGroup:
+                                              anyOf:
+                                              - enum:
+                                                - 'a string, such as snapshot.storage.k8s.io:
+                                                  put it in quotes if it is a number
+                                                  or a word like true, yes or off'
+                                              - not:
+                                                  maxLength: 0
+                                                  minLength: 1
                                               nullable: true
                                               type: string
                                             kind:
+                                              anyOf:
+                                              - enum:
+                                                - 'a string, such as VolumeSnapshot:
+                                                  put it in quotes if it is a number
+                                                  or a word like true, yes or off'
+                                              - not:
+                                                  maxLength: 0
+                                                  minLength: 1
                                               type: string
                                             name:
+                                              anyOf:
+                                              - enum:
+                                                - 'a string, such as nightly: put
+                                                  it in quotes if it is a number or
+                                                  a word like true, yes or off'
+                                              - not:
+                                                  maxLength: 0
+                                                  minLength: 1
                                               type: string
                                           required:
                                           - kind
@@ -4756,6 +5866,13 @@ spec:
                                           - name
                                           type: object
                                         resources:
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as resources: {requests:
+                                              {storage: 10Gi}}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             limits:
@@ -4768,7 +5885,9 @@ spec:
                                                   enum:
                                                   - true
                                                   - false
-                                                pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                                pattern: (a quantity such as 512Mi
+                                                  or 2Gi for a size, or 500m or 2
+                                                  for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                                 x-kubernetes-preserve-unknown-fields: true
                                               nullable: true
                                               type: object
@@ -4782,8 +5901,17 @@ spec:
                                                   enum:
                                                   - true
                                                   - false
-                                                pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                                pattern: (a quantity such as 512Mi
+                                                  or 2Gi for a size, or 500m or 2
+                                                  for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                                 x-kubernetes-preserve-unknown-fields: true
+                                              anyOf:
+                                              - enum:
+                                                - 'a map, such as requests: {storage:
+                                                  10Gi}'
+                                              - not:
+                                                  maxProperties: 0
+                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -4818,6 +5946,14 @@ spec:
                                           type: object
                                           x-kubernetes-map-type: atomic
                                         storageClassName:
+                                          anyOf:
+                                          - enum:
+                                            - 'a string, such as standard: put it
+                                              in quotes if it is a number or a word
+                                              like true, yes or off'
+                                          - not:
+                                              maxLength: 0
+                                              minLength: 1
                                           nullable: true
                                           type: string
                                         volumeAttributesClassName:
@@ -4827,6 +5963,14 @@ spec:
                                           nullable: true
                                           type: string
                                         volumeName:
+                                          anyOf:
+                                          - enum:
+                                            - 'a string, such as jobs-volume: put
+                                              it in quotes if it is a number or a
+                                              word like true, yes or off'
+                                          - not:
+                                              maxLength: 0
+                                              minLength: 1
                                           nullable: true
                                           type: string
                                       type: object
@@ -5201,7 +6345,9 @@ spec:
                                                         - true
                                                         - false
                                                       nullable: true
-                                                      pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                                      pattern: (a quantity such as
+                                                        512Mi or 2Gi for a size, or
+                                                        500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                                       x-kubernetes-preserve-unknown-fields: true
                                                     resource:
                                                       type: string
@@ -5403,6 +6549,14 @@ spec:
                                 system:
                                   type: string
                                 volumeName:
+                                  anyOf:
+                                  - enum:
+                                    - 'a string, such as jobs-volume: put it in quotes
+                                      if it is a number or a word like true, yes or
+                                      off'
+                                  - not:
+                                      maxLength: 0
+                                      minLength: 1
                                   nullable: true
                                   type: string
                               required:
@@ -5468,6 +6622,14 @@ spec:
                                   type: object
                                   x-kubernetes-map-type: atomic
                                 volumeName:
+                                  anyOf:
+                                  - enum:
+                                    - 'a string, such as jobs-volume: put it in quotes
+                                      if it is a number or a word like true, yes or
+                                      off'
+                                  - not:
+                                      maxLength: 0
+                                      minLength: 1
                                   nullable: true
                                   type: string
                                 volumeNamespace:
@@ -5513,6 +6675,13 @@ spec:
                   rule: '!has(self.spec) || !has(self.spec.restartPolicy) || self.spec.restartPolicy
                     in ['''', ''Always'']'
               weight:
+                anyOf:
+                - enum:
+                  - a whole number without a unit or quotes, such as 3
+                - multipleOf: 1
+                  not:
+                    maximum: 0
+                    minimum: 1
                 description: Priority among the pools of one Producer. A pool with
                   a greater weight gets jobs first and grows first. Existing pods
                   keep the weight that they were created with. Defaults to 0.
@@ -5522,10 +6691,23 @@ spec:
                 - message: weight must be between 0 and 1000
                   rule: self >= 0 && self <= 1000
               worker:
+                anyOf:
+                - enum:
+                  - 'a map, such as worker: {concurrency: 4}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
                 default: {}
                 description: How each pod connects to the producer and receives jobs.
                 properties:
                   concurrency:
+                    anyOf:
+                    - enum:
+                      - a whole number without a unit or quotes, such as 3
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
                     default: 1
                     description: Number of jobs that a pod runs at once, also called
                       its slots. A change restarts no pod, and applies to pods that
@@ -5536,6 +6718,13 @@ spec:
                     - message: concurrency must be between 1 and 100 jobs per pod
                       rule: self >= 1 && self <= 100
                   flowControlWindow:
+                    anyOf:
+                    - enum:
+                      - a whole number without a unit or quotes, such as 3
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
                     default: 50
                     description: Maximum number of jobs that are dispatched to one
                       slot, including the running job. The others are buffered in
@@ -5547,16 +6736,34 @@ spec:
                     - message: flowControlWindow must be between 1 and 10000 jobs
                       rule: self >= 1 && self <= 10000
                   handler:
-                    description: How jobs reach a program in any language. The operator
-                      adds an agent to the pod, which pulls the jobs and passes them
-                      on. If unset, the program must use the Go SDK. A change replaces
-                      the pods.
+                    anyOf:
+                    - enum:
+                      - 'a map, such as handler: {http: {port: 8080}}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
+                    description: 'How jobs reach a program in any language, such as
+                      `handler: {http: {port: 8080}}`. The operator adds an agent
+                      to the pod, which pulls the jobs and passes them on. If unset,
+                      the program must use the Go SDK. A change replaces the pods.'
                     properties:
                       exec:
+                        anyOf:
+                        - enum:
+                          - 'a map, such as exec: {command: [python3, job.py]}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         description: Runs a command for each job in the container
                           "worker". The exit code decides the outcome.
                         properties:
                           command:
+                            anyOf:
+                            - enum:
+                              - 'a list, such as command: [python3, job.py]'
+                            - not:
+                                maxItems: 0
+                                minItems: 1
                             description: The program and its arguments, such as `[python3,
                               job.py]`. It gets the job's body on its standard input.
                               It runs without a shell, in place of the image's ENTRYPOINT
@@ -5564,6 +6771,13 @@ spec:
                               or args. Kubernetes replaces `$(NAME)` with the container's
                               variable, and `$$` with `$`.
                             items:
+                              anyOf:
+                              - enum:
+                                - 'a string, such as ''5'': put it in quotes if it
+                                  is a number or a word like true, yes or off'
+                              - not:
+                                  maxLength: 0
+                                  minLength: 1
                               maxLength: 32768
                               type: string
                             maxItems: 256
@@ -5577,13 +6791,26 @@ spec:
                         - command
                         type: object
                       http:
+                        anyOf:
+                        - enum:
+                          - 'a map, such as http: {port: 8080, path: /jobs}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         description: Posts each job to an HTTP server in the container
                           "worker". The status code of the response decides the outcome.
                         properties:
                           path:
+                            anyOf:
+                            - enum:
+                              - 'a string, such as /jobs: put it in quotes if it is
+                                a number or a word like true, yes or off'
+                            - not:
+                                maxLength: 0
+                                minLength: 1
                             default: /
-                            description: Path to which jobs are posted. It may have
-                              a query.
+                            description: Path to which jobs are posted, such as `/jobs`.
+                              It may have a query.
                             maxLength: 1024
                             type: string
                             x-kubernetes-validations:
@@ -5591,10 +6818,17 @@ spec:
                                 slash, such as /jobs, with special characters percent-encoded
                               rule: self.matches('^/([-A-Za-z0-9._~!&()*+,;=:@/?]|%[0-9A-Fa-f]{2})*$')
                           port:
+                            anyOf:
+                            - enum:
+                              - a port number without quotes, such as 8080
+                            - multipleOf: 1
+                              not:
+                                maximum: 0
+                                minimum: 1
                             default: 8080
-                            description: Port on which the server listens. The container
-                              gets it in the variable PORT, unless the template sets
-                              that.
+                            description: Number of the port on which the server listens,
+                              such as 8080. The container gets it in the variable
+                              PORT, unless the template sets that.
                             format: int32
                             type: integer
                             x-kubernetes-validations:
@@ -5606,6 +6840,12 @@ spec:
                               rule: '!(self in [8081, 8082, 9000])'
                         type: object
                       pull:
+                        anyOf:
+                        - enum:
+                          - 'a map, such as pull: {}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         description: 'Lets a loop in the container "worker" ask for
                           jobs over HTTP, at the address in the variable WORKPULL_AGENT_URL.
                           It has no fields: write `pull: {}`.'
@@ -5872,7 +7112,7 @@ spec:
         type: object
         x-kubernetes-validations:
         - message: metadata.name must be at most 50 lower-case letters, digits or
-            dashes, because pods get their names from it
+            dashes, such as mail-workers, because pods get their names from it
           rule: self.metadata.name.size() <= 50 && self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
     served: true
     storage: true

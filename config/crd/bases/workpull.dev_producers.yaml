@@ -60,17 +60,36 @@ spec:
             description: Desired state of the Producer.
             properties:
               delivery:
+                anyOf:
+                - enum:
+                  - 'a map, such as delivery: {maxAttempts: 5}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
                 default: {}
                 description: How jobs are retried and deduplicated.
                 properties:
                   backoff:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as backoff: {initial: 1s, max: 1m}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
                     default: {}
                     description: Delay before a failed job is retried. It doubles
                       with each attempt.
                     properties:
                       initial:
+                        anyOf:
+                        - enum:
+                          - a duration with the unit ms, s, m or h, such as 1s
+                        - not:
+                            maxLength: 0
+                            minLength: 1
                         default: 1s
-                        description: Delay after the first failed attempt.
+                        description: Delay after the first failed attempt, such as
+                          `1s`.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -80,8 +99,14 @@ spec:
                             && duration(self) >= duration('1ms') && duration(self)
                             <= duration('24h')
                       max:
+                        anyOf:
+                        - enum:
+                          - a duration with the unit ms, s, m or h, such as 1m
+                        - not:
+                            maxLength: 0
+                            minLength: 1
                         default: 1m
-                        description: Maximum delay.
+                        description: Maximum delay, such as `1m`.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -97,11 +122,18 @@ spec:
                         || !self.max.matches(''^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$'')
                         || duration(self.initial) <= duration(self.max)'
                   deduplicationWindow:
+                    anyOf:
+                    - enum:
+                      - a duration with the unit ms, s, m or h, such as 5m
+                    - not:
+                        maxLength: 0
+                        minLength: 1
                     default: 5m
-                    description: How long the producer remembers a finished job, also
-                      across restarts. If a client submits the same id within this
-                      time, the job does not run again. It does not apply to queue.memory,
-                      which remembers the last 10,000 jobs of the last hour.
+                    description: How long the producer remembers a finished job, such
+                      as `5m` or `24h`, also across restarts. If a client submits
+                      the same id within this time, the job does not run again. It
+                      does not apply to queue.memory, which remembers the last 10,000
+                      jobs of the last hour.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -110,6 +142,13 @@ spec:
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
                         && duration(self) >= duration('0s') && duration(self) <= duration('168h')
                   maxAttempts:
+                    anyOf:
+                    - enum:
+                      - a whole number without a unit or quotes, such as 3
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
                     default: 10
                     description: 'Maximum number of attempts of a job. An attempt
                       counts if the worker rejects the job, or dies while it runs
@@ -122,11 +161,24 @@ spec:
                     - message: maxAttempts must be between 1 and 1000
                       rule: self >= 1 && self <= 1000
                   queueRetry:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as queueRetry: {attempts: 3, backoff: 100ms}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
                     default: {}
                     description: How a failed queue operation, such as a database
                       write, is retried before the intake stops accepting jobs.
                     properties:
                       attempts:
+                        anyOf:
+                        - enum:
+                          - a whole number without a unit or quotes, such as 3
+                        - multipleOf: 1
+                          not:
+                            maximum: 0
+                            minimum: 1
                         default: 3
                         description: Maximum number of attempts of one operation,
                           including the first.
@@ -136,8 +188,14 @@ spec:
                         - message: queueRetry.attempts must be between 1 and 100
                           rule: self >= 1 && self <= 100
                       backoff:
+                        anyOf:
+                        - enum:
+                          - a duration with the unit ms, s, m or h, such as 100ms
+                        - not:
+                            maxLength: 0
+                            minLength: 1
                         default: 100ms
-                        description: Delay between two attempts.
+                        description: Delay between two attempts, such as `100ms`.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -148,10 +206,16 @@ spec:
                             <= duration('1m')
                     type: object
                   retryInterval:
+                    anyOf:
+                    - enum:
+                      - a duration with the unit ms, s, m or h, such as 500ms
+                    - not:
+                        maxLength: 0
+                        minLength: 1
                     default: 500ms
                     description: Interval at which the producer resends messages that
-                      a worker has not answered. The delay before a failed job is
-                      retried is delivery.backoff.
+                      a worker has not answered, such as `500ms`. The delay before
+                      a failed job is retried is delivery.backoff.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -162,14 +226,29 @@ spec:
                         duration('1m')
                 type: object
               intake:
+                anyOf:
+                - enum:
+                  - 'a map, such as intake: {maxPending: 10000}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
                 default: {}
                 description: The HTTP endpoint to which clients submit jobs.
                 properties:
                   maxJobBytes:
+                    anyOf:
+                    - enum:
+                      - a whole number of bytes without a unit or quotes, such as
+                        1048576 for 1 MiB
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
                     default: 1048576
-                    description: Maximum size of a job in bytes. The intake answers
-                      413 to a larger job. The upper bound exists because a message
-                      between pods holds at most 16 MiB.
+                    description: 'Maximum size of a job in bytes, without a unit:
+                      1048576 is 1 MiB. The intake answers 413 to a larger job. The
+                      upper bound exists because a message between pods holds at most
+                      16 MiB.'
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -177,6 +256,13 @@ spec:
                         MiB)
                       rule: self >= 1 && self <= 15728640
                   maxPending:
+                    anyOf:
+                    - enum:
+                      - a whole number without a unit or quotes, such as 10000
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
                     default: 10000
                     description: Maximum number of accepted jobs that may wait. Beyond
                       it, the intake answers 429.
@@ -186,13 +272,32 @@ spec:
                     - message: maxPending must be between 1 and 1000000 jobs
                       rule: self >= 1 && self <= 1000000
                   service:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as service: {type: LoadBalancer}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
                     default: {}
                     description: The Service in front of the intake. It has the same
                       name as the Producer.
                     properties:
                       annotations:
                         additionalProperties:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as ''true'': put it in quotes if it
+                              is a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
                           type: string
+                        anyOf:
+                        - enum:
+                          - 'a map, such as annotations: {example.com/team: media}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         description: Annotations of the Service, for example to ask
                           your cloud for an internal load balancer. The operator keeps
                           annotations that others add.
@@ -217,6 +322,13 @@ spec:
                         type: string
                       labels:
                         additionalProperties:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as ''1'': put it in quotes if it is
+                              a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
                           description: LabelValue is the value of a label.
                           maxLength: 63
                           type: string
@@ -224,6 +336,12 @@ spec:
                           - message: must be at most 63 letters, digits, -, _ and
                               ., with a letter or digit at both ends, such as media
                             rule: self.matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$')
+                        anyOf:
+                        - enum:
+                          - 'a map, such as labels: {team: media}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         description: Labels of the Service. They do not replace the
                           operator's own labels.
                         maxProperties: 64
@@ -237,6 +355,13 @@ spec:
                             !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
                           rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                       loadBalancerClass:
+                        anyOf:
+                        - enum:
+                          - 'a string, such as example.com/internal: put it in quotes
+                            if it is a number or a word like true, yes or off'
+                        - not:
+                            maxLength: 0
+                            minLength: 1
                         description: The implementation of the load balancer, such
                           as service.k8s.aws/nlb. It needs the type LoadBalancer,
                           and cannot be changed while the Service has that type.
@@ -247,10 +372,23 @@ spec:
                             DNS prefix, such as example.com/internal
                           rule: self.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                       loadBalancerSourceRanges:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as loadBalancerSourceRanges: [10.0.0.0/8]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
                         description: Networks whose clients the load balancer admits,
                           such as 10.0.0.0/8. It needs the type LoadBalancer. If it
                           is unset or empty, all clients are admitted.
                         items:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as 10.0.0.0/8: put it in quotes if it
+                              is a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
                           maxLength: 49
                           type: string
                           x-kubernetes-validations:
@@ -262,6 +400,13 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                       nodePort:
+                        anyOf:
+                        - enum:
+                          - a port number without quotes, such as 30080
+                        - multipleOf: 1
+                          not:
+                            maximum: 0
+                            minimum: 1
                         description: Port of the Service on each node, in the cluster's
                           range for node ports. It needs the type NodePort or LoadBalancer.
                           If unset, Kubernetes chooses a port.
@@ -272,6 +417,13 @@ spec:
                             ports, such as 30080
                           rule: self >= 1 && self <= 65535
                       port:
+                        anyOf:
+                        - enum:
+                          - a port number without quotes, such as 80
+                        - multipleOf: 1
+                          not:
+                            maximum: 0
+                            minimum: 1
                         default: 80
                         description: Port of the Service.
                         format: int32
@@ -307,19 +459,46 @@ spec:
                         == oldSelf.loadBalancerClass)
                 type: object
               queue:
-                description: Where accepted jobs are stored. Set exactly one of `memory`,
-                  `embedded` and `postgres`. The kind of queue cannot be changed later.
+                anyOf:
+                - enum:
+                  - 'a map, such as queue: {memory: {}}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
+                description: 'Where accepted jobs are stored. Set exactly one of `memory`,
+                  `embedded` and `postgres`, such as `queue: {memory: {}}`. The kind
+                  of queue cannot be changed later.'
                 properties:
                   embedded:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as embedded: {volumeClaimTemplate: {spec: {resources:
+                        {requests: {storage: 10Gi}}}}}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
                     description: Keeps jobs in a database inside the producer's process,
                       on a dedicated volume.
                     properties:
                       ephemeral:
+                        anyOf:
+                        - enum:
+                          - true or false, without quotes
+                        - enum:
+                          - true
+                          - false
                         description: Keeps the jobs in an emptyDir, instead of a volumeClaimTemplate.
                           They survive a restart of the container, and are lost when
                           the pod is deleted.
                         type: boolean
                       persistentVolumeClaimRetentionPolicy:
+                        anyOf:
+                        - enum:
+                          - 'a map, such as persistentVolumeClaimRetentionPolicy:
+                            {whenDeleted: Delete}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         description: What happens to the claim when the Producer is
                           deleted. By default the claim is kept.
                         properties:
@@ -334,31 +513,85 @@ spec:
                             type: string
                         type: object
                       volumeClaimTemplate:
+                        anyOf:
+                        - enum:
+                          - 'a map, such as volumeClaimTemplate: {spec: {resources:
+                            {requests: {storage: 10Gi}}}}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         description: Template of the PersistentVolumeClaim that holds
                           the jobs. In its spec, only the storage request can be changed
                           later, and only upwards.
                         properties:
                           metadata:
+                            anyOf:
+                            - enum:
+                              - 'a map, such as metadata: {labels: {team: media}}'
+                            - not:
+                                maxProperties: 0
+                                minProperties: 1
                             description: Labels and annotations of the claim. A change
                               does not affect an existing claim. It applies to claims
                               that are created after the storage request is next raised.
                             properties:
                               annotations:
                                 additionalProperties:
+                                  anyOf:
+                                  - enum:
+                                    - 'a string, such as ''true'': put it in quotes
+                                      if it is a number or a word like true, yes or
+                                      off'
+                                  - not:
+                                      maxLength: 0
+                                      minLength: 1
                                   type: string
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as annotations: {example.com/team:
+                                    media}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 description: Annotations of the claim.
                                 type: object
                               labels:
                                 additionalProperties:
+                                  anyOf:
+                                  - enum:
+                                    - 'a string, such as ''1'': put it in quotes if
+                                      it is a number or a word like true, yes or off'
+                                  - not:
+                                      maxLength: 0
+                                      minLength: 1
                                   type: string
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as labels: {team: media}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 description: Labels of the claim.
                                 type: object
                             type: object
                           spec:
+                            anyOf:
+                            - enum:
+                              - 'a map, such as spec: {resources: {requests: {storage:
+                                10Gi}}}'
+                            - not:
+                                maxProperties: 0
+                                minProperties: 1
                             description: 'Spec of the claim: a subset of the fields
                               of a PersistentVolumeClaim.'
                             properties:
                               accessModes:
+                                anyOf:
+                                - enum:
+                                  - 'a list, such as accessModes: [ReadWriteOnce]'
+                                - not:
+                                    maxItems: 0
+                                    minItems: 1
                                 description: Access modes of the volume. Set `[ReadWriteOnce]`
                                   if the storage class does not support ReadWriteOncePod.
                                   Defaults to [ReadWriteOncePod].
@@ -373,19 +606,50 @@ spec:
                                 type: array
                                 x-kubernetes-list-type: atomic
                               dataSource:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as dataSource: {apiGroup: snapshot.storage.k8s.io,
+                                    kind: VolumeSnapshot, name: nightly}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 description: Object from which the new volume is populated,
                                   such as a snapshot.
                                 properties:
                                   apiGroup:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as snapshot.storage.k8s.io:
+                                        put it in quotes if it is a number or a word
+                                        like true, yes or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
                                     description: API group of the object. Leave it
                                       empty for a PersistentVolumeClaim.
                                     maxLength: 253
                                     type: string
                                   kind:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as VolumeSnapshot: put it
+                                        in quotes if it is a number or a word like
+                                        true, yes or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
                                     description: Kind of the object, such as VolumeSnapshot.
                                     maxLength: 63
                                     type: string
                                   name:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as nightly: put it in quotes
+                                        if it is a number or a word like true, yes
+                                        or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
                                     description: Name of the object.
                                     maxLength: 253
                                     type: string
@@ -394,9 +658,22 @@ spec:
                                 - name
                                 type: object
                               resources:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as resources: {requests: {storage:
+                                    10Gi}}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 description: Resources of the volume.
                                 properties:
                                   requests:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as requests: {storage: 10Gi}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
                                     description: Minimum resources of the volume.
                                     properties:
                                       storage:
@@ -406,11 +683,23 @@ spec:
                                         description: Size of the volume, such as 10Gi.
                                           It can be raised if the storage class allows
                                           volume expansion.
-                                        pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                        oneOf:
+                                        - enum:
+                                          - a quantity such as 10Gi
+                                        - maxItems: 0
+                                          maxProperties: 0
+                                          minItems: 1
+                                          minProperties: 1
+                                          multipleOf: 1
+                                          not:
+                                            enum:
+                                            - true
+                                            - false
+                                        pattern: (a quantity such as 10Gi){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                         x-kubernetes-int-or-string: true
                                         x-kubernetes-validations:
                                         - message: resources.requests.storage must
-                                            be at least 1Mi
+                                            be at least 1Mi, with a unit such as 10Gi
                                           rule: quantity(string(self)).compareTo(quantity('1Mi'))
                                             >= 0
                                         - message: resources.requests.storage cannot
@@ -424,12 +713,28 @@ spec:
                                 - requests
                                 type: object
                               storageClassName:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as standard: put it in quotes
+                                    if it is a number or a word like true, yes or
+                                    off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
                                 description: Storage class of the volume. If unset,
                                   the cluster's default class is used. An empty string
                                   means no class.
                                 maxLength: 253
                                 type: string
                               volumeName:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as jobs-volume: put it in quotes
+                                    if it is a number or a word like true, yes or
+                                    off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
                                 description: Name of a PersistentVolume to bind the
                                   claim to.
                                 maxLength: 253
@@ -454,7 +759,9 @@ spec:
                         type: object
                     type: object
                     x-kubernetes-validations:
-                    - message: 'set either volumeClaimTemplate or ephemeral: true'
+                    - message: 'set either volumeClaimTemplate or ephemeral: true,
+                        for example volumeClaimTemplate: {spec: {resources: {requests:
+                        {storage: 10Gi}}}}'
                       rule: has(self.volumeClaimTemplate) != (has(self.ephemeral)
                         && self.ephemeral)
                     - message: cannot switch between volumeClaimTemplate and ephemeral;
@@ -463,27 +770,61 @@ spec:
                     - message: persistentVolumeClaimRetentionPolicy needs volumeClaimTemplate
                       rule: '!has(self.persistentVolumeClaimRetentionPolicy) || has(self.volumeClaimTemplate)'
                   memory:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as memory: {}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
                     description: 'Keeps jobs in the producer''s memory only. A restart
                       of the producer loses all jobs that no worker has confirmed.
                       It has no fields: write `memory: {}`.'
                     type: object
                   postgres:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as postgres: {urlSecretKeyRef: {name: database,
+                        key: url}}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
                     description: Keeps jobs in a PostgreSQL database. Only this kind
                       of queue supports standbys.
                     properties:
                       urlSecretKeyRef:
+                        anyOf:
+                        - enum:
+                          - 'a map, such as urlSecretKeyRef: {name: database, key:
+                            url}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         description: Key of a Secret, in the same namespace, that
                           holds the database URL in the form postgres://user:password@host:port/database.
                         properties:
                           key:
+                            anyOf:
+                            - enum:
+                              - 'a string, such as url: put it in quotes if it is
+                                a number or a word like true, yes or off'
+                            - not:
+                                maxLength: 0
+                                minLength: 1
                             description: Key within the Secret.
                             maxLength: 253
                             type: string
                             x-kubernetes-validations:
                             - message: 'urlSecretKeyRef.key must be the name of a
-                                key: letters, digits, -, _ and .'
+                                key: letters, digits, -, _ and ., such as url'
                               rule: self.matches('^[-._a-zA-Z0-9]+$')
                           name:
+                            anyOf:
+                            - enum:
+                              - 'a string, such as database: put it in quotes if it
+                                is a number or a word like true, yes or off'
+                            - not:
+                                maxLength: 0
+                                minLength: 1
                             description: Name of the Secret.
                             maxLength: 253
                             type: string
@@ -491,6 +832,11 @@ spec:
                             - message: urlSecretKeyRef.name must be the name of a
                                 Secret
                               rule: self.size() >= 1
+                            - message: urlSecretKeyRef.name must be the lower-case
+                                name of a Secret in the same namespace, such as database
+                              optionalOldSelf: true
+                              rule: oldSelf.hasValue() && oldSelf.value() == self
+                                || self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                         required:
                         - key
                         - name
@@ -509,6 +855,13 @@ spec:
                   rule: has(self.memory) == has(oldSelf.memory) && has(self.embedded)
                     == has(oldSelf.embedded) && has(self.postgres) == has(oldSelf.postgres)
               replicas:
+                anyOf:
+                - enum:
+                  - a whole number without a unit or quotes, such as 3
+                - multipleOf: 1
+                  not:
+                    maximum: 0
+                    minimum: 1
                 default: 1
                 description: Number of producer pods. One pod is active. The others
                   are standbys that take over if it fails. More than one pod requires
@@ -519,17 +872,42 @@ spec:
                 - message: replicas must be between 1 and 10
                   rule: self >= 1 && self <= 10
               template:
+                anyOf:
+                - enum:
+                  - 'a map, such as template: {spec: {containers: [...]}}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
                 description: Template of the producer's pods. The operator adds environment
                   variables, ports and probes to the container named "producer". If
                   there is no template, or that container has no image, the operator's
                   stock producer image runs.
                 properties:
                   metadata:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as metadata: {labels: {team: media}}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
                     nullable: true
                     properties:
                       annotations:
                         additionalProperties:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as ''true'': put it in quotes if it
+                              is a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
                           type: string
+                        anyOf:
+                        - enum:
+                          - 'a map, such as annotations: {example.com/team: media}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         nullable: true
                         type: object
                       creationTimestamp:
@@ -546,7 +924,20 @@ spec:
                         type: array
                       labels:
                         additionalProperties:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as ''1'': put it in quotes if it is
+                              a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
                           type: string
+                        anyOf:
+                        - enum:
+                          - 'a map, such as labels: {team: media}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         nullable: true
                         type: object
                       name:
@@ -1068,26 +1459,85 @@ spec:
                         nullable: true
                         type: boolean
                       containers:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as containers: [{name: ..., image: ...}]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
                         items:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as {name: ..., image: ...}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
                           properties:
                             args:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as args: [--port, ''8080'']'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as ''8080'': put it in quotes
+                                    if it is a number or a word like true, yes or
+                                    off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
                                 type: string
                               nullable: true
                               type: array
                               x-kubernetes-list-type: atomic
                             command:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as command: [python3, job.py]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as ''5'': put it in quotes if
+                                    it is a number or a word like true, yes or off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
                                 type: string
                               nullable: true
                               type: array
                               x-kubernetes-list-type: atomic
                             env:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as env: [{name: MODE, value: fast}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {name: MODE, value: fast}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   name:
                                     type: string
                                   value:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as ''8080'': put it in quotes
+                                        if it is a number or a word like true, yes
+                                        or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
                                     nullable: true
                                     type: string
                                   valueFrom:
@@ -1131,6 +1581,14 @@ spec:
                                           path:
                                             type: string
                                           volumeName:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as jobs-volume: put
+                                                it in quotes if it is a number or
+                                                a word like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                         required:
                                         - key
@@ -1154,7 +1612,8 @@ spec:
                                               - true
                                               - false
                                             nullable: true
-                                            pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                            pattern: (a quantity such as 512Mi or
+                                              2Gi for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                             x-kubernetes-preserve-unknown-fields: true
                                           resource:
                                             type: string
@@ -1187,9 +1646,27 @@ spec:
                               - name
                               x-kubernetes-list-type: map
                             envFrom:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as envFrom: [{secretRef: {name: mail}}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {secretRef: {name: mail}}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   configMapRef:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as configMapRef: {name: mail}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
                                     nullable: true
                                     properties:
                                       name:
@@ -1204,6 +1681,12 @@ spec:
                                     nullable: true
                                     type: string
                                   secretRef:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as secretRef: {name: mail}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
                                     nullable: true
                                     properties:
                                       name:
@@ -1219,6 +1702,14 @@ spec:
                               type: array
                               x-kubernetes-list-type: atomic
                             image:
+                              anyOf:
+                              - enum:
+                                - 'a string, such as example/mailer:1.0: put it in
+                                  quotes if it is a number or a word like true, yes
+                                  or off'
+                              - not:
+                                  maxLength: 0
+                                  minLength: 1
                               nullable: true
                               type: string
                             imagePullPolicy:
@@ -1234,7 +1725,22 @@ spec:
                                       nullable: true
                                       properties:
                                         command:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as command: [python3,
+                                              job.py]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''5'': put it in
+                                                quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                           nullable: true
                                           type: array
@@ -1312,7 +1818,22 @@ spec:
                                       nullable: true
                                       properties:
                                         command:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as command: [python3,
+                                              job.py]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''5'': put it in
+                                                quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                           nullable: true
                                           type: array
@@ -1394,7 +1915,21 @@ spec:
                                   nullable: true
                                   properties:
                                     command:
+                                      anyOf:
+                                      - enum:
+                                        - 'a list, such as command: [python3, job.py]'
+                                      - not:
+                                          maxItems: 0
+                                          minItems: 1
                                       items:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as ''5'': put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       nullable: true
                                       type: array
@@ -1487,6 +2022,14 @@ spec:
                                   - port
                                   type: object
                                 terminationGracePeriodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 30
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -1498,9 +2041,28 @@ spec:
                             name:
                               type: string
                             ports:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as ports: [{containerPort: 8080}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {containerPort: 8080}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   containerPort:
+                                    anyOf:
+                                    - enum:
+                                      - a port number without quotes, such as 8080
+                                    - multipleOf: 1
+                                      not:
+                                        maximum: 0
+                                        minimum: 1
                                     format: int32
                                     type: integer
                                   hostIP:
@@ -1532,7 +2094,21 @@ spec:
                                   nullable: true
                                   properties:
                                     command:
+                                      anyOf:
+                                      - enum:
+                                        - 'a list, such as command: [python3, job.py]'
+                                      - not:
+                                          maxItems: 0
+                                          minItems: 1
                                       items:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as ''5'': put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       nullable: true
                                       type: array
@@ -1625,6 +2201,14 @@ spec:
                                   - port
                                   type: object
                                 terminationGracePeriodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 30
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -1648,6 +2232,13 @@ spec:
                               type: array
                               x-kubernetes-list-type: atomic
                             resources:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as resources: {requests: {cpu: 500m,
+                                  memory: 512Mi}}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
                               nullable: true
                               properties:
                                 claims:
@@ -1676,8 +2267,15 @@ spec:
                                       enum:
                                       - true
                                       - false
-                                    pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                    pattern: (a quantity such as 512Mi or 2Gi for
+                                      a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                     x-kubernetes-preserve-unknown-fields: true
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as limits: {memory: 512Mi}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
                                   nullable: true
                                   type: object
                                 requests:
@@ -1690,8 +2288,16 @@ spec:
                                       enum:
                                       - true
                                       - false
-                                    pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                    pattern: (a quantity such as 512Mi or 2Gi for
+                                      a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                     x-kubernetes-preserve-unknown-fields: true
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as requests: {cpu: 500m, memory:
+                                      512Mi}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
                                   nullable: true
                                   type: object
                               type: object
@@ -1767,6 +2373,14 @@ spec:
                                   nullable: true
                                   type: boolean
                                 runAsGroup:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number without a unit or quotes, such
+                                      as 1000
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -1774,6 +2388,14 @@ spec:
                                   nullable: true
                                   type: boolean
                                 runAsUser:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number without a unit or quotes, such
+                                      as 1000
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -1828,7 +2450,21 @@ spec:
                                   nullable: true
                                   properties:
                                     command:
+                                      anyOf:
+                                      - enum:
+                                        - 'a list, such as command: [python3, job.py]'
+                                      - not:
+                                          maxItems: 0
+                                          minItems: 1
                                       items:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as ''5'': put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       nullable: true
                                       type: array
@@ -1921,6 +2557,14 @@ spec:
                                   - port
                                   type: object
                                 terminationGracePeriodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 30
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -1961,7 +2605,20 @@ spec:
                               - devicePath
                               x-kubernetes-list-type: map
                             volumeMounts:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as volumeMounts: [{name: scratch,
+                                  mountPath: /tmp}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {name: scratch, mountPath: /tmp}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   bindMountOptions:
                                     items:
@@ -3046,7 +3703,19 @@ spec:
                         nullable: true
                         type: string
                       imagePullSecrets:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as imagePullSecrets: [{name: registry}]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
                         items:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as {name: registry}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
                           properties:
                             name:
                               default: ""
@@ -3059,26 +3728,85 @@ spec:
                         - name
                         x-kubernetes-list-type: map
                       initContainers:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as initContainers: [{name: ..., image: ...}]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
                         items:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as {name: ..., image: ...}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
                           properties:
                             args:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as args: [--port, ''8080'']'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as ''8080'': put it in quotes
+                                    if it is a number or a word like true, yes or
+                                    off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
                                 type: string
                               nullable: true
                               type: array
                               x-kubernetes-list-type: atomic
                             command:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as command: [python3, job.py]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as ''5'': put it in quotes if
+                                    it is a number or a word like true, yes or off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
                                 type: string
                               nullable: true
                               type: array
                               x-kubernetes-list-type: atomic
                             env:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as env: [{name: MODE, value: fast}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {name: MODE, value: fast}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   name:
                                     type: string
                                   value:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as ''8080'': put it in quotes
+                                        if it is a number or a word like true, yes
+                                        or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
                                     nullable: true
                                     type: string
                                   valueFrom:
@@ -3122,6 +3850,14 @@ spec:
                                           path:
                                             type: string
                                           volumeName:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as jobs-volume: put
+                                                it in quotes if it is a number or
+                                                a word like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                         required:
                                         - key
@@ -3145,7 +3881,8 @@ spec:
                                               - true
                                               - false
                                             nullable: true
-                                            pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                            pattern: (a quantity such as 512Mi or
+                                              2Gi for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                             x-kubernetes-preserve-unknown-fields: true
                                           resource:
                                             type: string
@@ -3178,9 +3915,27 @@ spec:
                               - name
                               x-kubernetes-list-type: map
                             envFrom:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as envFrom: [{secretRef: {name: mail}}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {secretRef: {name: mail}}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   configMapRef:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as configMapRef: {name: mail}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
                                     nullable: true
                                     properties:
                                       name:
@@ -3195,6 +3950,12 @@ spec:
                                     nullable: true
                                     type: string
                                   secretRef:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as secretRef: {name: mail}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
                                     nullable: true
                                     properties:
                                       name:
@@ -3210,6 +3971,14 @@ spec:
                               type: array
                               x-kubernetes-list-type: atomic
                             image:
+                              anyOf:
+                              - enum:
+                                - 'a string, such as example/mailer:1.0: put it in
+                                  quotes if it is a number or a word like true, yes
+                                  or off'
+                              - not:
+                                  maxLength: 0
+                                  minLength: 1
                               nullable: true
                               type: string
                             imagePullPolicy:
@@ -3225,7 +3994,22 @@ spec:
                                       nullable: true
                                       properties:
                                         command:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as command: [python3,
+                                              job.py]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''5'': put it in
+                                                quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                           nullable: true
                                           type: array
@@ -3303,7 +4087,22 @@ spec:
                                       nullable: true
                                       properties:
                                         command:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as command: [python3,
+                                              job.py]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''5'': put it in
+                                                quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                           nullable: true
                                           type: array
@@ -3385,7 +4184,21 @@ spec:
                                   nullable: true
                                   properties:
                                     command:
+                                      anyOf:
+                                      - enum:
+                                        - 'a list, such as command: [python3, job.py]'
+                                      - not:
+                                          maxItems: 0
+                                          minItems: 1
                                       items:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as ''5'': put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       nullable: true
                                       type: array
@@ -3478,6 +4291,14 @@ spec:
                                   - port
                                   type: object
                                 terminationGracePeriodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 30
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -3489,9 +4310,28 @@ spec:
                             name:
                               type: string
                             ports:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as ports: [{containerPort: 8080}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {containerPort: 8080}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   containerPort:
+                                    anyOf:
+                                    - enum:
+                                      - a port number without quotes, such as 8080
+                                    - multipleOf: 1
+                                      not:
+                                        maximum: 0
+                                        minimum: 1
                                     format: int32
                                     type: integer
                                   hostIP:
@@ -3523,7 +4363,21 @@ spec:
                                   nullable: true
                                   properties:
                                     command:
+                                      anyOf:
+                                      - enum:
+                                        - 'a list, such as command: [python3, job.py]'
+                                      - not:
+                                          maxItems: 0
+                                          minItems: 1
                                       items:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as ''5'': put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       nullable: true
                                       type: array
@@ -3616,6 +4470,14 @@ spec:
                                   - port
                                   type: object
                                 terminationGracePeriodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 30
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -3639,6 +4501,13 @@ spec:
                               type: array
                               x-kubernetes-list-type: atomic
                             resources:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as resources: {requests: {cpu: 500m,
+                                  memory: 512Mi}}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
                               nullable: true
                               properties:
                                 claims:
@@ -3667,8 +4536,15 @@ spec:
                                       enum:
                                       - true
                                       - false
-                                    pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                    pattern: (a quantity such as 512Mi or 2Gi for
+                                      a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                     x-kubernetes-preserve-unknown-fields: true
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as limits: {memory: 512Mi}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
                                   nullable: true
                                   type: object
                                 requests:
@@ -3681,8 +4557,16 @@ spec:
                                       enum:
                                       - true
                                       - false
-                                    pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                    pattern: (a quantity such as 512Mi or 2Gi for
+                                      a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                     x-kubernetes-preserve-unknown-fields: true
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as requests: {cpu: 500m, memory:
+                                      512Mi}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
                                   nullable: true
                                   type: object
                               type: object
@@ -3758,6 +4642,14 @@ spec:
                                   nullable: true
                                   type: boolean
                                 runAsGroup:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number without a unit or quotes, such
+                                      as 1000
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -3765,6 +4657,14 @@ spec:
                                   nullable: true
                                   type: boolean
                                 runAsUser:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number without a unit or quotes, such
+                                      as 1000
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -3819,7 +4719,21 @@ spec:
                                   nullable: true
                                   properties:
                                     command:
+                                      anyOf:
+                                      - enum:
+                                        - 'a list, such as command: [python3, job.py]'
+                                      - not:
+                                          maxItems: 0
+                                          minItems: 1
                                       items:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as ''5'': put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       nullable: true
                                       type: array
@@ -3912,6 +4826,14 @@ spec:
                                   - port
                                   type: object
                                 terminationGracePeriodSeconds:
+                                  anyOf:
+                                  - enum:
+                                    - a whole number of seconds without a unit or
+                                      quotes, such as 30
+                                  - multipleOf: 1
+                                    not:
+                                      maximum: 0
+                                      minimum: 1
                                   format: int64
                                   nullable: true
                                   type: integer
@@ -3952,7 +4874,20 @@ spec:
                               - devicePath
                               x-kubernetes-list-type: map
                             volumeMounts:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as volumeMounts: [{name: scratch,
+                                  mountPath: /tmp}]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
                               items:
+                                anyOf:
+                                - enum:
+                                  - 'a map, such as {name: scratch, mountPath: /tmp}'
+                                - not:
+                                    maxProperties: 0
+                                    minProperties: 1
                                 properties:
                                   bindMountOptions:
                                     items:
@@ -4004,7 +4939,20 @@ spec:
                         type: string
                       nodeSelector:
                         additionalProperties:
+                          anyOf:
+                          - enum:
+                            - 'a string, such as ''true'': put it in quotes if it
+                              is a number or a word like true, yes or off'
+                          - not:
+                              maxLength: 0
+                              minLength: 1
                           type: string
+                        anyOf:
+                        - enum:
+                          - 'a map, such as nodeSelector: {kubernetes.io/arch: arm64}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         nullable: true
                         type: object
                         x-kubernetes-map-type: atomic
@@ -4026,7 +4974,8 @@ spec:
                             enum:
                             - true
                             - false
-                          pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                          pattern: (a quantity such as 512Mi or 2Gi for a size, or
+                            500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                           x-kubernetes-preserve-unknown-fields: true
                         nullable: true
                         type: object
@@ -4071,6 +5020,13 @@ spec:
                         - name
                         x-kubernetes-list-type: map
                       resources:
+                        anyOf:
+                        - enum:
+                          - 'a map, such as resources: {requests: {cpu: 500m, memory:
+                            512Mi}}'
+                        - not:
+                            maxProperties: 0
+                            minProperties: 1
                         nullable: true
                         properties:
                           claims:
@@ -4099,7 +5055,8 @@ spec:
                                 enum:
                                 - true
                                 - false
-                              pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                              pattern: (a quantity such as 512Mi or 2Gi for a size,
+                                or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                               x-kubernetes-preserve-unknown-fields: true
                             nullable: true
                             type: object
@@ -4113,8 +5070,15 @@ spec:
                                 enum:
                                 - true
                                 - false
-                              pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                              pattern: (a quantity such as 512Mi or 2Gi for a size,
+                                or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                               x-kubernetes-preserve-unknown-fields: true
+                            anyOf:
+                            - enum:
+                              - 'a map, such as requests: {cpu: 500m, memory: 512Mi}'
+                            - not:
+                                maxProperties: 0
+                                minProperties: 1
                             nullable: true
                             type: object
                         type: object
@@ -4162,6 +5126,13 @@ spec:
                             - type
                             type: object
                           fsGroup:
+                            anyOf:
+                            - enum:
+                              - a whole number without a unit or quotes, such as 1000
+                            - multipleOf: 1
+                              not:
+                                maximum: 0
+                                minimum: 1
                             format: int64
                             nullable: true
                             type: integer
@@ -4169,6 +5140,13 @@ spec:
                             nullable: true
                             type: string
                           runAsGroup:
+                            anyOf:
+                            - enum:
+                              - a whole number without a unit or quotes, such as 1000
+                            - multipleOf: 1
+                              not:
+                                maximum: 0
+                                minimum: 1
                             format: int64
                             nullable: true
                             type: integer
@@ -4176,6 +5154,13 @@ spec:
                             nullable: true
                             type: boolean
                           runAsUser:
+                            anyOf:
+                            - enum:
+                              - a whole number without a unit or quotes, such as 1000
+                            - multipleOf: 1
+                              not:
+                                maximum: 0
+                                minimum: 1
                             format: int64
                             nullable: true
                             type: integer
@@ -4266,11 +5251,32 @@ spec:
                         nullable: true
                         type: string
                       terminationGracePeriodSeconds:
+                        anyOf:
+                        - enum:
+                          - a whole number of seconds without a unit or quotes, such
+                            as 30
+                        - multipleOf: 1
+                          not:
+                            maximum: 0
+                            minimum: 1
                         format: int64
                         nullable: true
                         type: integer
                       tolerations:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as tolerations: [{key: dedicated, operator:
+                            Exists}]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
                         items:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as {key: dedicated, operator: Exists}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
                           properties:
                             effect:
                               nullable: true
@@ -4286,6 +5292,13 @@ spec:
                               nullable: true
                               type: integer
                             value:
+                              anyOf:
+                              - enum:
+                                - 'a string, such as ''true'': put it in quotes if
+                                  it is a number or a word like true, yes or off'
+                              - not:
+                                  maxLength: 0
+                                  minLength: 1
                               nullable: true
                               type: string
                           type: object
@@ -4360,6 +5373,12 @@ spec:
                         - whenUnsatisfiable
                         x-kubernetes-list-type: map
                       volumes:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as volumes: [{name: scratch, emptyDir: {}}]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
                         items:
                           properties:
                             awsElasticBlockStore:
@@ -4586,7 +5605,8 @@ spec:
                                               - true
                                               - false
                                             nullable: true
-                                            pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                            pattern: (a quantity such as 512Mi or
+                                              2Gi for a size, or 500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                             x-kubernetes-preserve-unknown-fields: true
                                           resource:
                                             type: string
@@ -4606,6 +5626,12 @@ spec:
                                   x-kubernetes-list-type: atomic
                               type: object
                             emptyDir:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as emptyDir: {}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
                               nullable: true
                               properties:
                                 medium:
@@ -4625,7 +5651,7 @@ spec:
                                     - true
                                     - false
                                   nullable: true
-                                  pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                  pattern: (a quantity such as 1Gi){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                   x-kubernetes-preserve-unknown-fields: true
                               type: object
                             ephemeral:
@@ -4635,11 +5661,33 @@ spec:
                                   nullable: true
                                   properties:
                                     metadata:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as metadata: {labels: {team:
+                                          media}}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
                                       nullable: true
                                       properties:
                                         annotations:
                                           additionalProperties:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''true'': put it
+                                                in quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as annotations: {example.com/team:
+                                              media}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           type: object
                                         creationTimestamp:
@@ -4656,7 +5704,21 @@ spec:
                                           type: array
                                         labels:
                                           additionalProperties:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''1'': put it in
+                                                quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as labels: {team: media}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           type: object
                                         name:
@@ -4667,22 +5729,76 @@ spec:
                                           type: string
                                       type: object
                                     spec:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as spec: {resources: {requests:
+                                          {storage: 10Gi}}}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
                                       properties:
                                         accessModes:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as accessModes: [ReadWriteOnce]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ReadWriteOncePod
+                                                or ReadWriteOnce: put it in quotes
+                                                if it is a number or a word like true,
+                                                yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
                                           nullable: true
                                           type: array
                                           x-kubernetes-list-type: atomic
                                         dataSource:
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as dataSource: {apiGroup:
+                                              snapshot.storage.k8s.io, kind: VolumeSnapshot,
+                                              name: nightly}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             apiGroup:
+                                              anyOf:
+                                              - enum:
+                                                - 'a string, such as snapshot.storage.k8s.io:
+                                                  put it in quotes if it is a number
+                                                  or a word like true, yes or off'
+                                              - not:
+                                                  maxLength: 0
+                                                  minLength: 1
                                               nullable: true
                                               type: string
                                             kind:
+                                              anyOf:
+                                              - enum:
+                                                - 'a string, such as VolumeSnapshot:
+                                                  put it in quotes if it is a number
+                                                  or a word like true, yes or off'
+                                              - not:
+                                                  maxLength: 0
+                                                  minLength: 1
                                               type: string
                                             name:
+                                              anyOf:
+                                              - enum:
+                                                - 'a string, such as nightly: put
+                                                  it in quotes if it is a number or
+                                                  a word like true, yes or off'
+                                              - not:
+                                                  maxLength: 0
+                                                  minLength: 1
                                               type: string
                                           required:
                                           - kind
@@ -4707,6 +5823,13 @@ spec:
                                           - name
                                           type: object
                                         resources:
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as resources: {requests:
+                                              {storage: 10Gi}}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             limits:
@@ -4719,7 +5842,9 @@ spec:
                                                   enum:
                                                   - true
                                                   - false
-                                                pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                                pattern: (a quantity such as 512Mi
+                                                  or 2Gi for a size, or 500m or 2
+                                                  for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                                 x-kubernetes-preserve-unknown-fields: true
                                               nullable: true
                                               type: object
@@ -4733,8 +5858,17 @@ spec:
                                                   enum:
                                                   - true
                                                   - false
-                                                pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                                pattern: (a quantity such as 512Mi
+                                                  or 2Gi for a size, or 500m or 2
+                                                  for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                                 x-kubernetes-preserve-unknown-fields: true
+                                              anyOf:
+                                              - enum:
+                                                - 'a map, such as requests: {storage:
+                                                  10Gi}'
+                                              - not:
+                                                  maxProperties: 0
+                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -4769,6 +5903,14 @@ spec:
                                           type: object
                                           x-kubernetes-map-type: atomic
                                         storageClassName:
+                                          anyOf:
+                                          - enum:
+                                            - 'a string, such as standard: put it
+                                              in quotes if it is a number or a word
+                                              like true, yes or off'
+                                          - not:
+                                              maxLength: 0
+                                              minLength: 1
                                           nullable: true
                                           type: string
                                         volumeAttributesClassName:
@@ -4778,6 +5920,14 @@ spec:
                                           nullable: true
                                           type: string
                                         volumeName:
+                                          anyOf:
+                                          - enum:
+                                            - 'a string, such as jobs-volume: put
+                                              it in quotes if it is a number or a
+                                              word like true, yes or off'
+                                          - not:
+                                              maxLength: 0
+                                              minLength: 1
                                           nullable: true
                                           type: string
                                       type: object
@@ -5152,7 +6302,9 @@ spec:
                                                         - true
                                                         - false
                                                       nullable: true
-                                                      pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                                                      pattern: (a quantity such as
+                                                        512Mi or 2Gi for a size, or
+                                                        500m or 2 for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
                                                       x-kubernetes-preserve-unknown-fields: true
                                                     resource:
                                                       type: string
@@ -5354,6 +6506,14 @@ spec:
                                 system:
                                   type: string
                                 volumeName:
+                                  anyOf:
+                                  - enum:
+                                    - 'a string, such as jobs-volume: put it in quotes
+                                      if it is a number or a word like true, yes or
+                                      off'
+                                  - not:
+                                      maxLength: 0
+                                      minLength: 1
                                   nullable: true
                                   type: string
                               required:
@@ -5419,6 +6579,14 @@ spec:
                                   type: object
                                   x-kubernetes-map-type: atomic
                                 volumeName:
+                                  anyOf:
+                                  - enum:
+                                    - 'a string, such as jobs-volume: put it in quotes
+                                      if it is a number or a word like true, yes or
+                                      off'
+                                  - not:
+                                      maxLength: 0
+                                      minLength: 1
                                   nullable: true
                                   type: string
                                 volumeNamespace:
@@ -5545,8 +6713,8 @@ spec:
         type: object
         x-kubernetes-validations:
         - message: metadata.name must be at most 40 lower-case letters, digits or
-            dashes and begin with a letter, because Services get their names from
-            it
+            dashes and begin with a letter, such as mail-jobs, because Services get
+            their names from it
           rule: self.metadata.name.size() <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
     served: true
     storage: true
