@@ -10,6 +10,9 @@ import (
 // stays with its binding until the worker answers, so that the worker counts as busy while its
 // handler runs. A confirmation still counts then, and any other end drops the job. The queue
 // stores the job as dropped from the start, so a restart forgets no cancellation.
+//
+// Only a binding can stop a handler. A job that is dropped with its binding, by a restart, or
+// while it waits may still run at a worker that is not told. Its confirmation does not count.
 
 // Cancel cancels a job and returns it. It returns nil if the controller does not hold the job,
 // or has not accepted it yet. A job that is already ending does not change.
@@ -66,7 +69,7 @@ func (p *Producer) dropReturned(now time.Duration, b *binding, x Exception, j *J
 }
 
 // succeed ends a job that a worker has confirmed. If it was canceled, the queue has it as
-// dropped, which is corrected first.
+// dropped, which is corrected to done first.
 func (p *Producer) succeed(now time.Duration, j *Job) {
 	if !j.canceled {
 		p.complete(now, j)
@@ -104,16 +107,21 @@ func (p *Producer) sendCancel(b *binding, sequence uint64) {
 // Cancel gives back a job that has not started, as Recall does. If the job runs, the worker
 // actor is told once to stop it.
 func (c *Consumer) Cancel(now time.Duration, from Peer, session, binding, sequence uint64) {
-	if r := c.running; c.current(from, session, binding) && c.holds() && r.sequence == sequence && !r.canceled {
-		r.canceled = true
-		if r.announced == 0 { // otherwise tell does it
-			c.interrupt()
+	if r := c.running; c.current(from, session, binding) && c.holds() && r.sequence == sequence {
+		switch {
+		case r.announced != 0: // the worker actor does not have it yet
+			c.running = nil
+		case !r.canceled:
+			r.canceled = true
+			c.emit(Effect{Kind: Interrupt, Session: r.session, Binding: r.binding, Sequence: r.delivery.Sequence, Delivery: r.delivery})
 		}
 	}
 	c.Recall(now, from, session, binding, sequence)
 }
 
-func (c *Consumer) interrupt() {
-	r := c.running
-	c.emit(Effect{Kind: Interrupt, Session: r.session, Binding: r.binding, Sequence: r.delivery.Sequence, Delivery: r.delivery})
+// abandon gives back the canceled job of a worker actor that was restarted.
+func (c *Consumer) abandon(now time.Duration) {
+	sequence := c.running.sequence
+	c.running = nil
+	c.giveBack(now, sequence)
 }

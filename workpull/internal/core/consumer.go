@@ -91,8 +91,8 @@ type running struct {
 	delivery         *Delivery
 	sequence         uint64 // in the present binding
 	stale            bool
-	disowned         bool // its queue is no more
-	canceled         bool
+	disowned         bool   // its queue is no more
+	canceled         bool   // the worker actor was told to stop it
 	announced        uint64 // control number that announced it, until that is acknowledged: the worker does not have it yet
 }
 
@@ -328,9 +328,6 @@ func (c *Consumer) deliver() {
 func (c *Consumer) tell() {
 	r := c.running
 	c.emit(Effect{Kind: Deliver, Session: r.session, Binding: r.binding, Sequence: r.delivery.Sequence, Delivery: r.delivery})
-	if r.canceled {
-		c.interrupt()
-	}
 }
 
 // skip leaves a tombstone: there is nothing to do under this sequence, though
@@ -363,11 +360,24 @@ func (c *Consumer) Recall(now time.Duration, from Peer, session, binding, sequen
 		return
 	}
 	c.hear(now)
-	_, skipped := c.skips[sequence]
-	if !c.draining && !skipped && sequence >= c.expected() && sequence <= c.requested {
+	if _, skipped := c.skips[sequence]; !skipped && sequence >= c.expected() && sequence <= c.requested {
+		c.giveBack(now, sequence)
+		return
+	}
+	c.ack()
+}
+
+// giveBack returns a job that the worker actor does not have. A draining worker returns it
+// with its farewell.
+func (c *Consumer) giveBack(now time.Duration, sequence uint64) {
+	if !c.draining {
 		c.exceptions = append(c.exceptions, exception{Exception: Exception{Sequence: sequence, Kind: Recalled}})
 		c.skip(sequence)
-		c.deliver() // the one recalled may be all that the next one waited for
+		c.deliver()                     // the one recalled may be all that the next one waited for
+		if c.confirmed == c.requested { // no job is left whose outcome would renew the demand
+			c.request(now, false)
+			return
+		}
 	}
 	c.ack()
 }
@@ -502,9 +512,12 @@ func (c *Consumer) Tick(now time.Duration) {
 
 // HandlerRestarted tells that the worker actor was restarted: the delivery it
 // had is told again. This is the only way that a worker is told twice (B2).
-func (c *Consumer) HandlerRestarted(time.Duration) {
+// A canceled job is given back instead.
+func (c *Consumer) HandlerRestarted(now time.Duration) {
 	switch {
 	case c.running == nil || c.running.announced != 0:
+	case c.holds() && c.running.canceled:
+		c.abandon(now)
 	case !c.running.stale:
 		c.tell()
 	default:

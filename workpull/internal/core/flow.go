@@ -171,13 +171,16 @@ func (p *Producer) resend(b *binding, received []Range) {
 		if len(received) > 0 && received[0].First <= s {
 			continue
 		}
-		if j := b.job(s); j != nil {
+		switch j := b.job(s); {
+		case j == nil:
+			p.emit(Effect{
+				Kind: Dispatch, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Sequence: s,
+				Delivery: &Delivery{Sequence: s, Skip: true},
+			})
+		case j.canceled: // the worker would start it
+			p.sendCancel(b, s)
+		default:
 			p.send(b, j)
-			continue
 		}
-		p.emit(Effect{
-			Kind: Dispatch, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Sequence: s,
-			Delivery: &Delivery{Sequence: s, Skip: true},
-		})
 	}
 }

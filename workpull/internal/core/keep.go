@@ -26,7 +26,7 @@ func (j *Job) progress() *Progress {
 		Attempt: j.Attempt, Interruptions: t.interruptions, Deaths: t.deaths,
 		Failures: append([]Failure(nil), t.failures...), Due: t.due,
 		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped || j.canceled,
-		Snoozed: j.state == jobDelayed && t.snoozed,
+		Snoozed: j.state == jobDelayed && t.snoozed, Canceled: j.canceled, Done: j.state == jobEnding && !j.dropped,
 	}
 }
 
@@ -94,7 +94,9 @@ func (p *Producer) resume(now time.Duration, j *Job, k *Progress) (elsewhere boo
 	j.solo = k.Deaths >= deathsBeforeSolo
 	switch {
 	case k.Dropped:
-		j.dropped = true
+		j.dropped, j.canceled = true, k.Canceled
+		p.complete(now, j)
+	case k.Done:
 		p.complete(now, j)
 	case k.Dead:
 		j.state = jobDead

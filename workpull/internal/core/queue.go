@@ -40,10 +40,15 @@ type Progress struct {
 	Failures                       []Failure
 	// Due is when its backoff is over, on the controller's clock.
 	Due time.Duration
-	// Delayed waits for that, Dead is out of attempts, Dropped was given up then.
+	// Delayed waits for that, Dead is out of attempts, Dropped was given up or canceled.
 	Delayed, Dead, Dropped bool
 	// Snoozed is set with Delayed if a worker chose Due.
 	Snoozed bool
+	// Canceled is set with Dropped if the job was canceled.
+	Canceled bool
+	// Done is set if a worker completed a canceled job. It replaces Dropped, and keeps a
+	// restart from running the job before the queue has its confirmation.
+	Done bool
 }
 
 // QueueState is what a queue holds when it is loaded.

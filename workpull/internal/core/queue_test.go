@@ -44,11 +44,15 @@ func (a args) progress(id string) *Progress {
 		k.Dead = true
 	case "dropped":
 		k.Dropped = true
+	case "canceled":
+		k.Dropped, k.Canceled = true, true
+	case "done":
+		k.Done = true
 	}
 	for n := uint32(1); n < k.Attempt; n++ {
 		k.Failures = append(k.Failures, Failure{Attempt: n, Worker: "w0", Reason: "bad"})
 	}
-	if k.Attempt == 0 && k.Deaths == 0 && k.Interruptions == 0 && !k.Dead && !k.Dropped && !k.Delayed {
+	if k.Attempt == 0 && k.Deaths == 0 && k.Interruptions == 0 && !k.Dead && !k.Dropped && !k.Done && !k.Delayed {
 		return nil
 	}
 	return &k

@@ -77,6 +77,8 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 		s.c.ControlAck(s.now, producer, s.session, a.num("binding", s.binding), a.num("control", s.c.control))
 	case "recall":
 		s.c.Recall(s.now, producer, s.session, a.num("binding", s.binding), a.num("sequence", 0))
+	case "cancel":
+		s.c.Cancel(s.now, producer, a.num("session", s.session), a.num("binding", s.binding), a.num("sequence", 0))
 	case "restarted":
 		s.c.HandlerRestarted(s.now)
 	case "producer-stopped":

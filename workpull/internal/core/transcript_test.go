@@ -229,7 +229,13 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		if !ok {
 			return "not held"
 		}
-		return fmt.Sprintf("%+v", state)
+		return strings.Replace(fmt.Sprintf("%+v", state), " Canceled:false", "", 1)
+	case "cancel":
+		if s.p.Cancel(s.now, a.first()) == nil {
+			return "no such job"
+		}
+	case "kept":
+		return strconv.FormatBool(s.p.Kept(a.first()))
 	case "reject-many":
 		w := s.worker(a)
 		for sequence := uint64(1); sequence <= a.num("times", 1); sequence++ {
@@ -445,6 +451,12 @@ func describe(e Effect) string {
 		return fmt.Sprintf("Stored token=%d id=%s sequence=%d", e.Token, e.Job.ID, e.Job.StoreSequence)
 	case DeliveryConfirmed:
 		return fmt.Sprintf("DeliveryConfirmed id=%s sequence=%d", e.Job.ID, e.Job.StoreSequence)
+	case DeliveryCanceled:
+		return fmt.Sprintf("DeliveryCanceled id=%s", e.Job.ID)
+	case Cancel:
+		return fmt.Sprintf("Cancel at=%s %d", e.Peer, e.Sequence)
+	case Interrupt:
+		return fmt.Sprintf("Interrupt %d:%s session=%d binding=%d", e.Sequence, e.Delivery.ID, e.Session, e.Binding)
 	case Verify:
 		return fmt.Sprintf("Verify %s", e.Peer)
 	case Probe:
@@ -502,7 +514,7 @@ func describe(e Effect) string {
 			for _, flag := range []struct {
 				name string
 				on   bool
-			}{{"delayed", k.Delayed}, {"snoozed", k.Snoozed}, {"dead", k.Dead}, {"dropped", k.Dropped}} {
+			}{{"delayed", k.Delayed}, {"snoozed", k.Snoozed}, {"dead", k.Dead}, {"dropped", k.Dropped}, {"canceled", k.Canceled}, {"done", k.Done}} {
 				if flag.on {
 					s += " " + flag.name
 				}
