@@ -32,7 +32,7 @@ func (c clock) resume(s *WorkQueueState, state *core.QueueState) {
 		v := &m.progress.values
 		k := &core.Progress{
 			Attempt: v.Attempt, Interruptions: v.Interruptions, Deaths: v.Deaths,
-			Dead: v.Fate == FateDead, Dropped: v.Fate == FateDropped,
+			Dead: v.Fate == FateDead, Dropped: v.Fate == FateDropped, Canceled: v.Canceled, Done: v.Done,
 		}
 		for _, f := range v.Failures {
 			k.Failures = append(k.Failures, core.Failure{Attempt: uint32(f.Attempt), Worker: f.Worker, At: f.Time.Sub(c.origin.Round(0)), Reason: f.Reason})
@@ -69,7 +69,8 @@ func (c clock) progress(saves []core.SavedProgress) ([]JobProgress, error) {
 		if list[i], err = NewJobProgress(k.ID, counts, failures, retryAt, fate); err != nil {
 			return nil, err
 		}
-		list[i].values.Snoozed = k.Snoozed
+		v := &list[i].values
+		v.Snoozed, v.Canceled, v.Done = k.Snoozed, k.Canceled, k.Done
 	}
 	return list, nil
 }

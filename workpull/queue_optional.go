@@ -158,6 +158,10 @@ type progressValues struct {
 	RetryAt       *time.Time      `json:"retryAt,omitempty"`
 	Fate          JobFate         `json:"fate,omitempty"`
 	Snoozed       bool            `json:"snoozed,omitempty"`
+	// Canceled is set with FateDropped. Done is set without a fate, for a canceled job that
+	// completed. Neither is a fate, because the first release refuses fates that it does not know.
+	Canceled bool `json:"canceled,omitempty"`
+	Done     bool `json:"done,omitempty"`
 }
 
 // ProgressCounts are the numbers of a JobProgress.
