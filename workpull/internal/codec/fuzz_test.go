@@ -127,12 +127,15 @@ func FuzzControlAck(f *testing.F) {
 }
 
 // A recall takes what is buffered or not seen yet, within the demand; never
-// what runs, nor what is done (B4).
+// what runs, nor what is done (B4). A cancellation does the same, and interrupts
+// the running job once.
 func FuzzRecall(f *testing.F) {
 	for _, sequence := range []uint64{0, 1, 2, 3, 4, 5, math.MaxUint64} {
 		seed(f, &wire.Recall{Session: 1, Binding: 2, Sequence: sequence})
+		seed(f, &wire.Recall{Session: 1, Binding: 2, Sequence: sequence, Cancel: true})
 	}
 	seed(f, &wire.Recall{Session: 1, Binding: 3, Sequence: 2})
+	seed(f, &wire.Recall{Session: 1, Binding: 3, Sequence: 1, Cancel: true})
 	f.Fuzz(func(t *testing.T, data []byte) {
 		m := new(wire.Recall)
 		if proto.Unmarshal(data, m) != nil {
@@ -143,17 +146,26 @@ func FuzzRecall(f *testing.F) {
 		c.Batch(0, "peer", 1, 2, jobs(1, 3))
 		c.Take()
 		before := c.Status()
-		c.Recall(0, "peer", m.GetSession(), m.GetBinding(), m.GetSequence())
-		c.Recall(0, "peer", m.GetSession(), m.GetBinding(), m.GetSequence())
-		messages := sent(c)
+		take := c.Recall
+		if m.GetCancel() {
+			take = c.Cancel
+		}
+		take(0, "peer", m.GetSession(), m.GetBinding(), m.GetSequence())
+		take(0, "peer", m.GetSession(), m.GetBinding(), m.GetSequence())
+		effects := c.Take()
 		if m.GetSession() != 1 || m.GetBinding() != 2 {
-			require.Empty(t, messages)
+			require.Empty(t, effects)
 			require.Equal(t, before, c.Status())
 			return
 		}
-		require.Len(t, messages, 2, "each is answered")
+		if m.GetCancel() && m.GetSequence() == 1 {
+			require.Equal(t, core.Interrupt, effects[0].Kind)
+			require.Equal(t, "a", effects[0].Delivery.ID)
+			effects = effects[1:]
+		}
+		require.Len(t, effects, 2, "each is answered")
 		require.Equal(t, "a", c.Status().InFlightID)
-		exceptions := messages[1].Exceptions
+		exceptions := effects[1].Message.Exceptions
 		switch s := m.GetSequence(); {
 		case s < 2 || s > fuzzedWindow:
 			require.Empty(t, exceptions)
