@@ -373,8 +373,9 @@ func (c *Consumer) giveBack(now time.Duration, sequence uint64) {
 	if !c.draining {
 		c.exceptions = append(c.exceptions, exception{Exception: Exception{Sequence: sequence, Kind: Recalled}})
 		c.skip(sequence)
-		c.deliver()                     // the one recalled may be all that the next one waited for
-		if c.confirmed == c.requested { // no job is left whose outcome would renew the demand
+		c.deliver() // the one recalled may be all that the next one waited for
+		// No job may be left whose outcome would renew the demand.
+		if c.confirmed == c.requested {
 			c.request(now, false)
 			return
 		}
