@@ -159,16 +159,7 @@ func (w *World) lookAtDead(n int32) {
 		}
 		if dead {
 			w.Seen[Dropped]++
-			j.state = jobDropped
-			w.undone--
-			switch {
-			case w.queue == nil:
-				w.noteDone(j)
-			case w.opt.Keeps: // the queue has to know first that it was given up
-				j.completing = true
-			default:
-				w.noteCompleted(n)
-			}
+			w.noteDropped(n)
 		}
 		return
 	}
@@ -181,6 +172,21 @@ func (w *World) lookAtDead(n int32) {
 		if !w.opt.Keeps { // else the attempts may come back, if the queue does not hear of this
 			j.starts, j.announced = 0, 0
 		}
+	}
+}
+
+// noteDropped notes that the controller has given a job up.
+func (w *World) noteDropped(n int32) {
+	j := &w.jobs[n]
+	j.state = jobDropped
+	w.undone--
+	switch {
+	case w.queue == nil:
+		w.noteDone(j)
+	case w.opt.Keeps: // the queue has to know first that it was given up
+		j.completing = true
+	default:
+		w.noteCompleted(n)
 	}
 }
 

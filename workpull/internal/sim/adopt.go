@@ -117,6 +117,7 @@ func (w *World) noteAdopted(b *binding, h *core.HeldAttempt) {
 	n := jobNumber(h.ID)
 	j := &w.jobs[n]
 	name := w.identities[b.identity].name
+	w.judgeNotCanceled(h.ID, h.StoreSequence)
 	g := w.givenTo(v.address, j, h.Epoch, h.Token)
 	s, held := w.core.Explain(h.ID)
 	switch {

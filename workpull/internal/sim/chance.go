@@ -45,6 +45,7 @@ const (
 	AncientOutcome  // the answer to an older incarnation's operation of the same number
 	LoadFailure
 	OlderController // one that was replaced answers a registration as well
+	Cancellation    // of a job, after any event at the producer
 	Crash
 	Restart  // of a dead worker, at times under its identity, or at its address
 	Takeover // a second worker under the identity of one that lives
@@ -101,6 +102,7 @@ var faultTable = [faultKinds]struct {
 	AncientOutcome:      {"ancient-outcome", 40, 400},
 	LoadFailure:         {"load-failure", 800, 200},
 	OlderController:     {"older-controller", 800, 200},
+	Cancellation:        {"cancellation", 60, 5_000},
 	Crash:               {"crash", 20, 1_000},
 	Restart:             {"restart", 60, 1_000},
 	Takeover:            {"takeover", 6, 300},
@@ -166,14 +168,17 @@ const (
 	placeDead
 	placeQueue
 	placeOlder
+	placeCancel
+	placeManner
 	placeSlots = 16
 
-	toWorker   = 0 // within a slot: messages to it
-	toProducer = 1
-	atHandler  = 2
-	atTick     = 3
-	atStart    = 4
-	perSlot    = 8
+	toWorker    = 0 // within a slot: messages to it
+	toProducer  = 1
+	atHandler   = 2
+	atTick      = 3
+	atStart     = 4
+	atInterrupt = 5
+	perSlot     = 8
 )
 
 func placeOf(slot int32, what uint32) uint32 { return placeSlots + uint32(slot)*perSlot + what }

@@ -43,6 +43,7 @@ type entry struct {
 	attempt uint32
 	token   uint64
 	outcome runOutcome
+	stopped bool // a worker that knows cancellations has answered one for it
 }
 
 // refused stands for a binding that must not come about: its registration was
@@ -203,6 +204,9 @@ func (w *World) judgeDispatch(e *core.Effect) {
 	if w.tracing {
 		w.say("dispatch to %s (%d) %d:%s attempt %d skip %v", name, b.id, e.Sequence, e.Delivery.ID, e.Delivery.Attempt, e.Delivery.Skip)
 	}
+	if !e.Delivery.Skip {
+		w.judgeNotCanceled(e.Delivery.ID, e.Delivery.StoreSequence)
+	}
 	switch {
 	case e.Sequence > b.granted: // rule 41
 		w.fail("never beyond demand", "%s to %s is sequence %d of binding %d, the demand ends at %d", e.Delivery.ID, name, e.Sequence, b.id, b.granted)
@@ -261,12 +265,15 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 }
 
 // stillAt tells whether the worker that a job was sent to last runs it.
-func (w *World) stillAt(j *job) bool {
-	v := j.binding.process
+func (w *World) stillAt(j *job) bool { return j.binding.runs(j.seq) }
+
+// runs reports whether the worker's handler has the job of that sequence.
+func (b *binding) runs(seq uint64) bool {
+	v := b.process
 	if v.takenUp != nil {
-		return v.alive && v.run != 0 && v.takenUp == j.binding && j.seq == 1
+		return v.alive && v.run != 0 && v.takenUp == b && seq == 1
 	}
-	return v.alive && v.run != 0 && v.binding == j.binding.id && v.running.Sequence == j.seq
+	return v.alive && v.run != 0 && v.binding == b.id && v.running.Sequence == seq
 }
 
 // judgeRun asks for the cause of a second run (B2, B4): the first was

@@ -17,6 +17,10 @@ func (w *World) noteResumed(n int32, k *core.Progress) {
 		j.state, j.completing = jobDropped, true
 		w.undone--
 		w.completed = append(w.completed, j.id)
+	case k.Done:
+		w.Seen[ResumedDone]++
+		j.completing = true
+		w.completed = append(w.completed, j.id)
 	case k.Dead:
 		w.Seen[ResumedDead]++
 		j.state = jobDead
@@ -43,7 +47,7 @@ func (w *World) judgeResumed() {
 		if !held || s.Attempt != max(1, k.Attempt) || s.Interruptions != k.Interruptions || len(s.Failures) != len(k.Failures) {
 			w.fail("what was kept is not forgotten", "%s is loaded with %+v and is %+v", l.ID, *k, s)
 		}
-		is := map[string]bool{core.StateConfirming: k.Dropped, core.StateDead: k.Dead, core.StateDelayed: j.notBefore > w.now}
+		is := map[string]bool{core.StateConfirming: k.Dropped || k.Done, core.StateDead: k.Dead, core.StateDelayed: j.notBefore > w.now}
 		for state, want := range is {
 			if (s.State == state) != want {
 				w.fail("what was kept is not forgotten", "%s is loaded with %+v and is %q", l.ID, *k, s.State)
@@ -68,18 +72,23 @@ func (w *World) judgeSave(e *core.Effect) {
 		k := &o.Saves[i]
 		w.Seen[Saves]++
 		j := &w.jobs[jobNumber(k.ID)]
-		if k.Attempt == 0 || k.Dropped != (j.state == jobDropped) && !k.Dead || int(k.Attempt)-1 > j.starts+j.announced {
+		c := j.cancellation
+		dropped, done := j.state == jobDropped || c != nil && !c.ended, c != nil && c.ended && !c.dropped
+		if c != nil {
+			c.endAsked = c.ended
+		}
+		if k.Attempt == 0 || k.Dropped != dropped && !k.Dead || k.Canceled != (c != nil && dropped) || k.Done != done || int(k.Attempt)-1 > j.starts+j.announced {
 			w.fail("the truth is kept", "%s is kept as %+v, it started %d times, in state %d", k.ID, *k.Progress, j.starts, j.state)
 		}
 	}
 }
 
-// noteSaved notes what the queue knows from here on: a job that was given up is
-// to be confirmed.
+// noteSaved notes what the queue knows from here on: a job that was given up, or has ended
+// after its cancellation, is to be confirmed.
 func (w *World) noteSaved(o *operation) {
 	for i := range o.Saves {
 		k := &o.Saves[i]
-		if j := &w.jobs[jobNumber(k.ID)]; k.Dropped && j.state == jobDropped {
+		if j := &w.jobs[jobNumber(k.ID)]; j.cancellation != nil && j.cancellation.endAsked || j.cancellation == nil && k.Dropped && j.state == jobDropped {
 			w.completed = append(w.completed, j.id)
 		}
 	}
@@ -97,6 +106,7 @@ func (w *World) judgeKept(j *job, s *core.JobState) {
 		k = &core.Progress{Attempt: 1}
 	}
 	if k.Attempt != s.Attempt || k.Interruptions > s.Interruptions || len(k.Failures) != len(s.Failures) || k.Dead != (s.State == core.StateDead) ||
+		k.Dropped != s.Canceled ||
 		s.State == core.StateDelayed && (!k.Delayed || k.Due != s.Due) {
 		w.fail("what was kept is not forgotten", "%s is %+v, the queue has %+v", j.id, *s, *k)
 	}

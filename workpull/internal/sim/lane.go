@@ -321,6 +321,9 @@ func (w *World) carryOut(o *operation) error {
 		}
 		j := &w.jobs[jobNumber(id)]
 		j.stored, j.confirmed = false, true
+		if dropped := q.known[id].dropped(); w.opt.Keeps && o.session == w.session && dropped != (j.state == jobDropped) {
+			w.fail("the truth is kept", "%s ends in state %d, the queue has it as dropped: %v", id, j.state, dropped)
+		}
 	}
 	return nil
 }

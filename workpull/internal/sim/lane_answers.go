@@ -132,6 +132,7 @@ func (w *World) takeOverQueue(state *core.QueueState) {
 			j.begin(jobHeld)
 		}
 		j.accepted, j.ranBefore, j.loaded = s.Accepted, ran, true
+		w.noteLoadedCanceled(n, s)
 		w.noteResumed(n, s.Progress)
 	}
 	for i := range w.jobs {

@@ -135,7 +135,7 @@ func (w *World) judgeCommit(e *core.Effect) {
 	for _, id := range o.Confirms {
 		j := &w.jobs[jobNumber(id)]
 		at := slices.Index(w.completed, id)
-		if at < 0 || at > 0 && !w.opt.Pages { // rule 59; one whose payload is asked for waits for that
+		if at < 0 || w.overtakes(at) && !w.opt.Pages { // rule 59; one whose payload is asked for waits for that
 			w.fail("confirmations keep their order", "%s is confirmed, %s comes first", id, w.completed[0])
 			return
 		}
@@ -147,6 +147,13 @@ func (w *World) judgeCommit(e *core.Effect) {
 	w.toStore = w.toStore[stores:]
 	w.accepting = append(w.accepting[:0], w.toAccept[:len(o.Accepts)]...)
 	w.toAccept = w.toAccept[len(o.Accepts):]
+}
+
+// overtakes reports whether a confirmation has to wait for an earlier one. The books do not
+// know in which order one event ends canceled jobs and others.
+func (w *World) overtakes(at int) bool {
+	ordered := func(id string) bool { return w.jobs[jobNumber(id)].cancellation == nil }
+	return ordered(w.completed[at]) && slices.ContainsFunc(w.completed[:at], ordered)
 }
 
 func (w *World) judgeEpoch(o *core.QueueOperation) {

@@ -141,9 +141,11 @@ func (w *World) receive(m *message) {
 		for _, x := range declined {
 			w.judgeDeclined(w.bindings[m.binding-1], x)
 		}
+		w.noteCanceledEnds()
 		w.noteConfirmed(m, over)
 	case core.SendLate:
 		w.core.Late(w.now, m.from, m.session, core.HeldAttempt{ID: m.id, Epoch: m.epoch, Token: m.number, StoreSequence: m.nonce})
+		w.noteCanceledEnds()
 		w.noteHeard(m)
 		w.noteLate(m)
 	}
@@ -185,7 +187,7 @@ func (w *World) noteControl(m *message) (over bool, declined []core.Exception) {
 			j.binding = nil
 			if x.Kind == core.Recalled {
 				w.Seen[GivenBack]++
-			} else if s, _ := w.core.Explain(j.id); s.Binding == b.id && s.Sequence == x.Sequence {
+			} else if s, _ := w.core.Explain(j.id); s.Binding == b.id && s.Sequence == x.Sequence && !s.Canceled {
 				declined = append(declined, x)
 			}
 			if x.Kind == core.Recalled && x.Sequence == 1 && b.adopted != nil { // its handler was restarted before it knew
@@ -299,7 +301,7 @@ func (w *World) terminated(address int32) {
 func nameOf(k core.Kind) string {
 	names := map[core.Kind]string{
 		core.RegisterAck: "RegisterAck", core.ControlAck: "ControlAck", core.Recall: "Recall", core.Dispatch: "Batch",
-		core.SendRegister: "Register", core.SendControl: "Control", core.SendLate: "Late",
+		core.SendRegister: "Register", core.SendControl: "Control", core.SendLate: "Late", core.Cancel: "Cancel",
 	}
 	return names[k]
 }

@@ -47,24 +47,27 @@ type token struct {
 
 // job is what the world knows of one.
 type job struct {
-	id        string
-	payload   []byte
-	state     jobState
-	life      uint32 // counts submissions that found it not held
-	starts    int    // handler entries in this life, since it was last redriven
-	announced int    // and starts that were announced
-	done      bool   // a handler finished it in this life
-	poisonous bool   // it ends the process that runs it, until faults stop
-	ran       []int32
-	attempt   uint32
-	binding   *binding // of the last dispatch
-	seq       uint64
-	last      lastRun
-	given     []given       // attempts of any life, where the queue gave them out
-	notBefore time.Duration // the end of its snooze, or of its backoff after a load
-	deadAfter int           // its expected failures if a worker has just declared it dead, else 0
-	doneAt    time.Duration // when it was done, and the session in which it was
-	doneIn    uint64
+	id           string
+	payload      []byte
+	state        jobState
+	life         uint32 // counts submissions that found it not held
+	starts       int    // handler entries in this life, since it was last redriven
+	announced    int    // and starts that were announced
+	done         bool   // a handler finished it in this life
+	poisonous    bool   // it ends the process that runs it, until faults stop
+	ran          []int32
+	attempt      uint32
+	binding      *binding // of the last dispatch
+	seq          uint64
+	last         lastRun
+	given        []given       // attempts of any life, where the queue gave them out
+	notBefore    time.Duration // the end of its snooze, or of its backoff after a load
+	deadAfter    int           // its expected failures if a worker has just declared it dead, else 0
+	doneAt       time.Duration // when it was done, and the session in which it was
+	doneIn       uint64
+	cancellation *cancellation // while this session holds it as canceled
+	everCanceled bool
+	barred       uint64 // store sequence under which the queue is known to have it as canceled
 	durability
 }
 
@@ -190,6 +193,7 @@ func (w *World) beginSession(session uint64) {
 	w.session = session
 	w.tokens, w.attempts, w.accepted, w.late, w.lastTick = w.tokens[:0], w.attempts[:0], 0, 0, w.now
 	w.forgetLane()
+	w.forgetCancellations()
 }
 
 func (w *World) endBindings() {
@@ -250,6 +254,7 @@ func (w *World) tick(generation uint64) {
 	w.core.Tick(w.now, generation)
 	w.settleProducer()
 	w.checkLeases()
+	w.judgeRepeated()
 	d, k := w.roll(placeProducerTick)
 	after := retryInterval
 	if w.strikes(&d, k, LateTick) {
@@ -260,6 +265,7 @@ func (w *World) tick(generation uint64) {
 
 // settleProducer carries out what the controller asks for.
 func (w *World) settleProducer() {
+	w.noteCanceledEnds()
 	for effects := w.core.Take(); len(effects) > 0; effects = w.core.Take() {
 		for i := range effects {
 			if w.failed { // rule 91
@@ -267,8 +273,10 @@ func (w *World) settleProducer() {
 			}
 			w.produce(&effects[i])
 		}
+		w.noteCanceledEnds() // a local worker is verified and probed at once
 	}
 	w.post()
+	w.judgeCancellations()
 }
 
 func (w *World) produce(e *core.Effect) {
@@ -279,6 +287,10 @@ func (w *World) produce(e *core.Effect) {
 		w.acknowledge(e)
 	case core.DeliveryConfirmed:
 		w.judgeConfirmed(e.Job)
+	case core.DeliveryCanceled:
+		w.judgeToldCanceled(e.Job)
+	case core.Cancel:
+		w.sendCancel(e)
 	case core.Verify:
 		w.verify(e)
 	case core.Probe:

@@ -49,6 +49,25 @@ const (
 	DeclaredDead
 	EarlyResumes
 	RunAfterResume
+	CanceledWaiting
+	CanceledHeldBack
+	CanceledDelayed
+	CanceledDead
+	CanceledBuffered
+	CanceledRunning
+	CanceledEnding
+	CanceledAnnounced
+	CanceledAtOld
+	CanceledUnreceived
+	Interrupts
+	InterruptedAdopted
+	CanceledPanics
+	CanceledGivenBack
+	CanceledDeclined
+	CanceledUnbound
+	CanceledConfirmed
+	ResumedCanceled
+	ResumedDone
 	sights
 )
 
@@ -73,4 +92,12 @@ var sightTable = [sights]struct {
 	UnclearStores: {"unclear whether a job was done before", 20},
 	Snoozes:       {"snoozed", 1_500}, ResumedSnoozed: {"snoozed after a load", 200}, AdoptedSnoozes: {"adopted and snoozed", 2}, DeclaredDead: {"declared dead", 300},
 	EarlyResumes: {"resumed before the drain is complete", 500}, RunAfterResume: {"run after a resume", 500},
+
+	CanceledWaiting: {"canceled while waiting", 800}, CanceledHeldBack: {"canceled while held back", 200}, CanceledDelayed: {"canceled while delayed", 200},
+	CanceledDead: {"canceled while dead", 60}, CanceledBuffered: {"canceled while buffered", 1_000}, CanceledRunning: {"canceled while running", 700},
+	CanceledEnding: {"canceled too late", 100}, CanceledAnnounced: {"canceled while announced", 1}, CanceledAtOld: {"cancellation at an old worker", 700},
+	CanceledUnreceived: {"canceled and not sent again", 5}, Interrupts: {"handler interrupted", 500}, InterruptedAdopted: {"adopted and interrupted", 15},
+	CanceledPanics: {"interrupted handler panicked", 15}, CanceledGivenBack: {"canceled and given back", 500}, CanceledDeclined: {"canceled and declined", 250},
+	CanceledUnbound: {"canceled and its binding ended", 300}, CanceledConfirmed: {"canceled and confirmed", 400},
+	ResumedCanceled: {"canceled after a load", 80}, ResumedDone: {"canceled and confirmed after a load", 3},
 }

@@ -42,6 +42,9 @@ type process struct {
 	stuck   bool          // the handler never ends
 	takenUp *binding      // that under which it goes on (B15)
 
+	manner      manner
+	interrupted bool // the handler was told that its job is canceled
+
 	epoch   uint64 // of the producer whose binding it took last, and when it did
 	epochAt time.Duration
 	takenIn uint64 // session whose binding it took last, and when it did
@@ -56,6 +59,7 @@ type process struct {
 // start lets a worker begin in a slot.
 func (w *World) start(slot, id, address int32) *process {
 	v := &process{index: int32(len(w.processes)), slot: slot, identity: id, address: address, alive: true}
+	v.manner = w.mannerOf(v.index)
 	v.local = int(slot) < w.opt.Local
 	name := w.identities[id].name
 	v.reg = core.Registration{Endpoint: name, Identity: name, Incarnation: strconv.Itoa(int(v.index)), Host: hostName(w.hosts[address]), Weight: uint32(slot % 3)}
@@ -153,6 +157,8 @@ func (w *World) take(v *process, m *message) {
 		v.consumer.ControlAck(w.now, m.from, m.session, m.binding, m.number)
 	case core.Recall:
 		v.consumer.Recall(w.now, m.from, m.session, m.binding, m.number)
+	case core.Cancel:
+		w.takeCancel(v, m)
 	case core.Dispatch:
 		v.consumer.Batch(w.now, m.from, m.session, m.binding, m.jobs)
 	}
@@ -198,6 +204,8 @@ func (w *World) consume(v *process, e *core.Effect) {
 		w.drained(v)
 	case core.Deliver:
 		w.handle(v, e)
+	case core.Interrupt:
+		w.interrupt(v, e)
 	}
 }
 
@@ -257,6 +265,7 @@ func (w *World) handle(v *process, e *core.Effect) {
 	if r := &v.running; r.Epoch != e.Delivery.Epoch || r.Token != e.Delivery.Token {
 		v.takenUp, v.givenAt = nil, w.now
 	}
+	w.judgeNotStopped(v, e, b)
 	w.judgeRun(v, e.Delivery, b)
 	w.noteGiven(v, e.Delivery)
 	w.order++
@@ -312,6 +321,10 @@ func (w *World) finish(v *process, run uint64, outcome runOutcome) {
 // panics restarts the worker actor: the delivery it had is told again (B2).
 func (w *World) panics(v *process) {
 	w.noteEnd(v, panicked)
+	if v.interrupted { // it is given back, and runs again if a restart has lost its cancellation
+		w.Seen[CanceledPanics]++
+		w.jobs[jobNumber(v.running.ID)].last = lastRun{}
+	}
 	v.run, v.stuck = 0, false
 	v.consumer.HandlerRestarted(w.now)
 	w.settleWorker(v)

@@ -127,7 +127,8 @@ type World struct {
 	identities []identity
 	bindings   []*binding // by binding id - 1; nil where none came of it
 	jobs       []job
-	undone     int // jobs submitted and neither confirmed nor dropped
+	canceled   []*cancellation // of jobs that this session still holds
+	undone     int             // jobs submitted and neither confirmed nor dropped
 }
 
 // Run plays a run. The error is the first invariant that broke, a *Broken.
@@ -224,6 +225,7 @@ func (w *World) do(e *event) {
 		if e.party == producerParty {
 			w.atProducer(e)
 			w.settleProducer()
+			w.mayCancel()
 			return
 		}
 		v := w.processes[e.party]
