@@ -1,5 +1,7 @@
 package main
 
+import "slices"
+
 // mutants are the single changes, one at least for every group of rules. Each
 // was a real way to get it wrong.
 var mutants = append([]mutant{
@@ -113,7 +115,7 @@ var mutants = append([]mutant{
 	{"B12", "an attempt from before a restart is timed from the restart on", "flow.go", "&& !takenUp {", "&& (takenUp || true) {"},
 	{"B12", "a worker that is idle works", "producer.go", "\tif b.held == 1 {\n\t\tb.progressed = now\n\t}\n", ""},
 	{"B6", "a late confirmation of a violator counts", "attempts.go", "if why != ReasonIllegal {", "if true {"},
-	{"B6", "a late confirmation leaves the job where it is", "late.go", "\t\tp.line(j).remove(j)\n", ""},
+	{"B6", "a late confirmation leaves the job where it is", "late.go", "\tp.unlist(j)\n", ""},
 	{"B6", "anybody may confirm late", "late.go", "!slices.Contains(j.record().past, attempt{token: h.Token, peer: from})", "!slices.ContainsFunc(j.record().past, func(a attempt) bool { return a.token == h.Token })"},
 	{"B6", "a confirmation on its way when its binding ended is lost", "flow.go", "\t\tp.lateControl(now, from, m)\n", ""},
 	{"B6", "what an ended binding did not do is confirmed", "late.go", "slices.ContainsFunc(m.Exceptions, isIt)", "isIt == nil"},
@@ -166,4 +168,4 @@ var mutants = append([]mutant{
 	{"packed", "a process that holds nothing comes first", "unused.go", "case h.held > 0:", "case h.held == 0:"},
 	{"packed", "a worker of the smallest weight comes first", "unused.go", "return cmp.Compare(weight, r.weight)", "return cmp.Compare(r.weight, weight)"},
 	{"packed", "a recalled job wakes an idle process", "recall.go", "!p.cfg.Packed && ", ""},
-}, queueMutants...)
+}, slices.Concat(queueMutants, cancelMutants)...)

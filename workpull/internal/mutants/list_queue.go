@@ -34,7 +34,7 @@ var queueMutants = []mutant{
 	// Progress that is kept.
 	{"B3", "nothing is kept", "keep.go", "if p.cfg.Keeps && !j.unsaved {", "if false {"},
 	{"B3", "what befell a job is kept once for each thing", "keep.go", "if p.cfg.Keeps && !j.unsaved {", "if p.cfg.Keeps {"},
-	{"B3", "a dead letter is confirmed before it is kept that it was given up", "attempts.go", "if p.cfg.Keeps {\n\t\tj.state = jobEnding", "if false {\n\t\tj.state = jobEnding"},
+	{"B3", "a dead letter is confirmed before it is kept that it was given up", "cancel.go", "if !p.cfg.Keeps {", "if true {"},
 	{"B3", "a dead letter is confirmed when its death is kept", "keep.go", "if j.state == jobEnding && !j.unsaved {", "if j.state == jobEnding {"},
 	{"B3", "what befell a job that is done is kept", "keep.go", " && j.state != jobConfirming {", " {"},
 	{"B3", "attempts that were kept begin anew", "keep.go", "j.Attempt = max(1, k.Attempt)", "j.Attempt = 1"},
