@@ -7,7 +7,7 @@ import (
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// Somebody cancels jobs. This file has the producer's side, and interrupt.go the worker's.
+// A client cancels jobs. This file has the producer's side, and interrupt.go the worker's.
 
 const (
 	neverAgain   = "a canceled job never starts again"
@@ -32,7 +32,7 @@ type cancellation struct {
 	told     bool // DeliveryCanceled
 }
 
-// mayCancel lets somebody cancel a job.
+// mayCancel lets a client cancel a job.
 func (w *World) mayCancel() {
 	if !w.faults || w.rate[Cancellation] == 0 || w.gone || w.submitted == 0 {
 		return
@@ -241,7 +241,7 @@ func (w *World) judgeNotCanceled(id string, storeSequence uint64) {
 }
 
 // noteLoadedCanceled checks that a load brings back no job whose cancellation was kept. The
-// new session has to tell of the canceled jobs that it drops.
+// new session has to report the canceled jobs that it drops.
 func (w *World) noteLoadedCanceled(n int32, s *core.StoredJob) {
 	j, k := &w.jobs[n], s.Progress
 	switch {
