@@ -39,7 +39,7 @@ func unknownField(root, owner reflect.Type, parent *field.Path, name string) err
 	}
 	switch {
 	case meant != "":
-		return fmt.Errorf("unknown field %q: did you mean %s?", path, meant) //nolint:staticcheck // a question
+		return fmt.Errorf("unknown field %q: did you mean %s?", path, meant)
 	case len(names) == 0:
 		return fmt.Errorf("unknown field %q: write {}, because %s has no fields", path, parent)
 	default:
