@@ -16,9 +16,10 @@ import (
 // not run is dropped when Cancel returns. For a running job, Cancel returns true, and the worker
 // actor gets Canceled. That job is confirmed if the worker confirms it, and is dropped otherwise.
 //
-// With an AttemptWorkQueue, Cancel returns when the queue has stored the change. When ctx ends
-// first, the change may still be made. The error is ErrUnknownJob if the job was never accepted,
-// had ended before, or was confirmed before it could be stopped.
+// With an AttemptWorkQueue, Cancel returns when the queue has stored the change. After a restart,
+// it also waits for the time of WithReliableAdoption, unless a worker reports the job sooner. When
+// ctx ends first, the change may still be made. The error is ErrUnknownJob if the job was never
+// accepted, had ended before, or was confirmed before it could be stopped.
 func Cancel(ctx context.Context, producer *actor.PID, messageID string) (running bool, err error) {
 	c := &cancellation{id: messageID} // not to be read after an error: the order may still be under way
 	err = orderUntil(ctx, producer, func(p *core.Producer, now time.Duration) (over bool) {
@@ -43,6 +44,9 @@ type cancellation struct {
 // advance reports whether the job has ended, or runs and is stored as canceled. It repeats the
 // order in each turn, because a controller that reloads its queue forgets what was not stored.
 func (c *cancellation) advance(p *core.Producer, now time.Duration) (over bool) {
+	if p.HeldBack(now, c.id) {
+		return false
+	}
 	if j := p.Cancel(now, c.id); j != nil {
 		c.job = j
 	}

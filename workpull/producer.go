@@ -167,6 +167,7 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 			c.start(ctx, now)
 		}
 	case *tick:
+		c.obey(now) // a job that was held back is canceled before the tick dispatches it
 		c.core.Tick(now, m.generation)
 		if m.generation == c.core.Generation() {
 			c.arm()

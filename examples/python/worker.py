@@ -88,7 +88,7 @@ class Handler(BaseHTTPRequestHandler):
             self.end_headers()
             self.wfile.write(body)
         except ConnectionError:
-            pass  # The agent has closed the connection, and the job runs again.
+            pass  # The agent has closed the connection: the job is canceled, or runs again.
 
 
 # Not http.server.ThreadingHTTPServer: it looks up the host's name at the start, which can take many seconds.

@@ -17,7 +17,7 @@ quit() { log "$2"; exit "$1"; }
 is_number() { case $1 in '' | *[!0-9]* | ???????????*) return 1 ;; esac; }
 
 job="job $WORKPULL_JOB_ID attempt $WORKPULL_JOB_ATTEMPT"
-# SIGTERM comes when a drain has run out of time. The running command gets it too, and the job runs again elsewhere.
+# SIGTERM comes when the job is canceled, or when a drain has run out of time. The running command gets it too.
 trap 'quit 143 "$job cancelled"' TERM
 log "$job started"
 

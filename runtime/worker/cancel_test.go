@@ -66,10 +66,13 @@ func TestCancelEndsTheContextOfOneJob(t *testing.T) {
 func TestTheContextOutlivesItsJob(t *testing.T) {
 	f := newFarm(t, nil)
 	contexts := make(chan context.Context, 1)
-	f.run(func(ctx context.Context, _ *worker.Job) error { contexts <- ctx; return nil }, f.worker(nil))
+	stop := f.run(func(ctx context.Context, _ *worker.Job) error { contexts <- ctx; return nil }, f.worker(nil))
 	f.post("a", "")
 	f.becomes("a", producer.Done)
-	require.NoError(t, await.Value(t, "the job runs", contexts).Err())
+	kept := await.Value(t, "the job runs", contexts)
+	require.NoError(t, kept.Err())
+	require.NoError(t, stop())
+	require.Error(t, kept.Err())
 }
 
 func TestCancelClosesTheConnectionOfAnHTTPHandler(t *testing.T) {

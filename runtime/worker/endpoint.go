@@ -26,6 +26,11 @@ type endpoint struct {
 	runs    uint64
 	current *task
 	next    *delivery // came while another job runs
+
+	// jobs is the context of all jobs until one is canceled. It does not end with each job,
+	// because handlers of the first release could keep it, for example in a connection.
+	jobs      context.Context
+	cancelJob context.CancelCauseFunc
 }
 
 // delivery is a job and the controller that waits for its outcome.
@@ -39,7 +44,6 @@ type task struct {
 	number   uint64
 	job      delivery
 	begun    time.Time
-	cancel   context.CancelCauseFunc
 	canceled bool
 	err      error // valid once Finished has come
 }
@@ -83,17 +87,15 @@ func (e *endpoint) deliver(ctx *actor.ReceiveContext, d delivery) {
 
 func (e *endpoint) start(ctx *actor.ReceiveContext, d delivery) {
 	e.runs++
-	// The context stays open after the handler has returned, because a handler may keep it, for
-	// example in a connection. A child of e.handlers would then never be freed.
-	job, cancel := context.WithCancelCause(context.WithoutCancel(e.handlers))
-	detach := context.AfterFunc(e.handlers, func() { cancel(nil) })
-	r := &task{number: e.runs, job: d, begun: time.Now(), cancel: cancel}
+	if e.jobs == nil || e.jobs.Err() != nil {
+		e.jobs, e.cancelJob = context.WithCancelCause(e.handlers)
+	}
+	job, r := e.jobs, &task{number: e.runs, job: d, begun: time.Now()}
 	e.current = r
 	e.metrics.running.Inc()
 	self := ctx.Self()
 	go func() {
 		r.err = e.call(job, d)
-		detach()
 		// The mailbox orders this write before the actor's read.
 		err := actor.Tell(context.WithoutCancel(e.handlers), self, &jobpb.Finished{Run: r.number})
 		if interrupted := r.err != nil && e.handlers.Err() != nil; err != nil && !interrupted {
@@ -112,7 +114,7 @@ func (e *endpoint) cancel(ctx *actor.ReceiveContext, id string) {
 		}
 	case e.current != nil && e.current.job.MessageID() == id:
 		e.current.canceled = true
-		e.current.cancel(ErrCanceled)
+		e.cancelJob(ErrCanceled)
 	}
 }
 

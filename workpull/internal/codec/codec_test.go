@@ -24,7 +24,7 @@ func carry[M proto.Message](t testing.TB, m M) M {
 }
 
 func TestTheWireKeepsEverything(t *testing.T) {
-	r := core.Registration{Producer: "p", Endpoint: "e", Identity: "i", Incarnation: "n", Nonce: 7, Draining: true, Host: "h:1", RetiredBy: 9, Occupied: true, Held: &core.HeldAttempt{ID: "a", Epoch: 2, Token: 3, StoreSequence: 4}}
+	r := core.Registration{Producer: "p", Endpoint: "e", Identity: "i", Incarnation: "n", Nonce: 7, Draining: true, Host: "h:1", RetiredBy: 9, Occupied: true, RunningID: "a", Held: &core.HeldAttempt{ID: "a", Epoch: 2, Token: 3, StoreSequence: 4}}
 	decoded, ok := DecodeRegister(carry(t, EncodeRegister(&r)))
 	require.True(t, ok)
 	require.Empty(t, cmp.Diff(r, decoded))

@@ -11,8 +11,50 @@ import (
 // handler runs. A confirmation still counts then, and any other end drops the job. The queue
 // stores the job as dropped from the start, so a restart forgets no cancellation.
 //
-// Only a binding can stop a handler. A job that is dropped with its binding, by a restart, or
-// while it waits may still run at a worker that is not told. Its confirmation does not count.
+// A job that is dropped with its binding, by a restart, or while it waits may still run at a
+// worker that lost its binding. That worker names the job when it registers again, and is told
+// to stop it. Its confirmation does not count.
+
+// staleRun is the sequence in a Cancel that stands for the job of an earlier binding.
+const staleRun = 0
+
+// maxCanceled is how many canceled jobs the controller remembers after it has dropped them.
+const maxCanceled = 10_000
+
+// canceledIDs are the MessageIDs of the latest canceled jobs that were dropped.
+type canceledIDs struct {
+	count map[string]int // an id can be submitted and canceled again
+	order []string
+}
+
+func (c *canceledIDs) add(id string) {
+	if c.count == nil {
+		c.count = map[string]int{}
+	}
+	c.count[id]++
+	if c.order = append(c.order, id); len(c.order) > maxCanceled {
+		oldest := c.order[0]
+		c.order = c.order[1:]
+		if c.count[oldest]--; c.count[oldest] == 0 {
+			delete(c.count, oldest)
+		}
+	}
+}
+
+// wasCanceled reports whether the latest job with that MessageID was canceled.
+func (p *Producer) wasCanceled(id string) bool {
+	if j := p.jobs[id]; j != nil {
+		return j.canceled
+	}
+	return p.lastCanceled.count[id] > 0
+}
+
+// HeldBack reports whether a job was loaded, and waits for the workers to say whether they
+// run it or have finished it (B15). Only a later Cancel can tell how such a job ends.
+func (p *Producer) HeldBack(now time.Duration, id string) bool {
+	j := p.jobs[id]
+	return j != nil && j.state == jobWaiting && j.loaded && now < p.settled
+}
 
 // Cancel cancels a job and returns it. It returns nil if the controller does not hold the job,
 // or has not accepted it yet. A job that is already ending does not change.
@@ -90,11 +132,14 @@ func (p *Producer) completeOnceSaved(now time.Duration, j *Job) {
 	p.unsaved(j)
 }
 
-// repeatCancels asks a worker again to stop the canceled jobs that it still holds.
+// repeatCancels asks a worker again to stop the canceled jobs that it still holds or runs.
 func (p *Producer) repeatCancels(b *binding) {
 	b.canceled = slices.DeleteFunc(b.canceled, func(sequence uint64) bool { return b.job(sequence) == nil })
 	for _, sequence := range b.canceled {
 		p.sendCancel(b, sequence)
+	}
+	if b.occupied && p.wasCanceled(b.reg.RunningID) {
+		p.sendCancel(b, staleRun)
 	}
 }
 
@@ -107,7 +152,7 @@ func (p *Producer) sendCancel(b *binding, sequence uint64) {
 // Cancel gives back a job that has not started, as Recall does. If the job runs, the worker
 // actor is told once to stop it.
 func (c *Consumer) Cancel(now time.Duration, from Peer, session, binding, sequence uint64) {
-	if r := c.running; c.current(from, session, binding) && c.holds() && r.sequence == sequence {
+	if r := c.running; c.current(from, session, binding) && r != nil && r.named() == sequence {
 		switch {
 		case r.announced != 0: // the worker actor does not have it yet
 			c.running = nil
@@ -117,6 +162,22 @@ func (c *Consumer) Cancel(now time.Duration, from Peer, session, binding, sequen
 		}
 	}
 	c.Recall(now, from, session, binding, sequence)
+}
+
+// named is the sequence by which a Cancel names the job.
+func (r *running) named() uint64 {
+	if r.stale {
+		return staleRun
+	}
+	return r.sequence
+}
+
+// runningID is the MessageID of the job that the worker actor has, or "".
+func (c *Consumer) runningID() string {
+	if r := c.running; r != nil && r.announced == 0 {
+		return r.delivery.ID
+	}
+	return ""
 }
 
 // abandon gives back the canceled job of a worker actor that was restarted.

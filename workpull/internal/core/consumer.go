@@ -165,7 +165,7 @@ func (c *Consumer) Resolved(_ time.Duration, producer Peer) {
 	c.emit(Effect{Kind: SendRegister, Peer: producer, Registration: &Registration{
 		Producer: c.cfg.Producer, Endpoint: c.cfg.Endpoint, Identity: c.cfg.Identity,
 		Incarnation: c.cfg.Incarnation, Host: c.cfg.Host, Nonce: c.nonce, Draining: c.draining, RetiredBy: c.retiredBy, Held: c.held(),
-		Occupied: c.running != nil && c.running.announced == 0, Weight: c.cfg.Weight, Done: c.done,
+		Occupied: c.running != nil && c.running.announced == 0, RunningID: c.runningID(), Weight: c.cfg.Weight, Done: c.done,
 	}})
 }
 

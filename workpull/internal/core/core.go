@@ -143,7 +143,7 @@ const (
 	jobDispatched                 // at a worker
 	jobDelayed                    // waits for the end of its backoff or snooze
 	jobDead                       // out of attempts
-	jobEnding                     // dropped, or confirmed after a cancel; the queue does not know yet which
+	jobEnding                     // dropped, or confirmed after a cancel; waits until the queue has stored which
 	jobConfirming                 // done, the queue does not know yet
 	jobFinished                   // done, and resubmitted
 )
@@ -307,6 +307,8 @@ type Registration struct {
 	Held *HeldAttempt
 	// Occupied tells that the worker runs a job. Held names it only if a queue has it.
 	Occupied bool
+	// RunningID is the MessageID of that job. Older workers leave it empty.
+	RunningID string
 	// Weight orders workers for packed dispatch; the greatest comes first.
 	Weight uint32
 	// Done counts the jobs that the worker has finished under earlier registrations.

@@ -145,6 +145,7 @@ func (p *Producer) done(now time.Duration, j *Job) {
 	p.remember(now, j)
 	if j.canceled {
 		p.canceled++
+		p.lastCanceled.add(j.ID)
 		if p.cfg.Confirmations {
 			p.emit(Effect{Kind: DeliveryCanceled, Session: p.session, Job: j})
 		}

@@ -89,6 +89,8 @@ type Producer struct {
 	delayed    delayed
 	dead       pool
 
+	lastCanceled canceledIDs
+
 	ages ages
 
 	bindings   map[uint64]*binding

@@ -25,7 +25,7 @@ func (p *Producer) renew(now time.Duration, b *binding, r Registration) {
 	if r.Nonce < b.reg.Nonce { // overtaken by a later one
 		return
 	}
-	b.reg.Nonce = r.Nonce
+	b.reg.Nonce, b.reg.RunningID = r.Nonce, r.RunningID
 	b.hear(p.leaseClock(now))
 	b.draining = b.draining || r.Draining
 	p.index(b)
@@ -96,6 +96,7 @@ func (p *Producer) bind(now time.Duration, from Peer, r Registration, id uint64)
 	p.takeUp(now, b)
 	p.index(b)
 	p.acknowledge(b)
+	p.repeatCancels(b)
 }
 
 // compactSlots closes the holes once most slots are holes: a cost that the

@@ -171,6 +171,9 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		w.reg.Done = a.num("done", 0)
 		w.reg.Nonce++
 		w.reg.Held = heldAttempt(a.str("held", ""))
+		if a.has("runs") {
+			w.reg.Occupied, w.reg.RunningID = true, a.str("runs", "")
+		}
 		s.next++
 		w.binding, w.control = s.next, 0
 		s.p.Register(s.now, Peer(a.first()), w.reg)

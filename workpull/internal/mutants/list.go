@@ -52,7 +52,7 @@ var mutants = append([]mutant{
 	{"47", "requeue at the tail", "attempts.go", "p.line(j).pushFront(j)", "p.line(j).pushBack(j)"},
 	{"47", "the last job is lost in a requeue", "attempts.go", "func (p *Producer) judge(now time.Duration, b *binding, why Reason) {\n", "func (p *Producer) judge(now time.Duration, b *binding, why Reason) {\n\tif b.jobs.length > 1 {\n\t\tb.jobs.popBack()\n\t\tb.dispatched--\n\t\tb.held--\n\t}\n"},
 	{"51", "nothing is dispatched after a requeue", "registration.go", "\tp.end(now, b, ReasonStopped)\n\tp.pump(now)", "\tp.end(now, b, ReasonStopped)"},
-	{"52", "every confirmation is told, asked or not", "flow.go", "if p.cfg.Confirmations {", "{"},
+	{"52", "every confirmation is told, asked or not", "flow.go", "if p.cfg.Confirmations {\n\t\tp.emit(Effect{Kind: DeliveryConfirmed", "{\n\t\tp.emit(Effect{Kind: DeliveryConfirmed"},
 
 	// The consumer controller.
 	{"74", "registrations carry one nonce", "consumer.go", "\tc.nonce++\n", "\tc.nonce = 1\n"},

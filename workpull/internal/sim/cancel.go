@@ -192,6 +192,10 @@ func (w *World) sendCancel(e *core.Effect) {
 		w.fail("a suspended worker gets nothing", "sequence %d of binding %d is canceled, which is suspended or has ended", e.Sequence, e.Binding)
 		return
 	}
+	if e.Sequence == 0 { // the job of an earlier binding, which interrupt judges
+		w.mailCancel(e)
+		return
+	}
 	j := &w.jobs[b.entry(e.Sequence).job]
 	c := j.cancellation
 	if c == nil || c.ended || c.binding != b || c.seq != e.Sequence {
@@ -202,6 +206,10 @@ func (w *World) sendCancel(e *core.Effect) {
 		w.Seen[CanceledUnreceived]++
 	}
 	c.sentAt = w.now
+	w.mailCancel(e)
+}
+
+func (w *World) mailCancel(e *core.Effect) {
 	m := w.mail(e.Kind)
 	m.session, m.binding, m.number = e.Session, e.Binding, e.Sequence
 	w.sendToWorker(m)

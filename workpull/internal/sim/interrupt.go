@@ -30,11 +30,20 @@ func (w *World) takeCancel(v *process, m *message) {
 		v.consumer.Recall(w.now, m.from, m.session, m.binding, m.number)
 		return
 	}
-	before := v.spoken
+	before, told := v.spoken, v.interrupted
 	v.consumer.Cancel(w.now, m.from, m.session, m.binding, m.number)
 	w.settleWorker(v)
 	answer := &v.spoken
 	if answer.Number == before.Number { // not its present binding
+		return
+	}
+	if m.number == 0 {
+		if answer.Occupied && !v.interrupted {
+			w.fail(toldOnce, "%s runs a canceled job of an earlier binding, and its handler was not told", w.identities[v.identity].name)
+		}
+		if v.interrupted && !told {
+			w.Seen[InterruptedStale]++
+		}
 		return
 	}
 	b := w.bindings[m.binding-1]

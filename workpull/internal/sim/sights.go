@@ -61,6 +61,7 @@ const (
 	CanceledUnreceived
 	Interrupts
 	InterruptedAdopted
+	InterruptedStale
 	CanceledPanics
 	CanceledGivenBack
 	CanceledDeclined
@@ -99,5 +100,6 @@ var sightTable = [sights]struct {
 	CanceledUnreceived: {"canceled and not sent again", 5}, Interrupts: {"handler interrupted", 500}, InterruptedAdopted: {"adopted and interrupted", 15},
 	CanceledPanics: {"interrupted handler panicked", 15}, CanceledGivenBack: {"canceled and given back", 500}, CanceledDeclined: {"canceled and declined", 250},
 	CanceledUnbound: {"canceled and its binding ended", 300}, CanceledConfirmed: {"canceled and confirmed", 400},
-	ResumedCanceled: {"canceled after a load", 80}, ResumedDone: {"canceled and confirmed after a load", 3},
+	InterruptedStale: {"interrupted in a job of an earlier binding", 15},
+	ResumedCanceled:  {"canceled after a load", 80}, ResumedDone: {"canceled and confirmed after a load", 3},
 }

@@ -172,7 +172,9 @@ type Register struct {
 	// Workers of a greater weight get jobs first where dispatch is packed.
 	Weight uint32 `protobuf:"varint,11,opt,name=weight,proto3" json:"weight,omitempty"`
 	// How many jobs the worker has finished before.
-	Done          uint64 `protobuf:"varint,12,opt,name=done,proto3" json:"done,omitempty"`
+	Done uint64 `protobuf:"varint,12,opt,name=done,proto3" json:"done,omitempty"`
+	// The job that occupies the worker, so that it can be canceled.
+	RunningId     string `protobuf:"bytes,13,opt,name=running_id,json=runningId,proto3" json:"running_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -289,6 +291,13 @@ func (x *Register) GetDone() uint64 {
 		return x.Done
 	}
 	return 0
+}
+
+func (x *Register) GetRunningId() string {
+	if x != nil {
+		return x.RunningId
+	}
+	return ""
 }
 
 // Held is an attempt that a worker runs.
@@ -1011,7 +1020,8 @@ type Recall struct {
 	Binding  uint64                 `protobuf:"fixed64,2,opt,name=binding,proto3" json:"binding,omitempty"`
 	Sequence uint64                 `protobuf:"varint,3,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	// The job was canceled: if it has started, the worker should stop it. An older
-	// worker ignores this field, and runs the job to its end.
+	// worker ignores this field, and runs the job to its end. Sequence 0 stands for
+	// the job of an earlier binding.
 	Cancel        bool `protobuf:"varint,4,opt,name=cancel,proto3" json:"cancel,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1317,7 +1327,7 @@ var File_workpull_internal_wire_wire_proto protoreflect.FileDescriptor
 
 const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\n" +
-	"!workpull/internal/wire/wire.proto\x12\x10workpull.wire.v1\"\xd9\x02\n" +
+	"!workpull/internal/wire/wire.proto\x12\x10workpull.wire.v1\"\xf8\x02\n" +
 	"\bRegister\x12\x1a\n" +
 	"\bproducer\x18\x01 \x01(\tR\bproducer\x12\x1a\n" +
 	"\bendpoint\x18\x02 \x01(\tR\bendpoint\x12\x1a\n" +
@@ -1332,7 +1342,9 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\boccupied\x18\n" +
 	" \x01(\bR\boccupied\x12\x16\n" +
 	"\x06weight\x18\v \x01(\rR\x06weight\x12\x12\n" +
-	"\x04done\x18\f \x01(\x04R\x04done\"x\n" +
+	"\x04done\x18\f \x01(\x04R\x04done\x12\x1d\n" +
+	"\n" +
+	"running_id\x18\r \x01(\tR\trunningId\"x\n" +
 	"\x04Held\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x14\n" +
