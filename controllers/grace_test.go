@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	nodev1 "k8s.io/api/node/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/events"
@@ -150,6 +151,25 @@ func TestChangedPoolThatWaitsForAClassWarnsOnlyAfterAGrace(t *testing.T) {
 			require.True(t, meta.IsStatusConditionTrue(pool.Status.Conditions, v1alpha1.ConditionDegraded), "a reported fault gets no second grace")
 		})
 	}
+}
+
+func TestClassThatComesLateInTheGraceOfAPoolCausesNoWarning(t *testing.T) {
+	t.Parallel()
+	g, pool := gracedPool(t)
+	require.NoError(t, api.Delete(t.Context(), podsOf(t.Context(), t, pool.Namespace, "pool")["pool-0"]))
+	class := &nodev1.RuntimeClass{ObjectMeta: metav1.ObjectMeta{Name: pool.Namespace}, Handler: "runc"}
+	change(t, pool, func(w *v1alpha1.WorkerPool) { w.Spec.Template.Spec.RuntimeClassName = &class.Name })
+	since := g.now.Now().Add(time.Hour)
+	for _, retry := range []time.Duration{0, 1, 3, 7, 15} {
+		warnings, _ := g.at(t, since.Add(retry*time.Second))
+		require.Empty(t, warnings)
+	}
+	require.Empty(t, podsOf(t.Context(), t, pool.Namespace, "pool"))
+
+	create(t, class)
+	warnings, _ := g.at(t, since.Add(30*time.Second))
+	require.Empty(t, warnings)
+	require.Len(t, podsOf(t.Context(), t, pool.Namespace, "pool"), 1)
 }
 
 func TestProducerThatWaitsForItsAccountWarnsOnlyAfterAGrace(t *testing.T) {

@@ -17,6 +17,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/grace"
 )
 
 // outcome is what came of a plan.
@@ -257,7 +258,12 @@ func refusedCreate(err error, before *refusal, now time.Time) *refusal {
 			since = before.since
 		}
 	}
-	return &refusal{reason: reason, message: err.Error(), since: since, backoff: b.fail(now, refusalBackoffFirst, refusalBackoffCap)}
+	b = b.fail(now, refusalBackoffFirst, refusalBackoffCap)
+	// The end of a grace needs a new try, because the object may have been created since the last one.
+	if end := grace.End(err.Error(), since); end.After(now) && end.Before(b.until) {
+		b.until = end
+	}
+	return &refusal{reason: reason, message: err.Error(), since: since, backoff: b}
 }
 
 // podRefused reports whether validation, a quota or a policy refused the write of a pod.
