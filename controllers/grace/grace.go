@@ -1,7 +1,7 @@
 // Package grace decides how long a pod may wait for another object before that is a fault. `kubectl apply` creates the
 // objects of a file one after the other, so a Secret, an account or a claim may follow the pod that needs it.
 //
-// Ready names the cause at once. Degraded, ReplicaFailure and the Warning Event wait for the end of the grace.
+// Degraded and ReplicaFailure stay False until the end of the grace, and no Warning Event is recorded.
 package grace
 
 import (
@@ -22,8 +22,8 @@ const (
 	ForVolume = time.Minute
 )
 
-// Message is the message of a condition that is False only because of a grace.
-const Message = "a pod is waiting for an object that may still be created; see the Ready condition"
+// Prefix comes before the cause in the message of a condition that is False only because of a grace.
+const Prefix = "waiting for an object that may still be created: "
 
 var (
 	// noObject matches what the API server, the scheduler and the kubelet say of an object that is not there yet.
@@ -34,7 +34,9 @@ var (
 	noVolume = regexp.MustCompile(`(persistentvolumeclaim|storageclass\S*) "[^"]*" not found|unbound immediate PersistentVolumeClaims` +
 		`|waiting for ephemeral volume controller|no persistent volumes available|didn't find available persistent volumes`)
 	// noLogin matches how registries refuse a pull without credentials. The kubelet skips a pull secret that is missing.
-	noLogin = regexp.MustCompile(`(?i)unauthorized|authorization failed|403 Forbidden|no basic auth credentials`)
+	// It also matches the back-off message of Kubernetes 1.31, which has no cause.
+	noLogin = regexp.MustCompile(`(?i)unauthorized|authorization failed|403 Forbidden|no basic auth credentials` +
+		`|Back-off pulling image "[^"]*"$`)
 )
 
 // End returns when the grace ends for a cause that began at since. It returns the zero time for a cause that no later

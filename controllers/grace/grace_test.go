@@ -70,3 +70,18 @@ func TestGraceOfAPodGoesByItsMostExactCause(t *testing.T) {
 	require.Zero(t, grace.EndForPod(pod, nil, podevents.Setup{Pod: pod, Text: "disk quota exceeded"}))
 	require.Equal(t, t0.Add(time.Minute), grace.EndForPod(pod, nil, podevents.Setup{Pod: &corev1.Pod{}, Text: "disk quota exceeded"}))
 }
+
+func TestPullSecretHasItsGraceDuringTheBackOff(t *testing.T) {
+	const bare = `Back-off pulling image "example.com/a:1"` // as in Kubernetes 1.31
+	end := func(message string, secrets ...corev1.LocalObjectReference) time.Time {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(t0)}, Spec: corev1.PodSpec{ImagePullSecrets: secrets}}
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "worker",
+			State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff", Message: message}}}}
+		return grace.EndForPod(pod, podstate.ObstacleOf(pod, "worker"), podevents.Setup{})
+	}
+	login := corev1.LocalObjectReference{Name: "login"}
+	require.Equal(t, t0.Add(30*time.Second), end(bare, login))
+	require.Equal(t, t0.Add(30*time.Second), end(bare+": ErrImagePull: 401 Unauthorized", login))
+	require.Zero(t, end(bare+": ErrImagePull: example.com/a:1: not found", login))
+	require.Zero(t, end(bare), "the pod names no pull secret")
+}

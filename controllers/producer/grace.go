@@ -2,6 +2,7 @@ package producer
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -28,12 +29,16 @@ func dueTrouble(s state) (due trouble, graceEnd time.Time) {
 	return troubleOf(s), clock.Next
 }
 
-// reported reports whether the conditions have a reason as a fault, and not within a grace.
+// reported reports whether the conditions have a reason as a fault, and not within a grace. A fault that
+// leaves Degraded False, such as Unschedulable, is only in Available.
 func reported(conditions []metav1.Condition, reason string) bool {
 	degraded := meta.FindStatusCondition(conditions, v1alpha1.ConditionDegraded)
-	if degraded == nil || degraded.Message == grace.Message {
+	if degraded == nil || strings.HasPrefix(degraded.Message, grace.Prefix) {
 		return false
 	}
+	if degraded.Status == metav1.ConditionTrue {
+		return degraded.Reason == reason
+	}
 	available := meta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable)
-	return degraded.Reason == reason || available != nil && available.Reason == reason
+	return available != nil && available.Reason == reason
 }

@@ -23,11 +23,12 @@ func makeStatus(s state, out outcome) v1alpha1.ProducerStatus {
 	status.ObservedGeneration = s.producer.Generation
 	status.ActivePod = s.activePod()
 	status.Endpoint = children.Endpoint(s.producer.Namespace, s.producer.Name, s.producer.Spec.Intake.Service.Port)
-	a, p, d := available(s), progressing(s, out), degraded(s, out, troubleOf(s))
+	first := troubleOf(s)
+	a, p, d := available(s), progressing(s, out), degraded(s, out, first)
 	r := ready(s, a, p, d) // it names a cause also during its grace
 	if due, graceEnd := dueTrouble(s); !graceEnd.IsZero() {
-		if d = degraded(s, out, due); d.Status == metav1.ConditionFalse && due.reason == "" {
-			d.Message = grace.Message
+		if d = degraded(s, out, due); d.Status == metav1.ConditionFalse && due.reason != first.reason {
+			d.Message = grace.Prefix + first.message
 		}
 	}
 	for _, c := range []metav1.Condition{r, a, p, d} {

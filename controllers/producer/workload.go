@@ -20,7 +20,8 @@ type workload struct {
 	rolledOut bool   // every pod is of the current template and available
 	refused   string // why a pod cannot be made, or ""
 	stuck     string // why the rollout does not go on, or ""
-	// refusedSince is when the refusals began.
+	// refusedSince is when the grace of a refusal begins. For a Deployment, that is the first refusal. For a
+	// StatefulSet, it is its creation or the time when the producer became unavailable, whichever is later.
 	refusedSince time.Time
 	// events is the object whose events tell of refused pods, or nil where its status does.
 	events client.Object

@@ -22,7 +22,7 @@ func dueFailure(s state, status v1alpha1.WorkerPoolStatus, out outcome, all meta
 	s, out, _ = withoutGraced(s, out)
 	due := replicaFailure(s, status, out)
 	if due.Status != metav1.ConditionTrue {
-		due.Message = grace.Message
+		due.Message = grace.Prefix + all.Message
 	}
 	return due
 }

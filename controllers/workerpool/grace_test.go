@@ -32,3 +32,15 @@ func TestGraceOfOnePodHidesNoFailureOfAnother(t *testing.T) {
 		require.Equal(t, want, meta.FindStatusCondition(makeStatus(s, outcome{}).Conditions, v1alpha1.ConditionReplicaFailure).Reason)
 	}
 }
+
+func TestGraceNamesItsCauseInReplicaFailure(t *testing.T) {
+	const cause = `persistentvolumeclaim "models" not found`
+	pod := testPod(0, func(p *corev1.Pod) {
+		p.CreationTimestamp = metav1.NewTime(t0)
+		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse,
+			Reason: corev1.PodReasonUnschedulable, Message: cause}}
+	})
+	failure := meta.FindStatusCondition(makeStatus(testState(testPool(1), pod), outcome{}).Conditions, v1alpha1.ConditionReplicaFailure)
+	require.Equal(t, metav1.ConditionFalse, failure.Status)
+	require.Contains(t, failure.Message, cause)
+}
