@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -92,7 +94,7 @@ func oddAmounts(path *field.Path, amounts corev1.ResourceList) (warnings []strin
 			warnings = append(warnings, oddSize(at, amount)...)
 		case corev1.ResourceCPU:
 			if amount.CmpInt64(mostCores) >= 0 {
-				warnings = append(warnings, fmt.Sprintf("%s is %s, which counts whole cores: write 500m for half a core", at, &amount))
+				warnings = append(warnings, fmt.Sprintf("%s is %s, which counts whole cores: write 500m for half a core", at, plainAmount(amount)))
 			}
 		}
 	}
@@ -103,5 +105,14 @@ func oddSize(path *field.Path, size resource.Quantity) []string {
 	if size.Sign() <= 0 || size.Format == resource.BinarySI || size.CmpInt64(fewestBytes) >= 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s is %s, which is %g bytes: write the unit Mi or Gi, such as 512Mi", path, &size, float64(size.MilliValue())/1000)}
+	return []string{fmt.Sprintf("%s is %s, which is %g bytes: write the unit Mi or Gi, such as 512Mi",
+		path, plainAmount(size), float64(size.MilliValue())/1000)}
+}
+
+// plainAmount prints a quantity as it was probably typed. Its canonical form has 1k for 1000.
+func plainAmount(q resource.Quantity) string {
+	if n, whole := q.AsInt64(); whole && strings.HasSuffix(q.String(), "k") {
+		return strconv.FormatInt(n, 10)
+	}
+	return q.String()
 }
