@@ -44,7 +44,7 @@ func rewrite(file string) error {
 	if err != nil {
 		return fmt.Errorf("read CRD: %w", err)
 	}
-	after, err := Rewrite(before, addExamples)
+	after, err := Rewrite(before)
 	if err != nil {
 		return fmt.Errorf("rewrite %s: %w", file, err)
 	}

@@ -13,9 +13,9 @@ import (
 // Rewrite takes a CustomResourceDefinition as YAML and returns it without the
 // descriptions below spec.template of its objects, with schemas of numbers that accept
 // what Go parses, with templates that accept what kubectl prints, with rules for cron
-// expressions, without needless defaults, and with descriptions that have one line for each paragraph.
-// The further steps get the schema of each version.
-func Rewrite(crd []byte, further ...func(schema map[string]any)) ([]byte, error) {
+// expressions, without needless defaults, with descriptions that have one line for each paragraph, and with
+// examples for type errors.
+func Rewrite(crd []byte) ([]byte, error) {
 	var doc map[string]any
 	if err := yaml.Unmarshal(crd, &doc); err != nil {
 		return nil, fmt.Errorf("parse YAML: %w", err)
@@ -37,9 +37,7 @@ func Rewrite(crd []byte, further ...func(schema map[string]any)) ([]byte, error)
 		allowNull(template)
 		expandCron(schema)
 		unwrap(schema)
-		for _, step := range further {
-			step(schema)
-		}
+		addExamples(schema)
 		if err := unstructured.SetNestedMap(version.(map[string]any), schema, "schema", "openAPIV3Schema"); err != nil {
 			return nil, fmt.Errorf("write schema: %w", err)
 		}

@@ -25,7 +25,7 @@ spec:
           spec:
             description: the spec
             properties:
-              size: {type: integer, description: the size}
+              size: {description: the size}
               template:
                 description: the template
                 properties:
@@ -52,7 +52,7 @@ spec:
           spec:
             description: the spec
             properties:
-              size: {type: integer, description: the size}
+              size: {description: the size}
               template:
                 description: the template
                 properties:
@@ -72,7 +72,8 @@ spec:
 const quantity = `{anyOf: [{type: integer}, {type: string}], pattern: '^[0-9]+(e[0-9.]+)?$', x-kubernetes-int-or-string: true}`
 
 func TestRewriteCorrectsTheSchemasOfNumbers(t *testing.T) {
-	const head = "spec: {versions: [{name: v1alpha1, schema: {openAPIV3Schema: {properties: {spec: {properties: "
+	// Fields of a status get no examples.
+	const head = "spec: {versions: [{name: v1alpha1, schema: {openAPIV3Schema: {properties: {status: {properties: "
 	out, err := Rewrite([]byte(head + "{limits: {additionalProperties: " + quantity + "}, port: {x-kubernetes-int-or-string: true}}}}}}}]}"))
 	require.NoError(t, err)
 	require.YAMLEq(t, head+`{port: {x-kubernetes-int-or-string: true, minimum: -2147483648, maximum: 2147483647}, limits: {additionalProperties: {
@@ -93,7 +94,7 @@ func TestRewriteCorrectsTheSchemasOfNumbers(t *testing.T) {
 // The template of a Deployment has null where a chart's value is empty, and in
 // creationTimestamp.
 func TestRewriteLetsTemplatesBeThoseOfADeployment(t *testing.T) {
-	const head = "spec: {versions: [{name: v1alpha1, schema: {openAPIV3Schema: {properties: {spec: {properties: {size: {type: integer}, template: {properties: "
+	const head = "spec: {versions: [{name: v1alpha1, schema: {openAPIV3Schema: {properties: {spec: {properties: {size: {}, template: {properties: "
 	out, err := Rewrite([]byte(head + `{metadata: {properties: {name: {type: string}}}, spec: {required: [name],
 		properties: {name: {type: string}, protocol: {type: string, default: TCP}, image: {type: string}}}}}}}}}}}]}`))
 	require.NoError(t, err)
