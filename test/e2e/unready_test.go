@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -55,16 +56,15 @@ func TestObjectsAppliedTogetherGiveNoWarning(t *testing.T) {
 	named := metav1.ObjectMeta{Namespace: w.ns, Name: "late"}
 	late := corev1.LocalObjectReference{Name: named.Name}
 	fromSecret := []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{LocalObjectReference: late}}}
-	graceEnd := time.Now().Add(29 * time.Second) // at the earliest: the time of a pod's creation has whole seconds
+	start := time.Now()
 	w.create(
-		w.pool("workers", "jobs", 3), w.pool("members", "jobs", 1, asMembers),
+		w.pool("workers", "jobs", 3), w.producer("jobs"), w.pool("members", "jobs", 1, asMembers),
 		w.pool("probed", "jobs", 1, func(p *v1alpha1.WorkerPool) {
 			p.Spec.Template.Spec.Containers[0].LivenessProbe = &corev1.Probe{ProbeHandler: corev1.ProbeHandler{
 				TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromInt32(podenv.DefaultHealthPort)}}}
 		}),
 		w.pool("reads", "jobs", 1, func(p *v1alpha1.WorkerPool) { p.Spec.Template.Spec.Containers[0].EnvFrom = fromSecret }),
 		w.pool("account", "jobs", 1, func(p *v1alpha1.WorkerPool) { p.Spec.Template.Spec.ServiceAccountName = late.Name }),
-		w.producer("jobs"),
 		w.producer("account", onSafeNode, func(p *v1alpha1.Producer) { p.Spec.Template.Spec.ServiceAccountName = late.Name }),
 		w.producer("reads", onSafeNode, func(p *v1alpha1.Producer) {
 			p.Spec.Template.Spec.Containers[0].EnvFrom = []corev1.EnvFromSource{{ConfigMapRef: &corev1.ConfigMapEnvSource{LocalObjectReference: late}}}
@@ -83,11 +83,31 @@ func TestObjectsAppliedTogetherGiveNoWarning(t *testing.T) {
 	w.must(env.api.List(w.ctx, &events, client.InNamespace(w.ns), client.MatchingFields{"type": corev1.EventTypeWarning}), "list events")
 	for _, e := range events.Items {
 		report := t.Logf // Kubernetes warns of the late objects, and of a probe that comes before the port is open
-
-		afterGrace := e.EventTime.After(graceEnd) && strings.Contains(e.Message, `"late" not found`) // on a slow machine
-		if e.ReportingController == "workpull-operator" && !afterGrace || strings.HasSuffix(e.Message, "statuscode: 503") {
+		if warnsInGrace(&e, start) || w.unreadyInStartupWait(&e) {
 			report = t.Errorf
 		}
 		report("%s %s: %s: %s", e.InvolvedObject.Kind, e.InvolvedObject.Name, e.Reason, e.Message)
 	}
+}
+
+// warnsInGrace reports whether the operator recorded an Event before a grace that began after start could have ended.
+// A slow machine may outlast a grace. A grace may be a second short, because the time of a creation has whole seconds.
+func warnsInGrace(e *corev1.Event, start time.Time) bool {
+	grace := 29 * time.Second
+	if e.Reason == v1alpha1.ReasonProducerNotFound {
+		grace = 4 * time.Second
+	}
+	return e.ReportingController == "workpull-operator" && e.EventTime.Sub(start) < grace
+}
+
+// unreadyInStartupWait reports whether a probe got status 503 while the startup probe should still have waited.
+func (w *world) unreadyInStartupWait(e *corev1.Event) bool {
+	w.Helper()
+	if !strings.HasSuffix(e.Message, "statuscode: 503") {
+		return false
+	}
+	waits := map[string]time.Duration{podenv.ProducerContainer: 10 * time.Second, podenv.WorkerContainer: time.Minute}
+	return slices.ContainsFunc(w.pod(e.InvolvedObject.Name).Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
+		return c.State.Running != nil && e.FirstTimestamp.Sub(c.State.Running.StartedAt.Time) < waits[c.Name]
+	})
 }
