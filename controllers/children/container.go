@@ -130,8 +130,9 @@ func setStartupProbe(c *corev1.Container, s startup) {
 	if c.StartupProbe != nil {
 		return
 	}
-	// The user's liveness probe may be all that the program answers, or allow it a longer start. A startup probe is
-	// added beside it only if it waits, and so keeps the operator's readiness probe on the same port from failing.
+	// A program with the user's liveness probe may not serve the health port, or may need a longer start.
+	// It gets a startup probe in one case: the readiness probe is the operator's, and the startup probe waits
+	// until the program is ready. That wait keeps the readiness probe from failing during the start.
 	if c.LivenessProbe != nil && (c.ReadinessProbe != nil || s.wait == 0) {
 		return
 	}
