@@ -46,7 +46,7 @@ func (i *intake) hand(ctx context.Context, id string, job *jobpb.Job) (*ticket, 
 	if id == "" {
 		id = rand.Text()
 	}
-	t := &ticket{deadline: time.Now().Add(acceptTimeout)}
+	t := &ticket{deadline: time.Now().Add(i.acceptWithin)}
 	if i.ledger.full() {
 		// What is known of the jobs at workers may be old.
 		if _, err := i.endpoint.inspect(ctx); err != nil {
@@ -108,7 +108,7 @@ func (i *intake) await(ctx context.Context, t *ticket) *reply {
 	case i.connections.accepting.Err() != nil:
 		return unavailable(fmt.Sprintf("job %q was not accepted: %s", id, i.accepting()), postAgain(id))
 	default:
-		return unavailable(fmt.Sprintf("job %q was not accepted within %s", id, acceptTimeout), postAgain(id))
+		return unavailable(fmt.Sprintf("job %q was not accepted within %s", id, i.acceptWithin), postAgain(id))
 	}
 }
 

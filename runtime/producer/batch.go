@@ -64,7 +64,7 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 	connection := http.NewResponseController(w)
 	_ = connection.SetWriteDeadline(time.Time{}) // it fails where the client is gone
 	// The lines that have arrived are submitted even if the connection breaks.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), i.batches.upload+acceptTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), i.batches.upload+i.acceptWithin)
 	defer cancel()
 	b := &batch{intake: i, request: r, answers: newBatchAnswers(i.batches.lines), room: i.batches.batchRoom}
 	refused := b.submitAll(ctx, newLineReader(i.batchBody(w, r), i.maxBytes.Load()))

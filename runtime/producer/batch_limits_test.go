@@ -107,7 +107,7 @@ func TestALongLineIsNotKept(t *testing.T) {
 }
 
 func TestAProducerThatTakesNoJobsRefusesTheWholeBatch(t *testing.T) {
-	p, r := inProcess(t, settings(t, nil))
+	p, r := patient(t, nil)
 	defer p.end()
 	p.stand("this pod is a standby")
 	b := r.batch(t, jobLines(1, 2))
@@ -131,7 +131,7 @@ func TestTroubleDuringABatchAnswersEveryLine(t *testing.T) {
 		errAbandoned.Error(): func(p *process) { p.ledger.abandon() },
 	} {
 		t.Run(want, func(t *testing.T) {
-			p, r := inProcess(t, settings(t, nil))
+			p, r := patient(t, nil)
 			defer p.end()
 			p.intake.open()
 			file := jobLines(1, pipelineLines+10)
@@ -162,8 +162,9 @@ func TestAStoppingProducerAnswersABatchThatStillArrives(t *testing.T) {
 	require.Equal(t, 503, b.code)
 	require.True(t, b.last)
 
-	require.NoError(t, r.stop())
+	p.intake.connections.hurry()
 	b = endBatch(t, hangs, "")
 	require.Equal(t, []int{202, 503}, b.statuses())
 	require.Contains(t, b.lines[1].Error, "the upload was interrupted: the producer is stopping")
+	require.NoError(t, r.stop())
 }

@@ -3,11 +3,9 @@ package producer
 import (
 	"bufio"
 	"bytes"
-	"context"
 	"errors"
 	"io"
 	"net/http"
-	"time"
 )
 
 const (
@@ -22,37 +20,7 @@ const (
 
 // batchBody returns the body of a batch, with the limits of a batch in place of the server's.
 func (i *intake) batchBody(w http.ResponseWriter, r *http.Request) io.Reader {
-	return &timedBody{
-		body: http.MaxBytesReader(w, r.Body, maxBatchBytes), connection: http.NewResponseController(w),
-		receiving: i.connections.receiving, end: time.Now().Add(i.batches.upload), silence: i.batches.silence,
-	}
-}
-
-// timedBody is a request's body that has to arrive before end, and without a long silence.
-type timedBody struct {
-	body       io.Reader
-	connection *http.ResponseController
-	receiving  context.Context
-	end        time.Time
-	silence    time.Duration
-}
-
-// Read must not be called after the body's end. The server reads the connection itself from then
-// on, and a deadline that passes would cancel all later requests on it.
-func (b *timedBody) Read(p []byte) (int, error) {
-	until := time.Now().Add(b.silence)
-	if until.After(b.end) {
-		until = b.end
-	}
-	// In this order: hurry sets a deadline too, which has to stay.
-	if err := b.connection.SetReadDeadline(until); err != nil {
-		return 0, err
-	}
-	if err := b.receiving.Err(); err != nil {
-		_ = b.connection.SetReadDeadline(time.Unix(1, 0)) // or the server would wait for the rest
-		return 0, err
-	}
-	return b.body.Read(p)
+	return i.timed(http.MaxBytesReader(w, r.Body, maxBatchBytes), http.NewResponseController(w), i.batches.upload, i.batches.silence)
 }
 
 // inputLine is a line of a batch that is not blank.

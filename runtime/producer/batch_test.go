@@ -111,10 +111,27 @@ func (w *recorder) job(t *testing.T, id string) (job *jobpb.Job) {
 	return job
 }
 
-// ready starts a producer whose parts a test can reach.
+// patient returns a producer that does not run yet. Its time limits are so long that a stall of
+// the machine changes no answer.
+func patient(t *testing.T, set map[string]string) (*process, *running) {
+	t.Helper()
+	s := settings(t, set)
+	s.WorkerLease, s.DeduplicationWindow = await.Patience, time.Hour
+	p, r := inProcess(t, s)
+	i := p.intake
+	for _, limit := range []*time.Duration{
+		&p.source.timeout, &i.acceptWithin, &i.connections.lingerTime, &i.connections.lingerSilence,
+		&i.batches.silence, &i.batches.lineRoom, &i.batches.batchRoom,
+	} {
+		*limit = await.Patience
+	}
+	return p, r
+}
+
+// ready starts a patient producer.
 func ready(t *testing.T, set map[string]string) (*process, *running) {
 	t.Helper()
-	p, r := inProcess(t, settings(t, set))
+	p, r := patient(t, set)
 	r.runs(t, p)
 	r.becomesReady(t, "the producer becomes ready")
 	return p, r
@@ -149,6 +166,7 @@ func TestABatchThatIsCutAndSentAgainRunsEachJobOnceAndInOrder(t *testing.T) {
 			cut := r.beginBatch(t, file.Len(), half)
 			require.NoError(t, cut.Close())
 			worker.job(t, "job-5000")
+			r.becomes(t, "job-1", Done)
 
 			b := r.batch(t, file.String())
 			require.Equal(t, 422, b.code)
@@ -182,7 +200,11 @@ func TestABatchThatIsSentAgainAfterARestartCreatesNoJob(t *testing.T) {
 }
 
 func TestALineGetsTheAnswerOfASinglePost(t *testing.T) {
-	r, worker := withPrinter(t, twoAttempts(map[string]string{podenv.MaxJobBytes: "4"}))
+	p, r := ready(t, twoAttempts(map[string]string{podenv.MaxJobBytes: "4"}))
+	worker := &printer{}
+	worker.broken.Store(true)
+	_, err := workpull.Spawn(context.Background(), p.node.System, "printer", worker, workpull.AsReliableWorkPullingWorker(p.settings.Endpoint()))
+	require.NoError(t, err)
 	for _, id := range []string{"dead", "dropped"} {
 		require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id="+id, "x").code)
 		r.becomes(t, id, Dead)
@@ -206,7 +228,7 @@ func TestALineGetsTheAnswerOfASinglePost(t *testing.T) {
 }
 
 func TestABatchNamesRepeatedIDsAndCountsItsLines(t *testing.T) {
-	r := start(t, nil)
+	_, r := ready(t, nil)
 	b := r.batch(t, `{"id":"a","text":"1"}`+"\n\n"+`{"id":"a","text":"2"}`+"\n"+`{"id":"b"}`)
 	require.Equal(t, 422, b.code)
 	require.Equal(t, `{"line":1,"status":202,"id":"a","state":"waiting"}
@@ -235,7 +257,7 @@ func TestLinesBeyondTheBacklogGet429(t *testing.T) {
 }
 
 func TestABatchWithJobsWithoutIDsInvitesNoRetry(t *testing.T) {
-	r := start(t, map[string]string{podenv.MaxPending: "1"})
+	_, r := ready(t, map[string]string{podenv.MaxPending: "1"})
 	b := r.batch(t, strings.Repeat(`{"text":"a"}`+"\n", 2))
 	require.Equal(t, []int{202, 429}, b.statuses())
 	require.Equal(t, Waiting, r.job(t, b.lines[0].ID).State)
@@ -245,7 +267,6 @@ func TestABatchWithJobsWithoutIDsInvitesNoRetry(t *testing.T) {
 
 func TestABatchWaitsForWorkersToMakeRoom(t *testing.T) {
 	p, r := ready(t, map[string]string{podenv.MaxPending: "20"})
-	p.intake.batches.lineRoom, p.intake.batches.batchRoom = time.Hour, time.Hour
 	worker := spawnRecorder(t, p, r)
 	b := r.batch(t, jobLines(1, 500))
 	require.Equal(t, batchTotals{Accepted: 500}, b.totals)

@@ -17,6 +17,8 @@ type connections struct {
 	accepting, receiving       context.Context
 	endAccepting, endReceiving context.CancelFunc
 
+	lingerTime, lingerSilence time.Duration // the constants, unless a test sets them
+
 	idle idleConnections
 
 	mu    sync.Mutex
@@ -25,7 +27,7 @@ type connections struct {
 }
 
 func newConnections() *connections {
-	c := &connections{busy: map[net.Conn]struct{}{}}
+	c := &connections{busy: map[net.Conn]struct{}{}, lingerTime: lingerTime, lingerSilence: lingerSilence}
 	c.receiving, c.endReceiving = context.WithCancel(context.Background())
 	c.accepting, c.endAccepting = context.WithCancel(c.receiving)
 	return c

@@ -55,7 +55,7 @@ func (i *intake) changeDead(w http.ResponseWriter, r *http.Request, id string, d
 
 // orderContext bounds the wait for a change of a job. It also ends when the producer stops.
 func (i *intake) orderContext(r *http.Request) (ctx context.Context, release func()) {
-	ctx, cancel := context.WithTimeout(r.Context(), acceptTimeout)
+	ctx, cancel := context.WithTimeout(r.Context(), i.acceptWithin)
 	stop := context.AfterFunc(i.connections.accepting, cancel)
 	return ctx, func() {
 		stop()

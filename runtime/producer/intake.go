@@ -55,6 +55,8 @@ type intake struct {
 	started  time.Time
 	logger   *slog.Logger
 
+	acceptWithin time.Duration // acceptTimeout, unless a test sets it
+
 	batches     *batches
 	connections *connections
 	closed      atomic.Pointer[string]          // why it takes no jobs; nil when it does

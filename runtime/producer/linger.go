@@ -45,23 +45,8 @@ func (i *intake) lingering(next http.Handler) http.Handler {
 
 // discard reads what a client still sends after its answer.
 func (i *intake) discard(body io.Reader, connection *http.ResponseController) {
-	end := time.Now().Add(lingerTime)
-	buffer := make([]byte, 32<<10)
-	for left := lingerBytes; left > 0; {
-		until := time.Now().Add(lingerSilence)
-		if until.After(end) {
-			until = end
-		}
-		// In this order: hurry sets a deadline too, which has to stay.
-		if err := connection.SetReadDeadline(until); err != nil || i.connections.receiving.Err() != nil {
-			return
-		}
-		n, err := body.Read(buffer)
-		if err != nil {
-			return
-		}
-		left -= n
-	}
+	limits := i.connections
+	_, _ = io.CopyN(io.Discard, i.timed(body, connection, limits.lingerTime, limits.lingerSilence), lingerBytes) // any error ends the connection
 }
 
 // upload is the body of a request.

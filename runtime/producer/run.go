@@ -108,7 +108,7 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	p.intake = &intake{
 		ledger: p.ledger, endpoint: p.source,
 		producer: s.Producer, queue: s.Queue, window: s.DeduplicationWindow, watch: p.watch, started: time.Now(), logger: logger,
-		connections: newConnections(),
+		acceptWithin: acceptTimeout, connections: newConnections(),
 	}
 	p.adopt(s)
 	p.intake.close(starting)

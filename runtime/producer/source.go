@@ -27,7 +27,8 @@ var errStarting = errors.New("the dispatcher is starting")
 
 // source is the endpoint that runs in this process.
 type source struct {
-	ledger *ledger
+	ledger  *ledger
+	timeout time.Duration // inspectTimeout, unless a test sets it
 
 	mu    sync.Mutex
 	pid   *actor.PID
@@ -42,7 +43,7 @@ type source struct {
 var _ endpoint = (*source)(nil)
 
 func newSource(ledger *ledger) *source {
-	return &source{ledger: ledger, asking: make(chan struct{}, 1)}
+	return &source{ledger: ledger, timeout: inspectTimeout, asking: make(chan struct{}, 1)}
 }
 
 // connect says which endpoint runs now, and which queue it has.
@@ -86,7 +87,7 @@ func (s *source) inspect(ctx context.Context) (workpull.Snapshot, error) {
 	if pid == nil {
 		return workpull.Snapshot{}, errStarting
 	}
-	ctx, cancel := context.WithTimeout(ctx, inspectTimeout) // the wait for others included
+	ctx, cancel := context.WithTimeout(ctx, s.timeout) // the wait for others included
 	defer cancel()
 	select {
 	case s.asking <- struct{}{}:
@@ -111,7 +112,7 @@ func (s *source) explain(ctx context.Context, id string) (workpull.JobState, err
 	if pid == nil {
 		return workpull.JobState{}, errStarting
 	}
-	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	return workpull.Explain(ctx, pid, id)
 }
@@ -153,7 +154,7 @@ func (s *source) completed(ctx context.Context, id string) (workpull.CompletedMe
 	if queue == nil {
 		return workpull.CompletedMessage{}, false, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	return queue.Completed(ctx, id)
 }
