@@ -76,6 +76,8 @@ func producerCommand(environment map[string]string, logs io.Writer) *cobra.Comma
   POST /v1/batch       many jobs, one JSON object a line; 200 if all are accepted
   GET  /v1/jobs/{id}   the job's state: waiting, running, delayed, dead,
                        confirmed or dropped
+  POST /v1/jobs/{id}/cancel
+                       drop the job, or tell its handler to stop
   GET  /v1/status      waiting jobs, running jobs with their workers, and totals
 
 Jobs survive the loss of a worker. They survive a restart of this process with an
