@@ -78,15 +78,7 @@ func (t *ticket) settled() bool {
 
 // await waits for a job to be accepted, and returns the answer for its client.
 func (i *intake) await(ctx context.Context, t *ticket) *reply {
-	timer := time.NewTimer(time.Until(t.deadline))
-	defer timer.Stop()
-	select {
-	case <-t.entry.settled:
-	case <-t.full:
-	case <-timer.C:
-	case <-ctx.Done():
-	case <-i.connections.accepting.Done():
-	}
+	i.wait(ctx, t)
 	id := t.entry.id
 	switch now := i.ledger.leave(t.entry); {
 	case now.phase == dropped, now.phase == accepted && (t.before || now.resubmitted):
@@ -97,27 +89,32 @@ func (i *intake) await(ctx context.Context, t *ticket) *reply {
 		return submitted(http.StatusOK, id, Done)
 	case now.phase == confirmed:
 		return submitted(http.StatusAccepted, id, Done)
+	case errors.Is(now.err, errFull):
+		return refusal(http.StatusTooManyRequests, now.err.Error(), tryLater)
 	case errors.Is(now.err, workpull.ErrPayloadTooLarge):
 		return refusal(http.StatusRequestEntityTooLarge, "the job is too large, including its headers", fmt.Sprintf("at most %d bytes", workpull.MaxPayloadBytes))
 	case now.phase == refused && entryRefused(now):
 		return refusal(http.StatusBadRequest, now.err.Error(), "a job that can be encoded")
 	case i.accepting() == queueFull:
-		return unavailable(fmt.Sprintf("job %q was not accepted: %s", id, queueFull), postAgain(id))
+		return undecided(id, fmt.Sprintf("job %q was not accepted: %s", id, queueFull))
 	case errors.Is(now.err, errAbandoned):
-		return unavailable(now.err.Error(), postAgain(id))
+		return undecided(id, now.err.Error())
 	case i.connections.accepting.Err() != nil:
-		return unavailable(fmt.Sprintf("job %q was not accepted: %s", id, i.accepting()), postAgain(id))
+		return undecided(id, fmt.Sprintf("job %q was not accepted: %s", id, i.accepting()))
 	default:
-		return unavailable(fmt.Sprintf("job %q was not accepted within %s", id, i.acceptWithin), postAgain(id))
+		return undecided(id, fmt.Sprintf("job %q was not accepted within %s", id, i.acceptWithin))
 	}
 }
 
 // tryLater is the advice for a request that failed for a temporary reason.
 const tryLater = "a retry later"
 
-// postAgain tells a client what to do about a job that may or may not be accepted later.
-func postAgain(id string) string {
-	return fmt.Sprintf("a retry later with the header %s: %s, so that the job is not duplicated", IDHeader, id)
+// undecided answers 503 for a job that may or may not be accepted later.
+func undecided(id, problem string) *reply {
+	const advice = "a retry later with the %s, so that the job is not duplicated"
+	r := unavailable(problem, fmt.Sprintf(advice, fmt.Sprintf("header %s: %s", IDHeader, id)))
+	r.wantedOfLine = fmt.Sprintf(advice, fmt.Sprintf(`field "id":%q`, id))
+	return r
 }
 
 func entryRefused(v view) bool {

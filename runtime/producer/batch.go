@@ -114,8 +114,9 @@ type batch struct {
 	pipeline []batchLine // the lines whose answers are not noted yet, in order
 	bytes    int         // of their bodies
 	room     time.Duration
-	// halt is the answer for all further new jobs, once a line got 429 or 503. So no job overtakes
-	// one that is sent again, and the lines do not wait for a stalled queue one after the other.
+	// halt is the answer for all further new jobs, once a line got 429 or 503. So the lines do not
+	// wait for a stalled queue one after the other, and no job that is read later overtakes the refused one.
+	// Lines that are in the pipeline already may still be accepted.
 	halt *reply
 }
 
@@ -234,7 +235,7 @@ func (b *batch) handWhenRoom(ctx context.Context, id string, job *jobpb.Job) (*t
 		return nil, b.halt
 	}
 	patience := min(b.intake.batches.lineRoom, b.room)
-	if held, err := b.intake.endpoint.inspect(ctx); err != nil || len(held.Workers) == 0 {
+	if held, err := b.intake.endpoint.inspect(ctx); err == nil && len(held.Workers) == 0 {
 		patience = min(patience, inspectAge) // only until the count of waiting jobs is fresh
 	}
 	began := time.Now()

@@ -27,7 +27,7 @@ type batchTotals struct {
 	Refused  int `json:"refused"`
 	// Duplicates counts the accepted lines that have DuplicateOf.
 	Duplicates int `json:"duplicates,omitempty"`
-	// UnreadFrom is the line from which on the body was not read.
+	// UnreadFrom is the first line that was not read.
 	UnreadFrom int `json:"unreadFrom,omitempty"`
 }
 
@@ -53,6 +53,9 @@ func newBatchAnswers(counted *prometheus.CounterVec) *batchAnswers {
 func (a *batchAnswers) add(line batchLine) {
 	r := line.reply
 	told := lineAnswer{Line: line.number, Status: r.code, ID: line.id, JobStatus: r.job, Problem: r.problem}
+	if r.wantedOfLine != "" {
+		told.Problem = &Problem{Error: r.problem.Error, Wanted: r.wantedOfLine}
+	}
 	if line.id == "" && line.ticket != nil {
 		told.ID, a.unnamed = line.ticket.entry.id, true
 	}

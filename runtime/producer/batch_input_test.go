@@ -2,6 +2,7 @@ package producer
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
@@ -125,6 +126,22 @@ func TestFilesOfBatches(t *testing.T) {
 		got := r.batch(t, strings.Join([]string{`{"id":"wrapped",`, `  "json":`, "    " + a, "}", b}, "\n"))
 		require.Equal(t, []int{400, 400, 400, 400, 202}, got.statuses())
 		require.Contains(t, got.lines[2].Wanted, "jq -c .")
+	})
+
+	t.Run("an object with several lines is no job", func(t *testing.T) {
+		for _, lines := range [][]string{
+			{`{"id":"q",`, `"json":`, `{"text":"inner"}`, `}`},
+			{`{"json":[`, a + ",", a, `]}`},
+			{`{"header":{"a":"}\""}`, `,"json":`, a, `}`},
+			{`{"json"`, `:`, a, `}`},
+			{`{"json":[`, " " + a, " " + a, `]}`},
+			{`{"id":"cut off","json":{"a":1`},
+			{`{"id":"cut off","text":"{[:`},
+		} {
+			object, refused := strings.Join(lines, "\n")+"\n", slices.Repeat([]int{400}, len(lines))
+			got := r.batch(t, object+b+"\n"+object+b)
+			require.Equal(t, slices.Repeat(append(refused, 202), 2), got.statuses(), object)
+		}
 	})
 }
 

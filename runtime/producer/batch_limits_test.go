@@ -145,6 +145,8 @@ func TestTroubleDuringABatchAnswersEveryLine(t *testing.T) {
 			require.NotEmpty(t, b.header.Get("Retry-After"))
 			require.Equal(t, slices.Repeat([]int{503}, pipelineLines+10), b.statuses())
 			require.Contains(t, b.lines[0].Error, want)
+			require.Contains(t, b.lines[0].Wanted, `the field "id":"job-1"`)
+			require.NotContains(t, b.body, IDHeader)
 			_, left := p.ledger.find("job-1")
 			require.False(t, left, "a refused job is not stored later")
 		})

@@ -29,7 +29,7 @@ type inputLine struct {
 	text   []byte // without surrounding space; valid until the next line is read
 	// limit is the most bytes that a line may have, if this one has more. Text is then its beginning.
 	limit int
-	// continues reports that the line is indented and belongs to an object that an earlier line left open.
+	// continues reports that the line belongs to a value that an earlier line left open.
 	continues bool
 }
 
@@ -40,7 +40,7 @@ type lineReader struct {
 	line   []byte
 	number int
 	ended  bool
-	open   bool // the last line that was not indented ends inside a JSON value
+	open   nesting
 }
 
 func newLineReader(body io.Reader, maxJobBytes int64) *lineReader {
@@ -60,15 +60,13 @@ func (r *lineReader) next() (inputLine, error) {
 		whole := bytes.TrimPrefix(r.line, []byte(byteOrderMark)) // on any line, because files are joined with cat
 		line.text = bytes.Trim(whole, jsonSpace)
 		if tooLong {
-			line.limit, r.open = r.limit, false
+			line.limit, r.open = r.limit, nesting{}
 			return line, nil
 		}
 		if len(line.text) == 0 {
 			continue
 		}
-		if line.continues = r.open && whole[0] != line.text[0]; !line.continues {
-			r.open = bytes.IndexByte([]byte("{[,:"), line.text[len(line.text)-1]) >= 0
-		}
+		line.continues = r.open.follow(line.text, len(whole)-len(bytes.TrimLeft(whole, jsonSpace)))
 		return line, nil
 	}
 	return inputLine{}, io.EOF

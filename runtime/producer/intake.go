@@ -131,7 +131,7 @@ func (i *intake) handler() http.Handler {
 		deny(w, http.StatusNotFound, fmt.Sprintf("path %q not found", r.URL.Path),
 			"/v1/jobs, /v1/batch, /v1/jobs/{id}, /v1/jobs/{id}/cancel, /v1/jobs/{id}/redrive, /v1/jobs/{id}/drop or /v1/status")
 	})
-	return mux
+	return routeSlashID(mux)
 }
 
 func only(method string) http.HandlerFunc {

@@ -110,13 +110,24 @@ func (l *ledger) submit(id string, job *jobpb.Job) (r *record, known bool, err e
 		return r, true, nil
 	}
 	if l.pending() >= l.limit {
-		return nil, false, fmt.Errorf("%w of %d jobs (maxPending)", errFull, l.limit)
+		return nil, false, l.atLimit()
 	}
 	r = &record{id: id, job: job, received: l.clock.Now(), settled: make(chan struct{}), waiters: 1}
 	r.place = l.queue.PushBack(r)
 	l.records[id] = r
 	l.open++
 	return r, false, nil
+}
+
+func (l *ledger) atLimit() error { return fmt.Errorf("%w of %d jobs (maxPending)", errFull, l.limit) }
+
+// shed refuses all queued jobs if the controller's backlog has reached the limit.
+func (l *ledger) shed(backlog int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for backlog >= l.limit && l.queue.Len() > 0 {
+		l.drop(l.queue.Front().Value.(*record), l.atLimit())
+	}
 }
 
 // leave ends the wait of one request. A job that nobody waits for and that was

@@ -10,6 +10,8 @@ type reply struct {
 	code    int
 	problem *Problem   // nil if the job is accepted
 	job     *JobStatus // nil if the answer says nothing about the job
+	// wantedOfLine replaces problem.Wanted in the answer to a line of a batch, unless it is empty.
+	wantedOfLine string
 }
 
 func submitted(code int, id string, state State) *reply {

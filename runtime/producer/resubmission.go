@@ -15,7 +15,7 @@ func (i *intake) answerKnown(ctx context.Context, id string) *reply {
 	status, known, err := i.statusOf(ctx, id)
 	switch {
 	case err != nil, !known: // not known: it was forgotten in this moment, and is a new job next time
-		return unavailable(unclear(id), postAgain(id))
+		return undecided(id, unclear(id))
 	case status.Canceling:
 		return conflicting(status, fmt.Sprintf("job %q is being canceled", id), newID)
 	case status.State == Dead:

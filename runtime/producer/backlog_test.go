@@ -1,0 +1,63 @@
+package producer
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/workpull"
+)
+
+func TestABatchThatFillsARestoredBacklogGets429(t *testing.T) {
+	set := embedded(t)
+	set[podenv.MaxPending] = "1000"
+	_, first := ready(t, set)
+	require.Equal(t, 200, first.batch(t, jobLines(1, 9)).code)
+	require.NoError(t, first.stop())
+
+	_, second := ready(t, set)
+	b := second.batch(t, jobLines(10, 1009))
+	require.Equal(t, 429, b.code)
+	require.Equal(t, append(slices.Repeat([]int{202}, 991), slices.Repeat([]int{429}, 9)...), b.statuses())
+	require.Equal(t, 429, second.call(t, "POST", "/v1/jobs", "x").code)
+}
+
+func TestAJobGets429IfTheBacklogFilledUnnoticed(t *testing.T) {
+	p, r := ready(t, map[string]string{podenv.MaxPending: "1"})
+	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
+	r.until(t, "the job waits", func(s Status) bool { return s.Waiting == 1 })
+	p.ledger.observe(workpull.Snapshot{InFlight: 1}) // as if a worker had held the job, and was lost since
+
+	a := r.call(t, "POST", "/v1/jobs?id=b", "x")
+	require.Equal(t, 429, a.code)
+	require.Equal(t, "the backlog is at its limit of 1 jobs (maxPending)", a.problem(t).Error)
+	require.Equal(t, 404, r.call(t, "GET", "/v1/jobs/b", "").code)
+}
+
+// slowInspection is an endpoint whose inspections time out.
+type slowInspection struct {
+	endpoint
+	calls atomic.Int64
+}
+
+func (s *slowInspection) inspect(context.Context) (workpull.Snapshot, error) {
+	s.calls.Add(1)
+	return workpull.Snapshot{}, context.DeadlineExceeded
+}
+
+func TestABatchWaitsForRoomIfItsWorkersCannotBeCounted(t *testing.T) {
+	p, r := ready(t, map[string]string{podenv.MaxPending: "1"})
+	require.Equal(t, 200, r.batch(t, jobLines(1, 1)).code)
+	slow := &slowInspection{endpoint: p.source}
+	p.intake.endpoint = slow
+	file := jobLines(2, 2)
+	connection := r.beginBatch(t, len(file), file)
+	await.True(t, "the batch waits longer than it would without workers", func() bool { return slow.calls.Load() > int64(2*inspectAge/roomPoll) })
+	spawnHandler(t, p, &handler{})
+	require.Equal(t, []int{202}, endBatch(t, connection, "").statuses())
+}
