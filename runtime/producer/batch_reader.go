@@ -3,11 +3,9 @@ package producer
 import (
 	"bufio"
 	"bytes"
-	"context"
 	"errors"
 	"io"
 	"net/http"
-	"time"
 )
 
 const (
@@ -22,37 +20,7 @@ const (
 
 // batchBody returns the body of a batch, with the limits of a batch in place of the server's.
 func (i *intake) batchBody(w http.ResponseWriter, r *http.Request) io.Reader {
-	return &timedBody{
-		body: http.MaxBytesReader(w, r.Body, maxBatchBytes), connection: http.NewResponseController(w),
-		receiving: i.connections.receiving, end: time.Now().Add(i.batches.upload), silence: i.batches.silence,
-	}
-}
-
-// timedBody is a request's body that has to arrive before end, and without a long silence.
-type timedBody struct {
-	body       io.Reader
-	connection *http.ResponseController
-	receiving  context.Context
-	end        time.Time
-	silence    time.Duration
-}
-
-// Read must not be called after the body's end. The server reads the connection itself from then
-// on, and a deadline that passes would cancel all later requests on it.
-func (b *timedBody) Read(p []byte) (int, error) {
-	until := time.Now().Add(b.silence)
-	if until.After(b.end) {
-		until = b.end
-	}
-	// In this order: hurry sets a deadline too, which has to stay.
-	if err := b.connection.SetReadDeadline(until); err != nil {
-		return 0, err
-	}
-	if err := b.receiving.Err(); err != nil {
-		_ = b.connection.SetReadDeadline(time.Unix(1, 0)) // or the server would wait for the rest
-		return 0, err
-	}
-	return b.body.Read(p)
+	return i.timed(http.MaxBytesReader(w, r.Body, maxBatchBytes), http.NewResponseController(w), i.batches.upload, i.batches.silence)
 }
 
 // inputLine is a line of a batch that is not blank.
@@ -61,7 +29,7 @@ type inputLine struct {
 	text   []byte // without surrounding space; valid until the next line is read
 	// limit is the most bytes that a line may have, if this one has more. Text is then its beginning.
 	limit int
-	// continues reports that the line is indented and belongs to an object that an earlier line left open.
+	// continues reports that the line belongs to a value that an earlier line left open.
 	continues bool
 }
 
@@ -72,7 +40,7 @@ type lineReader struct {
 	line   []byte
 	number int
 	ended  bool
-	open   bool // the last line that was not indented ends inside a JSON value
+	open   nesting
 }
 
 func newLineReader(body io.Reader, maxJobBytes int64) *lineReader {
@@ -92,15 +60,13 @@ func (r *lineReader) next() (inputLine, error) {
 		whole := bytes.TrimPrefix(r.line, []byte(byteOrderMark)) // on any line, because files are joined with cat
 		line.text = bytes.Trim(whole, jsonSpace)
 		if tooLong {
-			line.limit, r.open = r.limit, false
+			line.limit, r.open = r.limit, nesting{}
 			return line, nil
 		}
 		if len(line.text) == 0 {
 			continue
 		}
-		if line.continues = r.open && whole[0] != line.text[0]; !line.continues {
-			r.open = bytes.IndexByte([]byte("{[,:"), line.text[len(line.text)-1]) >= 0
-		}
+		line.continues = r.open.follow(line.text, len(whole)-len(bytes.TrimLeft(whole, jsonSpace)))
 		return line, nil
 	}
 	return inputLine{}, io.EOF

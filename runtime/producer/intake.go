@@ -55,6 +55,8 @@ type intake struct {
 	started  time.Time
 	logger   *slog.Logger
 
+	acceptWithin time.Duration // acceptTimeout, unless a test sets it
+
 	batches     *batches
 	connections *connections
 	closed      atomic.Pointer[string]          // why it takes no jobs; nil when it does
@@ -129,7 +131,7 @@ func (i *intake) handler() http.Handler {
 		deny(w, http.StatusNotFound, fmt.Sprintf("path %q not found", r.URL.Path),
 			"/v1/jobs, /v1/batch, /v1/jobs/{id}, /v1/jobs/{id}/cancel, /v1/jobs/{id}/redrive, /v1/jobs/{id}/drop or /v1/status")
 	})
-	return mux
+	return routeSlashID(mux)
 }
 
 func only(method string) http.HandlerFunc {
