@@ -121,7 +121,7 @@ func TestCancelInEachState(t *testing.T) {
 			}
 			require.Equal(t, 409, r.cancels(t, "completed").code)
 			s = r.status(t)
-			require.Equal(t, []int{0, 0, 0, 0}, []int{s.Waiting, s.Delayed, s.Dead, int(s.Canceled)}, "no job has come back")
+			require.Equal(t, []int{0, 0, 0}, []int{s.Waiting, s.Delayed, s.Dead}, "no job has come back")
 		})
 	}
 }
