@@ -50,7 +50,7 @@ func (p *Producer) wasCanceled(id string) bool {
 }
 
 // HeldBack reports whether a job was loaded, and waits for the workers to say whether they
-// run it or have finished it (B15). Only a later Cancel can tell how such a job ends.
+// run it or have finished it. Only a later Cancel can tell how such a job ends.
 func (p *Producer) HeldBack(now time.Duration, id string) bool {
 	j := p.jobs[id]
 	return j != nil && j.state == jobWaiting && j.loaded && now < p.settled
