@@ -34,7 +34,7 @@ func Rewrite(crd []byte) ([]byte, error) {
 		correctNumbers(schema)
 		declareCreation(template)
 		dropEmptyNames(template, nil)
-		allowNull(template)
+		allowNull(property(schema, "spec"))
 		expandCron(schema)
 		unwrap(schema)
 		addExamples(schema)
@@ -119,7 +119,8 @@ func allowNull(schema map[string]any) {
 	required, _ := schema["required"].([]any)
 	for name, child := range properties {
 		field, _ := child.(map[string]any)
-		if _, filled := field["default"]; !filled && !slices.Contains(required, any(name)) {
+		_, choice := field["enum"] // it would refuse a null that is kept
+		if _, filled := field["default"]; !filled && !choice && !slices.Contains(required, any(name)) {
 			field["nullable"] = true
 		}
 	}

@@ -52,9 +52,10 @@ spec:
           spec:
             description: the spec
             properties:
-              size: {description: the size}
+              size: {description: the size, nullable: true}
               template:
                 description: the template
+                nullable: true
                 properties:
                   description: {type: string, nullable: true}
                   list: {items: {type: string}, nullable: true}
@@ -94,7 +95,7 @@ func TestRewriteCorrectsTheSchemasOfNumbers(t *testing.T) {
 // The template of a Deployment has null where a chart's value is empty, and in
 // creationTimestamp.
 func TestRewriteLetsTemplatesBeThoseOfADeployment(t *testing.T) {
-	const head = "spec: {versions: [{name: v1alpha1, schema: {openAPIV3Schema: {properties: {spec: {properties: {size: {}, template: {properties: "
+	const head = "spec: {versions: [{name: v1alpha1, schema: {openAPIV3Schema: {properties: {spec: {properties: {size: {enum: [1]}, template: {nullable: true, properties: "
 	out, err := Rewrite([]byte(head + `{metadata: {properties: {name: {type: string}}}, spec: {required: [name],
 		properties: {name: {type: string}, protocol: {type: string, default: TCP}, image: {type: string}}}}}}}}}}}]}`))
 	require.NoError(t, err)

@@ -99,6 +99,7 @@ spec:
                 description: 'Lets the operator set the number of workers from the
                   Producer''s jobs, such as `autoscaling: {minReplicas: 0, maxReplicas:
                   10}`. If unset, the pool has spec.replicas workers.'
+                nullable: true
                 properties:
                   behavior:
                     anyOf:
@@ -111,6 +112,7 @@ spec:
                     description: Limits how fast the number of workers changes. It
                       has the fields of a HorizontalPodAutoscaler's behavior, except
                       tolerance. By default there is no limit and no stabilization.
+                    nullable: true
                     properties:
                       scaleDown:
                         anyOf:
@@ -122,6 +124,7 @@ spec:
                             minProperties: 1
                         description: Limits how fast workers are removed. idleTimeoutSeconds
                           applies too.
+                        nullable: true
                         properties:
                           policies:
                             anyOf:
@@ -190,6 +193,7 @@ spec:
                               - value
                               type: object
                             maxItems: 20
+                            nullable: true
                             type: array
                             x-kubernetes-list-type: atomic
                           selectPolicy:
@@ -215,6 +219,7 @@ spec:
                               have been needed before the number of workers changes.
                               Defaults to 0.
                             format: int32
+                            nullable: true
                             type: integer
                             x-kubernetes-validations:
                             - message: stabilizationWindowSeconds must be between
@@ -230,6 +235,7 @@ spec:
                             maxProperties: 0
                             minProperties: 1
                         description: Limits how fast workers are added.
+                        nullable: true
                         properties:
                           policies:
                             anyOf:
@@ -298,6 +304,7 @@ spec:
                               - value
                               type: object
                             maxItems: 20
+                            nullable: true
                             type: array
                             x-kubernetes-list-type: atomic
                           selectPolicy:
@@ -323,6 +330,7 @@ spec:
                               have been needed before the number of workers changes.
                               Defaults to 0.
                             format: int32
+                            nullable: true
                             type: integer
                             x-kubernetes-validations:
                             - message: stabilizationWindowSeconds must be between
@@ -431,6 +439,7 @@ spec:
                               minimum: 1
                           description: Overrides autoscaling.maxReplicas.
                           format: int32
+                          nullable: true
                           type: integer
                           x-kubernetes-validations:
                           - message: maxReplicas of a schedule must be between 0 and
@@ -447,6 +456,7 @@ spec:
                           description: Overrides autoscaling.minReplicas. If it is
                             above the maxReplicas in effect, the maximum applies.
                           format: int32
+                          nullable: true
                           type: integer
                           x-kubernetes-validations:
                           - message: minReplicas of a schedule must be between 0 and
@@ -498,6 +508,7 @@ spec:
                             the IANA time zone database, such as Europe/Paris. Defaults
                             to UTC.'
                           maxLength: 64
+                          nullable: true
                           type: string
                           x-kubernetes-validations:
                           - message: timeZone must be a name of the IANA time zone
@@ -517,6 +528,7 @@ spec:
                         rule: '!has(self.minReplicas) || !has(self.maxReplicas) ||
                           self.minReplicas <= self.maxReplicas'
                     maxItems: 20
+                    nullable: true
                     type: array
                     x-kubernetes-list-map-keys:
                     - name
@@ -536,6 +548,7 @@ spec:
                       slot for each job. Not used with targetJobsPerSlot. Defaults
                       to 30.
                     format: int32
+                    nullable: true
                     type: integer
                     x-kubernetes-validations:
                     - message: autoscaling.targetDrainSeconds must be between 1 and
@@ -554,6 +567,7 @@ spec:
                       of targetDrainSeconds if the number of workers should not depend
                       on how long jobs take.
                     format: int32
+                    nullable: true
                     type: integer
                     x-kubernetes-validations:
                     - message: autoscaling.targetJobsPerSlot must be between 1 and
@@ -607,6 +621,7 @@ spec:
                     maxProperties: 0
                     minProperties: 1
                 description: Whether node autoscalers and node drains may evict workers.
+                nullable: true
                 properties:
                   safe:
                     description: 'Always lets node autoscalers and node drains evict
@@ -633,6 +648,7 @@ spec:
                 description: How long a new worker must be ready before a rollout
                   retires an old worker for it. Defaults to 0.
                 format: int32
+                nullable: true
                 type: integer
                 x-kubernetes-validations:
                 - message: minReadySeconds must be between 0 and 86400 seconds
@@ -647,6 +663,7 @@ spec:
                 description: 'Pauses rollouts: a change of the template reaches no
                   worker until this is false again. New pods are created from the
                   template that was rolled out last.'
+                nullable: true
                 type: boolean
               producerRef:
                 anyOf:
@@ -713,6 +730,7 @@ spec:
                 description: Replaces workers after a time or a number of jobs, for
                   example because they leak memory. They are replaced as in a rollout,
                   and finish their jobs first.
+                nullable: true
                 properties:
                   maxAge:
                     anyOf:
@@ -724,6 +742,7 @@ spec:
                     description: Age of the pod at which a worker is replaced, such
                       as `24h`. It must be longer than a worker takes to start.
                     maxLength: 20
+                    nullable: true
                     type: string
                     x-kubernetes-validations:
                     - message: recycle.maxAge must be a duration between 1m and 8760h,
@@ -743,6 +762,7 @@ spec:
                       of the worker process. The worker can run a few more jobs before
                       it is replaced.
                     format: int32
+                    nullable: true
                     type: integer
                     x-kubernetes-validations:
                     - message: recycle.maxJobs must be between 1 and 1000000000 jobs
@@ -809,6 +829,7 @@ spec:
                 description: How workers are replaced when spec.template, worker.handler
                   or worker.membership changes. Old workers get no more jobs, and
                   are deleted when the producer confirms that they have finished.
+                nullable: true
                 properties:
                   rollingUpdate:
                     anyOf:
@@ -821,6 +842,7 @@ spec:
                     description: Limits how many workers are replaced at once. As
                       in a Deployment, each limit is a number of workers or a percentage
                       of the desired number.
+                    nullable: true
                     properties:
                       maxSurge:
                         anyOf:
@@ -831,6 +853,7 @@ spec:
                           A percentage is rounded up. Defaults to 25%.
                         maximum: 2147483647
                         minimum: -2147483648
+                        nullable: true
                         oneOf:
                         - enum:
                           - a whole number or a string, such as 1 or 25%
@@ -859,6 +882,7 @@ spec:
                           is 0 or the cluster has no room for another pod.
                         maximum: 2147483647
                         minimum: -2147483648
+                        nullable: true
                         oneOf:
                         - enum:
                           - a whole number or a string, such as 1 or 25%
@@ -894,6 +918,7 @@ spec:
                     description: The only type is RollingUpdate. The field exists
                       so that you can copy the strategy of a Deployment. Defaults
                       to RollingUpdate.
+                    nullable: true
                     type: string
                     x-kubernetes-validations:
                     - message: 'strategy.type must be RollingUpdate; to replace all
@@ -911,6 +936,7 @@ spec:
                 description: Removes all workers, with or without spec.autoscaling.
                   Busy workers finish their jobs first. The Producer still accepts
                   jobs. Set it to false to get workers again.
+                nullable: true
                 type: boolean
               template:
                 anyOf:
@@ -6686,6 +6712,7 @@ spec:
                   a greater weight gets jobs first and grows first. Existing pods
                   keep the weight that they were created with. Defaults to 0.
                 format: int32
+                nullable: true
                 type: integer
                 x-kubernetes-validations:
                 - message: weight must be between 0 and 1000
@@ -6746,6 +6773,7 @@ spec:
                       `handler: {http: {port: 8080}}`. The operator adds an agent
                       to the pod, which pulls the jobs and passes them on. If unset,
                       the program must use the Go SDK. A change replaces the pods.'
+                    nullable: true
                     properties:
                       exec:
                         anyOf:
@@ -6756,6 +6784,7 @@ spec:
                             minProperties: 1
                         description: Runs a command for each job in the container
                           "worker". The exit code decides the outcome.
+                        nullable: true
                         properties:
                           command:
                             anyOf:
@@ -6799,6 +6828,7 @@ spec:
                             minProperties: 1
                         description: Posts each job to an HTTP server in the container
                           "worker". The status code of the response decides the outcome.
+                        nullable: true
                         properties:
                           path:
                             anyOf:
@@ -6849,6 +6879,7 @@ spec:
                         description: 'Lets a loop in the container "worker" ask for
                           jobs over HTTP, at the address in the variable WORKPULL_AGENT_URL.
                           It has no fields: write `pull: {}`.'
+                        nullable: true
                         type: object
                     type: object
                     x-kubernetes-validations:

@@ -366,6 +366,7 @@ spec:
                           as service.k8s.aws/nlb. It needs the type LoadBalancer,
                           and cannot be changed while the Service has that type.
                         maxLength: 317
+                        nullable: true
                         type: string
                         x-kubernetes-validations:
                         - message: loadBalancerClass must be a name with an optional
@@ -397,6 +398,7 @@ spec:
                               or 10.1.2.3/32 for one address
                             rule: isCIDR(self) && string(cidr(self).masked()) == self
                         maxItems: 256
+                        nullable: true
                         type: array
                         x-kubernetes-list-type: atomic
                       nodePort:
@@ -411,6 +413,7 @@ spec:
                           range for node ports. It needs the type NodePort or LoadBalancer.
                           If unset, Kubernetes chooses a port.
                         format: int32
+                        nullable: true
                         type: integer
                         x-kubernetes-validations:
                         - message: nodePort must be in the cluster's range for node
@@ -479,6 +482,7 @@ spec:
                         minProperties: 1
                     description: Keeps jobs in a database inside the producer's process,
                       on a dedicated volume.
+                    nullable: true
                     properties:
                       ephemeral:
                         anyOf:
@@ -490,6 +494,7 @@ spec:
                         description: Keeps the jobs in an emptyDir, instead of a volumeClaimTemplate.
                           They survive a restart of the container, and are lost when
                           the pod is deleted.
+                        nullable: true
                         type: boolean
                       persistentVolumeClaimRetentionPolicy:
                         anyOf:
@@ -501,6 +506,7 @@ spec:
                             minProperties: 1
                         description: What happens to the claim when the Producer is
                           deleted. By default the claim is kept.
+                        nullable: true
                         properties:
                           whenDeleted:
                             default: Retain
@@ -523,6 +529,7 @@ spec:
                         description: Template of the PersistentVolumeClaim that holds
                           the jobs. In its spec, only the storage request can be changed
                           later, and only upwards.
+                        nullable: true
                         properties:
                           metadata:
                             anyOf:
@@ -534,6 +541,7 @@ spec:
                             description: Labels and annotations of the claim. A change
                               does not affect an existing claim. It applies to claims
                               that are created after the storage request is next raised.
+                            nullable: true
                             properties:
                               annotations:
                                 additionalProperties:
@@ -554,6 +562,7 @@ spec:
                                     maxProperties: 0
                                     minProperties: 1
                                 description: Annotations of the claim.
+                                nullable: true
                                 type: object
                               labels:
                                 additionalProperties:
@@ -572,6 +581,7 @@ spec:
                                     maxProperties: 0
                                     minProperties: 1
                                 description: Labels of the claim.
+                                nullable: true
                                 type: object
                             type: object
                           spec:
@@ -603,6 +613,7 @@ spec:
                                   type: string
                                 maxItems: 4
                                 minItems: 1
+                                nullable: true
                                 type: array
                                 x-kubernetes-list-type: atomic
                               dataSource:
@@ -615,6 +626,7 @@ spec:
                                     minProperties: 1
                                 description: Object from which the new volume is populated,
                                   such as a snapshot.
+                                nullable: true
                                 properties:
                                   apiGroup:
                                     anyOf:
@@ -628,6 +640,7 @@ spec:
                                     description: API group of the object. Leave it
                                       empty for a PersistentVolumeClaim.
                                     maxLength: 253
+                                    nullable: true
                                     type: string
                                   kind:
                                     anyOf:
@@ -725,6 +738,7 @@ spec:
                                   the cluster's default class is used. An empty string
                                   means no class.
                                 maxLength: 253
+                                nullable: true
                                 type: string
                               volumeName:
                                 anyOf:
@@ -738,6 +752,7 @@ spec:
                                 description: Name of a PersistentVolume to bind the
                                   claim to.
                                 maxLength: 253
+                                nullable: true
                                 type: string
                             required:
                             - resources
@@ -779,6 +794,7 @@ spec:
                     description: 'Keeps jobs in the producer''s memory only. A restart
                       of the producer loses all jobs that no worker has confirmed.
                       It has no fields: write `memory: {}`.'
+                    nullable: true
                     type: object
                   postgres:
                     anyOf:
@@ -790,6 +806,7 @@ spec:
                         minProperties: 1
                     description: Keeps jobs in a PostgreSQL database. Only this kind
                       of queue supports standbys.
+                    nullable: true
                     properties:
                       urlSecretKeyRef:
                         anyOf:
@@ -882,6 +899,7 @@ spec:
                   variables, ports and probes to the container named "producer". If
                   there is no template, or that container has no image, the operator's
                   stock producer image runs.
+                nullable: true
                 properties:
                   metadata:
                     anyOf:
