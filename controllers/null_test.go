@@ -32,7 +32,9 @@ func TestNullIsTheSameAsAnAbsentField(t *testing.T) {
 					return
 				}
 				absent := regexp.MustCompile(`,"`+name+`":null|"`+name+`":null,?`).ReplaceAll(null, nil)
-				create := func(text []byte) error { return api.Create(t.Context(), manifest(t, ns, string(text)), client.DryRunAll) }
+				create := func(text []byte) error {
+					return api.Create(t.Context(), manifest(t, ns, string(text)), client.DryRunAll)
+				}
 				if create(absent) != nil {
 					require.Error(t, create(null))
 				} else if _, choice := schema["enum"]; choice {
