@@ -12,9 +12,10 @@ import (
 	"github.com/workpull/operator/workpull/internal/wire"
 )
 
-// Cancel cancels a job of a producer endpoint, so that it never starts again. A job that does
-// not run is dropped when Cancel returns. For a running job, Cancel returns true, and the worker
+// Cancel cancels a job of a producer endpoint, so that it is never dispatched again. A job that
+// does not run is dropped when Cancel returns. For a running job, Cancel returns true, and the worker
 // actor gets Canceled. That job is confirmed if the worker confirms it, and is dropped otherwise.
+// A worker that has lost its connection can still start a job that it had received.
 //
 // With an AttemptWorkQueue, Cancel returns when the queue has stored the change. After a restart,
 // it also waits for the time of WithReliableAdoption, unless a worker reports the job sooner. When
@@ -71,7 +72,7 @@ func (m *Canceled) ProtoReflect() protoreflect.Message {
 	return m.shadow("Canceled", "").ProtoReflect()
 }
 
-// recall gives back a job that has not started, and stops a canceled one that has.
+// recall gives back a buffered job. If the job is canceled and running, the worker actor is told to stop it.
 func (c *consumerController) recall(now time.Duration, from core.Peer, m *recall) {
 	if m.cancel {
 		c.core.Cancel(now, from, m.session, m.binding, m.sequence)

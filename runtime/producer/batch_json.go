@@ -104,7 +104,8 @@ func stringOf(what string, raw []byte) (string, *reply) {
 
 // hasLoneSurrogate reports whether a string has an escape that encoding/json silently replaces with U+FFFD.
 func hasLoneSurrogate(raw []byte) bool {
-	unit := func(at int) rune { // of the escape \uXXXX that begins there, or 0
+	// unit returns the UTF-16 code unit of the escape at a position, or 0 if none begins there.
+	unit := func(at int) rune {
 		if !bytes.HasPrefix(raw[at:], []byte(`\u`)) {
 			return 0
 		}

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// A canceled job never starts again. If no worker has it, it is dropped at once. Otherwise it
+// A canceled job is never dispatched again. If no worker has it, it is dropped at once. Otherwise it
 // stays with its binding until the worker answers, so that the worker counts as busy while its
 // handler runs. A confirmation still counts then, and any other end drops the job. The queue
 // stores the job as dropped from the start, so a restart forgets no cancellation.

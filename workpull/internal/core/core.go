@@ -62,7 +62,7 @@ type Job struct {
 	accepted   bool     // durably
 	accepting  bool     // its accept waits or is under way
 	dropped    bool     // given up: its confirmation is no news
-	canceled   bool     // never starts again
+	canceled   bool     // is never dispatched again
 	solo       bool     // goes to a worker that holds nothing else
 	loaded     bool     // came from the queue when this session began
 	covered    bool     // in its pool

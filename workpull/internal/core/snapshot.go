@@ -140,7 +140,7 @@ type JobState struct {
 	// Alone tells that it goes to a process that holds nothing else, since
 	// processes died while they held it.
 	Alone bool
-	// Canceled reports that the job never starts again.
+	// Canceled reports that the job is never dispatched again.
 	Canceled bool
 }
 

@@ -43,7 +43,7 @@ func (w *World) mayCancel() {
 }
 
 // victim chooses a state, and then a job in it, so that states which last a moment are
-// hit too. If there is none, any job will do, also one that has ended.
+// hit too. If there is none, it chooses any job, which may have ended.
 func (w *World) victim(d *dice) int32 {
 	states := [...]string{core.StateWaiting, core.StateBuffered, core.StateBuffered, core.StateRunning, core.StateRunning, core.StateDelayed, core.StateDead, core.StateConfirming}
 	want, from := states[d.below(uint64(len(states)))], int(d.below(uint64(w.submitted)))
