@@ -75,7 +75,7 @@ linters:
           files: ["${base-path}/workpull/internal/core/**"]
           deny:
             - pkg: github.com/tochemey/goakt
-              desc: the core is a value with Step and Ready; the shells own actors and I/O
+              desc: the core takes events and returns effects; package workpull owns the actors and the I/O
         runtime:
           files: ["${base-path}/runtime/**"]
           deny:
@@ -148,7 +148,7 @@ linters:
     forbidigo:
       forbid:
         - pattern: ^(require|assert)\.(Eventually|EventuallyWithT|Never)f?$
-          msg: use internal/await, which has one bound for all tests and shows the last error
+          msg: use internal/testing/await, which has one bound for all tests and shows the last error
     gocritic:
       disabled-checks: [exitAfterDefer, ifElseChain, singleCaseSwitch]
     # make vet runs the others.

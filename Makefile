@@ -91,13 +91,13 @@ generate: $(CONTROLLER_GEN) ## Generate deepcopy, CRDs, RBAC, protobuf code, the
 	cd tools && go run ./protogen -root .. -plugin 'go tool protoc-gen-go-grpc' $(PROTO)
 	$(CONTROLLER_GEN) object paths=./api/...
 	$(CONTROLLER_GEN) crd:generateEmbeddedObjectMeta=true paths=./api/... output:crd:dir=config/crd/bases
-	go run ./internal/crdgen config/crd/bases
+	go run ./internal/tools/crdgen config/crd/bases
 	$(CONTROLLER_GEN) rbac:roleName=workpull-operator paths=./controllers/... output:rbac:dir=config/rbac
 	mkdir -p charts/workpull-crds/files charts/workpull/files
 	rm -f charts/workpull-crds/files/*.yaml
 	cp config/crd/bases/*.yaml charts/workpull-crds/files/
 	cp config/rbac/role.yaml charts/workpull/files/role.yaml
-	go run ./internal/refgen
+	go run ./internal/tools/refgen
 
 .PHONY: verify
 verify: verify-format verify-rules verify-generated verify-aligned verify-tidy ## Check formatting, the table of the rules, generated files and go.mod files
@@ -174,7 +174,7 @@ lint-charts: $(HELM)
 
 ##@ Tests
 
-# internal/testrun runs the tests and records their results here.
+# internal/tools/testrun runs the tests and records their results here.
 RESULTS := build/test
 TESTRUN := $(CURDIR)/build/bin/testrun
 
@@ -200,7 +200,7 @@ test: ## All tests that a change has to pass
 
 .PHONY: testrun
 testrun:
-	CGO_ENABLED=0 go build -o $(TESTRUN) ./internal/testrun
+	CGO_ENABLED=0 go build -o $(TESTRUN) ./internal/tools/testrun
 
 # The simulation plays 60 of its 1000 seeds with the race detector, which makes them
 # ten times as slow and finds nothing in code of one goroutine. The rest follow.
@@ -401,7 +401,7 @@ e2e-python-image: languages-setup
 	@mkdir -p build/images
 	rm -rf build/images/python
 	test/e2e/python-tree.sh build/images/python
-	cd test/cluster && go run ./cmd/mkimage --ref "$(IMAGE_PREFIX)/e2e-python:$(IMAGE_TAG)" --tree "$(CURDIR)/build/images/python" \
+	cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/e2e-python:$(IMAGE_TAG)" --tree "$(CURDIR)/build/images/python" \
 	  --out "$(CURDIR)/build/images/e2e-python.tar" --entrypoint /usr/bin/python3,/app/worker.py
 
 .PHONY: e2e-shell-image
@@ -409,7 +409,7 @@ e2e-shell-image:
 	@mkdir -p build/images
 	rm -rf build/images/shell
 	test/e2e/shell-tree.sh build/images/shell
-	cd test/cluster && go run ./cmd/mkimage --ref "$(IMAGE_PREFIX)/e2e-shell:$(IMAGE_TAG)" --tree "$(CURDIR)/build/images/shell" \
+	cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/e2e-shell:$(IMAGE_TAG)" --tree "$(CURDIR)/build/images/shell" \
 	  --out "$(CURDIR)/build/images/e2e-shell.tar" --entrypoint /bin/sh
 
 .PHONY: e2e-run
@@ -436,7 +436,7 @@ images: ## Build the images as archives into build/images (no daemon needed)
 	for image in $(IMAGES); do \
 	  name="$${image%%:*}"; \
 	  GOOS=linux $(GO_BUILD) -o "build/images/bin/$$name" "$${image#*:}"; \
-	  (cd test/cluster && go run ./cmd/mkimage --ref "$(IMAGE_PREFIX)/$$name:$(IMAGE_TAG)" $(if $(IMAGE_USER),--user $(IMAGE_USER)) \
+	  (cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/$$name:$(IMAGE_TAG)" $(if $(IMAGE_USER),--user $(IMAGE_USER)) \
 	    --public-cas --out "$(CURDIR)/build/images/$$name.tar" --entrypoint "/$$name" "$(CURDIR)/build/images/bin/$$name"); \
 	done
 
@@ -469,7 +469,7 @@ RELEASE_BUILD = $(RELEASE_TOOL) build $(RELEASE_FLAGS) --platforms $(call quoted
 
 .PHONY: release-tool
 release-tool:
-	@cd test/cluster && CGO_ENABLED=0 go build -buildvcs=false -trimpath -o $(RELEASE_TOOL) ./cmd/release
+	@cd tools && CGO_ENABLED=0 go build -buildvcs=false -trimpath -o $(RELEASE_TOOL) ./release
 
 # The variables are checked first, because the first build of kustomize takes a while.
 .PHONY: release

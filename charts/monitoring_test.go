@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/internal/dashboard"
+	"github.com/workpull/operator/internal/testing/dashboard"
 	"github.com/workpull/operator/runtime/podenv"
 )
 

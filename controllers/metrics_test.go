@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/controllers"
-	"github.com/workpull/operator/internal/scrape"
+	"github.com/workpull/operator/internal/testing/scrape"
 )
 
 // The metrics follow a pool up and down, drop what a silent producer said last, and end with their objects.

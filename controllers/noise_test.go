@@ -27,7 +27,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers"
 	"github.com/workpull/operator/controllers/producer"
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/await"
 )
 
 // refusedEvents counts the Events that the API server does not take.

@@ -38,7 +38,7 @@ import (
 	"github.com/workpull/operator/controllers"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/untyped"
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/await"
 )
 
 // running is an operator at work in one namespace. It counts what it writes.

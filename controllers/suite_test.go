@@ -28,8 +28,8 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers"
-	"github.com/workpull/operator/internal/apitest"
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/apitest"
+	"github.com/workpull/operator/internal/testing/await"
 )
 
 // These tests run against a real API server. There is no kubelet, scheduler or

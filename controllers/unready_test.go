@@ -18,7 +18,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/control/controltest"
 	"github.com/workpull/operator/runtime/podenv"
 )

@@ -15,9 +15,9 @@ import (
 	"github.com/tochemey/goakt/v3/discovery/static"
 	"github.com/tochemey/goakt/v3/remote"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/race"
-	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/race"
+	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/workpull"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/tochemey/goakt/v3/log"
 	"google.golang.org/protobuf/proto"
 
-	awaiting "github.com/workpull/operator/internal/await" // await is a function of this package
+	awaiting "github.com/workpull/operator/internal/testing/await" // await is a function of this package
 	"github.com/workpull/operator/workpull/internal/core"
 	"github.com/workpull/operator/workpull/internal/wire"
 )

@@ -13,8 +13,8 @@ import (
 	"github.com/tochemey/goakt/v3/remote"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/workpull"
 )
 

@@ -12,9 +12,9 @@ import (
 	"github.com/tochemey/goakt/v3/log"
 	"github.com/tochemey/goakt/v3/remote"
 
-	awaiting "github.com/workpull/operator/internal/await" // await is a function of this package
-	"github.com/workpull/operator/internal/race"
-	"github.com/workpull/operator/internal/testport"
+	awaiting "github.com/workpull/operator/internal/testing/await" // await is a function of this package
+	"github.com/workpull/operator/internal/testing/race"
+	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/workpull/internal/wire"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/workpull"
 )
 

@@ -24,8 +24,8 @@ import (
 	"github.com/tochemey/goakt/v3/log"
 	"github.com/tochemey/goakt/v3/remote"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/testchild"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/workpull"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/workpull/operator/bench/internal/series"
-	"github.com/workpull/operator/internal/pgtest"
+	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/queue/postgres"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/await"
 	"github.com/workpull/operator/internal/dev"
+	"github.com/workpull/operator/internal/testing/await"
 )
 
 func TestPoolRisesFromZeroAndKeepsItsBusyWorker(t *testing.T) {

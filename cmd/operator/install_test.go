@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
-	"github.com/workpull/operator/internal/apitest"
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/testchild"
+	"github.com/workpull/operator/internal/testing/apitest"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testchild"
 )
 
 // terminal runs helm, kustomize and kubectl against an API server of its own, in a folder with the files of a release.

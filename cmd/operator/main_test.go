@@ -13,9 +13,9 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
-	"github.com/workpull/operator/internal/apitest"
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/internal/testing/apitest"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testport"
 )
 
 func TestOperatorIsUnreadyUntilItMayListPods(t *testing.T) {

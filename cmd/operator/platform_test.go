@@ -11,8 +11,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/internal/apitest"
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/apitest"
+	"github.com/workpull/operator/internal/testing/await"
 )
 
 func TestFSGroupIsLeftToOpenShift(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/internal/testing/testport"
 )
 
 // The kubelet runs an init container again when it has to recreate the pod's sandbox.

@@ -18,9 +18,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/testchild"
-	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testchild"
+	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/control/controltest"
 	"github.com/workpull/operator/runtime/podenv"
 )

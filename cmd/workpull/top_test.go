@@ -20,8 +20,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/podenv"
 )

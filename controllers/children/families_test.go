@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/internal/apitest"
+	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/runtime/podenv"
 )
 

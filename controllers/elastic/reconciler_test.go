@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/control/controltest"
 	"github.com/workpull/operator/runtime/podenv"

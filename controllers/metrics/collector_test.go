@@ -16,8 +16,8 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/scaling"
-	"github.com/workpull/operator/internal/refgen/reftest"
-	"github.com/workpull/operator/internal/scrape"
+	"github.com/workpull/operator/internal/testing/reftest"
+	"github.com/workpull/operator/internal/testing/scrape"
 )
 
 const ofPool = `{namespace="mail",pool="mailers",producer="jobs"}`

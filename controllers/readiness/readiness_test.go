@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
-	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/podenv"
 )
 

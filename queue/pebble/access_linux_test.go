@@ -17,8 +17,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/testchild"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/queue/pebble"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/queue/pebble"
 	"github.com/workpull/operator/workpull"
 )

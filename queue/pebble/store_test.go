@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/testchild"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/queue/pebble"
 	"github.com/workpull/operator/workpull"
 )

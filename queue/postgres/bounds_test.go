@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/pgtest"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/queue/postgres"
 	"github.com/workpull/operator/workpull"
 )

@@ -11,9 +11,9 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/pgtest"
-	"github.com/workpull/operator/internal/testchild"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/queue/internal/failpoint"
 	"github.com/workpull/operator/queue/postgres"
 	"github.com/workpull/operator/workpull"

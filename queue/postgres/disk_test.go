@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/pgtest"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/workpull"
 )
 

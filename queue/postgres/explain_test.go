@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/workpull/operator/internal/pgtest"
-	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/queue/postgres"
 )
 

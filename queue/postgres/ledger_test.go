@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/queue/postgres"
 	"github.com/workpull/operator/workpull"
 )

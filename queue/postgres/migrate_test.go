@@ -14,8 +14,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/pgtest"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/workpull"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/workpull/operator/internal/pgtest"
+	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/queue/postgres"
 )
 

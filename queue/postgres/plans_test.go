@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/workpull/operator/internal/pgtest"
+	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/workpull"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/workpull/operator/internal/pgtest"
+	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/queue/postgres"
 	"github.com/workpull/operator/queue/queuetest"
 	"github.com/workpull/operator/workpull"

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"github.com/workpull/operator/internal/pgtest"
+	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/queue/postgres"
 )
 

@@ -29,7 +29,7 @@ import (
 	"io"
 	"testing"
 
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/workpull"
 )
 

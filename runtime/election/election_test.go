@@ -19,8 +19,8 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
-	"github.com/workpull/operator/internal/apitest"
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/apitest"
+	"github.com/workpull/operator/internal/testing/await"
 )
 
 // TestElection runs against a real API server, which the candidates are cut off

@@ -13,8 +13,8 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testport"
 )
 
 // witness answers whether a question came with a deadline.

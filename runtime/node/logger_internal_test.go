@@ -14,8 +14,8 @@ import (
 	gerrors "github.com/tochemey/goakt/v3/errors"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testport"
 )
 
 // record keeps what is logged, a line each: "LEVEL message name=value".

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/workpull/operator/internal/apitest"
+	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/runtime/node"
 )
 

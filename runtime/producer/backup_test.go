@@ -14,9 +14,9 @@ import (
 	crdb "github.com/cockroachdb/pebble/v2"
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/pgtest"
-	"github.com/workpull/operator/internal/testchild"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/queue/pebble"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"

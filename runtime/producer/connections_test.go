@@ -10,7 +10,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/await"
 )
 
 // closing is a producer without an endpoint, whose end is timed by the test.

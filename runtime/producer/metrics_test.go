@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/refgen/reftest"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/reftest"
 	"github.com/workpull/operator/runtime/podenv"
 )
 

@@ -15,9 +15,9 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/ptr"
 
-	"github.com/workpull/operator/internal/apitest"
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/pgtest"
+	"github.com/workpull/operator/internal/testing/apitest"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/queue/postgres"
 	"github.com/workpull/operator/runtime/podenv"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/workpull/operator/internal/refgen/reftest"
+	"github.com/workpull/operator/internal/testing/reftest"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/worker"
 )

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/test/cluster/internal/await"
-	"github.com/workpull/operator/test/cluster/internal/image"
+	"github.com/workpull/operator/tools/image"
 )
 
 const webImage = "localhost/workpull/cluster-test-web:1"

@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/workpull/operator/internal/apitest"
+	"github.com/workpull/operator/internal/testing/apitest"
 )
 
 func TestUsersObjectsAreLeftAlone(t *testing.T) {

@@ -15,9 +15,9 @@ import (
 	promapi "github.com/prometheus/client_golang/api"
 	promv1 "github.com/prometheus/client_golang/api/prometheus/v1"
 
-	"github.com/workpull/operator/internal/dashboard"
-	"github.com/workpull/operator/internal/testchild"
-	"github.com/workpull/operator/internal/testport"
+	"github.com/workpull/operator/internal/testing/dashboard"
+	"github.com/workpull/operator/internal/testing/testchild"
+	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/podenv"
 )
 

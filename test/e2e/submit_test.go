@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/await"
 )
 
 // submitWord as the first argument makes this program a client that runs in a

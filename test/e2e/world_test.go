@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/await"
 )
 
 // world is what one test works in: a namespace of its own, and a folder in which

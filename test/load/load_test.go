@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/control/controltest"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/await"
 )
 
 func shell(t *testing.T, script string, arguments ...string) (*Group, <-chan string) {

@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/workpull/operator/internal/await"
-	"github.com/workpull/operator/internal/pgtest"
-	"github.com/workpull/operator/internal/testchild"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/queue/internal/crash"
 	"github.com/workpull/operator/queue/internal/failpoint"
 )

@@ -26,7 +26,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/workpull/operator/internal/testresult"
+	"github.com/workpull/operator/internal/testing/testresult"
 )
 
 const table = "evidence/conformance.md"

@@ -3,7 +3,7 @@ package main
 // rule is one row of the table.
 type rule struct{ name, what string }
 
-// rules are those that the code claims to follow. B15 has no code yet.
+// rules are those that the code claims to follow.
 var rules = []rule{
 	{"1", "a wrong configuration fails the start, nothing is substituted"},
 	{"2", "every start has a new session, no volatile state, a new timer generation"},
@@ -110,5 +110,6 @@ var rules = []rule{
 	{"B12", "snapshot and explanation"},
 	{"B13", "farewell of a worker, retirement by the controller"},
 	{"B14", "workers attached by address, told apart by identity"},
+	{"B15", "a restart of the producer does not rerun a job that is running or done"},
 	{"B16", "a controller that begins anew takes the queue from nobody"},
 }

@@ -14,7 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
-	"github.com/workpull/operator/internal/await"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/workpull/internal/wire"
 )
 

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/workpull/operator/internal/race"
+	"github.com/workpull/operator/internal/testing/race"
 )
 
 // What the suite plays when nobody says anything else, and how many steps that

@@ -10,7 +10,7 @@ import (
 
 	"github.com/workpull/operator/test/cluster/internal/build"
 	"github.com/workpull/operator/test/cluster/internal/config"
-	"github.com/workpull/operator/test/cluster/internal/image"
+	"github.com/workpull/operator/tools/image"
 )
 
 // ownImages writes the archives that every node starts with, and returns their paths.

@@ -1,0 +1,98 @@
+package pgtest
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testchild"
+	"github.com/workpull/operator/internal/testing/testport"
+)
+
+// Pooler is a PgBouncer in front of all databases of a server. It knows only the superuser.
+type Pooler struct {
+	server, own string // addresses
+}
+
+// Pooler starts a PgBouncer. Settings are lines of pgbouncer.ini, such as
+// "pool_mode = transaction". All others have their defaults. It ends with the test.
+func (s *Server) Pooler(t testing.TB, settings ...string) *Pooler {
+	t.Helper()
+	port := testport.Free(t, 1)[0]
+	p := &Pooler{server: fmt.Sprint("127.0.0.1:", s.Port), own: fmt.Sprint("127.0.0.1:", port)}
+	users := s.write(t, fmt.Sprintf("pooler-%d.users", port), fmt.Sprintf("%q %q\n", Superuser, Password))
+	ini := s.write(t, fmt.Sprintf("pooler-%d.ini", port), fmt.Sprintf(`[databases]
+* = host=127.0.0.1 port=%d
+[pgbouncer]
+listen_addr = 127.0.0.1
+listen_port = %d
+unix_socket_dir =
+auth_file = %s
+%s
+`, s.Port, port, users, strings.Join(settings, "\n")))
+
+	var output strings.Builder // read only after the process has ended
+	cmd := exec.Command(pgbouncer(t), ini)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = s.folder, &output, &output
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.owner} // it refuses to run as root
+	testchild.EndWithParent(cmd)
+	if err := cmd.Start(); err != nil {
+		t.Fatalf("start PgBouncer: %v", err)
+	}
+	ended := make(chan struct{})
+	go func() {
+		_ = cmd.Wait() // its output says why
+		close(ended)
+	}()
+	t.Cleanup(func() {
+		_ = cmd.Process.Kill() // it may have ended
+		<-ended
+	})
+	await.Until(t, "PgBouncer listens", func() error {
+		select {
+		case <-ended:
+			t.Fatalf("PgBouncer ended:\n%s", output.String())
+		default:
+		}
+		conn, err := net.Dial("tcp", p.own)
+		if err != nil {
+			return err
+		}
+		return conn.Close()
+	})
+	return p
+}
+
+// URL returns a URL of the server with the pooler's address in its place.
+func (p *Pooler) URL(direct string) string { return strings.Replace(direct, p.server, p.own, 1) }
+
+// pgbouncer finds the program. The PATH of a user other than root often lacks its folder.
+func pgbouncer(t testing.TB) string {
+	t.Helper()
+	for _, name := range []string{"pgbouncer", "/usr/local/sbin/pgbouncer", "/usr/sbin/pgbouncer"} {
+		if path, err := exec.LookPath(name); err == nil {
+			return path
+		}
+	}
+	t.Fatal("no pgbouncer: make postgres-setup installs Debian's")
+	return ""
+}
+
+// write puts a file into the server's folder, for the server's user only, and returns its path.
+func (s *Server) write(t testing.TB, name, text string) string {
+	t.Helper()
+	path := filepath.Join(s.folder, name)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.Own(path); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}

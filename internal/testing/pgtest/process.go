@@ -1,0 +1,241 @@
+package pgtest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/workpull/operator/internal/testing/await"
+)
+
+// process is a running server.
+type process struct {
+	pid   int
+	ended chan struct{} // closed once it is gone
+}
+
+// stillThere is what a server says that finds the memory block of a killed one in
+// use: the kernel has not taken the last process of that one apart yet.
+const stillThere = "pre-existing shared memory block"
+
+// pause between two looks at what reports no end of its own.
+const pause = 10 * time.Millisecond
+
+// Start starts a server that ended, and returns once it takes queries. It
+// recovers first, where it was killed.
+func (s *Server) Start() error {
+	for deadline := time.Now().Add(await.Patience); ; time.Sleep(pause) {
+		before := len(s.Log())
+		err := s.start()
+		if err == nil || !strings.Contains(s.Log()[before:], stillThere) || time.Now().After(deadline) {
+			return err
+		}
+	}
+}
+
+func (s *Server) start() error {
+	log, err := os.OpenFile(s.log(), os.O_APPEND|os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	cmd := exec.Command(filepath.Join(s.programs, "postgres"), "-D", s.data(), "-p", strconv.Itoa(s.Port))
+	cmd.Dir, cmd.Stdout, cmd.Stderr = s.folder, log, log
+	// It ends at once if the tests do without ending it. Not by SIGKILL: it has to
+	// end its own processes.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.owner, Pdeathsig: syscall.SIGQUIT}
+	p := &process{ended: make(chan struct{})}
+	started := make(chan error)
+	go func() {
+		// The signal comes when the thread ends that started it.
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
+		err := cmd.Start()
+		if err == nil {
+			p.pid = cmd.Process.Pid
+		}
+		started <- err
+		if err == nil {
+			_ = cmd.Wait() // its log tells why
+			close(p.ended)
+		}
+	}()
+	if err := <-started; err != nil {
+		return err
+	}
+	s.process = p
+	return s.ready()
+}
+
+func (s *Server) log() string { return filepath.Join(s.folder, "log") }
+
+// Log is what the server wrote so far.
+func (s *Server) Log() string {
+	text, err := os.ReadFile(s.log())
+	if err != nil {
+		return err.Error()
+	}
+	return string(text)
+}
+
+// ready waits until the server takes queries.
+func (s *Server) ready() error {
+	ctx, cancel := context.WithTimeout(context.Background(), await.Patience)
+	defer cancel()
+	tick := time.NewTicker(pause)
+	defer tick.Stop()
+	for {
+		conn, err := pgx.Connect(ctx, s.SocketURL("postgres"))
+		if err == nil {
+			return conn.Close(ctx)
+		}
+		select {
+		case <-tick.C:
+		case <-s.process.ended:
+			return fmt.Errorf("the server ended:\n%s", s.Log())
+		case <-ctx.Done():
+			return fmt.Errorf("the server takes no queries: %w\n%s", err, s.Log())
+		}
+	}
+}
+
+// Ended is closed once the server has ended, of itself or not.
+func (s *Server) Ended() <-chan struct{} { return s.process.ended }
+
+// Stop ends the server in order, once all clients are cut off.
+func (s *Server) Stop() error { return s.end(syscall.SIGINT) }
+
+// Kill ends the server and all of its processes on the spot, as a loss of power
+// does but for what the kernel holds of its files. It returns once none of them
+// has any memory left.
+func (s *Server) Kill() error {
+	select {
+	case <-s.process.ended:
+		return nil
+	default:
+	}
+	block, err := s.block()
+	if err != nil {
+		return err
+	}
+	children, err := s.process.children()
+	if err != nil {
+		return err
+	}
+	if err := s.end(syscall.SIGKILL); err != nil {
+		return err
+	}
+	for _, pid := range children {
+		if err := syscall.Kill(pid, syscall.SIGKILL); err != nil && !errors.Is(err, syscall.ESRCH) {
+			return fmt.Errorf("kill process %d: %w", pid, err)
+		}
+	}
+	for deadline := time.Now().Add(await.Patience); ; time.Sleep(pause) {
+		switch n, err := attached(block); {
+		case err != nil:
+			return err
+		case n == 0:
+			return nil
+		case time.Now().After(deadline):
+			return fmt.Errorf("%d processes of a killed server do not end", n)
+		}
+	}
+}
+
+// block identifies the server's block of System V shared memory. Every process of
+// the server has it, and a server does not start while another has it.
+func (s *Server) block() (id string, err error) {
+	text, err := os.ReadFile(filepath.Join(s.data(), "postmaster.pid"))
+	if err != nil {
+		return "", fmt.Errorf("find the processes of the server: %w", err)
+	}
+	// The seventh line is the key and the identifier.
+	lines := strings.Split(string(text), "\n")
+	if len(lines) < 7 || len(strings.Fields(lines[6])) != 2 {
+		return "", fmt.Errorf("find the processes of the server: postmaster.pid is\n%s", text)
+	}
+	return strings.Fields(lines[6])[1], nil
+}
+
+// attached counts the processes that have a block of shared memory.
+func attached(block string) (int, error) {
+	text, err := os.ReadFile("/proc/sysvipc/shm")
+	if err != nil {
+		return 0, err
+	}
+	for line := range strings.Lines(string(text)) {
+		// key, identifier, permissions, size, creator, last process, processes
+		if fields := strings.Fields(line); len(fields) > 6 && fields[1] == block {
+			return strconv.Atoi(fields[6])
+		}
+	}
+	return 0, nil
+}
+
+// Signal sends a signal to the server's first process.
+func (s *Server) Signal(signal syscall.Signal) error { return syscall.Kill(s.process.pid, signal) }
+
+func (s *Server) end(signal syscall.Signal) error {
+	select {
+	case <-s.process.ended:
+		return nil
+	default:
+	}
+	if err := s.Signal(signal); err != nil {
+		return fmt.Errorf("end the server: %w", err)
+	}
+	select {
+	case <-s.process.ended:
+		return nil
+	case <-time.After(await.Patience):
+		return fmt.Errorf("the server does not end:\n%s", s.Log())
+	}
+}
+
+// children of the process, as far as they are there now.
+func (p *process) children() ([]int, error) {
+	lists, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", p.pid))
+	if err != nil {
+		return nil, err
+	}
+	var pids []int
+	for _, list := range lists {
+		text, err := os.ReadFile(list)
+		if err != nil {
+			continue // a thread that is gone
+		}
+		for _, field := range strings.Fields(string(text)) {
+			pid, err := strconv.Atoi(field)
+			if err != nil {
+				return nil, err
+			}
+			pids = append(pids, pid)
+		}
+	}
+	return pids, nil
+}
+
+// remove ends the server and removes what it wrote.
+func (s *Server) remove(report func(string, ...any)) {
+	if s == nil {
+		return
+	}
+	if s.process != nil {
+		if err := s.end(syscall.SIGQUIT); err != nil {
+			report("%v", err)
+		}
+	}
+	if err := os.RemoveAll(s.folder); err != nil {
+		report("%v", err)
+	}
+}
