@@ -6,6 +6,32 @@ import (
 	"time"
 )
 
+// Suspects and empty processes (docs/decisions/003-attempts-and-suspects.md has the reasons).
+//
+// Charges. Workers are in one process when they register from the same host and port. The
+// producer learns of their ends one after the other. A job is charged only if it was the only
+// one in the process: no other slot holds a job, and no slot that held one has ended since the
+// job was dispatched. Once one worker is found gone, the other slots get no jobs until their
+// workers send a message. A worker that is gone without a report is a sign that its process
+// ended. If other slots held jobs, its job becomes a suspect and is not charged.
+//
+// Two kinds of workers are charged one by one. A worker that reports its own end has a process
+// that lives on. A worker in the producer's process cannot end that process without ending the
+// producer, which then charges no job.
+//
+// Making room. A job that is a suspect twice needs a process without other jobs. A process that
+// is empty anyway comes first. Otherwise the producer closes one: it recalls the jobs that have
+// not started there, and dispatches none to it until the running ones are done. If another
+// process becomes empty first, the closed one gets jobs again. makeRoom chooses the process on
+// the producer's tick, twice a second by default. The tick looks at all workers anyway, so the
+// choice adds no cost to a job. A process that runs a suspect counts as closed. At most half of
+// the processes are closed, but one always may be.
+//
+// Ending the isolation. A long job that ran beside a poisonous one is a suspect as well. It has
+// its process for itself until it has run there for twice as long as in any process that died,
+// and a second more. It is then unlikely to be the cause, so the other slots take jobs again. If
+// the process dies after all, no job is charged, and the job runs alone for longer the next time.
+
 // firstPatience is how long a process may take to run empty, even for suspects that have
 // just begun to wait.
 const firstPatience = 10 * time.Second
