@@ -38,7 +38,7 @@ type problem struct {
 	Wanted string `json:"wanted"`
 }
 
-// pullAPI serves the routes of docs/guides/pull-handlers.md. It does not use http.ServeMux, which
+// pullAPI serves the routes of docs/reference/handlers.md. It does not use http.ServeMux, which
 // would redirect a path with an empty token, and give a job to a HEAD request.
 type pullAPI struct{ *exchange }
 
