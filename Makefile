@@ -34,24 +34,36 @@ MODULES := . test/cluster tools bench
 # Modules that share Kubernetes' libraries. Their dependencies have the same versions (tools/README.md).
 ALIGNED := . bench tools tools/helm tools/kustomize $(wildcard test/cluster/modules/*)
 
-# The pinned tools (tools/README.md), built once for each state of their go.mod.
+# The tools (tools/README.md) are put into the cache once for each state of their go.mod.
 # $(call version,folder,module): what the folder's go.mod requires.
 version = $(shell awk '{ for (i = 1; i < NF; i++) if ($$i == "$(2)" && $$(i+1) ~ /^v/) print $$(i+1) }' tools/$(1)/go.mod)
 
-# $(call built,folder,name,version): the path of a tool in the cache.
-built = $(BIN)/tools-$(2)-$(3)-$(firstword $(shell cksum tools/$(1)/go.mod))/$(2)
+# $(call cached,folder,name): the path of a tool in the cache.
+cached = $(BIN)/tools-$(2)-$(firstword $(shell cksum tools/$(1)/go.mod))/$(2)
+
+# $(call installed,name,major version): the program in PATH, if it has that version.
+installed = $(shell $(1) version 2> /dev/null | grep -qE '(^|"|/)$(2)\.' && command -v $(1))
 
 HELM_VERSION := $(call version,helm,helm.sh/helm/v4)
-KUSTOMIZE_VERSION := $(call version,kustomize,sigs.k8s.io/kustomize/kustomize/v5)
 GOLANGCI_LINT_VERSION := $(call version,golangci-lint,github.com/golangci/golangci-lint/v2)
-KWOK_VERSION := $(call version,kwok,sigs.k8s.io/kwok)
-CONTROLLER_GEN_VERSION := $(call version,.,sigs.k8s.io/controller-tools)
 
-export HELM := $(call built,helm,helm,$(HELM_VERSION))
-export KUSTOMIZE := $(call built,kustomize,kustomize,$(KUSTOMIZE_VERSION))
-GOLANGCI_LINT := $(call built,golangci-lint,golangci-lint,$(GOLANGCI_LINT_VERSION))
-export KWOK := $(call built,kwok,kwok,$(KWOK_VERSION))
-CONTROLLER_GEN := $(call built,.,controller-gen,$(CONTROLLER_GEN_VERSION))
+CACHED_HELM := $(call cached,helm,helm)
+CACHED_KUSTOMIZE := $(call cached,kustomize,kustomize)
+export HELM := $(or $(shell command -v '$(HELM)'),$(HELM),$(call installed,helm,v4),$(CACHED_HELM))
+export KUSTOMIZE := $(or $(shell command -v '$(KUSTOMIZE)'),$(KUSTOMIZE),$(call installed,kustomize,v5),$(CACHED_KUSTOMIZE))
+GOLANGCI_LINT := $(call cached,golangci-lint,golangci-lint)
+export KWOK := $(call cached,kwok,kwok)
+CONTROLLER_GEN := $(call cached,.,controller-gen)
+
+# The folder of etcd, kube-apiserver and kubectl. `make assets` fills the default.
+CACHED_ASSETS := $(BIN)/assets
+export KUBEBUILDER_ASSETS := $(or $(KUBEBUILDER_ASSETS),$(CACHED_ASSETS))
+
+# Built programs come from conda-forge where it has them. `make CONDA=` builds them from source.
+CONDA ?= $(firstword $(shell command -v micromamba mamba conda))
+
+# The newest release. No program or manifest that was written against it may break.
+RELEASED := e271c26
 
 # Prometheus tests the alerts and the dashboard: the one in PATH, or else Debian's.
 export PROMTOOL := $(or $(shell command -v promtool),$(BIN)/prometheus/promtool)
@@ -59,7 +71,7 @@ export PROMETHEUS := $(or $(shell command -v prometheus),$(BIN)/prometheus/prome
 
 # Checks build without the paths of this folder, so that all clones share Go's
 # build cache.
-CHECKS := vet lint verify test test-exact test-real test-modules race conformance verify-conformance \
+CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api test test-exact test-real test-modules race conformance verify-conformance \
   bench-elastic e2e e2e-smoke e2e-up e2e-python-image e2e-shell-image e2e-run e2e-down cluster-build cluster-up cluster-down
 $(CHECKS): export GOFLAGS := -buildvcs=false -trimpath $(FAST)
 $(CHECKS): export CGO_ENABLED := 0
@@ -100,7 +112,11 @@ generate: $(CONTROLLER_GEN) ## Generate deepcopy, CRDs, RBAC, protobuf code, the
 	go run ./internal/tools/refgen
 
 .PHONY: verify
-verify: verify-format verify-rules verify-generated verify-aligned verify-tidy ## Check formatting, the table of the rules, generated files and go.mod files
+verify: verify-format verify-rules verify-generated verify-api verify-aligned verify-tidy ## Check formatting, generated files, the released API and go.mod files
+
+.PHONY: verify-api
+verify-api:
+	cd tools && go run ./apicheck -root .. -accepted $(CURDIR)/tools/apicheck/accepted.txt $(RELEASED)
 
 # Compares the files before and after, not with git: work in progress can be
 # verified too.
@@ -146,7 +162,7 @@ vet: ## Compile everything, tests too, and run go vet
 	GOOS=darwin GOARCH=arm64 go vet ./cmd/kubectl-workpull ./examples/... ./test/demo
 
 .PHONY: lint
-lint: lint-words lint-go lint-dependencies lint-charts ## Wording, golangci-lint, dependency directions, helm lint
+lint: lint-words lint-go lint-dependencies lint-charts lint-workflows ## Wording, golangci-lint, dependency directions, helm lint, actionlint
 
 .PHONY: lint-words
 lint-words:
@@ -171,6 +187,10 @@ lint-dependencies:
 .PHONY: lint-charts
 lint-charts: $(HELM)
 	$(HELM) lint --strict charts/workpull charts/workpull-crds
+
+.PHONY: lint-workflows
+lint-workflows:
+	cd tools && go tool actionlint ../.github/workflows/*.yml
 
 ##@ Tests
 
@@ -212,7 +232,6 @@ test-exact: testrun exact-setup ## State machines, codecs, simulation, scaling, 
 .PHONY: test-real
 test-real: testrun real-setup ## Actors, processes, queues on disk, and the controllers against a real API server
 	go list -export -deps -test ./... > /dev/null # compiles on all cores, which -p 1 would not
-	export KUBEBUILDER_ASSETS="$$($(CLUSTER_TOOL) assets)"; \
 	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/real.jsonl -again 2 $$(go list ./... | grep -E '$(REAL)') -- $(TEST_FLAGS) -p 1
 
 .PHONY: test-modules
@@ -223,7 +242,6 @@ test-modules: testrun
 
 .PHONY: race
 race: test-setup ## All tests of this module with the race detector, including slow ones
-	export KUBEBUILDER_ASSETS="$$($(CLUSTER_TOOL) assets)"; \
 	CGO_ENABLED=1 go test -race -timeout 30m ./...
 
 KILLS ?= 500
@@ -254,6 +272,17 @@ mutants: ## Inject faults into the state machines, and write the tests that dete
 verify-mutants: ## Fail if a mutant survives, or evidence/mutants.md is out of date
 	go run ./workpull/internal/mutants -check
 
+.PHONY: bench
+bench: bench-product bench-workpull bench-queue ## All benchmarks that need no root, one after the other
+
+# BENCH selects rows by a regular expression.
+BENCH ?= .
+
+.PHONY: bench-product
+bench-product: build postgres-setup languages-setup ## Measure jobs from submission over HTTP to done, memory and HTTP handlers: a table, and .bench/product.jsonl
+	mkdir -p .bench
+	cd bench && go run ./product -dir $(CURDIR)/.bench -run '$(BENCH)' -out $(CURDIR)/.bench/product.jsonl
+
 .PHONY: bench-workpull
 bench-workpull: ## Measure the pattern: a table, and .bench/workpull.jsonl
 	cd bench && go run ./workpull -out $(CURDIR)/.bench/workpull.jsonl
@@ -264,21 +293,19 @@ bench-queue: ## Measure the durable queues: a table, and .bench/queue.jsonl
 	cd bench && go run ./queue -dir $(CURDIR)/.bench -out $(CURDIR)/.bench/queue.jsonl
 
 .PHONY: bench-handler
-bench-handler: languages-setup ## Measure a worker with an HTTP handler in Python and in Node.js: a table
-	$(GO_BUILD) -o build/bin/ ./cmd/kubectl-workpull
-	cd bench && go run ./handler -plugin $(CURDIR)/build/bin/kubectl-workpull
+bench-handler:
+	$(MAKE) bench-product BENCH='HTTP handler'
 
-BENCH ?= .
 ELASTIC := go test -tags e2e -run '^$$' -bench '$(BENCH)' -timeout 60m -v
 
 # The parts run one after the other, so that none takes processor time from another.
 .PHONY: bench-elastic
-bench-elastic: $(KWOK) build ## Measure scaling on a real cluster and with kwok (needs root): a table, and .bench/elastic.jsonl
+bench-elastic: $(KWOK) assets build ## Measure scaling on a real cluster and with kwok (needs root): a table, and .bench/elastic.jsonl
 	mkdir -p .bench
 	$(ELASTIC) ./controllers/scaling | tee .bench/elastic.txt
 	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; \
 	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e $(ELASTIC) -benchtime 1x ./test/e2e | tee -a .bench/elastic.txt
-	KUBEBUILDER_ASSETS="$$($(CLUSTER_TOOL) assets)" OPERATOR=$(CURDIR)/build/bin/operator \
+	OPERATOR=$(CURDIR)/build/bin/operator \
 	  $(ELASTIC) -benchtime 1x ./test/load | tee -a .bench/elastic.txt
 	cd bench && go run ./elastic -out $(CURDIR)/.bench/elastic.jsonl < $(CURDIR)/.bench/elastic.txt
 
@@ -318,8 +345,7 @@ exact-setup: $(HELM) $(KUSTOMIZE) $(PROMTOOL)
 	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends gcc libc6-dev; \
 	fi
 
-real-setup: $(HELM) $(KUSTOMIZE) postgres-setup languages-setup
-	$(CLUSTER_TOOL) assets > /dev/null
+real-setup: $(HELM) $(KUSTOMIZE) assets postgres-setup languages-setup
 
 # Tests run PostgreSQL servers and PgBouncers of their own. PgBouncer's package would start and
 # enable a service, so only its program and its dependencies are installed.
@@ -473,14 +499,22 @@ release-tool:
 
 # The variables are checked first, because the first build of kustomize takes a while.
 .PHONY: release
-release: release-tool ## Write charts, install.yaml, images and the plug-in into build/release: make release VERSION=v0.1.0
+release: release-tool ## Write charts, install.yaml, images and the plug-in into build/release: make release VERSION=v0.2.0
 	@$(RELEASE_BUILD) --check
 	@test -x $(KUSTOMIZE) || $(MAKE) $(KUSTOMIZE)
 	@$(RELEASE_BUILD)
 
 .PHONY: release-push
-release-push: release-tool $(filter release,$(MAKECMDGOALS)) ## Push the images of a release to the registry of its IMAGE_PREFIX: make release-push VERSION=v0.1.0
+release-push: release-tool $(filter release,$(MAKECMDGOALS)) ## Push the images of a release to the registry of its IMAGE_PREFIX: make release-push VERSION=v0.2.0
 	@$(RELEASE_TOOL) push $(RELEASE_FLAGS)
+
+# The charts have a folder of their own, because a chart and an image are both named workpull.
+.PHONY: release-push-charts
+release-push-charts: $(HELM) $(filter release,$(MAKECMDGOALS)) ## Push the charts of a release to oci://IMAGE_PREFIX/charts
+	@$(if $(filter file,$(origin IMAGE_PREFIX)),echo "IMAGE_PREFIX is not set: want the registry's host and a path" >&2; exit 1)
+	for chart in workpull-crds workpull; do \
+	  $(HELM) push $(HELM_PUSH_FLAGS) $(call quoted,$(RELEASE_DIR)/$(VERSION)/)"$$chart"$(call quoted,-$(VERSION:v%=%).tgz) $(call quoted,oci://$(IMAGE_PREFIX)/charts); \
+	done
 
 ##@ Demo
 
@@ -506,13 +540,13 @@ demo-down: ## With CLUSTER=own: remove the cluster; with CLUSTER=existing: remov
 ##@ Tools
 
 # $(call tool,folder,package,binary,flags for the linker)
-define tool
-	mkdir -p $(dir $(3))
-	cd tools/$(1) && CGO_ENABLED=0 go build -trimpath -ldflags "-s -w $(4)" -o $(3) $(2)
-endef
+tool = mkdir -p $(dir $(3)) && cd tools/$(1) && CGO_ENABLED=0 go build -trimpath -ldflags "-s -w $(4)" -o $(3) $(2)
+
+# $(call packaged,packages,folder,programs): copies programs of conda-forge into a folder. Fails without CONDA.
+packaged = [ -n "$(CONDA)" ] && tools/conda-programs.sh "$(CONDA)" "$(1)" $(2) $(3)
 
 .PHONY: tools
-tools: $(HELM) $(KUSTOMIZE) $(GOLANGCI_LINT) $(KWOK) $(CONTROLLER_GEN) ## Build the pinned tools into the cache
+tools: $(HELM) $(KUSTOMIZE) $(GOLANGCI_LINT) $(KWOK) $(CONTROLLER_GEN) ## Put the tools into the cache
 
 .PHONY: helm kustomize golangci-lint kwok controller-gen
 helm: $(HELM)
@@ -523,10 +557,17 @@ controller-gen: $(CONTROLLER_GEN)
 helm kustomize golangci-lint kwok controller-gen:
 	@echo $^
 
-$(HELM):
-	$(call tool,helm,helm.sh/helm/v4/cmd/helm,$@,-X helm.sh/helm/v4/internal/version.version=$(HELM_VERSION))
-$(KUSTOMIZE):
-	$(call tool,kustomize,sigs.k8s.io/kustomize/kustomize/v5,$@)
+.PHONY: assets
+assets: $(addprefix $(KUBEBUILDER_ASSETS)/,etcd kube-apiserver kubectl)
+
+$(CACHED_ASSETS)/%:
+	[ -x $@ ] || { $(call packaged,etcd kubernetes-server=1.34 kubernetes-client=1.34,$(@D),etcd kube-apiserver kubectl); } || \
+	  { built="$$($(CLUSTER_TOOL) assets)" && mkdir -p $(@D) && ln -sf "$$built"/* $(@D); }
+$(CACHED_HELM):
+	$(call packaged,kubernetes-helm=4,$(@D),helm) || \
+	  { $(call tool,helm,helm.sh/helm/v4/cmd/helm,$@,-X helm.sh/helm/v4/internal/version.version=$(HELM_VERSION)); }
+$(CACHED_KUSTOMIZE):
+	$(call packaged,kustomize=5,$(@D),kustomize) || { $(call tool,kustomize,sigs.k8s.io/kustomize/kustomize/v5,$@); }
 $(GOLANGCI_LINT):
 	$(call tool,golangci-lint,github.com/golangci/golangci-lint/v2/cmd/golangci-lint,$@,-X main.version=$(GOLANGCI_LINT_VERSION:v%=%))
 $(KWOK):

@@ -1,4 +1,6 @@
 // Package controllers puts the reconcilers of all kinds into a manager.
+//
+// This package is the operator's own, and is not meant for other programs.
 package controllers
 
 import (

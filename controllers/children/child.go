@@ -2,6 +2,8 @@
 // for each. Objects that the operator keeps as they should be are apply
 // configurations; worker pods, which it only creates and deletes, are plain
 // pods.
+//
+// This package is the operator's own, and is not meant for other programs.
 package children
 
 import (

@@ -3,6 +3,8 @@
 //
 // It decides which workers a pool loses and has the producer retire them. For pools with autoscaling
 // it also decides how many workers there are. The reconcilers of the pools create and delete the pods.
+//
+// This package is the operator's own, and is not meant for other programs.
 package elastic
 
 import (

@@ -2,6 +2,8 @@
 // objects of a file one after the other, so a Secret, an account or a claim may follow the pod that needs it.
 //
 // Degraded and ReplicaFailure stay False until the end of the grace, and no Warning Event is recorded.
+//
+// This package is the operator's own, and is not meant for other programs.
 package grace
 
 import (

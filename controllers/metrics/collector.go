@@ -3,6 +3,8 @@
 // of the operator have no series of objects.
 //
 // docs/reference/metrics.md is generated from the names and help texts in this package. Keep them string literals.
+//
+// This package is the operator's own, and is not meant for other programs.
 package metrics
 
 import (

@@ -1,4 +1,6 @@
 // Package nodes watches for nodes that are cordoned, about to be removed, or unreachable.
+//
+// This package is the operator's own, and is not meant for other programs.
 package nodes
 
 import (

@@ -1,5 +1,7 @@
 // Package podevents reads from events why a pod has no running container. That a mounted Secret
 // does not exist, or why a claim has no volume, is in no status, only in events.
+//
+// This package is the operator's own, and is not meant for other programs.
 package podevents
 
 import (

@@ -1,4 +1,6 @@
 // Package podstate reads off a pod what both reconcilers want to know of it.
+//
+// This package is the operator's own, and is not meant for other programs.
 package podstate
 
 import (

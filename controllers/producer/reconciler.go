@@ -1,5 +1,7 @@
 // Package producer reconciles a Producer into its workload: ServiceAccount,
 // Role, RoleBinding, Services, Deployment or StatefulSet, and what standbys need.
+//
+// This package is the operator's own, and is not meant for other programs.
 package producer
 
 import (

@@ -3,6 +3,8 @@
 //
 // Decide is a pure function: it has no client, no clock and no I/O. It returns what it has to
 // remember as a History, and the caller passes that to the next call.
+//
+// This package is the operator's own, and is not meant for other programs.
 package scaling
 
 import (

@@ -2,6 +2,8 @@
 // list as a whole: one object with a value that Go cannot read would keep the operator
 // from all others. So the cache holds these kinds without a type, and each object is
 // decoded by itself.
+//
+// This package is the operator's own, and is not meant for other programs.
 package untyped
 
 import (

@@ -1,5 +1,7 @@
 // Package workerpool reconciles a WorkerPool into pods that the operator
 // manages itself: only so can it choose which worker leaves.
+//
+// This package is the operator's own, and is not meant for other programs.
 package workerpool
 
 import (

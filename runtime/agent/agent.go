@@ -1,6 +1,8 @@
 // Package agent passes jobs to a handler in any language. It is a worker of the Go SDK whose handler
 // posts each job to a server, starts a command for it, or serves it to a loop that asks for jobs.
 // docs/guides has the three protocols, and docs/decisions 014 and 015 have the reasons for the design.
+//
+// This package is the operator's own, and is not meant for other programs.
 package agent
 
 import (

@@ -50,4 +50,6 @@
 // TLS and a check of the operator's identity can be added without a change here.
 // Dial requires credentials: pass insecure.NewCredentials() for an unencrypted
 // connection. No call returns a payload. Checkpoint needs a token from the queue's volume.
+//
+// This package is the operator's own, and is not meant for other programs.
 package control

@@ -5,6 +5,8 @@
 // affair: whoever loads it fences all before. So an active producer that cannot
 // renew its Lease goes on, unlike client-go's leaders: the outage of an API
 // server must not stop every queue.
+//
+// This package is the operator's own, and is not meant for other programs.
 package election
 
 import (

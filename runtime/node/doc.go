@@ -5,4 +5,7 @@
 // A node is a member of the producer's GoAkt cluster (producers, and workers
 // of pools with membership Member) or attached to it: a system with remoting
 // alone, which holds no part of the cluster's registry.
+//
+// This package is the operator's own, and is not meant for other programs.
+// They need only [Settings] and [SettingError], which the packages worker and producer use.
 package node

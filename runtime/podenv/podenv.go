@@ -2,6 +2,8 @@
 // templates, and the programs that run in those pods: the names of the
 // environment variables, the ports and the well-known paths. It imports
 // nothing, so that both sides may import it.
+//
+// This package is the operator's own, and is not meant for other programs.
 package podenv
 
 // Environment variables that the operator sets on the reserved container of a

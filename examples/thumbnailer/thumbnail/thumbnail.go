@@ -1,4 +1,6 @@
 // Package thumbnail scales pictures down.
+//
+// This package is the operator's own, and is not meant for other programs.
 package thumbnail
 
 import (

@@ -3,12 +3,12 @@
 package apitest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -64,11 +64,11 @@ func Launch(environment *envtest.Environment) (stop func() error, err error) {
 }
 
 func start(environment *envtest.Environment, scripts string) error {
-	etcd, err := program("etcd-*/etcd", scripts)
+	etcd, err := program("etcd", scripts)
 	if err != nil {
 		return err
 	}
-	apiServer, err := program("kubernetes-*/kube-apiserver", scripts)
+	apiServer, err := program("kube-apiserver", scripts)
 	if err != nil {
 		return err
 	}
@@ -92,33 +92,21 @@ func start(environment *envtest.Environment, scripts string) error {
 	return err
 }
 
-// program returns a server of KUBEBUILDER_ASSETS, or else of the cache that `make
-// test` fills. The pattern is its path in the cache.
-func program(pattern, scripts string) (string, error) {
-	if folder := os.Getenv("KUBEBUILDER_ASSETS"); folder != "" {
-		return endWithParent(filepath.Join(folder, filepath.Base(pattern)), scripts)
-	}
-	folder := os.Getenv("WORKPULL_CACHE")
+// program returns a server of KUBEBUILDER_ASSETS, or else of the folder that `make assets` fills.
+func program(name, scripts string) (string, error) {
+	folder := os.Getenv("KUBEBUILDER_ASSETS")
 	if folder == "" {
 		user, err := os.UserCacheDir()
 		if err != nil {
 			return "", fmt.Errorf("find the cache: %w", err)
 		}
-		folder = filepath.Join(user, "workpull")
+		folder = filepath.Join(cmp.Or(os.Getenv("WORKPULL_CACHE"), filepath.Join(user, "workpull")), "bin", "assets")
 	}
-	found, err := filepath.Glob(filepath.Join(folder, "bin", pattern))
-	if err != nil || len(found) == 0 {
-		return "", fmt.Errorf("no %s in %s/bin: set KUBEBUILDER_ASSETS, or run make test, which builds it", pattern, folder)
+	path := filepath.Join(folder, name)
+	if _, err := os.Stat(path); err != nil {
+		return "", fmt.Errorf("%w: set KUBEBUILDER_ASSETS, or run make assets", err)
 	}
-	return endWithParent(slices.MaxFunc(found, func(a, b string) int { return builtAt(a).Compare(builtAt(b)) }), scripts)
-}
-
-func builtAt(path string) time.Time {
-	info, err := os.Stat(path)
-	if err != nil {
-		return time.Time{}
-	}
-	return info.ModTime()
+	return endWithParent(path, scripts)
 }
 
 // endWithParent returns a script that runs a program so that the kernel ends it

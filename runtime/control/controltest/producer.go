@@ -1,5 +1,7 @@
 // Package controltest stands in for a producer's pod in tests that have no kubelet to run one.
 // It serves the real control service, and the test says what the workers hold.
+//
+// This package is the operator's own, and is not meant for other programs.
 package controltest
 
 import (

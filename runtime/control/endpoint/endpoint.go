@@ -1,5 +1,7 @@
 // Package endpoint is the source of the control service in a producer's pod: the
 // controller of a work-pulling producer endpoint.
+//
+// This package is the operator's own, and is not meant for other programs.
 package endpoint
 
 import (

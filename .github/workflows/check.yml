@@ -1,0 +1,44 @@
+# The stages of .ci/run that need no root. The end-to-end tests need root, so they are not here.
+name: Check
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  check:
+    name: ${{ matrix.name }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {name: lint, targets: vet lint verify}
+          - {name: test, targets: test verify-conformance}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # make verify compares the API with a released commit
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache: false
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/go/pkg/mod
+            ~/.cache/go-build
+            ~/.cache/workpull
+          key: ${{ matrix.name }}-${{ hashFiles('**/go.sum', 'Makefile') }}
+          restore-keys: ${{ matrix.name }}-
+      - name: Install the servers that the tests start
+        if: matrix.name == 'test'
+        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends postgresql pgbouncer
+      - run: make ${{ matrix.targets }}

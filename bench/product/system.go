@@ -1,0 +1,147 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"github.com/workpull/operator/bench/internal/testbed"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+const (
+	slots      = 8
+	maxPending = 1_000_000
+)
+
+const manifests = `
+apiVersion: workpull.dev/v1alpha1
+kind: Producer
+metadata: {name: jobs}
+spec: {queue: {embedded: {ephemeral: true}}, intake: {maxPending: %d}}
+---
+apiVersion: workpull.dev/v1alpha1
+kind: WorkerPool
+metadata: {name: pool}
+spec:
+  producerRef: {name: jobs}
+  worker: {concurrency: %d, %s}
+  template: {spec: {containers: [{name: worker, image: unused}]}}
+`
+
+type folders struct{ programs, examples, stores string }
+
+// setup chooses the queue and the worker.
+type setup struct {
+	postgres bool
+	handler  string // the command of an HTTP handler; empty for the Go SDK
+}
+
+// system is a producer and one worker in local mode.
+type system struct {
+	dir, url string
+	client   *http.Client
+	cleanups []func() error
+}
+
+// start returns when the producer accepts jobs. The worker waits for startWorker.
+func start(ctx context.Context, at folders, s setup) (_ *system, err error) {
+	sys := &system{client: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64}}}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, sys.stop())
+		}
+	}()
+	programs, err1 := filepath.Abs(at.programs)
+	stores, err2 := filepath.Abs(at.stores)
+	self, err3 := os.Executable()
+	port, err4 := freePort()
+	if err := errors.Join(err1, err2, err3, err4); err != nil {
+		return nil, err
+	}
+	if sys.dir, err = os.MkdirTemp(stores, "product-"); err != nil {
+		return nil, err
+	}
+	sys.url = "http://127.0.0.1:" + port
+	sys.cleanups = append(sys.cleanups, func() error { return os.RemoveAll(sys.dir) })
+
+	env := append(os.Environ(), "BENCH_DIR="+sys.dir, "BENCH_PROGRAMS="+programs, "BENCH_SELF="+self)
+	producer := `exec "$BENCH_PROGRAMS/workpull" producer`
+	if s.postgres { // local mode itself always uses the embedded queue
+		url, stop, err := testbed.Postgres()
+		if err != nil {
+			return nil, err
+		}
+		sys.cleanups = append(sys.cleanups, stop)
+		env = append(env, "BENCH_URL="+url)
+		producer = fmt.Sprintf(`%s=postgres %s="$BENCH_URL" %s= %s`, podenv.Queue, podenv.QueueURL, podenv.QueueDir, producer)
+	}
+	worker, handler := `"$BENCH_SELF" `+workerRole, ""
+	if s.handler != "" {
+		worker, handler = s.handler+" >/dev/null", "handler: {http: {}}"
+	}
+	dev := exec.Command(filepath.Join(programs, "kubectl-workpull"), "dev", "-f", "-", "--data-dir", sys.dir, "--port", port,
+		"--run", `producer/jobs=echo $$ >"$BENCH_DIR/pid"; `+producer,
+		"--run", `pool=until [ -e "$BENCH_DIR/work" ]; do sleep 0.1; done; exec `+worker)
+	dev.Dir, dev.Env, dev.Stderr = at.examples, env, os.Stderr
+	dev.Stdin = strings.NewReader(fmt.Sprintf(manifests, maxPending, slots, handler))
+	dev.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGINT}
+	if err := dev.Start(); err != nil {
+		return nil, fmt.Errorf("start local mode (make build writes the programs): %w", err)
+	}
+	sys.cleanups = append(sys.cleanups, func() error { return errors.Join(dev.Process.Signal(os.Interrupt), dev.Wait()) })
+	_, err = sys.await(ctx, "the producer accepts jobs", func(now status) bool { return now.Accepting == "yes" })
+	return sys, err
+}
+
+func freePort() (string, error) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return "", err
+	}
+	return strconv.Itoa(listener.Addr().(*net.TCPAddr).Port), listener.Close()
+}
+
+func (s *system) stop() error {
+	var errs []error
+	for _, cleanup := range slices.Backward(s.cleanups) {
+		errs = append(errs, cleanup())
+	}
+	return errors.Join(errs...)
+}
+
+// startWorker returns when the worker's slots are registered.
+func (s *system) startWorker(ctx context.Context) error {
+	if err := os.WriteFile(filepath.Join(s.dir, "work"), nil, 0o600); err != nil {
+		return err
+	}
+	_, err := s.await(ctx, "the worker is registered", func(now status) bool { return len(now.Workers) == slots })
+	return err
+}
+
+// peakMemory returns the most bytes that the producer's process has had resident.
+func (s *system) peakMemory() (int, error) {
+	pid, err := os.ReadFile(filepath.Join(s.dir, "pid"))
+	if err != nil {
+		return 0, err
+	}
+	text, err := os.ReadFile(filepath.Join("/proc", strings.TrimSpace(string(pid)), "status"))
+	if err != nil {
+		return 0, err
+	}
+	_, rest, _ := strings.Cut(string(text), "VmHWM:")
+	var kibibytes int
+	if _, err := fmt.Sscan(rest, &kibibytes); err != nil {
+		return 0, fmt.Errorf("read the producer's VmHWM: %w", err)
+	}
+	return kibibytes * 1024, nil
+}
