@@ -32,7 +32,7 @@ On a terminal it updates until you press q or Ctrl-C. Otherwise, or with --once,
 it prints the current state.
 
   WAITING    jobs without a worker          BUFFERED  jobs that wait at a worker
-  RUNNING    jobs in a worker's handler     DELAYED   failed jobs that wait for a retry
+  RUNNING    jobs in a worker's handler     DELAYED   failed or snoozed jobs that wait to run again
   DEAD       jobs that failed for good      OLDEST    how long the oldest waiting job has waited
   IN/S       jobs accepted per second       OUT/S     jobs finished per second
   JOB TIME   how long a job takes           ?         unknown`,
