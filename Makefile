@@ -71,7 +71,7 @@ export PROMETHEUS := $(or $(shell command -v prometheus),$(BIN)/prometheus/prome
 
 # Checks build without the paths of this folder, so that all clones share Go's
 # build cache.
-CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api test test-exact test-real test-modules race conformance verify-conformance \
+CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api testrun test test-exact test-real test-modules race conformance verify-conformance \
   bench-elastic e2e e2e-smoke e2e-up e2e-python-image e2e-shell-image e2e-run e2e-down cluster-build cluster-up cluster-down
 $(CHECKS): export GOFLAGS := -buildvcs=false -trimpath $(FAST)
 $(CHECKS): export CGO_ENABLED := 0
@@ -198,10 +198,16 @@ lint-workflows:
 RESULTS := build/test
 TESTRUN := $(CURDIR)/build/bin/testrun
 
-# Packages whose tests meet real time, processes or servers. One runs at a time,
-# and a test that fails runs again alone, at most twice. All other packages are
-# exact: their tests have the race detector and never run again.
-REAL := /operator/(cmd/.+|controllers|docs|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|test/demo|workpull)$$
+# Packages whose tests meet real time, processes or servers. They mostly wait, so several
+# run side by side. A test that fails runs again alone, at most twice. All other packages
+# are exact: their tests have the race detector and never run again.
+REAL := /operator/(charts|cmd/.+|controllers|docs|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|test/demo|workpull)$$
+SIDE_BY_SIDE ?= 6
+# The slowest packages start first, so that none of them runs alone at the end.
+SLOWEST := ./controllers ./runtime/producer ./runtime/worker ./cmd/kubectl-workpull ./queue/postgres ./workpull
+
+# Like the compiler, the tests and their servers collect garbage less often.
+test-exact test-real test-modules: export GOGC := $(if $(FAST),400,100)
 
 # Tests that need luck or minutes are left out by -short. RAPID_SEED gives
 # property tests the same values in each run; `make race` draws others. -count=1
@@ -225,14 +231,14 @@ testrun:
 # The simulation plays 60 of its 1000 seeds with the race detector, which makes them
 # ten times as slow and finds nothing in code of one goroutine. The rest follow.
 .PHONY: test-exact
-test-exact: testrun exact-setup ## State machines, codecs, simulation, scaling, validation, charts
+test-exact: testrun exact-setup ## State machines, codecs, simulation, scaling and validation
 	CGO_ENABLED=1 RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/exact.jsonl $$(go list ./... | grep -vE '$(REAL)') -- $(TEST_FLAGS) -race
 	$(TESTRUN) -record $(RESULTS)/sim.jsonl ./workpull/internal/sim -- -count=1 -vet=off -timeout 10m -run '^TestSeeds$$' -args -first 61 -seeds 940 -parallel 0
 
 .PHONY: test-real
-test-real: testrun real-setup ## Actors, processes, queues on disk, and the controllers against a real API server
-	go list -export -deps -test ./... > /dev/null # compiles on all cores, which -p 1 would not
-	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/real.jsonl -again 2 $$(go list ./... | grep -E '$(REAL)') -- $(TEST_FLAGS) -p 1
+test-real: testrun real-setup ## Actors, processes, queues on disk, charts, and the controllers against a real API server
+	go list -export -deps -test ./... > /dev/null # so that no compiler runs beside the tests
+	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/real.jsonl -again 2 $(SLOWEST) $$(go list ./... | grep -E '$(REAL)') -- $(TEST_FLAGS) -p $(SIDE_BY_SIDE)
 
 .PHONY: test-modules
 test-modules: testrun
@@ -338,14 +344,14 @@ soak: ## Simulate with new seeds, for DURATION=1h or SEEDS=100000
 .PHONY: test-setup exact-setup real-setup
 test-setup: exact-setup real-setup
 
-exact-setup: $(HELM) $(KUSTOMIZE) $(PROMTOOL)
+exact-setup:
 	@if ! command -v gcc > /dev/null; then \
 	  echo "the race detector needs a C compiler: installing gcc and libc6-dev"; \
 	  [ "$$(id -u)" = 0 ] || { echo "not root: install gcc and libc6-dev yourself" >&2; exit 1; }; \
 	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends gcc libc6-dev; \
 	fi
 
-real-setup: $(HELM) $(KUSTOMIZE) assets postgres-setup languages-setup
+real-setup: $(HELM) $(KUSTOMIZE) $(PROMTOOL) assets postgres-setup languages-setup
 
 # Tests run PostgreSQL servers and PgBouncers of their own. PgBouncer's package would start and
 # enable a service, so only its program and its dependencies are installed.
@@ -408,7 +414,7 @@ e2e-smoke: testrun ## The end-to-end tests that a change has to pass (needs root
 	done; \
 	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; \
 	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e $(TESTRUN) -record $(RESULTS)/e2e.jsonl -again 1 \
-	  ./test/e2e -- -tags e2e -count=1 -timeout 20m -run '^($(subst $(space),|,$(strip $(SMOKE))))$$'
+	  ./test/e2e -- -tags e2e -count=1 -vet=off -parallel 4 -timeout 20m -run '^($(subst $(space),|,$(strip $(SMOKE))))$$'
 
 .PHONY: e2e-up
 e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup languages-setup images e2e-python-image e2e-shell-image

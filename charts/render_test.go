@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"testing"
 
 	monitoringv1 "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
@@ -89,15 +90,17 @@ func output(t *testing.T, name string, args ...string) ([]byte, error) {
 // objects are what was rendered, in its order.
 type objects []client.Object
 
+var strictDecoder = sync.OnceValues(func() (runtime.Decoder, error) {
+	kinds := runtime.NewScheme()
+	err := errors.Join(scheme.AddToScheme(kinds), apiextensionsv1.AddToScheme(kinds), v1alpha1.AddToScheme(kinds), monitoringv1.AddToScheme(kinds))
+	return serializer.NewCodecFactory(kinds, serializer.EnableStrict).UniversalDeserializer(), err
+})
+
 // decode refuses fields that the kinds do not have.
 func decode(t *testing.T, rendered []byte) objects {
 	t.Helper()
-	kinds := runtime.NewScheme()
-	require.NoError(t, scheme.AddToScheme(kinds))
-	require.NoError(t, apiextensionsv1.AddToScheme(kinds))
-	require.NoError(t, v1alpha1.AddToScheme(kinds))
-	require.NoError(t, monitoringv1.AddToScheme(kinds))
-	decoder := serializer.NewCodecFactory(kinds, serializer.EnableStrict).UniversalDeserializer()
+	decoder, err := strictDecoder()
+	require.NoError(t, err)
 
 	var found objects
 	documents := yaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(rendered)))

@@ -12,6 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -53,8 +55,35 @@ func startPolicy(t *testing.T, ns, group, resource, patches string, acts func(*c
 			NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: ns}},
 		},
 	}}
-	create(t, p, binding)
+	create(t, asServed(t, p), asServed(t, binding))
 	eventually(t, "the policy acts", acts)
+}
+
+// policyVersion returns the version in which the API server has MutatingAdmissionPolicy, or "".
+func policyVersion() string {
+	switch {
+	case apiMinor >= 36:
+		return "v1"
+	case apiMinor >= 34:
+		return "v1beta1"
+	}
+	return ""
+}
+
+// asServed returns a policy or its binding in that version.
+func asServed(t *testing.T, typed client.Object) client.Object {
+	t.Helper()
+	if policyVersion() == "" {
+		t.Skip("MutatingAdmissionPolicy needs Kubernetes 1.34")
+	}
+	kind, err := api.GroupVersionKindFor(typed)
+	require.NoError(t, err)
+	kind.Version = policyVersion()
+	served := &unstructured.Unstructured{}
+	served.Object, err = runtime.DefaultUnstructuredConverter.ToUnstructured(typed)
+	require.NoError(t, err)
+	served.SetGroupVersionKind(kind)
+	return served
 }
 
 // podsAndLabels is the least that a workload needs.
@@ -147,8 +176,8 @@ func TestDeletedPolicyReplacesNoPodWhenTheOperatorStarts(t *testing.T) {
 	stop()
 
 	name := metav1.ObjectMeta{Name: "deployments-" + ns}
-	require.NoError(t, api.Delete(t.Context(), &admissionv1.MutatingAdmissionPolicyBinding{ObjectMeta: name}))
-	require.NoError(t, api.Delete(t.Context(), &admissionv1.MutatingAdmissionPolicy{ObjectMeta: name}))
+	require.NoError(t, api.Delete(t.Context(), asServed(t, &admissionv1.MutatingAdmissionPolicyBinding{ObjectMeta: name})))
+	require.NoError(t, api.Delete(t.Context(), asServed(t, &admissionv1.MutatingAdmissionPolicy{ObjectMeta: name})))
 	eventually(t, "the policy is gone", func(c *complaints) {
 		made := probe.DeepCopy()
 		if assert.NoError(c, api.Create(t.Context(), made, client.DryRunAll)) {

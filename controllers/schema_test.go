@@ -65,7 +65,11 @@ func TestGoReadsWhatTheSchemaTakes(t *testing.T) {
 					}
 					require.NoError(t, err, "%s in %s", value, object)
 					taken++
-					require.NoError(t, utiljson.Unmarshal(answer, reflect.New(kind).Interface()), "the schema takes %s", value)
+					err = utiljson.Unmarshal(answer, reflect.New(kind).Interface())
+					if err != nil && apiMinor < 37 && strings.HasSuffix(err.Error(), "of type int32") {
+						continue // an older API server does not check the range of this format; the operator reports such an object as unreadable
+					}
+					require.NoError(t, err, "the schema takes %s", value)
 				}
 				require.NotZero(t, taken, "the schema takes no value, so that nothing is tested: %s", objectWith(t, schema, at, `"a"`))
 			})

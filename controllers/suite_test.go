@@ -39,6 +39,7 @@ var (
 	apiConfig *rest.Config
 	api       client.WithWatch // reads and writes without a cache, as an administrator
 	etcdURL   string           // of the API server's storage
+	apiMinor  int              // its version, such as 34
 
 	// operatorUser is whom the operator runs as. It has the rights that
 	// config/rbac/role.yaml gives, and no others.
@@ -73,6 +74,14 @@ var startAPIServer = sync.OnceValue(func() error {
 	}
 	environment.ControlPlane.GetAPIServer().Configure().
 		Append("enable-admission-plugins", "OwnerReferencesPermissionEnforcement")
+	var err error
+	if apiMinor, err = apitest.Minor(); err != nil {
+		return err
+	}
+	if policyVersion() == "v1beta1" {
+		environment.ControlPlane.GetAPIServer().Configure().
+			Append("feature-gates", "MutatingAdmissionPolicy=true").Append("runtime-config", "admissionregistration.k8s.io/v1beta1=true")
+	}
 	stop, err := apitest.Launch(environment)
 	if err != nil {
 		return err

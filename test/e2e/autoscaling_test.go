@@ -52,7 +52,7 @@ func (w *world) open(pools ...*v1alpha1.WorkerPool) intake {
 // A pool without jobs has no worker. It gets some with the first jobs and returns to zero. A long job
 // keeps its worker, however short the idle time is (S2).
 func TestPoolRisesFromZeroAndReturns(t *testing.T) {
-	needOperator(t)
+	shareOperator(t)
 	w := newWorld(t, "rise")
 	in := w.open(w.pool("workers", "jobs", 0, autoscaled(3, 2)))
 	w.awaitSize("workers", 0)

@@ -19,7 +19,7 @@ import (
 
 // S19, S27: the process of a busy worker gets SIGKILL.
 func TestKilledWorkerLosesNothing(t *testing.T) {
-	needOperator(t)
+	shareOperator(t)
 	w := newWorld(t, "sigkill")
 	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 2))
 
@@ -77,7 +77,7 @@ func TestKilledWorkerLosesNothing(t *testing.T) {
 // S36: the pod of a busy worker is deleted. What runs is finished there, what
 // was only buffered runs elsewhere at once.
 func TestDeletedWorkerFinishesItsJob(t *testing.T) {
-	needOperator(t)
+	shareOperator(t)
 	w := newWorld(t, "delete")
 	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 2, func(p *v1alpha1.WorkerPool) {
 		p.Spec.Drain.Timeout.Duration = time.Hour // only the end of the job ends the drain

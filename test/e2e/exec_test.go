@@ -45,7 +45,7 @@ const aroundExample = `
 GUEST_BOOK=${WORKPULL_JOB_HEADER_BOOK:-} exec ` + shellExample
 
 func TestExitCodesDecideAndOrphansAreReaped(t *testing.T) {
-	needOperator(t)
+	shareOperator(t)
 	w := newRestrictedWorld(t, "exec-codes")
 	jobs := w.producer("jobs", func(p *v1alpha1.Producer) { // a delayed job stays delayed
 		p.Spec.Delivery.Backoff.Initial.Duration, p.Spec.Delivery.Backoff.Max.Duration = time.Hour, time.Hour

@@ -153,7 +153,7 @@ func (w *world) awaitGone(pod string) (first *life) {
 
 // A pod of each kind of handler is deleted in the middle of a job. Of the two HTTP servers, only the example handles SIGTERM.
 func TestDeletedHandlerFinishesItsJob(t *testing.T) {
-	needOperator(t)
+	shareOperator(t)
 	w := newRestrictedWorld(t, "handler-delete")
 	pools := []*v1alpha1.WorkerPool{
 		w.pool("example", "jobs", 1, python("")), w.pool("plain", "jobs", 1, python(plainServer)),
@@ -208,7 +208,7 @@ func TestDeletedHandlerFinishesItsJob(t *testing.T) {
 
 // A server's process ends in a job. That costs the job one attempt, and the time without a server costs none.
 func TestCrashedHandlerGetsItsJobAgain(t *testing.T) {
-	needOperator(t)
+	shareOperator(t)
 	w := newRestrictedWorld(t, "handler-crash")
 	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 1, python(plainServer)))
 

@@ -19,7 +19,7 @@ import (
 
 // A refused manifest names the field and what it wants.
 func TestInvalidManifestsAreRefused(t *testing.T) {
-	needOperator(t)
+	shareOperator(t)
 	w := newWorld(t, "manifests")
 	const pool = "apiVersion: workpull.dev/v1alpha1\nkind: WorkerPool\nmetadata: {name: %s}\nspec: {producerRef: {name: jobs}, %s}\n"
 	const producer = "apiVersion: workpull.dev/v1alpha1\nkind: Producer\nmetadata: {name: %s}\nspec: {%s}\n"

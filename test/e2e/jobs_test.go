@@ -14,7 +14,7 @@ import (
 )
 
 func TestInstallByChart(t *testing.T) {
-	needOperator(t)
+	shareOperator(t)
 	w := newWorld(t, "chart")
 	w.start(w.producer("jobs"), w.pool("workers", "jobs", 2))
 
@@ -66,7 +66,7 @@ func (w *world) wantTable(headings, row []string, args ...string) {
 }
 
 func TestJobsAreDoneOnce(t *testing.T) {
-	needOperator(t)
+	shareOperator(t)
 	w := newWorld(t, "jobs")
 	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 3, onNodes("node1", "node2")))
 
@@ -100,7 +100,7 @@ func TestJobsAreDoneOnce(t *testing.T) {
 }
 
 func TestRejectedJobIsTriedAgain(t *testing.T) {
-	needOperator(t)
+	shareOperator(t)
 	w := newWorld(t, "reject")
 	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 1))
 	in.submit("stubborn", work{Fail: 2})

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -35,6 +36,19 @@ func needOperator(t testing.TB) {
 		uninstallChart(ctx, t)
 	}
 	installChart(ctx, t)
+}
+
+// installing lets only one of the tests that run side by side install the operator.
+var installing sync.Mutex
+
+// shareOperator is needOperator for a test that changes nothing outside its namespace.
+// Such tests run side by side, after all others.
+func shareOperator(t *testing.T) {
+	t.Helper()
+	t.Parallel()
+	installing.Lock()
+	defer installing.Unlock()
+	needOperator(t)
 }
 
 func awaitOperator(t testing.TB) {

@@ -32,7 +32,7 @@ func (w *world) awaitPods(pool string, n int) {
 // S15: a new template under long jobs. New workers take the next jobs, and the older ones are removed when they have
 // finished, whatever drain.timeout is.
 func TestNewTemplateStopsNoLongJob(t *testing.T) {
-	needOperator(t)
+	shareOperator(t)
 	w := newWorld(t, "rollout-long")
 	in := w.start(w.producer("jobs"), w.pool("workers", "jobs", 2, func(p *v1alpha1.WorkerPool) {
 		p.Spec.Drain.Timeout = &metav1.Duration{Duration: time.Millisecond}

@@ -92,8 +92,33 @@ func start(environment *envtest.Environment, scripts string) error {
 	return err
 }
 
-// program returns a server of KUBEBUILDER_ASSETS, or else of the folder that `make assets` fills.
+// Minor returns the minor version of the API server that Launch starts, such as 34.
+func Minor() (int, error) {
+	path, err := find("kube-apiserver")
+	if err != nil {
+		return 0, err
+	}
+	out, err := exec.Command(path, "--version").Output()
+	var minor int
+	if err == nil {
+		_, err = fmt.Sscanf(string(out), "Kubernetes v1.%d", &minor)
+	}
+	if err != nil {
+		return 0, fmt.Errorf("read the version of %s: %w", path, err)
+	}
+	return minor, nil
+}
+
 func program(name, scripts string) (string, error) {
+	path, err := find(name)
+	if err != nil {
+		return "", err
+	}
+	return endWithParent(path, scripts)
+}
+
+// find returns a program of KUBEBUILDER_ASSETS, or else of the folder that `make assets` fills.
+func find(name string) (string, error) {
 	folder := os.Getenv("KUBEBUILDER_ASSETS")
 	if folder == "" {
 		user, err := os.UserCacheDir()
@@ -106,7 +131,7 @@ func program(name, scripts string) (string, error) {
 	if _, err := os.Stat(path); err != nil {
 		return "", fmt.Errorf("%w: set KUBEBUILDER_ASSETS, or run make assets", err)
 	}
-	return endWithParent(path, scripts)
+	return path, nil
 }
 
 // endWithParent returns a script that runs a program so that the kernel ends it

@@ -16,8 +16,12 @@ import (
 // Patience is how long a test waits before it fails.
 const Patience = 2 * time.Minute
 
-// pause is the time between two calls of a condition.
-const pause = 5 * time.Millisecond
+// The pause between two calls of a condition is a tenth of the time waited, within these bounds.
+// So a long wait leaves the processor to the work that it waits for.
+const (
+	shortestPause = 5 * time.Millisecond
+	longestPause  = 100 * time.Millisecond
+)
 
 // Until calls condition until it returns nil. After Patience it fails the test
 // with the condition's last error.
@@ -32,12 +36,12 @@ func Until(t testing.TB, what string, condition func() error) {
 }
 
 func until(deadline time.Time, condition func() error) error {
-	for {
+	for begun := time.Now(); ; {
 		err := condition()
 		if err == nil || time.Now().After(deadline) {
 			return err
 		}
-		time.Sleep(pause)
+		time.Sleep(min(max(time.Since(begun)/10, shortestPause), longestPause))
 	}
 }
 

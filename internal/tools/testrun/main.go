@@ -15,8 +15,8 @@
 // that point have no result. A compile error is final, and so are more failures than
 // -most: that many are not bad luck.
 //
-// The second form prints the totals of all recorded runs and names the tests that
-// failed and then passed.
+// The second form prints the ten slowest packages, the tests that failed and then passed,
+// and the totals of all recorded runs.
 package main
 
 import (

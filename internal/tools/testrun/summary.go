@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,8 +14,9 @@ import (
 
 // totals are the results of all recorded runs, of top-level tests and of packages.
 type totals struct {
-	last     map[unit]string // the latest result
-	failures map[unit]int    // how often it failed
+	last     map[unit]string    // the latest result
+	failures map[unit]int       // how often it failed
+	seconds  map[string]float64 // of all runs of a package
 }
 
 func (t totals) add(e testresult.Event) {
@@ -25,6 +28,17 @@ func (t totals) add(e testresult.Event) {
 	if e.Action == "fail" {
 		t.failures[u]++
 	}
+	if e.Test == "" {
+		t.seconds[e.Package] += e.Elapsed
+	}
+}
+
+// slowest returns at most n packages, the slowest first.
+func (t totals) slowest(n int) []string {
+	packages := slices.SortedFunc(maps.Keys(t.seconds), func(a, b string) int {
+		return cmp.Or(cmp.Compare(t.seconds[b], t.seconds[a]), strings.Compare(a, b))
+	})
+	return packages[:min(n, len(packages))]
 }
 
 // tests returns how many tests had a result. A package that failed without a failed
@@ -73,13 +87,17 @@ func summarise(out io.Writer, folder string) error {
 	if err != nil || len(files) == 0 {
 		return fmt.Errorf("no results are recorded in %s", folder)
 	}
-	t := totals{last: map[unit]string{}, failures: map[unit]int{}}
+	t := totals{last: map[unit]string{}, failures: map[unit]int{}, seconds: map[string]float64{}}
 	err = testresult.ReadFiles(files, func(e testresult.Event) error {
 		t.add(e)
 		return nil
 	})
 	if err != nil {
 		return err
+	}
+	fmt.Fprintln(out, "The slowest packages, in seconds. Packages run side by side.")
+	for _, pkg := range t.slowest(10) {
+		fmt.Fprintf(out, "%6.0f  %s\n", t.seconds[pkg], pkg)
 	}
 	if flaky := t.flaky(); len(flaky) > 0 {
 		fmt.Fprintln(out, "Flaky: these failed and passed when they ran again. Their output is above.")

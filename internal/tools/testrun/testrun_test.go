@@ -2,7 +2,9 @@ package main
 
 import (
 	"bytes"
+	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -75,6 +77,25 @@ func TestOnlyTheOutputOfWhatFailedIsShown(t *testing.T) {
 	require.Error(t, runner{out: &out}.run("x.jsonl", []string{"./..."}))
 	require.Contains(t, out.String(), "loud")
 	require.NotContains(t, out.String(), "quiet")
+}
+
+func TestTheSummaryHasTheTenSlowestPackages(t *testing.T) {
+	events := `{"Action":"fail","Package":"again","Elapsed":6}
+{"Action":"pass","Package":"again","Test":"TestA","Elapsed":6}
+{"Action":"pass","Package":"again","Elapsed":6}
+`
+	want := "    12  again\n"
+	for seconds := 11; seconds > 0; seconds-- {
+		events += fmt.Sprintf(`{"Action":"pass","Package":"p%d","Elapsed":%[1]d}`+"\n", seconds)
+		if seconds > 2 {
+			want += fmt.Sprintf("%6d  p%[1]d\n", seconds)
+		}
+	}
+	folder := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(folder, "x.jsonl"), []byte(events), 0o600))
+	var out bytes.Buffer
+	require.NoError(t, summarise(&out, folder))
+	require.Contains(t, out.String(), "side by side.\n"+want+"Flaky")
 }
 
 // module makes a module of one package with these tests, and goes there.

@@ -106,6 +106,21 @@ func TestPushPutsBothArchitecturesUnderOneTag(t *testing.T) {
 	}
 }
 
+func TestHelmPushesTheChartsWithDockersCredentials(t *testing.T) {
+	r, o := startRegistry(t), smallRelease(t)
+	r.logIn(t)
+	must(t, Build(t.Context(), o))
+	home := t.TempDir()
+	env := []string{"HELM_CONFIG_HOME=" + home, "HELM_CACHE_HOME=" + home}
+	run(t, repository, env, "make", "release-push-charts", "VERSION="+o.Version, "RELEASE_DIR="+o.Dir, "IMAGE_PREFIX="+r.host+"/team", "HELM_PUSH_FLAGS=--plain-http")
+	for _, chart := range []string{crdChart, operatorChart} {
+		run(t, home, env, tool(t, "helm"), "pull", "--plain-http", "oci://"+r.host+"/team/charts/"+chart, "--version", strings.TrimPrefix(o.Version, "v"))
+		if !bytes.Equal(read(t, home, o.chartFile(chart)), read(t, o.folder(), o.chartFile(chart))) {
+			t.Errorf("the registry has another %s than the release", chart)
+		}
+	}
+}
+
 func TestPushNeverAssumesARegistry(t *testing.T) {
 	r, o := startRegistry(t), smallRelease(t)
 	r.logIn(t)
