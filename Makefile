@@ -60,7 +60,7 @@ CACHED_ASSETS := $(BIN)/assets
 export KUBEBUILDER_ASSETS := $(or $(KUBEBUILDER_ASSETS),$(CACHED_ASSETS))
 
 # Built programs come from conda-forge where it has them. `make CONDA=` builds them from source.
-CONDA ?= $(firstword $(shell command -v micromamba mamba conda))
+CONDA := $(firstword $(shell command -v micromamba mamba conda))
 
 # The newest release. No program or manifest that was written against it may break.
 RELEASED := e271c26
@@ -198,10 +198,10 @@ lint-workflows:
 RESULTS := build/test
 TESTRUN := $(CURDIR)/build/bin/testrun
 
-# Packages whose tests meet real time, processes or servers. They mostly wait, so several
-# run side by side. A test that fails runs again alone, at most twice. All other packages
-# are exact: their tests have the race detector and never run again.
-REAL := /operator/(charts|cmd/.+|controllers|docs|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|test/demo|workpull)$$
+# Packages whose tests meet real time, processes or servers. Most of them wait a lot, so
+# several run side by side. A test that fails runs again after them, at most twice. All other
+# packages are exact: their tests have the race detector and never run again.
+REAL := /operator/(cmd/.+|controllers|docs|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|test/demo|workpull)$$
 SIDE_BY_SIDE ?= 6
 # The slowest packages start first, so that none of them runs alone at the end.
 SLOWEST := ./controllers ./runtime/producer ./runtime/worker ./cmd/kubectl-workpull ./queue/postgres ./workpull
@@ -231,14 +231,15 @@ testrun:
 # The simulation plays 60 of its 1000 seeds with the race detector, which makes them
 # ten times as slow and finds nothing in code of one goroutine. The rest follow.
 .PHONY: test-exact
-test-exact: testrun exact-setup ## State machines, codecs, simulation, scaling and validation
+test-exact: testrun exact-setup ## State machines, codecs, simulation, scaling, validation, charts
 	CGO_ENABLED=1 RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/exact.jsonl $$(go list ./... | grep -vE '$(REAL)') -- $(TEST_FLAGS) -race
 	$(TESTRUN) -record $(RESULTS)/sim.jsonl ./workpull/internal/sim -- -count=1 -vet=off -timeout 10m -run '^TestSeeds$$' -args -first 61 -seeds 940 -parallel 0
 
 .PHONY: test-real
-test-real: testrun real-setup ## Actors, processes, queues on disk, charts, and the controllers against a real API server
+test-real: testrun real-setup ## Actors, processes, queues on disk, and the controllers against a real API server
 	go list -export -deps -test ./... > /dev/null # so that no compiler runs beside the tests
-	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/real.jsonl -again 2 $(SLOWEST) $$(go list ./... | grep -E '$(REAL)') -- $(TEST_FLAGS) -p $(SIDE_BY_SIDE)
+	packages="$$(go list ./... | grep -E '$(REAL)')"; \
+	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/real.jsonl -again 2 $(SLOWEST) $$packages -- $(TEST_FLAGS) -p $(SIDE_BY_SIDE)
 
 .PHONY: test-modules
 test-modules: testrun
@@ -306,12 +307,12 @@ ELASTIC := go test -tags e2e -run '^$$' -bench '$(BENCH)' -timeout 60m -v
 
 # The parts run one after the other, so that none takes processor time from another.
 .PHONY: bench-elastic
-bench-elastic: $(KWOK) assets build ## Measure scaling on a real cluster and with kwok (needs root): a table, and .bench/elastic.jsonl
+bench-elastic: $(KWOK) build ## Measure scaling on a real cluster and with kwok (needs root): a table, and .bench/elastic.jsonl
 	mkdir -p .bench
 	$(ELASTIC) ./controllers/scaling | tee .bench/elastic.txt
 	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; \
 	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e $(ELASTIC) -benchtime 1x ./test/e2e | tee -a .bench/elastic.txt
-	OPERATOR=$(CURDIR)/build/bin/operator \
+	KUBEBUILDER_ASSETS="$$($(CLUSTER_TOOL) assets)" OPERATOR=$(CURDIR)/build/bin/operator \
 	  $(ELASTIC) -benchtime 1x ./test/load | tee -a .bench/elastic.txt
 	cd bench && go run ./elastic -out $(CURDIR)/.bench/elastic.jsonl < $(CURDIR)/.bench/elastic.txt
 
@@ -339,19 +340,18 @@ soak: ## Simulate with new seeds, for DURATION=1h or SEEDS=100000
 	go test -count 1 -timeout 0 ./workpull/internal/sim -run TestSeeds -v -args -parallel 0 -first $(or $(FIRST),100000) \
 	  $(if $(SEEDS),-seeds $(SEEDS),-duration $(or $(DURATION),10m))
 
-# Each part of the tests builds only what it needs, so that the first results do not wait for
-# the API server.
+# Each part of the tests sets up only what it needs.
 .PHONY: test-setup exact-setup real-setup
 test-setup: exact-setup real-setup
 
-exact-setup:
+exact-setup: $(HELM) $(KUSTOMIZE) $(PROMTOOL) assets
 	@if ! command -v gcc > /dev/null; then \
 	  echo "the race detector needs a C compiler: installing gcc and libc6-dev"; \
 	  [ "$$(id -u)" = 0 ] || { echo "not root: install gcc and libc6-dev yourself" >&2; exit 1; }; \
 	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends gcc libc6-dev; \
 	fi
 
-real-setup: $(HELM) $(KUSTOMIZE) $(PROMTOOL) assets postgres-setup languages-setup
+real-setup: $(HELM) $(KUSTOMIZE) assets postgres-setup languages-setup
 
 # Tests run PostgreSQL servers and PgBouncers of their own. PgBouncer's package would start and
 # enable a service, so only its program and its dependencies are installed.

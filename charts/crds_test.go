@@ -3,6 +3,7 @@ package charts_test
 import (
 	"os"
 	"path/filepath"
+	"reflect"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -37,7 +38,9 @@ func TestCRDsAreThoseOfConfig(t *testing.T) {
 				require.Equal(t, test.policy, crd.Annotations[policy])
 				delete(crd.Annotations, policy)
 			}
-			require.Empty(t, cmp.Diff(want, got))
+			if !reflect.DeepEqual(want, got) { // cmp takes seconds for these schemas
+				require.Empty(t, cmp.Diff(want, got))
+			}
 		})
 	}
 }

@@ -46,7 +46,7 @@ func newTerminal(t *testing.T) terminal {
 	root, err := filepath.Abs("../..")
 	require.NoError(t, err)
 	require.NoError(t, os.Symlink(root, filepath.Join(term.folder, "clone")))
-	term.run("helm package --version 0.2.0 clone/charts/workpull clone/charts/workpull-crds")
+	term.run("helm package clone/charts/workpull clone/charts/workpull-crds")
 	return term
 }
 

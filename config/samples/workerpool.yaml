@@ -15,7 +15,7 @@ spec:
     spec:
       containers:
         - name: worker
-          image: workpull/example-thumbnailer:v0.1.0
+          image: workpull/example-thumbnailer:v0.2.0
           env:
             # Where results go: examples/thumbnailer/manifests/sink.yaml.
             - name: SINK_URL

@@ -22,7 +22,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: sink
-          image: workpull/example-sink:v0.1.0
+          image: workpull/example-sink:v0.2.0
           ports:
             - name: http
               containerPort: 8080

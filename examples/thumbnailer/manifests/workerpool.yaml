@@ -19,7 +19,7 @@ spec:
     spec:
       containers:
         - name: worker
-          image: workpull/example-thumbnailer:v0.1.0
+          image: workpull/example-thumbnailer:v0.2.0
           env:
             - name: SINK_URL
               value: http://thumbnail-sink

@@ -121,10 +121,7 @@ func program(name, scripts string) (string, error) {
 func find(name string) (string, error) {
 	folder := os.Getenv("KUBEBUILDER_ASSETS")
 	if folder == "" {
-		user, err := os.UserCacheDir()
-		if err != nil {
-			return "", fmt.Errorf("find the cache: %w", err)
-		}
+		user := cmp.Or(os.Getenv("XDG_CACHE_HOME"), filepath.Join(os.Getenv("HOME"), ".cache")) // as in the Makefile, also on macOS
 		folder = filepath.Join(cmp.Or(os.Getenv("WORKPULL_CACHE"), filepath.Join(user, "workpull")), "bin", "assets")
 	}
 	path := filepath.Join(folder, name)

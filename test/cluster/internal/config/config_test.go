@@ -233,6 +233,9 @@ func TestContainerdReadsItsConfiguration(t *testing.T) {
 	if err != nil {
 		t.Skip("containerd is not installed")
 	}
+	if version, _ := exec.Command(containerd, "--version").Output(); strings.Contains(strings.ReplaceAll(string(version), " v", " "), " 2.") {
+		t.Skip("containerd 2 prints the settings under other names than Debian's containerd 1")
+	}
 	path := filepath.Join(t.TempDir(), "containerd.toml")
 	if err := os.WriteFile(path, []byte(files(t, sample(), 1)["containerd.toml"]), 0o644); err != nil {
 		t.Fatal(err)
