@@ -101,7 +101,7 @@ func TestTheSummaryHasTheTenSlowestPackages(t *testing.T) {
 // module makes a module of one package with these tests, and goes there.
 func module(t *testing.T, tests string) {
 	t.Chdir(t.TempDir())
-	t.Setenv("GOFLAGS", "-mod=mod")
+	t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -mod=mod -vet=off") // with the caller's flags, the standard library is compiled already
 	t.Setenv("GOWORK", "off")
 	require.NoError(t, os.WriteFile("go.mod", []byte("module example.com/x\n\ngo 1.26\n"), 0o600))
 	require.NoError(t, os.WriteFile("x_test.go", []byte(tests), 0o600))
