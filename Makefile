@@ -220,8 +220,8 @@ TEST_FLAGS := -short -count=1 -vet=off -timeout 10m
 test: ## All tests that a change has to pass
 	rm -rf $(RESULTS)
 	$(MAKE) test-exact
-	$(MAKE) test-real
 	$(MAKE) test-modules
+	$(MAKE) test-real
 	$(TESTRUN) -summary $(RESULTS)
 
 .PHONY: testrun

@@ -96,6 +96,9 @@ var strictDecoder = sync.OnceValues(func() (runtime.Decoder, error) {
 	return serializer.NewCodecFactory(kinds, serializer.EnableStrict).UniversalDeserializer(), err
 })
 
+// decoded has the objects by their text. Many tests render the same, and a CRD takes seconds with the race detector.
+var decoded sync.Map
+
 // decode refuses fields that the kinds do not have.
 func decode(t *testing.T, rendered []byte) objects {
 	t.Helper()
@@ -110,6 +113,10 @@ func decode(t *testing.T, rendered []byte) objects {
 			return found
 		}
 		require.NoError(t, err)
+		if known, ok := decoded.Load(string(document)); ok {
+			found = append(found, known.(client.Object).DeepCopyObject().(client.Object))
+			continue
+		}
 		var empty any
 		require.NoError(t, yaml.Unmarshal(document, &empty))
 		if empty == nil {
@@ -117,6 +124,7 @@ func decode(t *testing.T, rendered []byte) objects {
 		}
 		object, _, err := decoder.Decode(document, nil, nil)
 		require.NoError(t, err, "%s", document)
+		decoded.Store(string(document), object.DeepCopyObject())
 		found = append(found, object.(client.Object))
 	}
 }
