@@ -8,7 +8,9 @@ SHELL := /bin/bash -euo pipefail
 MAKEFLAGS += --no-print-directory
 
 # The cache folder: WORKPULL_CACHE, or workpull in the user's cache folder.
-export WORKPULL_CACHE := $(or $(WORKPULL_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/workpull)
+override WORKPULL_CACHE := $(abspath $(or $(WORKPULL_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/workpull))
+$(if $(word 2,$(WORKPULL_CACHE)),$(error the path of the cache folder has a space: set WORKPULL_CACHE to one without))
+export WORKPULL_CACHE
 BIN := $(WORKPULL_CACHE)/bin
 
 # Images are named $(IMAGE_PREFIX)/<name>:$(IMAGE_TAG).
@@ -47,10 +49,14 @@ installed = $(shell $(1) version 2> /dev/null | grep -qE '(^|"|/)$(2)\.' && comm
 HELM_VERSION := $(call version,helm,helm.sh/helm/v4)
 GOLANGCI_LINT_VERSION := $(call version,golangci-lint,github.com/golangci/golangci-lint/v2)
 
+# $(call given,variable,path in the cache): the program that the caller's variable names, if it is set.
+given = $(if $(filter-out $(2),$($(1))),$(abspath $(or $(shell command -v '$($(1))'),$(error $(1) is $($(1)): want a program, or leave $(1) unset))),$($(1)))
+
 CACHED_HELM := $(call cached,helm,helm)
 CACHED_KUSTOMIZE := $(call cached,kustomize,kustomize)
-export HELM := $(or $(shell command -v '$(HELM)'),$(HELM),$(call installed,helm,v4),$(CACHED_HELM))
-export KUSTOMIZE := $(or $(shell command -v '$(KUSTOMIZE)'),$(KUSTOMIZE),$(call installed,kustomize,v5),$(CACHED_KUSTOMIZE))
+override HELM := $(or $(call given,HELM,$(CACHED_HELM)),$(call installed,helm,v4),$(CACHED_HELM))
+override KUSTOMIZE := $(or $(call given,KUSTOMIZE,$(CACHED_KUSTOMIZE)),$(call installed,kustomize,v5),$(CACHED_KUSTOMIZE))
+export HELM KUSTOMIZE
 GOLANGCI_LINT := $(call cached,golangci-lint,golangci-lint)
 export KWOK := $(call cached,kwok,kwok)
 CONTROLLER_GEN := $(call cached,.,controller-gen)
@@ -190,7 +196,7 @@ lint-charts: $(HELM)
 
 .PHONY: lint-workflows
 lint-workflows:
-	cd tools && go tool actionlint ../.github/workflows/*.yml
+	cd tools && go tool actionlint ../.github/workflows/*
 
 ##@ Tests
 
@@ -518,6 +524,8 @@ release-push: release-tool $(filter release,$(MAKECMDGOALS)) ## Push the images 
 .PHONY: release-push-charts
 release-push-charts: $(HELM) $(filter release,$(MAKECMDGOALS)) ## Push the charts of a release to oci://IMAGE_PREFIX/charts
 	@$(if $(filter file,$(origin IMAGE_PREFIX)),echo "IMAGE_PREFIX is not set: want the registry's host and a path" >&2; exit 1)
+	@[ -f $(call quoted,$(RELEASE_DIR)/$(VERSION)/checksums.txt) ] || \
+	  { echo "VERSION must name a release that make release has written to RELEASE_DIR, such as VERSION=v0.2.0" >&2; exit 1; }
 	for chart in workpull-crds workpull; do \
 	  $(HELM) push $(HELM_PUSH_FLAGS) $(call quoted,$(RELEASE_DIR)/$(VERSION)/)"$$chart"$(call quoted,-$(VERSION:v%=%).tgz) $(call quoted,oci://$(IMAGE_PREFIX)/charts); \
 	done
@@ -566,6 +574,10 @@ helm kustomize golangci-lint kwok controller-gen:
 .PHONY: assets
 assets: $(addprefix $(KUBEBUILDER_ASSETS)/,etcd kube-apiserver kubectl)
 
+ifneq ($(KUBEBUILDER_ASSETS),$(CACHED_ASSETS))
+$(KUBEBUILDER_ASSETS)/%:
+	@echo "KUBEBUILDER_ASSETS has no $*: want a folder with etcd, kube-apiserver and kubectl, or leave it unset" >&2; exit 1
+endif
 $(CACHED_ASSETS)/%:
 	[ -x $@ ] || { $(call packaged,etcd kubernetes-server=1.34 kubernetes-client=1.34,$(@D),etcd kube-apiserver kubectl); } || \
 	  { built="$$($(CLUSTER_TOOL) assets)" && mkdir -p $(@D) && ln -sf "$$built"/* $(@D); }

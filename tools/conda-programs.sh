@@ -13,6 +13,8 @@ if ! "$conda" create --yes --quiet --prefix "$scratch/env" --override-channels -
   echo "conda-forge did not deliver ${packages[*]}: building from source" >&2
   exit 1
 fi
+# A copy, because conda's hard links make mv fail if another make has put the same file there.
 for program; do
-  mv "$scratch/env/bin/$program" "$folder/"
+  cp "$scratch/env/bin/$program" "$scratch/"
+  mv -f "$scratch/$program" "$folder/"
 done

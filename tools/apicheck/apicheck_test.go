@@ -121,6 +121,8 @@ func TestSchemasMayOnlyAcceptMore(t *testing.T) {
 		{`{enum: [a]}`, `{enum: [a, b]}`, ""},
 		{`{minimum: 1, maxLength: 5, pattern: a}`, `{minimum: 0, maxLength: 6, nullable: true}`, ""},
 		{`{x-kubernetes-validations: [{rule: a, message: m}, {rule: b}]}`, `{x-kubernetes-validations: [{rule: a, message: o}]}`, ""},
+		{`{anyOf: [{enum: [a]}, {minimum: 1}]}`, `{anyOf: [{enum: [b]}, {minimum: 1}]}`, ""},
+		{`{anyOf: [{}, {minimum: 1}]}`, `{anyOf: [{}, {minimum: 2}]}`, `f: anyOf changed from [{},{"minimum":1}] to [{},{"minimum":2}]`},
 		{`{type: string}`, `{type: integer}`, `f: type changed from "string" to "integer"`},
 		{`{default: 1}`, `{default: 2}`, "f: default changed from 1 to 2"},
 		{`{}`, `{default: 2}`, "f: default changed from none to 2"},

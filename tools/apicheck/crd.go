@@ -141,8 +141,9 @@ func harmless(keyword string, was, is any) bool {
 	switch keyword {
 	case "description":
 		return true
-	case "anyOf", "oneOf": // crdgen uses them only to put examples into type errors
-		return true
+	case "anyOf", "oneOf": // the first alternative is the example that crdgen puts into type errors
+		before, after := as[[]any](was), as[[]any](is)
+		return is == nil || len(before) > 0 && len(after) > 0 && reflect.DeepEqual(before[1:], after[1:])
 	case "nullable":
 		return is == true
 	case "pattern", "format":
