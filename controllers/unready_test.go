@@ -79,10 +79,14 @@ func TestPoolNamesWhyItsWorkerIsNotReady(t *testing.T) {
 	_, stop := operator(t, ns)
 	pool := newPool(ns, "pool", "jobs", 1)
 	pool.Spec.StartupDeadlineSeconds = new(int32(86400))
-	create(t, newProducer(ns, "jobs"), pool)
+	producer := newProducer(ns, "jobs")
+	create(t, producer, pool)
 	port, _ := controltest.New().Serve(t)
 	activeProducer(t, ns, "jobs-0", port)
 	pod := waitForPods(t, ns, "pool", "pool-0")["pool-0"]
+	// The next operator must find this condition. With a lagging cache it would write it twice, at different times of
+	// the fast clock. The second time would begin the pod's start anew, and discard the cause.
+	waitForCondition(t, producer, v1alpha1.ConditionAvailable, "True Ready")
 	stop()
 	end(t, pod) // its health port cannot be changed
 	pod.ResourceVersion, pod.UID = "", ""
