@@ -11,7 +11,7 @@ import (
 
 // knowledge is what a link knows of its producer.
 type knowledge struct {
-	client   *control.Client   // nil without an active pod
+	client   Control           // nil without an active pod
 	snapshot *control.Snapshot // nil before the first answer
 	pods     map[types.UID]*holding
 	heard    time.Time // when that came

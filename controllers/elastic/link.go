@@ -11,8 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
@@ -111,13 +109,13 @@ func newLink(pools clock.PassiveClock, changed func(pause time.Duration)) *link 
 type connection struct {
 	pod     types.UID
 	address string
-	client  *control.Client
+	client  Control
 	cancel  context.CancelFunc
 }
 
 // follow listens to a pod until ctx ends, and to no other. The pod is nil while none is
 // active: the address of the last one may belong to another pod by now.
-func (l *link) follow(ctx context.Context, pod *corev1.Pod) error {
+func (l *link) follow(ctx context.Context, pod *corev1.Pod, dial Dialer) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if pod == nil {
@@ -134,7 +132,7 @@ func (l *link) follow(ctx context.Context, pod *corev1.Pod) error {
 		return nil
 	}
 	l.hangUp(errNoAnswer)
-	client, err := control.Dial("passthrough:///"+address, grpc.WithTransportCredentials(insecure.NewCredentials()))
+	client, err := dial(address)
 	if err != nil {
 		return fmt.Errorf("connect to pod %s: %w", pod.Name, err)
 	}
@@ -157,7 +155,7 @@ func (l *link) hangUp(why error) {
 }
 
 // hear takes what a client knows, unless the link has another one by now.
-func (l *link) hear(from *control.Client, v control.View) {
+func (l *link) hear(from Control, v control.View) {
 	l.mu.Lock()
 	if l.connection == nil || l.connection.client != from {
 		l.mu.Unlock()

@@ -33,6 +33,7 @@ type Reconciler struct {
 	Clock clock.PassiveClock
 
 	producers, pools *feed
+	dial             Dialer
 	// localPods replaces Client outside of Kubernetes.
 	localPods func(producer types.NamespacedName) []corev1.Pod
 
@@ -86,7 +87,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		r.wakePools(producer)
 	}
 	active := activePod(pods)
-	if err := l.follow(r.producers.running, active); err != nil {
+	if err := l.follow(r.producers.running, active, r.dial); err != nil {
 		return ctrl.Result{}, err
 	}
 	var asked types.UID

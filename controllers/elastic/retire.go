@@ -37,7 +37,7 @@ const (
 // retire has the producer give no more jobs to the pods that are to leave, and notes which of them
 // have none. It releases the pods that stay, because they got a job in the meantime or are needed
 // again.
-func (s *scaler) retire(ctx context.Context, producer *control.Client, l *survey) error {
+func (s *scaler) retire(ctx context.Context, producer Control, l *survey) error {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	release := map[types.UID]bool{}

@@ -29,20 +29,29 @@ const concurrentReconciles = 10
 
 type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
+// Queue takes requests to reconcile an object after a pause.
+type Queue interface {
+	AddAfter(request reconcile.Request, pause time.Duration)
+}
+
 // feed has objects reconciled for a reason that is no event of the API server.
 type feed struct {
 	started chan struct{}
 	running context.Context // of the controller
-	queue   queue
+	queue   Queue
 }
 
 func newFeed() *feed { return &feed{started: make(chan struct{})} }
 
 // start implements source.Func.
 func (f *feed) start(ctx context.Context, q queue) error {
+	f.begin(ctx, q)
+	return nil
+}
+
+func (f *feed) begin(ctx context.Context, q Queue) {
 	f.running, f.queue = ctx, q
 	close(f.started)
-	return nil
 }
 
 // add has an object reconciled after a pause, once however often it is added. Before the
@@ -57,7 +66,7 @@ func (f *feed) add(key types.NamespacedName, pause time.Duration) {
 
 // SetupWithManager registers the reconciler.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	r.producers, r.pools = newFeed(), newFeed()
+	r.producers, r.pools, r.dial = newFeed(), newFeed(), dialControl
 	if r.Clock == nil {
 		r.Clock = clock.RealClock{}
 	}
@@ -94,6 +103,14 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		return fmt.Errorf("set up the scaling controller: %w", err)
 	}
 	return nil
+}
+
+// SetupWithoutManager prepares the reconciler for a caller that runs Reconcile itself, such as a simulation. The
+// queues get the requests for Producers and for WorkerPools. Connections last until ctx ends.
+func (r *Reconciler) SetupWithoutManager(ctx context.Context, dial Dialer, producers, pools Queue) {
+	r.producers, r.pools, r.dial = newFeed(), newFeed(), dial
+	r.producers.begin(ctx, producers)
+	r.pools.begin(ctx, pools)
 }
 
 // Pools is a source of requests for the WorkerPools that a report has news for. SetupWithManager

@@ -87,12 +87,17 @@ func (r *Reconciler) podHandler(mgr ctrl.Manager) handler.EventHandler {
 		CreateFunc: owner.Create,
 		UpdateFunc: owner.Update,
 		DeleteFunc: func(ctx context.Context, e event.DeleteEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-			if ref := metav1.GetControllerOf(e.Object); ref != nil && ref.Kind == v1alpha1.WorkerPoolKind {
-				r.books.podGone(types.NamespacedName{Namespace: e.Object.GetNamespace(), Name: ref.Name}, e.Object.GetUID())
-			}
+			r.PodGone(e.Object)
 			owner.Delete(ctx, e, q)
 		},
 		GenericFunc: owner.Generic,
+	}
+}
+
+// PodGone notes that the cache has seen the end of a pod. Without a manager, call it before the pool is reconciled.
+func (r *Reconciler) PodGone(pod client.Object) {
+	if ref := metav1.GetControllerOf(pod); ref != nil && ref.Kind == v1alpha1.WorkerPoolKind {
+		r.books.podGone(types.NamespacedName{Namespace: pod.GetNamespace(), Name: ref.Name}, pod.GetUID())
 	}
 }
 
