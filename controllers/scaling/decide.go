@@ -2,6 +2,7 @@ package scaling
 
 import (
 	"math"
+	"slices"
 	"time"
 )
 
@@ -72,30 +73,50 @@ func (d *deciding) progress() Progress {
 	return last.advance(d.producer.Snapshot, ready, d.now)
 }
 
-// hand distributes the jobs to the pools, first as if no pod were stuck, then without the stuck pods.
-// The difference shows which stuck pods are still needed.
+// hand distributes the jobs to the pools.
 func (d *deciding) hand(most float64) {
-	stuck := false
 	for _, v := range d.views {
 		if v.Autoscaling != nil {
 			v.whole, v.capped = d.demand.slots(v.Autoscaling)
 		}
-		stuck = stuck || v.counts.Stuck > 0 || v.refused
-		v.setCaps(d.now, true)
+		v.setCaps(d.now, false)
 	}
-	share(d.views, min(most, d.demand.jobs))
+	slots := min(most, d.demand.jobs)
 	for _, v := range d.views {
-		v.full = v.share
-	}
-	if stuck {
-		for _, v := range d.views {
-			v.limit = Unlimited
+		if v.counts.Stuck > 0 || v.refused {
+			v.setCaps(d.now, true)
+			share(d.views, slots)
+			v.full = v.share
 			v.setCaps(d.now, false)
 		}
-		share(d.views, min(most, d.demand.jobs))
 	}
 	for _, v := range d.views {
+		v.limit = Unlimited
+	}
+	share(d.views, slots)
+	d.trim(slots)
+	for _, v := range d.views {
 		v.explainShare(most < d.demand.jobs)
+	}
+}
+
+// trim reduces the shares to the pods that the jobs need. A busy pod keeps other pools from growing, but it is not
+// needed just because it has a job: jobs that arrive together make every pod busy for a moment.
+func (d *deciding) trim(slots float64) {
+	if d.unknown || slices.ContainsFunc(d.views, func(v *view) bool { return v.share > v.floor }) {
+		return // the jobs need more than the busy pods
+	}
+	trimmed := make([]*view, len(d.views))
+	for i, v := range d.views {
+		t := *v
+		if t.cap = v.share; v.Autoscaling != nil {
+			t.floor = min(v.floor, v.bounds.min.pods)
+		}
+		trimmed[i] = &t
+	}
+	share(trimmed, slots)
+	for i, v := range d.views {
+		v.share = trimmed[i].share
 	}
 }
 
@@ -107,14 +128,12 @@ func (v *view) explainShare(bound bool) {
 		if !bound {
 			v.limit = Unlimited
 		}
-	case v.share == v.cap && v.full > v.share:
+	case v.share == v.cap && v.full > v.share, v.kept() > 0:
 		v.limit = StuckPods
 	case v.share >= v.growth && v.slotsOf(v.share) < int(math.Ceil(v.whole)):
 		v.limit = ScaleUpPolicy
 	case v.share >= v.bounds.max.pods && v.slotsOf(v.share) < int(math.Ceil(v.whole)):
 		v.limit = v.bounds.max.by
-	case v.share == v.counts.Busy && v.fewerDo(v.share):
-		v.limit = Busy
 	case v.share == v.bounds.min.pods && v.fewerDo(v.share):
 		v.limit = v.bounds.min.by
 	case v.capped:
@@ -122,34 +141,35 @@ func (v *view) explainShare(bound bool) {
 	}
 }
 
-// wanted is the number of pods that the jobs need: the share of the pool, and the stuck pods that would
-// be needed if they worked. While the pool grows, its stuck pods are not counted as workers and are
-// not removed either.
+// wanted is the number of pods that the jobs need: the share of the pool, and the stuck pods that it keeps.
 func (v *view) wanted() int {
-	working := v.counts.Present - v.counts.Stuck
-	kept := min(v.counts.Stuck, max(v.full-v.share, 0))
-	if v.share > working {
-		kept = v.counts.Stuck
-	}
-	if v.refused && v.full > v.share {
-		kept++ // one more is tried
-	}
-	return max(v.share+kept, min(v.bounds.min.pods, v.bounds.max.pods))
+	return max(v.share+v.kept(), min(v.bounds.min.pods, v.bounds.max.pods))
 }
 
 // needed is wanted without the bounds of the pool. Idle time and stabilization go by it, so that a
 // change of the bounds applies at once.
 func (v *view) needed() int {
-	all := int(math.Ceil(v.whole / float64(v.Slots)))
-	switch {
+	switch all := v.all(); {
 	case v.share >= min(v.bounds.max.pods, v.growth) && all > v.share:
 		return all
-	case v.share <= v.bounds.min.pods && all < v.share:
-		return max(all, v.counts.Busy)
+	case v.share <= v.bounds.min.pods && all < v.share && v.kept() == 0:
+		return all
 	default:
 		return v.wanted()
 	}
 }
+
+// withFinishing adds the pods whose jobs run on workers that are being replaced, unless the pool has no other jobs. The
+// next jobs need those slots, so a replacement is not surplus just because the older worker is still busy.
+func (v *view) withFinishing(needed int) int {
+	if v.whole == 0 || v.unknown {
+		return needed
+	}
+	return needed + (v.finishing+v.Slots-1)/v.Slots
+}
+
+// all is the number of new pods that all jobs of the producer need.
+func (v *view) all() int { return int(math.Ceil(v.whole / float64(v.Slots))) }
 
 // spare returns the pool that keeps one worker without jobs, because a job arrived within the idle
 // timeout. If the time of the last arrival is not known, the arrival rate decides: the next job has
@@ -206,7 +226,7 @@ func (d *deciding) target(v *view, spare bool) (int, PoolHistory) {
 		needed = wanted
 	}
 	down := window(a.ScaleDown)
-	h.Peaks = remember(h.Peaks, needed, d.now, d.now.Add(-max(a.IdleTimeout, down)), more)
+	h.Peaks = remember(h.Peaks, v.withFinishing(needed), d.now, d.now.Add(-max(a.IdleTimeout, down)), more)
 	h.Lows = remember(h.Lows, needed, d.now, d.now.Add(-window(a.ScaleUp)), less)
 	if spare { // after remember, or the idle time would start again when the spare worker is surplus
 		limited(max(wanted, 1), RecentArrival)
@@ -227,7 +247,7 @@ func (d *deciding) target(v *view, spare bool) (int, PoolHistory) {
 			limited(max(wanted, min(base, peak(h.Peaks, d.now.Add(-down)))), Stabilized)
 		}
 		// The idle timeout keeps workers, and creates none but for those that are replaced.
-		there := present + v.Creating + v.counts.Leaving
+		there := present + v.Creating + v.replaced
 		limited(max(wanted, min(base, there, peak(h.Peaks, d.now.Add(-a.IdleTimeout)))), IdleTime)
 	}
 	if wanted < v.bounds.min.pods {
@@ -254,8 +274,8 @@ func (d *deciding) carryOut(v *view, target int) Decision {
 	present := v.counts.Present
 	switch {
 	case d.unknown:
-		// The bounds limit growth. No worker is removed.
-		out.Desired = max(min(target, v.bounds.max.pods), min(present, v.base))
+		// The bounds limit growth. Only pods without a node may be removed, because they have no job.
+		out.Desired = max(min(target, v.bounds.max.pods), min(present-v.counts.Unscheduled, v.base))
 		if v.Autoscaling == nil {
 			out.Desired = target
 		}
@@ -279,33 +299,13 @@ func (d *deciding) carryOut(v *view, target int) Decision {
 	return out
 }
 
-// shrink names the workers to remove. Workers above the greatest number of the pool are removed without
-// waiting for the idle timeout, and if too few of them are idle, busy ones are drained. Other surplus
-// workers are removed after the idle timeout.
+// shrink names the surplus workers: those without a job, and if these are too few, busy ones that get no more jobs.
 func (d *deciding) shrink(v *view, out *Decision) {
-	leaving, drain := v.excess(max(v.counts.Present-v.bounds.max.pods, 0), d.now)
-	out.Drain = names(drain)
-	if v.Autoscaling != nil && out.Desired < v.bounds.max.pods {
-		more := v.counts.Present - len(leaving) - len(out.Drain) - out.Desired
-		named := make(map[*Worker]bool, len(leaving))
-		for _, w := range leaving {
-			named[w] = true
-		}
-		for _, w := range v.candidates(v.Autoscaling.IdleTimeout, d.now) {
-			if more > 0 && !named[w] {
-				leaving = append(leaving, w)
-				more--
-			}
-		}
-		if more > 0 {
-			out.Desired += more
-			v.limit = IdleTime
-			if len(v.remaining(false)) == len(leaving) {
-				v.limit = Busy // the other workers have a job, or may have one
-			}
-		}
+	leaving, drain := v.excess(v.counts.Present-out.Desired, v.counts.Present > v.bounds.max.pods, d.now)
+	out.Victims, out.Drain = names(leaving), names(drain)
+	if len(drain) > 0 && (v.limit == Unlimited || v.limit == Jobs) {
+		v.limit = Busy
 	}
-	out.Victims = names(leaving)
 }
 
 func (d *deciding) numbers(v *view) Numbers {

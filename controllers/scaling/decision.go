@@ -38,10 +38,12 @@ const (
 	ScaleDownPolicy Limit = "ScaleDownPolicy"
 	// Stabilized: a stabilization window of spec.autoscaling.behavior keeps an earlier number.
 	Stabilized Limit = "Stabilized"
-	// IdleTime: no surplus worker has been idle for the idle timeout.
+	// IdleTime: more workers were needed within the idle timeout.
 	IdleTime Limit = "IdleTime"
 	// RecentArrival: a job arrived within the idle timeout, so the last worker is kept.
 	RecentArrival Limit = "RecentArrival"
+	// UntriedTemplate: one worker runs without jobs, because no pod of the template has been ready.
+	UntriedTemplate Limit = "UntriedTemplate"
 )
 
 // Decision is what is decided for one pool.
@@ -59,8 +61,7 @@ type Decision struct {
 	// named again.
 	Victims []string
 	// Drain are busy workers that get no more jobs. They become victims when they have no job
-	// left. There are some only if the pool is suspended, is above its greatest number of workers
-	// or has lost its producer. A lack of jobs never drains a busy worker.
+	// left. There are some only if too few of the surplus workers are without a job.
 	Drain []string
 	// Unconfirmed: the producer is gone and silent, so nobody can be asked whether the victims
 	// have a job. They may be deleted without asking.

@@ -2,8 +2,8 @@ package scaling
 
 import "time"
 
-// due returns when the next idle timeout of a pool ends: that of a worker, of an earlier need for more workers, or of
-// the last arrival. It is zero unless such a timeout limits the pool.
+// due returns when the next idle timeout of a pool ends: that of an earlier need for more workers, or of the last
+// arrival. It is zero unless such a timeout limits the pool.
 func (d *deciding) due(v *view, peaks []Wanted) time.Time {
 	var next time.Time
 	if v.limit != IdleTime && v.limit != RecentArrival {
@@ -16,9 +16,6 @@ func (d *deciding) due(v *view, peaks []Wanted) time.Time {
 		if end := since.Add(v.Autoscaling.IdleTimeout); end.After(d.now) && (next.IsZero() || end.Before(next)) {
 			next = end
 		}
-	}
-	for i := range v.Workers {
-		consider(v.Workers[i].IdleSince)
 	}
 	for i := range len(peaks) - 1 { // the last one is needed now
 		consider(&peaks[i].Until)

@@ -27,5 +27,5 @@ func TestDueLeadsToEachRemoval(t *testing.T) {
 		desired[now.Sub(noon).Seconds()] = decisions[0].Desired
 		pool.Workers, now = pool.Workers[len(decisions[0].Victims):], decisions[0].Due
 	}
-	require.Equal(t, map[float64]int{30: 3, 65: 2, 70: 1, 75: 1, 80: 0}, desired)
+	require.Equal(t, map[float64]int{30: 3, 65: 1, 80: 0}, desired)
 }

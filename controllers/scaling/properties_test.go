@@ -159,7 +159,7 @@ func TestUnknownNeverShrinks(t *testing.T) {
 			require.Empty(t, d.Victims)
 			require.Empty(t, d.Drain)
 			if before, ok := producer.History.Pools[pools[i].Name]; ok {
-				require.GreaterOrEqual(t, d.Desired, min(d.Numbers.Present, before.Desired))
+				require.GreaterOrEqual(t, d.Desired, min(d.Numbers.Present-d.Numbers.Unscheduled, before.Desired))
 			}
 		}
 	})
@@ -228,7 +228,7 @@ func TestNeverMoreSlotsThanJobs(t *testing.T) {
 	})
 }
 
-// leastOf is the least number of workers that a pool has by a decision. Busy ones above the maximum leave
+// leastOf is the number of workers of a pool that count before any pool grows. Busy ones above the maximum leave
 // when they finish.
 func leastOf(d Decision) int { return max(d.Numbers.Min, min(d.Numbers.Busy, d.Numbers.Max)) }
 
@@ -246,7 +246,7 @@ func TestSharesAddUpAndFollowTheWeights(t *testing.T) {
 		need, floors, room, sum := 0, 0, 0, 0
 		for _, d := range decisions {
 			floor := leastOf(d)
-			floors += floor
+			floors += d.Numbers.Min
 			room += max(d.Numbers.Max, floor)
 			need = int(math.Ceil(d.Numbers.Slots - 1e-6))
 			sum += d.Numbers.Wanted
@@ -255,7 +255,7 @@ func TestSharesAddUpAndFollowTheWeights(t *testing.T) {
 		for i, high := range decisions {
 			for j, low := range decisions {
 				if pools[i].Weight > pools[j].Weight && high.Numbers.Wanted < high.Numbers.Max {
-					require.Equal(t, leastOf(low), low.Numbers.Wanted)
+					require.LessOrEqual(t, low.Numbers.Wanted, leastOf(low))
 				}
 			}
 		}

@@ -40,11 +40,8 @@ func reason(v *view, d *Decision, shared bool) string {
 		return sentences(demandInWords(n, "more workers"), boundInWords(v, d))
 	case MinReplicas, ScheduleMin:
 		return sentences(demandInWords(n, "fewer workers"), boundInWords(v, d))
-	case Busy:
-		if n.jobs() == 0 {
-			return sentences(noDemand(n), "Workers that may still have a job are not removed.")
-		}
-		return sentences(demandInWords(n, "fewer workers"), "Busy workers are not removed.")
+	case UntriedTemplate:
+		return sentences(noDemand(n), "1 worker tries the template.")
 	case NoProgress:
 		return sentences(demandInWords(n, "more workers"), "The last scale-up did not increase throughput.")
 	default:
@@ -66,9 +63,9 @@ func because(v *view, d *Decision) string {
 	case IdleTime:
 		kept, timeout := d.Desired-n.Wanted, inSeconds(v.Autoscaling.IdleTimeout)
 		if removed := n.Present - d.Desired; removed > 0 {
-			return fmt.Sprintf("Removing %s now, and %d more after %s without a job.", counted(removed, "surplus worker"), kept, timeout)
+			return fmt.Sprintf("Removing %s now, and %d more after %s of lower need.", counted(removed, "surplus worker"), kept, timeout)
 		}
-		return fmt.Sprintf("%s will be removed after %s without a job.", counted(kept, "surplus worker"), timeout)
+		return fmt.Sprintf("%s will be removed after %s of lower need.", counted(kept, "surplus worker"), timeout)
 	case RecentArrival:
 		return fmt.Sprintf("Keeping 1 worker for %s after the last job.", inSeconds(v.Autoscaling.IdleTimeout))
 	}

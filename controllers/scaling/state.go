@@ -95,6 +95,8 @@ type Pool struct {
 	Creating int
 	// Refused: the API server refuses more pods, for example because of a quota. Other pools get jobs then.
 	Refused bool
+	// TriesTemplate: a pool with Autoscaling needs a worker also without jobs, to try its template.
+	TriesTemplate bool
 }
 
 // Autoscaling is spec.autoscaling.
@@ -106,7 +108,7 @@ type Autoscaling struct {
 	TargetDrain       time.Duration
 	TargetJobsPerSlot float64
 
-	// IdleTimeout is how long a surplus worker has to be idle before it is removed.
+	// IdleTimeout is how long fewer workers must have been needed before the surplus is removed.
 	IdleTimeout time.Duration
 
 	// ScaleUp and ScaleDown mean the same as in a HorizontalPodAutoscaler. Their defaults differ:
@@ -149,7 +151,7 @@ type Worker struct {
 	// Held is the number of jobs that the worker runs or has buffered. Nil means that the
 	// producer did not say it. A worker that is ready, or was before, then counts as busy.
 	Held *int
-	// IdleSince is when the worker last became idle.
+	// IdleSince is when the worker last became idle. It orders the surplus workers.
 	IdleSince *time.Time
 	// Retiring: the worker gets no more jobs, because an earlier decision named it. Decide names
 	// it again for as long as it is surplus. If it is not named again, it is to be released.

@@ -8,53 +8,45 @@ import (
 	"github.com/workpull/operator/controllers/internal/compare"
 )
 
-// candidates returns the workers that may be removed now, in order: retiring ones, unscheduled ones,
+// candidates returns the workers without a job, in the order of removal: retiring ones, stuck ones, unscheduled ones,
 // failing ones, starting ones, then idle ones. Of the idle ones, those that are not ready come first, then those
 // on a node that is about to go down, then outdated ones, then those that have been idle for longest.
-// An idle worker must have been idle for the given time, unless it is retiring. A busy worker is never a candidate.
-func (v *view) candidates(idle time.Duration, now time.Time) []*Worker {
-	out := slices.DeleteFunc(v.remaining(false), func(w *Worker) bool {
-		return (w.Phase == Ready || w.Phase == NotReady) &&
-			(w.IdleSince == nil || now.Sub(*w.IdleSince) < idle && !w.Retiring)
+func (v *view) candidates(now time.Time) []*Worker {
+	out := v.remaining(false)
+	slices.SortFunc(out, func(a, b *Worker) int {
+		return cmp.Or(
+			compare.TrueFirst(a.Retiring, b.Retiring),
+			compare.TrueFirst(v.stuck(a, now), v.stuck(b, now)),
+			cmp.Compare(a.rank(), b.rank()),
+			compare.TrueFirst(a.Disrupted, b.Disrupted),
+			compare.TrueFirst(a.Outdated, b.Outdated),
+			orZero(a.IdleSince).Compare(orZero(b.IdleSince)),
+			b.Since.Compare(a.Since), // of workers that are not ready, the newest first
+			-cmp.Compare(a.Name, b.Name),
+		)
 	})
-	slices.SortFunc(out, leavesBefore)
 	return out
 }
 
 // excess returns n workers to remove: those without a job, and those that are to get no more. A worker without a job
-// comes first, unless it is ready and a busy one is outdated.
-func (v *view) excess(n int, now time.Time) (leaving, drained []*Worker) {
-	if n == 0 {
-		return nil, nil
-	}
-	idle, busy := v.candidates(0, now), v.drained(v.busy)
-	for _, outdated := range [...]bool{true, false} {
+// comes first. With outdatedFirst, a busy outdated worker comes before a ready one of the current template.
+func (v *view) excess(n int, outdatedFirst bool, now time.Time) (leaving, drained []*Worker) {
+	idle, busy := v.candidates(now), v.drained(v.busy)
+	for _, first := range [...]bool{true, false} {
 		for _, w := range idle {
-			if (w.Outdated || w.Phase != Ready) == outdated && n > 0 {
+			if (!outdatedFirst || w.Outdated || w.Phase != Ready) == first && n > 0 {
 				leaving = append(leaving, w)
 				n--
 			}
 		}
 		for _, w := range busy {
-			if w.Outdated == outdated && n > 0 {
+			if w.Outdated == first && n > 0 {
 				drained = append(drained, w)
 				n--
 			}
 		}
 	}
 	return leaving, drained
-}
-
-func leavesBefore(a, b *Worker) int {
-	return cmp.Or(
-		compare.TrueFirst(a.Retiring, b.Retiring),
-		cmp.Compare(a.rank(), b.rank()),
-		compare.TrueFirst(a.Disrupted, b.Disrupted),
-		compare.TrueFirst(a.Outdated, b.Outdated),
-		orZero(a.IdleSince).Compare(orZero(b.IdleSince)),
-		b.Since.Compare(a.Since), // of workers that are not ready, the newest first
-		-cmp.Compare(a.Name, b.Name),
-	)
 }
 
 func (w *Worker) rank() int {

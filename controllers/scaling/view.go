@@ -21,6 +21,9 @@ type view struct {
 	ready      int // pods that are ready
 	broken     int // stuck pods that were never ready, or fail
 	busy       int // pods that have a job, or may have one, also if they are stuck
+	replaced   int // pods that leave, and were capacity
+	finishing  int // jobs that run on pods that are being replaced
+	most       int // the greatest number of pods now, stuck ones included
 	leaving    int // jobs that workers finish before they leave, which need no other worker
 	// growth is the greatest number of pods that behavior allows now, and refused is Pool.Refused, if there
 	// are other pools that can do the rest.
@@ -36,7 +39,7 @@ type view struct {
 	whole      float64 // slots that all jobs of the producer need
 	capped     bool    // whole was reduced to the number of jobs
 	share      int     // capacity for the pool's share of the jobs, in pods
-	full       int     // the share if no pod were stuck
+	full       int     // the share if no pod of this pool were stuck; 0 if none is
 	limit      Limit
 }
 
@@ -81,6 +84,9 @@ func (v *view) setBounds(gone bool, now time.Time) {
 		v.bounds = fixed(n, ExternalOwner)
 	default:
 		v.bounds = v.Autoscaling.boundsAt(now)
+		if v.TriesTemplate && v.bounds.min.pods == 0 && v.bounds.max.pods > 0 {
+			v.bounds.min = bound{pods: 1, by: UntriedTemplate}
+		}
 	}
 }
 
@@ -101,6 +107,10 @@ func (v *view) count(w *Worker, now time.Time) {
 		return
 	case w.Leaving:
 		n.Leaving++
+		v.finishing += v.running(w)
+		if w.Phase != NotReady || !v.stuck(w, now) {
+			v.replaced++
+		}
 		v.leaving += v.running(w)
 		return
 	case w.Extra:
@@ -196,40 +206,13 @@ func (v *view) overdue(w *Worker, now time.Time) bool {
 	return w.Phase == Starting && v.StartupDeadline > 0 && now.Sub(w.Since) >= v.StartupDeadline
 }
 
-// stuck reports whether a pod has been without use for so long that other pods get its share of the jobs.
-//
-// Workers are not ready while their producer is away. So the producer has to answer for StuckAfter
-// before a worker that is not ready counts as stuck.
-func (v *view) stuck(w *Worker, now time.Time) bool {
-	if orZero(w.Held) > 0 {
-		return false // it works, whatever its readiness probe says
-	}
-	switch w.Phase {
-	case Unscheduled, Failing:
-		return now.Sub(w.Since) > StuckAfter
-	case NotReady:
-		return !v.unknown && now.Sub(w.Since) > StuckAfter && now.Sub(v.heardSince) > StuckAfter
-	default:
-		return v.overdue(w, now)
-	}
-}
-
-// setCaps sets the least and the greatest capacity of the pool. Stuck pods reduce the greatest. If pods
-// find no node, or as many are stuck as ready, more pods would be stuck too: the pods that work are
-// then the greatest capacity. With despite, stuck pods count as capacity.
+// setCaps sets the least and the greatest capacity of the pool. With despite, stuck pods count as capacity.
 func (v *view) setCaps(now time.Time, despite bool) {
-	stuck, working := v.counts.Stuck, v.counts.Present-v.counts.Stuck
-	if despite {
-		stuck = 0
+	working := v.counts.Present - v.counts.Stuck
+	v.cap = min(v.bounds.max.pods, v.growth)
+	if v.most = v.mostPods(now); !despite {
+		v.cap = max(v.most-v.counts.Stuck, min(working, v.cap))
 	}
-	v.cap = max(v.bounds.max.pods-stuck, 0)
-	if stuck > 0 && v.broken > 0 && (v.counts.Unscheduled > 0 && v.unschedulable(now) || v.broken >= v.ready) {
-		v.cap = min(v.cap, working)
-	}
-	if v.refused && !despite {
-		v.cap = min(v.cap, working)
-	}
-	v.cap = min(v.cap, max(v.growth-stuck, 0))
 	if v.Autoscaling == nil {
 		v.cap = min(v.cap, working) // Decide cannot add pods here
 		v.floor = v.cap
@@ -245,14 +228,4 @@ func (v *view) setCaps(now time.Time, despite bool) {
 	}
 	v.floor = max(min(v.bounds.min.pods, v.cap), busy)
 	v.cap = max(v.cap, v.floor)
-}
-
-func (v *view) unschedulable(now time.Time) bool {
-	for i := range v.Workers {
-		w := &v.Workers[i]
-		if w.Phase == Unscheduled && !w.Leaving && !w.Extra && v.stuck(w, now) {
-			return true
-		}
-	}
-	return false
 }

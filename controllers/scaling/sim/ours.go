@@ -88,7 +88,7 @@ func (o *ours) decide(s scaling.Snapshot, workers map[int]seen) {
 	pool := scaling.Pool{Name: "pool", Slots: w.slots, Autoscaling: &scaling.Autoscaling{
 		MaxReplicas: o.most, TargetDrain: o.drain, IdleTimeout: o.idle}}
 	for _, p := range w.pods {
-		worker := scaling.Worker{Name: strconv.Itoa(p.id), Phase: scaling.Starting, Since: epoch.Add(p.created), Retiring: p.retired}
+		worker := scaling.Worker{Name: strconv.Itoa(p.id), Phase: scaling.Starting, Since: epoch.Add(p.created), Retiring: p.retired || p.drains}
 		switch {
 		case p.stopped:
 			worker.Phase = scaling.Terminating
@@ -107,11 +107,17 @@ func (o *ours) decide(s scaling.Snapshot, workers map[int]seen) {
 	decisions, history := scaling.Decide(scaling.ProducerState{Snapshot: &s, History: o.history}, []scaling.Pool{pool}, now)
 	o.history = history
 	d := decisions[0]
-	w.create(d.Create)
 	for _, name := range d.Victims {
 		at := slices.IndexFunc(pool.Workers, func(worker scaling.Worker) bool { return worker.Name == name })
 		o.retire(w.pods[at])
 	}
+	for i, p := range w.pods { // a busy surplus worker gets no more jobs, until it is needed again
+		if drains := slices.Contains(d.Drain, pool.Workers[i].Name); drains != p.drains && !p.retired && !p.stopped {
+			p.drains, p.closed = drains, drains
+		}
+	}
+	w.create(d.Create)
+	w.dispatch()
 }
 
 // retire stops the producer from sending jobs to the worker. It deletes the pod once the producer
@@ -128,7 +134,7 @@ func (o *ours) retire(p *pod) {
 		}
 		if len(p.running) > 0 && !o.unasked {
 			o.refused++
-			p.retired = false
+			p.retired, p.drains, p.closed = false, false, false
 			return
 		}
 		p.closed = !o.unasked

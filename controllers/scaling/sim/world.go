@@ -52,6 +52,7 @@ type pod struct {
 	stopped bool          // terminating
 	ended   bool
 	retired bool // by our operator
+	drains  bool // it is surplus, and finishes its jobs
 }
 
 func newWorld(t *trace, start time.Duration) *world {

@@ -1,0 +1,70 @@
+package scaling
+
+import "time"
+
+// fewPods is how many pods a pool may have while none works. The fault may be that of one node.
+const fewPods = 3
+
+// stuck reports whether a pod has been without use for so long that other pods get its share of the jobs.
+//
+// Workers are not ready while their producer is away. So the producer has to answer for StuckAfter
+// before a worker that is not ready counts as stuck.
+func (v *view) stuck(w *Worker, now time.Time) bool {
+	if orZero(w.Held) > 0 {
+		return false // it works, whatever its readiness probe says
+	}
+	switch w.Phase {
+	case Unscheduled, Failing:
+		return now.Sub(w.Since) > StuckAfter
+	case NotReady:
+		return !v.unknown && now.Sub(w.Since) > StuckAfter && now.Sub(v.heardSince) > StuckAfter
+	default:
+		return v.overdue(w, now)
+	}
+}
+
+// mostPods is the greatest number of pods that the pool may have now, stuck ones included.
+//
+// A worker that is no longer ready gets another pod beside it. A pod that cannot start gets none, because the pool
+// replaces it. Neither depends on the pods that were added, so their start does not reverse the decision.
+func (v *view) mostPods(now time.Time) int {
+	most, present := min(v.bounds.max.pods, v.growth), v.counts.Present
+	if v.counts.Stuck > 0 {
+		need, unready := max(v.all(), v.bounds.min.pods), v.counts.Stuck-v.broken
+		most = min(most, need+min(unready, max(need, fewPods)))
+	}
+	switch {
+	case v.refused || v.unschedulable(now): // more pods would be stuck too
+		return min(most, present)
+	case v.broken > 0 && v.ready == 0:
+		return min(most, max(present, fewPods))
+	default:
+		return most
+	}
+}
+
+// kept is the number of pods that the pool has beside its share: the stuck ones, as long as it would get jobs if they
+// worked. After a refusal it tries one more pod.
+func (v *view) kept() int {
+	if v.full == 0 {
+		return 0
+	}
+	kept := min(v.counts.Stuck, max(v.most-v.share, 0))
+	if v.refused && v.full > v.share+kept {
+		kept++
+	}
+	return kept
+}
+
+func (v *view) unschedulable(now time.Time) bool {
+	if v.counts.Unscheduled == 0 {
+		return false
+	}
+	for i := range v.Workers {
+		w := &v.Workers[i]
+		if w.Phase == Unscheduled && !w.Leaving && !w.Extra && v.stuck(w, now) {
+			return true
+		}
+	}
+	return false
+}
