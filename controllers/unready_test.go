@@ -85,7 +85,7 @@ func TestPoolNamesWhyItsWorkerIsNotReady(t *testing.T) {
 	activeProducer(t, ns, "jobs-0", port)
 	pod := waitForPods(t, ns, "pool", "pool-0")["pool-0"]
 	// The next operator must find this condition. With a lagging cache it would write it twice, at different times of
-	// the fast clock. The second time would begin the pod's start anew, and discard the cause.
+	// the fast clock. The second time would restart the pod's startup deadline, and discard the cause.
 	waitForCondition(t, producer, v1alpha1.ConditionAvailable, "True Ready")
 	stop()
 	end(t, pod) // its health port cannot be changed
@@ -112,7 +112,7 @@ func TestAutoscaledPoolNamesAnUnreachableProducer(t *testing.T) {
 	closed := activeProducer(t, ns, "jobs-0", testport.Free(t, 1)[0])
 	waitForMessage(t, o, pool, "ProducerUnreachable: the pool cannot scale, because Producer jobs does not report its jobs to the operator: "+
 		"its control port (9004) refuses connections; upgrade the producer, or allow the port in your NetworkPolicy")
-	waitForMessage(t, o, fixed, "ScaledToZero: the pool is scaled to zero")
+	waitForMessage(t, o, fixed, "ScaledToZero: the pool is scaled to zero; no pod has tried the template yet")
 
 	port, _ := controltest.New().Serve(t)
 	require.NoError(t, api.Delete(t.Context(), closed, client.GracePeriodSeconds(0)))

@@ -32,8 +32,8 @@ type Autoscaling struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 100000",message="autoscaling.targetJobsPerSlot must be between 1 and 100000 jobs"
 	TargetJobsPerSlot *int32 `json:"targetJobsPerSlot,omitempty"`
 
-	// How long a surplus worker must be idle before it is removed. If this is shorter than the time between two
-	// jobs, a pod is created and deleted for each job.
+	// How long fewer workers must have been needed before the surplus is removed. If this is shorter than the time
+	// between two jobs, a pod is created and deleted for each job.
 	// +optional
 	// +kubebuilder:default=60
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 86400",message="autoscaling.idleTimeoutSeconds must be between 0 and 86400 seconds"
@@ -190,9 +190,10 @@ type ScalingDecision struct {
 	//   - ScheduleMin: The jobs need fewer workers than the minReplicas of an active schedule.
 	//   - Suspended: spec.suspend is true. All workers are removed. Busy workers finish first.
 	//   - Jobs: There is one slot for each job. More workers would be idle.
-	//   - Busy: Fewer workers are needed, but the surplus workers are busy.
-	//   - IdleTime: The surplus workers have not been idle for idleTimeoutSeconds yet.
+	//   - Busy: Fewer workers are needed, and the surplus workers are finishing their jobs.
+	//   - IdleTime: More workers were needed within the last idleTimeoutSeconds.
 	//   - RecentArrival: The last worker is kept, because a job arrived within idleTimeoutSeconds.
+	//   - UntriedTemplate: One worker runs without jobs, because of strategy.tryTemplate.
 	//   - ScaleUpPolicy: behavior.scaleUp allows no more workers yet.
 	//   - ScaleDownPolicy: behavior.scaleDown allows no fewer workers yet.
 	//   - Stabilized: A stabilization window of autoscaling.behavior keeps an earlier number.

@@ -6,7 +6,8 @@ package v1alpha1
 // Condition types. Each comment says what True means.
 const (
 	// ConditionReady: The object is available, its pods have the current template, and it is not degraded. Old
-	// workers may still be finishing their jobs, and a paused pool may have an old template. When Ready is False,
+	// workers may still be finishing their jobs, and a paused pool may have an old template. A pool with
+	// spec.autoscaling needs an available Producer, and only its minimum of ready workers. When Ready is False,
 	// its reason and message name the main cause.
 	//
 	// Producer: yes
@@ -39,7 +40,8 @@ const (
 
 // Reasons for normal states and changes in progress.
 const (
-	// ReasonReady: The producer's active pod is ready, or all desired workers are ready.
+	// ReasonReady: The producer's active pod is ready, or all desired workers are ready. With
+	// spec.autoscaling, the minimum is enough for the condition Ready.
 	//
 	// Producer: Available=True, Ready=True
 	// WorkerPool: Available=True, Ready=True

@@ -17,7 +17,43 @@ type RolloutStrategy struct {
 	// percentage of the desired number.
 	// +optional
 	RollingUpdate RollingUpdate `json:"rollingUpdate,omitzero"`
+
+	// Runs one worker of a new template even if the pool needs none, until a pod of that template has been ready.
+	// The pool is not Ready before that, so `helm --wait` fails for a broken template at zero workers too.
+	// +optional
+	TryTemplate bool `json:"tryTemplate,omitempty"`
 }
+
+// TemplateStatus is what the pods of a template have shown.
+type TemplateStatus struct {
+	// Revision of the template. Its pods have this value in the label workpull.dev/revision.
+	// +optional
+	Revision string `json:"revision,omitempty"`
+
+	// Trying while the first pods start. Untried if the pool needed no workers before one was ready. Failed if a
+	// pod has failed and none has been ready. Proven when a pod has been ready for spec.minReadySeconds.
+	// +optional
+	State TemplateState `json:"state,omitempty"`
+
+	// Reason of the last failure, as in the condition ReplicaFailure. Absent unless the state is Failed.
+	// +optional
+	Reason string `json:"reason,omitempty"`
+
+	// Message of the last failure. It stays when the pod is gone.
+	// +optional
+	Message string `json:"message,omitempty"`
+}
+
+// TemplateState says whether a template works.
+type TemplateState string
+
+// Values of TemplateState.
+const (
+	TemplateTrying  TemplateState = "Trying"
+	TemplateUntried TemplateState = "Untried"
+	TemplateFailed  TemplateState = "Failed"
+	TemplateProven  TemplateState = "Proven"
+)
 
 // RollingUpdate has the fields of a Deployment's rollingUpdate. Each is a number of workers, or a percentage of
 // the desired number.

@@ -91,7 +91,8 @@ type WorkerPoolSpec struct {
 
 	// How long a worker may take to become ready, for example to load a model. After that its pod is replaced. The
 	// time starts when the pod is scheduled, and again when its container restarts. It does not run while the
-	// Producer is unavailable.
+	// Producer is unavailable. A worker that stops being ready has the same time to recover, and is then replaced
+	// when it has no job.
 	// +optional
 	// +kubebuilder:default=600
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 86400",message="startupDeadlineSeconds must be between 1 and 86400 seconds"
@@ -227,9 +228,13 @@ type WorkerPoolStatus struct {
 	UpdatedReplicas int32 `json:"updatedReplicas"`
 
 	// Revision of the template that was rolled out last. Its pods have this value in the label
-	// workpull.dev/revision.
+	// workpull.dev/revision. Absent until a pod has been ready.
 	// +optional
 	CurrentRevision string `json:"currentRevision,omitempty"`
+
+	// Whether spec.template works. While it fails, new workers get the template of currentRevision.
+	// +optional
+	Template *TemplateStatus `json:"template,omitempty"`
 
 	// Highest number of workers that were available at once during the rollout, up to the desired number. To make
 	// room on a full cluster, the rollout goes at most one below it. Absent while no worker needs to be replaced.
@@ -269,6 +274,7 @@ type WorkerPoolStatus struct {
 // +kubebuilder:printcolumn:name="Retiring",type=integer,JSONPath=`.status.retiringReplicas`,priority=1
 // +kubebuilder:printcolumn:name="Terminating",type=integer,JSONPath=`.status.terminatingReplicas`,priority=1
 // +kubebuilder:printcolumn:name="Failed",type=integer,JSONPath=`.status.failedReplicas`,priority=1
+// +kubebuilder:printcolumn:name="Template",type=string,JSONPath=`.status.template.state`,priority=1
 // +kubebuilder:printcolumn:name="Available",type=string,JSONPath=`.status.conditions[?(@.type=="Available")].status`
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`

@@ -299,7 +299,7 @@ func TestSurplusEndsWhenTheNumberRises(t *testing.T) {
 	answer := d.snapshot(t)
 	r := &Reconciler{Clock: clock.RealClock{}, producers: newFeed(), pools: newFeed()}
 	pool := types.NamespacedName{Namespace: jobs.Namespace, Name: "pool"}
-	surplus := func(replicas int32, producer *control.Client) int {
+	surplus := func(replicas int32, producer Control) int {
 		d.pool.Autoscaling, d.pool.Replicas, d.pool.Producer = nil, &replicas, jobs.Name
 		r.Observe(pool, d.pool)
 		r.scalers[jobs].timeout = await.Patience

@@ -2,6 +2,7 @@ package producer
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -52,7 +53,9 @@ func refused(s state) trouble {
 // node is gone or only silent. A pod that is deleted by force while it still
 // runs could write to the volume beside its successor, so we never do that.
 func lostNode(s *state, pod *corev1.Pod) trouble {
-	if !podstate.NodeLost(pod) {
+	// The pools give up room when the status says that the pod's successor has none.
+	waits := func(other corev1.Pod) bool { return podstate.Unschedulable(&other) }
+	if !podstate.NodeLost(pod) || slices.ContainsFunc(s.pods, waits) {
 		return trouble{}
 	}
 	t := trouble{reason: v1alpha1.ReasonNodeLost}

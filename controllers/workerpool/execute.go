@@ -1,6 +1,7 @@
 package workerpool
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,6 +31,8 @@ type outcome struct {
 	markErr   error    // of a pod that could not be annotated
 	// skipped: a terminating pod of another owner had the name of a new pod, which needs another slot.
 	skipped bool
+	// overtaken: a pod was not deleted, because it has changed since the cache showed it.
+	overtaken bool
 	// recorded: spec.replicas has the number of workers that was decided.
 	recorded bool
 	// overridden are children that have other values than were written.
@@ -54,8 +57,12 @@ func (r *Reconciler) execute(ctx context.Context, s state, p plan, book *ledger)
 	if err := r.deletePods(ctx, p, book, &out); err != nil {
 		return out, err
 	}
-	if p.replaced {
+	if p.replaced && len(out.deleted) > 0 {
 		book.replace = book.replace.fail(s.now, replaceBackoffFirst, replaceBackoffCap)
+		book.failing.replaced = cmp.Or(book.failing.replaced, s.now.Truncate(time.Second))
+	}
+	if out.overtaken {
+		p.create = nil // the pod that stays may be one too many
 	}
 	if r.Producers != nil && len(p.create) > 0 {
 		r.Producers.Creating(client.ObjectKeyFromObject(s.pool), len(p.create))
@@ -152,12 +159,20 @@ func (r *Reconciler) writeChildren(ctx context.Context, pool *v1alpha1.WorkerPoo
 	return nil
 }
 
-// deletePods deletes by UID: a namesake that was made meanwhile is not ours to
-// delete.
+// deletePods deletes by UID: a namesake that was made meanwhile is not ours to delete. A pod that goes because it does not
+// run must be as the cache shows it, because it may have a job by now.
 func (r *Reconciler) deletePods(ctx context.Context, p plan, book *ledger, out *outcome) error {
 	for _, d := range p.delete {
 		uid := d.pod.UID
-		err := r.Client.Delete(ctx, d.pod, client.Preconditions{UID: &uid})
+		required := client.Preconditions{UID: &uid}
+		if !d.serving() {
+			required.ResourceVersion = &d.pod.ResourceVersion
+		}
+		err := r.Client.Delete(ctx, d.pod, required)
+		if apierrors.IsConflict(err) && !d.serving() {
+			out.overtaken = true
+			continue
+		}
 		if ignoreGone(err) != nil {
 			return fmt.Errorf("delete pod %s: %w", d.pod.Name, err)
 		}
@@ -180,8 +195,13 @@ func (r *Reconciler) createPods(ctx context.Context, s state, p plan, book *ledg
 		out.refusal = nil
 	}
 	var secrets []corev1.LocalObjectReference
+	pool, revision := s.pool, s.current.Labels[v1alpha1.LabelRevision]
+	if p.lastGood {
+		pool, revision = s.lastGood, s.pool.Status.CurrentRevision
+	}
 	for i, slot := range p.create {
-		pod := children.WorkerPod(s.pool, slot, s.current.Labels[v1alpha1.LabelRevision])
+		pod := children.WorkerPod(pool, slot, revision)
+		avoid(pod, s.suspects.nodes(revision, s.pool.Status.CurrentRevision))
 		if hasInstaller(pod) {
 			children.SetAgentImage(pod, r.Image)
 		}
@@ -197,6 +217,7 @@ func (r *Reconciler) createPods(ctx context.Context, s state, p plan, book *ledg
 		switch {
 		case err == nil:
 			book.created[pod.UID] = pending{pod: name, since: r.Clock.Now()}
+			book.churn = append(book.churn, creation{pod.UID, s.now, int(s.desired())})
 			out.created = append(out.created, name)
 		case namespaceTerminates(err):
 			book.closing = true
@@ -207,6 +228,7 @@ func (r *Reconciler) createPods(ctx context.Context, s state, p plan, book *ledg
 			}
 		case podRefused(err):
 			out.refusal = refusedCreate(err, book.refusal, s.now)
+			out.refusal.lastGood = p.lastGood
 			return nil
 		default:
 			book.verified = false // the pod may exist all the same: compare before the next decision
@@ -263,7 +285,7 @@ func refusedCreate(err error, before *refusal, now time.Time) *refusal {
 	if end := grace.End(err.Error(), since); end.After(now) && end.Before(b.until) {
 		b.until = end
 	}
-	return &refusal{reason: reason, message: err.Error(), since: since, backoff: b}
+	return &refusal{reason: reason, message: err.Error(), since: since, at: now, backoff: b}
 }
 
 // podRefused reports whether validation, a quota or a policy refused the write of a pod.

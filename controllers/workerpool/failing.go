@@ -1,14 +1,19 @@
 package workerpool
 
 import (
+	"slices"
 	"time"
 
 	"github.com/workpull/operator/controllers/scaling"
 )
 
 // failing is since when pods of the current template have failed without one becoming ready, or zero. It outlives the
-// pods. Otherwise each replacement would count as capacity for another minute, and keep jobs from other pools.
-type failing struct{ since time.Time }
+// pods. Otherwise each replacement would count as capacity again, and keep jobs from other pools.
+type failing struct {
+	since time.Time
+	// replaced is when the first failing pod was replaced, if no pod has been ready since. It is zero otherwise.
+	replaced time.Time
+}
 
 // advance starts the time at the first failing pod. It clears the time when a newer pod is ready, or no pod is unready.
 func (f failing) advance(s *state) failing {
@@ -32,6 +37,9 @@ func (f failing) advance(s *state) failing {
 	if !anyUnready {
 		return failing{}
 	}
+	if slices.ContainsFunc(s.workers, func(w worker) bool { return w.class == ready }) {
+		f.replaced = time.Time{}
+	}
 	return f
 }
 
@@ -40,9 +48,17 @@ func (f failing) before(w worker) bool {
 	return !f.since.IsZero() && f.since.Before(w.pod.CreationTimestamp.Time)
 }
 
+// expectedPhase is the phase of a worker for decisions. While no pod is ready, a replacement is expected to fail too.
+func (s *state) expectedPhase(w worker) scaling.Phase {
+	if at := s.failing.replaced; w.class == starting && !w.outdated && !at.IsZero() && !w.pod.CreationTimestamp.Time.Before(at) {
+		return scaling.Failing
+	}
+	return w.phase()
+}
+
 // phaseSince is when a worker came into its phase. A pod that fails like those before it has their time.
 func (s *state) phaseSince(w worker) time.Time {
-	if s.failing.before(w) && w.phase() == scaling.Failing {
+	if s.failing.before(w) && !w.outdated && s.expectedPhase(w) == scaling.Failing {
 		return s.failing.since
 	}
 	return w.since(s.producerSince)

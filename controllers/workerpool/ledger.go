@@ -49,6 +49,9 @@ type ledger struct {
 	progress progress
 	marking  marking
 	vacated  vacated
+	suspects suspects
+	churn    churn
+	template v1alpha1.TemplateStatus
 
 	statusWritten time.Time
 	announced     *int32 // the number of workers that the last event named
@@ -66,10 +69,12 @@ type pending struct {
 
 // refusal is a create that the API server refused.
 type refusal struct {
-	reason  string // of the ReplicaFailure condition
-	message string
-	since   time.Time // the first refusal in a row with this reason
-	backoff backoff
+	reason   string // of the ReplicaFailure condition
+	message  string
+	since    time.Time // the first refusal in a row with this reason
+	at       time.Time // the last one
+	backoff  backoff
+	lastGood bool // the pod had the last good template
 }
 
 // backoff doubles from its first delay to its cap.
@@ -201,7 +206,9 @@ func (ls *ledgers) open(pool *v1alpha1.WorkerPool) *ledger {
 		delete(l.deleted, uid)
 	}
 	if len(ls.gone[key]) > 0 && l.refusal != nil { // there may be room in a quota now
-		l.refusal = &refusal{reason: l.refusal.reason, message: l.refusal.message, since: l.refusal.since}
+		again := *l.refusal
+		again.backoff = backoff{}
+		l.refusal = &again
 	}
 	delete(ls.gone, key)
 	return l

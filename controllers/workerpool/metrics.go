@@ -7,7 +7,7 @@ import (
 
 // countedAs has the label of each reason of a departure.
 var countedAs = map[string]metrics.Reason{
-	becauseBroken: metrics.Failed, becauseSurplus: metrics.Surplus, becauseOutdated: metrics.Outdated,
+	becauseBroken: metrics.Failed, becauseSurplus: metrics.Surplus, becauseProducer: metrics.Surplus, becauseOutdated: metrics.Outdated,
 	becauseSpent: metrics.Recycled, becauseNode: metrics.Node,
 	becauseUnconfirmed: metrics.Unconfirmed, becauseMute: metrics.Unconfirmed,
 }

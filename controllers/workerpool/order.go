@@ -55,6 +55,14 @@ func (s *state) desired() int32 {
 	if s.pool.Spec.Suspend {
 		return 0
 	}
+	return s.replicas()
+}
+
+// replicas is spec.replicas, and at least the one worker that tries a template.
+func (s *state) replicas() int32 {
+	if s.triesTemplate() {
+		return max(*s.pool.Spec.Replicas, 1)
+	}
 	return *s.pool.Spec.Replicas
 }
 

@@ -10,8 +10,6 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
-	"github.com/workpull/operator/controllers/elastic"
-	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/scaling"
 )
 
@@ -33,6 +31,8 @@ type plan struct {
 	delete []departure
 	create []int // slots
 	mark   []mark
+	// lastGood: the pods to create get the last good template.
+	lastGood bool
 	// missing is how many pods there are too few, before create.
 	missing int
 	// replaced: broken pods of the current template are among the deleted, so
@@ -57,6 +57,7 @@ const (
 	becauseSpent       = "reached a spec.recycle limit"
 	becauseNode        = "had to leave the node"
 	becauseUnconfirmed = "no longer needed; the producer is not responding"
+	becauseProducer    = "the producer needs its room"
 	becauseMute        = "replaced; the producer is not responding"
 )
 
@@ -72,9 +73,11 @@ func makePlan(s state) plan {
 		return p // S8: our own last pod write is not in the cache yet
 	}
 	desired := int(s.desired())
-	workers := p.scaleDown(s, p.deleteReplaced(s, p.replaceBroken(s), desired), desired)
-	if s.producer && !s.pool.Spec.Suspend { // its desired number may be above 0 while the producer does not answer
-		p.scaleUp(s, s.rollOut(workers, desired).missing)
+	workers := p.replaceBroken(s, p.yieldToProducer(s, s.workers))
+	workers = p.scaleDown(s, p.deleteReplaced(s, workers, desired), desired)
+	// The desired number of a suspended pool may be above 0 while the producer does not answer.
+	if s.producer && !s.producerLacksRoom && !s.pool.Spec.Suspend {
+		p.scaleUp(s, s.rollOut(workers, desired))
 	}
 	p.planMarks(s, workers)
 	p.planWake(s, workers)
@@ -99,7 +102,7 @@ func (p *plan) planChildren(s state) {
 			p.children = append(p.children, child)
 		}
 	}
-	accountInUse := slices.ContainsFunc(s.workers, func(w worker) bool { return w.outdated })
+	accountInUse := s.lastGood != nil || slices.ContainsFunc(s.workers, func(w worker) bool { return w.outdated })
 	for _, object := range s.leftovers {
 		if _, budget := object.(*policyv1.PodDisruptionBudget); budget || !accountInUse {
 			p.prune = append(p.prune, object)
@@ -107,34 +110,15 @@ func (p *plan) planChildren(s state) {
 	}
 }
 
-// replaceBroken deletes pods that do no work, so that scaleUp makes others in
-// their place. Those of an older template or on an ending or unreachable node go at once;
-// the others when the backoff is over, and until then they count, so that a template that
-// crashes does not multiply pods.
-func (p *plan) replaceBroken(s state) []worker {
-	open := !s.now.Before(s.replace.until)
-	var rest []worker
-	for _, w := range s.workers {
-		// A probe of the user may fail while the worker has a job.
-		busy := w.class == overdue && s.report.Pods[w.pod.UID] == elastic.Busy
-		atOnce := w.outdated || w.node >= nodes.Ending
-		replace := w.broken() && !busy && s.producer && (atOnce || open)
-		if !replace {
-			rest = append(rest, w)
-			continue
-		}
-		p.delete = append(p.delete, departure{w, becauseBroken})
-		p.replaced = p.replaced || !atOnce
-	}
-	return rest
-}
-
 // deleteReplaced deletes the pods that leave for a new template or node and that no producer need be asked about. It returns
 // the others. The producer has to retire those, and they are deleted by its order.
 func (p *plan) deleteReplaced(s state, workers []worker, desired int) (rest []worker) {
-	leave := s.rollOut(workers, desired).leave
-	for _, w := range workers {
-		switch uid := w.pod.UID; {
+	rollout := s.rollOut(workers, desired)
+	for _, w := range rollout.failed {
+		p.delete = append(p.delete, departure{w, becauseBroken})
+	}
+	for _, w := range without(workers, rollout.failed) {
+		switch uid, leave := w.pod.UID, rollout.leave; {
 		case leave[uid] && w.neverStarted():
 			p.delete = append(p.delete, departure{w, s.whyDeleted(w)})
 		case leave[uid] && s.outdatedOrSpent(w) && s.mute() && !s.report.Retired[uid]:
@@ -148,16 +132,17 @@ func (p *plan) deleteReplaced(s state, workers []worker, desired int) (rest []wo
 
 // scaleUp fills the lowest free slots. A terminating pod keeps its slot, and
 // so does one that is deleted now.
-func (p *plan) scaleUp(s state, missing int) {
-	p.missing = max(0, missing)
-	if p.missing == 0 || s.refusal != nil && s.now.Before(s.refusal.backoff.until) {
+func (p *plan) scaleUp(s state, r rollout) {
+	p.missing, p.lastGood = max(0, r.missing), r.lastGood
+	if p.missing == 0 || s.refusal != nil && s.refusal.lastGood == p.lastGood && s.now.Before(s.refusal.backoff.until) {
 		return
 	}
 	taken := map[int]bool{}
 	for _, w := range s.workers {
 		taken[w.slot] = true
 	}
-	for slot := 0; len(p.create) < min(missing, createBatch); slot++ {
+	most := min(p.missing, createBatch, s.churn.allowed(int(s.desired())))
+	for slot := 0; len(p.create) < most; slot++ {
 		if !taken[slot] && !s.blocked[slot] && s.vacated[slot] == nil {
 			p.create = append(p.create, slot)
 		}
@@ -173,6 +158,9 @@ func (p *plan) planWake(s state, workers []worker) {
 	}
 	if s.refusal != nil {
 		wakeAt(s.refusal.backoff.until)
+	}
+	if len(s.churn) > 0 && p.missing > len(p.create) {
+		wakeAt(s.churn[0].at.Add(churnWindow))
 	}
 	wakeAt(s.setup.Again)
 	wakeAt(s.unready.Again)
@@ -197,7 +185,9 @@ func (p *plan) planWake(s state, workers []worker) {
 	for _, w := range workers {
 		wakeAt(w.steadyAt())
 		wakeAt(s.marking.idleSince[w.pod.UID].Add(evictableAfter))
-		if w.broken() {
+		wakeAt(s.movesAt(w))
+		wakeAt(s.recoverBy(w))
+		if s.needsReplacement(w) {
 			wakeAt(s.replace.until)
 		}
 		if w.class == starting {

@@ -205,7 +205,7 @@ func TestPlan(t *testing.T) {
 			deleted: []string{"2 no longer needed", "1 no longer needed", "0 no longer needed"}},
 		"scale-down prefers pods that were never ready to unready ones, which may be busy": {replicas: 1,
 			pods:    []*corev1.Pod{testPod(0, isUnready), testPod(1, isStarting)},
-			deleted: []string{"1 no longer needed"}, wake: 0},
+			deleted: []string{"1 no longer needed"}, wake: 590 * time.Second},
 		"to zero": {replicas: 0,
 			pods: []*corev1.Pod{testPod(0, isReady), testPod(1, isTerminating)}, deleted: []string{"0 no longer needed"}},
 		"without a producer none is made and those that are there stay": {replicas: 3,

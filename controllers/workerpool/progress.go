@@ -23,6 +23,9 @@ func available(s state, status v1alpha1.WorkerPoolStatus) metav1.Condition {
 		}
 	case status.DesiredReplicas == 0:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonScaledToZero, "the pool is scaled to zero"
+		if s.template.State == v1alpha1.TemplateUntried {
+			c.Message += "; no pod has tried the template yet"
+		}
 	case working >= int(status.DesiredReplicas):
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonReady, "all workers are ready"
 	default:
@@ -94,6 +97,10 @@ func (s *state) whyProgressing() string {
 	case s.forced:
 		return fmt.Sprintf("the producer has not responded for %gs; surplus workers will stop within spec.drain.timeout",
 			scaling.UnconfirmedAfter.Seconds())
+	case s.producerLacksRoom:
+		return "no worker is created until the producer has room"
+	case s.churn.allowed(int(s.desired())) == 0:
+		return "many new pods were deleted before they were ready; the next ones are created within a minute"
 	case moving != "":
 		return moving
 	case s.surplus() > 0 && s.order.Decision.Message != "" && (!s.producer || s.pool.Spec.Suspend || s.pool.Spec.Autoscaling == nil && s.order.Decision.Desired == s.desired()):
@@ -114,6 +121,9 @@ const whyPaused = "spec.paused is true; not all workers have the latest template
 // rollingOut reports whether a pool waits for workers of a new template: older ones are still there, or no new one
 // has become available.
 func (s *state) rollingOut() bool {
+	if len(s.invalid) == 0 && s.fallsBack() {
+		return true
+	}
 	_, updated := s.working()
 	if len(s.invalid) > 0 || s.pool.Spec.Paused || updated >= int(s.desired()) {
 		return false
@@ -125,6 +135,9 @@ func (s *state) rollingOut() bool {
 }
 
 func (s *state) whyRollingOut() string {
+	if s.fallsBack() {
+		return "the template fails, so new workers get the template that was rolled out last"
+	}
 	_, updated := s.working()
 	message := fmt.Sprintf("updated workers available: %d of %d", updated, s.desired())
 	finishing := 0
@@ -150,7 +163,7 @@ type progress struct {
 func (p progress) advance(s *state) progress {
 	now := progress{revision: s.current.Labels[v1alpha1.LabelRevision], at: s.now}
 	rollout := s.rollOut(s.workers, int(s.desired()))
-	expected := rollout.missing > 0
+	expected := rollout.missing > 0 || s.fallsBack()
 	for _, w := range s.workers {
 		switch {
 		case !w.present() || w.outdated:

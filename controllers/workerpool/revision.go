@@ -67,7 +67,7 @@ func currentRevision(pool *v1alpha1.WorkerPool, stored []*appsv1.ControllerRevis
 	}, true, nil
 }
 
-// holdTemplate gives a paused pool the template that was rolled out last. It returns false if that is not stored.
+// holdTemplate gives a pool the template that was rolled out last. It returns false if that is not stored.
 func holdTemplate(pool *v1alpha1.WorkerPool, stored []*appsv1.ControllerRevision) bool {
 	for _, revision := range stored {
 		var b blueprint

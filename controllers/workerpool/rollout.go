@@ -26,10 +26,17 @@ type rollout struct {
 	missing int
 	// waitsForJobs: the cluster has no room for new pods until older workers have finished their jobs.
 	waitsForJobs bool
+	// lastGood: the missing pods get the last good template.
+	lastGood bool
+	// failed are the pods of a failing template that are deleted and not replaced.
+	failed []worker
 }
 
 // rollOut returns which workers to retire and how many pods to create for the desired size.
 func (s *state) rollOut(workers []worker, desired int) rollout {
+	if s.fallsBack() {
+		return s.fallBack(workers, desired)
+	}
 	out := rollout{leave: map[types.UID]bool{}, extra: map[types.UID]bool{}}
 	c := s.census(workers, desired, out.leave)
 	onlyCordons := s.onlyCordons(workers)
@@ -97,7 +104,7 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 		switch {
 		case !w.present() || s.order.Delete[uid]:
 			continue
-		case s.leavesEndingNode(w):
+		case s.leavesEndingNode(w) || s.overstays(w):
 			leave[uid] = true
 			continue
 		case replaced && s.order.Leaving[uid]:

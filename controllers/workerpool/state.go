@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -23,6 +24,7 @@ import (
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/podevents"
+	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/readiness"
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/controllers/untyped"
@@ -44,6 +46,8 @@ type state struct {
 	// producerWaits is why the producer is not available, or "".
 	producerWaits string
 	producerSince time.Time // when it became available
+	// producerLacksRoom: other pods hold the room on nodes or in a quota that its pod needs.
+	producerLacksRoom bool
 
 	setup   podevents.Setup
 	unready readiness.Answer
@@ -66,6 +70,9 @@ type state struct {
 	newRevision bool // current is not stored yet
 	// specRevision is that of spec.template. It is another one than current while the pool is paused.
 	specRevision string
+	template     v1alpha1.TemplateStatus
+	// lastGood is the pool with the template of status.currentRevision. It is nil unless that differs from spec.template.
+	lastGood *v1alpha1.WorkerPool
 
 	children  []apply.Observed // ServiceAccount, Role and RoleBinding of members, and PodDisruptionBudget
 	leftovers []client.Object  // of these, what the pool has and does not need
@@ -73,12 +80,14 @@ type state struct {
 	progress progress // of the rollout
 	marking  marking
 
-	closing bool // the namespace terminates
-	blocked map[int]bool
-	vacated vacated
-	failing failing
-	replace backoff
-	refusal *refusal
+	closing  bool // the namespace terminates
+	blocked  map[int]bool
+	vacated  vacated
+	suspects suspects
+	churn    churn
+	failing  failing
+	replace  backoff
+	refusal  *refusal
 }
 
 // observe reads the state. Reads come from the cache; the API server is asked
@@ -96,7 +105,7 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 		return s, fmt.Errorf("get Producer %s: %w", pool.Spec.ProducerRef.Name, err)
 	}
 	s.producer = err == nil && producer.GetDeletionTimestamp() == nil
-	s.producerWaits, s.producerSince = availability(producer)
+	s.readAvailability(producer)
 	if err != nil {
 		s.producerWaits = "it does not exist yet"
 	}
@@ -114,7 +123,14 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	book.vacated = s.vacated
 	s.failing = book.failing.advance(&s)
 	book.failing = s.failing
+	s.churn = book.churn.advance(&s)
+	s.template = book.template
+	if len(s.invalid) == 0 {
+		s.template = s.observeTemplate(book.template)
+	}
 	r.readOrder(&s, book)
+	s.suspects, s.template = book.suspects.advance(&s), s.noteUntried()
+	book.suspects, book.churn, book.template = s.suspects, s.churn, s.template
 	return s, r.observeChildren(ctx, &s)
 }
 
@@ -147,11 +163,11 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger) er
 	if r.Nodes != nil {
 		s.nodes = r.Nodes.StateOf
 	}
-	s.workers = workersOf(s, pods)
 	if r.Producers != nil {
 		s.report = r.Producers.Report(client.ObjectKey{Namespace: s.pool.Namespace, Name: s.pool.Spec.ProducerRef.Name})
 	}
 	s.setup = r.notes.About(ctx, r.Live, client.ObjectKeyFromObject(s.pool), pods, s.now)
+	s.workers = workersOf(s, pods)
 	if s.producerWaits != "" {
 		pods = nil // no worker can be ready, and the Producer has the cause
 	}
@@ -159,8 +175,9 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger) er
 	return nil
 }
 
-// availability returns why a Producer is not available, or since when it is.
-func availability(producer *unstructured.Unstructured) (waits string, since time.Time) {
+// readAvailability notes why a Producer is not available, or since when it is.
+func (s *state) readAvailability(producer *unstructured.Unstructured) {
+	s.producerWaits = "it is starting"
 	conditions, _, _ := unstructured.NestedSlice(producer.Object, "status", "conditions")
 	for _, item := range conditions {
 		c, ok := item.(map[string]any)
@@ -169,13 +186,14 @@ func availability(producer *unstructured.Unstructured) (waits string, since time
 		}
 		if c["status"] != string(metav1.ConditionTrue) {
 			message, _ := c["message"].(string)
-			return cmp.Or(message, "it is not ready"), time.Time{}
+			s.producerWaits = cmp.Or(message, "it is not ready")
+			s.producerLacksRoom = s.producer && (c["reason"] == v1alpha1.ReasonUnschedulable && nodesUsedUp(message) || quotaUsedUp(message))
+			return
 		}
 		text, _ := c["lastTransitionTime"].(string)
-		since, _ = time.Parse(time.RFC3339, text)
-		return "", since
+		s.producerWaits = ""
+		s.producerSince, _ = time.Parse(time.RFC3339, text)
 	}
-	return "it is starting", time.Time{}
 }
 
 // workersOf classifies the pods and orders them by slot.
@@ -194,10 +212,18 @@ func workersOf(s *state, pods []*corev1.Pod) []worker {
 			w.due = startBegan(pod, s.producerSince).Add(deadline)
 		}
 		w.class = classify(&w, s.now)
+		w.blocked = w.class == starting && (w.obstacle != nil && w.obstacle.Blocks || s.setupFails(pod))
 		workers = append(workers, w)
 	}
 	slices.SortFunc(workers, func(a, b worker) int { return a.slot - b.slot })
 	return workers
+}
+
+// setupFails reports whether the kubelet cannot set up a pod. Events are read for one pod, which stands for all that wait on
+// its node. A volume that another pod holds is a lack of room.
+func (s *state) setupFails(pod *corev1.Pod) bool {
+	_, waits := podstate.SetupSince(pod)
+	return waits && s.setup.Text != "" && s.setup.Pod.Spec.NodeName == pod.Spec.NodeName && !strings.Contains(s.setup.Text, volumeInUse)
 }
 
 func (r *Reconciler) observeRevisions(ctx context.Context, s *state) error {
@@ -216,7 +242,11 @@ func (r *Reconciler) observeRevisions(ctx context.Context, s *state) error {
 		return err
 	}
 	s.specRevision = s.current.Labels[v1alpha1.LabelRevision]
-	if s.pool.Spec.Paused && holdTemplate(s.pool, s.stored) {
+	if good := *s.pool; s.pool.Status.CurrentRevision != s.specRevision && holdTemplate(&good, s.stored) {
+		s.lastGood = &good
+	}
+	if s.pool.Spec.Paused && s.lastGood != nil {
+		s.pool.Spec = s.lastGood.Spec
 		s.current, s.newRevision, err = currentRevision(s.pool, s.stored)
 	}
 	return err

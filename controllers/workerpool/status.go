@@ -1,7 +1,6 @@
 package workerpool
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -37,15 +36,16 @@ func makeStatus(s state, out outcome) v1alpha1.WorkerPoolStatus {
 	}
 
 	parts := conditions{
-		available: available(s, status), progressing: progressing(s, status), failure: replicaFailure(s, status, out),
+		available: available(s, status), progressing: progressing(s, status),
+		failure: s.withTemplateFailure(replicaFailure(s, status, out)),
 	}
 	parts.degraded = degraded(s, out, parts.failure, parts.progressing)
 	ready := parts.ready(s) // it names a cause also during its grace
-	parts.failure = dueFailure(s, status, out, parts.failure)
+	parts.failure = s.withTemplateFailure(dueFailure(s, status, out, parts.failure))
 	parts.degraded = degraded(s, out, parts.failure, parts.progressing)
 	status.RolloutBaseline = int32(s.baseline(int(desired)))
-	if len(s.invalid) == 0 && (status.CurrentRevision == "" || !s.rollingOut() && !s.pool.Spec.Paused) {
-		status.CurrentRevision = s.current.Labels[v1alpha1.LabelRevision]
+	if len(s.invalid) == 0 {
+		status.Template, status.CurrentRevision = &s.template, s.rolledOut()
 	}
 	for _, c := range []metav1.Condition{ready, parts.available, parts.progressing, parts.failure, parts.degraded} {
 		c.ObservedGeneration = s.pool.Generation
@@ -181,70 +181,6 @@ func degraded(s state, out outcome, failure, progressing metav1.Condition) metav
 	return c
 }
 
-// conditions are those that Ready follows from.
-type conditions struct {
-	available, progressing, failure, degraded metav1.Condition
-}
-
-// ready is True when every worker that is wanted is ready and of the current template. Its
-// reason is the most telling one of the others'.
-func (c conditions) ready(s state) metav1.Condition {
-	r := metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse}
-	because := func(other metav1.Condition) metav1.Condition {
-		r.Reason, r.Message = other.Reason, other.Message
-		return r
-	}
-	available := c.available.Status == metav1.ConditionTrue
-	switch {
-	case c.degraded.Status == metav1.ConditionTrue:
-		return because(c.degraded)
-	case s.pool.Spec.Autoscaling != nil && !s.producer:
-		return c.awaitProducer(s)
-	case available && s.pauseHoldsTemplate() && !s.pool.Spec.Suspend:
-		r.Status, r.Reason, r.Message = metav1.ConditionTrue, v1alpha1.ReasonPaused, whyPaused
-		return r
-	case available && c.progressing.Reason != v1alpha1.ReasonRollingOut:
-		r.Status = metav1.ConditionTrue
-		return because(c.available)
-	case c.failure.Status == metav1.ConditionTrue && c.failure.Reason != v1alpha1.ReasonSidecarFailed:
-		return because(c.failure)
-	case !available && s.producerWaits != "":
-		return c.awaitProducer(s)
-	case c.progressing.Status == metav1.ConditionTrue:
-		r = because(c.progressing)
-		if waits := cmp.Or(s.unready.Message(), awaits(s.workers)); waits != "" {
-			r.Message = waits
-		}
-		return r
-	}
-	r = because(c.available)
-	if away := podsThat(s.workers, func(w worker) bool { return w.class == unready && handlerHint(w.pod) != "" }); len(away) > 0 {
-		r.Message = fmt.Sprintf("pod %s is no longer ready: %s", away[0].pod.Name, handlerHint(away[0].pod))
-	}
-	r.Message = cmp.Or(s.unready.Message(), r.Message)
-	return r
-}
-
-func (conditions) awaitProducer(s state) metav1.Condition {
-	return metav1.Condition{
-		Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonProducerNotReady,
-		Message: fmt.Sprintf("Producer %s is not available: %s", s.pool.Spec.ProducerRef.Name, s.producerWaits),
-	}
-}
-
-// awaits says what the first pod waits for that is starting, or "".
-func awaits(workers []worker) string {
-	for _, w := range workers {
-		if w.class != unscheduled && w.class != starting && w.class != unready {
-			continue
-		}
-		if text := waitReason(w.pod); text != "" {
-			return text
-		}
-	}
-	return ""
-}
-
 func unheard(d *v1alpha1.ScalingDecision) bool { return d.LimitedBy == string(scaling.ProducerUnknown) }
 
 // mayWait reports whether a status differs at most in counts and in messages, which
@@ -254,6 +190,9 @@ func mayWait(before, after v1alpha1.WorkerPoolStatus) bool {
 	before.BusyReplicas, before.IdleReplicas = after.BusyReplicas, after.IdleReplicas
 	if b, a := before.LastDecision, after.LastDecision; b != nil && a != nil && unheard(b) == unheard(a) {
 		before.LastDecision = a // the desired number is compared by itself
+	}
+	if b, a := before.Template, after.Template; b != nil && a != nil && b.Revision == a.Revision && b.State == a.State {
+		before.Template = a
 	}
 	before.RetiringReplicas = after.RetiringReplicas
 	before.TerminatingReplicas, before.UpdatedReplicas, before.FailedReplicas = after.TerminatingReplicas, after.UpdatedReplicas, after.FailedReplicas

@@ -28,6 +28,7 @@ func TestStatusCounts(t *testing.T) {
 		ObservedGeneration: 1, Selector: "app.kubernetes.io/component=worker,workpull.dev/pool=pool",
 		DesiredReplicas: 5, Replicas: 5, ReadyReplicas: 2, StartingReplicas: 2, TerminatingReplicas: 1,
 		UpdatedReplicas: 6, FailedReplicas: 3, CurrentRevision: "now", RolloutBaseline: 2,
+		Template: &v1alpha1.TemplateStatus{Revision: "now", State: v1alpha1.TemplateProven},
 	}, got)
 }
 
@@ -201,7 +202,7 @@ func TestStatusNamesTheLastFailureUntilItsSuccessorIsReady(t *testing.T) {
 	require.Contains(t, next(as, testPod(0, isStarting)), "CrashLoopBackOff: pod pool-0 keeps crashing")
 	require.Contains(t, next(as), "CrashLoopBackOff: pod pool-0 keeps crashing")
 	require.Equal(t, "Ready: all workers are ready", next(as, testPod(0, isReady)))
-	corrected := func(s *state) { s.replace = backoff{} }
+	corrected := func(s *state) { s.replace, s.template.State = backoff{}, v1alpha1.TemplateTrying }
 	require.Equal(t, "Scaling: pod pool-0 is running but not ready yet; see kubectl logs pool-0", next(corrected, testPod(0, isStarting)))
 }
 

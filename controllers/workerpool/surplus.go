@@ -21,7 +21,7 @@ func (p *plan) scaleDown(s state, workers []worker, desired int) (rest []worker)
 			rest = append(rest, w)
 		}
 	}
-	if s.decided {
+	if s.decided && !s.report.Silent {
 		return rest
 	}
 	return p.deleteSurplus(s, rest, desired)
@@ -57,6 +57,8 @@ func (p *plan) deleteEmpty(s state, workers []worker) (rest []worker) {
 // whyDeleted returns the reason for the deletion of a pod without jobs.
 func (s *state) whyDeleted(w worker) string {
 	switch {
+	case s.overstays(w):
+		return becauseBroken
 	case w.outdated:
 		return becauseOutdated
 	case s.spent(w):

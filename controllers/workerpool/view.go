@@ -30,7 +30,11 @@ func viewOf(s *state, desired int) elastic.Pool {
 	pool := elastic.Pool{
 		UID: s.pool.UID, Producer: spec.ProducerRef.Name, ProducerGone: !s.producer,
 		Pool: scaling.Pool{Name: s.pool.Name, Slots: int(spec.Worker.Concurrency), Replicas: spec.Replicas,
-			Weight: spec.Weight, Autoscaling: s.autoscaling, Suspend: spec.Suspend, Refused: s.refusal != nil},
+			Weight: spec.Weight, Autoscaling: s.autoscaling, Suspend: spec.Suspend, TriesTemplate: s.triesTemplate(),
+			Refused: s.refusal != nil && s.refusal.lastGood == s.fallsBack()},
+	}
+	if pool.TriesTemplate {
+		pool.Replicas = new(s.replicas())
 	}
 	if spec.Autoscaling != nil {
 		pool.Replicas = nil // the default of the schema, or written by somebody else
@@ -42,7 +46,7 @@ func viewOf(s *state, desired int) elastic.Pool {
 	pool.Workers = slices.Grow(pool.Workers, len(s.workers))
 	for _, w := range s.workers {
 		pool.Workers = append(pool.Workers, scaling.Worker{
-			Name: string(w.pod.UID), Phase: w.phase(), Since: s.phaseSince(w), Slots: slotsIn(w.pod),
+			Name: string(w.pod.UID), Phase: s.expectedPhase(w), Since: s.phaseSince(w), Slots: slotsIn(w.pod),
 			Leaving: rollout.leave[w.pod.UID], Extra: rollout.extra[w.pod.UID], Outdated: s.replaces(w),
 			Disrupted: w.node != nodes.Usable,
 		})
@@ -60,7 +64,7 @@ var phases = map[class]scaling.Phase{
 
 // phase is what a decision takes the pod for.
 func (w worker) phase() scaling.Phase {
-	if w.class == starting && (w.obstacle != nil && w.obstacle.Blocks || crashedEarly(w.pod)) {
+	if w.blocked || w.class == starting && crashedEarly(w.pod) {
 		return scaling.Failing
 	}
 	return phases[w.class]

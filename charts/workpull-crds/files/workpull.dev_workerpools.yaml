@@ -56,6 +56,10 @@ spec:
       name: Failed
       priority: 1
       type: integer
+    - jsonPath: .status.template.state
+      name: Template
+      priority: 1
+      type: string
     - jsonPath: .status.conditions[?(@.type=="Available")].status
       name: Available
       type: string
@@ -348,9 +352,9 @@ spec:
                         maximum: 0
                         minimum: 1
                     default: 60
-                    description: How long a surplus worker must be idle before it
-                      is removed. If this is shorter than the time between two jobs,
-                      a pod is created and deleted for each job.
+                    description: How long fewer workers must have been needed before
+                      the surplus is removed. If this is shorter than the time between
+                      two jobs, a pod is created and deleted for each job.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -813,7 +817,9 @@ spec:
                 description: How long a worker may take to become ready, for example
                   to load a model. After that its pod is replaced. The time starts
                   when the pod is scheduled, and again when its container restarts.
-                  It does not run while the Producer is unavailable.
+                  It does not run while the Producer is unavailable. A worker that
+                  stops being ready has the same time to recover, and is then replaced
+                  when it has no job.
                 format: int32
                 type: integer
                 x-kubernetes-validations:
@@ -907,6 +913,19 @@ spec:
                         must not both be 0
                       rule: '!has(self.maxSurge) || !has(self.maxUnavailable) || !string(self.maxSurge).matches(''^0+%?$'')
                         || !string(self.maxUnavailable).matches(''^0+%?$'')'
+                  tryTemplate:
+                    anyOf:
+                    - enum:
+                      - true or false, without quotes
+                    - enum:
+                      - true
+                      - false
+                    description: Runs one worker of a new template even if the pool
+                      needs none, until a pod of that template has been ready. The
+                      pool is not Ready before that, so `helm --wait` fails for a
+                      broken template at zero workers too.
+                    nullable: true
+                    type: boolean
                   type:
                     anyOf:
                     - enum:
@@ -7021,7 +7040,8 @@ spec:
                 x-kubernetes-list-type: map
               currentRevision:
                 description: Revision of the template that was rolled out last. Its
-                  pods have this value in the label workpull.dev/revision.
+                  pods have this value in the label workpull.dev/revision. Absent
+                  until a pod has been ready.
                 type: string
               desiredReplicas:
                 description: Number of pods that the pool should have.
@@ -7062,9 +7082,10 @@ spec:
                         - ScheduleMin: The jobs need fewer workers than the minReplicas of an active schedule.
                         - Suspended: spec.suspend is true. All workers are removed. Busy workers finish first.
                         - Jobs: There is one slot for each job. More workers would be idle.
-                        - Busy: Fewer workers are needed, but the surplus workers are busy.
-                        - IdleTime: The surplus workers have not been idle for idleTimeoutSeconds yet.
+                        - Busy: Fewer workers are needed, and the surplus workers are finishing their jobs.
+                        - IdleTime: More workers were needed within the last idleTimeoutSeconds.
                         - RecentArrival: The last worker is kept, because a job arrived within idleTimeoutSeconds.
+                        - UntriedTemplate: One worker runs without jobs, because of strategy.tryTemplate.
                         - ScaleUpPolicy: behavior.scaleUp allows no more workers yet.
                         - ScaleDownPolicy: behavior.scaleDown allows no fewer workers yet.
                         - Stabilized: A stabilization window of autoscaling.behavior keeps an earlier number.
@@ -7128,6 +7149,29 @@ spec:
                   ready since they last started.
                 format: int32
                 type: integer
+              template:
+                description: Whether spec.template works. While it fails, new workers
+                  get the template of currentRevision.
+                properties:
+                  message:
+                    description: Message of the last failure. It stays when the pod
+                      is gone.
+                    type: string
+                  reason:
+                    description: Reason of the last failure, as in the condition ReplicaFailure.
+                      Absent unless the state is Failed.
+                    type: string
+                  revision:
+                    description: Revision of the template. Its pods have this value
+                      in the label workpull.dev/revision.
+                    type: string
+                  state:
+                    description: Trying while the first pods start. Untried if the
+                      pool needed no workers before one was ready. Failed if a pod
+                      has failed and none has been ready. Proven when a pod has been
+                      ready for spec.minReadySeconds.
+                    type: string
+                type: object
               terminatingReplicas:
                 description: Number of pods that are being deleted. They do not count
                   as capacity.

@@ -1,0 +1,99 @@
+package workerpool
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+)
+
+// conditions are those that Ready follows from.
+type conditions struct {
+	available, progressing, failure, degraded metav1.Condition
+}
+
+// ready is True when every worker that is wanted is ready and of the current template. With autoscaling, the minimum is
+// enough. Its reason is the most telling one of the others'.
+func (c conditions) ready(s state) metav1.Condition {
+	r := metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse}
+	because := func(other metav1.Condition) metav1.Condition {
+		r.Reason, r.Message = other.Reason, other.Message
+		return r
+	}
+	available := c.available.Status == metav1.ConditionTrue
+	switch {
+	case c.degraded.Status == metav1.ConditionTrue:
+		return because(c.degraded)
+	case s.pool.Spec.Autoscaling != nil && (!s.producer || s.producerWaits != "" && (!s.pool.Spec.Suspend || s.desired() > 0)):
+		return c.awaitProducer(s)
+	case s.templateFails():
+		return because(c.failure)
+	case (available || s.hasMinimum()) && s.pauseHoldsTemplate() && !s.pool.Spec.Suspend:
+		r.Status, r.Reason, r.Message = metav1.ConditionTrue, v1alpha1.ReasonPaused, whyPaused
+		return r
+	case available && c.progressing.Reason != v1alpha1.ReasonRollingOut:
+		r.Status = metav1.ConditionTrue
+		return because(c.available)
+	case s.hasMinimum() && s.tookTemplate():
+		r.Status, r.Reason, r.Message = metav1.ConditionTrue, v1alpha1.ReasonReady, "the pool has its minimum of ready workers, and follows the load"
+		return r
+	case s.producerLacksRoom:
+		return c.awaitProducer(s)
+	case c.failure.Status == metav1.ConditionTrue && c.failure.Reason != v1alpha1.ReasonSidecarFailed:
+		return because(c.failure)
+	case !available && s.producerWaits != "":
+		return c.awaitProducer(s)
+	case c.progressing.Status == metav1.ConditionTrue:
+		r = because(c.progressing)
+		if waits := cmp.Or(s.unready.Message(), awaits(s.workers)); waits != "" {
+			r.Message = waits
+		}
+		return r
+	}
+	r = because(c.available)
+	if away := podsThat(s.workers, func(w worker) bool { return w.class == unready && handlerHint(w.pod) != "" }); len(away) > 0 {
+		r.Message = fmt.Sprintf("pod %s is no longer ready: %s", away[0].pod.Name, handlerHint(away[0].pod))
+	}
+	r.Message = cmp.Or(s.unready.Message(), r.Message)
+	return r
+}
+
+// hasMinimum reports whether a pool with autoscaling has the ready workers that it needs without jobs.
+func (s *state) hasMinimum() bool {
+	working, _ := s.working()
+	return s.decided && working >= s.order.Numbers.Min
+}
+
+// tookTemplate reports whether the pool has done all that a change of the template asks for.
+func (s *state) tookTemplate() bool {
+	older := func(w worker) bool { return w.outdated && w.present() && !s.retired(w) }
+	return s.template.State != v1alpha1.TemplateTrying && !slices.ContainsFunc(s.workers, older)
+}
+
+func (conditions) awaitProducer(s state) metav1.Condition {
+	c := metav1.Condition{
+		Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonProducerNotReady,
+		Message: fmt.Sprintf("Producer %s is not available: %s", s.pool.Spec.ProducerRef.Name, s.producerWaits),
+	}
+	if s.producerLacksRoom && slices.ContainsFunc(s.workers, worker.serving) {
+		c.Message = strings.TrimSuffix(c.Message, ".") + "; workers that may have a job are kept: if they hold its room, delete one"
+	}
+	return c
+}
+
+// awaits says what the first pod waits for that is starting, or "".
+func awaits(workers []worker) string {
+	for _, w := range workers {
+		if w.class != unscheduled && w.class != starting && w.class != unready {
+			continue
+		}
+		if text := waitReason(w.pod); text != "" {
+			return text
+		}
+	}
+	return ""
+}

@@ -1,0 +1,102 @@
+package workerpool
+
+import (
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/grace"
+)
+
+// observeTemplate returns what is known of spec.template now. Pods come and go, so their evidence is kept in
+// status.template. last is from the reconcile before: the cache shows the status later, and an older CRD lacks the field.
+func (s *state) observeTemplate(last v1alpha1.TemplateStatus) v1alpha1.TemplateStatus {
+	t := v1alpha1.TemplateStatus{Revision: s.specRevision, State: v1alpha1.TemplateTrying}
+	if stored := s.pool.Status.Template; last.Revision == "" && stored != nil {
+		last = *stored
+	}
+	works := func(w worker) bool { return w.pod.Labels[v1alpha1.LabelRevision] == s.specRevision && s.available(w) }
+	if s.pool.Status.CurrentRevision == s.specRevision || slices.ContainsFunc(s.workers, works) {
+		t.State = v1alpha1.TemplateProven
+	} else if last.Revision == t.Revision {
+		t = last
+	}
+	if t.State == v1alpha1.TemplateProven || s.pool.Spec.Paused {
+		return t
+	}
+	if c, fails := s.templateFailure(); fails {
+		t.State, t.Reason, t.Message = v1alpha1.TemplateFailed, c.Reason, c.Message
+	}
+	return t
+}
+
+// templateFailure returns why pods of the current template fail, if the template may be the cause. A lack of room counts
+// only after the progress deadline, because a rollout can make room.
+func (s *state) templateFailure() (metav1.Condition, bool) {
+	own, out := *s, outcome{}
+	own.workers = podsThat(s.workers, func(w worker) bool { return !w.outdated && w.class != finished })
+	if !slices.ContainsFunc(own.workers, func(w worker) bool { return w.pod == s.setup.Pod }) {
+		own.setup.Text = ""
+	}
+	if r := s.refusal; r != nil && !r.lastGood && !r.at.Before(grace.End(r.message, r.since)) {
+		out.refusal = r
+	}
+	own, out, _ = withoutGraced(own, out)
+	c := replicaFailure(own, v1alpha1.WorkerPoolStatus{}, out)
+	switch {
+	case c.Status != metav1.ConditionTrue, c.Reason == v1alpha1.ReasonSidecarFailed, c.Reason == v1alpha1.ReasonNodeLost:
+		return c, false
+	case c.Reason == v1alpha1.ReasonUnschedulable, quotaUsedUp(c.Message), strings.Contains(c.Message, volumeInUse):
+		return c, s.reportedStuck() && s.template.State != v1alpha1.TemplateFailed
+	default:
+		return c, true
+	}
+}
+
+// noteUntried returns the state of the template after the number of workers was decided.
+func (s *state) noteUntried() v1alpha1.TemplateStatus {
+	t := s.template
+	if t.State == v1alpha1.TemplateTrying && s.desired() == 0 && s.settled && s.producer {
+		t.State = v1alpha1.TemplateUntried
+	}
+	if t.State == v1alpha1.TemplateUntried && s.triesTemplate() {
+		t.State = v1alpha1.TemplateTrying
+	}
+	return t
+}
+
+// rolledOut returns status.currentRevision. The first is that of any available pod, also if the template has changed since.
+func (s *state) rolledOut() string {
+	last := s.pool.Status.CurrentRevision
+	if s.template.State == v1alpha1.TemplateProven && (last == "" || !s.rollingOut() && !s.pool.Spec.Paused) {
+		return s.specRevision
+	}
+	if i := slices.IndexFunc(s.workers, s.available); last == "" && i >= 0 {
+		return s.workers[i].pod.Labels[v1alpha1.LabelRevision]
+	}
+	return last
+}
+
+// triesTemplate reports whether the pool needs a worker for spec.strategy.tryTemplate.
+func (s *state) triesTemplate() bool {
+	spec := &s.pool.Spec
+	return spec.Strategy.TryTemplate && !spec.Paused && !spec.Suspend && s.template.State != v1alpha1.TemplateProven
+}
+
+// templateFails reports whether the pool should have workers of spec.template, and none has worked.
+func (s *state) templateFails() bool {
+	return s.template.State == v1alpha1.TemplateFailed && !s.pool.Spec.Paused && !s.pool.Spec.Suspend
+}
+
+// withTemplateFailure returns ReplicaFailure for a template that fails. Its failure stands in while no pod shows a
+// worse one than a lack of room.
+func (s *state) withTemplateFailure(c metav1.Condition) metav1.Condition {
+	milder := []string{v1alpha1.ReasonNoFailure, v1alpha1.ReasonQuotaExceeded, v1alpha1.ReasonUnschedulable,
+		v1alpha1.ReasonSidecarFailed, v1alpha1.ReasonNodeLost}
+	if s.templateFails() && slices.Contains(milder, c.Reason) {
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, s.template.Reason, s.template.Message
+	}
+	return c
+}
