@@ -235,10 +235,11 @@ testrun:
 	CGO_ENABLED=0 go build -o $(TESTRUN) ./internal/tools/testrun
 
 # The simulation plays 60 of its 1000 seeds with the race detector, which makes them
-# ten times as slow and finds nothing in code of one goroutine. The rest follow.
+# ten times as slow and finds nothing in code of one goroutine. The rest follow. The simulation of pools runs without it.
 .PHONY: test-exact
 test-exact: testrun exact-setup ## State machines, codecs, simulation, scaling, validation, charts
-	CGO_ENABLED=1 RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/exact.jsonl $$(go list ./... | grep -vE '$(REAL)') -- $(TEST_FLAGS) -race
+	CGO_ENABLED=1 RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/exact.jsonl $$(go list ./... | grep -vE '$(REAL)|/controllers/internal/sim$$') -- $(TEST_FLAGS) -race
+	$(TESTRUN) -record $(RESULTS)/pools.jsonl ./controllers/internal/sim -- $(TEST_FLAGS)
 	$(TESTRUN) -record $(RESULTS)/sim.jsonl ./workpull/internal/sim -- -count=1 -vet=off -timeout 10m -run '^TestSeeds$$' -args -first 61 -seeds 940 -parallel 0
 
 .PHONY: test-real
@@ -338,8 +339,12 @@ fuzz: ## Fuzz each decoder of the wire format: make fuzz FUZZTIME=5m
 	done
 
 .PHONY: sim
-sim: ## Simulate the pattern under faults, with fixed seeds
-	go test -count 1 ./workpull/internal/sim
+sim: ## Simulate the pattern and the operator under faults, with fixed seeds
+	go test -count 1 ./workpull/internal/sim ./controllers/internal/sim
+
+.PHONY: soak-pools
+soak-pools: ## Simulate the operator with new seeds, for DURATION=1h
+	go test -count 1 -timeout 0 ./controllers/internal/sim -run TestSeeds -args -first $(or $(FIRST),100000) -duration $(or $(DURATION),10m)
 
 .PHONY: soak
 soak: ## Simulate with new seeds, for DURATION=1h or SEEDS=100000

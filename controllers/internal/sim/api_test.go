@@ -1,0 +1,210 @@
+package sim
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	eventsv1 "k8s.io/api/events/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/workpull/operator/api/v1alpha1"
+)
+
+// objects are those of one namespace, by kind and name. They are replaced, and never changed.
+type objects map[string]map[string]client.Object
+
+func kindOf(o runtime.Object) string {
+	if u, ok := o.(*unstructured.Unstructured); ok {
+		return u.GetKind()
+	}
+	return reflect.TypeOf(o).Elem().Name()
+}
+
+func (all objects) set(o client.Object, exists bool) {
+	kind := kindOf(o)
+	if all[kind] == nil {
+		all[kind] = map[string]client.Object{}
+	}
+	if all[kind][o.GetName()] = o; !exists {
+		delete(all[kind], o.GetName())
+	}
+}
+
+func (all objects) sorted(kind string) (out []client.Object) {
+	for _, name := range slices.Sorted(maps.Keys(all[kind])) {
+		out = append(out, all[kind][name])
+	}
+	return out
+}
+
+// store is the API server's storage and the operator's cache.
+type store struct {
+	live, cached objects
+	version      int
+	lag          time.Duration // of the cache
+	shown        time.Time     // when the cache shows the last write
+}
+
+// stamp is the time as the API server stores it.
+func stamp() metav1.Time { return metav1.NewTime(time.Now().Truncate(time.Second)) }
+
+// write stores or removes an object. The cache shows writes in their order.
+func (w *world) write(o client.Object, exists bool) {
+	w.version++
+	o.SetResourceVersion(strconv.Itoa(w.version))
+	if o.GetUID() == "" {
+		o.SetUID(types.UID(fmt.Sprintf("uid-%06d", w.version)))
+		o.SetCreationTimestamp(stamp())
+	}
+	w.live.set(o, exists)
+	if kind := kindOf(o); kind == v1alpha1.WorkerPoolKind || kind == v1alpha1.ProducerKind {
+		fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
+		w.must(err)
+		untyped := &unstructured.Unstructured{Object: fields}
+		untyped.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
+		o = untyped
+	}
+	wait := max(w.lag, time.Until(w.shown))
+	w.shown = time.Now().Add(wait)
+	w.after(wait, func() {
+		w.cached.set(o, exists)
+		w.operator.notice(o, exists)
+	})
+}
+
+// api is the operator's client. A call that the model lacks panics.
+type api struct {
+	client.Client
+	w     *world
+	reads objects
+}
+
+func notFound(o client.Object) error {
+	return apierrors.NewNotFound(schema.GroupResource{Resource: kindOf(o)}, o.GetName())
+}
+
+func conflict(o client.Object) error {
+	return apierrors.NewConflict(schema.GroupResource{Resource: kindOf(o)}, o.GetName(), errors.New("the object has been modified"))
+}
+
+func (a api) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+	o := a.reads[kindOf(into)][key.Name]
+	if o == nil {
+		return notFound(into)
+	}
+	reflect.ValueOf(into).Elem().Set(reflect.ValueOf(o.DeepCopyObject()).Elem())
+	return nil
+}
+
+func (a api) List(_ context.Context, into client.ObjectList, options ...client.ListOption) error {
+	selected := (&client.ListOptions{}).ApplyOptions(options)
+	matches := func(o client.Object) bool {
+		return selected.LabelSelector == nil || selected.LabelSelector.Matches(labels.Set(o.GetLabels()))
+	}
+	switch list := into.(type) {
+	case *corev1.PodList:
+		for _, o := range a.reads.sorted("Pod") {
+			if matches(o) {
+				list.Items = append(list.Items, *o.(*corev1.Pod))
+			}
+		}
+	case *appsv1.ControllerRevisionList:
+		for _, o := range a.reads.sorted("ControllerRevision") {
+			if matches(o) {
+				list.Items = append(list.Items, *o.(*appsv1.ControllerRevision))
+			}
+		}
+	case *eventsv1.EventList:
+		uid, _ := selected.FieldSelector.RequiresExactMatch("regarding.uid")
+		if p := a.w.pod(types.UID(uid)); p != nil && p.complaint != "" {
+			list.Items = []eventsv1.Event{{Type: corev1.EventTypeWarning, Note: p.complaint, EventTime: metav1.NowMicro()}}
+		}
+	default:
+		panic(fmt.Sprintf("the model has no %T", into))
+	}
+	return nil
+}
+
+func (a api) Create(_ context.Context, o client.Object, _ ...client.CreateOption) error {
+	if a.w.live[kindOf(o)][o.GetName()] != nil {
+		return apierrors.NewAlreadyExists(schema.GroupResource{Resource: kindOf(o)}, o.GetName())
+	}
+	if pod, ok := o.(*corev1.Pod); ok {
+		return a.w.createPod(pod)
+	}
+	a.w.write(o, true)
+	return nil
+}
+
+func (a api) Delete(_ context.Context, o client.Object, options ...client.DeleteOption) error {
+	live := a.w.live[kindOf(o)][o.GetName()]
+	if live == nil {
+		return notFound(o)
+	}
+	required := (&client.DeleteOptions{}).ApplyOptions(options).Preconditions
+	if *required.UID != live.GetUID() || required.ResourceVersion != nil && *required.ResourceVersion != live.GetResourceVersion() {
+		return conflict(o)
+	}
+	if p := a.w.pod(o.GetUID()); p != nil {
+		a.w.checkDelete(p)
+		a.w.deletePod(p)
+	} else {
+		a.w.write(live.DeepCopyObject().(client.Object), false)
+	}
+	return nil
+}
+
+// Patch renumbers a revision.
+func (a api) Patch(_ context.Context, o client.Object, _ client.Patch, _ ...client.PatchOption) error {
+	a.w.write(o.(*appsv1.ControllerRevision), true)
+	return nil
+}
+
+func (a api) Status() client.SubResourceWriter            { return subresource{w: a.w} }
+func (a api) SubResource(string) client.SubResourceClient { return subresource{w: a.w} }
+
+type subresource struct {
+	client.SubResourceClient
+	w *world
+}
+
+// Apply writes the status of a pool.
+func (s subresource) Apply(_ context.Context, configuration runtime.ApplyConfiguration, _ ...client.SubResourceApplyOption) error {
+	var applied v1alpha1.WorkerPool
+	s.w.must(runtime.DefaultUnstructuredConverter.FromUnstructured(configuration.(runtime.Unstructured).UnstructuredContent(), &applied))
+	before := s.w.pool(applied.Name)
+	pool := before.DeepCopy()
+	pool.Status = applied.Status
+	s.w.write(pool, true)
+	s.w.checkStatus(before, pool)
+	return nil
+}
+
+// Patch writes the scale of a pool.
+func (s subresource) Patch(_ context.Context, o client.Object, patch client.Patch, _ ...client.SubResourcePatchOption) error {
+	data, err := patch.Data(o)
+	s.w.must(err)
+	var scale v1alpha1.WorkerPool
+	s.w.must(json.Unmarshal(data, &scale))
+	if scale.ResourceVersion != s.w.pool(o.GetName()).ResourceVersion {
+		return conflict(o)
+	}
+	s.w.change(o.GetName(), func(spec *v1alpha1.WorkerPoolSpec) { spec.Replicas = scale.Spec.Replicas })
+	return nil
+}

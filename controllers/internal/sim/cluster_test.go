@@ -1,0 +1,305 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/workpull/operator/api/v1alpha1"
+)
+
+// fault is what is wrong with a template, a node or one pod.
+type fault string
+
+const (
+	healthy    fault = "healthy"
+	noImage    fault = "no-image"    // the pull fails
+	noNetwork  fault = "no-network"  // the kubelet cannot set up the pod, and says so only in an Event
+	crashes    fault = "crashes"     // the worker exits a second after each start
+	hangs      fault = "hangs"       // the worker runs, and never registers
+	pauses     fault = "pauses"      // the worker was ready, and takes no more jobs
+	failsProbe fault = "fails-probe" // the worker was ready, and takes jobs although its probe fails
+	tooLarge   fault = "too-large"   // the pod fits no node
+	forbidden  fault = "forbidden"   // a policy refuses the pod
+)
+
+// faultOf returns the fault of a template. It is the name of its image.
+func faultOf(spec *corev1.PodSpec) fault {
+	name, _, _ := strings.Cut(spec.Containers[0].Image, ":")
+	return fault(name)
+}
+
+type node struct {
+	name  string
+	room  int // in pods
+	fault fault
+}
+
+// pod is a pod, and what only its kubelet and its program know.
+type pod struct {
+	*corev1.Pod // as stored last
+	worker
+	node      *node
+	sickness  fault  // of this pod alone
+	complaint string // of its last Warning Event
+	wasReady  bool
+	failed    bool // it has met a fault
+	gone      bool
+}
+
+func (p *pod) String() string { return p.Name }
+
+func (p *pod) isProducer() bool { return p.Labels[v1alpha1.LabelPool] == "" }
+
+func (p *pod) ready() bool {
+	return len(p.Status.ContainerStatuses) > 0 && p.Status.ContainerStatuses[0].Ready && p.DeletionTimestamp == nil
+}
+
+// fault is what keeps the pod from working, now or when it starts.
+func (p *pod) fault() fault {
+	switch template := faultOf(&p.Spec); {
+	case template != healthy:
+		return template
+	case p.sickness != healthy:
+		return p.sickness
+	case p.node != nil && !p.isProducer() && !p.wasReady:
+		return p.node.fault
+	}
+	return healthy
+}
+
+func (w *world) pod(uid types.UID) *pod {
+	if i := slices.IndexFunc(w.pods, func(p *pod) bool { return p.UID == uid }); i >= 0 {
+		return w.pods[i]
+	}
+	return nil
+}
+
+// createPod admits a pod.
+func (w *world) createPod(object *corev1.Pod) error {
+	pods := schema.GroupResource{Resource: "pods"}
+	if faultOf(&object.Spec) == forbidden {
+		return apierrors.NewForbidden(pods, object.Name, errors.New("a policy does not allow this image"))
+	}
+	if len(w.pods) >= w.quota {
+		return apierrors.NewForbidden(pods, object.Name,
+			fmt.Errorf("exceeded quota: pods, requested: pods=1, used: pods=%d, limited: pods=%d", len(w.pods), w.quota))
+	}
+	object.Status.Phase = corev1.PodPending
+	w.write(object, true)
+	p := &pod{Pod: object.DeepCopy(), sickness: healthy}
+	w.pods = append(w.pods, p)
+	w.checkCreate(p)
+	w.after(50*time.Millisecond, w.schedule)
+	return nil
+}
+
+// update writes a change of a pod.
+func (w *world) update(p *pod, change func(*corev1.Pod)) {
+	p.Pod = p.DeepCopy()
+	change(p.Pod)
+	w.write(p.Pod, true)
+}
+
+func setCondition(p *corev1.Pod, t corev1.PodConditionType, is bool, reason, message string) {
+	c := corev1.PodCondition{Type: t, Status: corev1.ConditionFalse, Reason: reason, Message: message, LastTransitionTime: stamp()}
+	if is {
+		c.Status = corev1.ConditionTrue
+	}
+	i := slices.IndexFunc(p.Status.Conditions, func(old corev1.PodCondition) bool { return old.Type == t })
+	if i < 0 {
+		p.Status.Conditions = append(p.Status.Conditions, c)
+	} else if p.Status.Conditions[i].Status != c.Status {
+		p.Status.Conditions[i] = c
+	}
+}
+
+func (w *world) used(n *node) (pods int) {
+	for _, p := range w.pods {
+		if p.node == n {
+			pods++
+		}
+	}
+	return pods
+}
+
+// schedule places the pods without a node, the oldest first. So a producer's new pod loses against pending workers.
+func (w *world) schedule() {
+	for _, p := range w.pods {
+		if p.node != nil {
+			continue
+		}
+		if p.node = w.nodeFor(p); p.node != nil {
+			w.bind(p)
+			continue
+		}
+		message := "0/3 nodes are available: 3 Insufficient memory. preemption: 0/3 nodes are available: 3 No preemption victims found for incoming pod."
+		if p.fault() == tooLarge {
+			message = "0/3 nodes are available: 3 Insufficient memory. preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling."
+			p.failed = true
+		}
+		if len(p.Status.Conditions) == 0 {
+			w.update(p, func(o *corev1.Pod) {
+				setCondition(o, corev1.PodScheduled, false, corev1.PodReasonUnschedulable, message)
+			})
+		}
+		if p.isProducer() {
+			w.reportProducer(v1alpha1.ReasonUnschedulable, "pod "+p.Name+" cannot be scheduled: "+message)
+		}
+	}
+}
+
+// nodeFor scores the nodes that have room. A pod's own preference counts most. Otherwise a bad node wins: it is
+// usually the emptiest.
+func (w *world) nodeFor(p *pod) (best *node) {
+	most := 0
+	for _, n := range w.nodes {
+		score := n.room - w.used(n)
+		if score <= 0 || p.fault() == tooLarge {
+			continue
+		}
+		if n.fault != healthy && !p.isProducer() {
+			score += 1000
+		}
+		if a := p.Spec.Affinity; a != nil {
+			for _, term := range a.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
+				excludes := func(r corev1.NodeSelectorRequirement) bool { return r.Values[0] == n.name }
+				if !slices.ContainsFunc(term.Preference.MatchFields, excludes) {
+					score += 10_000 * int(term.Weight)
+				}
+			}
+		}
+		if score > most {
+			best, most = n, score
+		}
+	}
+	return best
+}
+
+func (w *world) bind(p *pod) {
+	w.update(p, func(o *corev1.Pod) {
+		o.Spec.NodeName = p.node.name
+		setCondition(o, corev1.PodScheduled, true, "", "")
+		setCondition(o, corev1.PodReady, false, "", "")
+		setCondition(o, corev1.ContainersReady, false, "", "")
+		o.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: o.Spec.Containers[0].Name, State: waiting("ContainerCreating")}}
+	})
+	if p.isProducer() {
+		w.reportProducer(v1alpha1.ReasonPodNotReady, "the producer has no ready pod")
+	}
+	w.kubelet(p, time.Second, w.start)
+}
+
+func waiting(reason string) corev1.ContainerState {
+	return corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}}
+}
+
+// kubelet takes the next step of a pod after a time, unless the pod is deleted by then.
+func (w *world) kubelet(p *pod, after time.Duration, step func(*pod)) {
+	w.after(after, func() {
+		if !p.gone && p.DeletionTimestamp == nil {
+			step(p)
+		}
+	})
+}
+
+// start tries to start the container, and tries again until it runs.
+func (w *world) start(p *pod) {
+	f := p.fault()
+	p.failed = p.failed || f != healthy
+	if p.complaint = ""; f == noNetwork {
+		p.complaint = "Failed to create pod sandbox: the network plug-in is not initialized"
+		w.kubelet(p, 15*time.Second, w.start)
+		return
+	}
+	state := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: stamp()}}
+	if f == noImage {
+		state = waiting("ImagePullBackOff")
+	}
+	if f != noImage || p.Status.ContainerStatuses[0].State.Waiting.Reason != state.Waiting.Reason {
+		w.update(p, func(o *corev1.Pod) {
+			setCondition(o, corev1.PodReadyToStartContainers, true, "", "")
+			o.Status.PodIP, o.Status.ContainerStatuses[0].State = "10.0.0.1", state
+			if state.Running != nil {
+				o.Status.Phase = corev1.PodRunning
+			}
+		})
+	}
+	switch {
+	case p.isProducer():
+		w.kubelet(p, 2*time.Second, w.startProducer)
+	case f == noImage:
+		w.kubelet(p, 30*time.Second, w.start)
+	case f == crashes:
+		w.kubelet(p, time.Second, w.crash)
+	case f != hangs:
+		w.kubelet(p, w.startTime, func(p *pod) {
+			p.runs = true
+			w.register(p)
+		})
+	}
+}
+
+// crash ends the container. The kubelet starts it again, after a pause that doubles.
+func (w *world) crash(p *pod) {
+	w.stopWorker(p)
+	restarts := p.Status.ContainerStatuses[0].RestartCount
+	w.setReady(p, false)
+	w.update(p, func(o *corev1.Pod) {
+		s := &o.Status.ContainerStatuses[0]
+		s.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error", StartedAt: s.State.Running.StartedAt, FinishedAt: stamp()}
+		s.State, s.RestartCount = waiting("CrashLoopBackOff"), restarts+1
+	})
+	w.kubelet(p, min(10*time.Second<<min(restarts, 5), 5*time.Minute), w.start)
+}
+
+func (w *world) setReady(p *pod, ready bool) {
+	if p.Status.ContainerStatuses[0].Ready == ready {
+		return
+	}
+	p.wasReady = true
+	w.update(p, func(o *corev1.Pod) {
+		o.Status.ContainerStatuses[0].Ready = ready
+		setCondition(o, corev1.PodReady, ready, "", "")
+		setCondition(o, corev1.ContainersReady, ready, "", "")
+	})
+	w.noteReady(p)
+}
+
+// deletePod ends a pod. A worker's running jobs are interrupted.
+func (w *world) deletePod(p *pod) {
+	if p.DeletionTimestamp != nil {
+		return
+	}
+	w.stopWorker(p)
+	remove := func() {
+		p.gone = true
+		w.pods = slices.DeleteFunc(w.pods, func(other *pod) bool { return other == p })
+		w.write(p.DeepCopy(), false)
+		w.schedule()
+	}
+	if p.node == nil {
+		remove()
+		return
+	}
+	w.update(p, func(o *corev1.Pod) { o.DeletionTimestamp = new(stamp()) })
+	w.after(time.Second, remove)
+}
+
+// sicken gives a ready worker a fault of its own.
+func (w *world) sicken(p *pod, f fault) {
+	w.logf("pod %s %s", p.Name, f)
+	p.sickness, p.failed = f, true
+	if f == crashes {
+		w.crash(p)
+		return
+	}
+	w.setReady(p, false)
+}

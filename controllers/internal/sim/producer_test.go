@@ -1,0 +1,287 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/internal/meter"
+	"github.com/workpull/operator/runtime/control"
+)
+
+// worker is the program in a worker's pod.
+type worker struct {
+	runs, registered, retired bool
+	slots                     int
+	weight                    int32
+	jobs                      []*job
+	bound, used               time.Time // when it registered, and when it last began or finished a job
+}
+
+type job struct {
+	length time.Duration
+	began  time.Time
+}
+
+// producer has the jobs. They outlive its pods.
+type producer struct {
+	active  *pod // nil while none runs
+	silent  bool // the operator does not reach it
+	session uint64
+	waiting []*job
+
+	accepted, done     uint64
+	worked             time.Duration
+	arrivals, services meter.Rate
+	jobTime            meter.JobTime
+
+	watcher *connection
+	pushes  bool // a snapshot is about to be sent
+}
+
+// reportProducer writes the condition Available, as the reconciler of Producers does.
+func (w *world) reportProducer(reason, message string) {
+	object := &v1alpha1.Producer{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: producerName}}
+	if live := w.live[v1alpha1.ProducerKind][producerName]; live != nil {
+		object = live.(*v1alpha1.Producer).DeepCopy()
+	}
+	c := metav1.Condition{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: reason, Message: message, LastTransitionTime: stamp()}
+	if reason == v1alpha1.ReasonReady {
+		c.Status = metav1.ConditionTrue
+	}
+	if meta.SetStatusCondition(&object.Status.Conditions, c) {
+		w.logf("producer: %s", reason)
+		w.write(object, true)
+	}
+}
+
+// createProducer creates the producer's pod as a ReplicaSet does, which tries again after a refusal.
+func (w *world) createProducer() {
+	err := w.createPod(&corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprint(producerName, "-", w.session),
+			Labels: map[string]string{v1alpha1.LabelProducer: producerName, v1alpha1.LabelRole: v1alpha1.RoleActive}},
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: v1alpha1.ProducerContainer, Image: string(healthy)}}},
+	})
+	if apierrors.IsForbidden(err) {
+		w.reportProducer(v1alpha1.ReasonPodNotReady, "the producer has no ready pod: "+err.Error())
+		w.after(20*time.Second, w.createProducer)
+	}
+}
+
+func (w *world) startProducer(p *pod) {
+	w.active = p
+	w.session++
+	w.setReady(p, true)
+	w.reportProducer(v1alpha1.ReasonReady, "the producer is accepting jobs")
+	for _, other := range w.pods {
+		w.kubelet(other, time.Second, w.register)
+	}
+}
+
+// restartProducer deletes the producer's pod. Workers go on with their jobs, and are not ready until it is back.
+func (w *world) restartProducer() {
+	if w.active == nil {
+		return
+	}
+	w.deletePod(w.active)
+	w.active = nil
+	w.reportProducer(v1alpha1.ReasonPodNotReady, "the producer has no ready pod")
+	for _, p := range w.pods {
+		if p.registered {
+			p.registered = false
+			w.kubelet(p, 2*time.Second, func(p *pod) { w.setReady(p, false) })
+		}
+	}
+	w.after(2*time.Second, w.createProducer)
+}
+
+func (w *world) register(p *pod) {
+	if w.active == nil || !p.runs || p.registered {
+		return
+	}
+	pool := w.pool(p.Labels[v1alpha1.LabelPool])
+	p.slots, p.weight = int(pool.Spec.Worker.Concurrency), pool.Spec.Weight
+	p.registered, p.bound, p.used = true, time.Now(), time.Now()
+	w.kubelet(p, time.Second, func(p *pod) { w.setReady(p, p.registered && p.sickness == healthy) }) // its next probe
+	w.dispatch()
+}
+
+// stopWorker requeues the jobs of a worker that ends.
+func (w *world) stopWorker(p *pod) {
+	for _, j := range p.jobs {
+		w.waiting = append(w.waiting, &job{length: j.length})
+	}
+	p.worker = worker{}
+	w.dispatch()
+}
+
+func (w *world) submit(jobs int, length time.Duration) {
+	if w.active == nil {
+		return
+	}
+	for range jobs {
+		w.accepted++
+		w.waiting = append(w.waiting, &job{length: length})
+	}
+	w.dispatch()
+	w.pushSoon()
+}
+
+// dispatch prefers the greatest weight, then a pod that is busy already, then the pod that was used last.
+func (w *world) dispatch() {
+	for len(w.waiting) > 0 {
+		var best *pod
+		for _, p := range w.pods {
+			if p.registered && !p.retired && p.sickness != pauses && len(p.jobs) < p.slots && (best == nil || p.before(best)) {
+				best = p
+			}
+		}
+		if best == nil {
+			return
+		}
+		j := w.waiting[0]
+		w.waiting = w.waiting[1:]
+		j.began, best.used, best.jobs = time.Now(), time.Now(), append(best.jobs, j)
+		w.after(j.length, func() { w.finish(best, j) })
+	}
+}
+
+func (p *pod) before(other *pod) bool {
+	if p.weight != other.weight {
+		return p.weight > other.weight
+	}
+	if busy := len(p.jobs) > 0; busy != (len(other.jobs) > 0) {
+		return busy
+	}
+	return p.used.After(other.used)
+}
+
+// finish confirms a job. The worker holds it until it has a producer.
+func (w *world) finish(p *pod, j *job) {
+	i := slices.Index(p.jobs, j)
+	if i < 0 {
+		return // it was interrupted
+	}
+	if !p.registered {
+		w.after(time.Second, func() { w.finish(p, j) })
+		return
+	}
+	p.jobs, p.used = slices.Delete(p.jobs, i, i+1), time.Now()
+	w.done++
+	w.worked += j.length
+	w.dispatch()
+}
+
+func (w *world) pushSoon() {
+	if !w.pushes {
+		w.pushes = true
+		w.after(20*time.Millisecond, w.push)
+	}
+}
+
+// push sends a snapshot to the operator.
+func (w *world) push() {
+	w.pushes = false
+	if w.active == nil {
+		return
+	}
+	now, since := time.Now(), time.Since(w.began)
+	w.arrivals.Observe(since, w.session, w.accepted)
+	w.services.Observe(since, w.session, w.done)
+	w.jobTime.Observe(since, w.session, w.done, w.worked)
+	if w.silent || w.watcher == nil || w.watcher.ctx.Err() != nil {
+		return
+	}
+	s, running := &control.Snapshot{}, 0
+	for _, p := range w.pods {
+		if p.registered {
+			s.Workers = p.appendSlots(s.Workers)
+			running += len(p.jobs)
+		}
+	}
+	s.State = control.State{
+		At: control.Some(now), Session: control.Some(w.session), Accepted: control.Some(w.accepted),
+		Waiting: control.Some(len(w.waiting)), Buffered: control.Some(0), Running: control.Some(running), Delayed: control.Some(0),
+		ArrivalRate: known(w.arrivals.PerSecond()), ServiceRate: known(w.services.PerSecond()), JobTime: known(w.jobTime.Mean()),
+	}
+	w.watcher.tell(control.View{Snapshot: s, Heard: now})
+}
+
+func (p *pod) appendSlots(slots []control.Worker) []control.Worker {
+	for i := range p.slots {
+		slot := control.Worker{
+			Identity: string(p.UID), Held: control.Some(0), IdleSince: control.Some(p.used), BoundSince: control.Some(p.bound),
+			Uncertain: control.Some(false), Retired: control.Some(p.retired),
+		}
+		if i < len(p.jobs) {
+			slot.Held, slot.RunningSince, slot.IdleSince = control.Some(1), control.Some(p.jobs[i].began), control.Known[time.Time]{}
+		}
+		slots = append(slots, slot)
+	}
+	return slots
+}
+
+func known[T comparable](value T, is bool) control.Known[T] {
+	if !is {
+		return control.Known[T]{}
+	}
+	return control.Some(value)
+}
+
+// connection is the operator's client of the producer's control service.
+type connection struct {
+	w    *world
+	ctx  context.Context
+	tell func(control.View)
+}
+
+func (w *world) dial(string) (elastic.Control, error) { return &connection{w: w}, nil }
+
+func (c *connection) Watch(ctx context.Context, tell func(control.View)) {
+	c.ctx, c.tell, c.w.watcher = ctx, tell, c
+	<-ctx.Done()
+}
+
+var errUnreachable = errors.New("the producer does not answer")
+
+func (c *connection) RetirePods(_ context.Context, uids ...string) (answers []control.PodRetirement, err error) {
+	if c.w.active == nil || c.w.silent {
+		return nil, errUnreachable
+	}
+	for _, uid := range uids {
+		answer := control.PodRetirement{PodUID: uid, Workers: control.Some(0), Held: control.Some(0), Session: c.w.session}
+		if p := c.w.pod(types.UID(uid)); p != nil {
+			if p.retired = true; p.registered {
+				answer.Workers, answer.Held = control.Some(p.slots), control.Some(len(p.jobs))
+			}
+		}
+		answers = append(answers, answer)
+	}
+	return answers, nil
+}
+
+func (c *connection) ReleasePods(_ context.Context, uids ...string) error {
+	if c.w.active == nil || c.w.silent {
+		return errUnreachable
+	}
+	for _, uid := range uids {
+		if p := c.w.pod(types.UID(uid)); p != nil {
+			p.retired = false
+		}
+	}
+	c.w.dispatch()
+	return nil
+}
+
+func (c *connection) WorkerGone(context.Context, string, string) (int, error) { return 0, nil }
+func (c *connection) Close() error                                            { return nil }

@@ -1,0 +1,250 @@
+package sim
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+)
+
+// noticeTime is how long the status may lag behind the cluster.
+const noticeTime = 20 * time.Second
+
+// record is what the rules remember.
+type record struct {
+	created, deleted []podEvent
+	proven           map[string]bool      // revisions and images of which a pod was ready
+	broken           map[string]bool      // rules
+	served           map[string]bool      // pools that had a ready pod
+	troubled         map[string]time.Time // when each pool last had a reason not to be Ready
+}
+
+type podEvent struct {
+	*pod
+	at time.Time
+}
+
+func newRecord() record {
+	return record{broken: map[string]bool{}, proven: map[string]bool{}, served: map[string]bool{}, troubled: map[string]time.Time{}}
+}
+
+func since(all []podEvent, start time.Time, pool string) []podEvent {
+	return slices.DeleteFunc(slices.Clone(all), func(e podEvent) bool {
+		return e.at.Before(start) || e.Labels[v1alpha1.LabelPool] != pool
+	})
+}
+
+// violated fails the test, once for each rule.
+func (w *world) violated(rule, format string, args ...any) {
+	w.t.Helper()
+	if !w.broken[rule] {
+		w.broken[rule] = true
+		w.logf("BROKEN: %s", rule)
+		w.t.Errorf("broken rule: %s: %s", rule, fmt.Sprintf(format, args...))
+	}
+}
+
+// most is the greatest number of workers of a pool.
+func most(pool *v1alpha1.WorkerPool) int {
+	if a := pool.Spec.Autoscaling; a != nil {
+		return int(a.MaxReplicas)
+	}
+	return max(int(*pool.Spec.Replicas), 1) // for tryTemplate
+}
+
+func least(pool *v1alpha1.WorkerPool) int {
+	if a := pool.Spec.Autoscaling; a != nil {
+		return int(*a.MinReplicas)
+	}
+	return int(*pool.Spec.Replicas)
+}
+
+func imageOf(pool *v1alpha1.WorkerPool) string { return pool.Spec.Template.Spec.Containers[0].Image }
+
+func (w *world) noteReady(p *pod) {
+	pool := p.Labels[v1alpha1.LabelPool]
+	w.logf("pod %s ready: %t", p.Name, p.ready())
+	w.proven[p.Labels[v1alpha1.LabelRevision]], w.proven[pool+" "+p.Spec.Containers[0].Image] = true, true
+	w.served[pool] = true
+}
+
+func (w *world) checkCreate(p *pod) {
+	if p.isProducer() {
+		return
+	}
+	w.created = append(w.created, podEvent{p, time.Now()})
+	pool := w.pool(p.Labels[v1alpha1.LabelPool])
+	if n := len(since(w.created, time.Now().Add(-time.Minute), pool.Name)); n > 4*most(pool)+10 {
+		w.violated("pods are created at a bounded rate", "pool %s created %d in a minute", pool.Name, n)
+	}
+	surge := most(pool)/4 + 1
+	if n := len(w.workers(pool.Name, func(p *pod) bool { return !p.retired })); n > most(pool)+surge {
+		w.violated("a pool has at most its maximum and its surge", "pool %s has %d pods", pool.Name, n)
+	}
+}
+
+func (w *world) checkDelete(p *pod) {
+	w.noteTrouble()
+	w.deleted = append(w.deleted, podEvent{p, time.Now()})
+	// A pool without autoscaling follows spec.replicas also without the producer's answer.
+	unasked := w.pool(p.Labels[v1alpha1.LabelPool]).Spec.Autoscaling == nil && (w.silent || w.active == nil)
+	if len(p.jobs) > 0 && !unasked {
+		w.violated("no pod with a job is deleted", "pod %s", p.Name)
+	}
+}
+
+func (w *world) checkStatus(before, pool *v1alpha1.WorkerPool) {
+	if revision := pool.Status.CurrentRevision; revision != "" && !w.proven[revision] {
+		w.violated("a template is rolled out only when a pod of it was ready", "pool %s has the revision %s", pool.Name, revision)
+	}
+	was, is := readyCondition(before), readyCondition(pool)
+	if was.Status != is.Status || was.Reason != is.Reason {
+		w.logf("pool %s Ready=%s %s: %s", pool.Name, is.Status, is.Reason, is.Message)
+	}
+	w.noteTrouble()
+	turnsFalse := was.Status == metav1.ConditionTrue && is.Status != was.Status
+	if turnsFalse && pool.Spec.Autoscaling != nil && time.Since(w.troubled[pool.Name]) > noticeTime {
+		w.violated("Ready does not follow the load", "pool %s: %s: %s", pool.Name, is.Reason, is.Message)
+	}
+}
+
+func readyCondition(pool *v1alpha1.WorkerPool) metav1.Condition {
+	if c := meta.FindStatusCondition(pool.Status.Conditions, v1alpha1.ConditionReady); c != nil {
+		return *c
+	}
+	return metav1.Condition{}
+}
+
+// noteTrouble notes the pools that have a reason not to be Ready. A lack of room for their load is none.
+func (w *world) noteTrouble() {
+	for _, pool := range w.pools() {
+		image := imageOf(pool)
+		odd := w.workers(pool.Name, func(p *pod) bool { return p.failed || p.Spec.Containers[0].Image != image })
+		works := w.proven[pool.Name+" "+image]
+		waits := w.workers(pool.Name, func(p *pod) bool { return !works && time.Since(p.CreationTimestamp.Time) > time.Minute })
+		if w.active == nil || w.silent || len(odd)+len(waits) > 0 || len(w.workers(pool.Name, (*pod).ready)) < least(pool) ||
+			!works && (faultOf(&pool.Spec.Template.Spec) != healthy || len(w.pods) >= w.quota) {
+			w.troubled[pool.Name] = time.Now()
+		}
+	}
+}
+
+// settle leaves load and faults as they are, and then watches the pools for the rules of a steady state.
+func (w *world) settle(wait, watch time.Duration) {
+	w.t.Helper()
+	w.run(wait)
+	w.logf("the pools should be at rest")
+	start, done := time.Now(), w.done
+	w.run(watch)
+	w.checkProducer()
+	if w.active == nil || w.silent {
+		return
+	}
+	w.checkWork(w.done - done)
+	for _, pool := range w.pools() {
+		w.checkTemplate(pool)
+		if w.load.every < time.Minute { // a pool follows longer cycles
+			w.checkRest(pool, start)
+			w.checkSurplus(pool)
+		}
+	}
+}
+
+// checkRest allows only the replacement of pods that failed.
+func (w *world) checkRest(pool *v1alpha1.WorkerPool, start time.Time) {
+	const rule = "the pool comes to rest"
+	created, deleted := since(w.created, start, pool.Name), since(w.deleted, start, pool.Name)
+	failed := slices.ContainsFunc(deleted, func(e podEvent) bool { return e.failed })
+	if !failed && len(created)+len(deleted) > 0 {
+		w.violated(rule, "pool %s created %d pods and deleted %d", pool.Name, len(created), len(deleted))
+	}
+	if rounds := int(time.Since(start)/(2*time.Minute)) + 1; len(created) > rounds*(most(pool)+1) {
+		w.violated(rule, "pool %s replaced %d pods", pool.Name, len(created))
+	}
+}
+
+// checkProducer requires that no pod keeps the producer from its place, unless it was registered and may hold a job.
+func (w *world) checkProducer() {
+	if useless := w.workers("", func(p *pod) bool { return p.bound.IsZero() && p.CreationTimestamp.After(w.lostAt()) }); w.active == nil && len(useless) > 0 {
+		w.violated("a producer gets its place back", "pod %s is in its way", useless[0].Name)
+	}
+	if pending := w.workers("", func(p *pod) bool { return p.node == nil || !p.started() }); w.active == nil && len(pending) > 0 {
+		w.violated("a producer gets its place back", "pod %s is in its way", pending[0].Name)
+	}
+}
+
+func (p *pod) started() bool { return p.Status.Phase != "Pending" }
+
+// lostAt is when the producer became unavailable.
+func (w *world) lostAt() time.Time {
+	return w.live[v1alpha1.ProducerKind][producerName].(*v1alpha1.Producer).Status.Conditions[0].LastTransitionTime.Time
+}
+
+// places is the number of working pods that the cluster has room for.
+func (w *world) places() int {
+	room := 0
+	for _, n := range w.nodes {
+		if n.fault == healthy {
+			room += n.room
+			if w.active.node == n {
+				room--
+			}
+		}
+	}
+	return min(room, w.quota-1)
+}
+
+// checkWork requires that jobs get done if a pool has a template that works, and the cluster a place for its pod. If all
+// pools have such a template, an overload fills them or the cluster.
+func (w *world) checkWork(done uint64) {
+	able, all := 0, 0
+	for _, pool := range w.pools() {
+		if all += most(pool); w.served[pool.Name] || faultOf(&pool.Spec.Template.Spec) == healthy {
+			able += most(pool)
+		}
+	}
+	// The pods of another pool may hold any place.
+	places := min(w.places()-(all-able), able)
+	if w.load.jobs > 0 && places > 0 && done == 0 {
+		w.violated("jobs get done if there is a place for a working pod", "%d jobs wait", len(w.waiting))
+	}
+	// Each pool may be trying a broken template with one pod.
+	if ready := len(w.workers("", (*pod).ready)); w.load.name == overload.name && ready < places-len(w.pools()) {
+		w.violated("a sick pod or node does not stop growth", "%d workers are ready, and there are places for %d", ready, places)
+	}
+}
+
+// checkSurplus requires that a pool has no more working pods than the load needs.
+func (w *world) checkSurplus(pool *v1alpha1.WorkerPool) {
+	// Running jobs count for more than their slots, and so do those that arrive together.
+	needed := int(math.Ceil(2 * w.load.slots() / float64(pool.Spec.Worker.Concurrency)))
+	if n := len(w.workers(pool.Name, (*pod).ready)); len(w.waiting) <= w.load.jobs && n > max(needed, least(pool)) {
+		w.violated("the surplus goes", "pool %s has %d workers, and the load needs %d", pool.Name, n, needed)
+	}
+}
+
+// checkTemplate requires that a template is rolled out if it works, and that its failure stays in the status if not.
+func (w *world) checkTemplate(pool *v1alpha1.WorkerPool) {
+	image, ready := imageOf(pool), readyCondition(pool)
+	hasImage := func(p *pod) bool { return p.Spec.Containers[0].Image == image }
+	if faultOf(&pool.Spec.Template.Spec) == healthy {
+		old := w.workers(pool.Name, func(p *pod) bool { return !hasImage(p) })
+		if len(old) > 0 && w.places() > len(w.workers("", anyPod)) {
+			w.violated("a template that works is rolled out", "pod %s has an older one", old[0].Name)
+		}
+		return
+	}
+	// The operator may miss a pod that fails for only a moment, or that hangs for less than its deadline.
+	seen := slices.ContainsFunc(w.deleted, func(e podEvent) bool {
+		return hasImage(e.pod) && e.Labels[v1alpha1.LabelPool] == pool.Name && e.failed && (e.fault() == crashes || e.fault() == noImage) &&
+			e.at.Sub(e.CreationTimestamp.Time) > noticeTime && e.Status.PodIP != "" && !e.at.Before(w.lostAt().Add(noticeTime))
+	})
+	if seen && ready.Status == metav1.ConditionTrue {
+		w.violated("the failure of a template stays in the status", "pool %s is Ready: %s", pool.Name, ready.Message)
+	}
+}

@@ -1,0 +1,285 @@
+package sim
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+)
+
+// These tests use the default settings. The rules of every run hold in them too.
+
+const mail = "mail"
+
+func between(least, most int32) *v1alpha1.Autoscaling {
+	return &v1alpha1.Autoscaling{MinReplicas: &least, MaxReplicas: most}
+}
+
+func (w *world) readyWorkers() []*pod { return w.workers("", (*pod).ready) }
+
+func (w *world) requireReady(want string) {
+	w.t.Helper()
+	c := readyCondition(w.pool(mail))
+	require.Equal(w.t, want, string(c.Status)+" "+c.Reason, c.Message)
+}
+
+// useTemplate has a pool do a job, and return to its minimum.
+func (w *world) useTemplate() {
+	w.submit(1, time.Second)
+	w.run(2 * time.Minute)
+	require.Equal(w.t, v1alpha1.TemplateProven, w.pool(mail).Status.Template.State)
+}
+
+// each runs a scenario for several faults.
+func each(t *testing.T, room int, faults []fault, test func(*world, fault)) {
+	for _, f := range faults {
+		t.Run(string(f), func(t *testing.T) { play(t, room, func(w *world) { test(w, f) }) })
+	}
+}
+
+func TestUnreadyWorkerGetsOnePodBesideIt(t *testing.T) {
+	each(t, 10, []fault{pauses, failsProbe}, func(w *world, f fault) {
+		w.addPool(mail, between(2, 6))
+		w.run(time.Minute)
+		sick := w.readyWorkers()[0]
+		w.sicken(sick, f)
+		w.run(9 * time.Minute)
+		require.Len(w.t, w.created, 3)
+		require.Empty(w.t, w.deleted)
+		w.requireReady("True Ready")
+
+		w.run(5 * time.Minute)
+		require.True(w.t, sick.gone, "it had spec.startupDeadlineSeconds to recover")
+		require.Len(w.t, w.created, 3)
+		require.Len(w.t, w.readyWorkers(), 2)
+	})
+}
+
+func TestOnlyWorkerIsReplacedIfItStaysUnready(t *testing.T) {
+	for name, autoscaling := range map[string]*v1alpha1.Autoscaling{"autoscaling": between(0, 1), "fixed": nil} {
+		t.Run(name, func(t *testing.T) {
+			play(t, 10, func(w *world) {
+				w.addPool(mail, autoscaling)
+				w.setLoad(batches)
+				w.run(time.Minute)
+				w.sicken(w.readyWorkers()[0], pauses)
+				w.settle(11*time.Minute, time.Minute)
+				require.Len(w.t, w.created, 2)
+			})
+		})
+	}
+}
+
+func TestProducerGetsItsRoomBack(t *testing.T) {
+	for name, limit := range map[string]func(*world){"nodes": func(*world) {}, "quota": func(w *world) { w.quota = 5 }} {
+		t.Run(name, func(t *testing.T) {
+			play(t, 2, func(w *world) {
+				limit(w)
+				w.addPool(mail, between(0, 9))
+				w.setLoad(overload)
+				w.run(2 * time.Minute)
+				registered := w.readyWorkers()
+				w.restartProducer()
+				w.run(time.Minute)
+				require.NotNil(t, w.active)
+				require.Equal(t, registered, w.readyWorkers())
+			})
+		})
+	}
+}
+
+func TestWorkersThatMayHaveJobsKeepTheirRoom(t *testing.T) {
+	play(t, 1, func(w *world) {
+		w.addPool(mail, between(0, 4))
+		w.setLoad(overload)
+		w.run(2 * time.Minute)
+		w.active.node.room = 0
+		w.restartProducer()
+		w.run(5 * time.Minute)
+		require.Len(t, w.workers(mail, anyPod), 2)
+		w.requireReady("False ProducerNotReady")
+		require.Contains(t, readyCondition(w.pool(mail)).Message, "if they hold its room, delete one")
+	})
+}
+
+func TestSilentProducerKeepsNoPendingPodAboveTheMaximum(t *testing.T) {
+	play(t, 1, func(w *world) {
+		w.addPool(mail, between(0, 6))
+		w.setLoad(overload)
+		w.run(time.Minute)
+		w.silent = true
+		w.run(10 * time.Second)
+		w.change(mail, func(spec *v1alpha1.WorkerPoolSpec) { spec.Suspend = true })
+		w.run(10 * time.Second)
+		require.Equal(t, w.readyWorkers(), w.workers(mail, anyPod))
+		require.Len(t, w.readyWorkers(), 2)
+	})
+}
+
+func TestBadNodeDoesNotStopGrowth(t *testing.T) {
+	each(t, 10, []fault{noImage, noNetwork, crashes}, func(w *world, f fault) {
+		w.nodes[1].fault, w.nodes[2].fault = f, f
+		w.addPool(mail, between(0, 6))
+		w.submit(1, time.Second)
+		w.run(100 * time.Second)
+		require.EqualValues(w.t, 1, w.done)
+
+		w.run(5 * time.Minute)
+		w.submit(200, time.Second)
+		w.run(10 * time.Second)
+		require.Len(w.t, w.readyWorkers(), 6, "the pool remembers the nodes")
+	})
+}
+
+func TestOtherPoolWorksForOneThatNeverGetsReady(t *testing.T) {
+	each(t, 10, []fault{noImage, hangs, crashes, forbidden}, func(w *world, f fault) {
+		w.addPool("preferred", between(0, 6), func(spec *v1alpha1.WorkerPoolSpec) {
+			spec.Weight, spec.Template.Spec.Containers[0].Image = 1, string(f)
+		})
+		w.addPool(mail, between(0, 6))
+		w.setLoad(batches)
+		w.settle(12*time.Minute, 11*time.Minute)
+		require.Empty(w.t, w.waiting)
+	})
+}
+
+func TestSmallBatchesDoNotKeepThePoolLarge(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, between(0, 8))
+		w.submit(100, 3*time.Second)
+		w.run(50 * time.Second)
+		require.Len(t, w.readyWorkers(), 8)
+		w.setLoad(batches)
+		w.run(4 * time.Minute)
+		require.Len(t, w.readyWorkers(), 1)
+	})
+}
+
+func TestLastGoodTemplateDoesTheJobs(t *testing.T) {
+	reasons := map[fault]string{crashes: "ProgressDeadlineExceeded", noImage: "ImagePullFailed", noNetwork: "PodStartFailed",
+		forbidden: "PodForbidden", hangs: "ProgressDeadlineExceeded", tooLarge: "ProgressDeadlineExceeded"}
+	each(t, 10, []fault{crashes, noImage, noNetwork, forbidden, hangs, tooLarge}, func(w *world, f fault) {
+		w.addPool(mail, between(0, 4))
+		w.useTemplate()
+		good := w.pool(mail).Status.CurrentRevision
+		w.deploy(mail, f)
+		w.run(time.Minute)
+		w.requireReady("True ScaledToZero")
+		require.Equal(w.t, v1alpha1.TemplateUntried, w.pool(mail).Status.Template.State)
+
+		w.submit(20, time.Second)
+		if w.run(time.Minute); f == hangs || f == tooLarge {
+			w.run(10 * time.Minute)
+		}
+		require.EqualValues(w.t, 21, w.done)
+
+		w.run(12 * time.Minute)
+		w.restartOperator()
+		w.run(time.Minute)
+		require.Empty(w.t, w.workers(mail, anyPod))
+		w.requireReady("False " + reasons[f])
+		require.True(w.t, meta.IsStatusConditionTrue(w.pool(mail).Status.Conditions, v1alpha1.ConditionReplicaFailure))
+		require.Equal(w.t, good, w.pool(mail).Status.CurrentRevision)
+
+		w.submit(1, time.Second)
+		w.run(10 * time.Second)
+		require.EqualValues(w.t, 22, w.done, "the pool remembers the failure")
+		w.setImage(mail, "healthy:0")
+		w.run(10 * time.Second)
+		require.Equal(w.t, metav1.ConditionTrue, readyCondition(w.pool(mail)).Status)
+	})
+}
+
+func TestFailedRolloutGoesOnWhenItsCauseEnds(t *testing.T) {
+	for name, room := range map[string]int{"with room": 10, "on a full cluster": 1} {
+		t.Run(name, func(t *testing.T) {
+			play(t, room, func(w *world) {
+				w.addPool(mail, between(2, 2))
+				w.setLoad(steady)
+				w.run(time.Minute)
+				for _, n := range w.nodes {
+					n.fault = noImage
+				}
+				w.deploy(mail, healthy)
+				w.run(5 * time.Minute)
+				require.Equal(t, v1alpha1.TemplateFailed, w.pool(mail).Status.Template.State)
+				for _, n := range w.nodes {
+					n.fault = healthy
+				}
+				w.run(3 * time.Minute)
+				w.requireReady("True Ready")
+				require.Equal(t, w.pool(mail).Status.Template.Revision, w.pool(mail).Status.CurrentRevision)
+			})
+		})
+	}
+}
+
+func TestFailingTemplateGivesUpTheOnlyPlace(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.quota = 2
+		w.addPool(mail, nil)
+		w.setLoad(batches)
+		w.run(time.Minute)
+		w.deploy(mail, crashes)
+		w.settle(2*time.Minute, 6*time.Minute)
+	})
+}
+
+func TestTryTemplate(t *testing.T) {
+	for name, autoscaling := range map[string]*v1alpha1.Autoscaling{"autoscaling": between(0, 4), "fixed": nil} {
+		t.Run(name, func(t *testing.T) {
+			play(t, 10, func(w *world) {
+				w.startTime = 30 * time.Second
+				w.addPool(mail, autoscaling, func(spec *v1alpha1.WorkerPoolSpec) { spec.Replicas, spec.Strategy.TryTemplate = new(int32(0)), true })
+				for _, f := range []fault{healthy, noImage, healthy} {
+					w.deploy(mail, f)
+					w.run(20 * time.Second)
+					require.Equal(t, metav1.ConditionFalse, readyCondition(w.pool(mail)).Status)
+					if w.run(2 * time.Minute); f != healthy {
+						w.requireReady("False ImagePullFailed")
+						continue
+					}
+					w.requireReady("True ScaledToZero")
+					require.Empty(t, w.workers(mail, anyPod))
+				}
+			})
+		})
+	}
+}
+
+func TestUpgradeInABurstUnderAQuotaEndsReady(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.quota = 3
+		w.addPool(mail, between(0, 4))
+		w.setLoad(overload)
+		w.run(time.Minute)
+		w.requireReady("True Ready")
+		w.deploy(mail, healthy)
+		w.run(5 * time.Second)
+		require.Equal(t, metav1.ConditionFalse, readyCondition(w.pool(mail)).Status)
+		w.run(3 * time.Minute)
+		w.requireReady("True Ready")
+		require.False(t, meta.IsStatusConditionTrue(w.pool(mail).Status.Conditions, v1alpha1.ConditionAvailable))
+	})
+}
+
+// Another controller deletes each new pod. The rule for every run bounds how many are created.
+func TestPodsThatVanishAreReplacedAtABoundedRate(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, between(3, 3))
+		end := time.Now().Add(3 * time.Minute)
+		w.every(100*time.Millisecond, func() bool {
+			for _, p := range slices.Clone(w.workers(mail, anyPod)) {
+				w.deletePod(p)
+			}
+			return time.Now().Before(end)
+		})
+		w.run(4*time.Minute + 10*time.Second)
+		require.Len(t, w.readyWorkers(), 3)
+	})
+}

@@ -1,0 +1,118 @@
+package sim
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/api/v1alpha1"
+)
+
+var (
+	first    = flag.Uint64("first", 1, "the first seed")
+	seeds    = flag.Uint64("seeds", 40, "the number of seeds")
+	duration = flag.Duration("duration", 0, "play seeds for this long, in place of -seeds")
+	verbose  = flag.Bool("log", false, "print the log of a run that passes too")
+)
+
+// TestSeeds plays random pools, loads and faults. To see one run: go test -run TestSeeds -v -args -first 7 -seeds 1 -log
+func TestSeeds(t *testing.T) {
+	end := time.Now().Add(*duration)
+	for seed := *first; time.Now().Before(end) || *duration == 0 && seed < *first+*seeds; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { playSeed(t, seed) })
+	}
+}
+
+func TestSeedRepeatsItsRun(t *testing.T) {
+	require.Equal(t, playSeed(t, 3), playSeed(t, 3))
+}
+
+type dice struct{ *rand.Rand }
+
+func pick[T any](d dice, among ...T) T { return among[d.IntN(len(among))] }
+
+// playSeed returns the log of the run.
+func playSeed(t *testing.T, seed uint64) (log []string) {
+	d := dice{rand.New(rand.NewPCG(seed, 0))}
+	play(t, pick(d, 1, 2, 4, 10, 10), func(w *world) {
+		w.startTime = pick(d, 2*time.Second, 2*time.Second, 30*time.Second)
+		for _, name := range []string{"mail", "spare"}[:pick(d, 1, 1, 1, 2)] {
+			d.addPool(w, name)
+		}
+		w.setLoad(pick(d, nothing, steady, overload, bursts))
+		w.run(time.Minute)
+		for range 1 + d.IntN(5) {
+			pick(d, disturbances...)(w, d)
+			if d.IntN(2) == 0 {
+				w.setLoad(pick(d, nothing, steady, overload, bursts, batches))
+			}
+			w.run(time.Duration(d.IntN(pick(d, 2000, 20_000, 100_000))) * time.Millisecond)
+		}
+		w.settle(12*time.Minute, 4*time.Minute)
+		log = w.log
+	})
+	return log
+}
+
+// addPool adds a pool whose deadlines are shorter than the defaults, so that a run is short.
+func (d dice) addPool(w *world, name string) {
+	size := pick[int32](d, 1, 2, 6, 6, 10)
+	autoscaling := &v1alpha1.Autoscaling{MaxReplicas: size, MinReplicas: new(min(pick[int32](d, 0, 0, 1, 2), size))}
+	if d.IntN(6) == 0 {
+		autoscaling = nil
+	}
+	w.addPool(name, autoscaling, func(spec *v1alpha1.WorkerPoolSpec) {
+		spec.Replicas, spec.Weight, spec.Worker.Concurrency = &size, pick[int32](d, 0, 1), pick[int32](d, 1, 1, 3)
+		spec.StartupDeadlineSeconds, spec.ProgressDeadlineSeconds = new(int32(120)), new(int32(180))
+		w.logf("pool %s: size %d, weight %d, concurrency %d, autoscaling %t", name, size, spec.Weight, spec.Worker.Concurrency, autoscaling != nil)
+	})
+	w.logf("pool %s: minimum %d; start time %s; room %d", name, least(w.pool(name)), w.startTime, w.nodes[0].room)
+}
+
+// disturbances stay until the end of the run, unless another undoes them.
+var disturbances = []func(*world, dice){
+	func(w *world, d dice) { // a sick pod
+		if ready := w.workers("", (*pod).ready); len(ready) > 0 {
+			w.sicken(pick(d, ready...), pick(d, pauses, failsProbe, crashes))
+		}
+	},
+	func(w *world, d dice) { // a bad node, or one that is repaired
+		n := pick(d, w.nodes...)
+		n.fault = pick(d, noImage, noNetwork, crashes, hangs, healthy)
+		w.logf("node %s: %s", n.name, n.fault)
+	},
+	func(w *world, d dice) { // other pods take the free room, or the cluster grows
+		free := pick(d, 0, 0, 5)
+		for _, n := range w.nodes {
+			n.room = w.used(n) + free
+		}
+		w.logf("each node has room for %d more pods", free)
+		w.schedule()
+	},
+	func(w *world, d dice) {
+		w.quota = pick(d, 2, 3, 5, 1000)
+		w.logf("quota: %d pods", w.quota)
+	},
+	func(w *world, d dice) {
+		w.deploy(pick(d, w.pools()...).Name, pick(d, noImage, noNetwork, crashes, hangs, tooLarge, forbidden))
+	},
+	func(w *world, d dice) { w.deploy(pick(d, w.pools()...).Name, healthy) },
+	func(w *world, _ dice) { w.restartProducer() },
+	func(w *world, d dice) {
+		w.logf("the producer is silent")
+		w.silent = true
+		w.after(pick(d, 10*time.Second, 2*time.Minute, time.Hour), func() {
+			w.logf("the producer answers")
+			w.silent = false
+		})
+	},
+	func(w *world, d dice) {
+		w.lag = pick(d, 500*time.Millisecond, 3*time.Second, 8*time.Second)
+		w.logf("the cache lags by %s", w.lag)
+	},
+	func(w *world, _ dice) { w.restartOperator() },
+}
