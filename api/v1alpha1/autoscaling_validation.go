@@ -9,6 +9,7 @@ import (
 func (a *Autoscaling) validate(path *field.Path) field.ErrorList {
 	errs := between(path.Child("minReplicas"), *a.MinReplicas, 0, 1000)
 	errs = append(errs, between(path.Child("maxReplicas"), a.MaxReplicas, 0, 1000)...)
+	errs = append(errs, between(path.Child("spareReplicas"), a.SpareReplicas, 0, 1000)...)
 	if a.TargetDrainSeconds != nil {
 		errs = append(errs, between(path.Child("targetDrainSeconds"), *a.TargetDrainSeconds, 1, 86_400)...)
 	}

@@ -52,5 +52,9 @@ func (s series) capacity(n *scaling.Numbers) {
 				"`terminating` or `leaving`. Leaving pods are removed whatever the decision is. Other retiring pods count as busy or idle. "+
 				"Surge pods of a rollout are not counted.")
 	}
+	if n.StartTime > 0 {
+		gauge(s, "workpull_decision_start_time_seconds", n.StartTime.Seconds(),
+			"How long the pool's last pods took from their creation to readiness. Absent until this operator process has seen one start.")
+	}
 	gauge(s, "workpull_decision_stuck_workers", n.Stuck, "Pods that have been unusable for too long to count as capacity.")
 }

@@ -27,7 +27,7 @@ func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, Hi
 	history := History{Pools: make(map[string]PoolHistory, len(pools)), Progress: d.progress(),
 		JobTime: secondsOf(d.demand.jobTime), Residual: secondsOf(d.demand.residual), GoneSince: producer.goneSince(now)}
 	d.hand(history.Progress.most())
-	spare := d.spare()
+	last := d.keepsLast()
 
 	decisions := make([]Decision, len(pools))
 	for i, v := range d.views {
@@ -36,7 +36,7 @@ func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, Hi
 			target = v.bounds.max.pods
 			v.limit = v.bounds.max.by
 		} else {
-			target, history.Pools[v.Name] = d.target(v, v == spare)
+			target, history.Pools[v.Name] = d.target(v, v == last)
 		}
 		decisions[i] = d.carryOut(v, target)
 		if h, ok := history.Pools[v.Name]; ok {
@@ -75,13 +75,18 @@ func (d *deciding) progress() Progress {
 
 // hand distributes the jobs to the pools.
 func (d *deciding) hand(most float64) {
+	jobs := d.demand.jobs
 	for _, v := range d.views {
-		if v.Autoscaling != nil {
-			v.whole, v.capped = d.demand.slots(v.Autoscaling)
+		if a := v.Autoscaling; a != nil {
+			ahead := d.demand.ahead(v.StartTime)
+			jobs = max(jobs, d.demand.jobs+ahead)
+			if v.whole, v.capped = d.demand.slots(a, ahead); d.demand.jobs > 0 {
+				v.spare = a.SpareReplicas
+			}
 		}
 		v.setCaps(d.now, false)
 	}
-	slots := min(most, d.demand.jobs)
+	slots := min(most, jobs)
 	for _, v := range d.views {
 		if v.counts.Stuck > 0 || v.refused {
 			v.setCaps(d.now, true)
@@ -96,7 +101,7 @@ func (d *deciding) hand(most float64) {
 	share(d.views, slots)
 	d.trim(slots)
 	for _, v := range d.views {
-		v.explainShare(most < d.demand.jobs)
+		v.explainShare(most < jobs)
 	}
 }
 
@@ -134,6 +139,8 @@ func (v *view) explainShare(bound bool) {
 		v.limit = ScaleUpPolicy
 	case v.share >= v.bounds.max.pods && v.slotsOf(v.share) < int(math.Ceil(v.whole)):
 		v.limit = v.bounds.max.by
+	case v.withSpare() > v.share:
+		v.limit = SpareReplicas
 	case v.share == v.bounds.min.pods && v.fewerDo(v.share):
 		v.limit = v.bounds.min.by
 	case v.capped:
@@ -141,9 +148,18 @@ func (v *view) explainShare(bound bool) {
 	}
 }
 
-// wanted is the number of pods that the jobs need: the share of the pool, and the stuck pods that it keeps.
+// wanted is the number of pods that the jobs need: the share of the pool, its spare workers, and the stuck pods that it keeps.
 func (v *view) wanted() int {
-	return max(v.share+v.kept(), min(v.bounds.min.pods, v.bounds.max.pods))
+	return max(v.withSpare()+v.kept(), min(v.bounds.min.pods, v.bounds.max.pods))
+}
+
+// withSpare is the share and the spare workers. Those that are there for the minimum count as spare.
+func (v *view) withSpare() int {
+	used := v.share
+	if used <= v.bounds.min.pods {
+		used = min(used, v.all())
+	}
+	return max(v.share, min(used+v.spare, v.cap))
 }
 
 // needed is wanted without the bounds of the pool. Idle time and stabilization go by it, so that a
@@ -153,7 +169,7 @@ func (v *view) needed() int {
 	case v.share >= min(v.bounds.max.pods, v.growth) && all > v.share:
 		return all
 	case v.share <= v.bounds.min.pods && all < v.share && v.kept() == 0:
-		return all
+		return all + v.spare
 	default:
 		return v.wanted()
 	}
@@ -171,14 +187,9 @@ func (v *view) withFinishing(needed int) int {
 // all is the number of new pods that all jobs of the producer need.
 func (v *view) all() int { return int(math.Ceil(v.whole / float64(v.Slots))) }
 
-// spare returns the pool that keeps one worker without jobs, because a job arrived within the idle
-// timeout. If the time of the last arrival is not known, the arrival rate decides: the next job has
-// to be expected within the idle timeout.
-func (d *deciding) spare() *view {
-	s := d.producer.Snapshot
-	if s == nil || d.producer.Gone {
-		return nil
-	}
+// keepsLast returns the pool that keeps one worker without jobs, because a job arrived within the idle
+// timeout.
+func (d *deciding) keepsLast() *view {
 	var best *view
 	for _, v := range d.views {
 		if v.Autoscaling == nil && v.share > 0 || v.Autoscaling != nil && v.wanted() > 0 {
@@ -187,20 +198,27 @@ func (d *deciding) spare() *view {
 		if v.Autoscaling == nil || v.bounds.max.pods == 0 || v.counts.Present+v.counts.Leaving == 0 {
 			continue
 		}
-		idle := v.Autoscaling.IdleTimeout
-		recent := s.LastArrival != nil && d.now.Sub(*s.LastArrival) < idle ||
-			s.LastArrival == nil && orZero(s.ArrivalRate)*idle.Seconds() >= 1
-		if recent && (best == nil || v.Weight > best.Weight) {
+		if d.arrivedWithin(v.Autoscaling.IdleTimeout) && (best == nil || v.Weight > best.Weight) {
 			best = v
 		}
 	}
 	return best
 }
 
+// arrivedWithin reports whether a job has arrived within a time. If the time of the last arrival is not known, the arrival
+// rate decides: the next job has to be expected within that time.
+func (d *deciding) arrivedWithin(idle time.Duration) bool {
+	s := d.producer.Snapshot
+	if s == nil || d.producer.Gone {
+		return false
+	}
+	return s.LastArrival != nil && d.now.Sub(*s.LastArrival) < idle || s.LastArrival == nil && orZero(s.ArrivalRate)*idle.Seconds() >= 1
+}
+
 // target returns the number of pods that the pool is to have. It starts with the number that the jobs
 // need and applies, in this order, an unknown producer, idle time and stabilization, policies, and
 // the bounds.
-func (d *deciding) target(v *view, spare bool) (int, PoolHistory) {
+func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 	a, base, present := v.Autoscaling, v.base, v.counts.Present
 	wanted := v.wanted()
 	v.counts.Wanted = wanted
@@ -228,8 +246,11 @@ func (d *deciding) target(v *view, spare bool) (int, PoolHistory) {
 	down := window(a.ScaleDown)
 	h.Peaks = remember(h.Peaks, v.withFinishing(needed), d.now, d.now.Add(-max(a.IdleTimeout, down)), more)
 	h.Lows = remember(h.Lows, needed, d.now, d.now.Add(-window(a.ScaleUp)), less)
-	if spare { // after remember, or the idle time would start again when the spare worker is surplus
-		limited(max(wanted, 1), RecentArrival)
+	// Short jobs come and go between two snapshots. This is after remember, or the idle time would start again.
+	if keepsLast {
+		limited(max(wanted, min(1+a.SpareReplicas, v.bounds.max.pods)), RecentArrival)
+	} else if d.demand.jobs == 0 && d.arrivedWithin(a.IdleTimeout) {
+		limited(max(wanted, min(a.SpareReplicas, v.bounds.max.pods)), RecentArrival)
 	}
 	if h.Suspended && !v.Suspend {
 		base = min(base, wanted) // the workers that it had before have left long ago
@@ -321,6 +342,6 @@ func (d *deciding) numbers(v *view) Numbers {
 			n.Residual = secondsOf(d.demand.residual)
 		}
 	}
-	n.Slots = v.whole
+	n.Slots, n.StartTime = v.whole, v.StartTime
 	return n
 }

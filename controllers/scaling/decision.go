@@ -25,8 +25,10 @@ const (
 	// ScheduleMax and ScheduleMin are the bounds of an active schedule.
 	ScheduleMax Limit = "ScheduleMax"
 	ScheduleMin Limit = "ScheduleMin"
-	// Jobs: there is one slot for each job. More would be idle.
+	// Jobs: there is one slot for each job, and for those that may arrive while a pod starts. More would be idle.
 	Jobs Limit = "Jobs"
+	// SpareReplicas: the pool has spare workers above the need.
+	SpareReplicas Limit = "SpareReplicas"
 	// Busy: fewer workers would do, but the surplus ones are busy.
 	Busy Limit = "Busy"
 	// StuckPods: pods of the pool cannot be scheduled, fail or are not ready.
@@ -91,6 +93,8 @@ type Numbers struct {
 	Measured bool
 	// Residual is how long a running job is expected to go on.
 	Residual time.Duration
+	// StartTime is that of the Pool.
+	StartTime time.Duration
 	// Slots is the number of slots that all jobs of the producer need.
 	Slots float64
 	// Wanted is the number of workers that the jobs need, before idle time, stabilization and

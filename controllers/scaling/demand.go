@@ -15,6 +15,7 @@ type demand struct {
 	queued   float64 // waiting and buffered
 	running  float64
 	arrivals float64 // jobs per second; zero if not measured
+	flow     float64 // jobs per second that both arrive and finish
 	jobTime  float64 // mean, in seconds; zero if never measured
 	residual float64 // how long a running job goes on, in seconds; zero if never measured
 	queuing  float64 // expected time of a queued job, in seconds
@@ -35,6 +36,7 @@ func demandOf(s *Snapshot, leaving int, h History) demand {
 	d.running = max(0, float64(orZero(s.Running)-int64(leaving)))
 	d.jobs = d.queued + d.running
 	d.arrivals = orZero(s.ArrivalRate)
+	d.flow = min(d.arrivals, orZero(s.ServiceRate))
 	if orZero(s.JobTime) > 0 {
 		d.jobTime = s.JobTime.Seconds()
 		d.residual = d.jobTime
@@ -79,7 +81,19 @@ func (d *demand) time(a *Autoscaling) (jobTime time.Duration, measured bool) {
 	return secondsOf(d.queuing), true
 }
 
-// slots is the number of slots that the pool would need if it got all jobs, at most one for each job.
+// ahead is the number of jobs to plan for beyond those that exist, because a pod takes time to start.
+//
+// In a steady flow, as many jobs finish during a start as arrive, but only on average. Those that arrive and still run at
+// its end are flow × min(start, jobTime). For random arrivals, that number varies by its square root. A single batch is no
+// flow: its jobs arrive first, and finish later.
+func (d *demand) ahead(start time.Duration) float64 {
+	if d.jobs == 0 {
+		return 0
+	}
+	return math.Floor(math.Sqrt(d.flow * min(start.Seconds(), d.jobTime)))
+}
+
+// slots is the number of slots that the pool would need if it got all jobs, at most one for each job and for those ahead.
 // capped reports whether that maximum reduced it.
 //
 // The queued jobs, the rest of the running jobs and the jobs that arrive in the meantime should be done
@@ -89,7 +103,7 @@ func (d *demand) time(a *Autoscaling) (jobTime time.Duration, measured bool) {
 //
 // An overdue job is taken to run for longer than the target, so that it has a slot of its own and no
 // other job waits behind it.
-func (d demand) slots(a *Autoscaling) (slots float64, capped bool) {
+func (d demand) slots(a *Autoscaling, ahead float64) (slots float64, capped bool) {
 	if d.jobs == 0 {
 		return 0, false
 	}
@@ -107,7 +121,7 @@ func (d demand) slots(a *Autoscaling) (slots float64, capped bool) {
 		work := d.queued*queuing + (d.running-d.overdue)*min(residual, target) + d.overdue*target
 		slots = work/target + d.arrivals*jobTime
 	}
-	return min(slots, d.jobs), slots > d.jobs && d.queued > 0
+	return min(slots, d.jobs+ahead), slots > d.jobs+ahead && d.queued > 0
 }
 
 func secondsOf(s float64) time.Duration {

@@ -66,8 +66,10 @@ func because(v *view, d *Decision) string {
 			return fmt.Sprintf("Removing %s now, and %d more after %s of lower need.", counted(removed, "surplus worker"), kept, timeout)
 		}
 		return fmt.Sprintf("%s will be removed after %s of lower need.", counted(kept, "surplus worker"), timeout)
+	case SpareReplicas:
+		return sentences(fmt.Sprintf("spareReplicas is %d.", v.spare), removal(d, "surplus worker"))
 	case RecentArrival:
-		return fmt.Sprintf("Keeping 1 worker for %s after the last job.", inSeconds(v.Autoscaling.IdleTimeout))
+		return fmt.Sprintf("Keeping %s for %s after the last job.", counted(d.Desired, "worker"), inSeconds(v.Autoscaling.IdleTimeout))
 	}
 	if v.refused && d.LimitedBy == StuckPods {
 		return "The API server refuses to create more pods."

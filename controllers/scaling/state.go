@@ -90,7 +90,9 @@ type Pool struct {
 	Suspend bool
 	// StartupDeadline is how long a pod may take from its node to readiness. Zero means no limit.
 	StartupDeadline time.Duration
-	Workers         []Worker
+	// StartTime is how long its pods have taken from their creation to readiness. Zero means that none was measured.
+	StartTime time.Duration
+	Workers   []Worker
 	// Creating is the number of pods that are being created and are not among Workers yet.
 	Creating int
 	// Refused: the API server refuses more pods, for example because of a quota. Other pools get jobs then.
@@ -102,6 +104,8 @@ type Pool struct {
 // Autoscaling is spec.autoscaling.
 type Autoscaling struct {
 	MinReplicas, MaxReplicas int
+	// SpareReplicas is the number of workers above the need while the producer has jobs.
+	SpareReplicas int
 
 	// TargetDrain is the time in which the waiting jobs should be done. If it is zero,
 	// TargetJobsPerSlot applies: the number of jobs, waiting or running, for each slot.

@@ -30,7 +30,7 @@ func (v *view) stuck(w *Worker, now time.Time) bool {
 func (v *view) mostPods(now time.Time) int {
 	most, present := min(v.bounds.max.pods, v.growth), v.counts.Present
 	if v.counts.Stuck > 0 {
-		need, unready := max(v.all(), v.bounds.min.pods), v.counts.Stuck-v.broken
+		need, unready := max(v.all()+v.spare, v.bounds.min.pods), v.counts.Stuck-v.broken
 		most = min(most, need+min(unready, max(need, fewPods)))
 	}
 	switch {
@@ -46,10 +46,10 @@ func (v *view) mostPods(now time.Time) int {
 // kept is the number of pods that the pool has beside its share: the stuck ones, as long as it would get jobs if they
 // worked. After a refusal it tries one more pod.
 func (v *view) kept() int {
-	if v.full == 0 {
+	if v.full+v.spare == 0 {
 		return 0
 	}
-	kept := min(v.counts.Stuck, max(v.most-v.share, 0))
+	kept := min(v.counts.Stuck, max(v.most-v.withSpare(), 0))
 	if v.refused && v.full > v.share+kept {
 		kept++
 	}

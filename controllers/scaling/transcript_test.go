@@ -97,12 +97,14 @@ func (s *script) setPool(a args) {
 	p.Weight = int32(a.num("weight", int(p.Weight)))
 	p.Slots = a.num("slots", p.Slots)
 	p.StartupDeadline = a.duration("startup", p.StartupDeadline)
+	p.StartTime = a.duration("start", p.StartTime)
 	p.Creating, p.Refused = a.num("creating", 0), a.has("refused")
 	if a.has("suspend") {
 		p.Suspend = a.num("suspend", 1) == 1
 	}
 	if as := p.Autoscaling; as != nil {
 		as.MinReplicas, as.MaxReplicas = a.num("min", as.MinReplicas), a.num("max", as.MaxReplicas)
+		as.SpareReplicas = a.num("spare", as.SpareReplicas)
 		as.TargetDrain, as.IdleTimeout = a.duration("drain", as.TargetDrain), a.duration("idle", as.IdleTimeout)
 		if a.has("per-slot") {
 			as.TargetDrain, as.TargetJobsPerSlot = 0, *a.float("per-slot")

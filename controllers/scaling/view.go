@@ -39,6 +39,7 @@ type view struct {
 	whole      float64 // slots that all jobs of the producer need
 	capped     bool    // whole was reduced to the number of jobs
 	share      int     // capacity for the pool's share of the jobs, in pods
+	spare      int     // workers to keep beside the share
 	full       int     // the share if no pod of this pool were stuck; 0 if none is
 	limit      Limit
 }

@@ -14,7 +14,8 @@ func AutoscalingOf(a *v1alpha1.Autoscaling) (*scaling.Autoscaling, field.ErrorLi
 	if a == nil {
 		return nil, nil
 	}
-	out := &scaling.Autoscaling{MinReplicas: int(*a.MinReplicas), MaxReplicas: int(a.MaxReplicas), IdleTimeout: seconds(*a.IdleTimeoutSeconds)}
+	out := &scaling.Autoscaling{MinReplicas: int(*a.MinReplicas), MaxReplicas: int(a.MaxReplicas),
+		SpareReplicas: int(a.SpareReplicas), IdleTimeout: seconds(*a.IdleTimeoutSeconds)}
 	if a.TargetJobsPerSlot != nil {
 		out.TargetJobsPerSlot = float64(*a.TargetJobsPerSlot)
 	} else {

@@ -51,6 +51,7 @@ type ledger struct {
 	vacated  vacated
 	suspects suspects
 	churn    churn
+	starts   starts
 	template v1alpha1.TemplateStatus
 
 	statusWritten time.Time

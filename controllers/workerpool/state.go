@@ -85,6 +85,7 @@ type state struct {
 	vacated  vacated
 	suspects suspects
 	churn    churn
+	starts   starts
 	failing  failing
 	replace  backoff
 	refusal  *refusal
@@ -123,14 +124,14 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	book.vacated = s.vacated
 	s.failing = book.failing.advance(&s)
 	book.failing = s.failing
-	s.churn = book.churn.advance(&s)
+	s.churn, s.starts = book.churn.advance(&s), book.starts.advance(&s)
 	s.template = book.template
 	if len(s.invalid) == 0 {
 		s.template = s.observeTemplate(book.template)
 	}
 	r.readOrder(&s, book)
 	s.suspects, s.template = book.suspects.advance(&s), s.noteUntried()
-	book.suspects, book.churn, book.template = s.suspects, s.churn, s.template
+	book.suspects, book.churn, book.starts, book.template = s.suspects, s.churn, s.starts, s.template
 	return s, r.observeChildren(ctx, &s)
 }
 

@@ -223,6 +223,12 @@ func (w *world) checkWork(done uint64) {
 func (w *world) checkSurplus(pool *v1alpha1.WorkerPool) {
 	// Running jobs count for more than their slots, and so do those that arrive together.
 	needed := int(math.Ceil(2 * w.load.slots() / float64(pool.Spec.Worker.Concurrency)))
+	if a := pool.Spec.Autoscaling; a != nil && needed > 0 {
+		needed += int(a.SpareReplicas)
+	}
+	if pool.Spec.Strategy.TryTemplate && !w.proven[pool.Name+" "+imageOf(pool)] {
+		needed = max(needed, 1)
+	}
 	if n := len(w.workers(pool.Name, (*pod).ready)); len(w.waiting) <= w.load.jobs && n > max(needed, least(pool)) {
 		w.violated("the surplus goes", "pool %s has %d workers, and the load needs %d", pool.Name, n, needed)
 	}

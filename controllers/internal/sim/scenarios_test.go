@@ -160,6 +160,33 @@ func TestSmallBatchesDoNotKeepThePoolLarge(t *testing.T) {
 	})
 }
 
+func TestSpareWorkersTakeJobsAtOnceAndLeave(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.startTime = 30 * time.Second
+		w.addPool(mail, &v1alpha1.Autoscaling{MaxReplicas: 8, SpareReplicas: 2})
+		w.submit(1, 5*time.Minute)
+		w.run(2 * time.Minute)
+		w.submit(2, time.Minute)
+		require.Empty(t, w.waiting)
+		w.run(40 * time.Second)
+		require.Len(t, w.readyWorkers(), 5)
+		w.run(4 * time.Minute)
+		require.Empty(t, w.workers(mail, anyPod))
+	})
+}
+
+func TestPoolPlansForItsStartTime(t *testing.T) {
+	play(t, 20, func(w *world) {
+		w.startTime = 30 * time.Second
+		w.addPool(mail, between(0, 50))
+		w.setLoad(load{"flow", 1, 10 * time.Second, 500 * time.Millisecond})
+		w.run(8 * time.Minute)
+		order, _ := w.operator.pools.Producers.Order(request(mail).NamespacedName, w.pool(mail).UID)
+		require.InDelta(t, 32, order.Numbers.StartTime.Seconds(), 1)
+		require.Len(t, w.readyWorkers(), 24, "20 jobs run")
+	})
+}
+
 func TestLastGoodTemplateDoesTheJobs(t *testing.T) {
 	reasons := map[fault]string{crashes: "ProgressDeadlineExceeded", noImage: "ImagePullFailed", noNetwork: "PodStartFailed",
 		forbidden: "PodForbidden", hangs: "ProgressDeadlineExceeded", tooLarge: "ProgressDeadlineExceeded"}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/workpull/operator/api/v1alpha1"
 )
@@ -40,6 +41,10 @@ func playSeed(t *testing.T, seed uint64) (log []string) {
 	d := dice{rand.New(rand.NewPCG(seed, 0))}
 	play(t, pick(d, 1, 2, 4, 10, 10), func(w *world) {
 		w.startTime = pick(d, 2*time.Second, 2*time.Second, 30*time.Second)
+		w.logf("start time %s; room for %d pods on each node", w.startTime, w.nodes[0].room)
+		if d.IntN(4) == 0 {
+			badNode(w, d)
+		}
 		for _, name := range []string{"mail", "spare"}[:pick(d, 1, 1, 1, 2)] {
 			d.addPool(w, name)
 		}
@@ -61,30 +66,37 @@ func playSeed(t *testing.T, seed uint64) (log []string) {
 // addPool adds a pool whose deadlines are shorter than the defaults, so that a run is short.
 func (d dice) addPool(w *world, name string) {
 	size := pick[int32](d, 1, 2, 6, 6, 10)
-	autoscaling := &v1alpha1.Autoscaling{MaxReplicas: size, MinReplicas: new(min(pick[int32](d, 0, 0, 1, 2), size))}
+	autoscaling := &v1alpha1.Autoscaling{MaxReplicas: size, MinReplicas: new(min(pick[int32](d, 0, 0, 1, 2), size)),
+		SpareReplicas: pick[int32](d, 0, 0, 0, 2), IdleTimeoutSeconds: new(pick[int32](d, 30, 60))}
 	if d.IntN(6) == 0 {
 		autoscaling = nil
 	}
 	w.addPool(name, autoscaling, func(spec *v1alpha1.WorkerPoolSpec) {
 		spec.Replicas, spec.Weight, spec.Worker.Concurrency = &size, pick[int32](d, 0, 1), pick[int32](d, 1, 1, 3)
 		spec.StartupDeadlineSeconds, spec.ProgressDeadlineSeconds = new(int32(120)), new(int32(180))
-		w.logf("pool %s: size %d, weight %d, concurrency %d, autoscaling %t", name, size, spec.Weight, spec.Worker.Concurrency, autoscaling != nil)
+		spec.Strategy.TryTemplate = d.IntN(4) == 0
+		if d.IntN(4) == 0 {
+			spec.Strategy.RollingUpdate.MaxSurge = new(intstr.FromInt(0))
+		}
 	})
-	w.logf("pool %s: minimum %d; start time %s; room %d", name, least(w.pool(name)), w.startTime, w.nodes[0].room)
+}
+
+func sickPod(w *world, d dice) {
+	if ready := w.readyWorkers(); len(ready) > 0 {
+		w.sicken(pick(d, ready...), pick(d, pauses, failsProbe, crashes))
+	}
+}
+
+// badNode breaks a node, or repairs it.
+func badNode(w *world, d dice) {
+	n := pick(d, w.nodes...)
+	n.fault = pick(d, noImage, noNetwork, crashes, hangs, healthy)
+	w.logf("node %s: %s", n.name, n.fault)
 }
 
 // disturbances stay until the end of the run, unless another undoes them.
 var disturbances = []func(*world, dice){
-	func(w *world, d dice) { // a sick pod
-		if ready := w.workers("", (*pod).ready); len(ready) > 0 {
-			w.sicken(pick(d, ready...), pick(d, pauses, failsProbe, crashes))
-		}
-	},
-	func(w *world, d dice) { // a bad node, or one that is repaired
-		n := pick(d, w.nodes...)
-		n.fault = pick(d, noImage, noNetwork, crashes, hangs, healthy)
-		w.logf("node %s: %s", n.name, n.fault)
-	},
+	sickPod, sickPod, badNode,
 	func(w *world, d dice) { // other pods take the free room, or the cluster grows
 		free := pick(d, 0, 0, 5)
 		for _, n := range w.nodes {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -87,6 +88,11 @@ func (w *world) addPool(name string, autoscaling *v1alpha1.Autoscaling, edits ..
 	}
 	pool.SetDefaults()
 	w.must(pool.Validate().ToAggregate())
+	shown := pool.Spec
+	shown.Template = corev1.PodTemplateSpec{}
+	text, err := json.Marshal(shown)
+	w.must(err)
+	w.logf("pool %s: %s", name, text)
 	w.write(pool, true)
 }
 

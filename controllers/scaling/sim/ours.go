@@ -20,8 +20,6 @@ type ours struct {
 	// unasked deletes victims without retiring them first. It is there to show
 	// what that would do.
 	unasked bool
-	// spread dispatch instead of packed, to show what that would do.
-	spread bool
 
 	world   *world
 	meter   meters
@@ -35,7 +33,7 @@ type ours struct {
 // comes to be work or none is left.
 func (o *ours) begin(w *world) {
 	o.world = w
-	w.packed = !o.spread
+	w.packed = true
 	w.done = func(length time.Duration) {
 		o.meter.done++
 		o.meter.worked += length
@@ -85,7 +83,7 @@ func (o *ours) decide(s scaling.Snapshot, workers map[int]seen) {
 	w := o.world
 	now := epoch.Add(w.now)
 	s.At = now
-	pool := scaling.Pool{Name: "pool", Slots: w.slots, Autoscaling: &scaling.Autoscaling{
+	pool := scaling.Pool{Name: "pool", Slots: w.slots, StartTime: w.measured, Autoscaling: &scaling.Autoscaling{
 		MaxReplicas: o.most, TargetDrain: o.drain, IdleTimeout: o.idle}}
 	for _, p := range w.pods {
 		worker := scaling.Worker{Name: strconv.Itoa(p.id), Phase: scaling.Starting, Since: epoch.Add(p.created), Retiring: p.retired || p.drains}

@@ -84,24 +84,17 @@ func TestFromZeroInABlink(t *testing.T) {
 	require.Equal(t, time.Second+50*time.Millisecond, w.waits()[0])
 }
 
-// So that a pool can shrink at all, its producer dispatches packed: 50 workers
-// at 2% load.
-func TestFiftyWorkersAtTwoPercentLoadShrinkWhenPacked(t *testing.T) {
-	after := func(spread bool) int {
-		load := poisson(1, time.Hour, time.Second) // one slot of 50
-		first := at(time.Second, slices.Repeat([]int{60}, 50)...)
-		load.jobs = append(first.jobs, load.jobs...)
-		w := newWorld(load, time.Second)
-		o := &ours{drain: 30 * time.Second, idle: time.Minute, most: 50, spread: spread}
-		o.begin(w)
-		left := 0
-		w.at(30*time.Minute, func() { left = len(w.pods) })
-		w.run(load.end)
-		return left
-	}
-	require.Less(t, after(false), 10)
-	// Each would have a job some 50 s after its last.
-	require.Greater(t, after(true), 40, "round-robin keeps everybody from being idle for long")
+func TestFiftyWorkersAtTwoPercentLoadShrink(t *testing.T) {
+	load := poisson(1, time.Hour, time.Second) // one slot of 50
+	first := at(time.Second, slices.Repeat([]int{60}, 50)...)
+	load.jobs = append(first.jobs, load.jobs...)
+	w := newWorld(load, time.Second)
+	o := &ours{drain: 30 * time.Second, idle: time.Minute, most: 50}
+	o.begin(w)
+	left := 0
+	w.at(30*time.Minute, func() { left = len(w.pods) })
+	w.run(load.end)
+	require.Less(t, left, 5)
 }
 
 // Victims that were chosen by snapshots that are three seconds old: many hold a

@@ -11,8 +11,9 @@ type world struct {
 	events events
 	made   int // events so far, which orders those of one instant
 
-	start time.Duration // from a pod's creation until its worker takes jobs
-	slots int           // jobs at once for each pod
+	start    time.Duration // from a pod's creation until its worker takes jobs
+	measured time.Duration // start, once a pod has been ready
+	slots    int           // jobs at once for each pod
 	// packed dispatch takes the most recently used worker with a free slot
 	// first, spread dispatch the one that has been free for longest.
 	packed bool
@@ -152,7 +153,7 @@ func (w *world) create(n int) {
 		w.pods = append(w.pods, p)
 		w.at(w.now+w.start, func() {
 			if !p.ended && !p.stopped {
-				p.ready, p.free, p.used = true, w.now, w.now
+				p.ready, p.free, p.used, w.measured = true, w.now, w.now, w.start
 				w.dispatch()
 			}
 		})
