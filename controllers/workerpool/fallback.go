@@ -35,7 +35,7 @@ func (s *state) fallBack(workers []worker, desired int) rollout {
 		out.extra[newer[0].pod.UID] = true
 	}
 	out.missing, out.lastGood = places-max(len(newer), min(places-1, 1))-(c.staying-c.updated), true
-	if tries && len(newer) == 0 && placed && out.missing <= 0 {
+	if tries && len(newer) == 0 && placed && out.missing == 0 {
 		out.missing, out.lastGood = 1, false
 	}
 	return out

@@ -537,6 +537,24 @@ spec:
                     x-kubernetes-list-map-keys:
                     - name
                     x-kubernetes-list-type: map
+                  spareReplicas:
+                    anyOf:
+                    - enum:
+                      - a whole number without a unit or quotes, such as 3
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
+                    description: Idle workers to keep above the need while the Producer
+                      has jobs, so that more jobs wait for no pod. They are removed
+                      with the other workers, so the pool still scales to zero. maxReplicas
+                      includes them. Defaults to 0.
+                    format: int32
+                    nullable: true
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: autoscaling.spareReplicas must be between 0 and 1000
+                      rule: self >= 0 && self <= 1000
                   targetDrainSeconds:
                     anyOf:
                     - enum:
@@ -7081,10 +7099,11 @@ spec:
                         - ScheduleMax: The jobs need more workers than the maxReplicas of an active schedule allows.
                         - ScheduleMin: The jobs need fewer workers than the minReplicas of an active schedule.
                         - Suspended: spec.suspend is true. All workers are removed. Busy workers finish first.
-                        - Jobs: There is one slot for each job. More workers would be idle.
+                        - Jobs: There is one slot for each job, and for those that may arrive while a pod starts.
+                        - SpareReplicas: The pool has autoscaling.spareReplicas workers above the need.
                         - Busy: Fewer workers are needed, and the surplus workers are finishing their jobs.
                         - IdleTime: More workers were needed within the last idleTimeoutSeconds.
-                        - RecentArrival: The last worker is kept, because a job arrived within idleTimeoutSeconds.
+                        - RecentArrival: The last worker and the spare ones are kept, because a job arrived within idleTimeoutSeconds.
                         - UntriedTemplate: One worker runs without jobs, because of strategy.tryTemplate.
                         - ScaleUpPolicy: behavior.scaleUp allows no more workers yet.
                         - ScaleDownPolicy: behavior.scaleDown allows no fewer workers yet.

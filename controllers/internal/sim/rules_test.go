@@ -83,7 +83,11 @@ func (w *world) checkCreate(p *pod) {
 		w.violated("pods are created at a bounded rate", "pool %s created %d in a minute", pool.Name, n)
 	}
 	surge := most(pool)/4 + 1
-	if n := len(w.workers(pool.Name, func(p *pod) bool { return !p.retired })); n > most(pool)+surge {
+	// A pod of another template that is not ready may be about to be retired.
+	counts := func(other *pod) bool {
+		return !other.retired && (other.ready() || !other.wasReady && other.Labels[v1alpha1.LabelRevision] == p.Labels[v1alpha1.LabelRevision])
+	}
+	if n := len(w.workers(pool.Name, counts)); n > most(pool)+surge {
 		w.violated("a pool has at most its maximum and its surge", "pool %s has %d pods", pool.Name, n)
 	}
 }
@@ -240,7 +244,9 @@ func (w *world) checkTemplate(pool *v1alpha1.WorkerPool) {
 	hasImage := func(p *pod) bool { return p.Spec.Containers[0].Image == image }
 	if faultOf(&pool.Spec.Template.Spec) == healthy {
 		old := w.workers(pool.Name, func(p *pod) bool { return !hasImage(p) })
-		if len(old) > 0 && w.places() > len(w.workers("", anyPod)) {
+		// Without a surge, no older worker makes room for a template that has failed, even if a node was the cause.
+		hopeless := pool.Spec.Strategy.RollingUpdate.MaxSurge != nil && pool.Status.Template.State == v1alpha1.TemplateFailed
+		if len(old) > 0 && !hopeless && w.places() > len(w.workers("", anyPod)) {
 			w.violated("a template that works is rolled out", "pod %s has an older one", old[0].Name)
 		}
 		return

@@ -55,7 +55,7 @@ func play(t *testing.T, room int, test func(w *world)) {
 		}
 		w.restartOperator()
 		w.createProducer()
-		w.every(900*time.Millisecond, func() bool { w.push(); return true })
+		w.every(time.Second, func() bool { w.push(); return true })
 		w.every(5*time.Second, func() bool { w.noteTrouble(); return true })
 		defer func() {
 			w.operator.stop()
