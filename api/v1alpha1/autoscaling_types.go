@@ -19,7 +19,7 @@ type Autoscaling struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="autoscaling.maxReplicas must be between 0 and 1000"
 	MaxReplicas int32 `json:"maxReplicas"`
 
-	// Idle workers to keep above the need while the Producer has jobs, so that more jobs wait for no pod. They are
+	// Idle workers to keep above the need while the Producer has jobs, so that new jobs do not wait for a pod. They are
 	// removed with the other workers, so the pool still scales to zero. maxReplicas includes them. Defaults to 0.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="autoscaling.spareReplicas must be between 0 and 1000"
@@ -200,13 +200,13 @@ type ScalingDecision struct {
 	//   - Busy: Fewer workers are needed, and the surplus workers are finishing their jobs.
 	//   - IdleTime: More workers were needed within the last idleTimeoutSeconds.
 	//   - RecentArrival: The last worker and the spare ones are kept, because a job arrived within idleTimeoutSeconds.
-	//   - UntriedTemplate: One worker runs without jobs, because of strategy.tryTemplate.
+	//   - UntriedTemplate: One worker runs although none is needed, because of strategy.tryTemplate.
 	//   - ScaleUpPolicy: behavior.scaleUp allows no more workers yet.
 	//   - ScaleDownPolicy: behavior.scaleDown allows no fewer workers yet.
 	//   - Stabilized: A stabilization window of autoscaling.behavior keeps an earlier number.
 	//   - StuckPods: Pods cannot be scheduled, fail or are not ready, or the API server refuses more pods.
 	//   - NoProgress: The workers that were added last did not raise the throughput.
-	//   - ProducerUnknown: The producer does not answer, so no worker is removed.
+	//   - ProducerUnknown: The producer does not answer, so only pods without a node are removed.
 	//   - ProducerNotFound: The Producer does not exist or is being deleted. All workers are removed. Busy workers
 	//     finish first.
 	// +optional

@@ -26,7 +26,7 @@ const (
 	// WorkerPool: yes
 	ConditionProgressing = "Progressing"
 
-	// ConditionDegraded: There is a fault that you need to fix. It will not go away by itself.
+	// ConditionDegraded: There is a fault that you need to fix. It is unlikely to go away by itself.
 	//
 	// Producer: yes
 	// WorkerPool: yes

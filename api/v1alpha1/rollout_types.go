@@ -24,7 +24,7 @@ type RolloutStrategy struct {
 	TryTemplate bool `json:"tryTemplate,omitempty"`
 }
 
-// TemplateStatus is what the pods of a template have shown.
+// TemplateStatus says whether a template works.
 type TemplateStatus struct {
 	// Revision of the template. Its pods have this value in the label workpull.dev/revision.
 	// +optional

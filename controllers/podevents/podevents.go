@@ -189,6 +189,10 @@ func complaint(ctx context.Context, live client.Reader, namespace string, object
 			text, at = podstate.Plain(e.Note), seen
 		}
 	}
+	// The kubelet pulls images after the setup, and may update the pod's status only after the pull.
+	if slices.ContainsFunc(events.Items, func(e eventsv1.Event) bool { return e.Reason == "Pulling" && lastSeen(&e).After(at) }) {
+		return "", nil
+	}
 	return text, nil
 }
 

@@ -25,11 +25,13 @@ type events struct {
 	client.Reader
 	reads int
 	err   error
+	later []eventsv1.Event
 }
 
 func (e *events) List(_ context.Context, list client.ObjectList, _ ...client.ListOption) error {
 	e.reads++
 	list.(*eventsv1.EventList).Items = []eventsv1.Event{{Type: corev1.EventTypeWarning, Note: "no volume", EventTime: metav1.NewMicroTime(t0)}}
+	list.(*eventsv1.EventList).Items = append(list.(*eventsv1.EventList).Items, e.later...)
 	return e.err
 }
 
@@ -69,6 +71,13 @@ func TestReadsDoNotGrowWithThePods(t *testing.T) {
 		now = now.Add(100 * time.Millisecond)
 	}
 	require.Equal(t, 4, live.reads, "in 10 s, one in 3 s")
+}
+
+// The pod's status may not change during a long pull.
+func TestPullEndsAnEarlierComplaint(t *testing.T) {
+	var notes Notes
+	live := &events{later: []eventsv1.Event{{Type: corev1.EventTypeNormal, Reason: "Pulling", EventTime: metav1.NewMicroTime(t0.Add(time.Second))}}}
+	require.Empty(t, notes.About(t.Context(), live, owner, []*corev1.Pod{settingUp(0, t0)}, t0.Add(time.Minute)).Text)
 }
 
 func TestEventsThatCannotBeReadAreReadLater(t *testing.T) {

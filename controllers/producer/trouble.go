@@ -53,7 +53,7 @@ func refused(s state) trouble {
 // node is gone or only silent. A pod that is deleted by force while it still
 // runs could write to the volume beside its successor, so we never do that.
 func lostNode(s *state, pod *corev1.Pod) trouble {
-	// The pools give up room when the status says that the pod's successor has none.
+	// An unschedulable successor is reported first, because pools free room only for that reason.
 	waits := func(other corev1.Pod) bool { return podstate.Unschedulable(&other) }
 	if !podstate.NodeLost(pod) || slices.ContainsFunc(s.pods, waits) {
 		return trouble{}

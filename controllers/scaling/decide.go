@@ -87,17 +87,7 @@ func (d *deciding) hand(most float64) {
 		v.setCaps(d.now, false)
 	}
 	slots := min(most, jobs)
-	for _, v := range d.views {
-		if v.counts.Stuck > 0 || v.refused {
-			v.setCaps(d.now, true)
-			share(d.views, slots)
-			v.full = v.share
-			v.setCaps(d.now, false)
-		}
-	}
-	for _, v := range d.views {
-		v.limit = Unlimited
-	}
+	d.offer(slots)
 	share(d.views, slots)
 	d.trim(slots)
 	for _, v := range d.views {
@@ -267,7 +257,7 @@ func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 		if down > 0 {
 			limited(max(wanted, min(base, peak(h.Peaks, d.now.Add(-down)))), Stabilized)
 		}
-		// The idle timeout keeps workers, and creates none but for those that are replaced.
+		// The idle timeout creates pods only to replace workers that leave.
 		there := present + v.Creating + v.replaced
 		limited(max(wanted, min(base, there, peak(h.Peaks, d.now.Add(-a.IdleTimeout)))), IdleTime)
 	}

@@ -14,7 +14,7 @@ const (
 	// ProducerNotFound: the producer does not exist or is being deleted. All workers are removed;
 	// busy ones finish first.
 	ProducerNotFound Limit = "ProducerNotFound"
-	// ProducerUnknown: the producer does not answer, so no worker is removed.
+	// ProducerUnknown: the producer does not answer, so only pods without a node are removed.
 	ProducerUnknown Limit = "ProducerUnknown"
 	// ExternalOwner: the pool has no autoscaling. The user or another autoscaler sets
 	// spec.replicas.
@@ -42,9 +42,9 @@ const (
 	Stabilized Limit = "Stabilized"
 	// IdleTime: more workers were needed within the idle timeout.
 	IdleTime Limit = "IdleTime"
-	// RecentArrival: a job arrived within the idle timeout, so the last worker is kept.
+	// RecentArrival: a job arrived within the idle timeout, so the last worker and the spare ones are kept.
 	RecentArrival Limit = "RecentArrival"
-	// UntriedTemplate: one worker runs without jobs, because no pod of the template has been ready.
+	// UntriedTemplate: one worker runs although none is needed, because no pod of the template has been ready.
 	UntriedTemplate Limit = "UntriedTemplate"
 )
 

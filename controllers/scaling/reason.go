@@ -63,9 +63,9 @@ func because(v *view, d *Decision) string {
 	case IdleTime:
 		kept, timeout := d.Desired-n.Wanted, inSeconds(v.Autoscaling.IdleTimeout)
 		if removed := n.Present - d.Desired; removed > 0 {
-			return fmt.Sprintf("Removing %s now, and %d more after %s of lower need.", counted(removed, "surplus worker"), kept, timeout)
+			return fmt.Sprintf("Removing %s now, and %d more if the need stays low for %s.", counted(removed, "surplus worker"), kept, timeout)
 		}
-		return fmt.Sprintf("%s will be removed after %s of lower need.", counted(kept, "surplus worker"), timeout)
+		return fmt.Sprintf("%s will be removed if the need stays low for %s.", counted(kept, "surplus worker"), timeout)
 	case SpareReplicas:
 		return sentences(fmt.Sprintf("spareReplicas is %d.", v.spare), removal(d, "surplus worker"))
 	case RecentArrival:

@@ -178,8 +178,8 @@ func (s *Snapshot) knows() bool {
 	return s != nil && s.Waiting != nil && s.Buffered != nil && s.Running != nil
 }
 
-// unknown reports whether the state of the producer is missing or too old. No worker may be removed
-// then.
+// unknown reports whether the state of the producer is missing or too old. No worker that runs may be
+// removed then.
 func (p *ProducerState) unknown(now time.Time) bool {
 	return p.Stale || !p.Snapshot.knows() || now.Sub(p.Snapshot.At) > StaleAfter
 }

@@ -1,6 +1,9 @@
 package scaling
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // fewPods is how many pods a pool may have while none works. The fault may be that of one node.
 const fewPods = 3
@@ -43,7 +46,34 @@ func (v *view) mostPods(now time.Time) int {
 	}
 }
 
-// kept is the number of pods that the pool has beside its share: the stuck ones, as long as it would get jobs if they
+// offer sets the share that each pool with stuck or refused pods would have without that trouble. A pool that gets none if
+// all pools work is tried alone: it may be next in line behind another one in trouble.
+func (d *deciding) offer(slots float64) {
+	offer := func(to ...*view) {
+		for _, v := range to {
+			v.setCaps(d.now, true)
+		}
+		share(d.views, slots)
+		for _, v := range to {
+			v.full = v.share
+			v.setCaps(d.now, false)
+		}
+		for _, v := range d.views {
+			v.limit = Unlimited
+		}
+	}
+	troubled := slices.DeleteFunc(slices.Clone(d.views), func(v *view) bool { return v.counts.Stuck == 0 && !v.refused })
+	if len(troubled) > 0 {
+		offer(troubled...)
+	}
+	for _, v := range troubled {
+		if v.full == 0 && len(troubled) > 1 && slots > 0 {
+			offer(v)
+		}
+	}
+}
+
+// kept is the number of stuck pods that stay in addition to the share. They stay while the pool would get jobs if they
 // worked. After a refusal it tries one more pod.
 func (v *view) kept() int {
 	if v.full+v.spare == 0 {

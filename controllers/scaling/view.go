@@ -40,7 +40,7 @@ type view struct {
 	capped     bool    // whole was reduced to the number of jobs
 	share      int     // capacity for the pool's share of the jobs, in pods
 	spare      int     // workers to keep beside the share
-	full       int     // the share if no pod of this pool were stuck; 0 if none is
+	full       int     // the share if no pod were stuck or refused; 0 if none is
 	limit      Limit
 }
 

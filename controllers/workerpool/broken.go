@@ -3,31 +3,42 @@ package workerpool
 import (
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/nodes"
+	"github.com/workpull/operator/controllers/podstate"
 )
 
-// replaceBroken deletes pods that do no work, so that scaleUp makes others in their place. Those of an older template or
-// on an ending or unreachable node go at once. The others go when the backoff is over. Until then they count, so that a
-// template that crashes does not multiply pods.
+// replaceBroken deletes pods that do no work, so that scaleUp makes others in their place. Those on an ending or
+// unreachable node go at once, and so do those of an older template that is not created again. The others go when the
+// backoff is over. Until then they count, so that a template that crashes does not multiply pods.
 func (p *plan) replaceBroken(s state, workers []worker) (rest []worker) {
-	open := !s.now.Before(s.replace.until)
 	for _, w := range workers {
 		atOnce := w.outdated && !s.fallsBack() || w.node >= nodes.Ending
-		if !s.needsReplacement(w) || !s.producer || !atOnce && !open {
+		if !s.needsReplacement(w) || !s.producer || !atOnce && s.now.Before(s.backoffOf(w).until) {
 			rest = append(rest, w)
 			continue
 		}
 		p.delete = append(p.delete, departure{w, becauseBroken})
-		p.replaced = p.replaced || !atOnce
+		p.replaced = p.replaced || !atOnce && !w.outdated
+		p.replacedOlder = p.replacedOlder || !atOnce && w.outdated
 	}
 	return rest
 }
 
-// needsReplacement reports whether a pod is broken, or cannot start on its node.
+// backoffOf returns the backoff of a pod's template. A template that fails must not delay the last good one.
+func (s *state) backoffOf(w worker) backoff {
+	if w.outdated {
+		return s.replaceOlder
+	}
+	return s.replace
+}
+
+// needsReplacement reports whether a pod is broken, or may do better on another node.
 func (s *state) needsReplacement(w worker) bool {
-	if s.fallsBack() && !w.outdated && w.class != finished && s.lastGoodLacksRoom() {
-		return false // an older pod would get its room, and the template no further try
+	if s.lastGoodLacksRoom && !w.outdated && w.class != finished {
+		return false // an older pod would get its room
 	}
 	at := s.movesAt(w)
 	return w.broken() && !s.busyThoughOverdue(w) || !at.IsZero() && !s.now.Before(at)
@@ -38,10 +49,28 @@ func (s *state) busyThoughOverdue(w worker) bool {
 	return w.class == overdue && s.report.Pods[w.pod.UID] == elastic.Busy
 }
 
-// overstays reports whether a worker is retired, because it has not been ready for too long and has no job.
+// overstays reports whether a worker has not been ready for too long.
 func (s *state) overstays(w worker) bool {
 	at := s.recoverBy(w)
-	return !at.IsZero() && !s.now.Before(at) && (s.order.Leaving[w.pod.UID] || s.producerAnswers() && s.hasNoJob(w) && !s.mute())
+	return !at.IsZero() && !s.now.Before(at)
+}
+
+// nextOverstayer returns the pod to retire because it has not been ready for too long, or "". It has no job. All workers
+// may share the cause, such as a database that is down. So one is replaced, and the next only when no new pod is unready.
+func (s *state) nextOverstayer() (next types.UID) {
+	if !s.producerAnswers() || s.mute() {
+		return ""
+	}
+	for _, w := range s.workers {
+		onItsWay := w.class == starting && !w.blocked || w.class == overdue || w.class == unscheduled && !podstate.Unschedulable(w.pod)
+		switch {
+		case s.overstays(w) && s.retired(w), onItsWay && w.outdated == s.fallsBack():
+			return ""
+		case next == "" && s.overstays(w) && s.hasNoJob(w):
+			next = w.pod.UID
+		}
+	}
+	return next
 }
 
 // recoverBy returns by when a worker that is not ready has to be ready again, or the zero time. The time in which the

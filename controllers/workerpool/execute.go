@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -60,6 +61,9 @@ func (r *Reconciler) execute(ctx context.Context, s state, p plan, book *ledger)
 	if p.replaced && len(out.deleted) > 0 {
 		book.replace = book.replace.fail(s.now, replaceBackoffFirst, replaceBackoffCap)
 		book.failing.replaced = cmp.Or(book.failing.replaced, s.now.Truncate(time.Second))
+	}
+	if p.replacedOlder && len(out.deleted) > 0 {
+		book.replaceOlder = book.replaceOlder.fail(s.now, replaceBackoffFirst, replaceBackoffCap)
 	}
 	if out.overtaken {
 		p.create = nil // the pod that stays may be one too many
@@ -199,9 +203,9 @@ func (r *Reconciler) createPods(ctx context.Context, s state, p plan, book *ledg
 	if p.lastGood {
 		pool, revision = s.lastGood, s.pool.Status.CurrentRevision
 	}
+	avoid := s.nodesToAvoid(revision)
 	for i, slot := range p.create {
 		pod := children.WorkerPod(pool, slot, revision)
-		avoid(pod, s.suspects.nodes(revision, s.pool.Status.CurrentRevision))
 		if hasInstaller(pod) {
 			children.SetAgentImage(pod, r.Image)
 		}
@@ -213,11 +217,11 @@ func (r *Reconciler) createPods(ctx context.Context, s state, p plan, book *ledg
 			}
 		}
 		pod.Spec.ImagePullSecrets = slices.Clone(secrets)
-		err := r.Client.Create(ctx, pod)
+		uid, err := r.createPod(ctx, pod, avoid)
 		switch {
 		case err == nil:
-			book.created[pod.UID] = pending{pod: name, since: r.Clock.Now()}
-			book.churn = append(book.churn, creation{pod.UID, s.now, int(s.desired())})
+			book.created[uid] = pending{pod: name, since: r.Clock.Now()}
+			book.churn = append(book.churn, creation{uid, s.now, int(s.desired())})
 			out.created = append(out.created, name)
 		case namespaceTerminates(err):
 			book.closing = true
@@ -236,6 +240,18 @@ func (r *Reconciler) createPods(ctx context.Context, s state, p plan, book *ledg
 		}
 	}
 	return nil
+}
+
+// createPod creates a pod that avoids some nodes. If a policy does not allow that, the pod avoids none.
+func (r *Reconciler) createPod(ctx context.Context, pod *corev1.Pod, avoid []string) (types.UID, error) {
+	if len(avoid) > 0 {
+		other := avoiding(pod, avoid)
+		if err := r.Client.Create(ctx, other); !podRefused(err) || quotaUsedUp(err.Error()) {
+			return other.UID, err
+		}
+	}
+	err := r.Client.Create(ctx, pod)
+	return pod.UID, err
 }
 
 // nameTaken looks at who has the name: ourselves, unseen by a lagging cache, or

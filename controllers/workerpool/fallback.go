@@ -2,52 +2,90 @@ package workerpool
 
 import (
 	"slices"
+	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/scaling"
 )
 
+// onlyPlaceFor is how long pods of a failing template may hold the only place of a pool. It covers a passing fault, and a
+// move to another node.
+const onlyPlaceFor = 2 * scaling.StuckAfter
+
 // fallsBack reports whether new workers get the last good template, because spec.template fails.
 func (s *state) fallsBack() bool { return s.templateFails() && s.lastGood != nil }
 
-// fallBack takes the place of rollOut while the template fails. Older workers do the jobs, and one pod keeps trying the
-// template. That pod is the surge, or with maxSurge: 0 one of the desired workers, but never the only one.
+// fallBack takes the place of rollOut while the template fails. Older workers do the jobs, and none is retired. One pod
+// keeps trying the template. It is the surge, or with maxSurge: 0 one of the desired workers.
 func (s *state) fallBack(workers []worker, desired int) rollout {
 	out := rollout{leave: map[types.UID]bool{}, extra: map[types.UID]bool{}}
 	c := s.census(workers, desired, out.leave)
+	surges := s.limits(desired, false, false).surge > c.finishing || desired == 0 && s.triesTemplate()
 	places := desired
-	if desired > 0 && s.limits(desired, false, false).surge > c.finishing {
+	if surges && (desired > 0 || s.triesTemplate()) {
 		places++
 	}
-	newer := podsThat(workers, func(w worker) bool { return w.present() && !w.outdated && !s.retired(w) && !out.leave[w.pod.UID] })
-	slices.SortFunc(newer, func(a, b worker) int { return leavesBefore(b, a) })
-	out.failed = podsThat(newer, s.useless)
-	newer = without(newer, out.failed)
+	// Pods that may yet get ready stay. Of those that fail, at most one does.
+	trials := podsThat(workers, func(w worker) bool { return w.present() && !w.outdated && !s.retired(w) && !out.leave[w.pod.UID] })
+	slices.SortFunc(trials, func(a, b worker) int { return leavesBefore(b, a) })
+	out.failed = podsThat(trials, s.useless)
+	trials = without(trials, out.failed)
 
-	placed := slices.ContainsFunc(c.older, func(w worker) bool { return w.class != unscheduled })
-	tries := places > 1 && len(newer) == 0 && (placed || !s.lastGoodLacksRoom())
-	if tries && len(out.failed) > 0 {
-		newer, out.failed = out.failed[:1], out.failed[1:]
+	olderHasNode := slices.ContainsFunc(c.older, func(w worker) bool { return w.class != unscheduled })
+	onlyPlace := desired > 0 && (places == 1 || !olderHasNode && s.lastGoodLacksRoom && len(out.failed) > 0 && out.failed[0].class != unscheduled)
+	tries := places > 0 && (!onlyPlace || s.now.Before(s.failing.since.Add(onlyPlaceFor)))
+	if tries && len(trials) == 0 && len(out.failed) > 0 {
+		trials, out.failed = out.failed[:1], out.failed[1:]
 	}
-	if len(newer) > 0 && places > desired {
-		out.extra[newer[0].pod.UID] = true
+	if len(trials) > 0 && places > desired {
+		out.extra[trials[0].pod.UID] = true
 	}
-	out.missing, out.lastGood = places-max(len(newer), min(places-1, 1))-(c.staying-c.updated), true
-	if tries && len(newer) == 0 && placed && out.missing == 0 {
+	reserved := len(trials)
+	if tries {
+		reserved = max(reserved, 1)
+	}
+	out.missing, out.lastGood = min(places-reserved, desired)-(c.staying-c.updated), true
+
+	// Older pods come first. After one was refused, it is the turn of the template.
+	itsTurn := out.missing == 0 || out.missing > 0 && s.refusal != nil && s.refusal.lastGood
+	if tries && len(trials) == 0 && itsTurn && !s.now.Before(s.replace.until) {
 		out.missing, out.lastGood = 1, false
 	}
 	return out
 }
 
-// useless reports whether a pod fails or has no node, and has no job.
-func (s *state) useless(w worker) bool {
-	return w.class == unscheduled || w.phase() == scaling.Failing && !s.busyThoughOverdue(w)
+// deleteFailed deletes the pods of a failing template that are not kept to try it. It returns the other pods, and whether
+// it has deleted any.
+func (p *plan) deleteFailed(s state, workers []worker, desired int) (rest []worker, deleted bool) {
+	if !s.fallsBack() {
+		return workers, false
+	}
+	failed := s.fallBack(workers, desired).failed
+	for _, w := range failed {
+		p.delete, p.replaced = append(p.delete, departure{w, becauseBroken}), true
+	}
+	return without(workers, failed), len(failed) > 0
 }
 
-// lastGoodLacksRoom reports whether a pod of an older template finds no node or no room in a quota.
-func (s *state) lastGoodLacksRoom() bool {
-	return s.waitsForQuota() && s.refusal.lastGood ||
-		slices.ContainsFunc(s.workers, func(w worker) bool { return w.outdated && w.class == unscheduled && podstate.Unschedulable(w.pod) })
+// useless reports whether a pod has no node, cannot start or is broken, and has no job.
+func (s *state) useless(w worker) bool {
+	return w.class == unscheduled || w.blocked || w.broken() && !s.busyThoughOverdue(w)
+}
+
+// olderLacksRoom reports whether other pods hold the room that a pod of an older template needs, on nodes or in a quota.
+func (s *state) olderLacksRoom() bool {
+	return s.waitsForQuota() && s.refusal.lastGood || slices.ContainsFunc(s.workers, func(w worker) bool {
+		return w.outdated && w.class == unscheduled && podstate.Unschedulable(w.pod) && nodesUsedUp(podstate.Condition(w.pod, corev1.PodScheduled).Message)
+	})
+}
+
+// fallBackWakes returns the times at which fallBack changes its result.
+func (s *state) fallBackWakes() []time.Time {
+	if !s.fallsBack() {
+		return nil
+	}
+	return []time.Time{s.failing.since.Add(onlyPlaceFor), s.replace.until}
 }

@@ -40,11 +40,12 @@ type ledger struct {
 
 	blocked map[int]time.Time // slots whose name somebody else has, and until when to believe it
 
-	revision string // of the template that failing, replace and refusal are about
-	failing  failing
-	replace  backoff
-	settings v1alpha1.WorkerPoolSpec // that refusal is about too, without template and replicas
-	refusal  *refusal
+	revision     string // of the template that failing, replace and refusal are about
+	failing      failing
+	replace      backoff
+	replaceOlder backoff                 // of the last good template, while the current one fails
+	settings     v1alpha1.WorkerPoolSpec // that refusal is about too, without template and replicas
+	refusal      *refusal
 
 	progress progress
 	marking  marking

@@ -60,7 +60,7 @@ func (s *state) desired() int32 {
 
 // replicas is spec.replicas, and at least the one worker that tries a template.
 func (s *state) replicas() int32 {
-	if s.triesTemplate() {
+	if s.needsTrialWorker() {
 		return max(*s.pool.Spec.Replicas, 1)
 	}
 	return *s.pool.Spec.Replicas

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -37,7 +38,8 @@ type plan struct {
 	missing int
 	// replaced: broken pods of the current template are among the deleted, so
 	// the next ones wait.
-	replaced bool
+	replaced      bool
+	replacedOlder bool // the same for the last good template
 
 	// wake is when time alone changes what to do; zero for never.
 	wake time.Time
@@ -74,10 +76,13 @@ func makePlan(s state) plan {
 	}
 	desired := int(s.desired())
 	workers := p.replaceBroken(s, p.yieldToProducer(s, s.workers))
+	workers, gaveUp := p.deleteFailed(s, workers, desired)
 	workers = p.scaleDown(s, p.deleteReplaced(s, workers, desired), desired)
 	// The desired number of a suspended pool may be above 0 while the producer does not answer.
 	if s.producer && !s.producerLacksRoom && !s.pool.Spec.Suspend {
-		p.scaleUp(s, s.rollOut(workers, desired))
+		if r := s.rollOut(workers, desired); !gaveUp || r.lastGood { // the room of a failed pod is for an older one
+			p.scaleUp(s, r)
+		}
 	}
 	p.planMarks(s, workers)
 	p.planWake(s, workers)
@@ -113,12 +118,9 @@ func (p *plan) planChildren(s state) {
 // deleteReplaced deletes the pods that leave for a new template or node and that no producer need be asked about. It returns
 // the others. The producer has to retire those, and they are deleted by its order.
 func (p *plan) deleteReplaced(s state, workers []worker, desired int) (rest []worker) {
-	rollout := s.rollOut(workers, desired)
-	for _, w := range rollout.failed {
-		p.delete = append(p.delete, departure{w, becauseBroken})
-	}
-	for _, w := range without(workers, rollout.failed) {
-		switch uid, leave := w.pod.UID, rollout.leave; {
+	leave := s.rollOut(workers, desired).leave
+	for _, w := range workers {
+		switch uid := w.pod.UID; {
 		case leave[uid] && w.neverStarted():
 			p.delete = append(p.delete, departure{w, s.whyDeleted(w)})
 		case leave[uid] && s.outdatedOrSpent(w) && s.mute() && !s.report.Retired[uid]:
@@ -134,7 +136,8 @@ func (p *plan) deleteReplaced(s state, workers []worker, desired int) (rest []wo
 // so does one that is deleted now.
 func (p *plan) scaleUp(s state, r rollout) {
 	p.missing, p.lastGood = max(0, r.missing), r.lastGood
-	if p.missing == 0 || s.refusal != nil && s.refusal.lastGood == p.lastGood && s.now.Before(s.refusal.backoff.until) {
+	// The refusal of a failing template does not delay the last good one.
+	if p.missing == 0 || s.refusal != nil && (s.refusal.lastGood || !p.lastGood) && s.now.Before(s.refusal.backoff.until) {
 		return
 	}
 	taken := map[int]bool{}
@@ -162,6 +165,9 @@ func (p *plan) planWake(s state, workers []worker) {
 	if len(s.churn) > 0 && p.missing > len(p.create) {
 		wakeAt(s.churn[0].at.Add(churnWindow))
 	}
+	for _, t := range s.fallBackWakes() {
+		wakeAt(t)
+	}
 	wakeAt(s.setup.Again)
 	wakeAt(s.unready.Again)
 	wakeAt(s.unreachableAt())
@@ -188,7 +194,7 @@ func (p *plan) planWake(s state, workers []worker) {
 		wakeAt(s.movesAt(w))
 		wakeAt(s.recoverBy(w))
 		if s.needsReplacement(w) {
-			wakeAt(s.replace.until)
+			wakeAt(s.backoffOf(w).until)
 		}
 		if w.class == starting {
 			wakeAt(w.due)
@@ -204,7 +210,9 @@ func (p *plan) planWake(s state, workers []worker) {
 }
 
 func without(workers, gone []worker) []worker {
-	return slices.DeleteFunc(slices.Clone(workers), func(w worker) bool {
-		return slices.ContainsFunc(gone, func(g worker) bool { return g.pod == w.pod })
-	})
+	isGone := make(map[*corev1.Pod]bool, len(gone))
+	for _, w := range gone {
+		isGone[w.pod] = true
+	}
+	return podsThat(workers, func(w worker) bool { return !isGone[w.pod] })
 }

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/scaling"
 )
 
 // conditions are those that Ready follows from.
@@ -29,7 +30,7 @@ func (c conditions) ready(s state) metav1.Condition {
 	case c.degraded.Status == metav1.ConditionTrue:
 		return because(c.degraded)
 	case s.pool.Spec.Autoscaling != nil && (!s.producer || s.producerWaits != "" && (!s.pool.Spec.Suspend || s.desired() > 0)):
-		return c.awaitProducer(s)
+		return awaitProducer(s)
 	case s.templateFails():
 		return because(c.failure)
 	case (available || s.hasMinimum()) && s.pauseHoldsTemplate() && !s.pool.Spec.Suspend:
@@ -38,15 +39,15 @@ func (c conditions) ready(s state) metav1.Condition {
 	case available && c.progressing.Reason != v1alpha1.ReasonRollingOut:
 		r.Status = metav1.ConditionTrue
 		return because(c.available)
-	case s.hasMinimum() && s.tookTemplate():
-		r.Status, r.Reason, r.Message = metav1.ConditionTrue, v1alpha1.ReasonReady, "the pool has its minimum of ready workers, and follows the load"
+	case s.hasMinimum() && s.tookTemplate() && !s.nothingWorks():
+		r.Status, r.Reason, r.Message = metav1.ConditionTrue, v1alpha1.ReasonReady, "the minimum number of workers is ready"
 		return r
 	case s.producerLacksRoom:
-		return c.awaitProducer(s)
+		return awaitProducer(s)
 	case c.failure.Status == metav1.ConditionTrue && c.failure.Reason != v1alpha1.ReasonSidecarFailed:
 		return because(c.failure)
 	case !available && s.producerWaits != "":
-		return c.awaitProducer(s)
+		return awaitProducer(s)
 	case c.progressing.Status == metav1.ConditionTrue:
 		r = because(c.progressing)
 		if waits := cmp.Or(s.unready.Message(), awaits(s.workers)); waits != "" {
@@ -68,19 +69,25 @@ func (s *state) hasMinimum() bool {
 	return s.decided && working >= s.order.Numbers.Min
 }
 
-// tookTemplate reports whether the pool has done all that a change of the template asks for.
+// nothingWorks reports whether pods fail, and none is ready.
+func (s *state) nothingWorks() bool {
+	working, _ := s.working()
+	return working == 0 && slices.ContainsFunc(s.workers, func(w worker) bool { return s.expectedPhase(w) == scaling.Failing })
+}
+
+// tookTemplate reports whether no older worker gets jobs, and the template is not being tried.
 func (s *state) tookTemplate() bool {
 	older := func(w worker) bool { return w.outdated && w.present() && !s.retired(w) }
 	return s.template.State != v1alpha1.TemplateTrying && !slices.ContainsFunc(s.workers, older)
 }
 
-func (conditions) awaitProducer(s state) metav1.Condition {
+func awaitProducer(s state) metav1.Condition {
 	c := metav1.Condition{
 		Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonProducerNotReady,
 		Message: fmt.Sprintf("Producer %s is not available: %s", s.pool.Spec.ProducerRef.Name, s.producerWaits),
 	}
 	if s.producerLacksRoom && slices.ContainsFunc(s.workers, worker.serving) {
-		c.Message = strings.TrimSuffix(c.Message, ".") + "; workers that may have a job are kept: if they hold its room, delete one"
+		c.Message = strings.TrimSuffix(c.Message, ".") + "; workers that may have a job are kept; delete one if the producer needs its resources"
 	}
 	return c
 }

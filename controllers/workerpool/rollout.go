@@ -99,12 +99,13 @@ type census struct {
 func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) census {
 	var c census
 	var surplus []worker
+	overstayer := s.nextOverstayer()
 	for _, w := range workers {
 		uid, replaced := w.pod.UID, s.replaces(w)
 		switch {
 		case !w.present() || s.order.Delete[uid]:
 			continue
-		case s.leavesEndingNode(w) || s.overstays(w):
+		case s.leavesEndingNode(w), uid == overstayer, s.overstays(w) && s.order.Leaving[uid]:
 			leave[uid] = true
 			continue
 		case replaced && s.order.Leaving[uid]:

@@ -46,6 +46,7 @@ type state struct {
 	// producerWaits is why the producer is not available, or "".
 	producerWaits string
 	producerSince time.Time // when it became available
+	producerLeft  time.Time // when it became unavailable
 	// producerLacksRoom: other pods hold the room on nodes or in a quota that its pod needs.
 	producerLacksRoom bool
 
@@ -72,7 +73,8 @@ type state struct {
 	specRevision string
 	template     v1alpha1.TemplateStatus
 	// lastGood is the pool with the template of status.currentRevision. It is nil unless that differs from spec.template.
-	lastGood *v1alpha1.WorkerPool
+	lastGood          *v1alpha1.WorkerPool
+	lastGoodLacksRoom bool // while the pool falls back on it
 
 	children  []apply.Observed // ServiceAccount, Role and RoleBinding of members, and PodDisruptionBudget
 	leftovers []client.Object  // of these, what the pool has and does not need
@@ -80,15 +82,16 @@ type state struct {
 	progress progress // of the rollout
 	marking  marking
 
-	closing  bool // the namespace terminates
-	blocked  map[int]bool
-	vacated  vacated
-	suspects suspects
-	churn    churn
-	starts   starts
-	failing  failing
-	replace  backoff
-	refusal  *refusal
+	closing               bool // the namespace terminates
+	blocked               map[int]bool
+	vacated               vacated
+	suspects              suspects
+	unplaced              map[string]bool // revisions with an unschedulable pod
+	churn                 churn
+	starts                starts
+	failing               failing
+	replace, replaceOlder backoff
+	refusal               *refusal
 }
 
 // observe reads the state. Reads come from the cache; the API server is asked
@@ -115,7 +118,7 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 		return s, err
 	}
 	book.adopt(pool, s.current.Labels[v1alpha1.LabelRevision])
-	s.closing, s.replace, s.refusal = book.closing, book.replace, book.refusal
+	s.closing, s.replace, s.replaceOlder, s.refusal = book.closing, book.replace, book.replaceOlder, book.refusal
 	s.blocked = book.blockedSlots(s.now)
 	if err := r.observePods(ctx, &s, book); err != nil {
 		return s, err
@@ -125,10 +128,10 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	s.failing = book.failing.advance(&s)
 	book.failing = s.failing
 	s.churn, s.starts = book.churn.advance(&s), book.starts.advance(&s)
-	s.template = book.template
-	if len(s.invalid) == 0 {
+	if s.template = book.template; len(s.invalid) == 0 {
 		s.template = s.observeTemplate(book.template)
 	}
+	s.unplaced, s.lastGoodLacksRoom = unplacedRevisions(s.workers), s.fallsBack() && s.olderLacksRoom()
 	r.readOrder(&s, book)
 	s.suspects, s.template = book.suspects.advance(&s), s.noteUntried()
 	book.suspects, book.churn, book.starts, book.template = s.suspects, s.churn, s.starts, s.template
@@ -185,15 +188,15 @@ func (s *state) readAvailability(producer *unstructured.Unstructured) {
 		if !ok || c["type"] != v1alpha1.ConditionAvailable {
 			continue
 		}
+		text, _ := c["lastTransitionTime"].(string)
+		since, _ := time.Parse(time.RFC3339, text)
 		if c["status"] != string(metav1.ConditionTrue) {
 			message, _ := c["message"].(string)
-			s.producerWaits = cmp.Or(message, "it is not ready")
+			s.producerWaits, s.producerLeft = cmp.Or(message, "it is not ready"), since
 			s.producerLacksRoom = s.producer && (c["reason"] == v1alpha1.ReasonUnschedulable && nodesUsedUp(message) || quotaUsedUp(message))
 			return
 		}
-		text, _ := c["lastTransitionTime"].(string)
-		s.producerWaits = ""
-		s.producerSince, _ = time.Parse(time.RFC3339, text)
+		s.producerWaits, s.producerSince = "", since
 	}
 }
 

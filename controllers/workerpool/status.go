@@ -130,6 +130,14 @@ var lasting = []string{
 	v1alpha1.ReasonContainerConfigError, v1alpha1.ReasonContainerStartFailed, v1alpha1.ReasonPodStartFailed,
 }
 
+// mayBeTheNode reports whether a failure to start may be that of one node, because another worker is ready. A pool with
+// autoscaling meets such a node only under load, which must not decide whether it is Ready.
+func (s *state) mayBeTheNode(reason string) bool {
+	_, updated := s.working()
+	return s.pool.Spec.Autoscaling != nil && updated > 0 &&
+		(reason == v1alpha1.ReasonImagePullFailed || reason == v1alpha1.ReasonContainerStartFailed || reason == v1alpha1.ReasonPodStartFailed)
+}
+
 // applyGrace is how long a new pool may be without its Producer before that is a fault:
 // `kubectl apply` makes the objects of a file one after the other.
 const applyGrace = 5 * time.Second
@@ -162,7 +170,7 @@ func degraded(s state, out outcome, failure, progressing metav1.Condition) metav
 		c.Message = fmt.Sprintf("Producer %s does not exist or is being deleted", s.pool.Spec.ProducerRef.Name)
 	case out.childErr != nil:
 		c.Reason, c.Message = v1alpha1.ReasonChildFailed, out.childErr.Error()
-	case failure.Status == metav1.ConditionTrue && slices.Contains(lasting, failure.Reason):
+	case failure.Status == metav1.ConditionTrue && slices.Contains(lasting, failure.Reason) && !s.mayBeTheNode(failure.Reason):
 		c.Reason, c.Message = failure.Reason, failure.Message
 	case progressing.Reason == v1alpha1.ReasonProgressDeadlineExceeded:
 		c.Reason, c.Message = progressing.Reason, progressing.Message

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/grace"
+	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/scaling"
 )
 
@@ -19,9 +21,13 @@ const (
 	suspectFor = time.Hour
 	// maxSuspects bounds the nodes that a pod names.
 	maxSuspects = 32
+	// avoidsUnplacedFor is how long a pod that avoids nodes may be unschedulable. It covers the end of the pod that it replaces.
+	avoidsUnplacedFor = 15 * time.Second
+	// avoidedNodes is an annotation of such a pod, with the names of the nodes.
+	avoidedNodes = "workpull.dev/avoided-nodes"
 )
 
-// suspects has the nodes on which pods of the pool have failed, and when that was seen last. A scheduler likes such a
+// suspects has the nodes on which pods of the pool have failed, and when that was seen last. The scheduler prefers such a
 // node, because it is empty.
 type suspects map[suspect]time.Time
 
@@ -34,7 +40,7 @@ func (last suspects) advance(s *state) suspects {
 	readyAt := map[string]time.Time{}
 	for _, w := range s.workers {
 		switch node := w.pod.Spec.NodeName; {
-		case node != "" && (w.phase() == scaling.Failing || s.overstays(w)):
+		case node != "" && (w.phase() == scaling.Failing || s.overstays(w) && s.retired(w)):
 			next[suspect{node, w.pod.Labels[v1alpha1.LabelRevision]}] = s.now
 		case len(last) > 0 && w.class == ready && readySince(w.pod).After(readyAt[node]):
 			readyAt[node] = readySince(w.pod)
@@ -55,11 +61,29 @@ func (all suspects) nodes(revisions ...string) (names []string) {
 	return names
 }
 
-// avoid asks the scheduler to prefer other nodes. If it has to take one of these, it prefers the second half.
-func avoid(pod *corev1.Pod, nodes []string) {
-	if len(nodes) == 0 {
-		return
+// nodesToAvoid returns the nodes that new pods of a revision avoid. There are none while such a pod finds no node at all.
+func (s *state) nodesToAvoid(revision string) []string {
+	if s.unplaced[revision] {
+		return nil
 	}
+	return s.suspects.nodes(revision, s.pool.Status.CurrentRevision)
+}
+
+// unplacedRevisions returns the revisions of which a pod is unschedulable.
+func unplacedRevisions(workers []worker) map[string]bool {
+	out := map[string]bool{}
+	for _, w := range workers {
+		if w.class == unscheduled && podstate.Unschedulable(w.pod) {
+			out[w.pod.Labels[v1alpha1.LabelRevision]] = true
+		}
+	}
+	return out
+}
+
+// avoiding returns a copy of a pod that asks the scheduler to prefer other nodes. The first half of the nodes is avoided most.
+func avoiding(pod *corev1.Pod, nodes []string) *corev1.Pod {
+	pod = pod.DeepCopy()
+	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, avoidedNodes, strings.Join(nodes, ","))
 	affinity := cmp.Or(pod.Spec.Affinity, &corev1.Affinity{})
 	affinity.NodeAffinity = cmp.Or(affinity.NodeAffinity, &corev1.NodeAffinity{})
 	terms := &affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution
@@ -72,29 +96,24 @@ func avoid(pod *corev1.Pod, nodes []string) {
 		*terms = append(*terms, term)
 	}
 	pod.Spec.Affinity = affinity
+	return pod
 }
 
-// hasAvoidedNode reports whether a pod is on a node that it asked to avoid. The scheduler had no better one then.
-func hasAvoidedNode(pod *corev1.Pod) bool {
-	if pod.Spec.Affinity == nil || pod.Spec.Affinity.NodeAffinity == nil {
-		return false
-	}
-	excludes := func(r corev1.NodeSelectorRequirement) bool {
-		return r.Operator == corev1.NodeSelectorOpNotIn && slices.Contains(r.Values, pod.Spec.NodeName)
-	}
-	return slices.ContainsFunc(pod.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution,
-		func(term corev1.PreferredSchedulingTerm) bool {
-			return slices.ContainsFunc(term.Preference.MatchFields, excludes)
-		})
-}
-
-// movesAt returns when a pod that cannot start is replaced, because another node may do better. It returns the zero time
-// for a pod that stays until its startup deadline.
+// movesAt returns when a pod that does not start is replaced, because another pod may get a better node. It returns the
+// zero time for a pod that stays.
 func (s *state) movesAt(w worker) time.Time {
-	if !w.blocked || s.failsOnEveryNode(w) || s.pool.Spec.Template.Spec.NodeName != "" || hasAvoidedNode(w.pod) {
+	avoided, avoids := w.pod.Annotations[avoidedNodes]
+	switch {
+	case avoids && w.class == unscheduled && podstate.Unschedulable(w.pod):
+		// Older versions of Karpenter add no node for a pod that names nodes. Its replacement names none.
+		return w.pod.CreationTimestamp.Add(avoidsUnplacedFor)
+	case !w.blocked, s.failsOnEveryNode(w), s.pool.Spec.Template.Spec.NodeName != "":
 		return time.Time{}
+	case s.unplaced[w.pod.Labels[v1alpha1.LabelRevision]], slices.Contains(strings.Split(avoided, ","), w.pod.Spec.NodeName):
+		return time.Time{} // the scheduler has no better node
+	default:
+		return s.phaseSince(w).Add(scaling.StuckAfter)
 	}
-	return s.phaseSince(w).Add(scaling.StuckAfter)
 }
 
 // failsOnEveryNode reports whether a blocked pod has a wrong setting, or waits for an object such as a Secret.

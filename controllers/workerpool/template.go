@@ -8,6 +8,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/grace"
+	"github.com/workpull/operator/controllers/podstate"
 )
 
 // observeTemplate returns what is known of spec.template now. Pods come and go, so their evidence is kept in
@@ -26,7 +27,7 @@ func (s *state) observeTemplate(last v1alpha1.TemplateStatus) v1alpha1.TemplateS
 	if t.State == v1alpha1.TemplateProven || s.pool.Spec.Paused {
 		return t
 	}
-	if c, fails := s.templateFailure(); fails {
+	if c, fails := s.templateFailure(t.State); fails {
 		t.State, t.Reason, t.Message = v1alpha1.TemplateFailed, c.Reason, c.Message
 	}
 	return t
@@ -34,9 +35,9 @@ func (s *state) observeTemplate(last v1alpha1.TemplateStatus) v1alpha1.TemplateS
 
 // templateFailure returns why pods of the current template fail, if the template may be the cause. A lack of room counts
 // only after the progress deadline, because a rollout can make room.
-func (s *state) templateFailure() (metav1.Condition, bool) {
+func (s *state) templateFailure(before v1alpha1.TemplateState) (metav1.Condition, bool) {
 	own, out := *s, outcome{}
-	own.workers = podsThat(s.workers, func(w worker) bool { return !w.outdated && w.class != finished })
+	own.workers = podsThat(s.workers, func(w worker) bool { return !w.outdated && !podstate.Disrupted(w.pod) })
 	if !slices.ContainsFunc(own.workers, func(w worker) bool { return w.pod == s.setup.Pod }) {
 		own.setup.Text = ""
 	}
@@ -49,7 +50,7 @@ func (s *state) templateFailure() (metav1.Condition, bool) {
 	case c.Status != metav1.ConditionTrue, c.Reason == v1alpha1.ReasonSidecarFailed, c.Reason == v1alpha1.ReasonNodeLost:
 		return c, false
 	case c.Reason == v1alpha1.ReasonUnschedulable, quotaUsedUp(c.Message), strings.Contains(c.Message, volumeInUse):
-		return c, s.reportedStuck() && s.template.State != v1alpha1.TemplateFailed
+		return c, s.reportedStuck() && before != v1alpha1.TemplateFailed
 	default:
 		return c, true
 	}
@@ -85,13 +86,17 @@ func (s *state) triesTemplate() bool {
 	return spec.Strategy.TryTemplate && !spec.Paused && !spec.Suspend && s.template.State != v1alpha1.TemplateProven
 }
 
+// needsTrialWorker reports whether the worker that tries the template counts among the desired ones. While the pool falls
+// back, it comes on top.
+func (s *state) needsTrialWorker() bool { return s.triesTemplate() && !s.fallsBack() }
+
 // templateFails reports whether the pool should have workers of spec.template, and none has worked.
 func (s *state) templateFails() bool {
 	return s.template.State == v1alpha1.TemplateFailed && !s.pool.Spec.Paused && !s.pool.Spec.Suspend
 }
 
-// withTemplateFailure returns ReplicaFailure for a template that fails. Its failure stands in while no pod shows a
-// worse one than a lack of room.
+// withTemplateFailure returns ReplicaFailure for a template that fails. The stored failure is reported unless a pod has a
+// more serious one.
 func (s *state) withTemplateFailure(c metav1.Condition) metav1.Condition {
 	milder := []string{v1alpha1.ReasonNoFailure, v1alpha1.ReasonQuotaExceeded, v1alpha1.ReasonUnschedulable,
 		v1alpha1.ReasonSidecarFailed, v1alpha1.ReasonNodeLost}

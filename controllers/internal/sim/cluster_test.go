@@ -27,6 +27,7 @@ const (
 	pauses     fault = "pauses"      // the worker was ready, and takes no more jobs
 	failsProbe fault = "fails-probe" // the worker was ready, and takes jobs although its probe fails
 	tooLarge   fault = "too-large"   // the pod fits no node
+	evicted    fault = "evicted"     // the kubelet ends the pod, or does not admit it
 	forbidden  fault = "forbidden"   // a policy refuses the pod
 )
 
@@ -85,12 +86,12 @@ func (w *world) pod(uid types.UID) *pod {
 // createPod admits a pod.
 func (w *world) createPod(object *corev1.Pod) error {
 	pods := schema.GroupResource{Resource: "pods"}
-	if faultOf(&object.Spec) == forbidden {
+	if faultOf(&object.Spec) == forbidden || w.banned[object.Spec.Containers[0].Image] {
 		return apierrors.NewForbidden(pods, object.Name, errors.New("a policy does not allow this image"))
 	}
-	if len(w.pods) >= w.quota {
+	if w.counted() >= w.quota {
 		return apierrors.NewForbidden(pods, object.Name,
-			fmt.Errorf("exceeded quota: pods, requested: pods=1, used: pods=%d, limited: pods=%d", len(w.pods), w.quota))
+			fmt.Errorf("exceeded quota: pods, requested: pods=1, used: pods=%d, limited: pods=%d", w.counted(), w.quota))
 	}
 	object.Status.Phase = corev1.PodPending
 	w.write(object, true)
@@ -99,6 +100,16 @@ func (w *world) createPod(object *corev1.Pod) error {
 	w.checkCreate(p)
 	w.after(50*time.Millisecond, w.schedule)
 	return nil
+}
+
+// counted is the number of pods that count towards the quota.
+func (w *world) counted() (pods int) {
+	for _, p := range w.pods {
+		if p.Status.Phase != corev1.PodFailed {
+			pods++
+		}
+	}
+	return pods
 }
 
 // update writes a change of a pod.
@@ -123,7 +134,7 @@ func setCondition(p *corev1.Pod, t corev1.PodConditionType, is bool, reason, mes
 
 func (w *world) used(n *node) (pods int) {
 	for _, p := range w.pods {
-		if p.node == n {
+		if p.node == n && p.Status.Phase != corev1.PodFailed {
 			pods++
 		}
 	}
@@ -204,7 +215,7 @@ func waiting(reason string) corev1.ContainerState {
 // kubelet takes the next step of a pod after a time, unless the pod is deleted by then.
 func (w *world) kubelet(p *pod, after time.Duration, step func(*pod)) {
 	w.after(after, func() {
-		if !p.gone && p.DeletionTimestamp == nil {
+		if !p.gone && p.DeletionTimestamp == nil && p.Status.Phase != corev1.PodFailed {
 			step(p)
 		}
 	})
@@ -214,6 +225,10 @@ func (w *world) kubelet(p *pod, after time.Duration, step func(*pod)) {
 func (w *world) start(p *pod) {
 	f := p.fault()
 	p.failed = p.failed || f != healthy
+	if f == evicted {
+		w.evict(p)
+		return
+	}
 	if p.complaint = ""; f == noNetwork {
 		p.complaint = "Failed to create pod sandbox: the network plug-in is not initialized"
 		w.kubelet(p, 15*time.Second, w.start)
@@ -260,6 +275,14 @@ func (w *world) crash(p *pod) {
 	w.kubelet(p, min(10*time.Second<<min(restarts, 5), 5*time.Minute), w.start)
 }
 
+// evict ends a pod, which stays in the API.
+func (w *world) evict(p *pod) {
+	w.stopWorker(p)
+	w.setReady(p, false)
+	w.update(p, func(o *corev1.Pod) { o.Status.Phase, o.Status.Reason = corev1.PodFailed, "Evicted" })
+	w.schedule()
+}
+
 func (w *world) setReady(p *pod, ready bool) {
 	if p.Status.ContainerStatuses[0].Ready == ready {
 		return
@@ -297,9 +320,12 @@ func (w *world) deletePod(p *pod) {
 func (w *world) sicken(p *pod, f fault) {
 	w.logf("pod %s %s", p.Name, f)
 	p.sickness, p.failed = f, true
-	if f == crashes {
+	switch f {
+	case crashes:
 		w.crash(p)
-		return
+	case evicted:
+		w.evict(p)
+	default:
+		w.setReady(p, false)
 	}
-	w.setReady(p, false)
 }

@@ -4,6 +4,6 @@
 // The model has an API server with a cache that lags, a quota, a scheduler, kubelets, and a producer with its workers.
 // It leaves out the reconciler of Producers, node taints, rejected jobs, and the jobs that workers buffer.
 //
-// rules_test.go has what every run must keep. scenarios_test.go plays one fault at a time, and seeds_test.go draws
-// pools, loads and faults at random.
+// rules_test.go has what every run must keep. scenarios_test.go and templates_test.go play one fault at a time.
+// seeds_test.go draws pools, loads and faults at random.
 package sim

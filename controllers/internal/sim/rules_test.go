@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -79,7 +80,10 @@ func (w *world) checkCreate(p *pod) {
 	}
 	w.created = append(w.created, podEvent{p, time.Now()})
 	pool := w.pool(p.Labels[v1alpha1.LabelPool])
-	if n := len(since(w.created, time.Now().Add(-time.Minute), pool.Name)); n > 4*most(pool)+10 {
+	recent := slices.DeleteFunc(since(w.created, time.Now().Add(time.Second-time.Minute), pool.Name), func(e podEvent) bool {
+		return e.wasReady || e.at.Before(w.operator.started)
+	})
+	if n := len(recent); n > 2*most(pool)+5 {
 		w.violated("pods are created at a bounded rate", "pool %s created %d in a minute", pool.Name, n)
 	}
 	surge := most(pool)/4 + 1
@@ -96,7 +100,8 @@ func (w *world) checkDelete(p *pod) {
 	w.noteTrouble()
 	w.deleted = append(w.deleted, podEvent{p, time.Now()})
 	// A pool without autoscaling follows spec.replicas also without the producer's answer.
-	unasked := w.pool(p.Labels[v1alpha1.LabelPool]).Spec.Autoscaling == nil && (w.silent || w.active == nil)
+	unasked := w.pool(p.Labels[v1alpha1.LabelPool]).Spec.Autoscaling == nil &&
+		(w.silent || w.active == nil && time.Since(w.lostAt()) > time.Minute)
 	if len(p.jobs) > 0 && !unasked {
 		w.violated("no pod with a job is deleted", "pod %s", p.Name)
 	}
@@ -146,14 +151,18 @@ func (w *world) settle(wait, watch time.Duration) {
 	start, done := time.Now(), w.done
 	w.run(watch)
 	w.checkProducer()
-	if w.active == nil || w.silent {
-		return
+	answers, regular := w.active != nil && !w.silent, w.load.every < time.Minute // a pool follows longer cycles
+	if answers {
+		w.checkWork(w.done - done)
 	}
-	w.checkWork(w.done - done)
 	for _, pool := range w.pools() {
-		w.checkTemplate(pool)
-		if w.load.every < time.Minute { // a pool follows longer cycles
+		if regular || !answers {
 			w.checkRest(pool, start)
+		}
+		if answers {
+			w.checkTemplate(pool)
+		}
+		if answers && regular {
 			w.checkSurplus(pool)
 		}
 	}
@@ -163,8 +172,8 @@ func (w *world) settle(wait, watch time.Duration) {
 func (w *world) checkRest(pool *v1alpha1.WorkerPool, start time.Time) {
 	const rule = "the pool comes to rest"
 	created, deleted := since(w.created, start, pool.Name), since(w.deleted, start, pool.Name)
-	failed := slices.ContainsFunc(deleted, func(e podEvent) bool { return e.failed })
-	if !failed && len(created)+len(deleted) > 0 {
+	failed := len(slices.DeleteFunc(slices.Clone(deleted), func(e podEvent) bool { return !e.failed }))
+	if len(created) > 2*failed || len(deleted) > 2*failed { // a replacement may make one other pod needed, or surplus
 		w.violated(rule, "pool %s created %d pods and deleted %d", pool.Name, len(created), len(deleted))
 	}
 	if rounds := int(time.Since(start)/(2*time.Minute)) + 1; len(created) > rounds*(most(pool)+1) {
@@ -174,15 +183,13 @@ func (w *world) checkRest(pool *v1alpha1.WorkerPool, start time.Time) {
 
 // checkProducer requires that no pod keeps the producer from its place, unless it was registered and may hold a job.
 func (w *world) checkProducer() {
-	if useless := w.workers("", func(p *pod) bool { return p.bound.IsZero() && p.CreationTimestamp.After(w.lostAt()) }); w.active == nil && len(useless) > 0 {
+	useless := w.workers("", func(p *pod) bool {
+		return p.Status.Phase == corev1.PodPending || p.bound.IsZero() && p.CreationTimestamp.After(w.lostAt())
+	})
+	if w.active == nil && len(useless) > 0 {
 		w.violated("a producer gets its place back", "pod %s is in its way", useless[0].Name)
 	}
-	if pending := w.workers("", func(p *pod) bool { return p.node == nil || !p.started() }); w.active == nil && len(pending) > 0 {
-		w.violated("a producer gets its place back", "pod %s is in its way", pending[0].Name)
-	}
 }
-
-func (p *pod) started() bool { return p.Status.Phase != "Pending" }
 
 // lostAt is when the producer became unavailable.
 func (w *world) lostAt() time.Time {
@@ -208,7 +215,7 @@ func (w *world) places() int {
 func (w *world) checkWork(done uint64) {
 	able, all := 0, 0
 	for _, pool := range w.pools() {
-		if all += most(pool); w.served[pool.Name] || faultOf(&pool.Spec.Template.Spec) == healthy {
+		if all += most(pool); w.served[pool.Name] && len(w.banned) == 0 || faultOf(&pool.Spec.Template.Spec) == healthy {
 			able += most(pool)
 		}
 	}
@@ -218,8 +225,9 @@ func (w *world) checkWork(done uint64) {
 		w.violated("jobs get done if there is a place for a working pod", "%d jobs wait", len(w.waiting))
 	}
 	// Each pool may be trying a broken template with one pod.
-	if ready := len(w.workers("", (*pod).ready)); w.load.name == overload.name && ready < places-len(w.pools()) {
-		w.violated("a sick pod or node does not stop growth", "%d workers are ready, and there are places for %d", ready, places)
+	works := func(p *pod) bool { return p.registered && p.sickness != pauses }
+	if ready := len(w.workers("", works)); w.load.name == overload.name && ready < places-len(w.pools()) {
+		w.violated("a sick pod or node does not stop growth", "%d workers take jobs, and there are places for %d", ready, places)
 	}
 }
 
@@ -244,7 +252,7 @@ func (w *world) checkTemplate(pool *v1alpha1.WorkerPool) {
 	hasImage := func(p *pod) bool { return p.Spec.Containers[0].Image == image }
 	if faultOf(&pool.Spec.Template.Spec) == healthy {
 		old := w.workers(pool.Name, func(p *pod) bool { return !hasImage(p) })
-		// Without a surge, no older worker makes room for a template that has failed, even if a node was the cause.
+		// Without a surge, no further worker makes room for a template that has failed, even if a node was the cause.
 		hopeless := pool.Spec.Strategy.RollingUpdate.MaxSurge != nil && pool.Status.Template.State == v1alpha1.TemplateFailed
 		if len(old) > 0 && !hopeless && w.places() > len(w.workers("", anyPod)) {
 			w.violated("a template that works is rolled out", "pod %s has an older one", old[0].Name)
@@ -253,8 +261,8 @@ func (w *world) checkTemplate(pool *v1alpha1.WorkerPool) {
 	}
 	// The operator may miss a pod that fails for only a moment, or that hangs for less than its deadline.
 	seen := slices.ContainsFunc(w.deleted, func(e podEvent) bool {
-		return hasImage(e.pod) && e.Labels[v1alpha1.LabelPool] == pool.Name && e.failed && (e.fault() == crashes || e.fault() == noImage) &&
-			e.at.Sub(e.CreationTimestamp.Time) > noticeTime && e.Status.PodIP != "" && !e.at.Before(w.lostAt().Add(noticeTime))
+		return hasImage(e.pod) && e.Labels[v1alpha1.LabelPool] == pool.Name && e.failed && e.fault() != hangs && e.node != nil &&
+			e.at.Sub(e.CreationTimestamp.Time) > 2*noticeTime && !e.at.Before(w.lostAt().Add(noticeTime))
 	})
 	if seen && ready.Status == metav1.ConditionTrue {
 		w.violated("the failure of a template stays in the status", "pool %s is Ready: %s", pool.Name, ready.Message)

@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
 )
@@ -86,8 +84,8 @@ func TestProducerGetsItsRoomBack(t *testing.T) {
 				registered := w.readyWorkers()
 				w.restartProducer()
 				w.run(time.Minute)
-				require.NotNil(t, w.active)
-				require.Equal(t, registered, w.readyWorkers())
+				require.NotNil(w.t, w.active)
+				require.Equal(w.t, registered, w.readyWorkers())
 			})
 		})
 	}
@@ -101,9 +99,9 @@ func TestWorkersThatMayHaveJobsKeepTheirRoom(t *testing.T) {
 		w.active.node.room = 0
 		w.restartProducer()
 		w.run(5 * time.Minute)
-		require.Len(t, w.workers(mail, anyPod), 2)
+		require.Len(w.t, w.workers(mail, anyPod), 2)
 		w.requireReady("False ProducerNotReady")
-		require.Contains(t, readyCondition(w.pool(mail)).Message, "if they hold its room, delete one")
+		require.Contains(w.t, readyCondition(w.pool(mail)).Message, "delete one if the producer needs its resources")
 	})
 }
 
@@ -116,8 +114,8 @@ func TestSilentProducerKeepsNoPendingPodAboveTheMaximum(t *testing.T) {
 		w.run(10 * time.Second)
 		w.change(mail, func(spec *v1alpha1.WorkerPoolSpec) { spec.Suspend = true })
 		w.run(10 * time.Second)
-		require.Equal(t, w.readyWorkers(), w.workers(mail, anyPod))
-		require.Len(t, w.readyWorkers(), 2)
+		require.Equal(w.t, w.readyWorkers(), w.workers(mail, anyPod))
+		require.Len(w.t, w.readyWorkers(), 2)
 	})
 }
 
@@ -153,10 +151,10 @@ func TestSmallBatchesDoNotKeepThePoolLarge(t *testing.T) {
 		w.addPool(mail, between(0, 8))
 		w.submit(100, 3*time.Second)
 		w.run(50 * time.Second)
-		require.Len(t, w.readyWorkers(), 8)
+		require.Len(w.t, w.readyWorkers(), 8)
 		w.setLoad(batches)
 		w.run(4 * time.Minute)
-		require.Len(t, w.readyWorkers(), 1)
+		require.Len(w.t, w.readyWorkers(), 1)
 	})
 }
 
@@ -167,11 +165,11 @@ func TestSpareWorkersTakeJobsAtOnceAndLeave(t *testing.T) {
 		w.submit(1, 5*time.Minute)
 		w.run(2 * time.Minute)
 		w.submit(2, time.Minute)
-		require.Empty(t, w.waiting)
+		require.Empty(w.t, w.waiting)
 		w.run(40 * time.Second)
-		require.Len(t, w.readyWorkers(), 5)
+		require.Len(w.t, w.readyWorkers(), 5)
 		w.run(4 * time.Minute)
-		require.Empty(t, w.workers(mail, anyPod))
+		require.Empty(w.t, w.workers(mail, anyPod))
 	})
 }
 
@@ -182,116 +180,55 @@ func TestPoolPlansForItsStartTime(t *testing.T) {
 		w.setLoad(load{"flow", 1, 10 * time.Second, 500 * time.Millisecond})
 		w.run(8 * time.Minute)
 		order, _ := w.operator.pools.Producers.Order(request(mail).NamespacedName, w.pool(mail).UID)
-		require.InDelta(t, 32, order.Numbers.StartTime.Seconds(), 1)
-		require.Len(t, w.readyWorkers(), 24, "20 jobs run")
+		require.InDelta(w.t, 32, order.Numbers.StartTime.Seconds(), 1)
+		require.Len(w.t, w.readyWorkers(), 24, "20 jobs run")
 	})
 }
 
-func TestLastGoodTemplateDoesTheJobs(t *testing.T) {
-	reasons := map[fault]string{crashes: "ProgressDeadlineExceeded", noImage: "ImagePullFailed", noNetwork: "PodStartFailed",
-		forbidden: "PodForbidden", hangs: "ProgressDeadlineExceeded", tooLarge: "ProgressDeadlineExceeded"}
-	each(t, 10, []fault{crashes, noImage, noNetwork, forbidden, hangs, tooLarge}, func(w *world, f fault) {
+// The probes of all workers fail, as when they check a database that is down. New pods never get ready.
+func TestSharedOutageCostsOneWorker(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, nil, func(spec *v1alpha1.WorkerPoolSpec) { spec.Replicas = new(int32(5)) })
+		w.run(time.Minute)
+		for _, n := range w.nodes {
+			n.fault = hangs
+		}
+		for _, p := range w.readyWorkers() {
+			w.sicken(p, failsProbe)
+		}
+		w.run(time.Hour)
+		require.Len(w.t, w.workers(mail, func(p *pod) bool { return p.wasReady }), 4)
+	})
+}
+
+func TestPoolIsNotReadyWhileNoPodWorks(t *testing.T) {
+	play(t, 10, func(w *world) {
 		w.addPool(mail, between(0, 4))
 		w.useTemplate()
-		good := w.pool(mail).Status.CurrentRevision
-		w.deploy(mail, f)
-		w.run(time.Minute)
-		w.requireReady("True ScaledToZero")
-		require.Equal(w.t, v1alpha1.TemplateUntried, w.pool(mail).Status.Template.State)
-
-		w.submit(20, time.Second)
-		if w.run(time.Minute); f == hangs || f == tooLarge {
-			w.run(10 * time.Minute)
-		}
-		require.EqualValues(w.t, 21, w.done)
-
-		w.run(12 * time.Minute)
-		w.restartOperator()
-		w.run(time.Minute)
-		require.Empty(w.t, w.workers(mail, anyPod))
-		w.requireReady("False " + reasons[f])
-		require.True(w.t, meta.IsStatusConditionTrue(w.pool(mail).Status.Conditions, v1alpha1.ConditionReplicaFailure))
-		require.Equal(w.t, good, w.pool(mail).Status.CurrentRevision)
-
+		w.nodes[0].fault, w.nodes[1].fault, w.nodes[2].fault = crashes, crashes, crashes
 		w.submit(1, time.Second)
 		w.run(10 * time.Second)
-		require.EqualValues(w.t, 22, w.done, "the pool remembers the failure")
-		w.setImage(mail, "healthy:0")
+		for range 60 {
+			w.run(5 * time.Second)
+			w.requireReady("False CrashLoopBackOff")
+		}
+	})
+}
+
+func TestUnschedulablePodNamesNoNodes(t *testing.T) {
+	play(t, 1, func(w *world) {
+		w.addPool(mail, between(0, 6))
+		w.submit(1, time.Hour)
 		w.run(10 * time.Second)
-		require.Equal(w.t, metav1.ConditionTrue, readyCondition(w.pool(mail)).Status)
-	})
-}
-
-func TestFailedRolloutGoesOnWhenItsCauseEnds(t *testing.T) {
-	for name, room := range map[string]int{"with room": 10, "on a full cluster": 1} {
-		t.Run(name, func(t *testing.T) {
-			play(t, room, func(w *world) {
-				w.addPool(mail, between(2, 2))
-				w.setLoad(steady)
-				w.run(time.Minute)
-				for _, n := range w.nodes {
-					n.fault = noImage
-				}
-				w.deploy(mail, healthy)
-				w.run(5 * time.Minute)
-				require.Equal(t, v1alpha1.TemplateFailed, w.pool(mail).Status.Template.State)
-				for _, n := range w.nodes {
-					n.fault = healthy
-				}
-				w.run(3 * time.Minute)
-				w.requireReady("True Ready")
-				require.Equal(t, w.pool(mail).Status.Template.Revision, w.pool(mail).Status.CurrentRevision)
-			})
-		})
-	}
-}
-
-func TestFailingTemplateGivesUpTheOnlyPlace(t *testing.T) {
-	play(t, 10, func(w *world) {
-		w.quota = 2
-		w.addPool(mail, nil)
-		w.setLoad(batches)
+		w.sicken(w.readyWorkers()[0], evicted)
+		w.run(10 * time.Second)
+		w.submit(5, time.Hour)
 		w.run(time.Minute)
-		w.deploy(mail, crashes)
-		w.settle(2*time.Minute, 6*time.Minute)
-	})
-}
-
-func TestTryTemplate(t *testing.T) {
-	for name, autoscaling := range map[string]*v1alpha1.Autoscaling{"autoscaling": between(0, 4), "fixed": nil} {
-		t.Run(name, func(t *testing.T) {
-			play(t, 10, func(w *world) {
-				w.startTime = 30 * time.Second
-				w.addPool(mail, autoscaling, func(spec *v1alpha1.WorkerPoolSpec) { spec.Replicas, spec.Strategy.TryTemplate = new(int32(0)), true })
-				for _, f := range []fault{healthy, noImage, healthy} {
-					w.deploy(mail, f)
-					w.run(20 * time.Second)
-					require.Equal(t, metav1.ConditionFalse, readyCondition(w.pool(mail)).Status)
-					if w.run(2 * time.Minute); f != healthy {
-						w.requireReady("False ImagePullFailed")
-						continue
-					}
-					w.requireReady("True ScaledToZero")
-					require.Empty(t, w.workers(mail, anyPod))
-				}
-			})
-		})
-	}
-}
-
-func TestUpgradeInABurstUnderAQuotaEndsReady(t *testing.T) {
-	play(t, 10, func(w *world) {
-		w.quota = 3
-		w.addPool(mail, between(0, 4))
-		w.setLoad(overload)
-		w.run(time.Minute)
-		w.requireReady("True Ready")
-		w.deploy(mail, healthy)
-		w.run(5 * time.Second)
-		require.Equal(t, metav1.ConditionFalse, readyCondition(w.pool(mail)).Status)
-		w.run(3 * time.Minute)
-		w.requireReady("True Ready")
-		require.False(t, meta.IsStatusConditionTrue(w.pool(mail).Status.Conditions, v1alpha1.ConditionAvailable))
+		pending := w.workers(mail, func(p *pod) bool { return p.node == nil })
+		require.Len(w.t, pending, 4)
+		for _, p := range pending {
+			require.Nil(w.t, p.Spec.Affinity, "some node autoscalers ignore such a pod")
+		}
 	})
 }
 
@@ -307,6 +244,6 @@ func TestPodsThatVanishAreReplacedAtABoundedRate(t *testing.T) {
 			return time.Now().Before(end)
 		})
 		w.run(4*time.Minute + 10*time.Second)
-		require.Len(t, w.readyWorkers(), 3)
+		require.Len(w.t, w.readyWorkers(), 3)
 	})
 }

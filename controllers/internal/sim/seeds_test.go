@@ -83,14 +83,14 @@ func (d dice) addPool(w *world, name string) {
 
 func sickPod(w *world, d dice) {
 	if ready := w.readyWorkers(); len(ready) > 0 {
-		w.sicken(pick(d, ready...), pick(d, pauses, failsProbe, crashes))
+		w.sicken(pick(d, ready...), pick(d, pauses, failsProbe, crashes, evicted))
 	}
 }
 
 // badNode breaks a node, or repairs it.
 func badNode(w *world, d dice) {
 	n := pick(d, w.nodes...)
-	n.fault = pick(d, noImage, noNetwork, crashes, hangs, healthy)
+	n.fault = pick(d, noImage, noNetwork, crashes, hangs, evicted, healthy)
 	w.logf("node %s: %s", n.name, n.fault)
 }
 
@@ -110,9 +110,16 @@ var disturbances = []func(*world, dice){
 		w.logf("quota: %d pods", w.quota)
 	},
 	func(w *world, d dice) {
-		w.deploy(pick(d, w.pools()...).Name, pick(d, noImage, noNetwork, crashes, hangs, tooLarge, forbidden))
+		w.deploy(pick(d, w.pools()...).Name, pick(d, noImage, noNetwork, crashes, hangs, evicted, tooLarge, forbidden))
 	},
 	func(w *world, d dice) { w.deploy(pick(d, w.pools()...).Name, healthy) },
+	func(w *world, d dice) { // a new template, and no way back
+		pool := pick(d, w.pools()...)
+		if faultOf(&pool.Spec.Template.Spec) == healthy && len(w.pools()) == 1 {
+			w.banned[imageOf(pool)] = true
+			w.deploy(pool.Name, healthy)
+		}
+	},
 	func(w *world, _ dice) { w.restartProducer() },
 	func(w *world, d dice) {
 		w.logf("the producer is silent")

@@ -37,9 +37,10 @@ type world struct {
 	log      []string
 
 	nodes     []*node
-	pods      []*pod        // the oldest first
-	quota     int           // in pods
-	startTime time.Duration // of a worker, from the start of its container until it registers
+	pods      []*pod          // the oldest first
+	quota     int             // in pods
+	startTime time.Duration   // of a worker, from the start of its container until it registers
+	banned    map[string]bool // images that a policy refuses, although they may have worked
 	load      *load
 	images    int // that were applied
 }
@@ -48,7 +49,7 @@ type world struct {
 func play(t *testing.T, room int, test func(w *world)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{t: t, began: time.Now(), quota: 1000, startTime: 2 * time.Second, record: newRecord(), load: &nothing}
+		w := &world{t: t, began: time.Now(), quota: 1000, startTime: 2 * time.Second, record: newRecord(), load: &nothing, banned: map[string]bool{}}
 		w.live, w.cached, w.lag = objects{}, objects{}, 10*time.Millisecond
 		for _, name := range []string{"a", "b", "c"} {
 			w.nodes = append(w.nodes, &node{name: name, room: room, fault: healthy})
@@ -183,6 +184,7 @@ type operator struct {
 	pools            *workerpool.Reconciler
 	scaling, pooling *queue
 	stop             func()
+	started          time.Time
 }
 
 // restartOperator starts an operator that remembers nothing.
@@ -194,7 +196,7 @@ func (w *world) restartOperator() {
 	ctx, cancel := context.WithCancel(logr.NewContext(w.t.Context(), logr.Discard()))
 	cached := api{w: w, reads: w.cached}
 	scaler := &elastic.Reconciler{Client: cached, Clock: clock.RealClock{}}
-	o := &operator{w: w, pools: &workerpool.Reconciler{
+	o := &operator{w: w, started: time.Now(), pools: &workerpool.Reconciler{
 		Client: cached, Live: api{w: w, reads: w.live}, Recorder: recorder{w}, Clock: clock.RealClock{}, Producers: scaler,
 	}}
 	o.scaling, o.pooling = w.queueOf(ctx, scaler), w.queueOf(ctx, o.pools)
