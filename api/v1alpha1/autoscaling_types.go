@@ -199,7 +199,7 @@ type ScalingDecision struct {
 	//   - SpareReplicas: The pool has autoscaling.spareReplicas workers above the need.
 	//   - Busy: Fewer workers are needed, and the surplus workers are finishing their jobs.
 	//   - IdleTime: More workers were needed within the last idleTimeoutSeconds.
-	//   - RecentArrival: The last worker and the spare ones are kept, because a job arrived within idleTimeoutSeconds.
+	//   - RecentArrival: A free slot and the spare workers are kept, because a job arrived within idleTimeoutSeconds.
 	//   - UntriedTemplate: One worker runs although none is needed, because of strategy.tryTemplate.
 	//   - ScaleUpPolicy: behavior.scaleUp allows no more workers yet.
 	//   - ScaleDownPolicy: behavior.scaleDown allows no fewer workers yet.

@@ -281,6 +281,8 @@ func TestStatusConditions(t *testing.T) {
 			map[string]string{"Available": "False NodeLost", "Degraded": "True NodeLost"}, "out-of-service"},
 		"node lost, postgres": {both(inPostgres(1), with(testPod("x", "active", false, silent))), outcome{},
 			map[string]string{"Available": "False NodeLost", "Degraded": "False AsExpected"}, "5 minutes"},
+		"node lost, no node for the successor": {both(inPostgres(1), with(testPod("x", "active", false, silent), testPod("y", "active", false, unscheduled))), outcome{},
+			map[string]string{"Available": "False Unschedulable"}, "pod y cannot be scheduled"},
 		"node lost, taken over": {both(inPostgres(2), with(testPod("x", "standby", false, silent), testPod("y", "active", true))), outcome{},
 			map[string]string{"Available": "True Ready", "Degraded": "False AsExpected"}, ""},
 	}

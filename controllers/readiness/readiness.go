@@ -1,5 +1,5 @@
 // Package readiness asks pods that run and are not ready for the cause. Workpull's programs give it in the answer to
-// a readiness probe, and the kubelet keeps only the status code.
+// a readiness probe, and the kubelet keeps only the status code. It also asks such a worker whether it runs a job.
 //
 // This package is the operator's own, and is not meant for other programs.
 package readiness

@@ -13,13 +13,14 @@ import (
 func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, History) {
 	d := deciding{now: now, producer: &producer, unknown: producer.unknown(now) && !producer.silent(now)}
 	for i := range pools {
-		v := d.survey(&pools[i])
+		v := d.survey(&pools[i], len(pools) > 1)
 		if v.growth = math.MaxInt; len(pools) > 1 && v.Autoscaling != nil {
 			v.growth, v.refused = v.growthNow(now), v.Refused
 		}
 		d.views = append(d.views, v)
 		d.leaving += v.leaving
 	}
+	d.takeTurns()
 	d.demand = demandOf(producer.Snapshot, d.leaving, producer.History)
 	if producer.silent(now) {
 		d.demand = demand{arrivals: d.demand.arrivals, jobTime: d.demand.jobTime, residual: d.demand.residual, queuing: d.demand.jobTime}
@@ -224,6 +225,7 @@ func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 		limited(max(wanted, base), ProducerUnknown)
 	}
 	h := v.last
+	h.Trouble = v.trouble
 	if !v.known {
 		// The pods that exist may have been needed until a moment ago.
 		h.Peaks = []Wanted{{max(present, wanted), d.now}}
@@ -241,6 +243,8 @@ func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 		limited(max(wanted, min(1+a.SpareReplicas, v.bounds.max.pods)), RecentArrival)
 	} else if d.demand.jobs == 0 && d.arrivedWithin(a.IdleTimeout) {
 		limited(max(wanted, min(a.SpareReplicas, v.bounds.max.pods)), RecentArrival)
+	} else if v.share > 0 && float64(v.slotsOf(v.share)) == v.whole && !v.capped && d.arrivedWithin(a.IdleTimeout) {
+		limited(max(wanted, min(v.share+1+v.spare, base, present)), RecentArrival) // running jobs take every slot
 	}
 	if h.Suspended && !v.Suspend {
 		base = min(base, wanted) // the workers that it had before have left long ago

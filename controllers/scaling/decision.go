@@ -42,7 +42,7 @@ const (
 	Stabilized Limit = "Stabilized"
 	// IdleTime: more workers were needed within the idle timeout.
 	IdleTime Limit = "IdleTime"
-	// RecentArrival: a job arrived within the idle timeout, so the last worker and the spare ones are kept.
+	// RecentArrival: a job arrived within the idle timeout, so a free slot and the spare workers are kept.
 	RecentArrival Limit = "RecentArrival"
 	// UntriedTemplate: one worker runs although none is needed, because no pod of the template has been ready.
 	UntriedTemplate Limit = "UntriedTemplate"

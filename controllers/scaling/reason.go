@@ -71,6 +71,9 @@ func because(v *view, d *Decision) string {
 	case RecentArrival:
 		return fmt.Sprintf("Keeping %s for %s after the last job.", counted(d.Desired, "worker"), inSeconds(v.Autoscaling.IdleTimeout))
 	}
+	if v.fails() && d.LimitedBy == StuckPods {
+		return "Its pods fail, so other pools get the jobs and the room."
+	}
 	if v.refused && d.LimitedBy == StuckPods {
 		return "The API server refuses to create more pods."
 	}

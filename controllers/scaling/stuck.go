@@ -16,6 +16,9 @@ func (v *view) stuck(w *Worker, now time.Time) bool {
 	if orZero(w.Held) > 0 {
 		return false // it works, whatever its readiness probe says
 	}
+	if v.fails() {
+		return true // none is ready
+	}
 	switch w.Phase {
 	case Unscheduled, Failing:
 		return now.Sub(w.Since) > StuckAfter
@@ -80,7 +83,7 @@ func (v *view) kept() int {
 		return 0
 	}
 	kept := min(v.counts.Stuck, max(v.most-v.withSpare(), 0))
-	if v.refused && v.full > v.share+kept {
+	if v.refused && v.share == v.cap && v.full > v.share+kept {
 		kept++
 	}
 	return kept

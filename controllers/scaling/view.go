@@ -16,6 +16,7 @@ type view struct {
 	// heardSince is ProducerState.HeardSince.
 	heardSince time.Time
 	base       int // the desired number before this decision
+	trouble    Trouble
 	bounds     bounds
 	counts     Numbers
 	ready      int // pods that are ready
@@ -45,10 +46,13 @@ type view struct {
 }
 
 // survey counts the pods of a pool and sets its bounds.
-func (d *deciding) survey(p *Pool) *view {
+func (d *deciding) survey(p *Pool, shared bool) *view {
 	producer, now := d.producer, d.now
 	v := &view{Pool: p, unknown: d.unknown, silent: producer.silent(now), heardSince: producer.HeardSince}
 	v.last, v.known = producer.History.Pools[p.Name]
+	if shared {
+		v.noteTrouble(now)
+	}
 	for i := range p.Workers {
 		v.count(&p.Workers[i], now)
 	}

@@ -43,8 +43,11 @@ func (r *Reconciler) announceWrites(pool *v1alpha1.WorkerPool, out outcome) {
 			"failed to update the eviction annotations of a worker pod: %.200s", out.markErr.Error())
 	}
 	if len(out.created) > 0 {
-		apply.Record(r.Recorder, pool, corev1.EventTypeNormal, v1alpha1.EventWorkerCreated, "Create",
-			"created %s", listed(out.created))
+		note := "created " + listed(out.created)
+		if out.lastGood {
+			note += " from the template that was rolled out last, because spec.template fails"
+		}
+		apply.Record(r.Recorder, pool, corev1.EventTypeNormal, v1alpha1.EventWorkerCreated, "Create", "%s", note)
 	}
 	byReason := map[string][]string{}
 	for _, d := range out.deleted {

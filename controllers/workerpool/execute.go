@@ -25,6 +25,7 @@ import (
 // outcome is what came of a plan.
 type outcome struct {
 	created   []string // pods
+	lastGood  bool     // they have the last good template
 	deleted   []departure
 	refusal   *refusal // of a pod, in force after this reconcile
 	conflicts []string // objects of somebody else that have our names
@@ -43,7 +44,7 @@ type outcome struct {
 // execute writes the plan to the API server and notes every pod write in the
 // ledger. All writes but that of the status start here.
 func (r *Reconciler) execute(ctx context.Context, s state, p plan, book *ledger) (outcome, error) {
-	out := outcome{refusal: book.refusal}
+	out := outcome{refusal: book.refusal, lastGood: p.lastGood}
 	for _, child := range s.children {
 		if child.Foreign {
 			out.conflicts = append(out.conflicts, child.Kind+" "+child.Name)

@@ -52,6 +52,7 @@ type ledger struct {
 	vacated  vacated
 	suspects suspects
 	churn    churn
+	asking   asking
 	starts   starts
 	template v1alpha1.TemplateStatus
 

@@ -168,6 +168,9 @@ func (p *plan) planWake(s state, workers []worker) {
 	for _, t := range s.fallBackWakes() {
 		wakeAt(t)
 	}
+	if s.producerLacksRoom && len(workers) > 0 {
+		wakeAt(s.now.Add(askInterval))
+	}
 	wakeAt(s.setup.Again)
 	wakeAt(s.unready.Again)
 	wakeAt(s.unreachableAt())

@@ -87,7 +87,7 @@ func awaitProducer(s state) metav1.Condition {
 		Message: fmt.Sprintf("Producer %s is not available: %s", s.pool.Spec.ProducerRef.Name, s.producerWaits),
 	}
 	if s.producerLacksRoom && slices.ContainsFunc(s.workers, worker.serving) {
-		c.Message = strings.TrimSuffix(c.Message, ".") + "; workers that may have a job are kept; delete one if the producer needs its resources"
+		c.Message = strings.TrimSuffix(c.Message, ".") + "; after a minute, workers are deleted for it when they report no running job"
 	}
 	return c
 }

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/tools/events"
@@ -56,6 +57,8 @@ type Reconciler struct {
 	Nodes *nodes.Watch
 	// Metrics exports the state of the pools. It may be nil.
 	Metrics *metrics.Collector
+	// RunsNoJob asks a worker without a producer whether it is idle. The default is readiness.RunsNoJob.
+	RunsNoJob func(context.Context, *corev1.Pod) bool
 
 	// objects reads Producers and WorkerPools without a type.
 	objects client.Reader

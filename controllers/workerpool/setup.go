@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/readiness"
 	"github.com/workpull/operator/controllers/untyped"
 )
 
@@ -72,6 +73,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 func (r *Reconciler) Init() {
 	if r.books == nil {
 		r.books = newLedgers()
+	}
+	if r.RunsNoJob == nil {
+		r.RunsNoJob = readiness.RunsNoJob
 	}
 	if r.objects == nil {
 		r.objects = r.Client

@@ -15,6 +15,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -49,6 +50,7 @@ type state struct {
 	producerLeft  time.Time // when it became unavailable
 	// producerLacksRoom: other pods hold the room on nodes or in a quota that its pod needs.
 	producerLacksRoom bool
+	jobless           types.UID // a worker that has just said that it runs no job
 
 	setup   podevents.Setup
 	unready readiness.Answer
@@ -135,6 +137,7 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	r.readOrder(&s, book)
 	s.suspects, s.template = book.suspects.advance(&s), s.noteUntried()
 	book.suspects, book.churn, book.starts, book.template = s.suspects, s.churn, s.starts, s.template
+	s.jobless = r.askWorker(ctx, &s, &book.asking)
 	return s, r.observeChildren(ctx, &s)
 }
 

@@ -34,15 +34,15 @@ type suspects map[suspect]time.Time
 type suspect struct{ node, revision string }
 
 // advance adds the nodes of failing pods. It drops a node when a pod has become ready there since.
-func (last suspects) advance(s *state) suspects {
+func (m suspects) advance(s *state) suspects {
 	next := suspects{}
-	maps.Copy(next, last)
+	maps.Copy(next, m)
 	readyAt := map[string]time.Time{}
 	for _, w := range s.workers {
 		switch node := w.pod.Spec.NodeName; {
 		case node != "" && (w.phase() == scaling.Failing || s.overstays(w) && s.retired(w)):
 			next[suspect{node, w.pod.Labels[v1alpha1.LabelRevision]}] = s.now
-		case len(last) > 0 && w.class == ready && readySince(w.pod).After(readyAt[node]):
+		case len(m) > 0 && w.class == ready && readySince(w.pod).After(readyAt[node]):
 			readyAt[node] = readySince(w.pod)
 		}
 	}
@@ -51,8 +51,8 @@ func (last suspects) advance(s *state) suspects {
 }
 
 // nodes returns the nodes on which pods of these revisions have failed, the latest first.
-func (all suspects) nodes(revisions ...string) (names []string) {
-	keys := slices.SortedFunc(maps.Keys(all), func(a, b suspect) int { return cmp.Or(all[b].Compare(all[a]), cmp.Compare(a.node, b.node)) })
+func (m suspects) nodes(revisions ...string) (names []string) {
+	keys := slices.SortedFunc(maps.Keys(m), func(a, b suspect) int { return cmp.Or(m[b].Compare(m[a]), cmp.Compare(a.node, b.node)) })
 	for _, key := range keys {
 		if slices.Contains(revisions, key.revision) && len(names) < maxSuspects && !slices.Contains(names, key.node) {
 			names = append(names, key.node)

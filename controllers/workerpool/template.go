@@ -36,24 +36,28 @@ func (s *state) observeTemplate(last v1alpha1.TemplateStatus) v1alpha1.TemplateS
 // templateFailure returns why pods of the current template fail, if the template may be the cause. A lack of room counts
 // only after the progress deadline, because a rollout can make room.
 func (s *state) templateFailure(before v1alpha1.TemplateState) (metav1.Condition, bool) {
-	own, out := *s, outcome{}
+	own := *s
 	own.workers = podsThat(s.workers, func(w worker) bool { return !w.outdated && !podstate.Disrupted(w.pod) })
 	if !slices.ContainsFunc(own.workers, func(w worker) bool { return w.pod == s.setup.Pod }) {
 		own.setup.Text = ""
 	}
+	own, _, _ = withoutGraced(own, outcome{})
+	causes := []metav1.Condition{podFailure(own, v1alpha1.WorkerPoolStatus{})}
 	if r := s.refusal; r != nil && !r.lastGood && !r.at.Before(grace.End(r.message, r.since)) {
-		out.refusal = r
+		causes = append(causes, metav1.Condition{Reason: r.reason, Message: r.message})
 	}
-	own, out, _ = withoutGraced(own, out)
-	c := replicaFailure(own, v1alpha1.WorkerPoolStatus{}, out)
-	switch {
-	case c.Status != metav1.ConditionTrue, c.Reason == v1alpha1.ReasonSidecarFailed, c.Reason == v1alpha1.ReasonNodeLost:
-		return c, false
-	case c.Reason == v1alpha1.ReasonUnschedulable, quotaUsedUp(c.Message), strings.Contains(c.Message, volumeInUse):
-		return c, s.reportedStuck() && before != v1alpha1.TemplateFailed
-	default:
-		return c, true
+	for _, c := range causes {
+		switch {
+		case c.Reason == v1alpha1.ReasonNoFailure, c.Reason == v1alpha1.ReasonSidecarFailed, c.Reason == v1alpha1.ReasonNodeLost:
+		case c.Reason == v1alpha1.ReasonUnschedulable && nodesUsedUp(c.Message), quotaUsedUp(c.Message), strings.Contains(c.Message, volumeInUse):
+			if s.reportedStuck() && before != v1alpha1.TemplateFailed {
+				return c, true
+			}
+		default:
+			return c, true
+		}
 	}
+	return metav1.Condition{}, false
 }
 
 // noteUntried returns the state of the template after the number of workers was decided.
@@ -101,7 +105,10 @@ func (s *state) withTemplateFailure(c metav1.Condition) metav1.Condition {
 	milder := []string{v1alpha1.ReasonNoFailure, v1alpha1.ReasonQuotaExceeded, v1alpha1.ReasonUnschedulable,
 		v1alpha1.ReasonSidecarFailed, v1alpha1.ReasonNodeLost}
 	if s.templateFails() && slices.Contains(milder, c.Reason) {
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, s.template.Reason, s.template.Message
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, s.template.Reason, "the template failed earlier: "+s.template.Message
+		if s.desired() > 0 && !slices.ContainsFunc(s.workers, func(w worker) bool { return !w.outdated }) {
+			c.Message += "; no pod is trying it: to try again now, change spec.template"
+		}
 	}
 	return c
 }

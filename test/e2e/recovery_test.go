@@ -197,6 +197,34 @@ func TestPendingWorkersMakeRoomForTheProducer(t *testing.T) {
 	}
 }
 
+// A quota is lowered, so that the producer's next pod does not fit beside two registered workers. The worker without a job is
+// deleted for it, and the busy one keeps its job.
+func TestIdleWorkerMakesRoomForTheProducer(t *testing.T) {
+	needOperator(t)
+	w := newWorld(t, "idle-room")
+	w.create(w.producer("jobs", onSafeNode, onVolume(w.volume())), w.pool("workers", "jobs", 2))
+	w.awaitProducer("jobs")
+	w.awaitWorkerPods("workers", 2, "ready", isReady)
+	in := w.intake("jobs")
+	ids := in.submitMany("job", 1, work{Hold: "long"})
+	w.kubectl("wait", "--for=jsonpath={.status.busyReplicas}=1", "workerpool/workers", patience)
+	w.kubectl("create", "quota", "two", "--hard=pods=2")
+	w.kubectl("wait", "--for=jsonpath={.status.used.pods}=3", "quota/two", patience)
+
+	old := w.producerPod("jobs")
+	w.must(env.api.Delete(w.ctx, old), "delete pod "+old.Name)
+	w.eventually("one worker", func() error {
+		if n := len(w.workers("workers")); n != 1 {
+			return fmt.Errorf("there are %d", n)
+		}
+		return nil
+	})
+	w.awaitProducer("jobs")
+	w.release("long")
+	in.awaitDone(ids...)
+	w.ran(ids)
+}
+
 // taint keeps new pods off a node until untaint is called or the test ends. The taint's key is the world's namespace.
 func (w *world) taint(node string) (untaint func()) {
 	w.Helper()

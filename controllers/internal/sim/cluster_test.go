@@ -86,8 +86,8 @@ func (w *world) pod(uid types.UID) *pod {
 // createPod admits a pod.
 func (w *world) createPod(object *corev1.Pod) error {
 	pods := schema.GroupResource{Resource: "pods"}
-	if faultOf(&object.Spec) == forbidden || w.banned[object.Spec.Containers[0].Image] {
-		return apierrors.NewForbidden(pods, object.Name, errors.New("a policy does not allow this image"))
+	if faultOf(&object.Spec) == forbidden || w.banned[object.Spec.Containers[0].Image] || w.bansAffinity && object.Spec.Affinity != nil {
+		return apierrors.NewForbidden(pods, object.Name, errors.New("a policy does not allow this pod"))
 	}
 	if w.counted() >= w.quota {
 		return apierrors.NewForbidden(pods, object.Name,

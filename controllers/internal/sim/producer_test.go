@@ -33,6 +33,11 @@ type job struct {
 	began  time.Time
 }
 
+// runsJob reports whether a job is in a handler. A worker without a producer also holds the jobs that it has finished.
+func (w *worker) runsJob() bool {
+	return slices.ContainsFunc(w.jobs, func(j *job) bool { return time.Since(j.began) < j.length })
+}
+
 // producer has the jobs. They outlive its pods.
 type producer struct {
 	active  *pod // nil while none runs

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -102,7 +101,8 @@ func (w *world) checkDelete(p *pod) {
 	// A pool without autoscaling follows spec.replicas also without the producer's answer.
 	unasked := w.pool(p.Labels[v1alpha1.LabelPool]).Spec.Autoscaling == nil &&
 		(w.silent || w.active == nil && time.Since(w.lostAt()) > time.Minute)
-	if len(p.jobs) > 0 && !unasked {
+	lastResort := w.active == nil && time.Since(w.lostAt()) >= time.Minute && !p.runsJob()
+	if len(p.jobs) > 0 && !unasked && !lastResort {
 		w.violated("no pod with a job is deleted", "pod %s", p.Name)
 	}
 }
@@ -181,13 +181,10 @@ func (w *world) checkRest(pool *v1alpha1.WorkerPool, start time.Time) {
 	}
 }
 
-// checkProducer requires that no pod keeps the producer from its place, unless it was registered and may hold a job.
+// checkProducer requires that no worker keeps the producer from its place. All jobs have ended by then.
 func (w *world) checkProducer() {
-	useless := w.workers("", func(p *pod) bool {
-		return p.Status.Phase == corev1.PodPending || p.bound.IsZero() && p.CreationTimestamp.After(w.lostAt())
-	})
-	if w.active == nil && len(useless) > 0 {
-		w.violated("a producer gets its place back", "pod %s is in its way", useless[0].Name)
+	if left := w.workers("", anyPod); w.active == nil && len(left) > 0 {
+		w.violated("a producer gets its place back", "pod %s is in its way", left[0].Name)
 	}
 }
 
@@ -210,17 +207,18 @@ func (w *world) places() int {
 	return min(room, w.quota-1)
 }
 
-// checkWork requires that jobs get done if a pool has a template that works, and the cluster a place for its pod. If all
-// pools have such a template, an overload fills them or the cluster.
+// checkWork requires that jobs get done if a pool has a template that works, and the cluster a place for its pod. An
+// overload fills these pools or the cluster.
 func (w *world) checkWork(done uint64) {
-	able, all := 0, 0
+	able, held := 0, 0
 	for _, pool := range w.pools() {
-		if all += most(pool); w.served[pool.Name] && len(w.banned) == 0 || faultOf(&pool.Spec.Template.Spec) == healthy {
+		if w.served[pool.Name] && len(w.banned) == 0 || faultOf(&pool.Spec.Template.Spec) == healthy {
 			able += most(pool)
+		} else if held += least(pool); pool.Spec.Strategy.TryTemplate && least(pool) == 0 {
+			held++ // its owner asks for these pods, although they fail
 		}
 	}
-	// The pods of another pool may hold any place.
-	places := min(w.places()-(all-able), able)
+	places := min(w.places()-held, able)
 	if w.load.jobs > 0 && places > 0 && done == 0 {
 		w.violated("jobs get done if there is a place for a working pod", "%d jobs wait", len(w.waiting))
 	}

@@ -91,18 +91,43 @@ func TestProducerGetsItsRoomBack(t *testing.T) {
 	}
 }
 
-func TestWorkersThatMayHaveJobsKeepTheirRoom(t *testing.T) {
+func TestWorkerGivesUpItsRoomWhenItsJobHasEnded(t *testing.T) {
 	play(t, 1, func(w *world) {
 		w.addPool(mail, between(0, 4))
-		w.setLoad(overload)
+		w.submit(1, 10*time.Minute)
+		w.submit(1, time.Hour)
 		w.run(2 * time.Minute)
 		w.active.node.room = 0
 		w.restartProducer()
-		w.run(5 * time.Minute)
+		w.run(7 * time.Minute)
 		require.Len(w.t, w.workers(mail, anyPod), 2)
 		w.requireReady("False ProducerNotReady")
-		require.Contains(w.t, readyCondition(w.pool(mail)).Message, "delete one if the producer needs its resources")
+
+		w.run(2 * time.Minute)
+		require.NotNil(w.t, w.active)
+		require.Len(w.t, w.readyWorkers(), 1)
 	})
+}
+
+func TestFailingPoolLeavesTheRoomToAnother(t *testing.T) {
+	limits := map[string]func(*world){
+		"quota for one": func(w *world) { w.quota = 2 }, "quota for two": func(w *world) { w.quota = 3 },
+		"node for one": func(w *world) { w.nodes[0].room, w.nodes[1].room, w.nodes[2].room = 2, 0, 0 },
+	}
+	for name, limit := range limits {
+		t.Run(name, func(t *testing.T) {
+			play(t, 10, func(w *world) {
+				limit(w)
+				w.addPool("preferred", between(0, 6), func(spec *v1alpha1.WorkerPoolSpec) {
+					spec.Weight, spec.Template.Spec.Containers[0].Image = 1, string(noImage)
+				})
+				w.addPool(mail, between(0, 6))
+				w.setLoad(batches)
+				w.settle(3*time.Minute, 12*time.Minute)
+				require.Empty(w.t, w.waiting)
+			})
+		})
+	}
 }
 
 func TestSilentProducerKeepsNoPendingPodAboveTheMaximum(t *testing.T) {
@@ -245,5 +270,29 @@ func TestPodsThatVanishAreReplacedAtABoundedRate(t *testing.T) {
 		})
 		w.run(4*time.Minute + 10*time.Second)
 		require.Len(w.t, w.readyWorkers(), 3)
+	})
+}
+
+func TestPolicyAgainstAffinityDoesNotStopReplacements(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.bansAffinity = true
+		w.addPool(mail, nil)
+		w.run(time.Minute)
+		w.sicken(w.readyWorkers()[0], evicted)
+		w.run(10 * time.Second)
+		require.Len(w.t, w.readyWorkers(), 1)
+	})
+}
+
+// The cache still shows a pod that cannot start, while it has started and taken a job.
+func TestPodThatStartsAtTheLastMomentIsNotReplaced(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.startTime, w.nodes[0].fault = 0, noImage
+		w.addPool(mail, nil)
+		w.submit(1, time.Hour)
+		w.run(20 * time.Second)
+		w.lag, w.nodes[0].fault = time.Minute, healthy
+		w.run(3 * time.Minute)
+		require.Len(w.t, w.created, 1)
 	})
 }

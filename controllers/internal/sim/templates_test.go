@@ -25,7 +25,7 @@ func TestLastGoodTemplateDoesTheJobs(t *testing.T) {
 		require.Equal(w.t, v1alpha1.TemplateUntried, w.pool(mail).Status.Template.State)
 
 		w.submit(20, time.Second)
-		if w.run(time.Minute); f == hangs || f == tooLarge {
+		if w.run(time.Minute); f == hangs {
 			w.run(10 * time.Minute)
 		}
 		require.EqualValues(w.t, 21, w.done)

@@ -36,13 +36,14 @@ type world struct {
 	operator *operator
 	log      []string
 
-	nodes     []*node
-	pods      []*pod          // the oldest first
-	quota     int             // in pods
-	startTime time.Duration   // of a worker, from the start of its container until it registers
-	banned    map[string]bool // images that a policy refuses, although they may have worked
-	load      *load
-	images    int // that were applied
+	nodes        []*node
+	pods         []*pod          // the oldest first
+	quota        int             // in pods
+	startTime    time.Duration   // of a worker, from the start of its container until it registers
+	banned       map[string]bool // images that a policy refuses, although they may have worked
+	bansAffinity bool            // a policy refuses pods that have one
+	load         *load
+	images       int // that were applied
 }
 
 // play runs a test in a new world. It has three healthy nodes with room for the given number of pods each.
@@ -198,6 +199,10 @@ func (w *world) restartOperator() {
 	scaler := &elastic.Reconciler{Client: cached, Clock: clock.RealClock{}}
 	o := &operator{w: w, started: time.Now(), pools: &workerpool.Reconciler{
 		Client: cached, Live: api{w: w, reads: w.live}, Recorder: recorder{w}, Clock: clock.RealClock{}, Producers: scaler,
+		RunsNoJob: func(_ context.Context, o *corev1.Pod) bool {
+			p := w.pod(o.UID)
+			return p != nil && p.runs && !p.registered && !p.runsJob()
+		},
 	}}
 	o.scaling, o.pooling = w.queueOf(ctx, scaler), w.queueOf(ctx, o.pools)
 	o.stop = func() {
