@@ -20,7 +20,11 @@ func (p *plan) replaceBroken(s state, workers []worker) (rest []worker) {
 			rest = append(rest, w)
 			continue
 		}
-		p.delete = append(p.delete, departure{w, becauseBroken})
+		why := becauseBroken
+		if w.class == unscheduled {
+			why = becauseAvoids
+		}
+		p.delete = append(p.delete, departure{w, why})
 		p.replaced = p.replaced || !atOnce && !w.outdated
 		p.replacedOlder = p.replacedOlder || !atOnce && w.outdated
 	}

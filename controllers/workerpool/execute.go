@@ -1,7 +1,6 @@
 package workerpool
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -61,7 +60,7 @@ func (r *Reconciler) execute(ctx context.Context, s state, p plan, book *ledger)
 	}
 	if p.replaced && len(out.deleted) > 0 {
 		book.replace = book.replace.fail(s.now, replaceBackoffFirst, replaceBackoffCap)
-		book.failing.replaced = cmp.Or(book.failing.replaced, s.now.Truncate(time.Second))
+		book.failing = book.failing.afterReplacement(s.now)
 	}
 	if p.replacedOlder && len(out.deleted) > 0 {
 		book.replaceOlder = book.replaceOlder.fail(s.now, replaceBackoffFirst, replaceBackoffCap)

@@ -43,6 +43,14 @@ func (f failing) advance(s *state) failing {
 	return f
 }
 
+// afterReplacement notes that a pod was replaced.
+func (f failing) afterReplacement(now time.Time) failing {
+	if !f.since.IsZero() && f.replaced.IsZero() {
+		f.replaced = now.Truncate(time.Second) // as the creation time of a pod
+	}
+	return f
+}
+
 // before reports whether the failures began before a pod was created.
 func (f failing) before(w worker) bool {
 	return !f.since.IsZero() && f.since.Before(w.pod.CreationTimestamp.Time)

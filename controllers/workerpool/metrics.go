@@ -8,7 +8,7 @@ import (
 // countedAs has the label of each reason of a departure.
 var countedAs = map[string]metrics.Reason{
 	becauseBroken: metrics.Failed, becauseSurplus: metrics.Surplus, becauseProducer: metrics.Surplus, becauseOutdated: metrics.Outdated,
-	becauseSpent: metrics.Recycled, becauseNode: metrics.Node,
+	becauseSpent: metrics.Recycled, becauseNode: metrics.Node, becauseAvoids: metrics.Node,
 	becauseUnconfirmed: metrics.Unconfirmed, becauseMute: metrics.Unconfirmed,
 }
 

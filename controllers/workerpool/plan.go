@@ -59,6 +59,7 @@ const (
 	becauseSpent       = "reached a spec.recycle limit"
 	becauseNode        = "had to leave the node"
 	becauseUnconfirmed = "no longer needed; the producer is not responding"
+	becauseAvoids      = "found no node; its replacement avoids none"
 	becauseProducer    = "the producer needs its room"
 	becauseMute        = "replaced; the producer is not responding"
 )

@@ -172,8 +172,8 @@ func (w *world) settle(wait, watch time.Duration) {
 func (w *world) checkRest(pool *v1alpha1.WorkerPool, start time.Time) {
 	const rule = "the pool comes to rest"
 	created, deleted := since(w.created, start, pool.Name), since(w.deleted, start, pool.Name)
-	failed := len(slices.DeleteFunc(slices.Clone(deleted), func(e podEvent) bool { return !e.failed }))
-	if len(created) > 2*failed || len(deleted) > 2*failed { // a replacement may make one other pod needed, or surplus
+	failed := len(slices.DeleteFunc(slices.Concat(created, deleted), func(e podEvent) bool { return !e.failed }))
+	if len(created)+len(deleted) > 2*failed { // each pod that fails accounts for one other
 		w.violated(rule, "pool %s created %d pods and deleted %d", pool.Name, len(created), len(deleted))
 	}
 	if rounds := int(time.Since(start)/(2*time.Minute)) + 1; len(created) > rounds*(most(pool)+1) {

@@ -296,3 +296,22 @@ func TestPodThatStartsAtTheLastMomentIsNotReplaced(t *testing.T) {
 		require.Len(w.t, w.created, 1)
 	})
 }
+
+// Pods that were replaced only to drop their affinity have not failed.
+func TestFullClusterAfterOneFailureLeavesThePoolReady(t *testing.T) {
+	play(t, 1, func(w *world) {
+		w.startTime = 30 * time.Second
+		w.addPool(mail, between(0, 2))
+		w.submit(1, time.Minute)
+		w.run(50 * time.Second)
+		w.sicken(w.readyWorkers()[0], evicted)
+		w.run(5 * time.Minute)
+		w.nodes[1].room, w.nodes[2].room = 0, 0
+		w.submit(1, time.Minute)
+		w.run(time.Minute)
+		w.nodes[1].room = 1
+		w.schedule()
+		w.run(10 * time.Second)
+		w.requireReady("True Ready")
+	})
+}
