@@ -80,14 +80,15 @@ func unplacedRevisions(workers []worker) map[string]bool {
 	return out
 }
 
-// avoiding returns a copy of a pod that asks the scheduler to prefer other nodes. The first half of the nodes is avoided most.
+// avoiding returns a copy of a pod that asks the scheduler to prefer other nodes. Each term names half as many as the one
+// before, so that the first nodes are avoided most.
 func avoiding(pod *corev1.Pod, nodes []string) *corev1.Pod {
 	pod = pod.DeepCopy()
 	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, avoidedNodes, strings.Join(nodes, ","))
 	affinity := cmp.Or(pod.Spec.Affinity, &corev1.Affinity{})
 	affinity.NodeAffinity = cmp.Or(affinity.NodeAffinity, &corev1.NodeAffinity{})
 	terms := &affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution
-	for _, some := range [][]string{nodes, nodes[:(len(nodes)+1)/2]} {
+	for some := nodes; len(some) > 0; some = some[:len(some)/2] {
 		term := corev1.PreferredSchedulingTerm{Weight: 100}
 		for _, node := range some { // a requirement on a field takes one value
 			term.Preference.MatchFields = append(term.Preference.MatchFields,

@@ -195,6 +195,7 @@ func (w *world) nodeFor(p *pod) (best *node) {
 }
 
 func (w *world) bind(p *pod) {
+	w.logf("pod %s gets node %s", p.Name, p.node.name)
 	w.update(p, func(o *corev1.Pod) {
 		o.Spec.NodeName = p.node.name
 		setCondition(o, corev1.PodScheduled, true, "", "")

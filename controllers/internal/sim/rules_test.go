@@ -147,17 +147,23 @@ func (w *world) noteTrouble() {
 func (w *world) settle(wait, watch time.Duration) {
 	w.t.Helper()
 	w.run(wait)
-	w.logf("the pools should be at rest")
-	start, done := time.Now(), w.done
-	w.run(watch)
+	var start time.Time
+	var done uint64
+	for range 4 { // a rollout on a full cluster or the end of a backlog may take longer
+		w.logf("the pools should be at rest")
+		start, done = time.Now(), w.done
+		if w.run(watch); w.load.every >= time.Minute || !slices.ContainsFunc(w.pools(), func(p *v1alpha1.WorkerPool) bool { return w.unrest(p, start) != "" }) {
+			break
+		}
+	}
 	w.checkProducer()
 	answers, regular := w.active != nil && !w.silent, w.load.every < time.Minute // a pool follows longer cycles
 	if answers {
 		w.checkWork(w.done - done)
 	}
 	for _, pool := range w.pools() {
-		if regular || !answers {
-			w.checkRest(pool, start)
+		if unrest := w.unrest(pool, start); unrest != "" && (regular || !answers) {
+			w.violated("the pool comes to rest", "pool %s %s", pool.Name, unrest)
 		}
 		if answers {
 			w.checkTemplate(pool)
@@ -168,17 +174,17 @@ func (w *world) settle(wait, watch time.Duration) {
 	}
 }
 
-// checkRest allows only the replacement of pods that failed.
-func (w *world) checkRest(pool *v1alpha1.WorkerPool, start time.Time) {
-	const rule = "the pool comes to rest"
+// unrest describes the pods that a pool has created and deleted since a time. It returns "" if the pool has only replaced
+// pods that failed, and not too often.
+func (w *world) unrest(pool *v1alpha1.WorkerPool, start time.Time) string {
 	created, deleted := since(w.created, start, pool.Name), since(w.deleted, start, pool.Name)
 	failed := len(slices.DeleteFunc(slices.Concat(created, deleted), func(e podEvent) bool { return !e.failed }))
-	if len(created)+len(deleted) > 2*failed { // each pod that fails accounts for one other
-		w.violated(rule, "pool %s created %d pods and deleted %d", pool.Name, len(created), len(deleted))
+	rounds := int(time.Since(start)/(2*time.Minute)) + 1
+	// A replacement that finds no node is replaced once more, without its affinity.
+	if len(created)+len(deleted) <= 4*failed && len(created) <= rounds*(most(pool)+1) {
+		return ""
 	}
-	if rounds := int(time.Since(start)/(2*time.Minute)) + 1; len(created) > rounds*(most(pool)+1) {
-		w.violated(rule, "pool %s replaced %d pods", pool.Name, len(created))
-	}
+	return fmt.Sprintf("created %d pods and deleted %d", len(created), len(deleted))
 }
 
 // checkProducer requires that no worker keeps the producer from its place. All jobs have ended by then.

@@ -297,6 +297,20 @@ func TestPodThatStartsAtTheLastMomentIsNotReplaced(t *testing.T) {
 	})
 }
 
+// A pod has failed on every node, and only the latest failure is the node's.
+func TestPodAvoidsTheLatestFailureMost(t *testing.T) {
+	play(t, 10, func(w *world) {
+		w.addPool(mail, nil)
+		for range 2 {
+			w.run(time.Minute)
+			w.sicken(w.readyWorkers()[0], evicted)
+		}
+		w.nodes[0].fault = noImage
+		w.run(3 * time.Minute)
+		require.Len(w.t, w.readyWorkers(), 1)
+	})
+}
+
 // Pods that were replaced only to drop their affinity have not failed.
 func TestFullClusterAfterOneFailureLeavesThePoolReady(t *testing.T) {
 	play(t, 1, func(w *world) {
