@@ -30,6 +30,13 @@ func (h *HeldAttempt) of(j *Job) bool {
 // settles tells that jobs which were loaded are held back.
 func (p *Producer) settles() bool { return p.settled != 0 }
 
+// Hold moves the end of the settling time to d from now. It has no effect once that time is over.
+func (p *Producer) Hold(now, d time.Duration) {
+	if p.settles() {
+		p.settled = now + d
+	}
+}
+
 // settle gives out what is still there of the jobs that were loaded, before all
 // that came since.
 func (p *Producer) settle(now time.Duration) {

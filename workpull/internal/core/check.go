@@ -274,7 +274,7 @@ func (p *Producer) checkBinding(slot int, b *binding) error {
 		return fmt.Errorf("counts for a demand of %d, which is %d", b.counted, b.free())
 	case b.retired != p.retired.has(b.reg.Identity):
 		return fmt.Errorf("is retired: %v", b.retired)
-	case p.eligible.has(slot) != (free && held < b.depth()) || b.stacked != (free && held == 0):
+	case p.eligible.has(slot) != (free && held < b.depth) || b.stacked != (free && held == 0):
 		return fmt.Errorf("is in the wrong sets: demand %d, held %d", b.free(), held)
 	case p.idle.has(slot) != (free && held == 0 && !b.expecting) || p.fresh.has(slot) != (b.loaded() && !b.stuck) || p.stuck.has(slot) != (b.loaded() && b.stuck):
 		return fmt.Errorf("is in the wrong sets of recall: demand %d, held %d", b.free(), held)

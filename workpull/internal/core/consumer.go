@@ -31,14 +31,6 @@ type ConsumerConfig struct {
 	FirstNonce uint64
 }
 
-// silentTicks is how many silent ticks in a row a worker still counts as
-// registered; a registration answers within one.
-const silentTicks = 3
-
-// heartbeatsPerLease is how many signs of life a lease spans. A quiet worker
-// registers at every second tick, hence the tick is half as long again.
-const heartbeatsPerLease = 3
-
 // Consumer is the consumer controller of one worker endpoint.
 type Consumer struct {
 	cfg        ConsumerConfig
@@ -47,8 +39,10 @@ type Consumer struct {
 	producer  Peer // where it was resolved
 	resolving bool
 	nonce     uint64
-	answered  bool   // the registration of that nonce was; no job starts before that (B15)
-	session   uint64 // 0 while there is no binding
+	nonceAt   time.Duration // when that registration was sent
+	answered  bool          // the registration of that nonce was; no job starts before that (B15)
+	renewedAt time.Duration // when the last answered registration was sent: the lease began no earlier
+	session   uint64        // 0 while there is no binding
 	binding   uint64
 	lease     time.Duration
 	snoozes   bool // the producer knows the exceptions Snoozed and Dead
@@ -122,7 +116,7 @@ func NewConsumer(cfg ConsumerConfig) (*Consumer, error) {
 }
 
 // Start begins to look for the producer (rule 74).
-func (c *Consumer) Start(time.Duration) { c.resolve() }
+func (c *Consumer) Start(time.Duration) { c.Look() }
 
 // Take returns what is to be done, in order, and forgets it. The slice is
 // valid until the next Take.
@@ -133,41 +127,6 @@ func (c *Consumer) Take() []Effect {
 }
 
 func (c *Consumer) emit(e Effect) { c.out = append(c.out, e) }
-
-// Interval is how often Tick is wanted. The lease shortens it, so that a quiet
-// worker is heard three times within it (B5).
-func (c *Consumer) Interval() time.Duration {
-	if c.lease == 0 {
-		return c.cfg.ResendInterval
-	}
-	return min(c.cfg.ResendInterval, max(time.Millisecond, c.lease/(2*heartbeatsPerLease)))
-}
-
-func (c *Consumer) resolve() {
-	if c.resolving {
-		return
-	}
-	c.resolving = true
-	c.emit(Effect{Kind: Resolve})
-}
-
-// Resolved answers a Resolve with the address of the producer's controller, or
-// with nobody. Every registration has a nonce of its own (rule 74).
-func (c *Consumer) Resolved(_ time.Duration, producer Peer) {
-	c.resolving = false
-	if producer == "" {
-		return
-	}
-	c.producer = producer
-	c.nonce++
-	c.answered = false
-	c.spoke = true
-	c.emit(Effect{Kind: SendRegister, Peer: producer, Registration: &Registration{
-		Producer: c.cfg.Producer, Endpoint: c.cfg.Endpoint, Identity: c.cfg.Identity,
-		Incarnation: c.cfg.Incarnation, Host: c.cfg.Host, Nonce: c.nonce, Draining: c.draining, RetiredBy: c.retiredBy, Held: c.held(),
-		Occupied: c.running != nil && c.running.announced == 0, RunningID: c.runningID(), Weight: c.cfg.Weight, Done: c.done,
-	}})
-}
 
 // RegisterAck is the producer's answer, taken only from where the producer was
 // resolved and only for the latest registration (rule 75). A new session or
@@ -193,7 +152,7 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 		}
 		c.tellDone(now, g.Adopted)
 	}
-	c.answered = true
+	c.answered, c.renewedAt = true, c.nonceAt
 	if g.Epoch > 0 { // else the producer has no queue, or has not loaded it yet
 		c.epoch = g.Epoch
 	}
@@ -206,7 +165,7 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 		c.sendDrain()
 		return
 	}
-	c.deliver()
+	c.deliver(now)
 	c.request(now, true)
 }
 
@@ -270,7 +229,7 @@ func (c *Consumer) Batch(now time.Duration, from Peer, session, binding uint64, 
 	if repeat {
 		c.ack()
 	}
-	c.deliver()
+	c.deliver(now)
 	if c.gap() {
 		c.askForGap(now)
 	}
@@ -309,8 +268,8 @@ func (c *Consumer) unbuffer(sequence uint64) *Delivery {
 // deliver hands the next job to the worker when it is idle and the job is there. While a
 // registration is open no job starts: it names the job that runs, and the producer might
 // give a later one to another worker.
-func (c *Consumer) deliver() {
-	if c.running != nil || c.buffered == 0 || !c.answered {
+func (c *Consumer) deliver(now time.Duration) {
+	if c.running != nil || c.buffered == 0 || !c.answered || !c.leased(now) {
 		return
 	}
 	d := c.unbuffer(c.confirmed + 1)
@@ -373,7 +332,7 @@ func (c *Consumer) giveBack(now time.Duration, sequence uint64) {
 	if !c.draining {
 		c.exceptions = append(c.exceptions, exception{Exception: Exception{Sequence: sequence, Kind: Recalled}})
 		c.skip(sequence)
-		c.deliver() // the one recalled may be all that the next one waited for
+		c.deliver(now) // the one recalled may be all that the next one waited for
 		// No job may be left whose outcome would renew the demand.
 		if c.confirmed == c.requested {
 			c.request(now, false)
@@ -435,7 +394,7 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 		c.afterDrainStep()
 		return
 	}
-	c.deliver()
+	c.deliver(now)
 	if r.stale {
 		c.unoccupied()
 	} else {
@@ -487,30 +446,6 @@ func (c *Consumer) Flush(time.Duration) {
 	}
 }
 
-// Tick does one thing: register when there was silence, repeat a farewell that
-// was not acknowledged, ask for a gap, or give a sign of life (rule 84).
-func (c *Consumer) Tick(now time.Duration) {
-	heard, spoke := c.heard, c.spoke
-	c.heard, c.spoke = false, false
-	if !heard || c.session == 0 {
-		c.silent = min(c.silent+1, silentTicks)
-	}
-	if !heard || c.session == 0 || !c.answered {
-		c.resolve()
-		return
-	}
-	switch {
-	case c.draining && !c.drained:
-		c.sendDrain()
-	case c.running != nil && c.running.announced != 0:
-		c.announce()
-	case c.gap():
-		c.askForGap(now)
-	case len(c.exceptions) > 0 || !spoke:
-		c.ack()
-	}
-}
-
 // HandlerRestarted tells that the worker actor was restarted: the delivery it
 // had is told again. This is the only way that a worker is told twice (B2).
 // A canceled job is given back instead.
@@ -527,7 +462,7 @@ func (c *Consumer) HandlerRestarted(now time.Duration) {
 			c.afterDrainStep()
 			return
 		}
-		c.deliver()
+		c.deliver(now)
 		c.unoccupied()
 	}
 }

@@ -111,7 +111,7 @@ func (c *Consumer) ControlAck(now time.Duration, from Peer, session, binding, co
 		n++
 	}
 	c.exceptions = c.exceptions[n:]
-	if r := c.running; r != nil && r.announced != 0 && control >= r.announced {
+	if r := c.running; r != nil && r.announced != 0 && control >= r.announced && c.leased(now) {
 		r.announced = 0
 		c.tell()
 	}
@@ -136,15 +136,14 @@ func (c *Consumer) Drain(time.Duration) {
 
 // Resume ends a drain that is complete. The worker registers under a new incarnation, because the
 // producer never reopens a draining binding. It keeps its outcomes, its count of jobs and its retirement.
-func (c *Consumer) Resume(_ time.Duration, incarnation string) {
+func (c *Consumer) Resume(now time.Duration, incarnation string) {
 	if !c.drained {
 		return
 	}
 	c.forget()
 	c.cfg.Incarnation = incarnation
 	c.draining, c.drained, c.drainSent = false, false, 0
-	c.nonce++ // an answer to the old incarnation no longer counts
-	c.resolve()
+	c.renew(now)
 }
 
 // afterDrainStep says farewell, again with each outcome, so that the producer

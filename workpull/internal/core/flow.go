@@ -119,7 +119,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64) {
 	since, held := b.progressed, b.held
 	takenUp := b.adopted != nil && b.confirmed == 0 // it began before this controller did
 	if upTo > b.confirmed {
-		b.progress(now, upTo-b.confirmed)
+		b.progressed, b.stuck = now, false
 	}
 	for b.confirmed < upTo {
 		b.confirmed++
@@ -133,6 +133,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64) {
 		p.succeed(now, j)
 	}
 	if b.held < held && !takenUp { // else the worker rejected what it did
+		b.measure((now - since) / time.Duration(held-b.held))
 		p.timed += uint64(held - b.held)
 		p.worked += now - since
 	}

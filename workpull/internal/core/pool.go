@@ -10,6 +10,8 @@ type pool struct {
 	// (B11).
 	covered int
 	rest    *Job
+	// returned is the job that was put back last, while it is in the list.
+	returned *Job
 }
 
 func (l *pool) pushBack(j *Job) {
@@ -40,18 +42,34 @@ func (l *pool) cover() *Job {
 	return j
 }
 
-// pushFront puts a returned job before all others (rule 47). Its payload is
-// there, or was asked for.
+// maxPassed bounds the jobs that pushFront looks at.
+const maxPassed = 64
+
+// pushFront puts a returned job at the head, but behind the older jobs there (rule 47). So jobs
+// keep their order, in whatever order they return. Its payload is there, or was asked for.
 func (l *pool) pushFront(j *Job) {
-	j.covered = true
-	l.covered++
 	j.prev, j.next = nil, l.head
-	if l.head == nil {
+	if r := l.returned; r != nil && r.StoreSequence < j.StoreSequence {
+		j.prev, j.next = r, r.next
+	}
+	for range maxPassed {
+		if j.next == nil || !j.next.covered || j.next.StoreSequence >= j.StoreSequence {
+			break
+		}
+		j.prev, j.next = j.next, j.next.next
+	}
+	if j.prev == nil {
+		l.head = j
+	} else {
+		j.prev.next = j
+	}
+	if j.next == nil {
 		l.tail = j
 	} else {
-		l.head.prev = j
+		j.next.prev = j
 	}
-	l.head = j
+	j.covered, l.returned = true, j
+	l.covered++
 	l.length++
 }
 
@@ -71,6 +89,9 @@ func (l *pool) remove(j *Job) {
 		l.tail = j.prev
 	} else {
 		j.next.prev = j.prev
+	}
+	if l.returned == j {
+		l.returned = nil
 	}
 	if l.rest == j {
 		l.rest = j.next

@@ -402,7 +402,7 @@ func (p *Producer) indexBinding(b *binding) {
 	}
 	p.demand += free - b.counted
 	b.counted = free
-	p.eligible.put(b.slot, free > 0 && b.held < b.depth())
+	p.eligible.put(b.slot, free > 0 && b.held < b.depth)
 	b.process.indexUnused(b, free > 0 && b.held == 0)
 	p.idle.put(b.slot, free > 0 && b.held == 0 && !b.expecting)
 	loaded := b.loaded()

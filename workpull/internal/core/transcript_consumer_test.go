@@ -85,6 +85,10 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 		s.c.ProducerStopped(s.now, producer)
 	case "flush":
 		s.c.Flush(s.now)
+	case "advance":
+		s.now += a.duration("by", 0)
+	case "send-failed":
+		s.c.SendFailed()
 	case "tick":
 		s.now += a.duration("after", s.c.Interval())
 		s.c.Tick(s.now)

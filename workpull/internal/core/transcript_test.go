@@ -165,6 +165,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		s.next++
 		w.binding, w.control = s.next, 0
 		s.p.Verified(s.now, Peer(a.first()), w.reg, !a.has("refused"), w.binding)
+		s.deepen(a, w)
 	case "bind":
 		w := s.worker(a)
 		w.reg.Weight = uint32(a.num("weight", 0))
@@ -179,6 +180,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		s.p.Register(s.now, Peer(a.first()), w.reg)
 		s.p.Take()
 		s.p.Verified(s.now, Peer(a.first()), w.reg, true, w.binding)
+		s.deepen(a, w)
 	case "request", "ack", "farewell", "stop":
 		s.control(a)
 	case "produce":
@@ -284,6 +286,8 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 			bytes += len(j.Body().TypeURL) + len(j.Body().Value)
 		}
 		return fmt.Sprintf("%d jobs, payloads of %d bytes", len(s.p.memory.jobs), bytes)
+	case "hold":
+		s.p.Hold(s.now, a.duration("for", 0))
 	case "recall-due":
 		s.p.RecallDue(s.now)
 	case "late":
@@ -302,6 +306,13 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 	}
 	s.note()
 	return s.text(d)
+}
+
+// deepen lets a worker hold its whole window from the start, as after very short jobs, unless the script calls it new.
+func (s *producerScript) deepen(a args, w *worker) {
+	if b := s.p.bindings[w.binding]; b != nil && !a.has("new") {
+		b.depth = MaxWindow
+	}
 }
 
 // under is the number of the operation under way, or of the last.

@@ -60,6 +60,7 @@ const (
 	RetireWorker
 	Violation // an illegal control message
 	LostConnection
+	DNSOutage // at one process; its connections work
 	faultKinds
 )
 
@@ -117,6 +118,7 @@ var faultTable = [faultKinds]struct {
 	RetireWorker:        {"retire", 10, 500},
 	Violation:           {"violation", 4, 200},
 	LostConnection:      {"lost-connection", 6, 300},
+	DNSOutage:           {"dns-outage", 6, 300},
 }
 
 // String is the kind's name.

@@ -262,6 +262,8 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 	b.last = e.Sequence
 	b.entries = append(b.entries, entry{job: n, life: j.life, attempt: d.Attempt, token: d.Token})
 	j.binding, j.seq = b, e.Sequence
+	w.judgeFirstWindow(b, name)
+	w.judgeOrder(d)
 }
 
 // stillAt tells whether the worker that a job was sent to last runs it.

@@ -96,7 +96,7 @@ func (w *World) arrive(d *dice, k Key, fate FaultKind, ok bool, arrival, last ti
 // found the producer's controller.
 func (w *World) transmitToProducer(v *process, to core.Peer, m *message) {
 	m.from, m.to = peerOf(v.address), v.address
-	m.place = w.place
+	m.place, v.muteTicks = w.place, 0
 	if to != w.address {
 		w.over(m)
 		return

@@ -69,6 +69,8 @@ const (
 	CanceledConfirmed
 	ResumedCanceled
 	ResumedDone
+	LookUps
+	FailedLookUps
 	sights
 )
 
@@ -102,4 +104,6 @@ var sightTable = [sights]struct {
 	CanceledUnbound: {"canceled and its binding ended", 300}, CanceledConfirmed: {"canceled and confirmed", 400},
 	InterruptedStale: {"interrupted in a job of an earlier binding", 15},
 	ResumedCanceled:  {"canceled after a load", 80}, ResumedDone: {"canceled and confirmed after a load", 3},
+
+	LookUps: {"look-up", 10_000}, FailedLookUps: {"failed look-up", 2_000},
 }

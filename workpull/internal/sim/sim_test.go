@@ -205,7 +205,7 @@ func TestSameSeedSameHistory(t *testing.T) {
 func TestCalm(t *testing.T) {
 	for s := uint64(1); s <= 20; s++ {
 		opt := OptionsFor(s)
-		opt.Faulty = 0
+		opt.Faulty, opt.Packed = 0, s%2 == 0
 		w, err := Run(opt)
 		if err != nil {
 			t.Fatalf("seed %d: %v", s, err)
@@ -213,6 +213,9 @@ func TestCalm(t *testing.T) {
 		sn := w.core.Snapshot(w.now)
 		if w.Seen[Failures]+w.Seen[Resets]+w.Seen[StaleAnswers]+w.Seen[ResubmittedDone] != 0 {
 			t.Errorf("seed %d: the lane fails %d times and begins anew %d times in calm weather", s, w.Seen[Failures], w.Seen[Resets])
+		}
+		if w.Seen[LookUps] != opt.Workers {
+			t.Errorf("seed %d: %d workers look for the producer %d times in calm weather", s, opt.Workers, w.Seen[LookUps])
 		}
 		if sn.Requeued != 0 || sn.Rejected != 0 || w.Seen[SecondRuns] != 0 {
 			t.Errorf("seed %d: requeued %d, rejected %d, run twice %d in calm weather", s, sn.Requeued, sn.Rejected, w.Seen[SecondRuns])

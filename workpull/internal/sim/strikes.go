@@ -109,6 +109,14 @@ func (w *World) befall(kind FaultKind, k Key, d *dice, v *process) {
 				o.cutUntil = max(o.cutUntil, until)
 			}
 		}
+	case DNSOutage:
+		if !v.local {
+			note()
+			until := w.now + d.upTo(3*lease)
+			for _, o := range w.systemOf(v) {
+				o.noDNSUntil = max(o.noDNSUntil, until)
+			}
+		}
 	case DrainWorker:
 		note()
 		w.leave(v)

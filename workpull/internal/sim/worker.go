@@ -26,6 +26,9 @@ type process struct {
 	suspectAt   time.Duration // when it did so first
 	pausedUntil time.Duration
 	cutUntil    time.Duration // nothing comes or goes
+	noDNSUntil  time.Duration // look-ups fail
+	muteTicks   int           // since it sent something
+	finished    bool          // its handler has completed a job
 	lastIn      time.Duration // when what was sent last arrives, each way
 	lastOut     time.Duration
 
@@ -117,6 +120,7 @@ func (w *World) atWorker(v *process, e *event) {
 	case arriveAtWorker:
 		w.take(v, m)
 	case tickWorker:
+		w.judgeHeartbeat(v)
 		v.consumer.Tick(w.now)
 		d, k := w.roll(placeOf(v.slot, atTick))
 		after := v.consumer.Interval()
@@ -176,9 +180,7 @@ func (w *World) settleWorker(v *process) {
 func (w *World) consume(v *process, e *core.Effect) {
 	switch e.Kind {
 	case core.Resolve:
-		m := w.mail(e.Kind)
-		m.from = w.address
-		w.at(w.latency(), resolved, v.index, 0, m)
+		w.lookUp(v)
 	case core.SendRegister:
 		m := w.mail(e.Kind)
 		m.reg, m.nonce = *e.Registration, e.Registration.Nonce
@@ -264,6 +266,7 @@ func (w *World) handle(v *process, e *core.Effect) {
 	b := w.bindings[e.Binding-1]
 	if r := &v.running; r.Epoch != e.Delivery.Epoch || r.Token != e.Delivery.Token {
 		v.takenUp, v.givenAt = nil, w.now
+		w.judgeLease(v, e.Delivery, b)
 	}
 	w.judgeNotStopped(v, e, b)
 	w.judgeRun(v, e.Delivery, b)
@@ -315,6 +318,7 @@ func (w *World) finish(v *process, run uint64, outcome runOutcome) {
 		v.consumer.Declined(w.now, "worker", v.session, v.binding, d.ID, outcome.exception(jobNumber(d.ID), d.Sequence))
 		return
 	}
+	v.finished = true
 	v.consumer.Confirmed(w.now, "worker", v.session, v.binding, d.Sequence, d.ID)
 }
 
