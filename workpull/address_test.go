@@ -221,10 +221,10 @@ func TestPeerLostProbes(t *testing.T) {
 	release := make(chan struct{})
 	stuck := spawnWorker(t, away, "stuck", &worker{handle: func(*actor.ReceiveContext, *workpull.Delivery) bool { <-release; return true }},
 		workpull.WithReliableRemoteProducer("127.0.0.1", port))
-	awaitProducer(t, producer, "4 jobs are in flight", func(s workpull.Snapshot) bool { return s.InFlight == 4 })
+	awaitProducer(t, producer, "2 jobs are in flight", func(s workpull.Snapshot) bool { return s.InFlight == 2 })
 
 	require.NoError(t, workpull.PeerLost(context.Background(), home, "127.0.0.1", awayPort))
-	require.Equal(t, 4, settleLookups(t, producer).InFlight, "a worker that lives keeps its jobs")
+	require.Equal(t, 2, settleLookups(t, producer).InFlight, "a worker that lives keeps its jobs")
 
 	require.NoError(t, stuck.Shutdown(context.Background()))
 	spawnWorker(t, home, "survivor", &worker{})

@@ -54,7 +54,7 @@ func TestBufferedJobsAreRecalledForAnIdleWorker(t *testing.T) {
 			system, options := place()
 			slow := spawnWorker(t, system, "slow-"+name[:2], blockOn(l, prefix+"job-0", started, released), append(options, workpull.WithReliableFlowControlWindow(20))...)
 			await.Value(t, "the slow job runs", started)
-			awaitProducer(t, pid, "all ten lie at the slow worker", func(s workpull.Snapshot) bool { return s.InFlight == 10 })
+			awaitProducer(t, pid, "one lies behind it", func(s workpull.Snapshot) bool { return s.InFlight == 2 })
 			system, options = place()
 			quick := spawnWorker(t, system, "quick-"+name[:2], &worker{ledger: l}, options...)
 			awaitConfirmations(t, d, before+9) // the nine behind it are done elsewhere

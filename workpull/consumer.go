@@ -2,8 +2,6 @@ package workpull
 
 import (
 	"context"
-	"fmt"
-	"runtime/debug"
 	"sync"
 	"time"
 
@@ -35,6 +33,7 @@ type consumerController struct {
 	flush       *time.Timer
 	place       place
 	outbox      *outbox.Outbox // toward place, when it is on another node
+	announced   core.Peer      // by a producer, until the next look-up has ended
 	accepted    [1]*core.Delivery
 	told        outcome // the delivery that the worker actor was told last
 	suspended   bool    // the worker actor is
@@ -184,12 +183,17 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 		c.core.Flush(now)
 	case *resolved:
 		c.found(ctx, now, m)
+	case *announced:
+		if m.peer != c.place.peer {
+			c.announced = m.peer
+			c.core.Look()
+		}
+	case *sendFailed:
+		c.core.SendFailed()
 	case *batch:
 		c.core.Batch(now, c.local(ctx), m.session, m.binding, m.jobs[:])
 	case *registered:
-		c.core.RegisterAck(now, c.local(ctx), m.Session, m.Binding, *m.Grant)
-		c.late.tell(c, c.place.peer)
-		c.arm()
+		c.registered(now, c.local(ctx), m.Session, m.Binding, *m.Grant)
 	case *acknowledged:
 		c.core.ControlAck(now, c.local(ctx), m.session, m.binding, m.control)
 	case *wire.Batch:
@@ -198,9 +202,7 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 		}
 	case *wire.RegisterAck:
 		if grant, ok := codec.DecodeRegisterAck(m); ok {
-			c.core.RegisterAck(now, c.remote(ctx), m.GetSession(), m.GetBinding(), grant)
-			c.late.tell(c, c.place.peer)
-			c.arm()
+			c.registered(now, c.remote(ctx), m.GetSession(), m.GetBinding(), grant)
 		}
 	case *wire.ControlAck:
 		c.core.ControlAck(now, c.remote(ctx), m.GetSession(), m.GetBinding(), m.GetControl())
@@ -244,6 +246,14 @@ func (c *consumerController) start(ctx *actor.ReceiveContext, now time.Duration)
 	if c.paused {
 		c.core.Drain(now)
 	}
+	c.arm()
+}
+
+// registered takes the answer to a registration.
+func (c *consumerController) registered(now time.Duration, from core.Peer, session, binding uint64, g core.Grant) {
+	c.core.RegisterAck(now, from, session, binding, g)
+	c.late.tell(c, c.place.peer)
+	c.absence = absence{}
 	c.arm()
 }
 
@@ -331,6 +341,9 @@ func (c *consumerController) do(now time.Duration, e *core.Effect) {
 	}
 }
 
+// reportFailure stands for the binding in a worker's outbox, which reports no failed send without one.
+const reportFailure = 1
+
 // send gives the producer's controller the local or the encoded form.
 func (c *consumerController) send(peer core.Peer, local protoMessage, encoded func() protoMessage) {
 	switch {
@@ -338,7 +351,7 @@ func (c *consumerController) send(peer core.Peer, local protoMessage, encoded fu
 	case c.place.local != nil:
 		_ = c.self.Tell(context.Background(), c.place.local, local)
 	case c.outbox != nil:
-		c.outbox.Message(0, encoded())
+		c.outbox.Message(reportFailure, encoded())
 	}
 }
 
@@ -367,68 +380,6 @@ func (c *consumerController) deliver(now time.Duration, e *core.Effect) {
 		parties: parties{endpoint: c.actor, controller: c.self},
 		session: e.Session, binding: e.Binding, sequence: d.Sequence, id: d.ID, attempt: d.Attempt, token: d.Token, epoch: d.Epoch, payload: payload,
 	})
-}
-
-// resolve looks for the producer beside the turn, anew each time (rule 74).
-func (c *consumerController) resolve(now time.Duration) {
-	self, resolver, producer := c.self, c.resolver, c.endpoint.spec.follows
-	started := c.node.aside(func(ctx context.Context) {
-		place, err := resolveSafely(ctx, resolver, producer)
-		_ = self.Tell(context.Background(), self, &resolved{place: place, err: err})
-	})
-	if !started {
-		c.core.Resolved(now, "")
-	}
-}
-
-// resolveSafely survives a panic in the user's address function.
-func resolveSafely(ctx context.Context, resolver peers, producer string) (p place, err error) {
-	defer func() {
-		if cause := recover(); cause != nil {
-			err = fmt.Errorf("%w: %v\n%s", ErrProducerNotFound, cause, debug.Stack())
-		}
-	}()
-	return resolver.Resolve(ctx, producer)
-}
-
-// found adopts where the producer is now.
-func (c *consumerController) found(ctx *actor.ReceiveContext, now time.Duration, m *resolved) {
-	if m.err != nil {
-		c.absence.note(ctx.Logger(), now, c.endpoint.spec.name+": "+m.err.Error())
-		c.core.Resolved(now, "")
-		return
-	}
-	c.absence = absence{}
-	if m.place.peer != c.place.peer {
-		c.move(m.place)
-	}
-	c.core.Resolved(now, m.place.peer)
-	if local := m.place.local; local != nil && !local.IsRunning() {
-		c.core.ProducerStopped(now, m.place.peer)
-	}
-}
-
-// move leaves the controller before and turns to the one at to.
-func (c *consumerController) move(to place) {
-	if c.place.local != nil {
-		c.self.UnWatch(c.place.local)
-	}
-	if c.outbox != nil {
-		c.outbox.Close()
-		c.outbox = nil
-	}
-	c.place = place{}
-	if to.local != nil {
-		c.self.Watch(to.local)
-		c.place = to
-		return
-	}
-	remote, err := c.node.remotePeer(to.peer)
-	if err != nil {
-		return
-	}
-	c.place = to
-	c.outbox = c.node.outbox(c.self, remote, nil)
 }
 
 func (c *consumerController) drain(now time.Duration, m *drain) {

@@ -136,12 +136,12 @@ func TestStoppingAWorkerRequeuesWhatItRuns(t *testing.T) {
 		return true
 	}}, workpull.WithReliableFlowControlWindow(10))
 	await.Value(t, "a job runs", running)
-	awaitProducer(t, producer, "10 jobs are in flight", func(s workpull.Snapshot) bool { return s.InFlight == 10 })
+	awaitProducer(t, producer, "2 jobs are in flight", func(s workpull.Snapshot) bool { return s.InFlight == 2 })
 	require.NoError(t, pid.Shutdown(context.Background()))
 	spawnWorker(t, system, "survivor", &worker{ledger: l})
 	awaitConfirmations(t, d, 10)
 	require.Equal(t, 10, l.distinct())
-	require.EqualValues(t, 10, inspectProducer(t, producer).Requeued)
+	require.EqualValues(t, 2, inspectProducer(t, producer).Requeued)
 }
 
 // An error that the actor reports suspends it by GoAkt's default: its jobs go
@@ -371,7 +371,7 @@ func TestDrain(t *testing.T) {
 		return true
 	}})
 	await.Value(t, "a job runs", running)
-	awaitProducer(t, producer, "5 jobs are in flight", func(s workpull.Snapshot) bool { return s.InFlight == 5 })
+	awaitProducer(t, producer, "2 jobs are in flight", func(s workpull.Snapshot) bool { return s.InFlight == 2 && s.Waiting == 3 })
 	done := make(chan error, 1)
 	go func() { done <- workpull.Drain(context.Background(), pid) }()
 	awaitProducer(t, producer, "handed back at once", func(s workpull.Snapshot) bool { return s.Waiting == 4 })

@@ -123,11 +123,18 @@ type Status struct {
 	// Unheard: a job of a durable queue was done since the producer answered last. It
 	// runs again if the worker ends before it has registered with the next producer.
 	Unheard bool
+	// ProducerHost is the address of the producer's machine, while the worker is
+	// registered with a producer of another actor system.
+	ProducerHost string
 }
 
 func (c *consumerController) status() Status {
 	s := c.core.Status()
-	return Status{Registered: s.Registered, Draining: s.Draining, InFlightID: s.InFlightID, Buffered: s.Buffered, Confirmed: s.Confirmed, Unheard: c.core.Unheard()}
+	status := Status{Registered: s.Registered, Draining: s.Draining, InFlightID: s.InFlightID, Buffered: s.Buffered, Confirmed: s.Confirmed, Unheard: c.core.Unheard()}
+	if a, err := c.node.remotePeer(c.place.peer); err == nil && s.Registered {
+		status.ProducerHost = a.Host()
+	}
+	return status
 }
 
 func endpointOf(pid *actor.PID) (*endpoint, bool) {

@@ -95,7 +95,8 @@ func WithReliableDeduplicationWindow(window time.Duration) ProducerOption {
 // go on under the next one (B15): a worker that registers says what it runs.
 // Jobs that the next controller finds in the queue are held back for the
 // settling time, so that workers can register; jobs that are accepted meanwhile
-// are not. It should be longer than workers take to find the producer again.
+// are not. It should be longer than workers take to find the producer again,
+// unless HoldLoaded extends it.
 // Without a durable queue there is nothing to adopt, and without this option
 // every job that is not confirmed is given out again.
 func WithReliableAdoption(settle time.Duration) ProducerOption {

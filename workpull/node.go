@@ -183,6 +183,8 @@ func (n *node) answer(m *wire.Lookup) *wire.LookupReply {
 				Producer: c.endpoint.spec.follows, Identity: c.endpoint.identity(), Incarnation: c.incarnation,
 			}
 		}
+	case m.GetFollowed() != "":
+		return n.announce(m.GetFollowed(), core.Peer(m.GetController()))
 	case m.GetActor() != "":
 		pid, err := n.system.LocalActor(m.GetActor())
 		return &wire.LookupReply{Alive: err == nil && !pid.IsStopping()}

@@ -20,6 +20,7 @@ const (
 	DefaultRetryInterval     = 500 * time.Millisecond
 	DefaultFlowControlWindow = 50
 	DefaultResendInterval    = 2 * time.Second
+	DefaultLease             = core.DefaultLease
 )
 
 // SpawnOption configures Spawn.
@@ -80,7 +81,7 @@ func AsReliableWorkPullingProducer(options ...ProducerOption) SpawnOption {
 		s.producer.RetryInterval = DefaultRetryInterval
 		s.producer.Credits = 1
 		s.retry = queueRetry{Attempts: DefaultQueueAttempts, Delay: DefaultQueueRetryDelay}
-		s.producer.Lease = core.DefaultLease
+		s.producer.Lease = DefaultLease
 		return apply(s, options)
 	}
 }
@@ -311,7 +312,7 @@ func WithReliableResendInterval(interval time.Duration) WorkerOption {
 }
 
 // WithReliableRemoteProducer names the node that hosts the producer. The host
-// may be a DNS name; it is resolved anew at each attempt, and of several
+// may be a DNS name. It is resolved anew whenever the producer does not answer, and of several
 // IPv4 addresses the one that hosts the producer is taken.
 func WithReliableRemoteProducer(host string, port int) WorkerOption {
 	return func(s *spec) error {
@@ -326,7 +327,7 @@ func WithReliableRemoteProducer(host string, port int) WorkerOption {
 }
 
 // WithReliableRemoteProducerFunc is WithReliableRemoteProducer with a function
-// that is called at each attempt, beside the controller, and has 500 ms.
+// that is called for each look-up, beside the controller, and has 500 ms.
 func WithReliableRemoteProducerFunc(address func(ctx context.Context) (host string, port int, err error)) WorkerOption {
 	return func(s *spec) error {
 		if address == nil {

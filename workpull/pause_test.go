@@ -18,7 +18,7 @@ func TestPausedWorkerFinishesItsJobAndResumes(t *testing.T) {
 	l := newLedger()
 	w := spawnWorker(t, system, "w1", &worker{ledger: l, handle: func(*actor.ReceiveContext, *workpull.Delivery) bool { <-finish; return true }})
 	submit(t, producer, "a", "b", "c")
-	awaitProducer(t, producer, "the worker holds all jobs", func(s workpull.Snapshot) bool { return s.InFlight == 3 && s.Running == 1 })
+	awaitProducer(t, producer, "the worker holds two jobs", func(s workpull.Snapshot) bool { return s.InFlight == 2 && s.Waiting == 1 && s.Running == 1 })
 
 	require.NoError(t, workpull.Pause(t.Context(), w))
 	awaitProducer(t, producer, "the buffered jobs are requeued", func(s workpull.Snapshot) bool { return s.Waiting == 2 && s.Running == 1 })

@@ -219,7 +219,7 @@ func TestAKilledWorkerProcessLosesNothing(t *testing.T) {
 	producer := spawnProducer(t, home, d, workpull.WithReliableDeliveryConfirmation(), workpull.WithReliableLease(time.Hour))
 	victim := startProcess(t, "victim", port, untilTold)
 	victim.started(t)
-	awaitProducer(t, producer, "10 jobs are in flight", func(s workpull.Snapshot) bool { return s.InFlight == 10 })
+	awaitProducer(t, producer, "2 jobs are in flight", func(s workpull.Snapshot) bool { return s.InFlight == 2 })
 	l := newLedger()
 	spawnWorker(t, home, "survivor", &worker{ledger: l})
 	awaitWorkers(t, producer, 2)
@@ -231,7 +231,7 @@ func TestAKilledWorkerProcessLosesNothing(t *testing.T) {
 	t.Logf("killed → runs on a survivor: %v", time.Since(killed))
 	awaitConfirmations(t, d, 10)
 	s := inspectProducer(t, producer)
-	require.EqualValues(t, 10, s.Requeued+s.Recalled, "what was buffered may have been recalled before the kill")
+	require.EqualValues(t, 2, s.Requeued+s.Recalled, "what was buffered may have been recalled before the kill")
 }
 
 // The same without a report: the next send is refused, and a probe finds the

@@ -20,6 +20,12 @@ func figures() []figure {
 		{"FromZeroAndBack deleted-p99-ms", "idle timeout over to pod deleted, p99", "ms", lower, new(1000.)},
 		{"ScaleDownUnderLoad victims", "scale-down under load: workers removed", "pods", higher, nil},
 		{"ScaleDownUnderLoad interrupted", "scale-down under load: jobs interrupted", "jobs", lower, new(0.)},
+		{"ThousandSlotsAtRest dns-queries", "1,000 slots at rest: DNS queries in a minute", "queries", lower, new(0.)},
+		{"ThousandSlotsAtRest connections", "1,000 slots at rest: connections opened in a minute", "connections", lower, new(0.)},
+		{"ThousandSlotsAtRest api-requests", "1,000 slots at rest: producer's API requests in a minute", "requests", lower, new(0.)},
+		{"ThousandSlotsAtRest producer-segments/s", "1,000 slots at rest: producer's TCP segments", "1/s", lower, nil},
+		{"ThousandSlotsAtRest producer-millicores", "1,000 slots at rest: producer's processor use", "millicores", lower, nil},
+		{"ThousandSlotsAtRest workers-millicores", "1,000 slots at rest: workers' processor use", "millicores", lower, nil},
 		{"Decide10000Workers/waiting=0 cpu-ms/op", "Decide for 10,000 workers in 100 pools, shrinking", "ms", lower, new(5.)},
 		{"Decide10000Workers/waiting=5000 cpu-ms/op", "Decide for 10,000 workers in 100 pools, growing", "ms", lower, new(5.)},
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
@@ -103,4 +104,13 @@ func TestServicesLeadToTheProgram(t *testing.T) {
 			}, targets(t, ClusterService(p)))
 		})
 	}
+}
+
+// A producer announces itself to the remoting port of the pods that it selects.
+func TestAProducerSelectsTheWorkersOfItsPools(t *testing.T) {
+	selector, err := labels.Parse(podenv.WorkerSelector("jobs"))
+	require.NoError(t, err)
+	require.True(t, selector.Matches(labels.Set(PoolLabels("workers", "jobs"))))
+	require.False(t, selector.Matches(labels.Set(PoolLabels("workers", "mails"))))
+	require.False(t, selector.Matches(labels.Set(ProducerLabels("jobs"))))
 }

@@ -7,10 +7,8 @@ import (
 	"os"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/client-go/kubernetes"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/utils/clock"
@@ -93,52 +91,6 @@ func (p *Pods) Deleted(ctx context.Context, name, uid string) bool {
 			return false
 		}
 	}
-}
-
-// Annotations tells the annotations of a pod, at first and after each change of the
-// pod, until ctx ends.
-func (p *Pods) Annotations(ctx context.Context, name string, tell func(map[string]string)) {
-	for pause := podPause; ; pause = min(2*pause, podPauseMax) {
-		told, err := p.annotations(ctx, name, tell)
-		if ctx.Err() != nil {
-			return
-		}
-		if told {
-			pause = podPause
-		}
-		if err != nil {
-			p.failed(name, err)
-		}
-		if !sleep(ctx, pause) {
-			return
-		}
-	}
-}
-
-// annotations returns when the API server ends the watch, which it does after a while.
-func (p *Pods) annotations(ctx context.Context, name string, tell func(map[string]string)) (told bool, err error) {
-	asking, cancel := context.WithTimeout(ctx, podTimeout)
-	defer cancel()
-	pod, err := p.pods.Get(asking, name, metav1.GetOptions{})
-	if err != nil {
-		return false, err
-	}
-	tell(pod.Annotations)
-	changes, err := p.pods.Watch(ctx, metav1.ListOptions{
-		FieldSelector: fields.OneTermEqualSelector("metadata.name", name).String(), ResourceVersion: pod.ResourceVersion,
-	})
-	if err != nil {
-		return true, err
-	}
-	defer changes.Stop()
-	for change := range changes.ResultChan() {
-		pod, ok := change.Object.(*corev1.Pod)
-		if !ok {
-			return true, apierrors.FromObject(change.Object)
-		}
-		tell(pod.Annotations)
-	}
-	return true, nil
 }
 
 func (p *Pods) failed(name string, err error) {

@@ -217,3 +217,8 @@ const (
 	InstallDir       = "/var/run/workpull"
 	InstalledProgram = "workpull"
 )
+
+// WorkerSelector is the label selector of the pods of a producer's pools.
+func WorkerSelector(producer string) string {
+	return "app.kubernetes.io/component=worker,workpull.dev/producer=" + producer
+}

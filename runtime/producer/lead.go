@@ -254,6 +254,7 @@ func (p *process) open(ctx context.Context) error {
 	}
 	p.endpoint = pid
 	p.source.connect(pid, p.queue)
+	p.endGather = p.startGather(ctx, pid)
 	p.control.Set(pid)
 	held, err := p.source.inspect(ctx) // so that the backlog counts from the first job on
 	if err != nil {
@@ -316,6 +317,7 @@ func (p *process) close(ctx context.Context) {
 	p.source.connect(nil, nil)
 	p.control.Set(nil)
 	if p.endpoint != nil {
+		p.endGather()
 		if err := p.endpoint.Shutdown(ctx); err != nil {
 			p.logger.Warn("the dispatcher did not stop cleanly", "error", err)
 		}

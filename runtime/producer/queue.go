@@ -15,11 +15,6 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// settle is how long jobs that are loaded wait for workers that run them already.
-// Workers ask for the producer every second, and their connections at
-// most two seconds apart.
-const settle = 3 * time.Second
-
 // durable is a queue that outlives this process, with all that a queue may offer.
 type durable interface {
 	workpull.BatchWorkQueue

@@ -65,41 +65,43 @@ func Run(ctx context.Context, s *Settings, logger *slog.Logger) error {
 
 // process is everything that a producer's process consists of.
 type process struct {
-	settings *Settings
-	logger   *slog.Logger
-	clock    clock.Clock                 // times the farewell and the last answers
-	leases   coordinationv1.LeasesGetter // nil: of the cluster that the pod is in
-	lease    time.Duration               // 0: election.Duration
-	pods     *node.Pods                  // nil outside of Kubernetes
-	newQueue func() durable              // openQueue, unless a test has its own
-	intake   *intake
-	ledger   *ledger
-	watch    *queueWatch
-	server   *http.Server
-	listener net.Listener
-	served   chan error
-	serving  sync.WaitGroup // until no connection is accepted any more
-	health   *node.Health
-	source   *source
-	control  *controlService
-	restore  restore
-	standby  atomic.Bool
-	wanted   chan *Settings // with what changed while it runs; has room for the latest
+	settings   *Settings
+	logger     *slog.Logger
+	clock      clock.Clock                 // times the farewell and the last answers
+	leases     coordinationv1.LeasesGetter // nil: of the cluster that the pod is in
+	lease      time.Duration               // 0: election.Duration
+	pods       *node.Pods                  // nil outside of Kubernetes
+	gatherTime time.Duration               // gatherTime, unless a test has its own
+	newQueue   func() durable              // openQueue, unless a test has its own
+	intake     *intake
+	ledger     *ledger
+	watch      *queueWatch
+	server     *http.Server
+	listener   net.Listener
+	served     chan error
+	serving    sync.WaitGroup // until no connection is accepted any more
+	health     *node.Health
+	source     *source
+	control    *controlService
+	restore    restore
+	standby    atomic.Bool
+	wanted     chan *Settings // with what changed while it runs; has room for the latest
 
 	// While it is active.
-	turn     *election.Term // nil where there is no standby
-	node     *node.Node
-	links    *node.LinkServer
-	failures *workpull.Subscription
-	endpoint *actor.PID
-	queue    durable // nil in memory
-	begun    bool    // it has taken jobs
+	turn      *election.Term // nil where there is no standby
+	node      *node.Node
+	links     *node.LinkServer
+	failures  *workpull.Subscription
+	endpoint  *actor.PID
+	endGather func()  // nil without an endpoint
+	queue     durable // nil in memory
+	begun     bool    // it has taken jobs
 }
 
 // listen opens the ports that answer before there is an endpoint: probes, and
 // the intake, with 503.
 func listen(s *Settings, logger *slog.Logger) (*process, error) {
-	p := &process{settings: s, logger: logger, clock: clock.RealClock{}, served: make(chan error, 1), wanted: make(chan *Settings, 1)}
+	p := &process{settings: s, logger: logger, clock: clock.RealClock{}, gatherTime: gatherTime, served: make(chan error, 1), wanted: make(chan *Settings, 1)}
 	p.ledger = newLedger(p.clock, s.MaxPending, s.Queue != podenv.QueueMemory)
 	p.source = newSource(p.ledger)
 	p.newQueue = p.openQueue

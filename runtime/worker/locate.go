@@ -13,8 +13,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// locator finds the address of the producer's node. It asks anew each time:
-// the pod changes, and GoAkt compares addresses as strings, so that it is the
+// locator finds the address of the producer's node. The pod changes, and GoAkt compares addresses as strings, so that it is the
 // pod's own and never a Service's.
 type locator struct {
 	system   actor.ActorSystem
@@ -27,7 +26,7 @@ type locator struct {
 func newLocator(system actor.ActorSystem, s *Settings) *locator {
 	return &locator{
 		system: system, host: s.ProducerHost, port: s.ProducerPort, endpoint: s.Endpoint(),
-		lookup: net.DefaultResolver.LookupHost,
+		lookup: (&sharedLookup{query: net.DefaultResolver.LookupNetIP}).lookup,
 	}
 }
 
@@ -48,15 +47,10 @@ func (l *locator) findHost(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("resolve producer host %s: %w", l.host, err)
 	}
-	addresses := node.IPv4(all...)
-	switch len(addresses) {
-	case 0:
-		return "", fmt.Errorf("producer host %s has no IPv4 address, and Workpull does not support IPv6: "+
-			"the producer's pod and its headless Service need an IPv4 address", l.host)
-	case 1:
-		return addresses[0], nil
+	if len(all) == 1 {
+		return all[0], nil
 	}
-	return l.choose(ctx, addresses)
+	return l.choose(ctx, all)
 }
 
 // findLink is findHost for the link. Where none of several addresses hosts the

@@ -72,21 +72,3 @@ func TestOtherProducerNamesTheSetting(t *testing.T) {
 		})
 	}
 }
-
-// A Service of a dual-stack cluster has an A and an AAAA record for each pod.
-func TestTheProducerIsFoundAtItsIPv4Address(t *testing.T) {
-	locate := func(host string, addresses ...string) (string, error) {
-		l := &locator{host: host, lookup: func(context.Context, string) ([]string, error) { return addresses, nil }}
-		return l.findLink(t.Context())
-	}
-	host, err := locate("thumbs", "::1", "127.0.0.1")
-	require.NoError(t, err)
-	require.Equal(t, "127.0.0.1", host)
-
-	host, err = locate("::ffff:127.0.0.1")
-	require.NoError(t, err)
-	require.Equal(t, "127.0.0.1", host)
-
-	_, err = locate("thumbs", "::1")
-	require.ErrorContains(t, err, "producer host thumbs has no IPv4 address, and Workpull does not support IPv6")
-}

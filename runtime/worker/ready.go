@@ -26,6 +26,19 @@ func (p *process) registered(ctx context.Context) (int, error) {
 	return count, errors.Join(errs...)
 }
 
+// findLink returns the function that finds the producer for the link. That is where the endpoints
+// are registered, so only a worker without a producer needs DNS.
+func (p *process) findLink(l *locator) func(context.Context) (string, error) {
+	return func(ctx context.Context) (string, error) {
+		if pids := p.pids(); len(pids) > 0 {
+			if status, _ := workpull.WorkerStatus(ctx, pids[0]); status.ProducerHost != "" {
+				return status.ProducerHost, nil
+			}
+		}
+		return l.findLink(ctx)
+	}
+}
+
 // ready is the readiness: every endpoint is registered (S38), the worker is not draining, and its gate is open.
 func (p *process) ready(ctx context.Context) error {
 	select {
@@ -68,7 +81,7 @@ func (p *process) whyUnregistered() string {
 func explainLink(err error, s *Settings) string {
 	if dns, ok := errors.AsType[*net.DNSError](err); ok {
 		if dns.IsNotFound {
-			return fmt.Sprintf("DNS does not know %s; if the producer runs, check the pod's dnsPolicy", dns.Name)
+			return fmt.Sprintf("DNS has no IPv4 address for %s; if the producer runs, check the pod's dnsPolicy", dns.Name)
 		}
 		return fmt.Sprintf("DNS does not answer for %s; allow port 53 in your NetworkPolicy, or check the cluster's DNS", dns.Name)
 	}

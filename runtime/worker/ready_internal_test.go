@@ -17,7 +17,7 @@ func TestLinkErrorsNameTheRemedy(t *testing.T) {
 	s.LinkPort = 9003
 	dropped := &net.OpError{Op: "dial", Net: "tcp", Addr: &net.TCPAddr{IP: net.IPv4(10, 0, 0, 7), Port: 9003}, Err: errors.New("i/o timeout")}
 	for want, err := range map[string]error{
-		"DNS does not know jobs; if the producer runs, check the pod's dnsPolicy": &net.DNSError{Name: "jobs", IsNotFound: true},
+		"DNS has no IPv4 address for jobs; if the producer runs, check the pod's dnsPolicy": &net.DNSError{Name: "jobs", IsNotFound: true},
 		"DNS does not answer for jobs; allow port 53 in your NetworkPolicy, or check the cluster's DNS": &net.DNSError{
 			Name: "jobs", IsTimeout: true, UnwrapErr: context.DeadlineExceeded},
 		"dial tcp 10.0.0.7:9003: i/o timeout; if the producer runs, allow ports 9000 and 9003 from the worker to the producer in your NetworkPolicy or firewall": dropped,

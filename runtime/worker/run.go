@@ -182,7 +182,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	defer n.Stop(context.WithoutCancel(ctx))
 	p.setLink(&node.Link{
 		Hello: node.Hello{System: s.System, Host: s.PodIP, Port: s.RemotingPort, Process: p.id, Pod: s.PodName},
-		Find:  locator.findLink, Port: s.LinkPort, Logger: p.logger, OtherProducer: s.otherProducer,
+		Find:  p.findLink(locator), Port: s.LinkPort, Logger: p.logger, OtherProducer: s.otherProducer,
 		Deleted: func() {
 			p.logger.Info("pod is being deleted; shutting down")
 			leave()

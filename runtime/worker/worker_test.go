@@ -145,8 +145,8 @@ func TestKilledWorkerLosesNothing(t *testing.T) {
 	for _, id := range []string{"a", "b", "c"} {
 		f.post(id, "")
 	}
-	f.until("the victim runs a job and holds two more", func(s producer.Status) bool {
-		return s.InFlight == 3 && s.Running == 1
+	f.until("the victim runs a job and holds one more", func(s producer.Status) bool {
+		return s.InFlight == 2 && s.Running == 1
 	})
 	a := f.becomes("a", producer.Running)
 	require.Equal(t, "victim", a.Pod)
@@ -214,7 +214,7 @@ func TestDrain(t *testing.T) {
 		f.post(id, "")
 	}
 	await.Value(t, "the first job runs", begun)
-	f.until("two wait behind the first", func(s producer.Status) bool { return s.InFlight == 3 })
+	f.until("one waits behind the first", func(s producer.Status) bool { return s.InFlight == 2 })
 	// The other comes after the farewell: an idle one would have what waits
 	// behind a recalled.
 	ended := make(chan error, 1)

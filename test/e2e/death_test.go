@@ -91,9 +91,9 @@ func TestDeletedWorkerFinishesItsJob(t *testing.T) {
 	}
 	ids := in.submitMany("buffered", 8, work{})
 	held := 0
-	w.eventually("every job at a worker, some behind the running one of the pod to delete", func() error {
+	w.eventually("a job behind the running one of the pod to delete", func() error {
 		status, err := in.status()
-		if held = heldBy(status, leaving.Pod); err == nil && (status.Waiting > 0 || held < 2) {
+		if held = heldBy(status, leaving.Pod); err == nil && held < 2 {
 			return fmt.Errorf("status %+v", status)
 		}
 		return err
@@ -154,6 +154,11 @@ func heldBy(status producer.Status, pod string) int {
 func (w *world) crash(node string) (mend func()) {
 	w.Helper()
 	w.must(env.node(w.ctx, "crash", node), "crash "+node)
+	return w.mender(node)
+}
+
+// mender returns the function that mends a broken node. The end of the test calls it too.
+func (w *world) mender(node string) (mend func()) {
 	mend = sync.OnceFunc(func() {
 		if err := env.node(context.Background(), "mend", node); err != nil {
 			w.Errorf("mend %s: %v", node, err)

@@ -1173,7 +1173,11 @@ type Lookup struct {
 	Companion   string `protobuf:"bytes,2,opt,name=companion,proto3" json:"companion,omitempty"`
 	Incarnation string `protobuf:"bytes,3,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
 	// Name of any actor; the reply tells whether it lives.
-	Actor         string `protobuf:"bytes,4,opt,name=actor,proto3" json:"actor,omitempty"`
+	Actor string `protobuf:"bytes,4,opt,name=actor,proto3" json:"actor,omitempty"`
+	// Name of a producer endpoint and the address of its controller, which the workers that
+	// follow it are told. The reply names the producer, and is alive if there are such workers.
+	Followed      string `protobuf:"bytes,5,opt,name=followed,proto3" json:"followed,omitempty"`
+	Controller    string `protobuf:"bytes,6,opt,name=controller,proto3" json:"controller,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1232,6 +1236,20 @@ func (x *Lookup) GetIncarnation() string {
 func (x *Lookup) GetActor() string {
 	if x != nil {
 		return x.Actor
+	}
+	return ""
+}
+
+func (x *Lookup) GetFollowed() string {
+	if x != nil {
+		return x.Followed
+	}
+	return ""
+}
+
+func (x *Lookup) GetController() string {
+	if x != nil {
+		return x.Controller
 	}
 	return ""
 }
@@ -1437,12 +1455,16 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"message_id\x18\x02 \x01(\tR\tmessageId\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\x04R\x05token\x12\x14\n" +
 	"\x05epoch\x18\x04 \x01(\x04R\x05epoch\x12%\n" +
-	"\x0estore_sequence\x18\x05 \x01(\x04R\rstoreSequence\"z\n" +
+	"\x0estore_sequence\x18\x05 \x01(\x04R\rstoreSequence\"\xb6\x01\n" +
 	"\x06Lookup\x12\x1a\n" +
 	"\bproducer\x18\x01 \x01(\tR\bproducer\x12\x1c\n" +
 	"\tcompanion\x18\x02 \x01(\tR\tcompanion\x12 \n" +
 	"\vincarnation\x18\x03 \x01(\tR\vincarnation\x12\x14\n" +
-	"\x05actor\x18\x04 \x01(\tR\x05actor\"\xb7\x01\n" +
+	"\x05actor\x18\x04 \x01(\tR\x05actor\x12\x1a\n" +
+	"\bfollowed\x18\x05 \x01(\tR\bfollowed\x12\x1e\n" +
+	"\n" +
+	"controller\x18\x06 \x01(\tR\n" +
+	"controller\"\xb7\x01\n" +
 	"\vLookupReply\x12\x14\n" +
 	"\x05alive\x18\x01 \x01(\bR\x05alive\x12\x1c\n" +
 	"\tcompanion\x18\x02 \x01(\tR\tcompanion\x12\x1a\n" +

@@ -19,15 +19,16 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {name: coredns, namespace: kube-system}
 data:
-  # There is nothing outside to forward to. Names live 5 s: tests kill pods and look for their successors.
+  # There is nothing outside to forward to. Answers are cached for 30 s, also negative ones, as with kubeadm 1.31.
   Corefile: |
     .:53 {
         errors
         health
         ready
         kubernetes cluster.local in-addr.arpa ip6.arpa {
-            ttl 5
+            ttl 30
         }
+        cache 30
     }
 ---
 apiVersion: apps/v1

@@ -1,0 +1,133 @@
+package node
+
+import (
+	"context"
+	"maps"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/watch"
+
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+// podPage bounds the pods in one answer of the API server.
+const podPage = 500
+
+// podWatcher gets all selected pods, and then their changes. That repeats after each end of a watch.
+type podWatcher struct {
+	begin, listed func() // before and after all pods
+	see           func(pod *corev1.Pod, gone bool)
+}
+
+// Annotations tells the annotations of a pod, at first and after each change of the
+// pod, until ctx ends.
+func (p *Pods) Annotations(ctx context.Context, name string, tell func(map[string]string)) {
+	selector := metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector("metadata.name", name).String()}
+	p.follow(ctx, name, selector, podWatcher{
+		begin: func() {}, listed: func() {},
+		see: func(pod *corev1.Pod, _ bool) { tell(pod.Annotations) },
+	})
+}
+
+// WorkerPod is a running pod of a pool.
+type WorkerPod struct{ Name, Host string }
+
+// Workers follows the running pods of a producer's pools until ctx ends. It returns when the API
+// server has listed them, or with the error of ctx. The function returns the pods by their UIDs.
+func (p *Pods) Workers(ctx context.Context, producer string) (func() map[string]WorkerPod, error) {
+	var (
+		mu            sync.Mutex
+		current, next map[string]WorkerPod // the same map, except during a list
+		known         = make(chan struct{})
+	)
+	selector := metav1.ListOptions{LabelSelector: podenv.WorkerSelector(producer), FieldSelector: "status.phase=Running"}
+	go p.follow(ctx, "the workers", selector, podWatcher{
+		begin: func() { next = map[string]WorkerPod{} },
+		see: func(pod *corev1.Pod, gone bool) {
+			mu.Lock()
+			defer mu.Unlock()
+			delete(next, string(pod.UID))
+			if host := addressOf(pod); host != "" && !gone {
+				next[string(pod.UID)] = WorkerPod{Name: pod.Name, Host: host}
+			}
+		},
+		listed: func() {
+			mu.Lock()
+			defer mu.Unlock()
+			if current == nil {
+				close(known)
+			}
+			current = next
+		},
+	})
+	select {
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case <-known:
+	}
+	return func() map[string]WorkerPod {
+		mu.Lock()
+		defer mu.Unlock()
+		return maps.Clone(current)
+	}, nil
+}
+
+// follow lists and watches pods until ctx ends. The pause grows until a watch has lasted.
+func (p *Pods) follow(ctx context.Context, what string, selector metav1.ListOptions, w podWatcher) {
+	for pause := podPause; ; pause = min(2*pause, podPauseMax) {
+		begun := time.Now()
+		err := p.listAndWatch(ctx, selector, w)
+		if ctx.Err() != nil {
+			return
+		}
+		if err != nil {
+			p.failed(what, err)
+		} else if time.Since(begun) > podPauseMax {
+			pause = podPause
+		}
+		if !sleep(ctx, pause) {
+			return
+		}
+	}
+}
+
+// listAndWatch returns when the API server ends the watch, which it does after a while. The watch
+// begins at the version of the list. That of a pod is its last change, which the server soon refuses as too old.
+func (p *Pods) listAndWatch(ctx context.Context, selector metav1.ListOptions, w podWatcher) error {
+	w.begin()
+	for page := selector; ; {
+		page.Limit = podPage
+		asking, cancel := context.WithTimeout(ctx, podTimeout)
+		list, err := p.pods.List(asking, page)
+		cancel()
+		if err != nil {
+			return err
+		}
+		for i := range list.Items {
+			w.see(&list.Items[i], false)
+		}
+		if page.Continue = list.Continue; page.Continue == "" {
+			selector.ResourceVersion = list.ResourceVersion
+			break
+		}
+	}
+	w.listed()
+	changes, err := p.pods.Watch(ctx, selector)
+	if err != nil {
+		return err
+	}
+	defer changes.Stop()
+	for change := range changes.ResultChan() {
+		pod, ok := change.Object.(*corev1.Pod)
+		if !ok {
+			return apierrors.FromObject(change.Object)
+		}
+		w.see(pod, change.Type == watch.Deleted)
+	}
+	return nil
+}
