@@ -110,37 +110,6 @@ const (
 	queueFull  = "the queue is full"
 )
 
-// handler routes requests.
-func (i *intake) handler() http.Handler {
-	mux := http.NewServeMux()
-	mux.HandleFunc("POST /v1/jobs", i.submit)
-	mux.HandleFunc("/v1/jobs", only("POST"))
-	mux.HandleFunc("POST /v1/batch", i.submitBatch)
-	mux.HandleFunc("/v1/batch", only("POST"))
-	mux.HandleFunc("GET /v1/jobs/{id}", i.job)
-	mux.HandleFunc("/v1/jobs/{id}", only("GET"))
-	mux.HandleFunc("POST /v1/jobs/{id}/redrive", i.redrive)
-	mux.HandleFunc("/v1/jobs/{id}/redrive", only("POST"))
-	mux.HandleFunc("POST /v1/jobs/{id}/drop", i.drop)
-	mux.HandleFunc("/v1/jobs/{id}/drop", only("POST"))
-	mux.HandleFunc("POST /v1/jobs/{id}/cancel", i.cancel)
-	mux.HandleFunc("/v1/jobs/{id}/cancel", only("POST"))
-	mux.HandleFunc("GET /v1/status", i.status)
-	mux.HandleFunc("/v1/status", only("GET"))
-	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		deny(w, http.StatusNotFound, fmt.Sprintf("path %q not found", r.URL.Path),
-			"/v1/jobs, /v1/batch, /v1/jobs/{id}, /v1/jobs/{id}/cancel, /v1/jobs/{id}/redrive, /v1/jobs/{id}/drop or /v1/status")
-	})
-	return routeSlashID(mux)
-}
-
-func only(method string) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Allow", method)
-		deny(w, http.StatusMethodNotAllowed, "method "+r.Method+" is not allowed", method)
-	}
-}
-
 // submit takes a job and answers 202 once it is accepted.
 func (i *intake) submit(w http.ResponseWriter, r *http.Request) {
 	i.take(w, r).write(w)

@@ -145,7 +145,7 @@ func (r *running) try(method, path, body string, header ...string) (answered, er
 	for i := 0; i < len(header); i += 2 {
 		request.Header.Add(header[i], header[i+1])
 	}
-	response, err := http.DefaultClient.Do(request)
+	response, err := http.DefaultTransport.RoundTrip(request) // a client would hide redirects
 	if err != nil {
 		return answered{}, err
 	}
