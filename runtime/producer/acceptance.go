@@ -17,9 +17,9 @@ import (
 func (i *intake) screen(ctx context.Context, id string) *reply {
 	switch known, _ := i.ledger.find(id); known.phase {
 	case confirmed:
-		return submitted(http.StatusOK, id, Done)
+		return submitted(http.StatusOK, id, Done).known()
 	case dropped:
-		return i.answerKnown(ctx, id)
+		return i.answerKnown(ctx, id).known()
 	}
 	return i.checkAccepting()
 }
@@ -79,8 +79,18 @@ func (t *ticket) settled() bool {
 // await waits for a job to be accepted, and returns the answer for its client.
 func (i *intake) await(ctx context.Context, t *ticket) *reply {
 	i.wait(ctx, t)
+	now := i.ledger.leave(t.entry)
+	r := i.outcome(ctx, t, now)
+	if t.known || now.resubmitted {
+		return r.known()
+	}
+	return r
+}
+
+// outcome returns the answer for a job whose client waits no longer.
+func (i *intake) outcome(ctx context.Context, t *ticket, now view) *reply {
 	id := t.entry.id
-	switch now := i.ledger.leave(t.entry); {
+	switch {
 	case now.phase == dropped, now.phase == accepted && (t.before || now.resubmitted):
 		return i.answerKnown(ctx, id)
 	case now.phase == accepted:

@@ -139,11 +139,20 @@ type WorkerStatus struct {
 
 // answer writes a body of JSON, with its length: the client knows that it has all
 // of it while the connection is still open.
-func answer(w http.ResponseWriter, code int, body any) {
+func answer(w http.ResponseWriter, code int, body any) { answerWith(w, code, body, remarks{}) }
+
+// answerWith is answer for a struct that gains the fields of remarks.
+func answerWith(w http.ResponseWriter, code int, body any, more remarks) {
 	var text bytes.Buffer
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
 	_ = encoder.Encode(body) // the answers have no value that JSON lacks
+	if more.Known || len(more.Warnings) > 0 {
+		end := text.Len() - len("}\n")
+		text.Truncate(end)
+		_ = encoder.Encode(more)
+		text.Bytes()[end] = ',' // in place of the second object's brace
+	}
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Content-Length", strconv.Itoa(text.Len()))
 	w.Header().Set("X-Content-Type-Options", "nosniff")

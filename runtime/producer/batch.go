@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,6 +28,9 @@ const (
 	pipelineBytes = 4 << 20
 	// roomPoll is how often a batch looks for room in a full backlog.
 	roomPoll = 5 * time.Millisecond
+	// batchCompare is for how long a batch reads bodies from the queue to compare them. A slow
+	// queue must not use up the time for the upload.
+	batchCompare = time.Minute
 )
 
 // batches is what the batches of an intake share. The time limits are fields, so that tests can set them.
@@ -66,7 +70,7 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 	// The lines that have arrived are submitted even if the connection breaks.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), i.batches.upload+i.acceptWithin)
 	defer cancel()
-	b := &batch{intake: i, request: r, answers: newBatchAnswers(i.batches.lines), room: i.batches.batchRoom}
+	b := &batch{intake: i, request: r, answers: newBatchAnswers(i.batches.lines), room: i.batches.batchRoom, compareUntil: time.Now().Add(batchCompare)}
 	refused := b.submitAll(ctx, newLineReader(i.batchBody(w, r), i.maxBytes.Load()))
 	_ = connection.SetWriteDeadline(time.Now().Add(writeTimeout))
 	if refused != nil {
@@ -111,9 +115,10 @@ type batch struct {
 	request *http.Request
 	answers *batchAnswers
 
-	pipeline []batchLine // the lines whose answers are not noted yet, in order
-	bytes    int         // of their bodies
-	room     time.Duration
+	pipeline     []batchLine // the lines whose answers are not noted yet, in order
+	bytes        int         // of their bodies
+	room         time.Duration
+	compareUntil time.Time
 	// halt is the answer for all further new jobs, once a line got 429 or 503. So the lines do not
 	// wait for a stalled queue one after the other, and no job that is read later overtakes the refused one.
 	// Lines that are in the pipeline already may still be accepted.
@@ -124,7 +129,7 @@ type batch struct {
 type batchLine struct {
 	number int
 	id     string // "" if it names no valid id
-	bytes  int
+	body   []byte
 	reply  *reply
 	ticket *ticket
 }
@@ -175,14 +180,14 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 	line := batchLine{number: text.number}
 	var job *jobpb.Job
 	if line.id, job, line.reply = b.read(ctx, text); line.reply == nil {
-		line.bytes = len(job.GetBody())
+		line.body = job.GetBody()
 		line.ticket, line.reply = b.hand(ctx, line.id, job)
 	}
 	if line.reply != nil {
 		b.haltAfter(line.reply)
 	}
 	b.pipeline = append(b.pipeline, line)
-	b.bytes += line.bytes
+	b.bytes += len(line.body)
 	for len(b.pipeline) > 0 && (len(b.pipeline) >= pipelineLines || b.bytes >= pipelineBytes || b.pipeline[0].decided()) {
 		b.answerFirst(ctx)
 	}
@@ -196,18 +201,19 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, *jobpb.Job, *
 	if refused != nil {
 		return post.id, nil, refused
 	}
-	if early := b.intake.screen(ctx, post.id); early != nil {
-		return post.id, nil, early
-	}
+	early := b.intake.screen(ctx, post.id)
 	for _, name := range []string{"Traceparent", "Tracestate"} {
 		post.header[name] = b.request.Header[name]
 	}
 	job, refused := jobOf(post.header)
-	if refused != nil {
-		return post.id, nil, refused
+	if maxBytes := b.intake.maxBytes.Load(); refused == nil && int64(len(post.body)) > maxBytes {
+		refused = tooLarge(maxBytes)
 	}
-	if maxBytes := b.intake.maxBytes.Load(); int64(len(post.body)) > maxBytes {
-		return post.id, nil, tooLarge(maxBytes)
+	switch {
+	case refused != nil:
+		return post.id, nil, cmp.Or(early, refused)
+	case early != nil:
+		return post.id, nil, b.intake.compare(ctx, early, post.body)
 	}
 	job.Body = post.body
 	return post.id, job, nil
@@ -268,10 +274,15 @@ func (b *batch) haltAfter(r *reply) {
 func (b *batch) answerFirst(ctx context.Context) {
 	line := b.pipeline[0]
 	b.pipeline[0] = batchLine{}
-	b.pipeline, b.bytes = b.pipeline[1:], b.bytes-line.bytes
+	b.pipeline, b.bytes = b.pipeline[1:], b.bytes-len(line.body)
 	if line.ticket != nil {
 		line.reply = b.intake.await(ctx, line.ticket)
 		b.haltAfter(line.reply)
+		if line.reply.Known {
+			ctx, cancel := context.WithDeadline(ctx, b.compareUntil)
+			defer cancel()
+			b.intake.compare(ctx, line.reply, line.body)
+		}
 	}
 	b.answers.add(line)
 }

@@ -19,6 +19,7 @@ type lineAnswer struct {
 	DuplicateOf int `json:"duplicateOf,omitempty"`
 	*JobStatus
 	*Problem
+	remarks
 }
 
 // batchTotals is the last line of the answer to a batch.
@@ -52,7 +53,7 @@ func newBatchAnswers(counted *prometheus.CounterVec) *batchAnswers {
 
 func (a *batchAnswers) add(line batchLine) {
 	r := line.reply
-	told := lineAnswer{Line: line.number, Status: r.code, ID: line.id, JobStatus: r.job, Problem: r.problem}
+	told := lineAnswer{Line: line.number, Status: r.code, ID: line.id, JobStatus: r.job, Problem: r.problem, remarks: r.remarks}
 	if r.wantedOfLine != "" {
 		told.Problem = &Problem{Error: r.problem.Error, Wanted: r.wantedOfLine}
 	}

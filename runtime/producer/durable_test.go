@@ -157,7 +157,7 @@ func TestAcceptedJobsOutliveTheProcess(t *testing.T) {
 
 	set[podenv.MaxPending] = "10"
 	third := start(t, set)
-	require.Equal(t, 202, third.call(t, "POST", "/v1/jobs?id=a", "another body").code, "posted again: it is there")
+	third.resubmits(t, "a", "another body", "202 known different")
 	require.Equal(t, 3, third.status(t).Waiting, "and runs nothing twice")
 	require.NoError(t, third.stop())
 }

@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -75,6 +76,8 @@ type endpoint interface {
 	explain(ctx context.Context, id string) (workpull.JobState, error)
 	// completed asks its queue about a job that is done.
 	completed(ctx context.Context, id string) (workpull.CompletedMessage, bool, error)
+	// body reads the body of an unfinished job from its durable queue.
+	body(ctx context.Context, id string) ([]byte, error)
 	// redrive and drop change a dead job, and return when the queue has stored that. The
 	// error is workpull.ErrNoDeadLetter when the job is not dead.
 	redrive(ctx context.Context, id string) error
@@ -121,18 +124,22 @@ func (i *intake) take(w http.ResponseWriter, r *http.Request) *reply {
 	if err != nil {
 		return refusal(http.StatusBadRequest, err.Error(), fmt.Sprintf("one id of at most %d printable characters, in the %s header or the id query parameter", maxIDLength, IDHeader))
 	}
-	if early := i.screen(r.Context(), id); early != nil {
-		return early
+	answered := i.screen(r.Context(), id)
+	if answered != nil && !answered.Known {
+		return answered
 	}
 	job, refused := i.read(w, r)
 	if refused != nil {
-		return refused
+		return cmp.Or(answered, refused)
 	}
-	t, refused := i.hand(r.Context(), id, job)
-	if refused != nil {
-		return refused
+	if answered == nil {
+		t, refused := i.hand(r.Context(), id, job)
+		if refused != nil {
+			return refused
+		}
+		answered = i.await(r.Context(), t)
 	}
-	return i.await(r.Context(), t)
+	return i.compare(r.Context(), answered, job.GetBody())
 }
 
 // read takes the job out of a request, or refuses it.

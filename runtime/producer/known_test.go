@@ -91,7 +91,10 @@ func TestAKnownJobIsToldAsItIs(t *testing.T) {
 
 				a = r.call(t, "POST", "/v1/jobs?id=done", "x")
 				require.Equal(t, 200, a.code, a.body)
-				require.JSONEq(t, `{"id":"done","state":"confirmed"}`, a.body)
+				require.Subset(t, a.fields(t), map[string]any{"id": "done", "state": "confirmed", "known": true})
+
+				r.resubmits(t, "dead", "y", "409 known different")
+				r.resubmits(t, "dead", "x", "409 known same")
 			}
 
 			a := r.call(t, "POST", "/v1/jobs/dropped/drop", "")
@@ -126,6 +129,8 @@ func TestAKnownJobIsToldAsItIs(t *testing.T) {
 
 			require.NoError(t, r.stop())
 			r = start(t, set)
+			r.resubmits(t, "dead", "y", "409 known different")
+			r.resubmits(t, "done", "y", "200 known") // its body is gone
 			judge(t, r)
 			s, again := r.status(t), r.job(t, "done")
 			require.Equal(t, Done, again.State)
@@ -142,7 +147,7 @@ func TestAKnownJobIsToldAsItIs(t *testing.T) {
 // counted counts the questions about single jobs.
 type counted struct {
 	endpoint
-	questions atomic.Int64
+	questions, bodies atomic.Int64
 }
 
 func (c *counted) explain(ctx context.Context, id string) (workpull.JobState, error) {
@@ -155,8 +160,13 @@ func (c *counted) completed(ctx context.Context, id string) (workpull.CompletedM
 	return c.endpoint.completed(ctx, id)
 }
 
+func (c *counted) body(ctx context.Context, id string) ([]byte, error) {
+	c.bodies.Add(1)
+	return c.endpoint.body(ctx, id)
+}
+
 // A new job costs no question, also where the queue has jobs from before. One that is
-// posted again costs one, or two when it is done.
+// posted again costs one, or two when it is done. Only a body from before is read.
 func TestNewJobsAreAcceptedWithoutAQuestion(t *testing.T) {
 	set := map[string]string{podenv.Queue: podenv.QueueEmbedded, podenv.QueueDir: filepath.Join(t.TempDir(), "queue")}
 	first := start(t, set)
@@ -175,8 +185,9 @@ func TestNewJobsAreAcceptedWithoutAQuestion(t *testing.T) {
 	for n, id := range []string{"old", "a"} {
 		a := r.call(t, "POST", "/v1/jobs?id="+id, "x")
 		require.Equal(t, 202, a.code)
-		require.JSONEq(t, `{"id":"`+id+`","state":"waiting"}`, a.body)
+		require.JSONEq(t, `{"id":"`+id+`","state":"waiting","known":true,"sameBody":true}`, a.body)
 		require.EqualValues(t, n+1, asked.questions.Load())
+		require.EqualValues(t, 1, asked.bodies.Load())
 	}
 }
 

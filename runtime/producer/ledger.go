@@ -4,6 +4,7 @@ import (
 	"container/list"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"maps"
 	"slices"
 	"sync"
@@ -32,6 +33,7 @@ type record struct {
 	id       string
 	phase    phase
 	job      *jobpb.Job // until it is accepted
+	digest   uint64     // of the body that was posted here; 0 if none was
 	err      error      // why it is refused
 	received time.Time
 	accepted time.Time
@@ -51,6 +53,7 @@ type view struct {
 	err                          error
 	received, accepted, finished time.Time
 	resubmitted                  bool
+	digest                       uint64 // of the body that was stored; 0 if that is not known
 }
 
 var (
@@ -64,6 +67,7 @@ var (
 // waiting jobs, by what workers hold, and by maxFinished.
 type ledger struct {
 	clock clock.PassiveClock
+	seed  maphash.Seed
 
 	mu       sync.Mutex
 	limit    int // jobs that may wait
@@ -87,7 +91,7 @@ type ledger struct {
 
 func newLedger(clock clock.PassiveClock, limit int, durable bool) *ledger {
 	return &ledger{
-		clock: clock, limit: limit, durable: durable,
+		clock: clock, seed: maphash.MakeSeed(), limit: limit, durable: durable,
 		records: map[string]*record{}, queue: list.New(), offers: map[uint64]*record{}, done: list.New(),
 	}
 }
@@ -99,9 +103,13 @@ func (l *ledger) allow(limit int) {
 	l.limit = limit
 }
 
+// digest stands for a body in this process. It is never 0.
+func (l *ledger) digest(body []byte) uint64 { return maphash.Bytes(l.seed, body) | 1 }
+
 // submit enters a job, or finds the one with that id. The caller waits for
 // settled and then calls leave.
 func (l *ledger) submit(id string, job *jobpb.Job) (r *record, known bool, err error) {
+	digest := l.digest(job.GetBody())
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.forget()
@@ -112,7 +120,7 @@ func (l *ledger) submit(id string, job *jobpb.Job) (r *record, known bool, err e
 	if l.pending() >= l.limit {
 		return nil, false, l.atLimit()
 	}
-	r = &record{id: id, job: job, received: l.clock.Now(), settled: make(chan struct{}), waiters: 1}
+	r = &record{id: id, job: job, digest: digest, received: l.clock.Now(), settled: make(chan struct{}), waiters: 1}
 	r.place = l.queue.PushBack(r)
 	l.records[id] = r
 	l.open++
@@ -168,6 +176,8 @@ func (r *record) view() view {
 	v := view{phase: r.phase, err: r.err, received: r.received, accepted: r.accepted, finished: r.finished, resubmitted: r.resubmitted}
 	if r.resubmitted {
 		v.received, v.accepted, v.finished = time.Time{}, time.Time{}, time.Time{}
+	} else if !r.accepted.IsZero() { // until then, the queue may turn out to have another body
+		v.digest = r.digest
 	}
 	return v
 }

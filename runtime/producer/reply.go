@@ -12,6 +12,23 @@ type reply struct {
 	job     *JobStatus // nil if the answer says nothing about the job
 	// wantedOfLine replaces problem.Wanted in the answer to a line of a batch, unless it is empty.
 	wantedOfLine string
+	remarks
+}
+
+// remarks are the fields of an answer that say what a request did not bring about.
+type remarks struct {
+	// Known reports that the submission created no job, because its id has one.
+	Known bool `json:"known,omitempty"`
+	// SameBody reports whether that job has the same body. It is nil if they were not compared.
+	SameBody *bool `json:"sameBody,omitempty"`
+	// Warnings name what was ignored.
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// known marks the answer to a resubmission, unless it says nothing about the job.
+func (r *reply) known() *reply {
+	r.Known = r.job != nil
+	return r
 }
 
 func submitted(code int, id string, state State) *reply {
@@ -42,10 +59,10 @@ func (r *reply) write(w http.ResponseWriter) {
 	adviseRetry(w, r.code)
 	switch {
 	case r.problem == nil:
-		answer(w, r.code, Submitted{ID: r.job.ID, State: r.job.State})
+		answerWith(w, r.code, Submitted{ID: r.job.ID, State: r.job.State}, r.remarks)
 	case r.job == nil:
-		answer(w, r.code, r.problem)
+		answerWith(w, r.code, r.problem, r.remarks)
 	default:
-		answer(w, r.code, Conflict{*r.problem, *r.job})
+		answerWith(w, r.code, Conflict{*r.problem, *r.job}, r.remarks)
 	}
 }

@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net/http"
@@ -33,6 +34,31 @@ func (i *intake) answerKnown(ctx context.Context, id string) *reply {
 	default:
 		return submitted(http.StatusAccepted, id, status.State)
 	}
+}
+
+// compare adds to the answer for a known id whether the body is that of the first job. It adds
+// nothing if it cannot tell. The queue is read only for a job of which the ledger has no digest.
+func (i *intake) compare(ctx context.Context, r *reply, body []byte) *reply {
+	if !r.Known {
+		return r
+	}
+	switch first, _ := i.ledger.find(r.job.ID); {
+	case first.digest != 0:
+		r.SameBody = new(first.digest == i.ledger.digest(body))
+	case r.job.State == Done, r.job.State == Dropped: // the queue keeps only the id
+		return r
+	default:
+		stored, err := i.endpoint.body(ctx, r.job.ID)
+		if err != nil {
+			i.logger.Debug("failed to read a job's body for a comparison", "id", r.job.ID, "error", err)
+			return r
+		}
+		r.SameBody = new(bytes.Equal(stored, body))
+	}
+	if !*r.SameBody {
+		r.Warnings = append(r.Warnings, "the body differs from that of the first job with this id, and was ignored; wanted a new id for a new job")
+	}
+	return r
 }
 
 func unclear(id string) string {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/runtime/node"
@@ -157,6 +158,30 @@ func (s *source) completed(ctx context.Context, id string) (workpull.CompletedMe
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	return queue.Completed(ctx, id)
+}
+
+func (s *source) body(ctx context.Context, id string) ([]byte, error) {
+	_, queue, _ := s.parts()
+	if queue == nil {
+		return nil, errors.New("no durable queue is open")
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
+	defer cancel()
+	held, err := s.inspect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	epoch, err := workpull.NewQueueEpoch(held.Epoch)
+	if err != nil {
+		return nil, err
+	}
+	payloads, err := queue.Payloads(ctx, epoch, []string{id})
+	if err != nil {
+		return nil, err
+	}
+	var job jobpb.Job
+	err = proto.Unmarshal(payloads[0].Value(), &job)
+	return job.GetBody(), err
 }
 
 func (s *source) pods() map[string]string {

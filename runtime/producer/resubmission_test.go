@@ -1,0 +1,84 @@
+package producer
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"k8s.io/utils/clock"
+
+	"github.com/workpull/operator/runtime/internal/jobpb"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+// verdict puts what an answer says about a resubmission into words.
+func verdict(t *testing.T, code int, answer string) string {
+	t.Helper()
+	var told struct {
+		Known    bool
+		SameBody *bool
+		Warnings []string
+	}
+	require.NoError(t, json.Unmarshal([]byte(answer), &told))
+	words := fmt.Sprint(code)
+	if told.Known {
+		words += " known"
+	}
+	if told.SameBody != nil {
+		words += map[bool]string{true: " same", false: " different"}[*told.SameBody]
+	}
+	require.Equal(t, strings.HasSuffix(words, "different"), strings.Contains(strings.Join(told.Warnings, ""), "body differs"), answer)
+	return words
+}
+
+// resubmits requires the same verdict of both routes.
+func (r *running) resubmits(t *testing.T, id, body, want string) {
+	t.Helper()
+	a := r.call(t, "POST", "/v1/jobs?id="+id, body)
+	require.Equal(t, want, verdict(t, a.code, a.body), id)
+	b := r.batch(t, fmt.Sprintf(`{"id":%q,"text":%q}`, id, body))
+	line, _, _ := strings.Cut(b.body, "\n")
+	require.Equal(t, want, verdict(t, b.lines[0].Status, line), id)
+}
+
+func TestAResubmissionIsToldWhetherItsBodyDiffers(t *testing.T) {
+	p, r := ready(t, map[string]string{podenv.MaxJobBytes: "10"})
+	for id, body := range map[string]string{"a": "one", "dropped": "one", "empty": ""} {
+		a := r.call(t, "POST", "/v1/jobs?id="+id, body)
+		require.Equal(t, "202", verdict(t, a.code, a.body))
+	}
+	require.Equal(t, 200, r.call(t, "POST", "/v1/jobs/dropped/cancel", "").code)
+	r.resubmits(t, "a", "two", "202 known different")
+	r.resubmits(t, "a", "one", "202 known same")
+	r.resubmits(t, "empty", "", "202 known same")
+	r.resubmits(t, "empty", "x", "202 known different")
+	r.resubmits(t, "dropped", "two", "409 known different")
+
+	spawnRecorder(t, p, r)
+	r.answers(t, 200, "POST", "/v1/jobs?id=a", "one")
+	r.resubmits(t, "a", "two", "200 known different")
+	r.resubmits(t, "a", "one", "200 known same")
+	r.resubmits(t, "a", "too large to be read", "200 known")
+}
+
+// unreadable is an endpoint whose queue returns no body.
+type unreadable struct{ endpoint }
+
+func (unreadable) body(context.Context, string) ([]byte, error) { return nil, context.DeadlineExceeded }
+
+// The job in the ledger may itself be a resubmission, so its body proves nothing.
+func TestABodyIsNotCalledTheSameWithoutTheFirst(t *testing.T) {
+	l := newLedger(clock.RealClock{}, 10, true)
+	i := &intake{ledger: l, endpoint: unreadable{}, logger: slog.New(slog.DiscardHandler)}
+	l.load(7)
+	_, _, err := l.submit("a", &jobpb.Job{})
+	require.NoError(t, err)
+	for _, step := range []func(){func() { l.offer(1) }, func() { l.accept(1, 7) }, func() { l.confirm("a") }} {
+		step()
+		require.Equal(t, remarks{Known: true}, i.compare(t.Context(), submitted(202, "a", Waiting).known(), nil).remarks)
+	}
+}
