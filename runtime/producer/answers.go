@@ -147,7 +147,7 @@ func answerWith(w http.ResponseWriter, code int, body any, more remarks) {
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
 	_ = encoder.Encode(body) // the answers have no value that JSON lacks
-	if more.Known || len(more.Warnings) > 0 {
+	if more.Warnings = warningsOf(w, more.Warnings); more.Known || len(more.Warnings) > 0 {
 		end := text.Len() - len("}\n")
 		text.Truncate(end)
 		_ = encoder.Encode(more)

@@ -30,6 +30,8 @@ type batchTotals struct {
 	Duplicates int `json:"duplicates,omitempty"`
 	// UnreadFrom is the first line that was not read.
 	UnreadFrom int `json:"unreadFrom,omitempty"`
+	// Warnings are those of the request as a whole.
+	Warnings warnings `json:"warnings,omitempty"`
 }
 
 // batchAnswers collects the response to a batch.
@@ -54,6 +56,7 @@ func newBatchAnswers(counted *prometheus.CounterVec) *batchAnswers {
 func (a *batchAnswers) add(line batchLine) {
 	r := line.reply
 	told := lineAnswer{Line: line.number, Status: r.code, ID: line.id, JobStatus: r.job, Problem: r.problem, remarks: r.remarks}
+	told.Warnings.checkID(line.id)
 	if r.wantedOfLine != "" {
 		told.Problem = &Problem{Error: r.problem.Error, Wanted: r.wantedOfLine}
 	}
@@ -97,6 +100,7 @@ func (a *batchAnswers) code() int {
 }
 
 func (a *batchAnswers) write(w http.ResponseWriter) {
+	a.totals.Warnings = warningsOf(w, nil)
 	_ = a.encoder.Encode(a.totals)
 	adviseRetry(w, a.code())
 	w.Header().Set("Content-Type", "application/x-ndjson")

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/workpull/operator/runtime/internal/jobpb"
@@ -115,15 +114,19 @@ const (
 
 // submit takes a job and answers 202 once it is accepted.
 func (i *intake) submit(w http.ResponseWriter, r *http.Request) {
-	i.take(w, r).write(w)
+	id, notes, err := jobID(r)
+	var answered *reply
+	if err != nil {
+		answered = refusal(http.StatusBadRequest, err.Error(), fmt.Sprintf("one id of at most %d printable characters, in the %s header or the id query parameter", maxIDLength, IDHeader))
+	} else {
+		answered = i.take(w, r, id)
+	}
+	answered.Warnings = append(answered.Warnings, notes...)
+	answered.write(w)
 }
 
 // take returns the answer to POST /v1/jobs. A line of a batch goes through the same steps.
-func (i *intake) take(w http.ResponseWriter, r *http.Request) *reply {
-	id, err := jobID(r)
-	if err != nil {
-		return refusal(http.StatusBadRequest, err.Error(), fmt.Sprintf("one id of at most %d printable characters, in the %s header or the id query parameter", maxIDLength, IDHeader))
-	}
+func (i *intake) take(w http.ResponseWriter, r *http.Request, id string) *reply {
 	answered := i.screen(r.Context(), id)
 	if answered != nil && !answered.Known {
 		return answered
@@ -198,37 +201,6 @@ func (i *intake) brokenUpload(wanted string) *reply {
 		return unavailable("the upload was interrupted: "+i.accepting(), tryLater)
 	}
 	return refusal(http.StatusBadRequest, "failed to read the request body", wanted)
-}
-
-// jobID is the id that a request names; "" means none.
-func jobID(r *http.Request) (string, error) {
-	id, ok := "", false
-	for _, named := range [][]string{r.Header.Values(IDHeader), r.URL.Query()["id"]} {
-		for _, value := range named {
-			if ok && value != id {
-				return "", errors.New("the request has two different ids")
-			}
-			id, ok = value, true
-		}
-	}
-	if !ok {
-		return "", nil
-	}
-	return id, checkID(id)
-}
-
-func checkID(id string) error {
-	switch {
-	case strings.TrimSpace(id) == "":
-		return errors.New("the id is blank")
-	case utf8.RuneCountInString(id) > maxIDLength:
-		return fmt.Errorf("the id is too long: %d characters", utf8.RuneCountInString(id))
-	case !utf8.ValidString(id) || strings.ContainsFunc(id, func(r rune) bool { return !unicode.IsPrint(r) }):
-		return errors.New("the id contains unprintable characters")
-	case strings.HasPrefix(id, workpull.ReservedIDPrefix):
-		return fmt.Errorf("ids that begin with %q are reserved", workpull.ReservedIDPrefix)
-	}
-	return nil
 }
 
 // fieldsOf are the header fields for the worker.

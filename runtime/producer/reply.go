@@ -22,7 +22,7 @@ type remarks struct {
 	// SameBody reports whether that job has the same body. It is nil if they were not compared.
 	SameBody *bool `json:"sameBody,omitempty"`
 	// Warnings name what was ignored.
-	Warnings []string `json:"warnings,omitempty"`
+	Warnings warnings `json:"warnings,omitempty"`
 }
 
 // known marks the answer to a resubmission, unless it says nothing about the job.

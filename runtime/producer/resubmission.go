@@ -56,7 +56,7 @@ func (i *intake) compare(ctx context.Context, r *reply, body []byte) *reply {
 		r.SameBody = new(bytes.Equal(stored, body))
 	}
 	if !*r.SameBody {
-		r.Warnings = append(r.Warnings, "the body differs from that of the first job with this id, and was ignored; wanted a new id for a new job")
+		r.Warnings.add("the body differs from that of the first job with this id, and was ignored; wanted a new id for a new job")
 	}
 	return r
 }

@@ -12,6 +12,7 @@ import (
 type route struct {
 	method string
 	path   []string
+	reads  input
 	serve  http.HandlerFunc
 }
 
@@ -19,13 +20,13 @@ type route struct {
 // //v1/jobs. Many clients neither follow a redirect nor report it, so the job would be lost.
 func (i *intake) handler() http.Handler {
 	routes := []route{
-		{"POST", []string{"v1", "jobs"}, i.submit},
-		{"POST", []string{"v1", "batch"}, i.submitBatch},
-		{"GET", []string{"v1", "jobs", "{id}"}, i.job},
-		{"POST", []string{"v1", "jobs", "{id}", "cancel"}, i.cancel},
-		{"POST", []string{"v1", "jobs", "{id}", "redrive"}, i.redrive},
-		{"POST", []string{"v1", "jobs", "{id}", "drop"}, i.drop},
-		{"GET", []string{"v1", "status"}, i.status},
+		{"POST", []string{"v1", "jobs"}, jobInput, i.submit},
+		{"POST", []string{"v1", "batch"}, batchInput, i.submitBatch},
+		{"GET", []string{"v1", "jobs", "{id}"}, noInput, i.job},
+		{"POST", []string{"v1", "jobs", "{id}", "cancel"}, noInput, i.cancel},
+		{"POST", []string{"v1", "jobs", "{id}", "redrive"}, noInput, i.redrive},
+		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, i.drop},
+		{"GET", []string{"v1", "status"}, noInput, i.status},
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path := appendSegments(make([]string, 0, 4), r.URL.EscapedPath())
@@ -43,6 +44,9 @@ func (i *intake) handler() http.Handler {
 		}
 		if len(path) > 2 {
 			r.SetPathValue("id", path[2])
+		}
+		if notes := to.reads.ignored(r); len(notes) > 0 {
+			w = &warned{w, notes}
 		}
 		to.serve(w, r)
 	})

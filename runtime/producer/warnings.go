@@ -1,0 +1,139 @@
+package producer
+
+import (
+	"fmt"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// maxWarnings bounds the warnings of one answer. Each quotes at most 64 characters of a name or value.
+const maxWarnings = 10
+
+// warnings name what a client meant for Workpull, and Workpull ignores. Releases have accepted
+// such requests, so they cannot be refused.
+type warnings []string
+
+func (w *warnings) add(format string, values ...any) {
+	if len(*w) > maxWarnings { // one more than that shows that some are left out
+		return
+	}
+	if text := fmt.Sprintf(format, values...); !slices.Contains(*w, text) {
+		*w = append(*w, text)
+	}
+}
+
+func (w warnings) bounded() warnings {
+	if len(w) <= maxWarnings {
+		return w
+	}
+	return append(slices.Clip(w[:maxWarnings-1]), "further warnings are left out")
+}
+
+func (w *warnings) checkID(id string) {
+	if missingValue(id) {
+		w.add("the id %.64q looks like a missing value; of all jobs with this id, only the first runs", id)
+	}
+}
+
+// warned is the ResponseWriter of a request that has warnings. Every answer gains them.
+type warned struct {
+	http.ResponseWriter
+	warnings warnings
+}
+
+// Unwrap is for http.ResponseController.
+func (w *warned) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// warningsOf returns the warnings of an answer: its own, and then those of its request.
+func warningsOf(w http.ResponseWriter, own warnings) warnings {
+	if request, ok := w.(*warned); ok {
+		own = slices.Concat(own, request.warnings)
+	}
+	return own.bounded()
+}
+
+// input is what a route reads of a request, beside its path.
+type input uint8
+
+const (
+	noInput    input = iota
+	jobInput         // the body, the parameter id, and the headers of a job
+	batchInput       // the body and the trace context
+)
+
+// ignored returns a warning for each part of a request that its route does not read.
+func (in input) ignored(r *http.Request) (notes warnings) {
+	for name := range parameters(r.URL) {
+		if name != "id" || in != jobInput {
+			notes.add("the query parameter %.64q was ignored; wanted %s", name, in.wantedParameter())
+		}
+	}
+	for name, values := range r.Header {
+		switch {
+		case in == jobInput && (name == IDHeader || name == keyHeader || strings.HasPrefix(name, FieldPrefix)):
+		case meantForWorkpull(name):
+			notes.add("the header %.64q was ignored; wanted %s", name, in.wantedHeader(name))
+		case in == jobInput && name == "Content-Type":
+			notes.checkType(values)
+		case in != noInput && (name == "Traceparent" || name == "Tracestate") && values[0] != "":
+			if parent, state := traceOf(r.Header); parent == "" || name == "Tracestate" && state == "" {
+				notes.add("the header %q was ignored; wanted one traceparent, and at most %d bytes of printable ASCII in each trace header", name, maxTraceBytes)
+			}
+		}
+	}
+	if in == noInput && r.ContentLength != 0 {
+		notes.add("the body was ignored; wanted none on this route")
+	}
+	slices.Sort(notes) // headers have no order
+	return notes
+}
+
+func (w *warnings) checkType(values []string) {
+	if len(values) > 1 {
+		w.add("each Content-Type header but the first was ignored; wanted one")
+	}
+	kind, _, _ := strings.Cut(values[0], ";")
+	if kind = strings.ToLower(kind); strings.Contains(kind, "ndjson") || strings.Contains(kind, "jsonl") {
+		w.add("the whole body of type %.64q is one job; wanted POST /v1/batch for one job a line", kind)
+	}
+}
+
+// meantForWorkpull looks at a header's canonical name, in which only the first letter of a word
+// can be in upper case. Other unknown headers are those of proxies and libraries.
+func meantForWorkpull(name string) bool {
+	return strings.Contains(name, "orkpull") || strings.Contains(name, "ork-Pull") || strings.Contains(name, "dempotency")
+}
+
+func (in input) wantedParameter() string {
+	switch in {
+	case jobInput:
+		return "only id, with %26 for an & in the id"
+	case batchInput:
+		return `none, and the field "id" in each line`
+	}
+	return "none on this route, and %3F for a ? in an id"
+}
+
+var (
+	// headerTail captures what follows Workpull- or Workpull-Header-, however these are spelled.
+	headerTail = regexp.MustCompile(`(?i)work-?pull[-_.]*(?:headers?[-_.]*)?(.{0,64})`)
+	idTail     = regexp.MustCompile(`(?i)^(job|task|message)?[-_.]*id$`)
+)
+
+// wantedHeader returns the known name that is nearest to that of an ignored header.
+func (in input) wantedHeader(name string) string {
+	switch tail := headerTail.FindStringSubmatch(name); {
+	case in == batchInput:
+		return `the fields "id" and "header" in each line`
+	case in == noInput:
+		return "no such header on this route"
+	case tail == nil, strings.Contains(name, "dempotency"):
+		return keyHeader + " or " + IDHeader
+	case tail[1] == "", idTail.MatchString(tail[1]):
+		return IDHeader
+	default:
+		return FieldPrefix + tail[1] + " if the value is for the handler"
+	}
+}
