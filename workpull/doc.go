@@ -89,7 +89,7 @@
 //   - Accepting jobs before workers ask for them, and several at once:
 //     WithReliableStoreAhead, WithReliableCredits (example_store_ahead_test.go).
 //   - Attaching a worker by address: WithReliableRemoteProducer,
-//     WithReliableIdentity and Locate (example_attached_test.go).
+//     WithReliableIdentity, Locate and Announce (example_attached_test.go).
 //   - Durable queues, deduplication, and adopting running jobs after a restart:
 //     WithReliableDurableWorkQueue, WithReliableDeduplicationWindow,
 //     WithReliableAdoption (example_queue_test.go).
