@@ -10,11 +10,14 @@ import (
 // producer that starts together with its workers, or restarts, is away that long.
 const quietAbsence = 5 * time.Second
 
+// warnPause is the least time between two warnings. Causes differ by a port number, and a process has many workers.
+const warnPause = time.Minute
+
 // absence logs why a worker does not find its producer. The zero value means that it was found.
 type absence struct {
 	since  time.Duration
-	cause  string // logged last
-	warned bool
+	cause  string        // logged last
+	warned time.Duration // when; 0 is never
 }
 
 // note logs a failed look-up, unless it repeats the last line.
@@ -23,11 +26,13 @@ func (a *absence) note(logger log.Logger, now time.Duration, cause string) {
 		a.since = now
 	}
 	switch long := now-a.since >= quietAbsence; {
-	case long && (!a.warned || cause != a.cause):
-		a.warned = true
+	case long && (a.warned == 0 || cause != a.cause && now-a.warned >= warnPause):
+		a.warned = now
 		logger.Warnf("%s", cause)
-	case cause != a.cause:
+	case !long && cause != a.cause:
 		logger.Infof("%s", cause)
+	default:
+		return
 	}
 	a.cause = cause
 }

@@ -28,5 +28,9 @@ func TestAWorkerWarnsOnlyWhenItsProducerStaysAway(t *testing.T) {
 	for second, cause := range []string{"refused", "refused", "unknown", "unknown", "unknown", "unknown", "unknown", "refused"} {
 		a.note(&logged, time.Hour+time.Duration(second)*time.Second, cause)
 	}
-	require.Equal(t, []string{"info refused", "info unknown", "warn unknown", "warn refused"}, logged.lines)
+	require.Equal(t, []string{"info refused", "info unknown", "warn unknown"}, logged.lines)
+
+	a.note(&logged, 2*time.Hour, "unknown")
+	a.note(&logged, 2*time.Hour, "refused")
+	require.Equal(t, []string{"warn refused"}, logged.lines[3:], "another cause is logged after a pause")
 }

@@ -11,6 +11,16 @@ import (
 	"github.com/workpull/operator/workpull/internal/wire"
 )
 
+// WithReliableAnnouncements promises that each successor of this producer calls Announce for all
+// workers. They then make no look-up while the producer answers. Without it, a quiet worker
+// looks for a successor at every tenth tick.
+func WithReliableAnnouncements() ProducerOption {
+	return func(s *spec) error {
+		s.producer.Announces = true
+		return nil
+	}
+}
+
 // Announce tells the workers in the actor system at host:port where a producer endpoint is. They
 // look for their producer at once. If that fails and their last producer does not answer, they
 // register with this one. So a producer that has moved need not wait for DNS.

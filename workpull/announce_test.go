@@ -66,16 +66,28 @@ func TestAnAnnouncementReplacesAStaleAddress(t *testing.T) {
 	old, oldPort := startRemote(t)
 	home, _ := startRemote(t)
 	away, awayPort := startRemote(t)
-	spawnProducer(t, old, newDispatcher())
-	awaitRegistered(t, spawnWorker(t, away, "w", &worker{}, nameOf(oldPort).option()))
+	spawnProducer(t, old, newDispatcher(), workpull.WithReliableAnnouncements())
+	awaitRegistered(t, spawnWorker(t, away, "w", &worker{}, nameOf(oldPort).option(), workpull.WithReliableResendInterval(time.Second)))
 
-	stopSystem(old)
 	d := newDispatcher("a")
 	producer := spawnProducer(t, home, d, workpull.WithReliableDeliveryConfirmation())
-	await.True(t, "the worker runs the new producer's job", func() bool {
-		require.True(t, announce(t, producer, awayPort))
-		return d.confirmations() == 1
-	})
+	stopSystem(old)
+	require.True(t, announce(t, producer, awayPort)) // once, and before the worker has missed an answer
+	awaitConfirmations(t, d, 1)
+}
+
+func TestAWorkerFindsASuccessorThatDoesNotAnnounceItself(t *testing.T) {
+	old, oldPort := startRemote(t)
+	home, port := startRemote(t)
+	away, _ := startRemote(t)
+	spawnProducer(t, old, newDispatcher())
+	dns := nameOf(oldPort)
+	awaitRegistered(t, spawnWorker(t, away, "w", &worker{}, dns.option()))
+
+	d := newDispatcher("a")
+	spawnProducer(t, home, d, workpull.WithReliableDeliveryConfirmation())
+	dns.port.Store(int32(port))
+	awaitConfirmations(t, d, 1)
 }
 
 // The old producer may still answer, for example on a node without a kubelet. Only DNS can then
@@ -84,7 +96,7 @@ func TestAnAnnouncementMakesAWorkerAskDNS(t *testing.T) {
 	old, oldPort := startRemote(t)
 	home, port := startRemote(t)
 	away, awayPort := startRemote(t)
-	spawnProducer(t, old, newDispatcher())
+	spawnProducer(t, old, newDispatcher(), workpull.WithReliableAnnouncements())
 	dns := nameOf(oldPort)
 	awaitRegistered(t, spawnWorker(t, away, "w", &worker{}, dns.option(), workpull.WithReliableResendInterval(time.Second)))
 

@@ -33,7 +33,7 @@ type consumerController struct {
 	flush       *time.Timer
 	place       place
 	outbox      *outbox.Outbox // toward place, when it is on another node
-	announced   core.Peer      // by a producer, until the next look-up has ended
+	announced   core.Peer      // by a producer, until the worker moves or its own producer answers
 	accepted    [1]*core.Delivery
 	told        outcome // the delivery that the worker actor was told last
 	suspended   bool    // the worker actor is
@@ -253,7 +253,7 @@ func (c *consumerController) start(ctx *actor.ReceiveContext, now time.Duration)
 func (c *consumerController) registered(now time.Duration, from core.Peer, session, binding uint64, g core.Grant) {
 	c.core.RegisterAck(now, from, session, binding, g)
 	c.late.tell(c, c.place.peer)
-	c.absence = absence{}
+	c.absence, c.announced = absence{}, ""
 	c.arm()
 }
 
@@ -341,9 +341,6 @@ func (c *consumerController) do(now time.Duration, e *core.Effect) {
 	}
 }
 
-// reportFailure stands for the binding in a worker's outbox, which reports no failed send without one.
-const reportFailure = 1
-
 // send gives the producer's controller the local or the encoded form.
 func (c *consumerController) send(peer core.Peer, local protoMessage, encoded func() protoMessage) {
 	switch {
@@ -351,7 +348,7 @@ func (c *consumerController) send(peer core.Peer, local protoMessage, encoded fu
 	case c.place.local != nil:
 		_ = c.self.Tell(context.Background(), c.place.local, local)
 	case c.outbox != nil:
-		c.outbox.Message(reportFailure, encoded())
+		c.outbox.Message(0, encoded())
 	}
 }
 

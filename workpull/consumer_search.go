@@ -34,10 +34,9 @@ func resolveSafely(ctx context.Context, resolver peers, producer string) (p plac
 // found adopts where the producer is now. An announcement counts only if the look-up has failed
 // and the known producer is silent.
 func (c *consumerController) found(ctx *actor.ReceiveContext, now time.Duration, m *resolved) {
-	if m.err != nil && c.announced != "" && !c.core.Answered() {
+	if m.err != nil && c.announced != "" && c.core.Lost() {
 		m = &resolved{place: place{peer: c.announced}}
 	}
-	c.announced = ""
 	if m.err != nil {
 		c.absence.note(ctx.Logger(), now, c.endpoint.spec.name+": "+m.err.Error())
 		c.core.Resolved(now, "")
@@ -45,6 +44,7 @@ func (c *consumerController) found(ctx *actor.ReceiveContext, now time.Duration,
 	}
 	c.absence = absence{}
 	if m.place.peer != c.place.peer {
+		c.announced = ""
 		c.move(m.place)
 	}
 	c.core.Resolved(now, m.place.peer)

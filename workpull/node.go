@@ -14,6 +14,7 @@ import (
 	"github.com/tochemey/goakt/v3/address"
 	"github.com/tochemey/goakt/v3/goaktpb"
 	"github.com/tochemey/goakt/v3/remote"
+	"golang.org/x/sync/singleflight"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/workpull/operator/workpull/internal/core"
@@ -54,6 +55,7 @@ type node struct {
 	events hub
 
 	lookups chan struct{}
+	asking  singleflight.Group // for a producer's controller
 
 	mu          sync.Mutex
 	stop        context.CancelFunc

@@ -107,11 +107,21 @@ func (n *node) at(ctx context.Context, host string, port int, producer string) (
 	if n.isHere(host, port) {
 		return localTree{n}.Resolve(ctx, producer)
 	}
-	reply, err := n.lookup(ctx, host, port, &wire.Lookup{Producer: producer})
-	if err != nil {
-		return place{}, err
+	// The workers of a system look at the same time, and would flood a slow producer with connections.
+	answer := n.asking.DoChan(hostPort(host, port)+"/"+producer, func() (any, error) {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lookupTimeout)
+		defer cancel()
+		return n.lookup(ctx, host, port, &wire.Lookup{Producer: producer})
+	})
+	select {
+	case <-ctx.Done():
+		return place{}, fmt.Errorf("query the endpoint directory at %s: %w", hostPort(host, port), ctx.Err())
+	case a := <-answer:
+		if a.Err != nil {
+			return place{}, a.Err
+		}
+		return n.placeOf(a.Val.(*wire.LookupReply), host, port, producer)
 	}
-	return n.placeOf(reply, host, port, producer)
 }
 
 // placeOf reads what a node's directory says of a producer's controller.

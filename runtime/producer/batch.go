@@ -30,7 +30,7 @@ const (
 	roomPoll = 5 * time.Millisecond
 	// batchCompare is for how long a batch reads bodies from the queue to compare them. A slow
 	// queue must not use up the time for the upload.
-	batchCompare = time.Minute
+	batchCompare = 5 * time.Second
 )
 
 // batches is what the batches of an intake share. The time limits are fields, so that tests can set them.

@@ -3,6 +3,7 @@ package producer
 import (
 	"cmp"
 	"context"
+	"maps"
 	"strings"
 	"sync"
 	"time"
@@ -25,11 +26,13 @@ const (
 	settle = 3 * time.Second
 	// gatherTime bounds that wait. It covers a DNS cache of 30 s, for workers that ignore announcements.
 	gatherTime = 35 * time.Second
-	// gatherPause lies between two rounds of announcements, and latePause between those after gatherTime.
+	// gatherPause is the pause between two rounds of announcements.
 	gatherPause = 500 * time.Millisecond
-	latePause   = 10 * time.Second
-	// announceAtOnce bounds the announcements that are under way.
-	announceAtOnce = 64
+	// After gatherTime, pods from before the producer are still called for lateTime, with latePause.
+	lateTime  = 10 * time.Minute
+	latePause = 10 * time.Second
+	// announceAtOnce bounds the announcements that are under way. A silent pod takes 500 ms.
+	announceAtOnce = 512
 )
 
 // startGather begins to gather the workers of a new endpoint, and returns the function that ends it.
@@ -45,10 +48,7 @@ func (p *process) startGather(ctx context.Context, endpoint *actor.PID) (stop fu
 	}
 	g.hold(ctx, p.gatherTime)
 	var running sync.WaitGroup
-	running.Go(func() {
-		defer cancel() // ends the watch
-		g.run(ctx)
-	})
+	running.Go(func() { g.run(ctx) })
 	return func() {
 		cancel()
 		running.Wait()
@@ -63,18 +63,27 @@ type gathering struct {
 	port     int // of remoting, the same in all pods
 	lease    time.Duration
 	begun    time.Time
+
+	registered []workpull.WorkerSnapshot // by the controller's last answer
 }
 
-// run returns when gatherTime is over and no pod from before the endpoint is missing.
-// Later pods get announcements until then too, because DNS caches mislead them as well.
+// run returns after gatherTime if no pod from before the endpoint is missing, and else after lateTime.
+// Later pods are called during gatherTime too, because DNS caches mislead them as well.
 func (g *gathering) run(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, g.process.gatherTime+lateTime)
+	defer cancel() // ends the watch
+	loaded, _ := g.process.source.inspect(ctx)
 	running, err := g.process.pods.Workers(ctx, g.producer)
 	if err != nil {
 		return
 	}
 	earlier := running()
-	for holding := true; ; {
-		missing := g.announce(ctx, running())
+	for holding := time.Since(g.begun) < g.process.gatherTime; ; {
+		pods := running()
+		if time.Since(g.begun) >= g.process.gatherTime {
+			maps.DeleteFunc(pods, func(uid string, _ node.WorkerPod) bool { return earlier[uid] == node.WorkerPod{} })
+		}
+		missing := g.announce(ctx, pods)
 		waited := time.Since(g.begun)
 		left, awaited := g.process.gatherTime-waited, false
 		for uid := range earlier {
@@ -90,7 +99,9 @@ func (g *gathering) run(ctx context.Context) {
 			g.hold(ctx, left)
 		case holding:
 			g.hold(ctx, min(left, settle))
-			g.warn(earlier, waited)
+			if loaded.Epoch != 0 && loaded.Waiting > 0 {
+				g.warn(earlier, waited)
+			}
 		}
 		holding = awaited
 		wait := gatherPause
@@ -106,8 +117,10 @@ func (g *gathering) run(ctx context.Context) {
 // announce calls the pods that have not registered. For each that may have a worker, it returns
 // whether the pod answered, by UID.
 func (g *gathering) announce(ctx context.Context, pods map[string]node.WorkerPod) map[string]bool {
-	snapshot, _ := g.process.source.inspect(ctx) // without an answer, no pod counts as registered
-	for _, w := range snapshot.Workers {
+	if snapshot, err := g.process.source.inspect(ctx); err == nil {
+		g.registered = snapshot.Workers
+	}
+	for _, w := range g.registered {
 		uid, _, _ := strings.Cut(w.Identity, "/")
 		delete(pods, uid)
 	}

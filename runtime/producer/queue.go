@@ -74,6 +74,9 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableMaxBackoff(s.BackoffMax),
 		workpull.WithReliablePackedDispatch(), // so that surplus pods hold nothing
 	}
+	if p.pods != nil {
+		options = append(options, workpull.WithReliableAnnouncements())
+	}
 	if s.WorkerLease > 0 {
 		options = append(options, workpull.WithReliableLease(s.WorkerLease))
 	}

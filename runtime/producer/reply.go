@@ -15,7 +15,7 @@ type reply struct {
 	remarks
 }
 
-// remarks are the fields of an answer that say what a request did not bring about.
+// remarks are the fields of an answer that say what the producer ignored.
 type remarks struct {
 	// Known reports that the submission created no job, because its id has one.
 	Known bool `json:"known,omitempty"`

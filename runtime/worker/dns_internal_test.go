@@ -21,6 +21,9 @@ func TestSlotsShareOneLookUpOfASlowDNS(t *testing.T) {
 		s := &sharedLookup{query: func(ctx context.Context, network, _ string) ([]netip.Addr, error) {
 			assert.Equal(t, "ip4", network)
 			n := queries.Add(1)
+			if n == 1 { // its packet is lost
+				<-ctx.Done()
+			}
 			<-time.After(2600 * time.Millisecond)
 			return []netip.Addr{netip.AddrFrom4([4]byte{10, 0, 0, byte(n)})}, ctx.Err()
 		}}
@@ -37,12 +40,13 @@ func TestSlotsShareOneLookUpOfASlowDNS(t *testing.T) {
 		}
 		var slots sync.WaitGroup
 		for range 100 {
-			slots.Go(func() { assert.Equal(t, []string{"10.0.0.1"}, find()) })
+			slots.Go(func() { assert.Equal(t, []string{"10.0.0.2"}, find()) })
 		}
 		slots.Wait()
-		require.EqualValues(t, 1, queries.Load())
+		require.EqualValues(t, 4, queries.Load(), "one for each tick without an answer")
 
 		<-time.After(resendInterval)
-		require.Equal(t, []string{"10.0.0.2"}, find(), "an answer is kept for one tick")
+		require.Equal(t, []string{"10.0.0.5"}, find(), "an answer is kept for one tick")
+		<-time.After(2 * dnsTimeout) // all queries end
 	})
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// locator finds the address of the producer's node. The pod changes, and GoAkt compares addresses as strings, so that it is the
-// pod's own and never a Service's.
+// locator finds the address of the producer's node. It returns the pod's address and never a
+// Service's, because GoAkt compares addresses as strings.
 type locator struct {
 	system   actor.ActorSystem
 	host     string // a name or an address; empty: ask the cluster's registry

@@ -20,7 +20,9 @@ func TestCutOffWorkerStartsNoBufferedJob(t *testing.T) {
 	in.submit("running", work{Hold: "running"})
 	w.awaitRun("running", 1)
 	behind := in.submitMany("behind", 20, work{Sleep: "100ms"})
-	t.Logf("the worker holds %d jobs", in.now().InFlight)
+	if held := in.now().InFlight; held < 2 {
+		t.Fatalf("the worker holds %d jobs, want some behind the running one", held)
+	}
 
 	w.must(env.node(w.ctx, "cut", "node2"), "cut node2 off")
 	mend := w.mender("node2")

@@ -58,7 +58,7 @@ func EncodeRegister(r *core.Registration) *wire.Register {
 func EncodeRegisterAck(e *core.Effect) *wire.RegisterAck {
 	return &wire.RegisterAck{
 		Session: e.Session, Binding: e.Binding, Confirmed: e.Confirmed, Nonce: e.Nonce, LeaseNanos: int64(e.Lease), Retired: e.Retired,
-		Epoch: e.Epoch, Adopted: encodeHeld(e.Adopted), Snoozes: e.Snoozes,
+		Epoch: e.Epoch, Adopted: encodeHeld(e.Adopted), Snoozes: e.Snoozes, Announces: e.Announces,
 	}
 }
 
@@ -84,7 +84,7 @@ func DecodeRegisterAck(m *wire.RegisterAck) (core.Grant, bool) {
 	confirmed, ok := DecodeConfirmed(m)
 	return core.Grant{
 		Confirmed: confirmed, Nonce: m.GetNonce(), Lease: DecodeLease(m), Retired: m.GetRetired(),
-		Epoch: m.GetEpoch(), Adopted: decodeHeld(m.GetAdopted()), Snoozes: m.GetSnoozes(),
+		Epoch: m.GetEpoch(), Adopted: decodeHeld(m.GetAdopted()), Snoozes: m.GetSnoozes(), Announces: m.GetAnnounces(),
 	}, ok
 }
 

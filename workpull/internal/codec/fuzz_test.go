@@ -87,6 +87,8 @@ func FuzzRegisterAck(f *testing.F) {
 		require.Equal(t, fuzzedWindow-1, c.Status().Buffered, "the first is missing, the rest waits")
 		messages = sent(c)
 		c.Tick(2 * time.Second)
+		grant.Nonce++ // with a short lease, the tick registers, and the answer asks for the gap
+		c.RegisterAck(2*time.Second, "peer", m.GetSession(), m.GetBinding(), grant)
 		messages = append(messages, sent(c)...)
 		require.NotEmpty(t, messages)
 		require.Equal(t, []core.Range{{First: first + 2, Last: first + fuzzedWindow}}, messages[len(messages)-1].Received)

@@ -47,8 +47,13 @@ type Consumer struct {
 	lease     time.Duration
 	snoozes   bool // the producer knows the exceptions Snoozed and Dead
 
-	heard, spoke bool // since the last tick
-	silent       int  // silent ticks in a row
+	announces bool // the producer's successors announce themselves
+
+	heard, spoke     bool // since the last tick
+	silent           int  // silent ticks in a row
+	waited, patience int  // ticks since the latest registration, and how many it may stay open
+	overdue          bool // it was open during a whole silent tick
+	heartbeats       uint // registrations after silence
 
 	control    uint64
 	confirmed  uint64 // every sequence up to here is done
@@ -152,8 +157,9 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 		}
 		c.tellDone(now, g.Adopted)
 	}
-	c.answered, c.renewedAt = true, c.nonceAt
-	if g.Epoch > 0 { // else the producer has no queue, or has not loaded it yet
+	c.answered, c.renewedAt, c.overdue, c.announces = true, c.nonceAt, false, g.Announces
+	c.patience = min(c.waited+1, maxPatience) // the next answer may take as long
+	if g.Epoch > 0 {                          // else the producer has no queue, or has not loaded it yet
 		c.epoch = g.Epoch
 	}
 	c.hear(now)

@@ -3,8 +3,9 @@ package core
 import "time"
 
 // A worker's heartbeat is a registration. It goes to the controller that the worker knows, so
-// it needs no look-up. The worker looks for its producer only when a registration gets no
-// answer, or when the caller has news (rule 74).
+// it needs no look-up. The worker looks for its producer when a registration gets no answer, or
+// when the caller has news (rule 74). A producer that was replaced can still answer. So a quiet
+// worker also looks now and then, unless its producer's successors announce themselves.
 //
 // The producer counts the lease from the arrival of a message. The worker counts it from when it
 // sent the last registration that was answered, which is no later. It starts no job after that
@@ -18,6 +19,13 @@ const silentTicks = 3
 // registers at every second tick, hence the tick is half as long again.
 const heartbeatsPerLease = 3
 
+// maxPatience bounds the ticks for which a registration stays open. Only the latest one counts
+// (rule 75), so a worker that registered at each tick would never hear a slow producer.
+const maxPatience = 4
+
+// heartbeatsPerLook is how many heartbeats a quiet worker sends for each routine look-up.
+const heartbeatsPerLook = 5
+
 // Interval is how often Tick is wanted. The lease shortens it, so that a quiet
 // worker is heard three times within it (B5).
 func (c *Consumer) Interval() time.Duration {
@@ -30,8 +38,8 @@ func (c *Consumer) Interval() time.Duration {
 // leased reports whether the lease cannot have ended.
 func (c *Consumer) leased(now time.Duration) bool { return now-c.renewedAt < c.lease }
 
-// Answered reports whether the producer has answered the latest registration.
-func (c *Consumer) Answered() bool { return c.session != 0 && c.answered }
+// Lost reports whether the worker has no binding, or has waited a whole tick for an answer.
+func (c *Consumer) Lost() bool { return c.session == 0 || c.overdue }
 
 // Tick does one thing: register after silence or a third of the lease, repeat a farewell that
 // was not acknowledged, ask for a gap, or give a sign of life (rule 84).
@@ -42,10 +50,14 @@ func (c *Consumer) Tick(now time.Duration) {
 		c.silent = min(c.silent+1, silentTicks)
 	}
 	switch {
-	case !c.Answered():
+	case c.session == 0 || !c.answered:
+		c.insist(now, heard)
+	case !heard:
 		c.renew(now)
-		c.Look()
-	case !heard || now-c.renewedAt >= c.lease/heartbeatsPerLease:
+		if c.heartbeats++; c.heartbeats%heartbeatsPerLook == 0 && !c.announces {
+			c.Look()
+		}
+	case now-c.renewedAt >= c.lease/heartbeatsPerLease:
 		c.renew(now)
 	case c.draining && !c.drained:
 		c.sendDrain()
@@ -55,6 +67,21 @@ func (c *Consumer) Tick(now time.Duration) {
 		c.askForGap(now)
 	case len(c.exceptions) > 0 || !spoke:
 		c.ack()
+	}
+}
+
+// insist repeats a registration after its patience, which doubles each time. Until then, a
+// confirmation keeps the lease.
+func (c *Consumer) insist(now time.Duration, heard bool) {
+	switch c.waited++; {
+	case c.waited >= c.patience:
+		c.patience = min(2*c.waited, maxPatience)
+		c.renew(now)
+	case c.session != 0:
+		c.ack()
+	}
+	if c.overdue = !heard; c.Lost() {
+		c.Look()
 	}
 }
 
@@ -79,7 +106,9 @@ func (c *Consumer) SendFailed() {
 func (c *Consumer) Resolved(now time.Duration, producer Peer) {
 	c.resolving = false
 	if producer != "" && (producer != c.producer || c.answered) {
-		c.producer = producer
+		if producer != c.producer {
+			c.producer, c.patience = producer, 1
+		}
 		c.renew(now)
 	}
 }
@@ -91,7 +120,7 @@ func (c *Consumer) renew(now time.Duration) {
 		return
 	}
 	c.nonce++
-	c.nonceAt, c.answered, c.spoke = now, false, true
+	c.nonceAt, c.waited, c.answered, c.spoke = now, 0, false, true
 	c.emit(Effect{Kind: SendRegister, Peer: c.producer, Registration: &Registration{
 		Producer: c.cfg.Producer, Endpoint: c.cfg.Endpoint, Identity: c.cfg.Identity,
 		Incarnation: c.cfg.Incarnation, Host: c.cfg.Host, Nonce: c.nonce, Draining: c.draining, RetiredBy: c.retiredBy, Held: c.held(),

@@ -277,6 +277,8 @@ type Grant struct {
 	Adopted *HeldAttempt
 	// Snoozes reports whether the producer knows the exceptions Snoozed and Dead.
 	Snoozes bool
+	// Announces is that of the ProducerConfig.
+	Announces bool
 }
 
 // Terminal is a failure that ends the controller.

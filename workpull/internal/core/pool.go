@@ -43,20 +43,24 @@ func (l *pool) cover() *Job {
 }
 
 // maxPassed bounds the jobs that pushFront looks at.
-const maxPassed = 64
+const maxPassed = 1024
 
-// pushFront puts a returned job at the head, but behind the older jobs there (rule 47). So jobs
-// keep their order, in whatever order they return. Its payload is there, or was asked for.
+// pushFront puts a returned job at the head, but behind the older jobs there (rule 47). The search
+// begins at the job that returned before it, which is usually its neighbour. So jobs keep their
+// order, unless they return more than maxPassed apart. Its payload is there, or was asked for.
 func (l *pool) pushFront(j *Job) {
 	j.prev, j.next = nil, l.head
-	if r := l.returned; r != nil && r.StoreSequence < j.StoreSequence {
-		j.prev, j.next = r, r.next
+	if r := l.returned; r != nil {
+		j.prev, j.next = r.prev, r
 	}
 	for range maxPassed {
-		if j.next == nil || !j.next.covered || j.next.StoreSequence >= j.StoreSequence {
+		if j.prev != nil && j.prev.StoreSequence > j.StoreSequence {
+			j.prev, j.next = j.prev.prev, j.prev
+		} else if j.next != nil && j.next.covered && j.next.StoreSequence < j.StoreSequence {
+			j.prev, j.next = j.next, j.next.next
+		} else {
 			break
 		}
-		j.prev, j.next = j.next, j.next.next
 	}
 	if j.prev == nil {
 		l.head = j

@@ -47,6 +47,9 @@ type ProducerConfig struct {
 	// to the one used last, so that other processes stay idle and can go. The
 	// default is round-robin (rule 42).
 	Packed bool
+	// Announces promises that a successor of this producer announces itself to the workers. False is
+	// left out when an endpoint moves, because older members refuse a field that they do not know.
+	Announces bool `json:",omitempty"`
 	// MaxAttempts is after how many charged attempts a job becomes a dead
 	// letter; 0 is never (B3).
 	MaxAttempts int

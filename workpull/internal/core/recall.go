@@ -115,8 +115,8 @@ func (p *Producer) sendRecall(b *binding, sequence uint64) {
 func (p *Producer) suspectNext() bool { return p.solos.length > 0 && !p.quiet.empty() }
 
 // takeBack recalls the jobs that a worker has not started, because it is retired or its
-// process runs empty. The last one is recalled first, so that the worker does not start a job
-// that has overtaken a recalled one.
+// process runs empty. The last one is recalled first, so that the worker starts no job
+// out of order.
 func (p *Producer) takeBack(now time.Duration, b *binding) {
 	first := len(b.recalls)
 	for len(b.recalls)-first < recallsPerTurn && b.loaded() {

@@ -42,6 +42,7 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 		g := Grant{
 			Confirmed: a.num("confirmed", 0), Nonce: a.num("nonce", s.c.nonce), Lease: a.duration("lease", DefaultLease), Retired: a.has("retired"),
 			Epoch: a.num("epoch", 0), Adopted: heldAttempt(a.str("adopted", "")), Snoozes: !a.has("old-producer"),
+			Announces: !a.has("unannounced"),
 		}
 		s.c.RegisterAck(s.now, producer, s.session, s.binding, g)
 	case "batch":
@@ -102,6 +103,8 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 		return s.c.Interval().String()
 	case "status":
 		return fmt.Sprintf("%+v", s.c.Status())
+	case "lost":
+		return strconv.FormatBool(s.c.Lost())
 	case "unheard":
 		return strconv.FormatBool(s.c.Unheard())
 	default:

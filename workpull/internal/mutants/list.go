@@ -54,16 +54,18 @@ var mutants = append([]mutant{
 	{"51", "nothing is dispatched after a requeue", "registration.go", "\tp.end(now, b, ReasonStopped)\n\tp.pump(now)", "\tp.end(now, b, ReasonStopped)"},
 	{"52", "every confirmation is told, asked or not", "flow.go", "if p.cfg.Confirmations {\n\t\tp.emit(Effect{Kind: DeliveryConfirmed", "{\n\t\tp.emit(Effect{Kind: DeliveryConfirmed"},
 
-	{"47, B4", "returned jobs lose their order", "pool.go", "j.next.StoreSequence >= j.StoreSequence {", "true {"},
+	{"47, B4", "returned jobs lose their order", "pool.go", "for range maxPassed {", "for range 0 {"},
 	{"B4", "a new worker is sent its whole window", "registration.go", "depth: minDepth}", "depth: MaxWindow}"},
 
 	// The consumer controller.
-	{"74", "a heartbeat needs a look-up", "contact.go", "heartbeatsPerLease:\n\t\tc.renew(now)", "heartbeatsPerLease:\n\t\tc.Look()"},
-	{"74", "a worker without an answer sends no heartbeat", "contact.go", "\t\tc.renew(now)\n\t\tc.Look()", "\t\tc.Look()"},
+	{"74", "a heartbeat needs a look-up", "contact.go", "case !heard:\n\t\tc.renew(now)", "case !heard:\n\t\tc.Look()"},
+	{"74", "a worker without an answer sends no heartbeat", "contact.go", "\tcase c.session != 0:\n\t\tc.ack()\n", ""},
+	{"75", "a slow answer never counts", "contact.go", "case c.waited >= c.patience:", "case true:"},
+	{"74", "a worker never looks for a successor", "contact.go", " && !c.announces {", " && false {"},
 	{"B5", "a job starts after the lease", "consumer.go", " || !c.leased(now) {", " {"},
 	{"B5", "an announced job starts after the lease", "consumer_control.go", " && c.leased(now) {", " {"},
-	{"B5", "the lease counts from the answer", "consumer.go", "true, c.nonceAt", "true, now"},
-	{"B5", "a busy worker does not renew its lease", "contact.go", " || now-c.renewedAt >= c.lease/heartbeatsPerLease:", ":"},
+	{"B5", "the lease counts from the answer", "consumer.go", "true, c.nonceAt,", "true, now,"},
+	{"B5", "a busy worker does not renew its lease", "contact.go", "case now-c.renewedAt >= c.lease/heartbeatsPerLease:", "case false:"},
 	{"74", "registrations carry one nonce", "contact.go", "\tc.nonce++\n", "\tc.nonce = 1\n"},
 	{"75", "every incarnation counts its nonces from one", "consumer.go", "nonce: cfg.FirstNonce, ", ""},
 	{"75", "an acknowledgement of an earlier registration is adopted", "consumer.go", " || g.Nonce != c.nonce ||", " ||"},

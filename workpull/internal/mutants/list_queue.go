@@ -90,7 +90,7 @@ var queueMutants = []mutant{
 	{"B15", "a worker tells a new queue what it did for the one before", "consumer.go", "\t\tc.disown(g.Epoch)\n", ""},
 	{"B13", "a worker that comes back to a binding gives back what it runs", "consumer.go", "r.session == session && r.binding == binding && r.delivery.Sequence == g.Confirmed+1", "false"},
 	{"B15", "a job starts before the registration is answered", "consumer.go", " || c.buffered == 0 || !c.answered ||", " || c.buffered == 0 ||"},
-	{"B15", "a lost answer leaves a worker idle", "contact.go", "case !c.Answered():", "case c.session == 0:"},
+	{"B15", "a lost answer leaves a worker idle", "contact.go", "case c.session == 0 || !c.answered:", "case c.session == 0:"},
 	{"B15", "the attempt of an earlier job goes on as one of a resubmitted one", "adopt.go", "j.state != jobWaiting || !h.of(j) {", "j.state != jobWaiting {"},
 	{"B15, B6", "the confirmation of an earlier job completes a resubmitted one", "late.go", "j == nil || !h.of(j) || ", "j == nil || "},
 	{"B15", "an attempt that was rejected is done", "adopt.go", "if o.declined == nil {", "if true {"},

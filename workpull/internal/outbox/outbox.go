@@ -37,8 +37,8 @@ type Config struct {
 	// Send delivers the messages or returns an error; it is called by one
 	// goroutine at a time.
 	Send func(ctx context.Context, messages []proto.Message) error
-	// Failed is told of the bindings whose messages may not have arrived. It
-	// must not block. Optional.
+	// Failed is told of a failed send, with the bindings whose messages may not
+	// have arrived. It must not block. Optional.
 	Failed func(bindings []uint64)
 	// Closed is called once when the outbox is closed and nothing is under
 	// way any more. Optional.
@@ -216,7 +216,7 @@ func (o *Outbox) fail(bindings []uint64) {
 	o.clear()
 	closed := o.closed
 	o.mu.Unlock()
-	if !closed && o.cfg.Failed != nil && len(bindings) > 0 {
+	if !closed && o.cfg.Failed != nil {
 		o.cfg.Failed(bindings)
 	}
 }

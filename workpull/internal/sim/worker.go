@@ -155,6 +155,7 @@ func (w *World) take(v *process, m *message) {
 		before := v.consumer.Status()
 		v.consumer.RegisterAck(w.now, m.from, m.session, m.binding, core.Grant{
 			Confirmed: m.number, Nonce: m.nonce, Lease: lease, Retired: m.retired, Epoch: m.epoch, Adopted: m.adopted, Snoozes: m.snoozes,
+			Announces: true, // no replaced controller answers for long here
 		})
 		w.judgeTaken(v, before, m)
 	case core.ControlAck:

@@ -389,7 +389,9 @@ type RegisterAck struct {
 	Adopted *Held `protobuf:"bytes,8,opt,name=adopted,proto3" json:"adopted,omitempty"`
 	// The producer knows the exceptions KIND_SNOOZED and KIND_DEAD. An older one drops
 	// a Control that has them, so the worker sends KIND_REJECTED in their place.
-	Snoozes       bool `protobuf:"varint,9,opt,name=snoozes,proto3" json:"snoozes,omitempty"`
+	Snoozes bool `protobuf:"varint,9,opt,name=snoozes,proto3" json:"snoozes,omitempty"`
+	// A successor of this producer announces itself, so the worker need not look for one.
+	Announces     bool `protobuf:"varint,10,opt,name=announces,proto3" json:"announces,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -483,6 +485,13 @@ func (x *RegisterAck) GetAdopted() *Held {
 func (x *RegisterAck) GetSnoozes() bool {
 	if x != nil {
 		return x.Snoozes
+	}
+	return false
+}
+
+func (x *RegisterAck) GetAnnounces() bool {
+	if x != nil {
+		return x.Announces
 	}
 	return false
 }
@@ -1368,7 +1377,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\x04R\x05token\x12%\n" +
-	"\x0estore_sequence\x18\x04 \x01(\x04R\rstoreSequence\"\x92\x02\n" +
+	"\x0estore_sequence\x18\x04 \x01(\x04R\rstoreSequence\"\xb0\x02\n" +
 	"\vRegisterAck\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x1c\n" +
@@ -1379,7 +1388,9 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\aretired\x18\x06 \x01(\bR\aretired\x12\x14\n" +
 	"\x05epoch\x18\a \x01(\x04R\x05epoch\x120\n" +
 	"\aadopted\x18\b \x01(\v2\x16.workpull.wire.v1.HeldR\aadopted\x12\x18\n" +
-	"\asnoozes\x18\t \x01(\bR\asnoozes\"1\n" +
+	"\asnoozes\x18\t \x01(\bR\asnoozes\x12\x1c\n" +
+	"\tannounces\x18\n" +
+	" \x01(\bR\tannounces\"1\n" +
 	"\x05Range\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\x04R\x04last\"\xfb\x01\n" +
