@@ -29,7 +29,6 @@ const (
 	reservedPrefix   = "Workpull-"
 	directoryPrefix  = reservedPrefix + "directory-"
 	controllerPrefix = reservedPrefix + "controller-"
-	registrarPrefix  = reservedPrefix + "registrar-"
 )
 
 // lookupTimeout bounds every look-up, probe and resolution (rule 26).

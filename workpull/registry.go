@@ -15,6 +15,7 @@ import (
 	"github.com/tochemey/goakt/v3/address"
 	gerrors "github.com/tochemey/goakt/v3/errors"
 
+	"github.com/workpull/operator/internal/hidden"
 	"github.com/workpull/operator/workpull/internal/wire"
 )
 
@@ -154,55 +155,16 @@ func (n *node) holds(ctx context.Context, holder *address.Address) bool {
 	return !isGone(err)
 }
 
-// unregister removes a name from the registry. Only the end of an actor of
-// that name does so: a child is not checked against the registry and takes the
-// name over.
+// unregister removes a name from the registry. GoAkt's exported way is to stop an actor of that
+// name, which stops the whole system if a member with a copy of the name is lost.
 func (n *node) unregister(ctx context.Context, name string) error {
-	ctx, cancel := context.WithTimeout(ctx, registryTimeout)
-	defer cancel()
-	lasting := context.WithoutCancel(ctx)
-	registrar, err := n.system.Spawn(lasting, registrarPrefix+randomName(), new(idle), actor.WithLongLived(), actor.WithRelocationDisabled())
-	if err != nil {
-		return fmt.Errorf("spawn a registrar: %w", err)
+	registry, ok := hidden.Field(n.system, "cluster").(interface {
+		RemoveActor(ctx context.Context, name string) error
+	})
+	if !ok {
+		return errors.New("this version of GoAkt has no known way to remove a name")
 	}
-	defer func() { _ = registrar.Shutdown(lasting) }()
-	child, err := registrar.SpawnChild(lasting, name, new(idle), actor.WithLongLived())
-	if err != nil {
-		return fmt.Errorf("take the name over: %w", err)
-	}
-	// The registry is written by a queue: wait until the entry is ours, lest
-	// the removal comes first.
-	if err := poll(ctx, func() bool {
-		holder, err := n.system.RemoteActor(ctx, name)
-		return err == nil && holder.String() == child.ID()
-	}); err != nil {
-		return fmt.Errorf("wait for the registry to show the new holder: %w", err)
-	}
-	if err := child.Shutdown(lasting); err != nil {
-		return fmt.Errorf("stop the new holder: %w", err)
-	}
-	if err := poll(ctx, func() bool {
-		_, err := n.system.RemoteActor(ctx, name)
-		return errors.Is(err, gerrors.ErrActorNotFound)
-	}); err != nil {
-		return fmt.Errorf("wait for the registry to free the name: %w", err)
-	}
-	return nil
+	return registry.RemoveActor(ctx, name)
 }
-
-// idle does nothing. It is used by pointer: GoAkt panics on an actor that is not
-// one when it writes to the registry.
-type idle struct{}
-
-var _ actor.Actor = (*idle)(nil)
-
-// PreStart implements actor.Actor.
-func (*idle) PreStart(*actor.Context) error { return nil }
-
-// Receive implements actor.Actor.
-func (*idle) Receive(*actor.ReceiveContext) {}
-
-// PostStop implements actor.Actor.
-func (*idle) PostStop(*actor.Context) error { return nil }
 
 func hostPort(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }

@@ -152,3 +152,18 @@ func TestStoppedActorsAreAwaited(t *testing.T) {
 		return nil
 	})
 }
+
+// idle does nothing. It is used by pointer: GoAkt panics on an actor that is not
+// one when it writes to the registry.
+type idle struct{}
+
+var _ actor.Actor = (*idle)(nil)
+
+// PreStart implements actor.Actor.
+func (*idle) PreStart(*actor.Context) error { return nil }
+
+// Receive implements actor.Actor.
+func (*idle) Receive(*actor.ReceiveContext) {}
+
+// PostStop implements actor.Actor.
+func (*idle) PostStop(*actor.Context) error { return nil }

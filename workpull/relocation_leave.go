@@ -138,8 +138,7 @@ func (n *node) offer(s *spec) (*wire.Adopt, error) {
 
 // clearName waits until the actor tree and then the registry have forgotten that
 // the endpoint was here. GoAkt removes it from both later than it stops the
-// actor, and would remove the next holder's entry. Where it did not remove it, that is done here: to remove a
-// name an actor has to stop, which is safest where it harms nobody.
+// actor, and would remove the next holder's entry. Where it did not remove it, that is done here.
 func (n *node) clearName(ctx context.Context, name string) error {
 	if err := n.awaitGone(ctx, name); err != nil {
 		return fmt.Errorf("wait for %s to leave the actor tree: %w", name, err)

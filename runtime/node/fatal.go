@@ -5,13 +5,14 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"reflect"
 	"sync"
 	"syscall"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
 	"k8s.io/utils/clock"
+
+	"github.com/workpull/operator/internal/hidden"
 )
 
 // acceptPause is the time between two attempts to accept connections during a shortage.
@@ -23,15 +24,7 @@ type server interface{ Serve() error }
 // serverOf returns the server of a system that has started. GoAkt does not
 // export it. The result is nil for a version of GoAkt that keeps it elsewhere.
 func serverOf(system actor.ActorSystem) server {
-	value := reflect.Indirect(reflect.ValueOf(system))
-	if value.Kind() != reflect.Struct {
-		return nil
-	}
-	field := value.FieldByName("remoteServer")
-	if field.Kind() != reflect.Pointer || field.IsNil() {
-		return nil
-	}
-	s, _ := reflect.TypeAssert[server](reflect.NewAt(field.Type().Elem(), field.UnsafePointer()))
+	s, _ := hidden.Field(system, "remoteServer").(server)
 	return s
 }
 

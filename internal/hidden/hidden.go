@@ -1,0 +1,23 @@
+// Package hidden reaches what GoAkt does not export. Decisions 1 and 16 in docs/decisions give the reasons.
+package hidden
+
+import "reflect"
+
+// Field follows unexported fields that hold pointers, and returns nil if there is no such path.
+func Field(from any, path ...string) any {
+	for _, name := range path {
+		value := reflect.Indirect(reflect.ValueOf(from))
+		if value.Kind() != reflect.Struct {
+			return nil
+		}
+		field := value.FieldByName(name)
+		if field.Kind() == reflect.Interface {
+			field = field.Elem()
+		}
+		if field.Kind() != reflect.Pointer || field.IsNil() {
+			return nil
+		}
+		from = reflect.NewAt(field.Type().Elem(), field.UnsafePointer()).Interface()
+	}
+	return from
+}
