@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"strings"
 	"sync"
@@ -119,8 +120,10 @@ func memberProcess() error {
 	if err := m.join(strings.Split(hosts, ",")); err != nil {
 		return err
 	}
-	if _, err := workpull.Spawn(context.Background(), m.system, "dispatcher", newDispatcher(), workpull.AsReliableWorkPullingProducer()); err != nil {
-		return err
+	for _, name := range []string{"spare", "dispatcher"} {
+		if _, err := workpull.Spawn(context.Background(), m.system, name, newDispatcher(), workpull.AsReliableWorkPullingProducer()); err != nil {
+			return err
+		}
 	}
 	fmt.Println("start spawned")
 	_, err := io.Copy(io.Discard, os.Stdin)
@@ -177,6 +180,15 @@ func TestClusterFreesANameThatACrashedNodeLeft(t *testing.T) {
 	t.Logf("the name was free after %v", time.Since(began))
 	require.True(t, pid.IsRunning())
 	awaitConfirmations(t, d, 10)
+
+	// The address of a lost machine does not refuse.
+	silent, err := net.Listen("tcp", hostPort(c.remoting))
+	require.NoError(t, err)
+	defer silent.Close()
+	await.Until(t, "the name of a silent holder is free", func() error {
+		_, err := workpull.Spawn(context.Background(), members[0].system, "spare", newDispatcher(), workpull.AsReliableWorkPullingProducer())
+		return err
+	})
 }
 
 // A member that crashes and is back within a second takes along what it held of the registry, or leaves

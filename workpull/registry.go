@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -14,6 +15,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/address"
 	gerrors "github.com/tochemey/goakt/v3/errors"
+	"github.com/tochemey/goakt/v3/remote"
 
 	"github.com/workpull/operator/internal/hidden"
 	"github.com/workpull/operator/workpull/internal/wire"
@@ -129,29 +131,32 @@ func (n *node) free(ctx context.Context, name string) error {
 	return nil
 }
 
-// holds tells whether the holder of a name is, or may be, alive: only a
-// refused connection or the node's own word says that it is not.
+// holds tells whether the holder of a name is, or may be, alive. It is not if
+// its node refuses or says so, or is silent and no longer a member.
 func (n *node) holds(ctx context.Context, holder *address.Address) bool {
 	if n.isHere(holder.Host(), holder.Port()) {
 		pid, err := n.system.LocalActor(holder.Name())
 		return err == nil && pid.ID() == holder.String()
 	}
-	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	asking, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
-	reply, err := n.lookup(ctx, holder.Host(), holder.Port(), &wire.Lookup{Actor: holder.Name()})
+	reply, err := n.lookup(asking, holder.Host(), holder.Port(), &wire.Lookup{Actor: holder.Name()})
 	switch {
 	case err == nil:
 		return reply.GetAlive()
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return false
 	case !errors.Is(err, gerrors.ErrAddressNotFound):
-		return true
+		members, err := n.system.Peers(ctx, lookupTimeout)
+		return err != nil || slices.ContainsFunc(members, func(m *remote.Peer) bool {
+			return m.Host == holder.Host() && m.RemotingPort == holder.Port()
+		})
 	}
 	// No directory there: ask GoAkt itself. Its look-up answers from the
 	// registry, a send looks into the node's tree.
 	client := n.client()
 	defer client.close()
-	err = client.tell(ctx, n.self(), holder, &wire.Lookup{Actor: holder.Name()})
+	err = client.tell(asking, n.self(), holder, &wire.Lookup{Actor: holder.Name()})
 	return !isGone(err)
 }
 
