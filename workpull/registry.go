@@ -89,7 +89,7 @@ func isTransient(err error) bool {
 		errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, io.EOF) {
 		return true
 	}
-	for _, text := range []string{"deadline exceeded", "operation timeout", "client is closed", "connection refused", "connection reset"} {
+	for _, text := range []string{"deadline exceeded", "operation timeout", "client is closed", "connection refused", "connection reset", "is unreachable"} {
 		if strings.Contains(err.Error(), text) {
 			return true
 		}

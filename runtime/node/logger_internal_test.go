@@ -50,18 +50,24 @@ func (r *record) logger(level slog.Level) *slog.Logger {
 // A producer whose workers are attached is the only member of its cluster for as
 // long as it lives. Nothing is missing then, so its log must not warn.
 func TestLoneProducerDoesNotWarnOfMissingMembers(t *testing.T) {
+	var log record
+	startLoneProducer(t, log.logger(slog.LevelInfo))
+	require.Empty(t, log.lines("level=WARN"))
+}
+
+func startLoneProducer(t *testing.T, logger *slog.Logger) *Node {
+	t.Helper()
 	ports := testport.Free(t, 3)
 	s := &Settings{
 		Producer: "thumbs", System: "workpull-test", PodIP: "127.0.0.1",
 		RemotingPort: ports[0], GossipPort: ports[1], PeersPort: ports[2],
 	}
-	var log record
 	n, err := Start(await.Context(t), s, Options{
-		Role: Producer, Logger: log.logger(slog.LevelInfo), Kinds: []actor.Actor{&idle{}}, Peers: StaticPeers{},
+		Role: Producer, Logger: logger, Kinds: []actor.Actor{&idle{}}, Peers: StaticPeers{},
 	})
 	require.NoError(t, err)
-	defer n.Stop(t.Context())
-	require.Empty(t, log.lines("level=WARN"))
+	t.Cleanup(func() { n.Stop(t.Context()) })
+	return n
 }
 
 type idle struct{}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/discovery"
 	"k8s.io/utils/clock"
 )
@@ -36,6 +37,7 @@ type membership struct {
 	clock  clock.WithTicker
 	logger *slog.Logger
 	ctx    context.Context // of the node: GoAkt's provider methods take none
+	system actor.ActorSystem
 }
 
 var _ discovery.Provider = (*membership)(nil)
@@ -43,11 +45,18 @@ var _ discovery.Provider = (*membership)(nil)
 // ID is a name of our own, as discovery.Provider asks for.
 func (m *membership) ID() string { return "workpull" }
 
-// Initialize, Register, Deregister and Close have nothing to do: pods are
-// registered with Kubernetes by being there.
-func (m *membership) Initialize() error { return nil }
+// Initialize changes the registry's settings. It is the only call between their
+// creation and their first use.
+func (m *membership) Initialize() error {
+	if registry := registryOf(m.system); registry != nil {
+		waitForNoLostMember(registry)
+	} else {
+		m.logger.Warn("cannot configure the registry of this version of GoAkt; a lost member can keep others from starting for minutes")
+	}
+	return nil
+}
 
-// Register has nothing to do.
+// Register has nothing to do: pods are registered with Kubernetes by being there.
 func (m *membership) Register() error { return nil }
 
 // Deregister has nothing to do.

@@ -102,8 +102,9 @@ func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, e
 		actor.WithShutdownTimeout(stopTimeout),
 		actor.WithoutRelocation(),
 	}
+	members := &membership{peers: o.Peers, reach: dial, clock: clock.RealClock{}, logger: o.Logger, ctx: ctx}
 	if o.Role != Attached {
-		cluster, err := joinCluster(ctx, s, &o)
+		cluster, err := joinCluster(ctx, s, &o, members)
 		if err != nil {
 			return nil, err
 		}
@@ -113,6 +114,7 @@ func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, e
 	if err != nil {
 		return nil, fmt.Errorf("configure the actor system %s: %w", s.System, err)
 	}
+	members.system = system
 	// GoAkt serves every request from others under the context of the start.
 	serving, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{System: system, logger: o.Logger, fatals: logger.fatals, cancel: cancel}
@@ -132,19 +134,17 @@ func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, e
 	return n, nil
 }
 
-func joinCluster(ctx context.Context, s *Settings, o *Options) (*actor.ClusterConfig, error) {
+func joinCluster(ctx context.Context, s *Settings, o *Options, members *membership) (*actor.ClusterConfig, error) {
 	if err := ensureHome(); err != nil {
 		return nil, err
 	}
-	peers := o.Peers
-	if peers == nil {
+	if members.peers == nil {
 		found, err := peersOf(s, o.Successor)
 		if err != nil {
 			return nil, err
 		}
-		peers = found
+		members.peers = found
 	}
-	members := &membership{peers: peers, reach: dial, clock: clock.RealClock{}, logger: o.Logger, ctx: ctx}
 	if o.Role == Worker {
 		if err := members.awaitProducer(ctx); err != nil {
 			return nil, fmt.Errorf("join the cluster of producer %s: %w", s.Producer, err)
