@@ -512,6 +512,10 @@ func (c *producerController) bind(now time.Duration, e *core.Effect) {
 // unbind throws away what waits, so that nothing of an ended binding is sent
 // any more. The rest goes after the turn: an acknowledgement may follow.
 func (c *producerController) unbind(e *core.Effect) {
+	if e.Reason == core.ReasonLease && e.Sequence > 0 {
+		c.node.system.Logger().Warnf("%s: the lease of worker %s at %s has ended, because it is silent or cannot be reached; requeued %d jobs, of which one may run twice",
+			c.endpoint.spec.name, e.Registration.Identity, e.Registration.Host, e.Sequence)
+	}
 	to := c.carrier(e)
 	to.close()
 	if c.bound[to.peer] == to {

@@ -92,7 +92,7 @@ type Link struct {
 	// pod is being deleted. Nil: the producer is not asked.
 	Deleted func()
 
-	up       atomic.Bool
+	host     atomic.Pointer[string] // of the producer, while the link is open
 	failure  atomic.Pointer[error]
 	answered bool // whether the pod is being deleted; only Run uses it
 }
@@ -100,7 +100,7 @@ type Link struct {
 // Run holds the link open until ctx ends.
 func (l *Link) Run(ctx context.Context) {
 	pause := linkBackoff
-	defer l.up.Store(false)
+	defer l.host.Store(nil)
 	named := false // whether the log names the other producer that was reached
 	for failures := 0; ctx.Err() == nil; {
 		err := l.hold(ctx)
@@ -108,7 +108,7 @@ func (l *Link) Run(ctx context.Context) {
 			return
 		}
 		l.failure.Store(&err)
-		if l.up.Swap(false) {
+		if l.host.Swap(nil) != nil {
 			failures, pause, named = 0, linkBackoff, false
 		}
 		failures++
@@ -154,7 +154,7 @@ func (l *Link) hold(ctx context.Context) error {
 	if other != "" {
 		return otherProducerError{l.otherProducer(host, other)}
 	}
-	l.up.Store(true)
+	l.host.Store(&host)
 	l.Logger.Info("connected to the producer", "host", host)
 	return errors.Join(errors.New("connection closed"), l.attend(answers))
 }
@@ -227,4 +227,12 @@ func (l *Link) Failure() error {
 }
 
 // Up tells whether the link is open.
-func (l *Link) Up() bool { return l.up.Load() }
+func (l *Link) Up() bool { return l.host.Load() != nil }
+
+// Host is the producer's address while the link is open, and "" otherwise.
+func (l *Link) Host() string {
+	if host := l.host.Load(); host != nil {
+		return *host
+	}
+	return ""
+}

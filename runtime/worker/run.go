@@ -202,7 +202,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	p.logger.Info("worker started", "producer", s.Producer, "pool", s.Pool, "identity", p.id,
 		"concurrency", s.Concurrency, "window", s.FlowControlWindow, "membership", s.Membership)
 	if role == node.Worker {
-		err = p.watchSplit(ctx)
+		err = p.watchSplit(ctx, n.System)
 	} else {
 		<-ctx.Done()
 	}

@@ -17,6 +17,12 @@ type binding struct {
 	slot  int           // place in registration order
 	heard time.Duration // on the lease clock
 
+	// A send has failed at failedAt, on the lease clock, and the worker has not asked for jobs since.
+	// It does so after each answer to a registration, so its other messages do not show that it can be reached.
+	// After a lease of that, its signs of life are ignored, so the binding ends a lease later.
+	unreached, ignored bool
+	failedAt           time.Duration
+
 	control    uint64 // highest control number seen
 	confirmed  uint64 // every sequence up to here is done
 	dispatched uint64 // highest sequence given out
@@ -46,7 +52,7 @@ type binding struct {
 	alone     bool          // runs a suspect: its process takes nothing besides
 	adopted   *HeldAttempt  // went on as the first sequence (B15)
 	retired   bool          // is given nothing until it is released (B13)
-	occupied  bool          // runs a job of another binding
+	occupied  bool          // runs a job of another binding, or one that has ended
 	suspended bool          // a send failed and the worker has not answered since
 	draining  bool
 	podEnded  bool // its pod was reported to have ended
@@ -65,7 +71,14 @@ type recall struct {
 
 // hear notes a sign of life.
 func (b *binding) hear(at time.Duration) {
-	b.heard, b.suspended, b.doubted, b.news = at, false, false, false
+	if !b.ignored {
+		b.heard, b.suspended, b.doubted, b.news = at, b.unreached, false, false
+	}
+}
+
+// runsEnded reports whether the worker still runs a job that another worker has confirmed.
+func (b *binding) runsEnded() bool {
+	return b.started > b.confirmed && b.started <= b.dispatched && b.job(b.started) == nil
 }
 
 // takes reports whether the worker may be given jobs, if it asks for any.
@@ -144,7 +157,7 @@ func (b *binding) take(sequence uint64) *Job {
 // loaded tells whether a buffered job might be recalled from here. The job
 // right above the confirmed ones runs.
 func (b *binding) loaded() bool {
-	return b.held > 1 && !b.ended && !b.suspended && !b.draining && max(b.recallNext, b.confirmed+2) <= b.dispatched
+	return b.holds() > 1 && !b.ended && !b.suspended && !b.draining && max(b.recallNext, b.confirmed+2) <= b.dispatched
 }
 
 // ring is a queue of jobs in sequence order with constant-time access by

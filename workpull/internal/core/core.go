@@ -183,7 +183,8 @@ const (
 	// RegisterAck: send the acknowledgement to Peer (Session, Binding, Grant).
 	RegisterAck
 	// Bound and Unbound: a binding began or ended: watch, or stop watching,
-	// the controller at Peer; on Unbound drop its outbox (Binding, Reason).
+	// the controller at Peer; on Unbound drop its outbox (Binding, Reason,
+	// and as Sequence the number of jobs that it held).
 	Bound
 	Unbound
 	// Dispatch: send Delivery to Peer as Sequence of Binding.

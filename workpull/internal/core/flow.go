@@ -24,12 +24,15 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 		return
 	}
 	b.control = m.Number
+	if m.Kind != Ack {
+		b.unreached, b.ignored = false, false
+	}
 	b.hear(p.leaseClock(now))
 	held := b.holds()
-	b.occupied = m.Occupied
 	p.takeExceptions(now, b, m)
 	p.confirm(now, b, m.Confirmed)
 	p.started(now, b, min(m.Started, b.dispatched))
+	b.occupied = m.Occupied || b.runsEnded()
 	p.settleRecalls(b, max(m.Started, m.Confirmed))
 	switch m.Kind {
 	case Request:

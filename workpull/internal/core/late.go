@@ -66,7 +66,7 @@ func (p *Producer) Late(now time.Duration, from Peer, session uint64, h HeldAtte
 	p.unlist(j)
 	if b := j.binding; b != nil {
 		b.take(j.sequence)
-		if b.held == 0 {
+		if b.occupied = b.occupied || b.runsEnded(); b.holds() == 0 {
 			b.emptied = now
 		}
 		p.index(b)

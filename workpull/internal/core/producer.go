@@ -276,6 +276,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 			p.end(now, b, ReasonLease)
 			continue
 		}
+		b.ignored = b.unreached && p.leaseClock(now)-b.failedAt > p.cfg.Lease
 		if b.doubted {
 			p.probe(b)
 		}

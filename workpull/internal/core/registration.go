@@ -25,6 +25,9 @@ func (p *Producer) renew(now time.Duration, b *binding, r Registration) {
 	if r.Nonce < b.reg.Nonce { // overtaken by a later one
 		return
 	}
+	if b.ignored { // an answer would renew the lease that the worker counts
+		return
+	}
 	b.reg.Nonce, b.reg.RunningID = r.Nonce, r.RunningID
 	b.hear(p.leaseClock(now))
 	b.draining = b.draining || r.Draining
@@ -127,6 +130,7 @@ func (p *Producer) compactSlots() {
 // order (rules 46, 47). The next worker gets them under sequences of its own
 // (rule 48).
 func (p *Producer) end(now time.Duration, b *binding, why Reason) {
+	held := b.held
 	p.judge(now, b, why)
 	p.dropRecalls(b)
 	b.ended, b.occupied = true, false
@@ -139,16 +143,19 @@ func (p *Producer) end(now time.Duration, b *binding, why Reason) {
 	}
 	p.slots[b.slot] = nil
 	p.part(b)
-	p.emit(Effect{Kind: Unbound, Peer: b.peer, Link: &b.link, Binding: b.id, Registration: &b.reg, Reason: why})
+	p.emit(Effect{Kind: Unbound, Peer: b.peer, Link: &b.link, Binding: b.id, Registration: &b.reg, Reason: why, Sequence: uint64(held)})
 }
 
 // SendFailed tells that something sent to a binding may not have arrived:
-// nothing more goes there until the worker answers (rule 45, S39). A probe
+// nothing more goes there until the worker asks for jobs (rule 45, S39). A probe
 // finds out whether it is gone.
 func (p *Producer) SendFailed(now time.Duration, id uint64) {
 	b := p.bindings[id]
 	if p.stopped || b == nil {
 		return
+	}
+	if !b.unreached {
+		b.unreached, b.failedAt = true, p.leaseClock(now)
 	}
 	b.suspended = true
 	p.index(b)

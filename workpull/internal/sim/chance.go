@@ -60,6 +60,7 @@ const (
 	RetireWorker
 	Violation // an illegal control message
 	LostConnection
+	Deafness  // a process can send, and nothing reaches it
 	DNSOutage // at one process; its connections work
 	faultKinds
 )
@@ -118,6 +119,7 @@ var faultTable = [faultKinds]struct {
 	RetireWorker:        {"retire", 10, 500},
 	Violation:           {"violation", 4, 200},
 	LostConnection:      {"lost-connection", 6, 300},
+	Deafness:            {"deafness", 4, 200},
 	DNSOutage:           {"dns-outage", 6, 300},
 }
 

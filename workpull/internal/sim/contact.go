@@ -40,6 +40,19 @@ func (w *World) judgeLease(v *process, d *core.Delivery, b *binding) {
 	}
 }
 
+// unreachable reports whether nothing from the producer arrives.
+func (v *process) unreachable(now time.Duration) bool { return now < max(v.cutUntil, v.deafUntil) }
+
+// judgeReached: a worker that cannot be reached loses its binding, whatever it sends.
+// A late tick of the producer can extend each of the two leases.
+func (w *World) judgeReached() {
+	for i := range w.identities {
+		if b := w.identities[i].binding; b != nil && b.unreached && !w.away() && w.now-b.failedAt > 2*(lease+retryInterval+w.late-b.failedLate) {
+			w.fail("an unreachable worker loses its jobs", "%s is still bound %s after a send failed", w.identities[i].name, w.now-b.failedAt)
+		}
+	}
+}
+
 // judgeFirstWindow: a worker holds two jobs at most until it has finished one.
 func (w *World) judgeFirstWindow(b *binding, name string) {
 	if b.process.finished {

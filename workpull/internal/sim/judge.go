@@ -26,14 +26,16 @@ type binding struct {
 	heard   time.Duration // sign of life that counts
 	late    time.Duration // w.late at that time
 
-	left      bool // for that of a controller which was replaced, and came back
-	suspended bool // a send failed and it has not answered since
-	drained   bool // it said farewell
-	violated  bool
-	gone      bool // a probe said so
-	stopped   bool // its end was told
-	entries   []entry
-	adopted   *core.HeldAttempt // went on as the first of them
+	left                 bool          // for that of a controller which was replaced, and came back
+	suspended            bool          // a send failed and it has not answered since
+	unreached            bool          // a send failed, and it has sent only acks and registrations since
+	failedAt, failedLate time.Duration // when that was, and w.late at that time
+	drained              bool          // it said farewell
+	violated             bool
+	gone                 bool // a probe said so
+	stopped              bool // its end was told
+	entries              []entry
+	adopted              *core.HeldAttempt // went on as the first of them
 }
 
 // entry is one sequence of a binding.
@@ -134,7 +136,7 @@ func (w *World) judgeUnbound(e *core.Effect) {
 		caused = b.violated
 	case core.ReasonLease:
 		w.Seen[LeasesLost]++
-		caused = w.now-b.heard > lease+(w.late-b.late) // B5
+		caused = w.now-b.heard > lease+(w.late-b.late) || b.unreached && w.now-b.failedAt > lease+(w.late-b.failedLate) // B5
 	case core.ReasonGone:
 		w.Seen[GoneWorkers]++
 		caused = b.gone
@@ -238,7 +240,7 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 	switch {
 	case w.identities[b.identity].retired: // B13
 		w.fail("a retired worker gets nothing", "%s goes to %s, which is retired", d.ID, name)
-	case b.suspended: // rule 45, S39
+	case b.suspended, b.unreached: // rule 45, S39
 		w.fail("a suspended worker gets nothing", "%s goes to %s, which has not answered since a send failed", d.ID, name)
 	case b.drained: // B13
 		w.fail("a leaving worker gets nothing", "%s goes to %s, which said farewell", d.ID, name)

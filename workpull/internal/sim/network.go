@@ -44,7 +44,7 @@ func (w *World) transmitToWorker(m *message) {
 	d, k := w.roll(placeOf(v.slot, toWorker))
 	fate, ok := w.fate(&d, k, fatesToWorker...)
 	switch {
-	case w.now < v.cutUntil:
+	case v.unreachable(w.now):
 		w.at(sendDeadline, sendFailed, producerParty, m.binding, nil)
 		w.over(m)
 		return
@@ -179,6 +179,7 @@ func (w *World) noteControl(m *message) (over bool, declined []core.Exception) {
 		return over, nil
 	}
 	b.number, b.heard, b.late, b.suspended = c.Number, w.now, w.late, false
+	b.unreached = b.unreached && c.Kind == core.Ack
 	for _, x := range c.Exceptions {
 		if x.Sequence > b.last {
 			continue
@@ -209,6 +210,9 @@ func (w *World) noteSuspension(id uint64) {
 	if b := w.bindingOf(id); b != nil {
 		w.Seen[Suspended]++
 		b.suspended = true
+		if !b.unreached {
+			b.unreached, b.failedAt, b.failedLate = true, w.now, w.late
+		}
 	}
 }
 
@@ -218,7 +222,7 @@ func (w *World) verify(e *core.Effect) {
 	m := w.mail(e.Kind)
 	m.from, m.to, m.reg = e.Peer, addressOf(e.Peer), *e.Registration
 	v := w.living(m.to)
-	m.ok = v != nil && v.reg.Incarnation == m.reg.Incarnation && v.reg.Identity == m.reg.Identity
+	m.ok = v != nil && !v.unreachable(w.now) && v.reg.Incarnation == m.reg.Incarnation && v.reg.Identity == m.reg.Identity
 	if m.reg.Host == "" {
 		m.copies++
 		w.verified(m)
@@ -278,7 +282,7 @@ func (w *World) probe(e *core.Effect) {
 			m.result = core.Unknown
 		}
 	}
-	if b := w.bindings[e.Binding-1]; w.now < b.process.cutUntil || w.now < b.process.pausedUntil {
+	if b := w.bindings[e.Binding-1]; b.process.unreachable(w.now) || w.now < b.process.pausedUntil {
 		m.result, after = core.Unknown, sendDeadline
 	}
 	w.at(after, probed, producerParty, 0, m)

@@ -254,6 +254,7 @@ func (w *World) tick(generation uint64) {
 	w.core.Tick(w.now, generation)
 	w.settleProducer()
 	w.checkLeases()
+	w.judgeReached()
 	w.judgeRepeated()
 	d, k := w.roll(placeProducerTick)
 	after := retryInterval

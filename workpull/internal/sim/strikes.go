@@ -109,6 +109,14 @@ func (w *World) befall(kind FaultKind, k Key, d *dice, v *process) {
 				o.cutUntil = max(o.cutUntil, until)
 			}
 		}
+	case Deafness:
+		if !v.local {
+			note()
+			until := w.now + d.upTo(4*lease)
+			for _, o := range w.systemOf(v) {
+				o.deafUntil = max(o.deafUntil, until)
+			}
+		}
 	case DNSOutage:
 		if !v.local {
 			note()

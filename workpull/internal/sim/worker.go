@@ -26,6 +26,7 @@ type process struct {
 	suspectAt   time.Duration // when it did so first
 	pausedUntil time.Duration
 	cutUntil    time.Duration // nothing comes or goes
+	deafUntil   time.Duration // nothing comes
 	noDNSUntil  time.Duration // look-ups fail
 	muteTicks   int           // since it sent something
 	finished    bool          // its handler has completed a job

@@ -261,7 +261,7 @@ func (w *World) calm() {
 	}
 	for slot, at := range w.slots {
 		v := w.processes[at]
-		v.pausedUntil, v.cutUntil, v.noDNSUntil = 0, 0, 0
+		v.pausedUntil, v.cutUntil, v.deafUntil, v.noDNSUntil = 0, 0, 0, 0
 		if v.alive && (v.stuck || v.leaving) {
 			w.kill(v)
 		}
