@@ -29,10 +29,10 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	}
 	b.hear(p.leaseClock(now))
 	held := b.holds()
+	b.occupied = m.Occupied
 	p.takeExceptions(now, b, m)
 	p.confirm(now, b, m.Confirmed)
 	p.started(now, b, min(m.Started, b.dispatched))
-	b.occupied = m.Occupied || b.runsEnded()
 	p.settleRecalls(b, max(m.Started, m.Confirmed))
 	switch m.Kind {
 	case Request:
@@ -47,6 +47,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 		p.pump(now)
 		return
 	}
+	b.occupied = b.occupied || b.runsEnded()
 	if held > 0 && b.holds() == 0 {
 		b.emptied = now
 	}

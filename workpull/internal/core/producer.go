@@ -276,7 +276,9 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 			p.end(now, b, ReasonLease)
 			continue
 		}
-		b.ignored = b.unreached && p.leaseClock(now)-b.failedAt > p.cfg.Lease
+		if b.ignored = b.unreached && p.leaseClock(now)-b.failedAt > p.cfg.Lease; b.ignored {
+			b.heard = min(b.heard, p.leaseClock(now)) // a message before a late tick lies in the future
+		}
 		if b.doubted {
 			p.probe(b)
 		}

@@ -6,7 +6,7 @@ import "github.com/workpull/operator/workpull/internal/core"
 // of the controller's own ticks, has lost its binding (B5).
 func (w *World) checkLeases() {
 	for i := range w.identities {
-		if b := w.identities[i].binding; b != nil && w.now-b.heard > lease+(w.late-b.late)+retryInterval {
+		if b := w.identities[i].binding; b != nil && !b.unreached && w.now-b.heard > lease+(w.late-b.late)+retryInterval { // else see judgeReached
 			w.fail("a lease ends", "%s was silent for %s and has its binding", w.identities[i].name, w.now-b.heard)
 		}
 	}
