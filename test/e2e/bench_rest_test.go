@@ -30,7 +30,7 @@ func BenchmarkThousandSlotsAtRest(b *testing.B) {
 	for _, id := range in.submitMany("long", slots/2, work{Sleep: "1h"}) {
 		w.awaitRun(id, 1)
 	}
-	<-time.After(time.Until(in.now().Since.Add(40 * time.Second))) // a new producer looks for its workers for 35 s
+	in.awaitNoAnnouncements()
 
 	var workers []*corev1.Pod
 	for _, pod := range w.workers("workers") {

@@ -11,6 +11,9 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
+// awaitNoAnnouncements waits out the 35 s in which a ready producer calls new workers.
+func (i intake) awaitNoAnnouncements() { <-time.After(40 * time.Second) }
+
 // A worker with a full buffer is cut off for longer than its lease. Only its running job runs twice.
 func TestCutOffWorkerStartsNoBufferedJob(t *testing.T) {
 	needOperator(t)

@@ -29,11 +29,13 @@ func TestWhatKeepsRunningPodsFromBeingReadyIsNamed(t *testing.T) {
 			StringData: map[string]string{"url": "postgres://workpull:secret-word@127.0.0.1:5432/jobs"},
 		},
 		w.producer("stored", inPostgres(1)), w.producer("jobs"),
-		w.pool("no-dns", "jobs", 1, func(p *v1alpha1.WorkerPool) {
-			p.Spec.Template.Spec.DNSPolicy = corev1.DNSNone
-			p.Spec.Template.Spec.DNSConfig = &corev1.PodDNSConfig{Nameservers: []string{"127.0.0.1"}}
-		}),
 	)
+	w.awaitProducer("jobs")
+	w.intake("jobs").awaitNoAnnouncements()
+	w.create(w.pool("no-dns", "jobs", 1, func(p *v1alpha1.WorkerPool) {
+		p.Spec.Template.Spec.DNSPolicy = corev1.DNSNone
+		p.Spec.Template.Spec.DNSConfig = &corev1.PodDNSConfig{Nameservers: []string{"127.0.0.1"}}
+	}))
 	w.awaitCause("no-dns", v1alpha1.ReasonScaling, "DNS does not answer for jobs-producer")
 	w.eventually("the Producer names its database", func() error {
 		p := &v1alpha1.Producer{}
