@@ -49,7 +49,7 @@ var rules = []rule{
 	{"42", "the pool's head goes round-robin in registration order"},
 	{"43", "with no eligible worker the pool waits"},
 	{"44", "worker sequences are contiguous and recorded before sending"},
-	{"45", "after a failed send nothing is dispatched there until the worker answers"},
+	{"45", "after a failed send nothing is dispatched there until the worker requests jobs"},
 	{"46", "what ends a binding"},
 	{"47", "unconfirmed jobs return to the pool's head, in order, unchanged"},
 	{"48", "the survivor gets a fresh sequence and the same MessageID"},

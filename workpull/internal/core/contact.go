@@ -4,12 +4,12 @@ import "time"
 
 // A worker's heartbeat is a registration. It goes to the controller that the worker knows, so
 // it needs no look-up. The worker looks for its producer when a registration gets no answer, or
-// when the caller has news (rule 74). A producer that was replaced can still answer. So a quiet
+// when the caller has news. A producer that was replaced can still answer. So a quiet
 // worker also looks now and then, unless its producer's successors announce themselves.
 //
 // The producer counts the lease from the arrival of a message. The worker counts it from when it
 // sent the last registration that was answered, which is no later. It starts no job after that
-// lease, because the producer may have requeued the job (B5).
+// lease, because the producer may have requeued the job.
 
 // silentTicks is how many silent ticks in a row a worker still counts as
 // registered; a registration answers within one.
@@ -19,8 +19,8 @@ const silentTicks = 3
 // registers at every second tick, hence the tick is half as long again.
 const heartbeatsPerLease = 3
 
-// maxPatience bounds the ticks for which a registration stays open. Only the latest one counts
-// (rule 75), so a worker that registered at each tick would never hear a slow producer.
+// maxPatience bounds the ticks for which a registration stays open. Only the latest one counts,
+// so a worker that registered at each tick would never hear a slow producer.
 const maxPatience = 4
 
 // heartbeatsPerLook is how many heartbeats a quiet worker sends for each routine look-up.
@@ -101,7 +101,7 @@ func (c *Consumer) SendFailed() {
 	}
 }
 
-// Resolved answers a Resolve with the address of the producer's controller, or with nobody.
+// Resolved answers a Resolve with the address of the producer's controller, or with none.
 // The worker registers there, unless it already waits for that controller's answer.
 func (c *Consumer) Resolved(now time.Duration, producer Peer) {
 	c.resolving = false
