@@ -47,13 +47,12 @@ func TestMetricsShowAHungJobAndTheJobsBehindIt(t *testing.T) {
 	r.answers(t, http.StatusAccepted, http.MethodPost, "/v1/jobs?id=hung", "x")
 	r.becomes(t, "hung", Running)
 	r.answers(t, http.StatusAccepted, http.MethodPost, "/v1/jobs", "x")
-	r.answers(t, http.StatusAccepted, http.MethodPost, "/v1/jobs", "x")
 
-	unstarted, running := agesWith(3)
+	unstarted, running := agesWith(2)
 	require.Positive(t, unstarted)
-	require.Greater(t, running, unstarted, "the hung job started before the others came")
+	require.Greater(t, running, unstarted, "the hung job started before the other came")
 
-	for range 3 {
+	for range 2 {
 		await.Value(t, "the worker has a job", worker.confirm)()
 	}
 	unstarted, running = agesWith(0)

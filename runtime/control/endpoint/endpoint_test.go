@@ -231,8 +231,8 @@ func (p *producer) told(what string, wanted func(*control.Snapshot) bool) *contr
 func TestTheOperatorSeesAndRetires(t *testing.T) {
 	ctx := context.Background()
 	p := startProducer(t)
-	p.submit("a", "b", "c")
-	s := p.told("three jobs wait", func(s *control.Snapshot) bool { return s.Waiting.Is(3) })
+	p.submit("a", "b")
+	s := p.told("two jobs wait", func(s *control.Snapshot) bool { return s.Waiting.Is(2) })
 	require.Empty(t, s.Workers)
 	require.True(t, s.Running.Is(0))
 	_, known := s.OldestAge.Get()
@@ -244,7 +244,7 @@ func TestTheOperatorSeesAndRetires(t *testing.T) {
 		return true
 	})
 	require.NoError(t, err)
-	s = p.told("a job runs", func(s *control.Snapshot) bool { return s.Running.Is(1) && s.Buffered.Is(2) })
+	s = p.told("a job runs", func(s *control.Snapshot) bool { return s.Running.Is(1) && s.Buffered.Is(1) })
 	require.Len(t, s.Workers, 1)
 	w := s.Workers[0]
 	require.Equal(t, "uid-1/boot/0", w.Identity)
@@ -253,7 +253,7 @@ func TestTheOperatorSeesAndRetires(t *testing.T) {
 	require.Contains(t, w.Host, "127.0.0.1:")
 	require.Equal(t, "a", w.RunningID)
 	require.True(t, w.RunningAttempt.Is(1))
-	require.True(t, w.Held.Is(3))
+	require.True(t, w.Held.Is(2))
 	require.False(t, w.HoldsNothing())
 	since, known := w.RunningSince.Get()
 	require.True(t, known)
@@ -264,20 +264,20 @@ func TestTheOperatorSeesAndRetires(t *testing.T) {
 	_, known = s.OldestAge.Get()
 	require.False(t, known, "none waits")
 	_, known = s.UnstartedAge.Get()
-	require.True(t, known, "two are buffered")
+	require.True(t, known, "one is buffered")
 
 	retired, err := p.client.Retire(ctx, w.Identity, "uid-2/boot/0")
 	require.NoError(t, err)
 	session, _ := s.Session.Get()
 	require.Equal(t, []control.Retirement{
-		{Identity: w.Identity, Known: true, Held: control.Some(3), Session: session},
+		{Identity: w.Identity, Known: true, Held: control.Some(2), Session: session},
 		{Identity: "uid-2/boot/0", Session: session}, // unknown: it may hold anything
 	}, retired)
 	require.False(t, retired[0].Empty())
 	require.False(t, retired[1].Empty())
 
-	p.told("what it has not started is back", func(s *control.Snapshot) bool { return s.Waiting.Is(2) })
-	p.submit("d")
+	p.told("what it has not started is back", func(s *control.Snapshot) bool { return s.Waiting.Is(1) })
+	p.submit("c", "d")
 	close(finish)
 	s = p.told("the retired one holds nothing", func(s *control.Snapshot) bool {
 		return len(s.Workers) == 1 && s.Workers[0].HoldsNothing() && s.Workers[0].Retired.Is(true)
