@@ -231,7 +231,8 @@ func TestAKilledWorkerProcessLosesNothing(t *testing.T) {
 	t.Logf("killed → runs on a survivor: %v", time.Since(killed))
 	awaitConfirmations(t, d, 10)
 	s := inspectProducer(t, producer)
-	require.EqualValues(t, 2, s.Requeued+s.Recalled, "what was buffered may have been recalled before the kill")
+	require.GreaterOrEqual(t, s.Requeued+s.Recalled, uint64(2), "before the kill, a buffered job may be recalled and replaced")
+	require.Equal(t, 10, l.count("survivor"), "each job ran once there")
 }
 
 // The same without a report: the next send is refused, and a probe finds the
