@@ -213,7 +213,7 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 	case *Confirmed:
 		c.core.Confirmed(now, c.local(ctx), m.session, m.binding, m.sequence, m.id)
 	case *Rejected:
-		c.core.Rejected(now, c.local(ctx), m.session, m.binding, m.sequence, m.id, m.reason)
+		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Rejected, Reason: m.reason, Unanswered: m.unanswered})
 	case *Snoozed:
 		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Snoozed, After: m.after})
 	case *Dead:

@@ -265,7 +265,8 @@ func (m *Confirmed) ProtoReflect() protoreflect.Message {
 // waits for its backoff and is then given out again (B3).
 type Rejected struct {
 	outcome
-	reason string
+	reason     string
+	unanswered bool
 }
 
 // NewRejected rejects delivery. A reason longer than 1 KiB is cut. The error
@@ -276,6 +277,18 @@ func NewRejected(delivery *Delivery, reason string) (*Rejected, error) {
 		return nil, err
 	}
 	return &Rejected{outcome: o, reason: codec.Cut(reason)}, nil
+}
+
+// NewUnanswered is like NewRejected, for a job whose worker passed it to another process and got
+// no answer. If other workers of the same actor system held jobs, one of those may have crashed that
+// process. The job then spends no attempt, and runs alone after the second time. An older producer
+// treats it as any rejection.
+func NewUnanswered(delivery *Delivery, reason string) (*Rejected, error) {
+	m, err := NewRejected(delivery, reason)
+	if err == nil {
+		m.unanswered = true
+	}
+	return m, err
 }
 
 // MessageID of the job.

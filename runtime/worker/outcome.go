@@ -23,7 +23,7 @@ const (
 // wraps several, the outermost one counts.
 type outcomeError struct {
 	error
-	outcome string        // snoozed or dead
+	outcome string        // snoozed, dead, or failed without an answer
 	after   time.Duration // of a snooze; 0 means the longest backoff
 	pause   bool          // the worker takes no jobs during the snooze
 }
@@ -64,6 +64,17 @@ func Dead(err error) error {
 	return &outcomeError{error: err, outcome: dead}
 }
 
+// Unanswered returns an error with which a handler reports that the process to which it passed
+// the job gave no answer, for example because it crashed. A job that ran beside others spends no
+// attempt, because one of those may be the cause. After the second time it runs alone, and then the
+// error counts as a failure. The error may be wrapped.
+func Unanswered(err error) error {
+	if err == nil {
+		err = errors.New("the job got no answer")
+	}
+	return &outcomeError{error: err, outcome: failed}
+}
+
 // stopped is the answer for a canceled job that was not completed. It is a snooze, which costs no
 // attempt if the producer has restarted before it stored the cancellation.
 func stopped(job *workpull.Delivery) (proto.Message, error) {
@@ -89,6 +100,10 @@ func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
 	case !ok:
 		e.logger.Warn("job failed", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
 		reply, err := workpull.NewRejected(job, r.err.Error())
+		return failed, reply, err
+	case chosen.outcome == failed:
+		e.logger.Warn("job got no answer", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
+		reply, err := workpull.NewUnanswered(job, r.err.Error())
 		return failed, reply, err
 	case chosen.outcome == dead:
 		e.logger.Warn("job failed permanently", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)

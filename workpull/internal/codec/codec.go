@@ -166,7 +166,9 @@ func DecodeControl(m *wire.Control) (*core.Control, bool) {
 		if !known {
 			return nil, false
 		}
-		c.Exceptions = append(c.Exceptions, core.Exception{Sequence: x.GetSequence(), Kind: kind, Reason: Cut(x.GetReason()), After: time.Duration(x.GetAfterNanos())})
+		c.Exceptions = append(c.Exceptions, core.Exception{
+			Sequence: x.GetSequence(), Kind: kind, Reason: Cut(x.GetReason()), After: time.Duration(x.GetAfterNanos()), Unanswered: x.GetUnanswered(),
+		})
 	}
 	return c, true
 }
@@ -182,7 +184,9 @@ func EncodeControl(c *core.Control) *wire.Control {
 		m.Received = append(m.Received, &wire.Range{First: r.First, Last: r.Last})
 	}
 	for _, x := range c.Exceptions {
-		m.Exceptions = append(m.Exceptions, &wire.Exception{Sequence: x.Sequence, Kind: wireExceptionKinds[x.Kind], Reason: x.Reason, AfterNanos: int64(x.After)})
+		m.Exceptions = append(m.Exceptions, &wire.Exception{
+			Sequence: x.Sequence, Kind: wireExceptionKinds[x.Kind], Reason: x.Reason, AfterNanos: int64(x.After), Unanswered: x.Unanswered,
+		})
 	}
 	return m
 }

@@ -111,7 +111,8 @@ func (c *Consumer) goOn(h *HeldAttempt) {
 			c.advance(sequence)
 			return
 		}
-		x.Kind, x.Reason, x.After = o.declined.Kind, o.declined.Reason, o.declined.After
+		x = *o.declined
+		x.Sequence = sequence
 	}
 	c.exceptions = append(c.exceptions, exception{Exception: x})
 	c.advance(sequence)

@@ -16,6 +16,9 @@ import (
 // alone. One death alone says little, and going alone costs throughput.
 const deathsBeforeSolo = 2
 
+// maxInterruptions is how often a job can be interrupted before each further time counts as a death.
+const maxInterruptions = 20
+
 // Acquittal is the shortest time for which a suspect runs alone.
 const Acquittal = time.Second
 
@@ -28,25 +31,39 @@ func (p *Producer) line(j *Job) *pool {
 	switch {
 	case j.solo:
 		return &p.solos
+	case j.trouble != nil && j.trouble.aside:
+		return &p.retries
 	case j.loaded && p.settles():
 		return &p.loaded
 	}
 	return &p.waiting
 }
 
-// enqueue puts a job behind all others, putBack before them (rule 47).
-func (p *Producer) enqueue(now time.Duration, j *Job) {
+// backlog counts the jobs in all lines.
+func (p *Producer) backlog() int {
+	return p.waiting.length + p.retries.length + p.loaded.length + p.solos.length
+}
+
+// wait marks a job as waiting.
+func (p *Producer) wait(now time.Duration, j *Job) {
 	j.state = jobWaiting
 	p.ages.add(now, j)
+	if j.trouble != nil {
+		j.trouble.aside = false
+	}
+}
+
+// enqueue puts a job behind all others, putBack before them (rule 47).
+func (p *Producer) enqueue(now time.Duration, j *Job) {
+	p.wait(now, j)
 	l := p.line(j)
 	p.leave(l, j)
 	l.pushBack(j)
 }
 
 func (p *Producer) putBack(now time.Duration, j *Job) {
-	j.state = jobWaiting
-	p.ages.add(now, j)
-	if p.paged(j) { // a job that was adopted
+	p.wait(now, j)
+	if p.paged(j) { // it was adopted or delayed
 		p.want(j)
 	}
 	p.line(j).pushFront(j)
@@ -55,9 +72,8 @@ func (p *Producer) putBack(now time.Duration, j *Job) {
 // judge takes back what a binding held that has ended, and finds out what its
 // end says of the jobs.
 func (p *Producer) judge(now time.Duration, b *binding, why Reason) {
-	died := (why == ReasonGone || why == ReasonStopped || why == ReasonReplaced) && !b.draining
 	// A worker that says its end, or is watched, ends alone: its process lives on.
-	alone := b.held == 1 && (why == ReasonStopped || !b.company())
+	alone := b.held == 1 && (why == ReasonStopped || !b.company(b.first()))
 	if b.holds() > 0 {
 		b.process.ended = p.tokens
 	}
@@ -81,37 +97,88 @@ func (p *Producer) judge(now time.Duration, b *binding, why Reason) {
 			t.past = keepLast(append(t.past, attempt{token: j.token, peer: b.peer}))
 			e.held = append(e.held, heldJob{sequence: sequence, id: j.ID, token: j.token})
 		}
-		ran := sequence <= b.started
-		if died && ran {
-			t := j.befallen()
-			t.lived = max(t.lived, now-b.startedAt)
-		}
-		switch {
-		case !died:
-			if ran {
-				j.befallen().interruptions++
-			}
-		case !alone, !ran: // it may have run, for less than the worker takes to say so
-			t := j.befallen()
-			t.deaths++
-			j.solo = j.solo || t.deaths >= deathsBeforeSolo
-		default:
-			p.charge(now, j, b.reg.Identity, string(why)+" while it ran")
-			t := j.befallen()
-			if t.deaths++; t.deaths > 1 { // the first time it goes on at once: most deaths are not the job's doing
-				p.retry(now, j)
-				continue
-			}
-			if p.exhausted(j) {
-				p.bury(j)
-				continue
-			}
-		}
-		p.putBack(now, j)
+		p.requeueLost(now, b, j, why, alone)
 	}
 	if len(e.held) > 0 {
 		p.ended[b.id] = e
 	}
+}
+
+// requeueLost requeues a job whose binding has ended. After the death of a worker that was not
+// leaving, the job is charged or becomes a suspect. Every other end is an interruption.
+//
+// A job can cause its interruptions too: the kubelet kills a pod that fills its disk, and a job may
+// be longer than any drain. So a job whose pod was killed becomes a suspect, and so does one that
+// is interrupted very often. It is charged only once it runs alone.
+func (p *Producer) requeueLost(now time.Duration, b *binding, j *Job, why Reason, alone bool) {
+	vanished := why == ReasonGone || why == ReasonReplaced
+	died := (vanished || why == ReasonStopped) && !b.draining
+	killed := vanished && b.draining || why == ReasonPodEnded
+	ran := j.sequence <= b.started
+	switch {
+	case died && !(alone && ran): // it may have run, for less than the worker takes to say so
+		p.suspect(now, b, j)
+	case died:
+		p.chargeDeath(now, b, j, string(why))
+	case !ran:
+		p.putBack(now, j)
+	case !killed && j.Interruptions() < maxInterruptions:
+		j.befallen().interruptions++
+		p.putBack(now, j)
+	case !alone || !j.solo:
+		j.befallen().interruptions++
+		p.suspect(now, b, j)
+	case killed:
+		p.chargeDeath(now, b, j, "pod evicted or killed")
+	default:
+		p.chargeDeath(now, b, j, "interrupted too often: "+string(why))
+	}
+}
+
+// noteDeath counts the death of a process that held the job.
+func (j *Job) noteDeath(now time.Duration, b *binding) {
+	t := j.befallen()
+	t.deaths++
+	if j.sequence <= b.started {
+		t.lived = max(t.lived, now-b.startedAt)
+	}
+}
+
+// suspect requeues a job that may have ended its process, without a charge.
+func (p *Producer) suspect(now time.Duration, b *binding, j *Job) {
+	j.noteDeath(now, b)
+	j.solo = j.solo || j.trouble.deaths >= deathsBeforeSolo
+	p.putBack(now, j)
+}
+
+// chargeDeath charges a job that ran alone when its worker ended. The first time it goes on at
+// once, because most deaths have other causes.
+func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what string) {
+	j.noteDeath(now, b)
+	p.charge(now, b, j, what+" while it ran")
+	p.failedAt(now, b.pod, j)
+	if j.trouble.deaths > 1 || p.exhausted(j) {
+		p.retry(now, j)
+		return
+	}
+	p.putBack(now, j)
+}
+
+// reject charges a job that its worker has failed. One that got no answer beside other jobs
+// becomes a suspect instead.
+func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
+	if x.Unanswered && b.company(j) {
+		if b.othersHold() {
+			b.process.ended = p.tokens
+		}
+		p.requeued++
+		p.suspect(now, b, j)
+		return
+	}
+	p.rejected++
+	p.charge(now, b, j, x.Reason)
+	p.failedAt(now, b.pod, j)
+	p.retry(now, j)
 }
 
 // handBack takes back what a leaving worker has not started.
@@ -133,9 +200,11 @@ func (p *Producer) handBack(now time.Duration, b *binding, keep uint64) {
 	}
 }
 
-func (p *Producer) charge(now time.Duration, j *Job, worker, reason string) {
+func (p *Producer) charge(now time.Duration, b *binding, j *Job, reason string) {
 	t := j.befallen()
-	t.failures = keepLast(append(t.failures, Failure{Attempt: j.Attempt, Worker: worker, At: now, Reason: reason}))
+	t.failures = keepLast(append(t.failures, Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason}))
+	t.waitsUntil = 0
+	b.failed++
 	j.Attempt++
 	p.unsaved(j)
 }
@@ -258,6 +327,27 @@ func (p *Producer) acquit(now time.Duration, b *binding) {
 	}
 }
 
+// roomFor returns a worker for a suspect in a process that holds nothing, or nil. One in an
+// unready pod comes last.
+func (p *Producer) roomFor(now time.Duration, j *Job) (found *binding) {
+	first, ok := p.quiet.next(p.turn)
+	if !ok {
+		return nil
+	}
+	avoided := p.avoided(now, j)
+	for slot := first; ; {
+		slots := p.slots[slot].process.bindings
+		if i := slices.IndexFunc(slots, func(b *binding) bool { return b.free() > 0 && !slices.Contains(avoided, b.pod) }); i >= 0 {
+			if found = slots[i]; !found.unready {
+				return found
+			}
+		}
+		if slot, _ = p.quiet.next(slot + 1); slot == first {
+			return found
+		}
+	}
+}
+
 // dispatchSolos gives each suspect to a process that holds nothing. The other slots of
 // the process get no jobs until the suspect is done or acquitted.
 func (p *Producer) dispatchSolos(now time.Duration) {
@@ -265,12 +355,13 @@ func (p *Producer) dispatchSolos(now time.Duration) {
 		return
 	}
 	for p.solos.length > 0 && !p.paged(p.solos.head) {
-		slot, ok := p.quiet.next(p.turn)
-		if !ok {
+		b := p.roomFor(now, p.solos.head)
+		if b == nil {
+			if !p.quiet.empty() {
+				p.awaitOtherPod(now, p.solos.head)
+			}
 			break
 		}
-		slots := p.slots[slot].process.bindings
-		b := slots[slices.IndexFunc(slots, func(b *binding) bool { return b.free() > 0 })]
 		p.turn, p.solosSince, p.patience = b.slot+1, now, firstPatience
 		b.alone = true
 		p.assign(now, b, p.solos.popFront())

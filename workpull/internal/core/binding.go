@@ -10,6 +10,9 @@ type binding struct {
 	reg   Registration
 	since time.Duration // when it was bound
 
+	pod           *pod
+	countedUsable bool // usable, as it is in the sums of the pod and the producer
+
 	process      *process
 	countedHeld  int  // what it holds, as it is in the sum of the process
 	countedAlone bool // alone, as it is in the sum of the process
@@ -42,6 +45,7 @@ type binding struct {
 
 	emptied time.Duration // when it last came to hold nothing
 	done    uint64        // jobs that the worker has finished, including under earlier registrations
+	failed  uint64        // attempts that were charged here
 
 	used    bool // has ever been given a job
 	stacked bool // is among the unused workers of its process
@@ -52,6 +56,7 @@ type binding struct {
 	alone     bool          // runs a suspect: its process takes nothing besides
 	adopted   *HeldAttempt  // went on as the first sequence (B15)
 	retired   bool          // is given nothing until it is released (B13)
+	unready   bool          // its pod fails its readiness probe
 	occupied  bool          // runs a job of another binding, or one that has ended
 	suspended bool          // a send failed and the worker has not answered since
 	draining  bool
@@ -83,7 +88,7 @@ func (b *binding) runsEnded() bool {
 
 // takes reports whether the worker may be given jobs, if it asks for any.
 func (b *binding) takes() bool {
-	if b.suspended || b.draining || b.ended || b.retired || b.occupied || b.alone {
+	if b.suspended || b.draining || b.ended || b.retired || b.occupied || b.alone || b.pod.paused() {
 		return false
 	}
 	return !b.process.closed()

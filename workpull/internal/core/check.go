@@ -33,10 +33,13 @@ func (p *Producer) Check() error {
 		return fmt.Errorf("demand is %d, counted %d", p.demand, demand)
 	case len(p.bindings) != len(p.byPeer) || len(p.bindings) != len(p.byIdentity):
 		return fmt.Errorf("%d bindings, %d peers, %d identities", len(p.bindings), len(p.byPeer), len(p.byIdentity))
-	case !p.stopped && p.waiting.length > 0 && !p.eligible.empty() && !p.paged(p.waiting.head): // rules 42, 51
+	case !p.stopped && p.waiting.length > 0 && !p.eligible.empty() && !p.paged(p.waiting.head) && p.retries.length == 0: // rules 42, 51
 		return fmt.Errorf("%d jobs wait and there is demand for %d", p.waiting.length, demand)
 	}
 	if err := p.checkProcesses(); err != nil {
+		return err
+	}
+	if err := p.checkPods(); err != nil {
 		return err
 	}
 	if err := p.unused.check(p.slots); err != nil {
@@ -107,6 +110,30 @@ func (p *Producer) checkProcesses() error {
 	}
 	if reserved != p.reserved || bindings != len(p.bindings) || remote != len(p.processes) {
 		return fmt.Errorf("%d processes are emptied, counted %d; %d of %d workers have one; %d are far away, counted %d", p.reserved, reserved, bindings, len(p.bindings), len(p.processes), remote)
+	}
+	return nil
+}
+
+// checkPods holds the sums of pods to their bindings.
+func (p *Producer) checkPods() error {
+	all, bindings := 0, 0
+	for name, o := range p.pods {
+		usable := 0
+		for _, b := range o.bindings {
+			if b.pod != o || b.ended || b.unready != p.unready[name] {
+				return fmt.Errorf("binding %d of %s is in pod %s, unready: %v", b.id, b.reg.Identity, name, b.unready)
+			}
+			if b.usable() {
+				usable++
+			}
+		}
+		if usable != o.usable {
+			return fmt.Errorf("pod %s has %d usable workers, counted %d", name, o.usable, usable)
+		}
+		all, bindings = all+usable, bindings+len(o.bindings)
+	}
+	if all != p.usable || bindings != len(p.bindings) {
+		return fmt.Errorf("%d workers are usable, counted %d; %d of %d have a pod", p.usable, all, bindings, len(p.bindings))
 	}
 	return nil
 }
@@ -200,13 +227,13 @@ func (p *Producer) checkJobs() error {
 		}
 	}
 	lists := []struct {
-		name         string
-		list         *pool
-		state        jobState
-		otherLengths int
+		name  string
+		list  *pool
+		state jobState
+		all   int // jobs in the lists of that state
 	}{
-		{"waiting", &p.waiting, jobWaiting, p.solos.length + p.loaded.length}, {"loaded", &p.loaded, jobWaiting, p.waiting.length + p.solos.length},
-		{"alone", &p.solos, jobWaiting, p.waiting.length + p.loaded.length}, {"dead", &p.dead, jobDead, 0},
+		{"waiting", &p.waiting, jobWaiting, p.backlog()}, {"loaded", &p.loaded, jobWaiting, p.backlog()}, {"retries", &p.retries, jobWaiting, p.backlog()},
+		{"alone", &p.solos, jobWaiting, p.backlog()}, {"dead", &p.dead, jobDead, p.dead.length},
 	}
 	for _, l := range lists {
 		n, covered, beyond := 0, 0, false
@@ -225,7 +252,7 @@ func (p *Producer) checkJobs() error {
 		if covered != l.list.covered {
 			return fmt.Errorf("%s: %d jobs are covered, counted %d", l.name, l.list.covered, covered)
 		}
-		if n != l.list.length || n+l.otherLengths != count[l.state] {
+		if n != l.list.length || l.all != count[l.state] {
 			return fmt.Errorf("%s: %d jobs, counted %d, %d are in that state", l.name, l.list.length, n, count[l.state])
 		}
 	}

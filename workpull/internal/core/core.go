@@ -86,6 +86,8 @@ type trouble struct {
 	due           time.Duration
 	snoozed       bool // due is the end of a snooze, not of a backoff
 	heapIndex     int
+	waitsUntil    time.Duration // the end of its wait for another pod, 0 before that has begun
+	aside         bool          // is in the list of retries, if it is waiting
 }
 
 // Interruptions counts attempts that were cut short by what is not the job's
@@ -388,6 +390,9 @@ type Exception struct {
 	Kind     ExceptionKind
 	Reason   string
 	After    time.Duration // of a snooze; 0 means the longest backoff
+	// Unanswered marks a rejection of a job whose process gave no answer. A job in another
+	// slot may be the cause.
+	Unanswered bool
 }
 
 // Delivery is a job under its binding's sequence, as a consumer controller

@@ -107,13 +107,11 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 		case Dead:
 			p.rejected++
 			b.done++
-			p.charge(now, j, b.reg.Identity, x.Reason)
+			p.charge(now, b, j, x.Reason)
 			p.bury(j)
 		default:
-			p.rejected++
 			b.done++
-			p.charge(now, j, b.reg.Identity, x.Reason)
-			p.retry(now, j)
+			p.reject(now, b, j, x)
 		}
 	}
 }
@@ -134,6 +132,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64) {
 		b.held--
 		b.done++
 		j.binding = nil
+		p.confirmedAt(b.pod, j)
 		p.succeed(now, j)
 	}
 	if b.held < held && !takenUp { // else the worker rejected what it did

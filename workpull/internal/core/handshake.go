@@ -89,7 +89,7 @@ func (h *handshakes) each(f func(*handshake)) {
 // Jobs that wait for their backoff use up store-ahead: they take memory too.
 func (p *Producer) openCredits() {
 	ahead := max(0, p.cfg.StoreAhead-len(p.delayed))
-	for p.handshakes.open < p.cfg.Credits && p.waiting.length+p.loaded.length+p.solos.length+p.handshakes.open < p.demand+ahead {
+	for p.handshakes.open < p.cfg.Credits && p.backlog()+p.handshakes.open < p.demand+ahead {
 		p.retell(p.handshakes.grant())
 	}
 }

@@ -18,8 +18,8 @@ type process struct {
 	emptying bool          // is given no jobs until it holds none, to make room for a suspect
 	deadline time.Duration // when it is given jobs again, empty or not
 	patience time.Duration // of the producer, when it was closed
-	// ended is the highest token of all jobs at the time when a binding that held jobs
-	// last ended here. Jobs up to that token may have run beside the lost ones.
+	// ended is the highest token of all jobs at the time when a job last ended here without an
+	// answer. Jobs up to that token may have run beside it.
 	ended uint64
 
 	used   bool             // has ever been given a job
@@ -39,18 +39,23 @@ func (h *process) slot() int { return h.bindings[0].slot }
 func (p *Producer) join(b *binding) {
 	h := p.processes[b.reg.Host]
 	if h == nil {
-		h = &process{rank: p.unused.join(b.reg.Weight)}
+		h = &process{rank: p.unused.join(b.weight())}
 		if b.reg.Host != "" {
 			p.processes[b.reg.Host] = h
 		}
 	}
-	if h.rank.weight != b.reg.Weight { // it started again at the same address
-		p.unused.part(h.rank)
-		h.rank = p.unused.join(b.reg.Weight)
-		h.restack()
-	}
+	p.setRank(h, b.weight()) // it may have started again at the same address
 	h.bindings = append(h.bindings, b)
 	b.process = h
+}
+
+// setRank moves a process to the rank of a weight.
+func (p *Producer) setRank(h *process, weight int64) {
+	if h.rank.weight != weight {
+		p.unused.part(h.rank)
+		h.rank = p.unused.join(weight)
+		h.restack()
+	}
 }
 
 // part removes a binding that has ended from its process.
@@ -118,12 +123,12 @@ func (p *Producer) empty(h *process, on bool) {
 	p.indexProcess(h)
 }
 
-// company reports whether the one job that a binding holds has run beside others in its
-// process. When a process dies its bindings end one after the other, so those of a
-// binding that ended meanwhile count too.
-func (b *binding) company() bool {
-	return b.process.held > b.countedHeld || b.first().token <= b.process.ended
-}
+// company reports whether a job of this binding has run beside others in its process. When a
+// process dies its jobs return one after the other, so those that returned meanwhile count too.
+func (b *binding) company(j *Job) bool { return b.othersHold() || j.token <= b.process.ended }
+
+// othersHold reports whether other slots of the process hold jobs.
+func (b *binding) othersHold() bool { return b.process.held > b.countedHeld }
 
 // doubtProcess probes the other workers of a process of which one is gone. None of them is
 // given jobs until it speaks: if the process is dead, those jobs would become suspects that

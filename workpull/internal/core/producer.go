@@ -3,7 +3,6 @@ package core
 import (
 	"container/heap"
 	"fmt"
-	"math"
 	"time"
 )
 
@@ -81,6 +80,7 @@ type Producer struct {
 
 	jobs       map[string]*Job // every job held, by MessageID
 	waiting    pool
+	retries    pool // reached the head of waiting when only pods that had failed them were free
 	loaded     pool // those that a load brought, until settled (B15)
 	settled    time.Duration
 	memory     memory
@@ -100,6 +100,8 @@ type Producer struct {
 	byPeer     map[Peer]*binding
 	byIdentity map[string]*binding
 	processes  map[string]*process // by Host
+	pods       map[string]*pod     // by name
+	unready    map[string]bool     // names of pods
 	verifying  map[Peer]struct{}
 	early      early // verified before the queue was loaded (B15)
 	successors map[uint64]successor
@@ -114,6 +116,7 @@ type Producer struct {
 	recallSet  bool // RecallDue is on its way
 	reserved   int  // processes that run empty for a suspect
 	demand     int  // free demand of all bindings
+	usable     int  // bindings for which a retry may wait
 	tokens     uint64
 
 	lastTick time.Duration
@@ -200,6 +203,7 @@ func (p *Producer) Start(now time.Duration, session uint64, queue *LoadedQueue) 
 		byPeer:     map[Peer]*binding{},
 		byIdentity: map[string]*binding{},
 		processes:  map[string]*process{},
+		pods:       map[string]*pod{},
 		verifying:  map[Peer]struct{}{},
 		successors: map[uint64]successor{},
 		ended:      map[uint64]*endedBinding{},
@@ -263,10 +267,15 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.handshakes.each(func(h *handshake) { p.retell(h) })
 	p.forgetEnded(now)
 	p.forgetDone(now)
+	p.forgetPods(now)
 	p.settle(now)
 	p.leaveBuried()
 	for len(p.delayed) > 0 && p.delayed[0].trouble.due <= now {
-		p.enqueue(now, heap.Pop(&p.delayed).(*Job))
+		if j := heap.Pop(&p.delayed).(*Job); p.sample(j) {
+			p.putBack(now, j)
+		} else {
+			p.enqueue(now, j)
+		}
 	}
 	for _, b := range p.slots {
 		if b == nil {
@@ -284,12 +293,14 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		}
 		p.expireRecalls(now, b)
 		p.repeatCancels(b)
-		if b.retired {
+		p.endPause(now, b.pod)
+		if b.retired || b.pod.paused() {
 			p.takeBack(now, b)
 		}
 		p.acquit(now, b)
 	}
 	p.makeRoom(now)
+	p.rotateRetries(now)
 	p.pump(now)
 }
 
@@ -311,67 +322,6 @@ func (p *Producer) pump(now time.Duration) {
 	p.considerRecall(now)
 }
 
-// dispatch gives the pool's head to the next worker with free demand
-// (rules 42-44).
-func (p *Producer) dispatch(now time.Duration) {
-	p.dispatchSolos(now)
-	for p.waiting.length > 0 && !p.paged(p.waiting.head) {
-		b := p.choose()
-		if b == nil {
-			return // rule 43
-		}
-		if b.dispatched == math.MaxUint64 {
-			p.fail(StageProtocol, fmt.Errorf("worker %s: %w", b.reg.Identity, ErrExhausted))
-			return
-		}
-		p.turn = b.slot + 1
-		j := p.waiting.popFront()
-		p.assign(now, b, j)
-		p.recallOlder(now, j.StoreSequence)
-	}
-}
-
-// choose is the next worker with free demand, in registration order. Where dispatch is
-// packed, those that hold nothing come first, in the order of unused.
-func (p *Producer) choose() *binding {
-	if p.cfg.Packed {
-		if b := p.unused.first(); b != nil {
-			return b
-		}
-	}
-	if slot, ok := p.eligible.next(p.turn); ok {
-		return p.slots[slot]
-	}
-	return nil
-}
-
-// assign gives a job to a binding: recorded before it is sent (rule 44).
-func (p *Producer) assign(now time.Duration, b *binding, j *Job) {
-	p.place(now, b, j)
-	p.index(b)
-	p.send(b, j)
-}
-
-// place gives a job the next sequence of a binding.
-func (p *Producer) place(now time.Duration, b *binding, j *Job) {
-	b.dispatched++
-	p.tokens++
-	b.used, b.process.used = true, true
-	j.state, j.binding, j.sequence, j.token = jobDispatched, b, b.dispatched, p.tokens
-	b.jobs.push(j)
-	b.held++
-	if b.held == 1 {
-		b.progressed = now
-	}
-}
-
-func (p *Producer) send(b *binding, j *Job) {
-	p.emit(Effect{
-		Kind: Dispatch, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Sequence: j.sequence,
-		Delivery: &Delivery{Sequence: j.sequence, ID: j.ID, Attempt: j.Attempt, Token: j.token, Epoch: p.lane.epoch, StoreSequence: j.StoreSequence, Payload: j.Body(), Announce: j.solo},
-	})
-}
-
 // sets are the bindings by what can be done with them.
 type sets struct {
 	eligible slotSet // free demand, and holds no more than it should
@@ -390,6 +340,7 @@ func (p *Producer) index(b *binding) {
 	if b.held == 0 || b.ended {
 		b.alone = false
 	}
+	p.countUsable(b)
 	if p.count(b) {
 		for _, o := range b.process.bindings {
 			p.indexBinding(o)

@@ -22,7 +22,7 @@ const recallTimeout = time.Second
 // jobs wait, it asks for RecallDue as long as a worker with buffered jobs is not
 // known to be stuck.
 func (p *Producer) considerRecall(now time.Duration) {
-	if p.suspectNext() || p.waiting.length == 0 && p.idle.empty() {
+	if p.suspectNext(now) || p.waiting.length == 0 && p.idle.empty() {
 		return
 	}
 	if !p.recallSet && !p.fresh.empty() && len(p.bindings) > 1 {
@@ -70,7 +70,7 @@ func (p *Producer) findStuck(now time.Duration) {
 // recallOlder asks back a job that is older than one just given out and lies
 // behind one that takes long even for its worker: it goes to the pool's head.
 func (p *Producer) recallOlder(now time.Duration, than uint64) {
-	if !p.stuck.empty() && !p.suspectNext() {
+	if !p.stuck.empty() && !p.suspectNext(now) {
 		p.recallOldest(now, nil, than, 2)
 	}
 }
@@ -112,10 +112,12 @@ func (p *Producer) sendRecall(b *binding, sequence uint64) {
 
 // suspectNext reports whether an empty process is free for the next suspect, whose payload
 // is still being fetched. Nothing is recalled for workers meanwhile, since it could go there.
-func (p *Producer) suspectNext() bool { return p.solos.length > 0 && !p.quiet.empty() }
+func (p *Producer) suspectNext(now time.Duration) bool {
+	return p.solos.length > 0 && p.roomFor(now, p.solos.head) != nil
+}
 
-// takeBack recalls the jobs that a worker has not started, because it is retired or its
-// process runs empty. The last one is recalled first, so that the worker starts no job
+// takeBack recalls the jobs that a worker has not started, because it is retired or paused,
+// or its process runs empty. The last one is recalled first, so that the worker starts no job
 // out of order.
 func (p *Producer) takeBack(now time.Duration, b *binding) {
 	first := len(b.recalls)
@@ -166,11 +168,15 @@ func (p *Producer) handOver(now time.Duration, b *binding, sequence uint64, j *J
 			break
 		}
 		p.expect(target, false)
-		if !p.cfg.Packed && target.held == 0 && target.free() > 0 {
-			p.assign(now, target, j)
-			return
+		if p.cfg.Packed || target.held > 0 || target.free() == 0 {
+			break
 		}
-		break
+		if !p.avoids(now, j, target) {
+			p.assign(now, target, j)
+		} else if p.putBack(now, j); p.line(j) == &p.waiting { // or it would return to a busy worker
+			p.setAside(now, j)
+		}
+		return
 	}
 	p.putBack(now, j)
 }

@@ -94,6 +94,7 @@ func (p *Producer) bind(now time.Duration, from Peer, r Registration, id uint64)
 	b.slot = len(p.slots)
 	p.slots = append(p.slots, b)
 	p.bindings[id], p.byPeer[from], p.byIdentity[r.Identity] = b, b, b
+	p.joinPod(b)
 	p.join(b)
 	p.emit(Effect{Kind: Bound, Peer: from, Link: &b.link, Binding: id, Registration: &b.reg})
 	p.takeUp(now, b)
@@ -143,6 +144,7 @@ func (p *Producer) end(now time.Duration, b *binding, why Reason) {
 	}
 	p.slots[b.slot] = nil
 	p.part(b)
+	p.partPod(now, b)
 	p.emit(Effect{Kind: Unbound, Peer: b.peer, Link: &b.link, Binding: b.id, Registration: &b.reg, Reason: why, Sequence: uint64(held)})
 }
 

@@ -19,6 +19,9 @@ import (
 // that lives on. A worker in the producer's process cannot end that process without ending the
 // producer, which then charges no job.
 //
+// A worker's process may also hand its jobs to another one, such as an HTTP server. If that gives
+// no answer, the worker says so. The job is a suspect if other slots held jobs, and is charged otherwise.
+//
 // Making room. A job that is a suspect twice needs a process without other jobs. A process that
 // is empty anyway comes first. Otherwise the producer closes one: it recalls the jobs that have
 // not started there, and dispatches none to it until the running ones are done. If another
@@ -60,6 +63,7 @@ func (p *Producer) makeRoom(now time.Duration) {
 		rest    time.Duration
 	}
 	var open []candidate
+	avoided := p.avoided(now, p.solos.head)
 	processes, closed, longer := 0, 0, time.Duration(0)
 	for _, b := range p.slots {
 		if b == nil || b.process.bindings[0] != b {
@@ -73,7 +77,7 @@ func (p *Producer) makeRoom(now time.Duration) {
 		processes++
 		if h.closed() {
 			closed++
-		} else if h.held > 0 && slices.ContainsFunc(h.bindings, (*binding).takes) {
+		} else if h.held > 0 && slices.ContainsFunc(h.bindings, (*binding).takes) && !slices.Contains(avoided, b.pod) {
 			open = append(open, candidate{h, h.rest(now)})
 		}
 	}
@@ -86,7 +90,7 @@ func (p *Producer) makeRoom(now time.Duration) {
 	}
 	slices.SortStableFunc(open, func(a, b candidate) int { return cmp.Compare(a.rest, b.rest) })
 	for _, c := range open {
-		if !p.quiet.empty() || p.reserved >= p.solos.length || closed >= max(1, processes/2) || c.rest > allowed {
+		if p.suspectNext(now) || p.reserved >= p.solos.length || closed >= max(1, processes/2) || c.rest > allowed {
 			break
 		}
 		p.empty(c.process, true)

@@ -58,6 +58,14 @@ type WorkerSnapshot struct {
 	// Uncertain: something may not have reached it, or there was news of its
 	// end, and it has not spoken since. What it holds it may never have got.
 	Uncertain bool
+	// Failed counts the attempts that were charged under this binding.
+	Failed uint64
+	// Pauses counts the pauses of its pod since that last confirmed a job. PausedUntil is the
+	// end of the present pause, 0 if there is none.
+	Pauses      int
+	PausedUntil time.Duration
+	// Unready reports that its pod was named in SetUnready.
+	Unready bool
 }
 
 // Totals are what a session has counted, in jobs.
@@ -86,17 +94,17 @@ type Pulse struct {
 
 // Pulse is constant work.
 func (p *Producer) Pulse() Pulse {
-	return Pulse{Waiting: p.waiting.length+p.loaded.length+p.solos.length > 0, Idle: p.unused.first() != nil}
+	return Pulse{Waiting: p.backlog() > 0, Idle: p.unused.first(nil) != nil}
 }
 
 // Snapshot tells what waits, what is where, and what each worker holds.
 func (p *Producer) Snapshot(now time.Duration) Snapshot {
 	s := Snapshot{
-		Session: p.session, Epoch: p.lane.epoch, Waiting: p.waiting.length + p.loaded.length + p.solos.length, Delayed: len(p.delayed), Dead: p.dead.length,
+		Session: p.session, Epoch: p.lane.epoch, Waiting: p.backlog(), Delayed: len(p.delayed), Dead: p.dead.length,
 		Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued, Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked,
 		Snoozed: p.snoozed, Canceled: p.canceled, UnstartedAge: p.ages.highest(now), Workers: make([]WorkerSnapshot, 0, len(p.bindings)),
 	}
-	for _, l := range [...]*pool{&p.waiting, &p.loaded, &p.solos} {
+	for _, l := range [...]*pool{&p.waiting, &p.retries, &p.loaded, &p.solos} {
 		if l.head != nil {
 			s.OldestAge = max(s.OldestAge, p.ages.of(now, l.head))
 		}
@@ -109,6 +117,7 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 			Identity: b.reg.Identity, Endpoint: b.reg.Endpoint, Host: b.reg.Host, Peer: b.peer, Binding: b.id,
 			Demand: b.free(), InFlight: b.holds(), Confirmed: b.confirmed, Since: b.since, Done: b.done,
 			Suspended: b.suspended, Draining: b.draining, Retired: b.retired, Uncertain: b.suspended || b.doubted,
+			Failed: b.failed, Pauses: b.pod.pauses, PausedUntil: b.pod.until, Unready: b.unready,
 		}
 		if j := b.first(); j == nil {
 			if !b.occupied {

@@ -11,15 +11,15 @@ type unused []*rank
 
 // rank has the processes of one weight.
 type rank struct {
-	weight    uint32
+	weight    int64
 	processes int             // all of this weight
 	busy      stack[*process] // some other worker of the process holds a job
 	idle      stack[*process] // none does
 }
 
 // join returns the rank for a new process.
-func (u *unused) join(weight uint32) *rank {
-	i, known := slices.BinarySearchFunc(*u, weight, func(r *rank, weight uint32) int { return cmp.Compare(weight, r.weight) })
+func (u *unused) join(weight int64) *rank {
+	i, known := slices.BinarySearchFunc(*u, weight, func(r *rank, weight int64) int { return cmp.Compare(weight, r.weight) })
 	if !known {
 		*u = slices.Insert(*u, i, &rank{weight: weight})
 	}
@@ -35,15 +35,18 @@ func (u *unused) part(r *rank) {
 	}
 }
 
-// first is the worker that packed dispatch takes, nil if every worker that could take a job
-// holds one.
-func (u unused) first() *binding {
+// first is the worker outside of some pods that packed dispatch takes, nil if every such worker
+// that could take a job holds one. It passes over no workers but those of these pods.
+func (u unused) first(avoided []*pod) *binding {
 	for _, r := range u {
-		switch {
-		case !r.busy.empty():
-			return r.busy.head.unused.head
-		case !r.idle.empty():
-			return r.idle.head.unused.head
+		for _, h := range [...]*process{r.busy.head, r.idle.head} {
+			for ; h != nil; h = h.beside.below {
+				for b := h.unused.head; b != nil; b = b.beside.below {
+					if !slices.Contains(avoided, b.pod) {
+						return b
+					}
+				}
+			}
 		}
 	}
 	return nil

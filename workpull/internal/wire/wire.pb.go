@@ -552,11 +552,14 @@ func (x *Range) GetLast() uint64 {
 // Exception is a sequence that the worker did not do; a cumulative
 // confirmation does not cover it (rule 37).
 type Exception struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Sequence      uint64                 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
-	Reason        string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
-	Kind          Exception_Kind         `protobuf:"varint,3,opt,name=kind,proto3,enum=workpull.wire.v1.Exception_Kind" json:"kind,omitempty"`
-	AfterNanos    int64                  `protobuf:"varint,4,opt,name=after_nanos,json=afterNanos,proto3" json:"after_nanos,omitempty"`
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Sequence   uint64                 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	Reason     string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	Kind       Exception_Kind         `protobuf:"varint,3,opt,name=kind,proto3,enum=workpull.wire.v1.Exception_Kind" json:"kind,omitempty"`
+	AfterNanos int64                  `protobuf:"varint,4,opt,name=after_nanos,json=afterNanos,proto3" json:"after_nanos,omitempty"`
+	// With KIND_REJECTED: the process that ran the job gave no answer, so a job in another
+	// slot may be the cause. An older producer ignores this field, and charges the job.
+	Unanswered    bool `protobuf:"varint,5,opt,name=unanswered,proto3" json:"unanswered,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -617,6 +620,13 @@ func (x *Exception) GetAfterNanos() int64 {
 		return x.AfterNanos
 	}
 	return 0
+}
+
+func (x *Exception) GetUnanswered() bool {
+	if x != nil {
+		return x.Unanswered
+	}
+	return false
 }
 
 // Request replaces the granted demand; Ack only confirms. Both are Control
@@ -1393,13 +1403,16 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	" \x01(\bR\tannounces\"1\n" +
 	"\x05Range\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x01(\x04R\x04last\"\xfb\x01\n" +
+	"\x04last\x18\x02 \x01(\x04R\x04last\"\x9b\x02\n" +
 	"\tException\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x124\n" +
 	"\x04kind\x18\x03 \x01(\x0e2 .workpull.wire.v1.Exception.KindR\x04kind\x12\x1f\n" +
 	"\vafter_nanos\x18\x04 \x01(\x03R\n" +
-	"afterNanos\"c\n" +
+	"afterNanos\x12\x1e\n" +
+	"\n" +
+	"unanswered\x18\x05 \x01(\bR\n" +
+	"unanswered\"c\n" +
 	"\x04Kind\x12\x14\n" +
 	"\x10KIND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rKIND_REJECTED\x10\x01\x12\x11\n" +

@@ -1,0 +1,98 @@
+package core
+
+import (
+	"fmt"
+	"math"
+	"time"
+)
+
+// dispatch gives out jobs until none is left, or no worker is free for the next (rules 42-44).
+func (p *Producer) dispatch(now time.Duration) {
+	p.dispatchSolos(now)
+	for {
+		j, b := p.match(now)
+		if b == nil {
+			return // rule 43
+		}
+		if b.dispatched == math.MaxUint64 {
+			p.fail(StageProtocol, fmt.Errorf("worker %s: %w", b.reg.Identity, ErrExhausted))
+			return
+		}
+		p.turn = b.slot + 1
+		p.line(j).remove(j)
+		p.assign(now, b, j)
+		p.recallOlder(now, j.StoreSequence)
+	}
+}
+
+// match returns the next job and its worker, or no worker. A retry that was set aside goes to an
+// idle worker, or takes the place that the head of the backlog would get. It joins no busy worker
+// otherwise, because it would be recalled for the idle one that it avoids.
+func (p *Producer) match(now time.Duration) (*Job, *binding) {
+	for {
+		retry := p.retries.head
+		if retry != nil {
+			if b := p.unused.first(p.avoided(now, retry)); b != nil {
+				return retry, b
+			}
+		}
+		j := p.waiting.head
+		if j == nil || p.paged(j) {
+			return nil, nil
+		}
+		b := p.choose()
+		switch {
+		case b == nil:
+			return nil, nil
+		case retry != nil && !p.avoids(now, retry, b):
+			return retry, b
+		case !p.avoids(now, j, b):
+			return j, b
+		}
+		if b = p.unused.first(p.avoided(now, j)); b != nil || p.retriesFull() {
+			return j, b
+		}
+		p.setAside(now, j)
+	}
+}
+
+// choose is the next worker with free demand, in registration order. Where dispatch is
+// packed, those that hold nothing come first, in the order of unused.
+func (p *Producer) choose() *binding {
+	if p.cfg.Packed {
+		if b := p.unused.first(nil); b != nil {
+			return b
+		}
+	}
+	if slot, ok := p.eligible.next(p.turn); ok {
+		return p.slots[slot]
+	}
+	return nil
+}
+
+// assign gives a job to a binding: recorded before it is sent (rule 44).
+func (p *Producer) assign(now time.Duration, b *binding, j *Job) {
+	p.place(now, b, j)
+	p.index(b)
+	p.send(b, j)
+}
+
+// place gives a job the next sequence of a binding.
+func (p *Producer) place(now time.Duration, b *binding, j *Job) {
+	b.dispatched++
+	p.tokens++
+	b.used, b.process.used = true, true
+	j.state, j.binding, j.sequence, j.token = jobDispatched, b, b.dispatched, p.tokens
+	b.jobs.push(j)
+	b.held++
+	if b.held == 1 {
+		b.progressed = now
+	}
+}
+
+func (p *Producer) send(b *binding, j *Job) {
+	p.emit(Effect{
+		Kind: Dispatch, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Sequence: j.sequence,
+		Delivery: &Delivery{Sequence: j.sequence, ID: j.ID, Attempt: j.Attempt, Token: j.token, Epoch: p.lane.epoch, StoreSequence: j.StoreSequence, Payload: j.Body(), Announce: j.solo},
+	})
+}
