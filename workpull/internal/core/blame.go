@@ -60,11 +60,11 @@ func (p *Producer) failedAt(now time.Duration, o *pod, j *Job) {
 	p.indexPod(o)
 }
 
-// confirmedAt notes that a pod has confirmed a job. That ends its streak, and is evidence
-// against the pods that failed the job.
+// confirmedAt notes that a pod has confirmed a job. That ends its streak. If the pod has been
+// doing well, it is also evidence against the pods that failed the job.
 func (p *Producer) confirmedAt(o *pod, j *Job) {
-	trusted := o.probation == 0
-	if o.streak > 0 || !trusted {
+	trusted := o.probation == 0 && o.streak == 0
+	if !trusted {
 		blamed := o.pauses > 0
 		o.blame = blame{probation: max(0, o.probation-1)}
 		if blamed {

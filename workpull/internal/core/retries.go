@@ -48,8 +48,10 @@ func (p *Producer) failing(now time.Duration, o *pod) bool {
 // overdue reports whether the job has waited long enough for another pod.
 func (t *trouble) overdue(now time.Duration) bool { return t.waitsUntil != 0 && now >= t.waitsUntil }
 
-// retriesFull bounds the memory of the list, whose jobs keep their payloads.
-func (p *Producer) retriesFull() bool { return p.retries.length >= p.pageSize() }
+// retriesFull bounds the list. Its jobs keep their payloads, so it holds a page at most.
+func (p *Producer) retriesFull() bool {
+	return p.retries.length >= maxPage || p.cfg.Pages && p.retries.length >= p.pageSize()
+}
 
 // awaitOtherPod starts the wait of a job that avoids a free worker, unless it has begun.
 func (p *Producer) awaitOtherPod(now time.Duration, j *Job) {

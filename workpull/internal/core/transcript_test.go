@@ -229,6 +229,8 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		return answer + s.text(d)
 	case "release-pods":
 		s.p.ReleasePods(s.now, a.keys())
+	case "unready":
+		s.p.SetUnready(s.now, a.keys())
 	case "explain":
 		state, ok := s.p.Explain(a.first())
 		if !ok {
@@ -255,6 +257,18 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		s.p.Take()
 		state, _ := s.p.Explain(a.str("id", ""))
 		return fmt.Sprintf("attempt=%d remembered=%d first=%d", state.Attempt, len(state.Failures), state.Failures[0].Attempt)
+	case "interrupt-many":
+		w := s.worker(a)
+		for range a.num("times", 1) {
+			s.next++
+			s.p.Verified(s.now, Peer(a.first()), w.reg, true, s.next)
+			for i, kind := range []ControlKind{Request, Drain, Stop} {
+				s.p.Control(s.now, Peer(a.first()), &Control{
+					Session: s.p.session, Binding: s.next, Number: uint64(i + 1), Kind: kind, RequestedUpTo: 1, Started: 1, KeepUpTo: 1,
+				})
+			}
+		}
+		s.p.Take()
 	case "tune":
 		c := s.p.cfg
 		s.p.Tune(s.now, Tuning{
@@ -372,6 +386,9 @@ func (s *producerScript) control(a args) {
 	}
 	for _, r := range a.ranges("rejected") {
 		m.Exceptions = append(m.Exceptions, Exception{Sequence: r.First, Kind: Rejected, Reason: "bad"})
+	}
+	for _, r := range a.ranges("unanswered") {
+		m.Exceptions = append(m.Exceptions, Exception{Sequence: r.First, Kind: Rejected, Reason: "no answer", Unanswered: true})
 	}
 	for _, r := range a.ranges("snoozed") {
 		m.Exceptions = append(m.Exceptions, Exception{Sequence: r.First, Kind: Snoozed, After: a.duration("for", 0)})

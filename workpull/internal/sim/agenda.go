@@ -26,7 +26,7 @@ const (
 	producerStopped
 	flush
 	finish
-	die
+	harm
 	unpause
 	lookAtDead
 	answered

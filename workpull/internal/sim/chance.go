@@ -23,9 +23,12 @@ const (
 	Hang    // a handler runs for longer than the lease, or for ever
 	Rejection
 	Snooze
-	Hopeless // a handler declares its job dead
-	Poison   // from now on a job ends each process that runs it
-	LateTick // of either party
+	Hopeless     // a handler declares its job dead
+	Poison       // from now on a job ends each process that runs it
+	ServerPoison // from now on a job crashes each server that runs it
+	Eviction     // from now on a job gets each pod evicted that runs it
+	Breakage     // a pod fails every job for a while
+	LateTick     // of either party
 	LateProbe
 	UnansweredProbe
 	LateVerification
@@ -62,6 +65,7 @@ const (
 	LostConnection
 	Deafness  // a process can send, and nothing reaches it
 	DNSOutage // at one process; its connections work
+	Readiness // a pod's probe begins to fail, or passes again
 	faultKinds
 )
 
@@ -84,6 +88,9 @@ var faultTable = [faultKinds]struct {
 	Snooze:              {"snooze", 250, 2_000},
 	Hopeless:            {"hopeless", 50, 400},
 	Poison:              {"poison", 20, 100},
+	ServerPoison:        {"server-poison", 20, 100},
+	Eviction:            {"eviction", 20, 100},
+	Breakage:            {"breakage", 20, 100},
 	LateTick:            {"late-tick", 500, 2_000},
 	LateProbe:           {"late-probe", 1_500, 200},
 	UnansweredProbe:     {"unanswered-probe", 1_500, 200},
@@ -121,6 +128,7 @@ var faultTable = [faultKinds]struct {
 	LostConnection:      {"lost-connection", 6, 300},
 	Deafness:            {"deafness", 4, 200},
 	DNSOutage:           {"dns-outage", 6, 300},
+	Readiness:           {"readiness", 3, 100},
 }
 
 // String is the kind's name.

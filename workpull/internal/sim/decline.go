@@ -13,10 +13,12 @@ import (
 const maxFailures = 32
 
 func (o runOutcome) String() string {
-	return [...]string{runs: "runs", finished: "done", rejected: "rejected", panicked: "panicked", snoozed: "snoozed", hopeless: "declared dead"}[o]
+	return [...]string{runs: "runs", finished: "done", rejected: "rejected", panicked: "panicked", snoozed: "snoozed", hopeless: "declared dead", unanswered: "unanswered"}[o]
 }
 
-func (o runOutcome) declined() bool { return o == rejected || o == snoozed || o == hopeless }
+func (o runOutcome) declined() bool {
+	return o == rejected || o == snoozed || o == hopeless || o == unanswered
+}
 
 // exception is what a handler answers when it declines a job. Some snoozes are longer
 // than lastBackoff, so that a load which takes them for backoffs is noticed. Some name no time.
@@ -27,7 +29,7 @@ func (o runOutcome) exception(job int32, sequence uint64) core.Exception {
 	case hopeless:
 		return core.Exception{Sequence: sequence, Kind: core.Dead, Reason: "hopeless"}
 	default:
-		return core.Exception{Sequence: sequence, Kind: core.Rejected, Reason: "bad"}
+		return core.Exception{Sequence: sequence, Kind: core.Rejected, Reason: "bad", Unanswered: o == unanswered}
 	}
 }
 
@@ -36,10 +38,13 @@ func (o runOutcome) exception(job int32, sequence uint64) core.Exception {
 func (w *World) judgeDeclined(b *binding, x core.Exception) {
 	en := b.entry(x.Sequence)
 	j := &w.jobs[en.job]
-	if want := en.outcome.exception(en.job, x.Sequence); !en.outcome.declined() || x.Kind != want.Kind || x.After != want.After {
+	if want := en.outcome.exception(en.job, x.Sequence); !en.outcome.declined() || x.Kind != want.Kind || x.After != want.After || x.Unanswered != want.Unanswered {
 		w.fail("a worker tells its handler's answer", "%s: %s, and binding %d tells %+v", j.id, en.outcome, b.id, x)
 	}
 	s, _ := w.core.Explain(j.id)
+	if x.Unanswered {
+		w.judgeUnanswered(en, &s)
+	}
 	switch x.Kind {
 	case core.Snoozed:
 		w.Seen[Snoozes]++

@@ -22,6 +22,7 @@ type binding struct {
 	number  uint64 // of the last control message that counts
 	nonce   uint64
 	first   uint64        // nonce of the registration that it came about by
+	started uint64        // as far as the producer was told
 	counted uint64        // confirmed, as far as the books have it
 	heard   time.Duration // sign of life that counts
 	late    time.Duration // w.late at that time
@@ -46,6 +47,9 @@ type entry struct {
 	token   uint64
 	outcome runOutcome
 	stopped bool // a worker that knows cancellations has answered one for it
+
+	company       []int32 // jobs that ran beside it when the server crashed
+	afterEviction bool    // the job's dispatch before ended with a kill of its pod
 }
 
 // refused stands for a binding that must not come about: its registration was
@@ -140,6 +144,7 @@ func (w *World) judgeUnbound(e *core.Effect) {
 	case core.ReasonGone:
 		w.Seen[GoneWorkers]++
 		caused = b.gone
+		w.judgeEvicted(b)
 	case core.ReasonStopped:
 		w.Seen[StoppedWorkers]++
 		caused = b.stopped
@@ -257,13 +262,14 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 	}
 	w.judgeHeldBack(j)
 	w.judgeDone(j, d)
+	w.judgeRetry(b, d)
 	if j.notBefore > w.now { // B3
 		w.fail("a job waits for its backoff", "%s goes to %s before %s", j.id, name, j.notBefore)
 	}
 	w.attempts = append(w.attempts, int32(b.id))
 	b.last = e.Sequence
-	b.entries = append(b.entries, entry{job: n, life: j.life, attempt: d.Attempt, token: d.Token})
-	j.binding, j.seq = b, e.Sequence
+	b.entries = append(b.entries, entry{job: n, life: j.life, attempt: d.Attempt, token: d.Token, afterEviction: j.evictedIn == w.session})
+	j.binding, j.seq, j.evictedIn = b, e.Sequence, 0
 	w.judgeFirstWindow(b, name)
 	w.judgeOrder(d)
 }
@@ -314,6 +320,7 @@ func (w *World) noteOutcome(b *binding, seq uint64, outcome runOutcome) {
 	en := b.entry(seq)
 	en.outcome = outcome
 	j := &w.jobs[en.job]
+	j.everFinished = j.everFinished || outcome == finished
 	if j.life != en.life {
 		return
 	}

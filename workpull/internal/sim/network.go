@@ -179,7 +179,7 @@ func (w *World) noteControl(m *message) (over bool, declined []core.Exception) {
 		return over, nil
 	}
 	b.number, b.heard, b.late, b.suspended = c.Number, w.now, w.late, false
-	b.unreached = b.unreached && c.Kind == core.Ack
+	b.unreached, b.started = b.unreached && c.Kind == core.Ack, max(b.started, c.Started)
 	for _, x := range c.Exceptions {
 		if x.Sequence > b.last {
 			continue

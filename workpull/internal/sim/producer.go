@@ -50,11 +50,13 @@ type job struct {
 	id           string
 	payload      []byte
 	state        jobState
-	life         uint32 // counts submissions that found it not held
-	starts       int    // handler entries in this life, since it was last redriven
-	announced    int    // and starts that were announced
-	done         bool   // a handler finished it in this life
-	poisonous    bool   // it ends the process that runs it, until faults stop
+	life         uint32    // counts submissions that found it not held
+	starts       int       // handler entries in this life, since it was last redriven
+	announced    int       // and starts that were announced
+	done         bool      // a handler finished it in this life
+	everFinished bool      // in any life
+	harm         FaultKind // Poison, ServerPoison or Eviction, if each run does that until faults stop
+	evictedIn    uint64    // the session, if its last dispatch ended with a kill of its pod
 	ran          []int32
 	attempt      uint32
 	binding      *binding // of the last dispatch
@@ -80,7 +82,7 @@ func (j *job) begin(state jobState) {
 // beginAgain is the same for one whose attempts are not forgotten.
 func (j *job) beginAgain(state jobState) {
 	j.state, j.done, j.notBefore = state, false, 0
-	j.binding, j.last = nil, lastRun{}
+	j.binding, j.last, j.evictedIn = nil, lastRun{}, 0
 	j.life++
 }
 
@@ -117,6 +119,7 @@ const (
 	panicked
 	snoozed
 	hopeless
+	unanswered
 
 	outcomeBits = 3
 )

@@ -70,6 +70,7 @@ func (w *World) recount() {
 		}
 	}
 	s := w.core.Snapshot(w.now)
+	w.judgePauses(&s)
 	if sum := s.Waiting + s.InFlight + s.Delayed + s.Dead; sum != held || s.Accepted != w.accepted {
 		w.fail("no accepted job is lost", "%d jobs are held and %d accepted, the controller says %d and %d", held, w.accepted, sum, s.Accepted)
 	}

@@ -71,6 +71,11 @@ const (
 	ResumedDone
 	LookUps
 	FailedLookUps
+	RetriedElsewhere
+	RetriedAtSamePod
+	PausedWorkers
+	Unanswered
+	KilledWhileDraining
 	sights
 )
 
@@ -106,4 +111,7 @@ var sightTable = [sights]struct {
 	ResumedCanceled:  {"canceled after a load", 80}, ResumedDone: {"canceled and confirmed after a load", 3},
 
 	LookUps: {"look-up", 10_000}, FailedLookUps: {"failed look-up", 2_000},
+
+	RetriedElsewhere: {"retried at another pod", 1}, RetriedAtSamePod: {"retried at the same pod", 1}, PausedWorkers: {"paused worker", 1},
+	Unanswered: {"unanswered", 1}, KilledWhileDraining: {"killed while draining", 1},
 }

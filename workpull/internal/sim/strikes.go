@@ -102,29 +102,14 @@ func (w *World) befall(kind FaultKind, k Key, d *dice, v *process) {
 			o.pausedUntil = max(o.pausedUntil, until)
 		}
 	case Partition:
-		if !v.local {
-			note()
-			until := w.now + d.upTo(16*time.Second)
-			for _, o := range w.systemOf(v) {
-				o.cutUntil = max(o.cutUntil, until)
-			}
-		}
+		w.isolate(k, kind, v, d.upTo(16*time.Second), func(o *process) *time.Duration { return &o.cutUntil })
 	case Deafness:
-		if !v.local {
-			note()
-			until := w.now + d.upTo(4*lease)
-			for _, o := range w.systemOf(v) {
-				o.deafUntil = max(o.deafUntil, until)
-			}
-		}
+		w.isolate(k, kind, v, d.upTo(4*lease), func(o *process) *time.Duration { return &o.deafUntil })
 	case DNSOutage:
-		if !v.local {
-			note()
-			until := w.now + d.upTo(3*lease)
-			for _, o := range w.systemOf(v) {
-				o.noDNSUntil = max(o.noDNSUntil, until)
-			}
-		}
+		w.isolate(k, kind, v, d.upTo(3*lease), func(o *process) *time.Duration { return &o.noDNSUntil })
+	case Readiness:
+		note()
+		w.turnProbe(v)
 	case DrainWorker:
 		note()
 		w.leave(v)
@@ -136,6 +121,17 @@ func (w *World) befall(kind FaultKind, k Key, d *dice, v *process) {
 		}
 	case Violation:
 		w.violate(k, d, v)
+	}
+}
+
+// isolate lets a fault of the network last at a remote worker's whole process. until names its end there.
+func (w *World) isolate(k Key, kind FaultKind, v *process, length time.Duration, until func(*process) *time.Duration) {
+	if v.local {
+		return
+	}
+	w.struck(k, kind)
+	for _, o := range w.systemOf(v) {
+		*until(o) = max(*until(o), w.now+length)
 	}
 }
 

@@ -131,18 +131,3 @@ func (w *World) judgeAlibi(b *binding, charged *job) {
 		}
 	}
 }
-
-// die is the end of a run that ends its process, while there are faults.
-func (w *World) die(v *process, run uint64) {
-	if v.run != run { // the handler panicked meanwhile
-		return
-	}
-	if !w.faults {
-		w.finish(v, run, finished)
-		return
-	}
-	if w.tracing {
-		w.say("%s ends the process of %s", v.running.ID, w.identities[v.identity].name)
-	}
-	w.crash(v, true)
-}

@@ -35,6 +35,7 @@ type process struct {
 
 	leaving bool // it ends when it is drained
 	paused  bool // it takes no jobs but keeps running; pausedUntil freezes the process
+	evicted bool // it drains, and is killed soon
 	drained bool
 	resumed bool // it has resumed, and has had no job since
 
@@ -137,8 +138,8 @@ func (w *World) atWorker(v *process, e *event) {
 		v.consumer.Flush(w.now)
 	case finish:
 		w.finish(v, e.arg>>outcomeBits, runOutcome(e.arg%(1<<outcomeBits)))
-	case die:
-		w.die(v, e.arg)
+	case harm:
+		w.harm(v, e.arg)
 	case unpause:
 		v.paused = false
 		w.resume(v)
@@ -278,14 +279,16 @@ func (w *World) handle(v *process, e *core.Effect) {
 	w.judgeAlone(v)
 	d, k := w.roll(placeOf(v.slot, atHandler))
 	length := d.upTo(w.opt.Work)
-	fate, ok := w.fate(&d, k, Hang, Rejection, Poison, Snooze, Hopeless)
+	fate, ok := w.fate(&d, k, Hang, Rejection, Poison, ServerPoison, Eviction, Breakage, Snooze, Hopeless)
 	outcome := finished
 	j := &w.jobs[jobNumber(e.Delivery.ID)]
 	if ok {
 		w.struck(k, fate)
 		switch fate {
-		case Poison:
-			j.poisonous = true
+		case Poison, ServerPoison, Eviction:
+			j.harm = fate
+		case Breakage:
+			w.podOf(v.identity).brokenUntil = w.now + d.upTo(30*time.Second)
 		case Rejection:
 			outcome = rejected
 		case Snooze:
@@ -299,8 +302,14 @@ func (w *World) handle(v *process, e *core.Effect) {
 			}
 		}
 	}
-	if j.poisonous && w.faults {
-		w.at(length, die, v.index, v.run, nil)
+	pod := w.podOf(v.identity)
+	pod.failed[jobNumber(e.Delivery.ID)]++ // until it is finished
+	switch {
+	case !w.faults:
+	case w.now < pod.brokenUntil:
+		length, outcome = length/100, rejected
+	case j.harm != 0:
+		w.at(length, harm, v.index, v.run, nil)
 		return
 	}
 	w.at(length, finish, v.index, v.run<<outcomeBits|uint64(outcome), nil)
@@ -321,6 +330,7 @@ func (w *World) finish(v *process, run uint64, outcome runOutcome) {
 		return
 	}
 	v.finished = true
+	w.podOf(v.identity).failed[jobNumber(d.ID)]--
 	v.consumer.Confirmed(w.now, "worker", v.session, v.binding, d.Sequence, d.ID)
 }
 

@@ -125,6 +125,7 @@ type World struct {
 	lastHost   int32
 	systems    [][]int32 // the processes that ever were at each host
 	identities []identity
+	pods       map[string]*pod
 	bindings   []*binding // by binding id - 1; nil where none came of it
 	jobs       []job
 	canceled   []*cancellation // of jobs that this session still holds
@@ -138,7 +139,7 @@ func run(opt Options, tracing bool) (*World, error) {
 	w := &World{
 		opt: opt, tracing: tracing, faults: opt.Faulty > 0,
 		counters: make([]uint32, placeSlots+perSlot*opt.Workers), slots: make([]int32, opt.Workers),
-		jobs: make([]job, 0, opt.Jobs),
+		jobs: make([]job, 0, opt.Jobs), pods: map[string]*pod{},
 	}
 	w.swarm()
 	if err := w.startProducer(); err != nil {
@@ -283,8 +284,14 @@ type identity struct {
 	retired bool
 }
 
+// newIdentity names a worker. One that is retired by its pod is a pod by itself. The others share
+// a pod with those of their process, and with their successors.
 func (w *World) newIdentity(slot int32) int32 {
-	w.identities = append(w.identities, identity{name: "w" + strconv.Itoa(int(slot)) + "#" + strconv.Itoa(len(w.identities))})
+	name := "w" + strconv.Itoa(int(slot)) + "#" + strconv.Itoa(len(w.identities))
+	if first, _ := w.groupOf(slot); !byPod(name) {
+		name = "pod" + strconv.Itoa(int(first)) + "/" + name
+	}
+	w.identities = append(w.identities, identity{name: name})
 	return int32(len(w.identities) - 1)
 }
 

@@ -1,0 +1,203 @@
+package core
+
+import (
+	"container/heap"
+	"fmt"
+	"strconv"
+	"testing"
+	"time"
+)
+
+const (
+	controllerPeer = Peer("controller")
+	hop            = 50 * time.Microsecond
+)
+
+// rig is a producer with its actor, and pods of workers, in virtual time. Every message takes one hop.
+type rig struct {
+	t       *testing.T
+	now     time.Duration
+	order   int
+	agenda  moments
+	p       *Producer
+	c       []*Consumer
+	slots   int // of each pod
+	handler handler
+	backlog []int
+	open    []uint64 // tokens
+	granted uint64
+}
+
+// handler says how long a job takes in a pod, and whether it fails.
+type handler func(pod, job int) (takes time.Duration, fails bool)
+
+// newRig returns a rig whose workers have registered.
+func newRig(t *testing.T, cfg ProducerConfig, pods, slots int) *rig {
+	w := &rig{t: t, slots: slots, c: make([]*Consumer, pods*slots)}
+	cfg.Name, cfg.Actor, cfg.RetryInterval = "jobs", self, 500*time.Millisecond
+	var err error
+	if w.p, err = NewProducer(cfg); err != nil {
+		t.Fatal(err)
+	}
+	w.p.Start(0, session1, nil)
+	w.settleProducer()
+	for i := range w.c {
+		name := strconv.Itoa(i)
+		w.c[i], err = NewConsumer(ConsumerConfig{
+			Producer: "jobs", Endpoint: name, Identity: fmt.Sprintf("%d/%d", i/slots, i), Host: strconv.Itoa(i / slots), Incarnation: "1",
+			Actor: Peer("actor-" + name), Window: 50, ResendInterval: 2 * time.Second,
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.c[i].Start(0)
+		w.settleWorker(i)
+		w.every(w.c[i].Interval(), func() { w.c[i].Tick(w.now); w.settleWorker(i) })
+	}
+	w.every(cfg.RetryInterval, func() { w.p.Tick(w.now, w.p.Generation()); w.settleProducer() })
+	w.play(time.Second)
+	return w
+}
+
+// submit submits a job after a while.
+func (w *rig) submit(after time.Duration, job int) {
+	w.after(after, func() { w.backlog = append(w.backlog, job); w.offer() })
+}
+
+// play lets time pass, and checks the producer's sums.
+func (w *rig) play(d time.Duration) {
+	end := w.now + d
+	for w.agenda[0].at <= end {
+		next := heap.Pop(&w.agenda).(moment)
+		w.now = next.at
+		next.do()
+	}
+	w.now = end
+	if err := w.p.Check(); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+// moment is something that happens in virtual time.
+type moment struct {
+	at    time.Duration
+	order int
+	do    func()
+}
+
+type moments []moment
+
+func (m moments) Len() int { return len(m) }
+func (m moments) Less(i, j int) bool {
+	return m[i].at < m[j].at || m[i].at == m[j].at && m[i].order < m[j].order
+}
+func (m moments) Swap(i, j int) { m[i], m[j] = m[j], m[i] }
+func (m *moments) Push(x any)   { *m = append(*m, x.(moment)) }
+func (m *moments) Pop() any {
+	old := *m
+	last := old[len(old)-1]
+	*m = old[:len(old)-1]
+	return last
+}
+
+func (w *rig) after(d time.Duration, do func()) {
+	w.order++
+	heap.Push(&w.agenda, moment{at: w.now + d, order: w.order, do: do})
+}
+
+func (w *rig) every(d time.Duration, do func()) {
+	w.after(d, func() { do(); w.every(d, do) })
+}
+
+// offer answers open requests.
+func (w *rig) offer() {
+	for len(w.backlog) > 0 && len(w.open) > 0 {
+		id, token := strconv.Itoa(w.backlog[0]), w.open[0]
+		w.backlog, w.open = w.backlog[1:], w.open[1:]
+		w.toProducer(func() { w.p.Produced(w.now, self, session1, token, id, Payload{Value: []byte{1}}) })
+	}
+}
+
+func (w *rig) toProducer(do func()) {
+	w.after(hop, func() { do(); w.settleProducer() })
+}
+
+func (w *rig) toWorker(peer Peer, do func(c *Consumer)) {
+	i, err := strconv.Atoi(string(peer))
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	w.after(hop, func() { do(w.c[i]); w.settleWorker(i) })
+}
+
+func (w *rig) settleProducer() {
+	for effects := w.p.Take(); len(effects) > 0; effects = w.p.Take() {
+		for _, e := range effects {
+			switch e.Kind {
+			case RequestNext:
+				w.after(hop, func() {
+					if e.Token > w.granted {
+						w.granted = e.Token
+						w.open = append(w.open, e.Token)
+						w.offer()
+					}
+				})
+			case Stored:
+				w.after(hop, func() { w.toProducer(func() { w.p.StoredAck(w.now, self, session1, e.Token) }) })
+			case Verify:
+				w.order++
+				w.p.Verified(w.now, e.Peer, *e.Registration, true, uint64(w.order))
+			case RegisterAck:
+				w.toWorker(e.Peer, func(c *Consumer) {
+					c.RegisterAck(w.now, controllerPeer, e.Session, e.Binding, *e.Grant)
+				})
+			case ControlAck:
+				w.toWorker(e.Peer, func(c *Consumer) { c.ControlAck(w.now, controllerPeer, e.Session, e.Binding, e.Control) })
+			case Recall:
+				w.toWorker(e.Peer, func(c *Consumer) { c.Recall(w.now, controllerPeer, e.Session, e.Binding, e.Sequence) })
+			case Dispatch:
+				w.toWorker(e.Peer, func(c *Consumer) { c.Batch(w.now, controllerPeer, e.Session, e.Binding, []*Delivery{e.Delivery}) })
+			case SetRecall:
+				w.after(RecallDelay, func() { w.p.RecallDue(w.now); w.settleProducer() })
+			}
+		}
+	}
+}
+
+func (w *rig) settleWorker(i int) {
+	peer := Peer(strconv.Itoa(i))
+	for effects := w.c[i].Take(); len(effects) > 0; effects = w.c[i].Take() {
+		for _, e := range effects {
+			switch e.Kind {
+			case Resolve:
+				w.c[i].Resolved(w.now, controllerPeer)
+			case SendRegister:
+				w.toProducer(func() { w.p.Register(w.now, peer, *e.Registration) })
+			case SendControl:
+				w.toProducer(func() { w.p.Control(w.now, peer, e.Message) })
+			case Deliver:
+				w.after(hop, func() { w.run(i, e) })
+			case SetFlush:
+				w.after(FlushDelay, func() { w.c[i].Flush(w.now); w.settleWorker(i) })
+			}
+		}
+	}
+}
+
+// run is the worker actor.
+func (w *rig) run(i int, e Effect) {
+	d := e.Delivery
+	n, err := strconv.Atoi(d.ID)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	takes, fails := w.handler(i/w.slots, n)
+	w.after(takes+hop, func() {
+		if actor := Peer("actor-" + strconv.Itoa(i)); fails {
+			w.c[i].Rejected(w.now, actor, e.Session, e.Binding, d.Sequence, d.ID, "bad")
+		} else {
+			w.c[i].Confirmed(w.now, actor, e.Session, e.Binding, d.Sequence, d.ID)
+		}
+		w.settleWorker(i)
+	})
+}

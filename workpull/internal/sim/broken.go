@@ -1,0 +1,103 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// A broken pod fails every job at once. An unready one fails its readiness probe, and works.
+
+// evidence is how many jobs that a pod has failed must be done elsewhere before it is paused.
+const evidence = 5
+
+// pod is what the world knows of the workers whose names have the same beginning.
+type pod struct {
+	brokenUntil time.Duration
+	unready     bool
+	failed      map[int32]int // for each job, its runs there that were not finished
+}
+
+func podName(identity string) string {
+	name, _, _ := strings.Cut(identity, "/")
+	return name
+}
+
+func (w *World) podOf(identity int32) *pod {
+	name := podName(w.identities[identity].name)
+	if w.pods[name] == nil {
+		w.pods[name] = &pod{failed: map[int32]int{}}
+	}
+	return w.pods[name]
+}
+
+// turnProbe lets a pod's probe fail or pass again, and tells the controller as the operator does.
+func (w *World) turnProbe(v *process) {
+	o := w.podOf(v.identity)
+	o.unready = !o.unready
+	if w.gone || w.failed {
+		return
+	}
+	var names []string
+	for name, o := range w.pods {
+		if o.unready {
+			names = append(names, name)
+		}
+	}
+	w.handling = event{kind: strike}
+	w.core.SetUnready(w.now, names)
+	w.settleProducer()
+}
+
+// judgeRetry checks a job that goes to the pod of its last failure. If another pod is healthy,
+// that is not its last attempt, and it has waited for that pod. Where payloads are paged, the
+// list of retries may be full, and it need not wait.
+func (w *World) judgeRetry(b *binding, d *core.Delivery) {
+	if d.Attempt == 1 {
+		return
+	}
+	job, _ := w.core.Explain(d.ID)
+	if job.Attempt != d.Attempt || len(job.Failures) == 0 {
+		return
+	}
+	last, name := job.Failures[len(job.Failures)-1], podName(w.identities[b.identity].name)
+	if podName(last.Worker) != name {
+		w.Seen[RetriedElsewhere]++
+		return
+	}
+	s := w.core.Snapshot(w.now)
+	other := slices.IndexFunc(s.Workers, func(o core.WorkerSnapshot) bool {
+		return podName(o.Identity) != name && o.Since < w.now && !o.Suspended && !o.Draining && !o.Retired && !o.Unready && o.Pauses == 0
+	})
+	switch {
+	case other < 0:
+	case int(d.Attempt) == w.opt.Attempts:
+		w.fail("no job dies by one pod", "%s has its last attempt at %s again, and %s is healthy", d.ID, name, s.Workers[other].Identity)
+	case w.now-last.At < lastBackoff && !w.opt.Pages:
+		w.fail("a retry goes to another pod", "%s returns to %s after %s, and %s is healthy", d.ID, name, w.now-last.At, s.Workers[other].Identity)
+	default:
+		w.Seen[RetriedAtSamePod]++
+	}
+}
+
+// judgePauses checks that a paused pod asks for no jobs, and that others have done what it failed.
+func (w *World) judgePauses(s *core.Snapshot) {
+	for i := range s.Workers {
+		o := &s.Workers[i]
+		if o.PausedUntil == 0 {
+			continue
+		}
+		w.Seen[PausedWorkers]++
+		done := 0
+		for n, runs := range w.pods[podName(o.Identity)].failed {
+			if w.jobs[n].everFinished {
+				done += runs
+			}
+		}
+		if done < evidence || o.Demand > 0 {
+			w.fail("a pod is paused for what others confirm", "%s is paused and asks for %d jobs; %d that it failed are done", o.Identity, o.Demand, done)
+		}
+	}
+}
