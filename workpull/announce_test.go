@@ -43,7 +43,7 @@ func announce(t *testing.T, producer *actor.PID, port int) (mayFollow bool) {
 	return mayFollow
 }
 
-// A worker that resumes registers as a new incarnation, as one that has lost its lease does.
+// A worker that resumes starts a new registration, as one that has lost its lease does.
 func TestAWorkerRegistersAgainWithoutDNS(t *testing.T) {
 	home, port := startRemote(t)
 	away, _ := startRemote(t)

@@ -9,7 +9,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 )
 
-// resolve looks for the producer beside the turn, anew each time (rule 74).
+// resolve looks for the producer beside the turn, and caches nothing (rule 74).
 func (c *consumerController) resolve(now time.Duration) {
 	self, resolver, producer := c.self, c.resolver, c.endpoint.spec.follows
 	started := c.node.aside(func(ctx context.Context) {

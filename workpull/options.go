@@ -312,7 +312,7 @@ func WithReliableResendInterval(interval time.Duration) WorkerOption {
 }
 
 // WithReliableRemoteProducer names the node that hosts the producer. The host
-// may be a DNS name. It is resolved anew for each look-up, and of several
+// may be a DNS name. It is resolved again for each look-up, and of several
 // IPv4 addresses the one that hosts the producer is taken.
 func WithReliableRemoteProducer(host string, port int) WorkerOption {
 	return func(s *spec) error {

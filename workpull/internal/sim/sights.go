@@ -112,6 +112,6 @@ var sightTable = [sights]struct {
 
 	LookUps: {"look-up", 10_000}, FailedLookUps: {"failed look-up", 2_000},
 
-	RetriedElsewhere: {"retried at another pod", 1}, RetriedAtSamePod: {"retried at the same pod", 1}, PausedWorkers: {"paused worker", 1},
-	Unanswered: {"unanswered", 1}, KilledWhileDraining: {"killed while draining", 1},
+	RetriedElsewhere: {"retried at another pod", 3_000}, RetriedAtSamePod: {"retried at the same pod", 30}, PausedWorkers: {"paused worker", 100},
+	Unanswered: {"unanswered", 400}, KilledWhileDraining: {"killed while draining", 150},
 }
