@@ -280,7 +280,7 @@ func NewRejected(delivery *Delivery, reason string) (*Rejected, error) {
 }
 
 // NewUnanswered is like NewRejected, for a job whose worker passed it to another process and got
-// no answer. If other workers of the same actor system held jobs, one of those may have crashed that
+// no answer. If other workers at the same remote address held jobs, one of those may have crashed that
 // process. The job then spends no attempt, and runs alone after the second time. An older producer
 // treats it as any rejection.
 func NewUnanswered(delivery *Delivery, reason string) (*Rejected, error) {

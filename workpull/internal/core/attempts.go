@@ -117,6 +117,9 @@ func (p *Producer) requeueLost(now time.Duration, b *binding, j *Job, why Reason
 	ran := j.sequence <= b.started
 	switch {
 	case died && !(alone && ran): // it may have run, for less than the worker takes to say so
+		if ran {
+			p.failedAt(now, b.pod, j)
+		}
 		p.suspect(now, b, j)
 	case died:
 		p.chargeDeath(now, b, j, string(why))
@@ -167,6 +170,7 @@ func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what strin
 // reject charges a job that its worker has failed. One that got no answer beside other jobs
 // becomes a suspect instead.
 func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
+	p.failedAt(now, b.pod, j)
 	if x.Unanswered && b.company(j) {
 		if b.othersHold() {
 			b.process.ended = p.tokens
@@ -177,7 +181,6 @@ func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 	}
 	p.rejected++
 	p.charge(now, b, j, x.Reason)
-	p.failedAt(now, b.pod, j)
 	p.retry(now, j)
 }
 
@@ -203,7 +206,6 @@ func (p *Producer) handBack(now time.Duration, b *binding, keep uint64) {
 func (p *Producer) charge(now time.Duration, b *binding, j *Job, reason string) {
 	t := j.befallen()
 	t.failures = keepLast(append(t.failures, Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason}))
-	t.waitsUntil = 0
 	b.failed++
 	j.Attempt++
 	p.unsaved(j)
@@ -285,7 +287,7 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 	p.unsaved(j)
 	j.Attempt, j.solo = 1, false
 	t := j.befallen()
-	t.failures, t.deaths = nil, 0
+	t.failures, t.misses, t.deaths = nil, nil, 0
 	p.enqueue(now, j)
 	p.pump(now)
 	return true
@@ -357,9 +359,6 @@ func (p *Producer) dispatchSolos(now time.Duration) {
 	for p.solos.length > 0 && !p.paged(p.solos.head) {
 		b := p.roomFor(now, p.solos.head)
 		if b == nil {
-			if !p.quiet.empty() {
-				p.awaitOtherPod(now, p.solos.head)
-			}
 			break
 		}
 		p.turn, p.solosSince, p.patience = b.slot+1, now, firstPatience

@@ -35,24 +35,27 @@ type blame struct {
 	evidence      int
 	// after is the highest token of all jobs when the evidence was complete or the last pause
 	// began. Only a later job can pause the pod: an earlier one may have met an outage of all pods.
-	after     uint64
-	pauses    int           // in this streak
-	until     time.Duration // the end of the pause, 0 if there is none
-	probation int           // confirmations that are no evidence yet
+	after  uint64
+	pauses int           // in this streak
+	until  time.Duration // the end of the pause, 0 if there is none
 }
 
 func (o *blame) paused() bool { return o.until != 0 }
 
 // has reports whether a failure at this pod is one of its streak.
-func (o *blame) has(f Failure) bool { return o.streak > 0 && f.At >= o.began }
+func (o *blame) has(m miss) bool { return o.streak > 0 && m.at >= o.began }
 
-// failedAt notes that a job was charged at a pod, and pauses the pod if that is due.
+// failedAt notes that a job has failed or got no answer at a pod, and pauses the pod if that is
+// due. A job that other pods have failed too may be a bad one, and pauses none.
 func (p *Producer) failedAt(now time.Duration, o *pod, j *Job) {
+	t := j.befallen()
+	elsewhere := slices.ContainsFunc(t.misses, func(m miss) bool { return m.pod != o.name })
+	t.misses, t.waitsUntil = keepLast(append(t.misses, miss{pod: o.name, at: now})), 0
 	if o.streak++; o.streak == 1 {
 		o.began = now
 	}
 	o.failed = now
-	if o.evidence < longStreak || j.token <= o.after {
+	if o.evidence < longStreak || j.token <= o.after || elsewhere {
 		return
 	}
 	o.after, o.until = p.tokens, now+min(lastPause, firstPause<<min(o.pauses, 16))
@@ -62,24 +65,27 @@ func (p *Producer) failedAt(now time.Duration, o *pod, j *Job) {
 
 // confirmedAt notes that a pod has confirmed a job. That ends its streak. If the pod has been
 // doing well, it is also evidence against the pods that failed the job.
-func (p *Producer) confirmedAt(o *pod, j *Job) {
+func (p *Producer) confirmedAt(now time.Duration, o *pod, j *Job) {
 	trusted := o.probation == 0 && o.streak == 0
+	if o.streak >= longStreak {
+		o.recovered = now
+	}
 	if !trusted {
-		blamed := o.pauses > 0
-		o.blame = blame{probation: max(0, o.probation-1)}
-		if blamed {
-			p.indexPod(o)
-		}
+		p.endStreak(o)
+		o.probation = max(0, o.probation-1)
+	}
+	if j.trouble == nil {
+		return
 	}
 	var counted []*pod
-	for _, f := range slices.Backward(j.Failures()) {
-		other := p.pods[podName(f.Worker)]
+	for _, m := range slices.Backward(j.trouble.misses) {
+		other := p.pods[m.pod]
 		if other == nil || other == o || slices.Contains(counted, other) {
 			continue
 		}
 		counted = append(counted, other)
 		other.probation = probation
-		if trusted && other.has(f) {
+		if trusted && other.has(m) && m.at >= o.recovered { // else both failed alike
 			if other.evidence++; other.evidence == longStreak {
 				other.after = p.tokens
 			}
@@ -87,8 +93,20 @@ func (p *Producer) confirmedAt(o *pod, j *Job) {
 	}
 }
 
-// endPause gives a pod jobs again once its pause is over.
-func (p *Producer) endPause(now time.Duration, o *pod) {
+// endStreak forgets a pod's failures, and ends its pause.
+func (p *Producer) endStreak(o *pod) {
+	blamed := o.pauses > 0
+	o.blame = blame{}
+	if blamed {
+		p.indexPod(o)
+	}
+}
+
+// expireBlame gives a pod jobs again once its pause is over, and forgets old failures.
+func (p *Producer) expireBlame(now time.Duration, o *pod) {
+	if o.streak > 0 && now-o.failed > podMemory {
+		p.endStreak(o)
+	}
 	if o.paused() && now >= o.until {
 		o.until = 0
 		p.indexPod(o)
@@ -100,11 +118,11 @@ func (p *Producer) endPause(now time.Duration, o *pod) {
 // any evidence against it.
 func (p *Producer) sample(j *Job) bool {
 	t := j.trouble
-	if t.snoozed || len(t.failures) != 1 {
+	if t.snoozed || len(t.misses) != 1 {
 		return false
 	}
-	o := p.pods[podName(t.failures[0].Worker)]
-	if o == nil || !o.has(t.failures[0]) || o.streak < longStreak || o.samples == maxSamples {
+	o := p.pods[t.misses[0].pod]
+	if o == nil || !o.has(t.misses[0]) || o.streak < longStreak || o.samples == maxSamples {
 		return false
 	}
 	o.samples++

@@ -154,68 +154,50 @@ func TestPodsThatFailAlikeAreNotPaused(t *testing.T) {
 	}
 }
 
-func TestARetryWaitsForABusyPodOnlyForTheLongestBackoff(t *testing.T) {
-	for attempts, want := range map[int]time.Duration{3: time.Minute, 2: 10 * time.Minute} {
-		cfg := stock
-		cfg.MaxAttempts = attempts
-		w := newRig(t, cfg, 2, 1)
-		var starts []time.Duration
+// Packed dispatch leaves one pod idle after the outage, so it has no confirmation to its name.
+func TestABadJobAfterAnOutagePausesNoPod(t *testing.T) {
+	for _, length := range []time.Duration{2, 3, 5, 8} {
+		w := newRig(t, stock, 2, 8)
+		end := 10*time.Second + length*time.Second
 		w.handler = func(_, job int) (time.Duration, bool) {
-			if job == 0 {
-				return 10 * time.Minute, false
+			return 100 * time.Millisecond, w.now > 10*time.Second && w.now < end || job == 200
+		}
+		w.submitMany(300, 200*time.Millisecond)
+		w.play(30 * time.Second)
+		for name, o := range w.p.pods {
+			if o.evidence >= longStreak {
+				t.Errorf("after an outage of %d s, the evidence against pod %s is %d jobs", length, name, o.evidence)
 			}
-			starts = append(starts, w.now)
-			return time.Millisecond, len(starts) == 1
 		}
-		w.submitMany(2, time.Second)
-		w.play(11 * time.Minute)
-		w.want(2, 0)
-		if got := (starts[1] - starts[0]).Round(10 * time.Second); got != want {
-			t.Errorf("with %d attempts the retry started after %v, wanted %v", attempts, got, want)
+		pauses := w.pauses()
+		w.play(6 * time.Minute)
+		if w.want(299, 1); len(pauses) > 0 {
+			t.Errorf("after an outage of %d s, the pauses are %v", length, pauses)
 		}
 	}
 }
 
-// Job 1 has one attempt left, and waits for the pod that runs job 0. Job 2 is behind it in the list.
-func TestALastAttemptDoesNotBlockOtherRetries(t *testing.T) {
-	cfg := stock
-	cfg.MaxAttempts = 3
-	w := newRig(t, cfg, 2, 1)
-	failures := map[int]int{1: 2, 2: 1}
-	w.handler = func(_, job int) (time.Duration, bool) {
-		if job == 0 {
-			return time.Hour, false
-		}
-		failures[job]--
-		return time.Millisecond, failures[job] >= 0
-	}
-	w.submitMany(2, time.Second)
-	w.submit(90*time.Second, 2)
-	w.play(5 * time.Minute)
-	if s, _ := w.p.Explain("1"); w.want(1, 0).Waiting != 1 || s.Attempt != 3 {
-		t.Errorf("job 1 is %+v", s)
-	}
-}
-
-func TestAMendedPodTakesRetriesThatTheOthersCannot(t *testing.T) {
+func TestBlameEndsWithoutFurtherFailures(t *testing.T) {
 	w := newRig(t, stock, 2, 1)
-	w.handler = func(pod, job int) (time.Duration, bool) {
-		if pod == 1 {
-			return time.Hour, false
-		}
-		return time.Millisecond, w.now < 10*time.Second
-	}
-	w.submitMany(3*maxPage, 0)
-	w.play(50 * time.Second)
-	if s := w.p.Snapshot(w.now); s.Rejected != 3*maxPage-1 || w.p.retries.length != maxPage {
-		t.Errorf("%d jobs were rejected and %d are set aside, wanted each once and %d", s.Rejected, w.p.retries.length, maxPage)
-	}
-	w.play(20 * time.Second)
-	if s := w.p.Snapshot(w.now); s.Waiting > maxPage {
-		t.Errorf("%d jobs wait", s.Waiting)
-	}
+	w.handler = brokenBelow(1, 2*time.Second)
+	w.submitMany(30, time.Second)
 	w.play(2 * time.Minute)
-	w.want(3*maxPage-1, 0)
+	before := w.p.Snapshot(w.now).Workers[0]
+	w.play(podMemory)
+	if after := w.want(30, 0).Workers[0]; before.Pauses == 0 || after.Pauses != 0 {
+		t.Errorf("the pod had %d pauses, and has %d", before.Pauses, after.Pauses)
+	}
+}
+
+func TestAPodThatGivesNoAnswersIsPausedAndMakesNoJobRunAlone(t *testing.T) {
+	w := newRig(t, stock, 4, 8)
+	w.handler, w.silent = brokenBelow(1, 5*time.Second), true
+	pauses := w.pauses()
+	w.submitMany(1000, 0)
+	w.play(4 * time.Minute)
+	if w.want(1000, 0); len(pauses) != 1 || len(pauses["0"]) == 0 {
+		t.Errorf("the pauses are %v", pauses)
+	}
 }
 
 func TestTheDefaultIdentitiesOfOneSystemAreOnePod(t *testing.T) {

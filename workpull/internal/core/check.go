@@ -33,7 +33,7 @@ func (p *Producer) Check() error {
 		return fmt.Errorf("demand is %d, counted %d", p.demand, demand)
 	case len(p.bindings) != len(p.byPeer) || len(p.bindings) != len(p.byIdentity):
 		return fmt.Errorf("%d bindings, %d peers, %d identities", len(p.bindings), len(p.byPeer), len(p.byIdentity))
-	case !p.stopped && p.waiting.length > 0 && !p.eligible.empty() && !p.paged(p.waiting.head) && p.retries.length == 0: // rules 42, 51
+	case !p.stopped && p.waiting.length > 0 && !p.eligible.empty() && !p.paged(p.waiting.head): // rules 42, 51
 		return fmt.Errorf("%d jobs wait and there is demand for %d", p.waiting.length, demand)
 	}
 	if err := p.checkProcesses(); err != nil {

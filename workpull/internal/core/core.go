@@ -86,6 +86,7 @@ type trouble struct {
 	due           time.Duration
 	snoozed       bool // due is the end of a snooze, not of a backoff
 	heapIndex     int
+	misses        []miss        // the last maxHistory
 	waitsUntil    time.Duration // the end of its wait for another pod, 0 before that has begun
 	aside         bool          // is in the list of retries, if it is waiting
 }

@@ -3,6 +3,7 @@ package core
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 )
 
@@ -12,7 +13,7 @@ func (p *Producer) dispatch(now time.Duration) {
 	for {
 		j, b := p.match(now)
 		if b == nil {
-			return // rule 43
+			return
 		}
 		if b.dispatched == math.MaxUint64 {
 			p.fail(StageProtocol, fmt.Errorf("worker %s: %w", b.reg.Identity, ErrExhausted))
@@ -30,14 +31,14 @@ func (p *Producer) dispatch(now time.Duration) {
 // otherwise, because it would be recalled for the idle one that it avoids.
 func (p *Producer) match(now time.Duration) (*Job, *binding) {
 	for {
-		retry := p.retries.head
+		retry := p.next(&p.retries)
 		if retry != nil {
-			if b := p.unused.first(p.avoided(now, retry)); b != nil {
+			if b := p.idleFor(now, retry); b != nil {
 				return retry, b
 			}
 		}
-		j := p.waiting.head
-		if j == nil || p.paged(j) {
+		j := p.next(&p.waiting)
+		if j == nil {
 			return nil, nil
 		}
 		b := p.choose()
@@ -46,14 +47,25 @@ func (p *Producer) match(now time.Duration) (*Job, *binding) {
 			return nil, nil
 		case retry != nil && !p.avoids(now, retry, b):
 			return retry, b
-		case !p.avoids(now, j, b):
+		case !slices.Contains(p.missedPods(j), b.pod):
 			return j, b
 		}
-		if b = p.unused.first(p.avoided(now, j)); b != nil || p.retriesFull() {
+		if idle := p.idleFor(now, j); idle != nil {
+			return j, idle
+		}
+		if !p.avoids(now, j, b) {
 			return j, b
 		}
 		p.setAside(now, j)
 	}
+}
+
+// next returns the head of a list if its payload is there, or nil.
+func (p *Producer) next(l *pool) *Job {
+	if l.head == nil || p.paged(l.head) {
+		return nil
+	}
+	return l.head
 }
 
 // choose is the next worker with free demand, in registration order. Where dispatch is

@@ -132,7 +132,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64) {
 		b.held--
 		b.done++
 		j.binding = nil
-		p.confirmedAt(b.pod, j)
+		p.confirmedAt(now, b.pod, j)
 		p.succeed(now, j)
 	}
 	if b.held < held && !takenUp { // else the worker rejected what it did

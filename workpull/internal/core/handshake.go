@@ -86,10 +86,10 @@ func (h *handshakes) each(f func(*handshake)) {
 
 // openCredits asks the producer actor for jobs while the pool and the credits
 // that are out stay below the demand and the store-ahead (rule 4, B7, B8).
-// Jobs that wait for their backoff use up store-ahead: they take memory too.
+// Jobs that wait for their backoff or for another pod use up store-ahead: they take memory too.
 func (p *Producer) openCredits() {
-	ahead := max(0, p.cfg.StoreAhead-len(p.delayed))
-	for p.handshakes.open < p.cfg.Credits && p.backlog()+p.handshakes.open < p.demand+ahead {
+	ahead := max(0, p.cfg.StoreAhead-len(p.delayed)-p.retries.length)
+	for p.handshakes.open < p.cfg.Credits && p.backlog()-p.retries.length+p.handshakes.open < p.demand+ahead {
 		p.retell(p.handshakes.grant())
 	}
 }

@@ -91,6 +91,9 @@ func (p *Producer) resume(now time.Duration, j *Job, k *Progress) (elsewhere boo
 	j.Attempt = max(1, k.Attempt)
 	t := j.befallen()
 	t.interruptions, t.deaths, t.failures = k.Interruptions, k.Deaths, keepLast(k.Failures)
+	for _, f := range t.failures {
+		t.misses = append(t.misses, miss{pod: podName(f.Worker), at: f.At})
+	}
 	j.solo = k.Deaths >= deathsBeforeSolo
 	switch {
 	case k.Dropped:

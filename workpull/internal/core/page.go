@@ -69,7 +69,7 @@ func (p *Producer) page() {
 		return
 	}
 	n := p.pageSize()
-	for _, l := range [...]*pool{&p.solos, &p.waiting} {
+	for _, l := range [...]*pool{&p.solos, &p.retries, &p.waiting} {
 		if l.covered > n {
 			continue
 		}

@@ -9,21 +9,22 @@ import (
 // pod is what can be broken as a whole: the workers whose identities have the same beginning. It
 // outlives their bindings, because a broken process may crash and start again.
 type pod struct {
-	name     string
-	bindings []*binding
-	usable   int           // bindings for which a retry may wait
-	vacated  time.Duration // when its last binding ended
+	name      string
+	bindings  []*binding
+	usable    int           // bindings for which a retry may wait
+	recovered time.Duration // when a confirmation last ended a long streak
+	probation int           // its next confirmations that are no evidence
 	blame
 }
 
-// podMemory is how long the failures of a pod without workers are kept. The kubelet waits for up
-// to five minutes before it restarts a container.
+// podMemory is how long a pod's failures count after the last one. It is longer than the longest
+// pause, and than the five minutes for which the kubelet may wait before it restarts a container.
 const podMemory = 10 * time.Minute
 
 // podName returns the pod of a worker. The default identity is an actor's address, and the
 // workers of one actor system count as a pod then.
 func podName(identity string) string {
-	if strings.Contains(identity, "://") {
+	if strings.HasPrefix(identity, "goakt://") {
 		return identity[:strings.LastIndexByte(identity, '/')]
 	}
 	return podOf(identity)
@@ -40,15 +41,14 @@ func (p *Producer) joinPod(b *binding) {
 }
 
 // partPod removes a binding that has ended from its pod.
-func (p *Producer) partPod(now time.Duration, b *binding) {
+func (p *Producer) partPod(b *binding) {
 	b.pod.bindings = slices.DeleteFunc(b.pod.bindings, func(o *binding) bool { return o == b })
-	b.pod.vacated = now
 }
 
 // forgetPods forgets the pods without workers, unless they have failed jobs of late.
 func (p *Producer) forgetPods(now time.Duration) {
 	for name, o := range p.pods {
-		if len(o.bindings) == 0 && (o.streak == 0 || now-o.vacated > podMemory) {
+		if len(o.bindings) == 0 && (o.streak == 0 || now-o.failed > podMemory) {
 			delete(p.pods, name)
 		}
 	}

@@ -293,14 +293,15 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		}
 		p.expireRecalls(now, b)
 		p.repeatCancels(b)
-		p.endPause(now, b.pod)
+		p.expireBlame(now, b.pod)
 		if b.retired || b.pod.paused() {
 			p.takeBack(now, b)
 		}
 		p.acquit(now, b)
 	}
+	p.rotate(now, &p.retries)
+	p.rotate(now, &p.solos)
 	p.makeRoom(now)
-	p.rotateRetries(now)
 	p.pump(now)
 }
 

@@ -173,7 +173,10 @@ func (p *Producer) handOver(now time.Duration, b *binding, sequence uint64, j *J
 		}
 		if !p.avoids(now, j, target) {
 			p.assign(now, target, j)
-		} else if p.putBack(now, j); p.line(j) == &p.waiting { // or it would return to a busy worker
+			return
+		}
+		p.putBack(now, j)
+		if p.line(j) == &p.waiting { // from there it would return to a busy worker
 			p.setAside(now, j)
 		}
 		return

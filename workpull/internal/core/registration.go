@@ -144,7 +144,7 @@ func (p *Producer) end(now time.Duration, b *binding, why Reason) {
 	}
 	p.slots[b.slot] = nil
 	p.part(b)
-	p.partPod(now, b)
+	p.partPod(b)
 	p.emit(Effect{Kind: Unbound, Peer: b.peer, Link: &b.link, Binding: b.id, Registration: &b.reg, Reason: why, Sequence: uint64(held)})
 }
 

@@ -11,7 +11,7 @@ import (
 type Retirement struct {
 	// Session of the producer that answers: a new one may know less.
 	Session uint64
-	// Known tells whether the worker has a binding. One that has none may hold
+	// Known reports whether the worker has a binding. One that has none may hold
 	// anything: it is unknown, not empty.
 	Known bool
 	// Held counts the jobs that the worker may hold: what was dispatched and

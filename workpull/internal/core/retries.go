@@ -8,36 +8,66 @@ import (
 // A retry goes to a pod that has not failed the job. If such pods are busy, the job leaves the
 // backlog for the list of retries, and takes the next free place at one of them.
 //
-// The wait has a limit, so that a long job on one pod does not keep another pod idle. The job may
-// return to a pod after the longest backoff, or when the list is full. It never returns for its
-// last attempt, nor to a pod that fails everything.
+// The wait has a limit, so that a long job on one pod does not keep another pod idle. It ends after
+// the longest backoff, or when the list is long. A job's last attempt waits without a limit, and
+// so does a job whose pod fails everything.
 
-// avoided returns the pods that a job must not go to now. If all usable pods have failed it,
-// the one that failed it longest ago is left out.
-func (p *Producer) avoided(now time.Duration, j *Job) (pods []*pod) {
+// manyRetries is the length of the list at which its jobs stop waiting for another pod.
+const manyRetries = 1024
+
+// miss is a run that failed or got no answer, whether it was charged or not.
+type miss struct {
+	pod string
+	at  time.Duration
+}
+
+// missedPods returns the known pods at which a job has missed, the latest first.
+func (p *Producer) missedPods(j *Job) (pods []*pod) {
 	if j.trouble == nil {
 		return nil
 	}
-	patient := p.lastAttempt(j) || !j.trouble.overdue(now) && !p.retriesFull()
-	rest := p.usable
-	for _, f := range slices.Backward(j.trouble.failures) {
-		o := p.pods[podName(f.Worker)]
-		if o == nil || slices.Contains(pods, o) || !patient && !p.failing(now, o) {
-			continue
+	for _, m := range slices.Backward(j.trouble.misses) {
+		if o := p.pods[m.pod]; o != nil && !slices.Contains(pods, o) {
+			pods = append(pods, o)
 		}
-		if rest -= o.usable; rest == 0 {
-			break
-		}
-		pods = append(pods, o)
 	}
 	return pods
+}
+
+// avoided returns the pods that a job must not go to now. It leaves at least one usable pod:
+// if all have failed the job, the one that did so longest ago.
+func (p *Producer) avoided(now time.Duration, j *Job) []*pod {
+	pods := p.missedPods(j)
+	if len(pods) == 0 {
+		return nil
+	}
+	patient := p.lastAttempt(j) || !j.trouble.overdue(now) && p.retries.length < manyRetries
+	rest := p.usable
+	return slices.DeleteFunc(pods, func(o *pod) bool {
+		if o.usable == rest || !patient && !p.failing(now, o) {
+			return true
+		}
+		rest -= o.usable
+		return false
+	})
 }
 
 func (p *Producer) avoids(now time.Duration, j *Job, b *binding) bool {
 	return slices.Contains(p.avoided(now, j), b.pod)
 }
 
-func (p *Producer) lastAttempt(j *Job) bool { return int(j.Attempt) == p.cfg.MaxAttempts }
+// idleFor returns an idle worker for a retry, or nil. A pod that has not failed the job comes
+// first, even one for which the job would not wait.
+func (p *Producer) idleFor(now time.Duration, j *Job) *binding {
+	if b := p.unused.first(p.missedPods(j)); b != nil {
+		return b
+	}
+	return p.unused.first(p.avoided(now, j))
+}
+
+func (p *Producer) lastAttempt(j *Job) bool {
+	return p.cfg.MaxAttempts > 0 && int(j.Attempt) >= p.cfg.MaxAttempts
+}
 
 // failing reports whether a pod fails everything. That is forgotten after the longest backoff,
 // because a pod that gets no job cannot show that it works again.
@@ -48,12 +78,7 @@ func (p *Producer) failing(now time.Duration, o *pod) bool {
 // overdue reports whether the job has waited long enough for another pod.
 func (t *trouble) overdue(now time.Duration) bool { return t.waitsUntil != 0 && now >= t.waitsUntil }
 
-// retriesFull bounds the list. Its jobs keep their payloads, so it holds a page at most.
-func (p *Producer) retriesFull() bool {
-	return p.retries.length >= maxPage || p.cfg.Pages && p.retries.length >= p.pageSize()
-}
-
-// awaitOtherPod starts the wait of a job that avoids a free worker, unless it has begun.
+// awaitOtherPod starts the wait of a job that avoids a pod, unless it has begun.
 func (p *Producer) awaitOtherPod(now time.Duration, j *Job) {
 	if j.trouble.waitsUntil == 0 {
 		j.trouble.waitsUntil = now + p.cfg.LastBackoff
@@ -65,13 +90,20 @@ func (p *Producer) setAside(now time.Duration, j *Job) {
 	p.waiting.remove(j)
 	p.awaitOtherPod(now, j)
 	j.trouble.aside = true
+	p.leave(&p.retries, j)
 	p.retries.pushBack(j)
 }
 
-// rotateRetries moves an overdue job from the head of the list to its end. It still avoids the
-// idle pods, and would keep the others from them.
-func (p *Producer) rotateRetries(now time.Duration) {
-	if j := p.retries.head; j != nil && j.trouble.overdue(now) && p.unused.first(p.avoided(now, j)) == nil {
-		p.retries.pushBack(p.retries.popFront())
+// rotate moves the head of a list to its end if it is overdue and still avoids a pod. It would
+// keep the jobs behind it from that pod.
+func (p *Producer) rotate(now time.Duration, l *pool) {
+	j := l.head
+	if j == nil || len(p.avoided(now, j)) == 0 {
+		return
+	}
+	if p.awaitOtherPod(now, j); j.trouble.overdue(now) && l.length > 1 {
+		l.remove(j)
+		p.leave(l, j)
+		l.pushBack(j)
 	}
 }

@@ -23,6 +23,7 @@ type rig struct {
 	c       []*Consumer
 	slots   int // of each pod
 	handler handler
+	silent  bool // a job that fails gets no answer
 	backlog []int
 	open    []uint64 // tokens
 	granted uint64
@@ -194,7 +195,7 @@ func (w *rig) run(i int, e Effect) {
 	takes, fails := w.handler(i/w.slots, n)
 	w.after(takes+hop, func() {
 		if actor := Peer("actor-" + strconv.Itoa(i)); fails {
-			w.c[i].Rejected(w.now, actor, e.Session, e.Binding, d.Sequence, d.ID, "bad")
+			w.c[i].Declined(w.now, actor, e.Session, e.Binding, d.ID, Exception{Sequence: d.Sequence, Kind: Rejected, Unanswered: w.silent})
 		} else {
 			w.c[i].Confirmed(w.now, actor, e.Session, e.Binding, d.Sequence, d.ID)
 		}

@@ -97,7 +97,7 @@ func (p *Producer) Pulse() Pulse {
 	return Pulse{Waiting: p.backlog() > 0, Idle: p.unused.first(nil) != nil}
 }
 
-// Snapshot tells what waits, what is where, and what each worker holds.
+// Snapshot counts the jobs in each state, and describes each worker.
 func (p *Producer) Snapshot(now time.Duration) Snapshot {
 	s := Snapshot{
 		Session: p.session, Epoch: p.lane.epoch, Waiting: p.backlog(), Delayed: len(p.delayed), Dead: p.dead.length,

@@ -17,7 +17,7 @@ func (t Tuning) Over(cfg ProducerConfig) ProducerConfig {
 }
 
 // Tune holds for what comes after it: a job that waits for its backoff is due when it
-// was, and a dead letter stays one. The caller sets the timer anew, since the next tick
+// was, and a dead letter stays one. The caller sets the timer again, since the next tick
 // is a RetryInterval away.
 func (p *Producer) Tune(now time.Duration, t Tuning) {
 	p.cfg = t.Over(p.cfg)

@@ -11,7 +11,7 @@ var queueMutants = []mutant{
 	{"B11, 63", "the payloads for an older incarnation count", "page.go", "session != p.session || g.number == 0", "g.number == 0"},
 	{"B11, 61", "a page that is fenced is asked for again", "page.go", "if errors.Is(err, ErrQueueFenced) || errors.Is(err, ErrQueueConflict) { // rule 61", "if false && errors.Is(err, ErrQueueFenced) { // rule 61"},
 	{"B11", "so many payloads for so many others are taken", "page.go", "if err == nil && len(payloads) != len(g.asked) {", "if false {"},
-	{"B11", "a job is given out before its payload is there", "dispatch.go", "if j == nil || p.paged(j) {", "if j == nil {"},
+	{"B11", "a job is given out before its payload is there", "dispatch.go", "l.head == nil || p.paged(l.head)", "l.head == nil"},
 	{"B11", "a suspect is given out before its payload is there", "attempts.go", "for p.solos.length > 0 && !p.paged(p.solos.head) {", "for p.solos.length > 0 {"},
 	{"B11", "a payload on its way is asked for again", "page.go", "if !j.fetching {", "if true {"},
 	{"B11", "a job is confirmed while its payload is asked for", "flow.go", "if !j.fetching { // else", "if true { // else"},

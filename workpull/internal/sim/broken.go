@@ -52,8 +52,8 @@ func (w *World) turnProbe(v *process) {
 }
 
 // judgeRetry checks a job that goes to the pod of its last failure. If another pod is healthy,
-// that is not its last attempt, and it has waited for that pod. Where payloads are paged, the
-// list of retries may be full, and it need not wait.
+// that is not its last attempt, and it has waited for that pod. A job that has run
+// elsewhere since may have missed there too.
 func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 	if d.Attempt == 1 {
 		return
@@ -67,15 +67,15 @@ func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 		w.Seen[RetriedElsewhere]++
 		return
 	}
-	s := w.core.Snapshot(w.now)
+	s, ran := w.core.Snapshot(w.now), w.jobs[jobNumber(d.ID)].last.binding
 	other := slices.IndexFunc(s.Workers, func(o core.WorkerSnapshot) bool {
 		return podName(o.Identity) != name && o.Since < w.now && !o.Suspended && !o.Draining && !o.Retired && !o.Unready && o.Pauses == 0
 	})
 	switch {
-	case other < 0:
+	case other < 0, ran != nil && podName(w.identities[ran.identity].name) != name:
 	case int(d.Attempt) == w.opt.Attempts:
 		w.fail("no job dies by one pod", "%s has its last attempt at %s again, and %s is healthy", d.ID, name, s.Workers[other].Identity)
-	case w.now-last.At < lastBackoff && !w.opt.Pages:
+	case w.now-last.At < lastBackoff:
 		w.fail("a retry goes to another pod", "%s returns to %s after %s, and %s is healthy", d.ID, name, w.now-last.At, s.Workers[other].Identity)
 	default:
 		w.Seen[RetriedAtSamePod]++

@@ -23,14 +23,14 @@ func (w *World) fetch(e *core.Effect) {
 const leastSize = len("job") + len("j0")
 
 // judgePayloads: of the jobs that wait two pages are held, of those that wait for
-// their backoff two more, and one of retries, beside what came back from workers and what came with
+// their backoff two more, and two of retries, beside what came back from workers and what came with
 // the load.
 func (w *World) judgePayloads() {
 	if !w.opt.Pages {
 		return
 	}
 	page := max(1, w.opt.Page/leastSize)
-	most := 5*page + 6 + 2*w.opt.Workers*w.opt.Window
+	most := 6*page + 6 + 2*w.opt.Workers*w.opt.Window
 	if held := w.core.WaitingPayloads(); held > most {
 		w.fail("memory is bounded", "the payloads of %d waiting jobs are held, wanted at most %d", held, most)
 	}

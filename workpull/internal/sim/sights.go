@@ -96,7 +96,7 @@ var sightTable = [sights]struct {
 	ResubmittedDone: {"resubmitted when done", 200}, UntoldConfirmations: {"confirmed and not told", 50},
 	Pages: {"page of payloads", 20_000}, Saves: {"progress saved", 1_500}, ResumedDelayed: {"delayed after a load", 15}, ResumedDead: {"dead after a load", 40},
 	ResumedDropped: {"given up after a load", 1}, ToldAgain: {"told again", 200}, ReloadsFenced: {"reload fenced", 50}, Adoptions: {"adopted", 500},
-	AdoptedWhenOver: {"adopted when it was over", 15}, AdoptedAndBack: {"adopted and given back", 2}, LateOfEarlier: {"late confirmation of an earlier epoch", 40}, OlderRefused: {"lower epoch refused", 300},
+	AdoptedWhenOver: {"adopted when it was over", 8}, AdoptedAndBack: {"adopted and given back", 2}, LateOfEarlier: {"late confirmation of an earlier epoch", 40}, OlderRefused: {"lower epoch refused", 300},
 	UnclearStores: {"unclear whether a job was done before", 20},
 	Snoozes:       {"snoozed", 1_500}, ResumedSnoozed: {"snoozed after a load", 200}, AdoptedSnoozes: {"adopted and snoozed", 2}, DeclaredDead: {"declared dead", 300},
 	EarlyResumes: {"resumed before the drain is complete", 500}, RunAfterResume: {"run after a resume", 500},
@@ -112,6 +112,6 @@ var sightTable = [sights]struct {
 
 	LookUps: {"look-up", 10_000}, FailedLookUps: {"failed look-up", 2_000},
 
-	RetriedElsewhere: {"retried at another pod", 3_000}, RetriedAtSamePod: {"retried at the same pod", 30}, PausedWorkers: {"paused worker", 100},
+	RetriedElsewhere: {"retried at another pod", 3_000}, RetriedAtSamePod: {"retried at the same pod", 20}, PausedWorkers: {"paused worker", 100},
 	Unanswered: {"unanswered", 400}, KilledWhileDraining: {"killed while draining", 150},
 }
