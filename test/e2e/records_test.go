@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	corev1 "k8s.io/api/core/v1"
 )
 
 // record is one line of what the workers wrote down: the start or the end of a
@@ -19,6 +21,7 @@ type record struct {
 	Job     string `json:"job"`
 	Attempt int    `json:"attempt"`
 	Pod     string `json:"pod"`
+	UID     string `json:"uid"`  // of the pod: its replacement can have the same name
 	Boot    string `json:"boot"` // names the process
 	Node    string `json:"node"`
 	Time    int64  `json:"time"` // Unix time in ns
@@ -88,6 +91,18 @@ func (w *world) ranOnce(jobs ...string) {
 func (w *world) release(hold string) {
 	w.Helper()
 	w.must(os.WriteFile(filepath.Join(w.records, "release-"+hold), nil, 0o644), "release "+hold)
+}
+
+// brokenResult is the result of each attempt at a pod that breakWorker has broken.
+const brokenResult = "the worker is broken"
+
+// breakWorker makes a pod fail every job that it starts from now on, at once, until mend is called.
+// A restart of its container changes nothing. A new pod with the same name works.
+func (w *world) breakWorker(pod *corev1.Pod) (mend func()) {
+	w.Helper()
+	file := filepath.Join(w.records, "broken-"+string(pod.UID))
+	w.must(os.WriteFile(file, nil, 0o644), "break pod "+pod.Name)
+	return func() { w.must(os.RemoveAll(file), "mend pod "+pod.Name) }
 }
 
 // releaseAll lets every job end, so that no worker has to be killed.

@@ -41,6 +41,7 @@ type record struct {
 	Job     string `json:"job"`
 	Attempt int    `json:"attempt"`
 	Pod     string `json:"pod"`
+	UID     string `json:"uid"`
 	Boot    string `json:"boot"`
 	Node    string `json:"node"`
 	Time    int64  `json:"time"`
@@ -50,10 +51,13 @@ type record struct {
 // holdPoll is how often a held job looks for its release.
 const holdPoll = 5 * time.Millisecond
 
+// errBroken fails every job while the file broken-<the pod's UID> is among the records.
+var errBroken = errors.New("the worker is broken")
+
 type recorder struct {
-	out             io.Writer
-	dir             string
-	pod, boot, node string
+	out                  io.Writer
+	dir                  string
+	pod, uid, boot, node string
 }
 
 func main() {
@@ -99,7 +103,7 @@ func startAfterSignal() error {
 func newRecorder(dir string) (*recorder, error) {
 	r := &recorder{
 		out: os.Stdout, dir: dir, boot: rand.Text()[:8],
-		pod: os.Getenv(podenv.PodName), node: os.Getenv(podenv.NodeName),
+		pod: os.Getenv(podenv.PodName), uid: os.Getenv(podenv.PodUID), node: os.Getenv(podenv.NodeName),
 	}
 	if dir == "" {
 		return nil, errors.New("E2E_RECORDS is not set: want the folder of records")
@@ -122,6 +126,9 @@ func (r *recorder) handle(ctx context.Context, job *worker.Job) error {
 }
 
 func (r *recorder) do(ctx context.Context, job *worker.Job) error {
+	if _, err := os.Stat(filepath.Join(r.dir, "broken-"+r.uid)); err == nil {
+		return errBroken
+	}
 	var w work
 	if err := json.Unmarshal(job.Body, &w); err != nil {
 		return fmt.Errorf("decode job %s: %w", job.ID, err)
@@ -165,7 +172,7 @@ func (r *recorder) released(hold string) bool {
 }
 
 func (r *recorder) write(event string, job *worker.Job, result error) error {
-	line := record{Event: event, Job: job.ID, Attempt: job.Attempt, Pod: r.pod, Boot: r.boot, Node: r.node, Time: time.Now().UnixNano()}
+	line := record{Event: event, Job: job.ID, Attempt: job.Attempt, Pod: r.pod, UID: r.uid, Boot: r.boot, Node: r.node, Time: time.Now().UnixNano()}
 	if result != nil {
 		line.Result = result.Error()
 	}
