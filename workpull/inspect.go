@@ -72,12 +72,21 @@ type WorkerSnapshot struct {
 	Done uint64
 	// Since is when it registered.
 	Since time.Time
-	// Suspended workers get nothing until they answer; draining ones leave or are paused;
+	// Suspended workers get nothing until they answer; draining ones leave or have called Pause;
 	// retired ones get nothing until they are released.
 	Suspended, Draining, Retired bool
 	// Uncertain workers are suspended, or there was news of their end: what they
 	// hold they may never have got.
 	Uncertain bool
+	// Failed counts the attempts that were charged to jobs at this worker since it registered.
+	Failed uint64
+	// Pauses is how often in a row its pod was paused, because it failed jobs that other pods
+	// confirmed. It is 0 again when the pod confirms a job. Pods are named as for RetirePods.
+	Pauses int
+	// PausedUntil is when its pod gets jobs again; zero unless the pod is paused now.
+	PausedUntil time.Time
+	// Unready is true if its pod is in the set of SetUnready.
+	Unready bool
 }
 
 func (c *producerController) snapshot(now time.Duration) Snapshot {
@@ -100,6 +109,10 @@ func (n *node) worker(w *core.WorkerSnapshot) WorkerSnapshot {
 		Identity: w.Identity, Endpoint: w.Endpoint, Host: w.Host, Demand: w.Demand, InFlight: w.InFlight,
 		RunningID: w.RunningID, RunningAttempt: int(w.RunningAttempt), Running: w.Running,
 		Done: w.Done, Since: n.origin.Add(w.Since), Suspended: w.Suspended, Draining: w.Draining, Retired: w.Retired, Uncertain: w.Uncertain,
+		Failed: w.Failed, Pauses: w.Pauses, Unready: w.Unready,
+	}
+	if w.PausedUntil != 0 {
+		s.PausedUntil = n.origin.Add(w.PausedUntil)
 	}
 	if w.Running {
 		s.RunningSince = n.origin.Add(w.RunningSince)

@@ -3,6 +3,7 @@ package workpull
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -95,6 +96,19 @@ func ReleasePods(ctx context.Context, producer *actor.PID, pods ...string) error
 	err := order(ctx, producer, func(p *core.Producer, now time.Duration) { p.ReleasePods(now, pods) })
 	if err != nil {
 		return fmt.Errorf("release the workers of %s: %w", strings.Join(pods, ", "), err)
+	}
+	return nil
+}
+
+// SetUnready replaces the set of pods whose workers get a job only when no other worker can take
+// it. Pods are named as for RetirePods. A new session starts with an empty set.
+func SetUnready(ctx context.Context, producer *actor.PID, pods ...string) error {
+	if err := checkPods(pods); err != nil {
+		return fmt.Errorf("set the unready pods: %w", err)
+	}
+	pods = slices.Clone(pods) // the order may be carried out after ctx has ended
+	if err := order(ctx, producer, func(p *core.Producer, now time.Duration) { p.SetUnready(now, pods) }); err != nil {
+		return fmt.Errorf("set the unready pods: %w", err)
 	}
 	return nil
 }

@@ -103,6 +103,7 @@ func decodeWorker(w *controlpb.Worker) Worker {
 		RunningID: Cut(w.GetRunningId(), maxText), RunningAttempt: fromSmall(w.RunningAttempt), RunningSince: fromMillis(w.RunningSinceUnixMs),
 		IdleSince: fromMillis(w.IdleSinceUnixMs), BoundSince: fromMillis(w.BoundSinceUnixMs), Done: known(w.Done),
 		Suspended: known(w.Suspended), Draining: known(w.Draining), Retired: known(w.Retired), Uncertain: known(w.Uncertain),
+		Failed: known(w.Failed), Pauses: fromNumber(w.Pauses), Paused: known(w.Paused), Unready: known(w.Unready),
 	}
 }
 

@@ -47,6 +47,7 @@ func drawSnapshot(t *rapid.T) *Snapshot {
 			Demand: drawKnown(t, "demand", number), Held: drawKnown(t, "held", number), RunningAttempt: drawKnown(t, "attempt", number),
 			RunningSince: drawKnown(t, "running since", moment), IdleSince: drawKnown(t, "idle since", moment), BoundSince: drawKnown(t, "bound since", moment), Done: drawKnown(t, "done", count),
 			Suspended: drawKnown(t, "suspended", flag), Draining: drawKnown(t, "draining", flag), Retired: drawKnown(t, "retired", flag), Uncertain: drawKnown(t, "uncertain", flag),
+			Failed: drawKnown(t, "failed", count), Pauses: drawKnown(t, "pauses", number), Paused: drawKnown(t, "paused", flag), Unready: drawKnown(t, "unready", flag),
 		}
 		s.Workers = append(s.Workers, w)
 	}

@@ -69,6 +69,7 @@ func encodeWorker(w *Worker) *controlpb.Worker {
 		RunningId: text(w.RunningID), RunningAttempt: small(w.RunningAttempt), RunningSinceUnixMs: millis(w.RunningSince),
 		IdleSinceUnixMs: millis(w.IdleSince), BoundSinceUnixMs: millis(w.BoundSince), Done: pointer(w.Done),
 		Suspended: pointer(w.Suspended), Draining: pointer(w.Draining), Retired: pointer(w.Retired), Uncertain: pointer(w.Uncertain),
+		Failed: pointer(w.Failed), Pauses: number(w.Pauses), Paused: pointer(w.Paused), Unready: pointer(w.Unready),
 	}
 }
 

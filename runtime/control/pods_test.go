@@ -74,5 +74,6 @@ func TestASourceWithoutPodsSaysSo(t *testing.T) {
 		n.serve(t, &pool{})
 		_, err := n.dial(t).RetirePods(t.Context(), "a")
 		require.Equal(t, codes.Unimplemented, status.Code(err))
+		require.Equal(t, codes.Unimplemented, status.Code(n.dial(t).SetUnready(t.Context(), "a")))
 	})
 }

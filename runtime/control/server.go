@@ -47,6 +47,7 @@ func Serve(ctx context.Context, listener net.Listener, source Source, options ..
 	}, options...)...)
 	controlpb.RegisterControlServer(g, s)
 	controlpb.RegisterBackupServer(g, backupServer{source: source})
+	controlpb.RegisterReadinessServer(g, readinessServer{source: source})
 
 	running, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -71,9 +71,16 @@ type Worker struct {
 	// BoundSince is when it registered.
 	BoundSince Known[time.Time]
 	// Suspended: a send failed and it has not answered since. Draining: it will
-	// leave, or is paused. Retired: it gets nothing until Release. Uncertain: something
+	// leave, or its handler is unavailable. Retired: it gets nothing until Release. Uncertain: something
 	// that was sent may not have arrived, or there was news of its end.
 	Suspended, Draining, Retired, Uncertain Known[bool]
+	// Failed is how many of its attempts have failed since it registered.
+	Failed Known[uint64]
+	// Pauses is how often in a row its pod was paused, because it failed jobs that other pods
+	// confirmed. It is 0 again when the pod confirms a job.
+	Pauses Known[int]
+	// Paused: its pod gets no jobs now. Unready: its pod is in the set of SetUnready.
+	Paused, Unready Known[bool]
 }
 
 // PodUID is the UID of the worker's pod.

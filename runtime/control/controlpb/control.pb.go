@@ -422,7 +422,16 @@ type Worker struct {
 	// end, and it has not spoken since.
 	Uncertain *bool `protobuf:"varint,14,opt,name=uncertain,proto3,oneof" json:"uncertain,omitempty"`
 	// How many jobs it has finished, rejected ones too, since its process began.
-	Done          *uint64 `protobuf:"varint,15,opt,name=done,proto3,oneof" json:"done,omitempty"`
+	Done *uint64 `protobuf:"varint,15,opt,name=done,proto3,oneof" json:"done,omitempty"`
+	// How many of its attempts have failed since it registered.
+	Failed *uint64 `protobuf:"varint,16,opt,name=failed,proto3,oneof" json:"failed,omitempty"`
+	// How often in a row its pod was paused, because it failed jobs that other pods
+	// confirmed. It is 0 again when the pod confirms a job.
+	Pauses *uint64 `protobuf:"varint,17,opt,name=pauses,proto3,oneof" json:"pauses,omitempty"`
+	// Its pod is paused now, and gets no jobs.
+	Paused *bool `protobuf:"varint,18,opt,name=paused,proto3,oneof" json:"paused,omitempty"`
+	// Its pod is in the set of SetUnready. Absent: the producer lacks that call.
+	Unready       *bool `protobuf:"varint,19,opt,name=unready,proto3,oneof" json:"unready,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -560,6 +569,34 @@ func (x *Worker) GetDone() uint64 {
 		return *x.Done
 	}
 	return 0
+}
+
+func (x *Worker) GetFailed() uint64 {
+	if x != nil && x.Failed != nil {
+		return *x.Failed
+	}
+	return 0
+}
+
+func (x *Worker) GetPauses() uint64 {
+	if x != nil && x.Pauses != nil {
+		return *x.Pauses
+	}
+	return 0
+}
+
+func (x *Worker) GetPaused() bool {
+	if x != nil && x.Paused != nil {
+		return *x.Paused
+	}
+	return false
+}
+
+func (x *Worker) GetUnready() bool {
+	if x != nil && x.Unready != nil {
+		return *x.Unready
+	}
+	return false
 }
 
 type RetireRequest struct {
@@ -1818,6 +1855,87 @@ func (x *CheckpointResponse) GetJobs() uint64 {
 	return 0
 }
 
+type SetUnreadyRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// UIDs of any number of pods, each 1 to 256 bytes long, without a slash.
+	PodUids       []string `protobuf:"bytes,1,rep,name=pod_uids,json=podUids,proto3" json:"pod_uids,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetUnreadyRequest) Reset() {
+	*x = SetUnreadyRequest{}
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetUnreadyRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetUnreadyRequest) ProtoMessage() {}
+
+func (x *SetUnreadyRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetUnreadyRequest.ProtoReflect.Descriptor instead.
+func (*SetUnreadyRequest) Descriptor() ([]byte, []int) {
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *SetUnreadyRequest) GetPodUids() []string {
+	if x != nil {
+		return x.PodUids
+	}
+	return nil
+}
+
+type SetUnreadyResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetUnreadyResponse) Reset() {
+	*x = SetUnreadyResponse{}
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[29]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetUnreadyResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetUnreadyResponse) ProtoMessage() {}
+
+func (x *SetUnreadyResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[29]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetUnreadyResponse.ProtoReflect.Descriptor instead.
+func (*SetUnreadyResponse) Descriptor() ([]byte, []int) {
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{29}
+}
+
 var File_runtime_control_controlpb_control_proto protoreflect.FileDescriptor
 
 const file_runtime_control_controlpb_control_proto_rawDesc = "" +
@@ -1886,7 +2004,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"_worked_usB\x0e\n" +
 	"\f_job_time_usB\b\n" +
 	"\x06_timedB\x13\n" +
-	"\x11_unstarted_age_ms\"\xe8\x05\n" +
+	"\x11_unstarted_age_ms\"\x8b\a\n" +
 	"\x06Worker\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x15\n" +
 	"\x03pod\x18\x02 \x01(\tH\x00R\x03pod\x88\x01\x01\x12\x17\n" +
@@ -1905,7 +2023,11 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"R\bdraining\x88\x01\x01\x12\x1d\n" +
 	"\aretired\x18\r \x01(\bH\vR\aretired\x88\x01\x01\x12!\n" +
 	"\tuncertain\x18\x0e \x01(\bH\fR\tuncertain\x88\x01\x01\x12\x17\n" +
-	"\x04done\x18\x0f \x01(\x04H\rR\x04done\x88\x01\x01B\x06\n" +
+	"\x04done\x18\x0f \x01(\x04H\rR\x04done\x88\x01\x01\x12\x1b\n" +
+	"\x06failed\x18\x10 \x01(\x04H\x0eR\x06failed\x88\x01\x01\x12\x1b\n" +
+	"\x06pauses\x18\x11 \x01(\x04H\x0fR\x06pauses\x88\x01\x01\x12\x1b\n" +
+	"\x06paused\x18\x12 \x01(\bH\x10R\x06paused\x88\x01\x01\x12\x1d\n" +
+	"\aunready\x18\x13 \x01(\bH\x11R\aunready\x88\x01\x01B\x06\n" +
 	"\x04_podB\a\n" +
 	"\x05_hostB\t\n" +
 	"\a_demandB\a\n" +
@@ -1922,7 +2044,12 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_retiredB\f\n" +
 	"\n" +
 	"_uncertainB\a\n" +
-	"\x05_done\"/\n" +
+	"\x05_doneB\t\n" +
+	"\a_failedB\t\n" +
+	"\a_pausesB\t\n" +
+	"\a_pausedB\n" +
+	"\n" +
+	"\b_unready\"/\n" +
 	"\rRetireRequest\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\tR\n" +
@@ -2028,7 +2155,10 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x05token\x18\x01 \x01(\tR\x05token\"6\n" +
 	"\x12CheckpointResponse\x12\x17\n" +
 	"\x04jobs\x18\x01 \x01(\x04H\x00R\x04jobs\x88\x01\x01B\a\n" +
-	"\x05_jobs2\x84\a\n" +
+	"\x05_jobs\".\n" +
+	"\x11SetUnreadyRequest\x12\x19\n" +
+	"\bpod_uids\x18\x01 \x03(\tR\apodUids\"\x14\n" +
+	"\x12SetUnreadyResponse2\x84\a\n" +
 	"\aControl\x12I\n" +
 	"\x05Watch\x12!.workpull.control.v1.WatchRequest\x1a\x1b.workpull.control.v1.Update0\x01\x12Q\n" +
 	"\x06Retire\x12\".workpull.control.v1.RetireRequest\x1a#.workpull.control.v1.RetireResponse\x12T\n" +
@@ -2044,7 +2174,10 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x04Drop\x12 .workpull.control.v1.DropRequest\x1a!.workpull.control.v1.DropResponse2i\n" +
 	"\x06Backup\x12_\n" +
 	"\n" +
-	"Checkpoint\x12&.workpull.control.v1.CheckpointRequest\x1a'.workpull.control.v1.CheckpointResponse0\x01B8Z6github.com/workpull/operator/runtime/control/controlpbb\x06proto3"
+	"Checkpoint\x12&.workpull.control.v1.CheckpointRequest\x1a'.workpull.control.v1.CheckpointResponse0\x012j\n" +
+	"\tReadiness\x12]\n" +
+	"\n" +
+	"SetUnready\x12&.workpull.control.v1.SetUnreadyRequest\x1a'.workpull.control.v1.SetUnreadyResponseB8Z6github.com/workpull/operator/runtime/control/controlpbb\x06proto3"
 
 var (
 	file_runtime_control_controlpb_control_proto_rawDescOnce sync.Once
@@ -2058,7 +2191,7 @@ func file_runtime_control_controlpb_control_proto_rawDescGZIP() []byte {
 	return file_runtime_control_controlpb_control_proto_rawDescData
 }
 
-var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
+var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
 var file_runtime_control_controlpb_control_proto_goTypes = []any{
 	(*WatchRequest)(nil),            // 0: workpull.control.v1.WatchRequest
 	(*Update)(nil),                  // 1: workpull.control.v1.Update
@@ -2088,6 +2221,8 @@ var file_runtime_control_controlpb_control_proto_goTypes = []any{
 	(*DropResponse)(nil),            // 25: workpull.control.v1.DropResponse
 	(*CheckpointRequest)(nil),       // 26: workpull.control.v1.CheckpointRequest
 	(*CheckpointResponse)(nil),      // 27: workpull.control.v1.CheckpointResponse
+	(*SetUnreadyRequest)(nil),       // 28: workpull.control.v1.SetUnreadyRequest
+	(*SetUnreadyResponse)(nil),      // 29: workpull.control.v1.SetUnreadyResponse
 }
 var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	2,  // 0: workpull.control.v1.Update.state:type_name -> workpull.control.v1.State
@@ -2108,19 +2243,21 @@ var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	22, // 15: workpull.control.v1.Control.Redrive:input_type -> workpull.control.v1.RedriveRequest
 	24, // 16: workpull.control.v1.Control.Drop:input_type -> workpull.control.v1.DropRequest
 	26, // 17: workpull.control.v1.Backup.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
-	1,  // 18: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
-	5,  // 19: workpull.control.v1.Control.Retire:output_type -> workpull.control.v1.RetireResponse
-	8,  // 20: workpull.control.v1.Control.Release:output_type -> workpull.control.v1.ReleaseResponse
-	10, // 21: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
-	13, // 22: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
-	15, // 23: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
-	17, // 24: workpull.control.v1.Control.Explain:output_type -> workpull.control.v1.ExplainResponse
-	20, // 25: workpull.control.v1.Control.ListDeadLetters:output_type -> workpull.control.v1.ListDeadLettersResponse
-	23, // 26: workpull.control.v1.Control.Redrive:output_type -> workpull.control.v1.RedriveResponse
-	25, // 27: workpull.control.v1.Control.Drop:output_type -> workpull.control.v1.DropResponse
-	27, // 28: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
-	18, // [18:29] is the sub-list for method output_type
-	7,  // [7:18] is the sub-list for method input_type
+	28, // 18: workpull.control.v1.Readiness.SetUnready:input_type -> workpull.control.v1.SetUnreadyRequest
+	1,  // 19: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
+	5,  // 20: workpull.control.v1.Control.Retire:output_type -> workpull.control.v1.RetireResponse
+	8,  // 21: workpull.control.v1.Control.Release:output_type -> workpull.control.v1.ReleaseResponse
+	10, // 22: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
+	13, // 23: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
+	15, // 24: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
+	17, // 25: workpull.control.v1.Control.Explain:output_type -> workpull.control.v1.ExplainResponse
+	20, // 26: workpull.control.v1.Control.ListDeadLetters:output_type -> workpull.control.v1.ListDeadLettersResponse
+	23, // 27: workpull.control.v1.Control.Redrive:output_type -> workpull.control.v1.RedriveResponse
+	25, // 28: workpull.control.v1.Control.Drop:output_type -> workpull.control.v1.DropResponse
+	27, // 29: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
+	29, // 30: workpull.control.v1.Readiness.SetUnready:output_type -> workpull.control.v1.SetUnreadyResponse
+	19, // [19:31] is the sub-list for method output_type
+	7,  // [7:19] is the sub-list for method input_type
 	7,  // [7:7] is the sub-list for extension type_name
 	7,  // [7:7] is the sub-list for extension extendee
 	0,  // [0:7] is the sub-list for field type_name
@@ -2150,9 +2287,9 @@ func file_runtime_control_controlpb_control_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_runtime_control_controlpb_control_proto_rawDesc), len(file_runtime_control_controlpb_control_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   28,
+			NumMessages:   30,
 			NumExtensions: 0,
-			NumServices:   2,
+			NumServices:   3,
 		},
 		GoTypes:           file_runtime_control_controlpb_control_proto_goTypes,
 		DependencyIndexes: file_runtime_control_controlpb_control_proto_depIdxs,

@@ -640,3 +640,113 @@ var Backup_ServiceDesc = grpc.ServiceDesc{
 	},
 	Metadata: "runtime/control/controlpb/control.proto",
 }
+
+const (
+	Readiness_SetUnready_FullMethodName = "/workpull.control.v1.Readiness/SetUnready"
+)
+
+// ReadinessClient is the client API for Readiness service.
+//
+// For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
+//
+// Readiness is served on the same port as Control, with the same errors.
+type ReadinessClient interface {
+	// SetUnready replaces the set of pods that get a job only when no other pod
+	// can take it. A new session starts with an empty set.
+	SetUnready(ctx context.Context, in *SetUnreadyRequest, opts ...grpc.CallOption) (*SetUnreadyResponse, error)
+}
+
+type readinessClient struct {
+	cc grpc.ClientConnInterface
+}
+
+func NewReadinessClient(cc grpc.ClientConnInterface) ReadinessClient {
+	return &readinessClient{cc}
+}
+
+func (c *readinessClient) SetUnready(ctx context.Context, in *SetUnreadyRequest, opts ...grpc.CallOption) (*SetUnreadyResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SetUnreadyResponse)
+	err := c.cc.Invoke(ctx, Readiness_SetUnready_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+// ReadinessServer is the server API for Readiness service.
+// All implementations must embed UnimplementedReadinessServer
+// for forward compatibility.
+//
+// Readiness is served on the same port as Control, with the same errors.
+type ReadinessServer interface {
+	// SetUnready replaces the set of pods that get a job only when no other pod
+	// can take it. A new session starts with an empty set.
+	SetUnready(context.Context, *SetUnreadyRequest) (*SetUnreadyResponse, error)
+	mustEmbedUnimplementedReadinessServer()
+}
+
+// UnimplementedReadinessServer must be embedded to have
+// forward compatible implementations.
+//
+// NOTE: this should be embedded by value instead of pointer to avoid a nil
+// pointer dereference when methods are called.
+type UnimplementedReadinessServer struct{}
+
+func (UnimplementedReadinessServer) SetUnready(context.Context, *SetUnreadyRequest) (*SetUnreadyResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method SetUnready not implemented")
+}
+func (UnimplementedReadinessServer) mustEmbedUnimplementedReadinessServer() {}
+func (UnimplementedReadinessServer) testEmbeddedByValue()                   {}
+
+// UnsafeReadinessServer may be embedded to opt out of forward compatibility for this service.
+// Use of this interface is not recommended, as added methods to ReadinessServer will
+// result in compilation errors.
+type UnsafeReadinessServer interface {
+	mustEmbedUnimplementedReadinessServer()
+}
+
+func RegisterReadinessServer(s grpc.ServiceRegistrar, srv ReadinessServer) {
+	// If the following call panics, it indicates UnimplementedReadinessServer was
+	// embedded by pointer and is nil.  This will cause panics if an
+	// unimplemented method is ever invoked, so we test this at initialization
+	// time to prevent it from happening at runtime later due to I/O.
+	if t, ok := srv.(interface{ testEmbeddedByValue() }); ok {
+		t.testEmbeddedByValue()
+	}
+	s.RegisterService(&Readiness_ServiceDesc, srv)
+}
+
+func _Readiness_SetUnready_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SetUnreadyRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ReadinessServer).SetUnready(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Readiness_SetUnready_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ReadinessServer).SetUnready(ctx, req.(*SetUnreadyRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+// Readiness_ServiceDesc is the grpc.ServiceDesc for Readiness service.
+// It's only intended for direct use with grpc.RegisterService,
+// and not to be introspected or modified (even as a copy)
+var Readiness_ServiceDesc = grpc.ServiceDesc{
+	ServiceName: "workpull.control.v1.Readiness",
+	HandlerType: (*ReadinessServer)(nil),
+	Methods: []grpc.MethodDesc{
+		{
+			MethodName: "SetUnready",
+			Handler:    _Readiness_SetUnready_Handler,
+		},
+	},
+	Streams:  []grpc.StreamDesc{},
+	Metadata: "runtime/control/controlpb/control.proto",
+}

@@ -20,7 +20,10 @@ import (
 	"github.com/workpull/operator/runtime/control"
 )
 
-var _ control.PodSource = (*Producer)(nil)
+var (
+	_ control.PodSource       = (*Producer)(nil)
+	_ control.ReadinessSource = (*Producer)(nil)
+)
 
 // Producer is a controller whose workers have the jobs that a test gives them.
 type Producer struct {
@@ -36,6 +39,7 @@ type Producer struct {
 	idle    map[string]time.Time
 	late    map[string]func()
 	retired map[string]bool
+	unready []string
 	failure error
 	changes chan<- struct{}
 	asked   int
@@ -122,7 +126,7 @@ func (p *Producer) TakeLate(podUID string) <-chan struct{} {
 }
 
 // Restart has another controller take over.
-func (p *Producer) Restart() { p.change(func() { p.session++ }) }
+func (p *Producer) Restart() { p.change(func() { p.session, p.unready = p.session+1, nil }) }
 
 // Leave has the worker in a pod not registered any more.
 func (p *Producer) Leave(podUID string) { p.change(func() { delete(p.held, podUID) }) }
@@ -169,7 +173,7 @@ func (p *Producer) Inspect(context.Context) (*control.Snapshot, error) {
 	for pod, held := range p.held {
 		w := control.Worker{
 			Identity: pod + "/boot/0", Pod: pod, Held: control.Some(held), Done: control.Some(p.done[pod]),
-			Uncertain: control.Some(false), Retired: control.Some(p.retired[pod]),
+			Uncertain: control.Some(false), Retired: control.Some(p.retired[pod]), Unready: control.Some(slices.Contains(p.unready, pod)),
 		}
 		if held == 0 {
 			w.IdleSince = control.Moment(p.idle[pod])
@@ -214,6 +218,12 @@ func (p *Producer) ReleasePods(_ context.Context, uids []string) error {
 		delete(p.retired, uid)
 	}
 	return p.failure
+}
+
+// SetUnready implements control.ReadinessSource.
+func (p *Producer) SetUnready(_ context.Context, uids []string) error {
+	p.change(func() { p.unready = uids })
+	return nil
 }
 
 // Gone implements control.Source. The worker answers no probe, so its jobs wait again.

@@ -23,7 +23,10 @@ type Current struct {
 	unlisten func()
 }
 
-var _ control.PodSource = (*Current)(nil)
+var (
+	_ control.PodSource       = (*Current)(nil)
+	_ control.ReadinessSource = (*Current)(nil)
+)
 
 // NewCurrent returns a source without an endpoint. Pods is as for New; absent says why there is
 // no endpoint.
@@ -116,6 +119,11 @@ func (c *Current) RetirePods(ctx context.Context, uids []string) ([]control.PodR
 // ReleasePods implements control.PodSource.
 func (c *Current) ReleasePods(ctx context.Context, uids []string) error {
 	return order(c, func(e *Endpoint) error { return e.ReleasePods(ctx, uids) })
+}
+
+// SetUnready implements control.ReadinessSource.
+func (c *Current) SetUnready(ctx context.Context, uids []string) error {
+	return order(c, func(e *Endpoint) error { return e.SetUnready(ctx, uids) })
 }
 
 // Gone implements control.Source.

@@ -24,7 +24,10 @@ type Endpoint struct {
 	pods     func() map[string]string
 }
 
-var _ control.PodSource = (*Endpoint)(nil)
+var (
+	_ control.PodSource       = (*Endpoint)(nil)
+	_ control.ReadinessSource = (*Endpoint)(nil)
+)
 
 // New returns the source of a producer endpoint of this process. Pods maps the
 // worker processes that are connected, by what their workers' identities begin
@@ -70,6 +73,7 @@ func worker(w *workpull.WorkerSnapshot, pods map[string]string) control.Worker {
 		IdleSince: control.Moment(w.IdleSince), BoundSince: control.Moment(w.Since), Done: control.Some(w.Done),
 		Suspended: control.Some(w.Suspended), Draining: control.Some(w.Draining),
 		Retired: control.Some(w.Retired), Uncertain: control.Some(w.Uncertain),
+		Failed: control.Some(w.Failed), Pauses: control.Some(w.Pauses), Paused: control.Some(!w.PausedUntil.IsZero()), Unready: control.Some(w.Unready),
 	}
 	if w.Running {
 		out.RunningID, out.RunningAttempt, out.RunningSince = w.RunningID, control.Some(w.RunningAttempt), control.Moment(w.RunningSince)
@@ -131,6 +135,11 @@ func (e *Endpoint) RetirePods(ctx context.Context, uids []string) ([]control.Pod
 // ReleasePods implements control.PodSource.
 func (e *Endpoint) ReleasePods(ctx context.Context, uids []string) error {
 	return workpull.ReleasePods(ctx, e.producer, uids...)
+}
+
+// SetUnready implements control.ReadinessSource.
+func (e *Endpoint) SetUnready(ctx context.Context, uids []string) error {
+	return workpull.SetUnready(ctx, e.producer, uids...)
 }
 
 // Gone implements control.Source. A report of one process has its node probed,

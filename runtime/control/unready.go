@@ -1,0 +1,51 @@
+package control
+
+import (
+	"context"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/workpull/operator/runtime/control/controlpb"
+)
+
+// ReadinessSource is a Source that can choose some pods last. Without it the server answers
+// SetUnready with UNIMPLEMENTED, as a producer of an earlier release does.
+type ReadinessSource interface {
+	Source
+	// SetUnready replaces the set of pods that get a job only when no other pod can take it.
+	SetUnready(ctx context.Context, uids []string) error
+}
+
+type readinessServer struct {
+	controlpb.UnimplementedReadinessServer
+	source Source
+}
+
+// SetUnready implements controlpb.ReadinessServer.
+func (s readinessServer) SetUnready(ctx context.Context, r *controlpb.SetUnreadyRequest) (*controlpb.SetUnreadyResponse, error) {
+	source, ok := s.source.(ReadinessSource)
+	if !ok {
+		return nil, status.Error(codes.Unimplemented, "this producer cannot choose unready pods last")
+	}
+	for _, uid := range r.GetPodUids() {
+		if err := checkUID("pod_uids", uid); err != nil {
+			return nil, err
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
+	defer cancel()
+	if err := source.SetUnready(ctx, r.GetPodUids()); err != nil {
+		return nil, refusal(err)
+	}
+	return &controlpb.SetUnreadyResponse{}, nil
+}
+
+// SetUnready replaces the set of pods that get a job only when no other pod can take it. A new
+// session starts with an empty set. Worker.Unready shows the set that is in force.
+func (c *Client) SetUnready(ctx context.Context, uids ...string) error {
+	if _, err := call(ctx, controlpb.NewReadinessClient(c.connection).SetUnready, &controlpb.SetUnreadyRequest{PodUids: uids}); err != nil {
+		return c.failed("set the unready pods", err)
+	}
+	return nil
+}
