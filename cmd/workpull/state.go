@@ -45,13 +45,13 @@ func text(v control.View, now time.Time) string {
 		return b.String()
 	}
 	// The id is last: how wide it is on a terminal, and in which direction it runs, moves no column.
-	table(&b, []string{"WORKER", "STATE", "JOBS", "ATTEMPT", "FOR", "RUNS"}, func(row func(...string)) {
+	table(&b, []string{"WORKER", "STATE", "JOBS", "FAILED", "ATTEMPT", "FOR", "RUNS"}, func(row func(...string)) {
 		for _, w := range byPod(s.Workers) {
 			runs, attempt, since := none, none, w.IdleSince
 			if w.RunningID != "" {
 				runs, attempt, since = plain(w.RunningID, shownID), count(w.RunningAttempt), w.RunningSince
 			}
-			row(name(&w), state(&w), count(w.Held), attempt, age(between(since, s.At), none), runs)
+			row(name(&w), state(&w), count(w.Held), count(w.Failed), attempt, age(between(since, s.At), none), runs)
 		}
 	})
 	return b.String()
@@ -93,6 +93,8 @@ func state(w *control.Worker) string {
 		return "draining"
 	case w.Retired.Is(true):
 		return "retired"
+	case w.Paused.Is(true):
+		return "paused"
 	case !known:
 		return unknown
 	case held > 0:
@@ -125,9 +127,9 @@ func table(to *strings.Builder, headings []string, rows func(row func(cells ...s
 	}
 }
 
-func count(n control.Known[int]) string {
+func count[T int | uint64](n control.Known[T]) string {
 	if v, ok := n.Get(); ok {
-		return strconv.Itoa(v)
+		return fmt.Sprint(v)
 	}
 	return unknown
 }

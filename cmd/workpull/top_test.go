@@ -93,6 +93,8 @@ func TestStateInWords(t *testing.T) {
 	}
 	retired, leaving, silent := idle("mailers-3"), busy("mailers-4", "e"), busy("mailers-5", "f")
 	retired.Retired, leaving.Draining, silent.Uncertain = yes, yes, yes
+	paused := idle("mailers-6")
+	paused.Paused, paused.Failed = yes, control.Some[uint64](17)
 	view := control.View{Heard: now, Snapshot: &control.Snapshot{
 		State: control.State{
 			At: control.Some(now), Waiting: some(12), Buffered: some(3), Running: some(4), Delayed: some(0),
@@ -100,21 +102,22 @@ func TestStateInWords(t *testing.T) {
 			JobTime: control.Some(1234567 * time.Microsecond),
 		},
 		Workers: []control.Worker{
-			busy("mailers-10", "mail\x1b[2J"), busy("mailers-9", strings.Repeat("long", 20)), retired, leaving, silent, idle("exports-11"),
+			busy("mailers-10", "mail\x1b[2J"), busy("mailers-9", strings.Repeat("long", 20)), retired, leaving, silent, paused, idle("exports-11"),
 			{Identity: "uid/n/0"},
 		},
 	}}
 	require.Equal(t, `WAITING  BUFFERED  RUNNING  DELAYED  DEAD  OLDEST  IN/S  OUT/S  JOB TIME
 12       3         4        0        ?     75s     1234  0.25   1.23s
 
-WORKER      STATE          JOBS  ATTEMPT  FOR  RUNS
-uid/n/0     ?              ?     -        -    -
-exports-11  idle           0     -        5m   -
-mailers-3   retired        0     -        5m   -
-mailers-4   draining       1     2        90s  e
-mailers-5   not answering  1     2        90s  f
-mailers-9   busy           1     2        90s  longlonglonglonglonglonglonglonglonglong…
-mailers-10  busy           1     2        90s  mail`+"\uFFFD"+`[2J
+WORKER      STATE          JOBS  FAILED  ATTEMPT  FOR  RUNS
+uid/n/0     ?              ?     ?       -        -    -
+exports-11  idle           0     ?       -        5m   -
+mailers-3   retired        0     ?       -        5m   -
+mailers-4   draining       1     ?       2        90s  e
+mailers-5   not answering  1     ?       2        90s  f
+mailers-6   paused         0     17      -        5m   -
+mailers-9   busy           1     ?       2        90s  longlonglonglonglonglonglonglonglonglong…
+mailers-10  busy           1     ?       2        90s  mail`+"\uFFFD"+`[2J
 `, text(view, now))
 
 	view.Err = fmt.Errorf("connection refused")
