@@ -55,12 +55,16 @@ type JobStatus struct {
 	// Attempt counts from 1. It is the current attempt of a running job, the last
 	// attempt of a dead job, and otherwise the next attempt.
 	Attempt int `json:"attempt,omitempty"`
+	// Interruptions counts the runs that were cut short without using an attempt, as by an
+	// eviction. It is set until the job is confirmed or dropped.
+	Interruptions int `json:"interruptions,omitempty"`
 	// Reason is the error of the last failed attempt of a delayed or dead job.
 	Reason string `json:"reason,omitempty"`
-	// Worker is the identity of the worker endpoint that runs the job, and Pod is
-	// the name of its pod. Both are set only while the job is running.
+	// Worker is the identity of the worker endpoint that runs the job.
 	Worker string `json:"worker,omitempty"`
-	Pod    string `json:"pod,omitempty"`
+	// Pod is the name of that worker's pod. For a delayed or dead job, it is the pod of
+	// the last failed attempt.
+	Pod string `json:"pod,omitempty"`
 	// Received, Accepted and Confirmed are the times of these steps. A time may be
 	// missing if the step happened before this process started.
 	Received  *time.Time `json:"received,omitempty"`

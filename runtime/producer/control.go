@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net"
@@ -22,7 +23,34 @@ type controlService struct {
 	ledger *ledger
 	source *source
 	watch  *queueWatch
+	logger *slog.Logger
 	stop   func()
+
+	mu     sync.Mutex
+	pauses map[string]int // of the last Inspect, by the UID of the pod
+}
+
+// Inspect implements control.Source. It also logs each new pause of a pod. The operator has it called every second.
+func (c *controlService) Inspect(ctx context.Context) (*control.Snapshot, error) {
+	s, err := c.Current.Inspect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	pauses := map[string]int{}
+	for i := range s.Workers {
+		w := &s.Workers[i]
+		n, _ := w.Pauses.Get()
+		if n == 0 || pauses[w.PodUID()] > 0 {
+			continue
+		}
+		if pauses[w.PodUID()] = n; n != c.pauses[w.PodUID()] {
+			c.logger.Warn("paused a worker pod, because it fails jobs that other pods finish", "pod", cmp.Or(w.Pod, w.PodUID()), "pauses", n)
+		}
+	}
+	c.pauses = pauses
+	return s, nil
 }
 
 // Drop implements control.Source. It also notes the end of the job for the clients of the intake.
@@ -36,7 +64,7 @@ func (c *controlService) Drop(ctx context.Context, id string) error {
 
 // startControl serves the control service until its stop is called. With port 0 it is off.
 func (p *process) startControl() *controlService {
-	c := &controlService{Current: controlendpoint.NewCurrent(p.source.pods, p.intake.accepting), ledger: p.ledger, source: p.source, watch: p.watch}
+	c := &controlService{Current: controlendpoint.NewCurrent(p.source.pods, p.intake.accepting), ledger: p.ledger, source: p.source, watch: p.watch, logger: p.logger}
 	ctx, cancel := context.WithCancel(context.Background())
 	var serving sync.WaitGroup
 	switch s, port := p.settings, p.settings.ControlPort; port {

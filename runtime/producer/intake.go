@@ -85,6 +85,8 @@ type endpoint interface {
 	cancel(ctx context.Context, id string) (running bool, err error)
 	// pods maps worker processes to the names of their pods.
 	pods() map[string]string
+	// podOf returns the name of a worker's pod, also after its end, or "".
+	podOf(identity string) string
 }
 
 // close makes the intake answer 503 to new jobs, with a reason.

@@ -83,7 +83,7 @@ func (i *intake) remembered() string {
 func (i *intake) locate(ctx context.Context, status *JobStatus) (held bool, err error) {
 	state, err := i.endpoint.explain(ctx, status.ID)
 	if err == nil {
-		status.fill(state, i.endpoint.pods())
+		status.fill(state, i.endpoint.podOf)
 		return true, nil
 	}
 	if !errors.Is(err, workpull.ErrUnknownJob) {
@@ -106,21 +106,21 @@ func (i *intake) locate(ctx context.Context, status *JobStatus) (held bool, err 
 // confirming are done as soon as the queue has it.
 var statesOfJobs = map[string]State{"running": Running, "confirming": Running, "delayed": Delayed, "dead": Dead}
 
-func (s *JobStatus) fill(from workpull.JobState, pods map[string]string) {
+func (s *JobStatus) fill(from workpull.JobState, podOf func(identity string) string) {
 	dropping := from.Canceled && from.State == "confirming" // it does not run, and is not stored as dropped yet
 	if state, ok := statesOfJobs[from.State]; ok && !dropping {
 		s.State = state
 	}
-	s.Attempt, s.Canceling = from.Attempt, from.Canceled
+	s.Attempt, s.Interruptions, s.Canceling = from.Attempt, from.Interruptions, from.Canceled
 	switch s.State {
 	case Running:
-		s.Worker, s.Pod = from.Worker, podOf(from.Worker, pods)
+		s.Worker, s.Pod = from.Worker, podOf(from.Worker)
 	case Dead:
 		s.Attempt-- // there is no next one
 		fallthrough
 	case Delayed:
 		if n := len(from.History); n > 0 {
-			s.Reason = from.History[n-1].Reason
+			s.Reason, s.Pod = from.History[n-1].Reason, podOf(from.History[n-1].Worker)
 		}
 	}
 }

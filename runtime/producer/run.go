@@ -144,6 +144,7 @@ func (p *process) serveIntake(handler http.Handler) {
 // lost has the controller probe the workers of a process whose link ended.
 func (p *process) lost(system actor.ActorSystem) func(node.Hello) {
 	return func(worker node.Hello) {
+		p.source.noteDeparture(worker)
 		ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
 		defer cancel()
 		if err := workpull.PeerLost(ctx, system, worker.Host, worker.Port); err != nil {

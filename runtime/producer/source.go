@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,6 +22,8 @@ const (
 	inspectAge = 50 * time.Millisecond
 	// inspectTimeout bounds one question.
 	inspectTimeout = time.Second
+	// departedKept is the least number of ended worker processes whose pods' names are remembered.
+	departedKept = 5000
 )
 
 // errStarting is the answer before there is an endpoint.
@@ -35,6 +38,8 @@ type source struct {
 	pid   *actor.PID
 	queue durable // nil in memory
 	links *node.LinkServer
+	// departed maps ended worker processes to the names of their pods. When it is full, it replaces earlier.
+	departed, earlier map[string]string
 
 	asking chan struct{} // holds a token over one question, so that others wait for its answer
 	last   workpull.Snapshot
@@ -189,4 +194,23 @@ func (s *source) pods() map[string]string {
 		return links.Pods()
 	}
 	return nil
+}
+
+// noteDeparture remembers the pod of a process whose link has ended. Jobs that it failed still name it.
+func (s *source) noteDeparture(worker node.Hello) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.departed == nil || len(s.departed) == departedKept {
+		s.earlier, s.departed = s.departed, map[string]string{}
+	}
+	s.departed[worker.Process] = worker.Pod
+}
+
+func (s *source) podOf(identity string) string {
+	if pod := podOf(identity, s.pods()); pod != "" {
+		return pod
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return cmp.Or(podOf(identity, s.departed), podOf(identity, s.earlier))
 }
