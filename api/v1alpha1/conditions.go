@@ -269,6 +269,12 @@ const (
 	// WorkerPool: Normal
 	EventWorkerDeleted = "WorkersDeleted"
 
+	// EventWorkersPaused: The producer has paused worker pods, because they fail jobs that other pods finish. The
+	// message names the pods and their nodes.
+	//
+	// WorkerPool: Warning
+	EventWorkersPaused = "WorkersPaused"
+
 	// EventAnnotationFailed: The operator could not write the annotations for node autoscalers to a worker's pod.
 	//
 	// WorkerPool: Warning

@@ -16,7 +16,10 @@ type holding struct {
 	retired       bool      // all of them
 	registered    time.Time // when the last of them registered, zero if that is not known
 	idleSince     time.Time
-	idle          bool // idleSince is known
+	idle          bool                // idleSince is known
+	pauses        int                 // of the pod, in a row
+	paused        bool                // now
+	unready       control.Known[bool] // the producer chooses the pod last
 }
 
 // holdings returns what a producer says of each pod with registered workers. The answer came at a time
@@ -37,6 +40,8 @@ func holdings(s *control.Snapshot, heard time.Time) map[types.UID]*holding {
 		h.jobs += jobs
 		done, _ := w.Done.Get()
 		h.done += done
+		h.pauses, _ = w.Pauses.Get()
+		h.paused, h.unready = w.Paused.Is(true), w.Unready
 		h.certain = h.certain && known && w.Uncertain.Is(false)
 		h.retired = h.retired && w.Retired.Is(true)
 		if bound, known := w.BoundSince.Get(); known && timed {

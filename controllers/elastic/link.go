@@ -42,6 +42,9 @@ type Report struct {
 	Pods map[types.UID]Activity
 	// Retired has the pods that get no more jobs. Nobody changes it.
 	Retired map[types.UID]bool
+	// Pauses has the pods that the producer has paused and that have confirmed no job since, with the
+	// number of their pauses. It is read only.
+	Pauses map[types.UID]int
 	// Done has the number of jobs that the workers in each pod have finished. Nobody changes it.
 	Done map[types.UID]uint64
 	// Running has the longest running job of each pod. It is read only.
@@ -60,12 +63,14 @@ type Report struct {
 // differs reports whether another report says something else of these pods.
 func (r Report) differs(other Report, pods []*corev1.Pod) bool {
 	return r.Silent != other.Silent || r.Complete != other.Complete || (r.Pods == nil) != (other.Pods == nil) ||
-		slices.ContainsFunc(pods, func(pod *corev1.Pod) bool { return r.Pods[pod.UID] != other.Pods[pod.UID] })
+		slices.ContainsFunc(pods, func(pod *corev1.Pod) bool {
+			return r.Pods[pod.UID] != other.Pods[pod.UID] || r.Pauses[pod.UID] != other.Pauses[pod.UID]
+		})
 }
 
-// same reports whether another report has the same activity for every pod.
+// same reports whether another report has the same activity and pauses for every pod.
 func (r Report) same(other Report) bool {
-	return !r.differs(other, nil) && maps.Equal(r.Pods, other.Pods)
+	return !r.differs(other, nil) && maps.Equal(r.Pods, other.Pods) && maps.Equal(r.Pauses, other.Pauses)
 }
 
 // link holds what one Producer says of its workers. It outlives the pods of the producer.
@@ -96,6 +101,8 @@ type link struct {
 	scales     bool                     // each answer may change the number of workers
 	retired    map[types.UID]bool       // pods that get no more jobs, and are deleted when they have none
 	done       map[types.UID]uint64     // jobs that pods have finished
+	pauses     map[types.UID]int        // of the last answer
+	unready    unready                  // pods that the producer is to choose last
 	running    map[types.UID]RunningJob // of the last answer
 	before     Jobs                     // the last answer of the session before
 	jobsDue    time.Time                // when the last request of jobsChanged is due
@@ -183,7 +190,7 @@ func (l *link) hear(from Control, v control.View) {
 		}
 		l.note(v)
 		l.expiry.Reset(control.StaleAfter)
-		changed = l.differs(v.Heard) || len(l.ended) > 0
+		changed = l.differs(v.Heard) || len(l.ended) > 0 || l.unready.differs(l.holdings)
 		if l.scales || len(l.retired) > 0 {
 			changed, pause = true, time.Until(l.attended.Add(decisionInterval))
 		}
@@ -227,8 +234,12 @@ func (l *link) note(v control.View) {
 		l.rejections.Observe(v.Heard.Sub(l.made), session, rejected)
 	}
 	l.holdings, l.retired, l.done = holdings(s, v.Heard), map[types.UID]bool{}, make(map[types.UID]uint64, len(l.done))
+	l.pauses = map[types.UID]int{}
 	for uid, h := range l.holdings {
 		l.done[uid] = h.done
+		if h.pauses > 0 {
+			l.pauses[uid] = h.pauses
+		}
 		if h.retired {
 			l.retired[uid] = true
 		}
@@ -263,7 +274,8 @@ func (l *link) knowledge() knowledge {
 // differs reports whether an answer of this time changes what pools go by.
 func (l *link) differs(heard time.Time) bool {
 	known := l.published
-	return known.Silent || known.Complete != l.complete(heard) || known.Pods == nil || !maps.Equal(known.Pods, l.pods)
+	return known.Silent || known.Complete != l.complete(heard) || known.Pods == nil || !maps.Equal(known.Pods, l.pods) ||
+		!maps.Equal(known.Pauses, l.pauses)
 }
 
 func (l *link) complete(now time.Time) bool {
@@ -287,7 +299,7 @@ func (l *link) report() Report {
 func (l *link) publish(now time.Time) (before, after Report, trouble error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	before, after = l.published, Report{Pods: l.pods, Retired: l.retired, Done: l.done, Running: l.running, Complete: l.complete(now)}
+	before, after = l.published, Report{Pods: l.pods, Retired: l.retired, Pauses: l.pauses, Done: l.done, Running: l.running, Complete: l.complete(now)}
 	if now.Sub(l.heard) >= control.StaleAfter {
 		after.Silent, after.Heard, after.Cause = true, l.poolsHeard, causeOf(l.err)
 	}

@@ -29,6 +29,8 @@ type Pool struct {
 	// being deleted.
 	Producer     string
 	ProducerGone bool
+	// Unready has the pods that fail a readiness probe of the user. The producer chooses them last.
+	Unready []types.UID
 	// Pool has all workers. Each is named by the UID of its pod, and what the producer knows
 	// of it is absent.
 	scaling.Pool
@@ -111,6 +113,9 @@ func (r *Reconciler) Observe(key types.NamespacedName, pool Pool) (Order, bool) 
 	}
 	now := s.pools[key.Name]
 	changed := now.changes == 0 || !reflect.DeepEqual(now.Pool, pool)
+	if !slices.Equal(now.Unready, pool.Unready) {
+		r.producers.add(producer, s.pause())
+	}
 	if changed {
 		now = seen{Pool: pool, changes: now.changes + 1}
 	}

@@ -64,6 +64,9 @@ func (l *survey) describe(w *scaling.Worker, h *holding) {
 		if all && h.jobs == 0 && h.idle {
 			w.IdleSince = &h.idleSince
 		}
+		if w.FailsJobs = h.pauses > 0; h.paused && (w.Phase == scaling.Ready || w.Phase == scaling.NotReady) {
+			w.Phase, w.Paused = scaling.NotReady, true
+		}
 	case w.Phase == scaling.NotReady && !l.complete.IsZero(), w.Phase == scaling.Ready && l.unheard(w) >= scaling.StuckAfter:
 		// The producer gave its jobs to others.
 		since := l.now.Add(-l.unheard(w))

@@ -31,7 +31,7 @@ const (
 	SpareReplicas Limit = "SpareReplicas"
 	// Busy: fewer workers would do, but the surplus ones are busy.
 	Busy Limit = "Busy"
-	// StuckPods: pods of the pool cannot be scheduled, fail or are not ready.
+	// StuckPods: pods of the pool cannot be scheduled, fail, are not ready or are paused.
 	StuckPods Limit = "StuckPods"
 	// NoProgress: the workers that were added last did not raise the throughput.
 	NoProgress Limit = "NoProgress"

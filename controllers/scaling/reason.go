@@ -83,6 +83,9 @@ func because(v *view, d *Decision) string {
 	if text := removal(d, "surplus worker"); text != "" || n.Stuck == 0 {
 		return text
 	}
+	if v.paused == n.Stuck {
+		return fmt.Sprintf("%s %s paused for failing jobs.", counted(n.Stuck, "worker"), isOrAre(n.Stuck))
+	}
 	return fmt.Sprintf("%s cannot start or %s not ready.", counted(n.Stuck, "worker"), isOrAre(n.Stuck))
 }
 

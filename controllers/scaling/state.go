@@ -171,6 +171,10 @@ type Worker struct {
 	// Disrupted: the node of the worker is about to go down. Of idle workers, these are removed
 	// first.
 	Disrupted bool
+	// FailsJobs: the producer has paused the worker, and it has confirmed no job since. It is removed before others.
+	FailsJobs bool
+	// Paused: that pause lasts. The worker is stuck at once, and its phase is NotReady.
+	Paused bool
 }
 
 // knows reports whether the snapshot has all numbers of jobs that a decision needs.

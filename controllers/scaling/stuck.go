@@ -13,6 +13,9 @@ const fewPods = 3
 // Workers are not ready while their producer is away. So the producer has to answer for StuckAfter
 // before a worker that is not ready counts as stuck.
 func (v *view) stuck(w *Worker, now time.Time) bool {
+	if w.Paused {
+		return true
+	}
 	if orZero(w.Held) > 0 {
 		return false // it works, whatever its readiness probe says
 	}

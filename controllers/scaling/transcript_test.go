@@ -160,7 +160,8 @@ var phases = map[string]Phase{"unscheduled": Unscheduled, "starting": Starting, 
 // the dash. Without held or idle, it is not known whether the worker has a job. Times count back from now.
 func (s *script) setWorkers(a args) {
 	w := Worker{Phase: Ready, Since: s.now.Add(-a.duration("for", 10*time.Minute)),
-		Held: a.optionalInt("held"), Retiring: a.has("retiring"), Leaving: a.has("leaving"), Disrupted: a.has("disrupted"), Extra: a.has("extra"), Outdated: a.has("outdated"), Slots: a.num("slots", 0)}
+		Held: a.optionalInt("held"), Retiring: a.has("retiring"), Leaving: a.has("leaving"), Disrupted: a.has("disrupted"), Extra: a.has("extra"), Outdated: a.has("outdated"), Slots: a.num("slots", 0),
+		FailsJobs: a.has("failsjobs"), Paused: a.has("paused")}
 	if a.has("idle") {
 		since := s.now.Add(-a.duration("idle", 0))
 		zero := 0

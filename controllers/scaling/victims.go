@@ -8,14 +8,15 @@ import (
 	"github.com/workpull/operator/controllers/internal/compare"
 )
 
-// candidates returns the workers without a job, in the order of removal: retiring ones, stuck ones, unscheduled ones,
-// failing ones, starting ones, then idle ones. Of the idle ones, those that are not ready come first, then those
-// on a node that is about to go down, then outdated ones, then those that have been idle for longest.
+// candidates returns the workers without a job, in the order of removal: retiring ones, those that fail jobs, stuck ones,
+// unscheduled ones, failing ones, starting ones, then idle ones. Of the idle ones, those that are not ready come first,
+// then those on a node that is about to go down, then outdated ones, then those that have been idle for longest.
 func (v *view) candidates(now time.Time) []*Worker {
 	out := v.remaining(false)
 	slices.SortFunc(out, func(a, b *Worker) int {
 		return cmp.Or(
 			compare.TrueFirst(a.Retiring, b.Retiring),
+			compare.TrueFirst(a.FailsJobs, b.FailsJobs),
 			compare.TrueFirst(v.stuck(a, now), v.stuck(b, now)),
 			cmp.Compare(a.rank(), b.rank()),
 			compare.TrueFirst(a.Disrupted, b.Disrupted),
@@ -34,7 +35,7 @@ func (v *view) excess(n int, outdatedFirst bool, now time.Time) (leaving, draine
 	idle, busy := v.candidates(now), v.drained(v.busy)
 	for _, first := range [...]bool{true, false} {
 		for _, w := range idle {
-			if (!outdatedFirst || w.Outdated || w.Phase != Ready) == first && n > 0 {
+			if (!outdatedFirst || w.Outdated || w.FailsJobs || w.Phase != Ready) == first && n > 0 {
 				leaving = append(leaving, w)
 				n--
 			}
@@ -64,8 +65,8 @@ func (w *Worker) rank() int {
 	}
 }
 
-// drained returns n busy workers that are to get no more jobs: retiring ones first, then those on a node
-// that is about to go down, then outdated ones, then those with the fewest jobs.
+// drained returns n busy workers that are to get no more jobs: retiring ones first, then those that fail jobs, then those
+// on a node that is about to go down, then outdated ones, then those with the fewest jobs.
 func (v *view) drained(n int) []*Worker {
 	if n <= 0 {
 		return nil
@@ -74,6 +75,7 @@ func (v *view) drained(n int) []*Worker {
 	slices.SortFunc(busy, func(a, b *Worker) int {
 		return cmp.Or(
 			compare.TrueFirst(a.Retiring, b.Retiring),
+			compare.TrueFirst(a.FailsJobs, b.FailsJobs),
 			compare.TrueFirst(a.Disrupted, b.Disrupted),
 			compare.TrueFirst(a.Outdated, b.Outdated),
 			cmp.Compare(orZero(a.Held), orZero(b.Held)),

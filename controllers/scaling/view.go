@@ -21,6 +21,7 @@ type view struct {
 	counts     Numbers
 	ready      int // pods that are ready
 	broken     int // stuck pods that were never ready, or fail
+	paused     int // stuck pods that the producer has paused
 	busy       int // pods that have a job, or may have one, also if they are stuck
 	replaced   int // pods that leave, and were capacity
 	finishing  int // jobs that run on pods that are being replaced
@@ -147,6 +148,9 @@ func (v *view) count(w *Worker, now time.Time) {
 	if stuck {
 		if w.Phase != NotReady { // that one worked once, so others may
 			v.broken++
+		}
+		if w.Paused {
+			v.paused++
 		}
 		n.Stuck++
 	}

@@ -37,6 +37,10 @@ func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outc
 			apply.Record(r.Recorder, pool, corev1.EventTypeWarning, v1alpha1.EventReplicasIgnored, "Validate", "%s", s.replicasWarning)
 		}
 	}
+	if names := book.paused.announce(s.workers); len(names) > 0 {
+		apply.Record(r.Recorder, pool, corev1.EventTypeWarning, v1alpha1.EventWorkersPaused, "Pause",
+			"the producer paused %s for failing jobs that other pods finish; a pod that keeps failing is replaced", listed(names))
+	}
 	r.announceWrites(pool, out)
 }
 
@@ -59,7 +63,7 @@ func (r *Reconciler) announceWrites(pool *v1alpha1.WorkerPool, out outcome) {
 	for _, d := range out.deleted {
 		byReason[d.why] = append(byReason[d.why], d.pod.Name)
 	}
-	for _, why := range []string{becauseBroken, becauseSurplus, becauseUnconfirmed, becauseOutdated, becauseSpent, becauseNode, becauseMute, becauseProducer, becauseAvoids} {
+	for _, why := range []string{becauseBroken, becauseFailsJobs, becauseSurplus, becauseUnconfirmed, becauseOutdated, becauseSpent, becauseNode, becauseMute, becauseProducer, becauseAvoids} {
 		if names := byReason[why]; len(names) > 0 {
 			apply.Record(r.Recorder, pool, corev1.EventTypeNormal, v1alpha1.EventWorkerDeleted, "Delete",
 				"deleted %s (%s)", listed(names), why)

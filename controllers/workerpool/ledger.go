@@ -52,6 +52,7 @@ type ledger struct {
 	marking  marking
 	vacated  vacated
 	suspects suspects
+	paused   paused
 	churn    churn
 	asking   asking
 	starts   starts
@@ -153,6 +154,7 @@ func (l *ledger) compare(live []*corev1.Pod, now time.Time) {
 func (l *ledger) adopt(pool *v1alpha1.WorkerPool, revision string) {
 	if l.revision != revision {
 		l.revision, l.failing, l.replace, l.refusal = revision, failing{}, backoff{}, nil
+		l.paused = paused{pods: l.paused.pods}
 		l.refused.retryNow()
 	}
 	settings := pool.Spec

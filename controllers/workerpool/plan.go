@@ -55,6 +55,7 @@ type departure struct {
 // Reasons of a departure.
 const (
 	becauseBroken      = "failed"
+	becauseFailsJobs   = "failed jobs that other pods finished"
 	becauseSurplus     = "no longer needed"
 	becauseOutdated    = "outdated template"
 	becauseSpent       = "reached a spec.recycle limit"
@@ -168,7 +169,7 @@ func (p *plan) planWake(s state, workers []worker) {
 	if len(s.churn) > 0 && p.missing > len(p.create) {
 		wakeAt(s.churn[0].at.Add(churnWindow))
 	}
-	for _, t := range s.fallBackWakes() {
+	for _, t := range slices.Concat(s.fallBackWakes(), s.pausedWakes()) {
 		wakeAt(t)
 	}
 	if s.producerLacksRoom && len(workers) > 0 {
@@ -202,6 +203,7 @@ func (p *plan) planWake(s state, workers []worker) {
 		wakeAt(s.marking.idleSince[w.pod.UID].Add(evictableAfter))
 		wakeAt(s.movesAt(w))
 		wakeAt(s.recoverBy(w))
+		wakeAt(failsOwnProbeFrom(w.pod))
 		if s.needsReplacement(w) {
 			wakeAt(s.backoffOf(w).until)
 		}

@@ -167,7 +167,7 @@ type progress struct {
 func (p progress) advance(s *state) progress {
 	now := progress{revision: s.current.Labels[v1alpha1.LabelRevision], at: s.now}
 	rollout := s.rollOut(s.workers, int(s.desired()))
-	expected := rollout.missing > 0 || s.fallsBack()
+	expected := rollout.missing > 0 || s.fallsBack() || s.paused.holdsRollout
 	for _, w := range s.workers {
 		switch {
 		case !w.present() || w.outdated:

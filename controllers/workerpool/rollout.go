@@ -105,7 +105,11 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 		switch {
 		case !w.present() || s.order.Delete[uid]:
 			continue
-		case s.leavesEndingNode(w), uid == overstayer, s.overstays(w) && s.order.Leaving[uid]:
+		case s.replacedForJobs(w) && !s.retired(w): // it keeps its place until the producer has retired it
+			leave[uid] = true
+			c.updated++
+			c.starting++
+		case s.leavesEndingNode(w), s.replacedForJobs(w), uid == overstayer, s.overstays(w) && s.order.Leaving[uid]:
 			leave[uid] = true
 			continue
 		case replaced && s.order.Leaving[uid]:
@@ -126,7 +130,7 @@ func (s *state) census(workers []worker, desired int, leave map[types.UID]bool) 
 			if !s.available(w) {
 				c.starting++
 			}
-			if w.outdated || !s.available(w) || !s.canRetire() {
+			if w.outdated || !s.available(w) || !s.canRetire() || s.paused.holdsRollout {
 				c.coming = append(c.coming, w)
 			}
 		}
@@ -160,13 +164,14 @@ func (s *state) chooseOlder(c *census, least, mayFinish int, makeRoom bool) []wo
 			byNode = compare.TrueFirst(s.makesRoom(a), s.makesRoom(b))
 		}
 		return cmp.Or(compare.TrueFirst(a.neverStarted(), b.neverStarted()), cmp.Compare(a.class, b.class),
-			byNode, s.recycledBefore(a, b), s.idleFirst(a, b), leavesBefore(a, b))
+			compare.TrueFirst(s.failsJobs(a), s.failsJobs(b)), byNode, s.recycledBefore(a, b), s.idleFirst(a, b), leavesBefore(a, b))
 	})
 	room, spare := c.staying-c.starting-least, c.available-least
 	for i, w := range c.older {
 		available := s.available(w)
 		atLimit := mayFinish <= 0 || room <= 0 || available && spare <= 0
-		stays := !s.canRetire() || w.serving() && atLimit
+		held := available && w.outdated && s.paused.holdsRollout
+		stays := !s.canRetire() || held || w.serving() && atLimit
 		if stays && !w.neverStarted() {
 			return c.older[:i]
 		}
@@ -232,9 +237,9 @@ func share(v intstr.IntOrString, of int, up bool) int {
 	return n
 }
 
-// available reports whether a worker has been ready for minReadySeconds.
+// available reports whether a worker has been ready for minReadySeconds, and does not fail jobs.
 func (s *state) available(w worker) bool {
-	return w.class == ready && (s.pool.Spec.MinReadySeconds == 0 || !s.now.Before(s.availableAt(w)))
+	return w.class == ready && !s.failsJobs(w) && (s.pool.Spec.MinReadySeconds == 0 || !s.now.Before(s.availableAt(w)))
 }
 
 func (s *state) availableAt(w worker) time.Time {

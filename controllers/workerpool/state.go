@@ -89,6 +89,7 @@ type state struct {
 	blocked               map[int]bool
 	vacated               vacated
 	suspects              suspects
+	paused                paused
 	unplaced              map[string]bool // revisions with an unschedulable pod
 	churn                 churn
 	starts                starts
@@ -131,6 +132,8 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	}
 	s.vacated = book.vacated.advance(&s)
 	book.vacated = s.vacated
+	s.paused = book.paused.advance(&s)
+	book.paused = s.paused
 	s.failing = book.failing.advance(&s)
 	book.failing = s.failing
 	s.churn, s.starts = book.churn.advance(&s), book.starts.advance(&s)

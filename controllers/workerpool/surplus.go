@@ -59,6 +59,8 @@ func (s *state) whyDeleted(w worker) string {
 	switch {
 	case s.overstays(w):
 		return becauseBroken
+	case s.failsJobs(w):
+		return becauseFailsJobs
 	case w.outdated:
 		return becauseOutdated
 	case s.spent(w):

@@ -40,7 +40,7 @@ func (m suspects) advance(s *state) suspects {
 	readyAt := map[string]time.Time{}
 	for _, w := range s.workers {
 		switch node := w.pod.Spec.NodeName; {
-		case node != "" && (w.phase() == scaling.Failing || s.overstays(w) && s.retired(w)):
+		case node != "" && (w.phase() == scaling.Failing || s.failsJobs(w) || s.overstays(w) && s.retired(w)):
 			next[suspect{node, w.pod.Labels[v1alpha1.LabelRevision]}] = s.now
 		case len(m) > 0 && w.class == ready && readySince(w.pod).After(readyAt[node]):
 			readyAt[node] = readySince(w.pod)

@@ -50,6 +50,9 @@ func viewOf(s *state, desired int) elastic.Pool {
 			Leaving: rollout.leave[w.pod.UID], Extra: rollout.extra[w.pod.UID], Outdated: s.replaces(w),
 			Disrupted: w.node != nodes.Usable,
 		})
+		if from := failsOwnProbeFrom(w.pod); w.present() && !from.IsZero() && !s.now.Before(from) {
+			pool.Unready = append(pool.Unready, w.pod.UID)
+		}
 	}
 	return pool
 }

@@ -26,6 +26,7 @@ const (
 	hangs      fault = "hangs"       // the worker runs, and never registers
 	pauses     fault = "pauses"      // the worker was ready, and takes no more jobs
 	failsProbe fault = "fails-probe" // the worker was ready, and takes jobs although its probe fails
+	failsJobs  fault = "fails-jobs"  // the worker is ready, and fails every job at once
 	tooLarge   fault = "too-large"   // the pod fits no node
 	evicted    fault = "evicted"     // the kubelet ends the pod, or does not admit it
 	forbidden  fault = "forbidden"   // a policy refuses the pod
@@ -52,6 +53,7 @@ type pod struct {
 	complaint string // of its last Warning Event
 	wasReady  bool
 	failed    bool // it has met a fault
+	failsJobs bool
 	gone      bool
 }
 
@@ -226,7 +228,7 @@ func (w *world) kubelet(p *pod, after time.Duration, step func(*pod)) {
 // start tries to start the container, and tries again until it runs.
 func (w *world) start(p *pod) {
 	f := p.fault()
-	p.failed = p.failed || f != healthy
+	p.failed, p.failsJobs = p.failed || f != healthy, p.failsJobs || f == failsJobs
 	if f == evicted {
 		w.evict(p)
 		return
@@ -321,7 +323,11 @@ func (w *world) deletePod(p *pod) {
 // sicken gives a ready worker a fault of its own.
 func (w *world) sicken(p *pod, f fault) {
 	w.logf("pod %s %s", p.Name, f)
-	p.sickness, p.failed = f, true
+	if p.failed = true; f == failsJobs {
+		p.failsJobs = true
+		return
+	}
+	p.sickness = f
 	switch f {
 	case crashes:
 		w.crash(p)

@@ -26,6 +26,33 @@ type worker struct {
 	weight                    int32
 	jobs                      []*job
 	bound, used               time.Time // when it registered, and when it last began or finished a job
+	blame
+}
+
+// blame is what the producer's session knows against a pod that fails every job.
+type blame struct {
+	failures, pauses         int
+	doneBefore               uint64 // jobs of all pods, at its first failure
+	firstPaused, pausedUntil time.Time
+}
+
+func (b *blame) paused() bool { return time.Now().Before(b.pausedUntil) }
+
+// failJob has a pod fail a job, which then waits for another pod. The pod is paused once others have finished five jobs.
+func (w *world) failJob(p *pod) {
+	if p.failures++; p.failures == 1 {
+		p.doneBefore = w.done
+	}
+	if w.done < p.doneBefore+5 {
+		return
+	}
+	pause := min(5*time.Second<<min(p.pauses, 6), 5*time.Minute)
+	if p.pauses++; p.pauses == 1 {
+		p.firstPaused = time.Now()
+	}
+	p.pausedUntil = time.Now().Add(pause)
+	w.logf("pod %s is paused for %s", p.Name, pause)
+	w.after(pause, w.dispatch)
 }
 
 type job struct {
@@ -103,7 +130,7 @@ func (w *world) restartProducer() {
 	w.reportProducer(v1alpha1.ReasonPodNotReady, "the producer has no ready pod")
 	for _, p := range w.pods {
 		if p.registered {
-			p.registered = false
+			p.registered, p.blame = false, blame{}
 			w.kubelet(p, 2*time.Second, func(p *pod) { w.setReady(p, false) })
 		}
 	}
@@ -144,10 +171,15 @@ func (w *world) submit(jobs int, length time.Duration) {
 
 // dispatch prefers the greatest weight, then a pod that is busy already, then the pod that was used last.
 func (w *world) dispatch() {
+	for _, p := range w.pods {
+		if len(w.waiting) > 0 && p.failsJobs && p.registered && !p.retired && !p.paused() {
+			w.failJob(p)
+		}
+	}
 	for len(w.waiting) > 0 {
 		var best *pod
 		for _, p := range w.pods {
-			if p.registered && !p.retired && p.sickness != pauses && len(p.jobs) < p.slots && (best == nil || p.before(best)) {
+			if p.registered && !p.retired && p.sickness != pauses && !p.failsJobs && len(p.jobs) < p.slots && (best == nil || p.before(best)) {
 				best = p
 			}
 		}
@@ -226,7 +258,7 @@ func (p *pod) appendSlots(slots []control.Worker) []control.Worker {
 	for i := range p.slots {
 		slot := control.Worker{
 			Identity: string(p.UID), Held: control.Some(0), IdleSince: control.Some(p.used), BoundSince: control.Some(p.bound),
-			Uncertain: control.Some(false), Retired: control.Some(p.retired),
+			Uncertain: control.Some(false), Retired: control.Some(p.retired), Pauses: control.Some(p.pauses), Paused: control.Some(p.paused()),
 		}
 		if i < len(p.jobs) {
 			slot.Held, slot.RunningSince, slot.IdleSince = control.Some(1), control.Some(p.jobs[i].began), control.Known[time.Time]{}

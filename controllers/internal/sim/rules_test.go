@@ -165,6 +165,7 @@ func (w *world) settle(wait, watch time.Duration) {
 	answers, regular := w.active != nil && !w.silent, w.load.every < time.Minute // a pool follows longer cycles
 	if answers {
 		w.checkWork(w.done - done)
+		w.checkPaused()
 	}
 	for _, pool := range w.pools() {
 		if unrest := w.unrest(pool, start); unrest != "" && (regular || !answers) {
@@ -229,6 +230,11 @@ func (w *world) checkWork(done uint64) {
 			held++ // its owner asks for these pods, although they fail
 		}
 	}
+	// A pod that fails every job keeps its place while no other pod shows that the jobs are good.
+	unblamed := len(w.workers("", func(p *pod) bool { return p.failsJobs && p.pauses == 0 }))
+	if unblamed > 0 && done == 0 {
+		return
+	}
 	places := min(w.places()-held, able)
 	if w.load.jobs > 0 && places > 0 && done == 0 {
 		w.violated("jobs get done if there is a place for a working pod", "%d jobs wait", len(w.waiting))
@@ -237,6 +243,16 @@ func (w *world) checkWork(done uint64) {
 	works := func(p *pod) bool { return p.registered && p.sickness != pauses }
 	if ready := len(w.workers("", works)); w.load.name == overload.name && ready < places-len(w.pools()) {
 		w.violated("a sick pod or node does not stop growth", "%d workers take jobs, and there are places for %d", ready, places)
+	}
+}
+
+// checkPaused requires that a pod which fails every job is retired, at the latest after its deadline and the longest backoff.
+func (w *world) checkPaused() {
+	for _, p := range w.workers("", func(p *pod) bool { return p.pauses > 0 && !p.retired }) {
+		deadline := time.Duration(*w.pool(p.Labels[v1alpha1.LabelPool]).Spec.StartupDeadlineSeconds) * time.Second
+		if time.Since(p.firstPaused) > deadline+5*time.Minute+noticeTime {
+			w.violated("a pod that fails every job is replaced", "pod %s had %d pauses", p.Name, p.pauses)
+		}
 	}
 }
 

@@ -60,6 +60,9 @@ func playSeed(t *testing.T, seed uint64) (log []string) {
 		}
 		w.setLoad(pick(d, nothing, steady, overload, bursts))
 		w.run(time.Minute)
+		if ready := w.readyWorkers(); seed%4 == 3 && len(ready) > 0 {
+			w.sicken(pick(d, ready...), failsJobs)
+		}
 		for range 1 + d.IntN(5) {
 			pick(d, disturbances...)(w, d)
 			if d.IntN(2) == 0 {

@@ -1,0 +1,99 @@
+package workerpool
+
+import (
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+)
+
+const (
+	// pausesToReplace is the pause at which a pod is replaced. The pauses before it last 35 s together.
+	pausesToReplace = 4
+	// provesItselfIn is how long the pods of a template have to work after one of them has failed jobs. Each is available
+	// at first, and needs time to show the same fault.
+	provesItselfIn = 2 * time.Minute
+)
+
+// paused has the pods that the producer has paused, because they fail jobs that other pods finish.
+type paused struct {
+	pods map[types.UID]pausedPod
+	// backoff delays the next replacements, because new pods may fail jobs too.
+	backoff backoff
+	// holdsRollout: the current template may be the cause, so available workers of older ones stay.
+	holdsRollout bool
+}
+
+type pausedPod struct {
+	since     time.Time // when its first pause was seen
+	announced bool      // an Event has named it
+	// replaced pods leave, also if they confirm a job or the producer restarts. Their replacement may exist already.
+	replaced bool
+}
+
+// advance follows the producer's report, and chooses the pods to replace.
+func (p paused) advance(s *state) paused {
+	next := p
+	next.pods = map[types.UID]pausedPod{}
+	mayReplace := s.producerAnswers() && !s.now.Before(p.backoff.until)
+	for _, w := range s.workers {
+		uid := w.pod.UID
+		pod, known := p.pods[uid]
+		pauses := s.report.Pauses[uid]
+		if !w.present() || pauses == 0 && !pod.replaced {
+			continue
+		}
+		if !known {
+			pod.since = s.now
+		}
+		if !pod.replaced && mayReplace && (pauses >= pausesToReplace || !s.now.Before(s.confirmBy(pod))) {
+			pod.replaced, next.backoff = true, p.backoff.fail(s.now, replaceBackoffFirst, replaceBackoffCap)
+		}
+		next.pods[uid] = pod
+	}
+	updated := podsThat(s.workers, func(w worker) bool { return w.present() && !w.outdated })
+	fails := func(w worker) bool { _, is := next.pods[w.pod.UID]; return is }
+	unproven := func(w worker) bool { return w.class != ready || s.now.Before(readySince(w.pod).Add(provesItselfIn)) }
+	next.holdsRollout = slices.ContainsFunc(updated, fails) ||
+		p.holdsRollout && (len(updated) == 0 || slices.ContainsFunc(updated, unproven))
+	return next
+}
+
+// confirmBy returns by when a pod has to confirm a job. If other pods suffice, it may get no job and no further pause.
+func (s *state) confirmBy(pod pausedPod) time.Time {
+	return pod.since.Add(seconds(*s.pool.Spec.StartupDeadlineSeconds))
+}
+
+// failsJobs reports whether the producer has paused a worker, and it has confirmed no job since.
+func (s *state) failsJobs(w worker) bool {
+	_, fails := s.paused.pods[w.pod.UID]
+	return fails
+}
+
+// replacedForJobs reports whether a worker leaves because it fails jobs.
+func (s *state) replacedForJobs(w worker) bool { return s.paused.pods[w.pod.UID].replaced }
+
+// pausedWakes returns the times at which paused pods change the plan.
+func (s *state) pausedWakes() (wakes []time.Time) {
+	for _, w := range s.workers {
+		if s.paused.holdsRollout {
+			wakes = append(wakes, readySince(w.pod).Add(provesItselfIn))
+		}
+	}
+	for _, pod := range s.paused.pods {
+		wakes = append(wakes, s.confirmBy(pod), s.paused.backoff.until)
+	}
+	return wakes
+}
+
+// announce returns the pods that no Event has named yet, with their nodes.
+func (p *paused) announce(workers []worker) (names []string) {
+	for _, w := range workers {
+		if pod, is := p.pods[w.pod.UID]; is && !pod.announced {
+			pod.announced = true
+			p.pods[w.pod.UID] = pod
+			names = append(names, w.pod.Name+" on node "+w.pod.Spec.NodeName)
+		}
+	}
+	return names
+}
