@@ -11,6 +11,9 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
+// agentDir is where the agent's container has programVolume, for a file that must outlast the container.
+const agentDir = "/var/run/workpull-agent"
+
 // addAgent prepares the pod of a pool with a handler, and returns the container in which the agent runs.
 // docs/decisions 014 and 015 have the reasons.
 func addAgent(pod *corev1.PodSpec, handler *v1alpha1.Handler, concurrency int32) *corev1.Container {
@@ -66,7 +69,8 @@ func completeAgent(c *corev1.Container, env []corev1.EnvVar) {
 	if c.Command == nil && c.Args == nil {
 		c.Args = []string{podenv.AgentCommand}
 	}
-	setEnv(c, env)
+	setEnv(c, append(env, corev1.EnvVar{Name: podenv.HungFile, Value: agentDir + "/hung"}))
+	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: programVolume, MountPath: agentDir})
 	// Without a request, busy handlers could starve the agent until its lease expires.
 	// There is no limit, because the memory depends on the size of the jobs.
 	if len(c.Resources.Requests)+len(c.Resources.Limits) == 0 {

@@ -1,6 +1,7 @@
 package children
 
 import (
+	"path"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -43,6 +44,8 @@ func TestAgentGetsTheSettingsOfAWorker(t *testing.T) {
 
 	require.Equal(t, []string{"worker"}, agent.Args)
 	require.Subset(t, env(agent), map[string]string{podenv.HandlerPort: "3000", podenv.HandlerPath: "/jobs", podenv.Concurrency: "8", podenv.DrainTimeout: "30s"})
+	require.Equal(t, []corev1.VolumeMount{{Name: pod.Volumes[0].Name, MountPath: path.Dir(env(agent)[podenv.HungFile])}}, agent.VolumeMounts,
+		"the record of a hung handler must outlast the agent's container")
 	require.NotNil(t, agent.ReadinessProbe)
 	require.Nil(t, agent.Lifecycle, "the agent must get SIGTERM first")
 	require.Equal(t, []string{"install", "/var/run/workpull"}, install.Args)

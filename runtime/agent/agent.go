@@ -24,6 +24,7 @@ type settings struct {
 	Port     int    `env:"WORKPULL_HANDLER_PORT" envDefault:"8080" min:"1" max:"65535" from:"spec.worker.handler.http.port" usage:"port on which an HTTP handler listens"`
 	Path     string `env:"WORKPULL_HANDLER_PATH" envDefault:"/" from:"spec.worker.handler.http.path" usage:"path, with an optional query, to which jobs are posted"`
 	PullPort int    `env:"WORKPULL_PULL_PORT" envDefault:"8082" min:"1" max:"65535" from:"operator" usage:"port of 127.0.0.1 on which a pull handler asks for jobs"`
+	HungFile string `env:"WORKPULL_HUNG_FILE" from:"operator" usage:"file in which the agent records a hung handler; while it exists, the agent exits at its start"`
 }
 
 // Complete checks the path.
@@ -36,16 +37,21 @@ func (s *settings) Complete() error {
 
 // Run passes jobs to an HTTP or pull handler until ctx ends or the process receives SIGTERM or SIGINT.
 // It then drains like [worker.Run]. If a setting is invalid, the error is a [*node.SettingError]. Run also
-// returns an error if an HTTP handler closes its port and does not open it again within a minute.
+// returns an error if an HTTP handler closes its port and does not open it again within a minute,
+// and [worker.ErrHung] if the handler does not stop a canceled job. The handler must then be restarted.
 func Run(ctx context.Context, environment map[string]string, options ...worker.Option) error {
 	var s settings
 	if err := node.Parse(&s, environment); err != nil {
 		return node.WithoutFlag(err)
 	}
-	if s.Kind == podenv.HandlerPull {
-		return runPull(ctx, s.PullPort, environment, options)
+	hung := hungFile(s.HungFile)
+	if err := hung.check(); err != nil {
+		return err
 	}
-	return runHTTP(ctx, &s, environment, options)
+	if s.Kind == podenv.HandlerPull {
+		return hung.record(runPull(ctx, s.PullPort, environment, options))
+	}
+	return hung.record(runHTTP(ctx, &s, environment, options))
 }
 
 func runHTTP(ctx context.Context, s *settings, environment map[string]string, options []worker.Option) error {

@@ -81,13 +81,14 @@ type runner struct {
 	reaper    *reaper
 	stopGrace time.Duration
 	exit      func(cause error) // drains the agent
-	running   sync.RWMutex      // each job holds a read lock
+	running   sync.RWMutex      // each job holds a read lock until its processes have ended or were killed
 }
 
 // run is a worker.Handler.
 func (r *runner) run(ctx context.Context, job *worker.Job) error {
 	r.running.RLock()
-	defer r.running.RUnlock()
+	unlock := sync.OnceFunc(r.running.RUnlock)
+	defer unlock()
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -104,6 +105,9 @@ func (r *runner) run(ctx context.Context, job *worker.Job) error {
 	}
 	status, err := p.run(ctx, job.Body, r.stopGrace)
 	if err != nil {
+		// A killed process can stay, for example in a call to a lost file server. It keeps its slot, but not the agent.
+		unlock()
+		<-p.exited
 		return err
 	}
 	return outcomeOfExit(status, p.stderr.tail())

@@ -54,7 +54,7 @@ func (r *runner) start(env []string) (*process, error) {
 	return p, nil
 }
 
-// run writes the body, and returns when the command and its process group have ended. The end of ctx stops them.
+// run writes the body, and returns when the command and its process group have ended or were killed. The end of ctx stops them.
 // The error is then that of ctx even if the command exits with 0, as a shell's trap does unless it names a code.
 func (p *process) run(ctx context.Context, body []byte, grace time.Duration) (status syscall.WaitStatus, err error) {
 	go func() {

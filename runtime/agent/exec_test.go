@@ -167,6 +167,22 @@ func TestCanceledJobIsNeverConfirmed(t *testing.T) {
 	require.ErrorIs(t, r.run(ctx, &worker.Job{}), context.Canceled)
 }
 
+func TestKilledJobLastsUntilItsProcessIsGone(t *testing.T) {
+	r, log := shell(t, `trap '' TERM; echo $$ >&2; exec sleep 100000`)
+	r.stopGrace = time.Millisecond
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	ended := runAside(ctx, r, &worker.Job{})
+	nextPID(t, log)
+	r.reaper.mu.Lock() // holds back the exit status, as the kernel does while a process is stuck in it
+	cancel()
+	r.running.Lock() // the agent can exit meanwhile
+	require.Empty(t, ended)
+	r.running.Unlock()
+	r.reaper.mu.Unlock()
+	require.ErrorIs(t, await.Value(t, "the job ends", ended), context.Canceled)
+}
+
 func TestCanceledJobThatIgnoresSIGTERMIsKilled(t *testing.T) {
 	r, log := shell(t, `trap '' TERM; echo $$ >&2; exec sleep 100000`)
 	r.stopGrace = time.Millisecond

@@ -3,6 +3,7 @@ package agent
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -35,7 +36,9 @@ func newPoster(s *server, path string) *poster {
 	return &poster{server: s, url: "http://localhost:" + strconv.Itoa(s.port) + path}
 }
 
-// post is a worker.Handler. The end of ctx closes the connection.
+// post is a worker.Handler. The end of ctx closes only the agent's side of the connection. The job has
+// stopped when the server answers or closes its side. That answer does not confirm the job, because
+// many servers send 200 when a route returns early.
 func (p *poster) post(ctx context.Context, job *worker.Job) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, p.url, bytes.NewReader(job.Body))
 	if err != nil {
@@ -50,7 +53,13 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 		return fmt.Errorf("%w; %w", err, worker.Unavailable(refusedPause))
 	}
 	defer connection.Close()
-	defer context.AfterFunc(ctx, func() { _ = connection.Close() })()
+	defer context.AfterFunc(ctx, func() { _ = connection.CloseWrite() })()
+	err = roundTrip(ctx, connection, request)
+	return cmp.Or(ctx.Err(), err)
+}
+
+// roundTrip sends the request, and returns the outcome of the response.
+func roundTrip(ctx context.Context, connection io.ReadWriter, request *http.Request) error {
 	// The handler may answer without reading the body, so only the response decides.
 	go func() { _ = request.Write(connection) }()
 	response, err := readResponse(connection, request) //nolint:bodyclose // closing the body would read all of it; the connection is closed instead

@@ -55,13 +55,13 @@ func (s *server) find(ctx context.Context) error {
 }
 
 // dial connects to the address that find has remembered.
-func (s *server) dial(ctx context.Context) (net.Conn, error) {
+func (s *server) dial(ctx context.Context) (*net.TCPConn, error) {
 	dialer := net.Dialer{KeepAlive: -1} // within one host, a dead peer closes its connections
 	connection, err := dialer.DialContext(ctx, "tcp", *s.found.Load())
 	if err != nil {
 		return nil, &connectError{port: s.port, cause: err}
 	}
-	return connection, nil
+	return connection.(*net.TCPConn), nil
 }
 
 // connectError is a failure to connect to the handler.

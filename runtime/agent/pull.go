@@ -70,6 +70,7 @@ type exchange struct {
 	mu       sync.Mutex
 	attempts map[string]*attempt // by token
 	asking   int                 // open requests for a job
+	loops    int                 // the most loops that were seen at once, up to the concurrency
 	absent   chan struct{}       // closed while the handler is absent
 	changes  uint64              // of attempts and asking; a timer for an earlier state does nothing
 	absence  *time.Timer
@@ -82,6 +83,7 @@ type attempt struct {
 	expiry   *time.Timer
 	outcome  chan error      // gets one value
 	canceled <-chan struct{} // closed when the job's context ends
+	told     bool            // a heartbeat got 410
 }
 
 func newExchange(concurrency int, url string) *exchange {
@@ -109,7 +111,8 @@ func (x *exchange) whenAbsent() <-chan struct{} {
 }
 
 // offer is a worker.Handler. It waits until the handler takes the job, and then for its answer.
-// A job that the handler has not taken is snoozed, so it spends no attempt.
+// A job that the handler has not taken is snoozed, so it spends no attempt. A taken job
+// keeps its slot after the end of ctx, until its loop answers or asks for the next job.
 func (x *exchange) offer(ctx context.Context, job *worker.Job) error {
 	draining := worker.Draining(ctx)
 	if !closed(draining) {
@@ -117,12 +120,6 @@ func (x *exchange) offer(ctx context.Context, job *worker.Job) error {
 		case reply := <-x.requests:
 			a := x.begin(ctx, job)
 			reply <- a
-			defer context.AfterFunc(ctx, func() {
-				// A canceled job keeps its slot until the handler's next request, because it still runs.
-				if !errors.Is(context.Cause(ctx), worker.ErrCanceled) {
-					x.end(a.delivery.Token, ctx.Err())
-				}
-			})()
 			return <-a.outcome
 		case <-ctx.Done():
 			return ctx.Err()
@@ -136,8 +133,7 @@ func (x *exchange) offer(ctx context.Context, job *worker.Job) error {
 
 // next returns a job for the handler, or nil if none comes within wait or before ctx ends.
 func (x *exchange) next(ctx context.Context, wait time.Duration) *attempt {
-	x.beginAsking()
-	defer x.endAsking()
+	x.beginAsking() // begin or endAsking ends it
 	reply := make(chan *attempt, 1)
 	select {
 	case x.requests <- reply: // without this, a wait of 0 would miss a job half of the time
@@ -150,22 +146,38 @@ func (x *exchange) next(ctx context.Context, wait time.Duration) *attempt {
 	case <-time.After(wait):
 	case <-ctx.Done():
 	}
+	x.endAsking()
 	return nil
 }
 
 func (x *exchange) beginAsking() {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.concurrency == 1 {
-		for _, a := range x.attempts {
+	x.asking++
+	// A request does not name its loop. If there are more requests and attempts than loops, a loop has left its attempt.
+	if x.asking+len(x.attempts) > x.loops {
+		if a := x.left(); a != nil {
 			x.endLocked(a, errAskedAgain)
 		}
 	}
+	x.loops = min(max(x.loops, x.asking+len(x.attempts)), x.concurrency)
 	if closed(x.absent) {
 		x.absent = make(chan struct{})
 	}
-	x.asking++
 	x.changed()
+}
+
+// left returns the attempt that a loop has most likely left without an answer, or nil if that is unknown.
+func (x *exchange) left() (left *attempt) {
+	for _, a := range x.attempts {
+		if a.told {
+			return a
+		}
+		if x.concurrency == 1 || closed(a.canceled) {
+			left = a
+		}
+	}
+	return left
 }
 
 func (x *exchange) endAsking() {
@@ -182,13 +194,18 @@ func (x *exchange) begin(ctx context.Context, job *worker.Job) *attempt {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	a := &attempt{job: job, delivery: d, outcome: make(chan error, 1), canceled: ctx.Done()}
-	a.expiry = time.AfterFunc(heartbeatTimeout, func() { x.end(d.Token, errNoHeartbeat) })
+	a.expiry = time.AfterFunc(heartbeatTimeout, func() {
+		if !closed(a.canceled) { // silence does not show that a canceled job has stopped
+			x.end(d.Token, errNoHeartbeat)
+		}
+	})
+	x.asking--
 	x.attempts[d.Token] = a
 	x.changed()
 	return a
 }
 
-// heartbeat extends an attempt, or ends it if its job was canceled. It reports whether the attempt goes on.
+// heartbeat extends an attempt, unless its job was canceled. It reports whether the attempt goes on.
 func (x *exchange) heartbeat(token string) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -197,22 +214,26 @@ func (x *exchange) heartbeat(token string) bool {
 		return false
 	}
 	if closed(a.canceled) {
-		x.endLocked(a, context.Canceled)
+		a.told = true
 		return false
 	}
 	a.expiry.Reset(heartbeatTimeout)
 	return true
 }
 
-// end gives an attempt its outcome. It reports whether the attempt was open.
+// end gives an attempt its outcome. It reports whether that outcome counts.
 func (x *exchange) end(token string, outcome error) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	a, open := x.attempts[token]
-	if open {
-		x.endLocked(a, outcome)
+	if !open {
+		return false
 	}
-	return open
+	if a.told { // a loop that stops early must not confirm its job
+		outcome = context.Canceled
+	}
+	x.endLocked(a, outcome)
+	return !a.told
 }
 
 func (x *exchange) endLocked(a *attempt, outcome error) {

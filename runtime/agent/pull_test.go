@@ -167,13 +167,47 @@ func TestNextEndsTheOpenAttemptOnlyWithConcurrencyOne(t *testing.T) {
 	}
 }
 
-func TestCanceledAttemptIsGone(t *testing.T) {
-	withLoop(t, 1, func(t *testing.T, l loop) {
+// ask opens a request for a job, as an idle loop does.
+func (l loop) ask() {
+	go l.next(l.t.Context(), 24*time.Hour)
+	synctest.Wait()
+}
+
+func TestCanceledAttemptLastsUntilItsLoopAsksAgain(t *testing.T) {
+	for _, c := range []struct{ concurrency, loops int }{{1, 1}, {3, 3}, {3, 2}, {3, 1}} {
+		for _, heartbeats := range []bool{true, false} {
+			withLoop(t, c.concurrency, func(t *testing.T, l loop) {
+				ctx, cancel := context.WithCancel(t.Context())
+				token, outcome := l.take(ctx)
+				othersAsk := func() {
+					for range c.loops - 1 {
+						l.ask()
+					}
+				}
+				othersAsk()
+				cancel()
+				if heartbeats {
+					require.Equal(t, http.StatusGone, l.post(token, "heartbeat"))
+				}
+				pass(25 * time.Hour)
+				othersAsk()
+				require.Empty(t, outcome, "%+v: neither 410, silence nor other loops show that the job has stopped", c)
+				l.ask()
+				require.Len(t, outcome, 1, "%+v", c)
+				require.Error(t, <-outcome)
+			})
+		}
+	}
+}
+
+func TestAnswerAfter410EndsTheAttemptAndDoesNotConfirm(t *testing.T) {
+	withLoop(t, 2, func(t *testing.T, l loop) {
 		ctx, cancel := context.WithCancel(t.Context())
 		token, outcome := l.take(ctx)
 		cancel()
-		require.ErrorIs(t, <-outcome, context.Canceled)
 		require.Equal(t, http.StatusGone, l.post(token, "heartbeat"))
+		require.Equal(t, http.StatusGone, l.post(token, "confirm"))
+		require.ErrorIs(t, <-outcome, context.Canceled)
 	})
 }
 

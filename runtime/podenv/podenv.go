@@ -61,6 +61,8 @@ const (
 	Handler = "WORKPULL_HANDLER"
 	// PullPort is where the agent serves a pull handler, on 127.0.0.1.
 	PullPort = "WORKPULL_PULL_PORT"
+	// HungFile is where the agent records a hung handler, for its next start in the same pod.
+	HungFile = "WORKPULL_HUNG_FILE"
 	// HandlerPort and HandlerPath tell the agent where to post jobs.
 	HandlerPort = "WORKPULL_HANDLER_PORT"
 	HandlerPath = "WORKPULL_HANDLER_PATH"

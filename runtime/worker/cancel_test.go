@@ -107,7 +107,7 @@ func TestCancelStopsACommand(t *testing.T) {
 	f.becomes("b", producer.Done)
 }
 
-func TestCancelEndsAPulledJobAtItsNextHeartbeat(t *testing.T) {
+func TestCancelEndsAPulledJobWhenItsLoopAsksAgain(t *testing.T) {
 	f := newFarm(t, nil)
 	l := f.pull("1")
 	f.post("a", "")
@@ -120,10 +120,10 @@ func TestCancelEndsAPulledJobAtItsNextHeartbeat(t *testing.T) {
 		require.NoError(t, response.Body.Close())
 		return response.StatusCode == http.StatusGone
 	})
-	f.becomes("a", producer.Dropped)
-
 	f.post("b", "")
 	job, _ = l.next()
+	f.becomes("a", producer.Dropped)
+
 	f.cancel("b")
 	l.answer(job, "confirm", "")
 	f.becomes("b", producer.Done)

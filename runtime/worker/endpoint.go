@@ -3,8 +3,8 @@ package worker
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"runtime/debug"
+	"sync"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
@@ -17,10 +17,8 @@ import (
 // endpoint is a worker endpoint: one job at a time. The handler runs beside
 // the actor, which stays free to answer, and tells it when it has returned.
 type endpoint struct {
-	handler  Handler
-	handlers context.Context // ends when handlers have to
-	metrics  *metrics
-	logger   *slog.Logger
+	*process
+	handler Handler
 
 	// Of the actor's own turns; they outlive a restart, as the handler does.
 	runs    uint64
@@ -45,7 +43,12 @@ type task struct {
 	job      delivery
 	begun    time.Time
 	canceled bool
-	err      error // valid once Finished has come
+	returned chan struct{} // of a canceled task; closed when Finished has come
+	err      error         // valid once Finished has come
+
+	// Only the first call of each has an effect. A hung handler gets both before it returns.
+	uncount func()      // takes the task out of the gate's running jobs
+	finish  func(error) // sets err, and sends Finished
 }
 
 var _ actor.Actor = (*endpoint)(nil)
@@ -94,14 +97,21 @@ func (e *endpoint) start(ctx *actor.ReceiveContext, d delivery) {
 	e.current = r
 	e.metrics.running.Inc()
 	self := ctx.Self()
-	go func() {
-		r.err = e.call(job, d)
-		// The mailbox orders this write before the actor's read.
-		err := actor.Tell(context.WithoutCancel(e.handlers), self, &jobpb.Finished{Run: r.number})
-		if interrupted := r.err != nil && e.handlers.Err() != nil; err != nil && !interrupted {
-			e.logger.Error("handler returned after its worker endpoint stopped; the result is discarded", "id", d.MessageID(), "error", err)
-		}
-	}()
+	e.gate.running.Add(1)
+	r.uncount = sync.OnceFunc(func() { e.gate.running.Add(-1) })
+	var once sync.Once
+	r.finish = func(result error) {
+		once.Do(func() {
+			r.uncount()
+			r.err = result
+			// The mailbox orders this write before the actor's read.
+			err := actor.Tell(context.WithoutCancel(e.handlers), self, &jobpb.Finished{Run: r.number})
+			if interrupted := r.err != nil && e.handlers.Err() != nil; err != nil && !interrupted {
+				e.logger.Error("handler returned after its worker endpoint stopped; the result is discarded", "id", d.MessageID(), "error", err)
+			}
+		})
+	}
+	go func() { r.finish(e.call(job, d)) }()
 }
 
 // cancel ends the context of a running job. A job that waits for another handler is answered at once.
@@ -112,9 +122,10 @@ func (e *endpoint) cancel(ctx *actor.ReceiveContext, id string) {
 			ctx.Tell(e.next.from, reply)
 			e.next = nil
 		}
-	case e.current != nil && e.current.job.MessageID() == id:
-		e.current.canceled = true
+	case e.current != nil && e.current.job.MessageID() == id && !e.current.canceled:
+		e.current.canceled, e.current.returned = true, make(chan struct{})
 		e.cancelJob(ErrCanceled)
+		go e.awaitStop(id, e.current)
 	}
 }
 
@@ -150,6 +161,9 @@ func (e *endpoint) finished(ctx *actor.ReceiveContext, number uint64) {
 		return
 	}
 	e.current = nil
+	if r.canceled {
+		close(r.returned)
+	}
 	e.metrics.running.Dec()
 	outcome, reply, err := e.outcome(r)
 	took := time.Since(r.begun)

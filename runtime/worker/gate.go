@@ -23,10 +23,11 @@ type gate struct {
 	check   func(context.Context) error // may be nil
 	wake    chan struct{}               // wakes reopen
 	reason  atomic.Pointer[error]       // nil while the gate is open
-	running atomic.Int32                // jobs in the handler
+	running atomic.Int32                // jobs in the handler, without hung ones
 
 	mu     sync.Mutex // orders spawns, pauses and resumes
 	until  time.Time  // the end of the longest pause that a handler asked for
+	holds  int        // hung handlers; the gate stays closed for them
 	paused bool       // the endpoints are paused
 }
 
@@ -47,8 +48,6 @@ func (g *gate) notReady() error {
 // are paused before the outcome is reported, because the slot would start its next job otherwise.
 func (g *gate) guard(handler Handler) Handler {
 	return func(ctx context.Context, job *Job) error {
-		g.running.Add(1)
-		defer g.running.Add(-1)
 		err := handler(ctx, job)
 		if chosen, ok := errors.AsType[*outcomeError](err); ok && chosen.pause {
 			g.close(ctx, err, chosen.after)
@@ -84,6 +83,25 @@ func (g *gate) close(ctx context.Context, cause error, d time.Duration) {
 		g.process.logger.Warn("the handler is unavailable; taking no jobs", "error", cause)
 	}
 	g.setPaused(ctx, true)
+	g.wakeReopen()
+}
+
+// hold closes the gate until release is called.
+func (g *gate) hold(ctx context.Context, cause error) (release func()) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.holds++
+	g.reason.Store(&cause)
+	g.setPaused(ctx, true)
+	return func() {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		g.holds--
+		g.wakeReopen()
+	}
+}
+
+func (g *gate) wakeReopen() {
 	select {
 	case g.wake <- struct{}{}:
 	default:
@@ -108,12 +126,12 @@ func (g *gate) reopen(ctx context.Context) {
 	}
 }
 
-// open resumes the endpoints, unless a handler has extended the pause beyond until. That
-// handler has also woken reopen.
+// open resumes the endpoints, unless a handler has extended the pause beyond until, or the gate
+// is held. In both cases reopen is woken again.
 func (g *gate) open(ctx context.Context, until time.Time) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.until.After(until) {
+	if g.until.After(until) || g.holds > 0 {
 		return
 	}
 	g.setPaused(ctx, false)

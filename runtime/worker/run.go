@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -57,7 +58,7 @@ func WithLogger(logger *slog.Logger) Option {
 	return func(o *options) { o.logger = logger }
 }
 
-// WithClock sets the clock that times a drain and a pause. The default is the system clock.
+// WithClock sets the clock that times a drain, a pause and the stop of a canceled job. The default is the system clock.
 func WithClock(c clock.WithTicker) Option {
 	return func(o *options) { o.clock = c }
 }
@@ -92,7 +93,8 @@ func Main(handler Handler) {
 // have not started to the producer, and waits up to the drain timeout for running
 // jobs. After the drain it returns nil. A second signal ends the process at once.
 //
-// If a setting is invalid, the error is a [*node.SettingError].
+// If a setting is invalid, the error is a [*node.SettingError]. If the handler of a
+// canceled job does not return, Run finishes the other jobs and returns [ErrHung].
 func Run(ctx context.Context, handler Handler, opts ...Option) error {
 	o := options{clock: clock.RealClock{}}
 	for _, option := range opts {
@@ -137,20 +139,21 @@ type process struct {
 	metrics  *metrics
 	link     *node.Link
 	gate     *gate
-	draining chan struct{} // closed when the drain begins
+	leave    context.CancelCauseFunc // begins the drain
+	draining chan struct{}           // closed when the drain begins
 
 	mu        sync.Mutex
 	endpoints []*actor.PID
 }
 
 func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
-	ctx, leave := context.WithCancel(ctx)
-	defer leave()
+	ctx, leave := context.WithCancelCause(ctx)
+	defer leave(nil)
 	// Handlers go on after ctx has ended, for as long as the drain lets them.
 	draining := make(chan struct{})
 	handlers, interrupt := context.WithCancel(context.WithValue(context.WithoutCancel(ctx), drainingKey{}, draining))
 	defer interrupt()
-	p := &process{settings: s, logger: o.logger, clock: o.clock, id: processID(s), handlers: handlers, draining: draining}
+	p := &process{settings: s, logger: o.logger, clock: o.clock, id: processID(s), handlers: handlers, leave: leave, draining: draining}
 	p.gate = newGate(p, o.check)
 	registry := node.NewRegistry()
 	p.metrics = newMetrics(registry, p.registered, p.linked)
@@ -185,7 +188,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 		Find:  p.findLink(locator), Port: s.LinkPort, Logger: p.logger, OtherProducer: s.otherProducer,
 		Deleted: func() {
 			p.logger.Info("pod is being deleted; shutting down")
-			leave()
+			leave(nil)
 		},
 	})
 	held.Go(func() { p.link.Run(linking) })
@@ -193,7 +196,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	if !p.gate.awaitCheck(ctx) {
 		return nil
 	}
-	defer leave() // ends the gate's goroutines before held.Wait
+	defer leave(nil) // ends the gate's goroutines before held.Wait
 	held.Go(func() { p.gate.reopen(ctx) })
 	if err := p.gate.holdOpen(func() error { return p.spawnAll(ctx, n.System, p.gate.guard(handler), locator) }); err != nil {
 		return err
@@ -207,7 +210,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 		<-ctx.Done()
 	}
 	p.drain(interrupt)
-	return err
+	return cmp.Or(err, hungError(ctx))
 }
 
 // processID is the pod's UID and a nonce of this start: a container that
@@ -246,7 +249,7 @@ func (p *process) spawn(ctx context.Context, system actor.ActorSystem, index int
 	}
 	name := "worker-" + p.id[strings.LastIndexByte(p.id, '/')+1:] + "-" + strconv.Itoa(index)
 	for attempt := 1; ; attempt++ {
-		worker := &endpoint{handler: handler, handlers: p.handlers, metrics: p.metrics, logger: p.logger}
+		worker := &endpoint{process: p, handler: handler}
 		spawning, cancel := context.WithTimeout(ctx, spawnTimeout)
 		pid, err := workpull.Spawn(spawning, system, name, worker,
 			append(node.SpawnOptions(), workpull.AsReliableWorkPullingWorker(s.Endpoint(), follow...))...)
