@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"reflect"
 	"strconv"
 	"strings"
 	"testing"
@@ -21,6 +22,11 @@ import (
 )
 
 // The tests with a producer are in runtime/worker/agent_test.go.
+
+// isUnanswered reports whether err is what worker.Unanswered returns.
+func isUnanswered(err error) bool {
+	return reflect.DeepEqual(err, worker.Unanswered(errors.Unwrap(err)))
+}
 
 func TestRetryAfter(t *testing.T) {
 	now := time.Date(2026, 12, 1, 8, 0, 0, 0, time.UTC)

@@ -19,6 +19,9 @@ import (
 // Exit codes with which a command chooses its outcome. They are EX_DATAERR and EX_TEMPFAIL of sysexits.h.
 const exitDead, exitSnoozed = 65, 75
 
+// exitKilled is the exit code with which a shell reports SIGKILL.
+const exitKilled = 128 + int(syscall.SIGKILL)
+
 // startPause is how long the agent takes no jobs after it has failed to start a process.
 const startPause = time.Second
 
@@ -153,6 +156,9 @@ func outcomeOfExit(status syscall.WaitStatus, stderr string) error {
 		return nil
 	}
 	reason := reasonOfExit(status, stderr)
+	if status.Signal() == syscall.SIGKILL || status.ExitStatus() == exitKilled {
+		return worker.Unanswered(errors.New(reason)) // another job may have used up the memory
+	}
 	switch status.ExitStatus() {
 	case exitDead:
 		return worker.Dead(errors.New(reason))

@@ -86,6 +86,15 @@ func TestReasonIsTheEndOfStderr(t *testing.T) {
 	require.NoError(t, outcomeOfExit(0, "a warning"))
 }
 
+func TestOnlyAKilledCommandIsUnanswered(t *testing.T) {
+	for script, want := range map[string]bool{
+		`kill -KILL $$`: true, `sh -c 'kill -KILL $$'; exit`: true, `kill -TERM $$`: false, `exit 1`: false,
+	} {
+		r, _ := shell(t, script)
+		require.Equal(t, want, isUnanswered(r.run(t.Context(), &worker.Job{})), script)
+	}
+}
+
 func TestBodyIsStdinAndNeedNotBeRead(t *testing.T) {
 	body := []byte(strings.Repeat("\x00\xff\r\n", 1<<20))
 	file := filepath.Join(t.TempDir(), "body")

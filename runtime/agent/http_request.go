@@ -69,7 +69,7 @@ func roundTrip(ctx context.Context, connection io.ReadWriter, request *http.Requ
 		case <-time.After(crashPause):
 		}
 		// The error may quote a whole line of the response.
-		return fmt.Errorf("the handler sent no HTTP response (it may have crashed, have a full listen queue, or expect TLS): %.200s", err.Error())
+		return worker.Unanswered(fmt.Errorf("the handler sent no HTTP response (it may have crashed, have a full listen queue, or expect TLS): %.200s", err.Error()))
 	}
 	return outcomeOf(response)
 }

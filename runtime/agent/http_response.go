@@ -17,7 +17,7 @@ func outcomeOf(response *http.Response) error {
 	switch code / 100 {
 	case 2:
 		if _, err := io.Copy(io.Discard, response.Body); err != nil {
-			return fmt.Errorf("%d, but the response broke off in its body: %w", code, err)
+			return worker.Unanswered(fmt.Errorf("%d, but the response broke off in its body: %w", code, err))
 		}
 		return nil
 	case 3:

@@ -27,8 +27,8 @@ const (
 )
 
 var (
-	errNoHeartbeat = errors.New("the handler sent no heartbeat and no answer for a minute")
-	errAskedAgain  = errors.New("the handler asked for the next job without answering this one: it has restarted, or it runs more loops than the concurrency of 1")
+	errNoHeartbeat = worker.Unanswered(errors.New("the handler sent no heartbeat and no answer for a minute"))
+	errAskedAgain  = worker.Unanswered(errors.New("the handler asked for the next job without answering this one: it has restarted, or it runs more loops than the concurrency of 1"))
 )
 
 // runPull serves a pull handler on a port of 127.0.0.1.

@@ -149,7 +149,9 @@ func TestAttemptLastsAsLongAsItsHeartbeats(t *testing.T) {
 		require.NoError(t, l.check(t.Context()), "a handler whose slots are all busy need not ask")
 		require.Empty(t, l.outages)
 		pass(time.Minute)
-		require.ErrorIs(t, <-outcome, errNoHeartbeat)
+		err := <-outcome
+		require.ErrorIs(t, err, errNoHeartbeat)
+		require.True(t, isUnanswered(err))
 		require.Equal(t, http.StatusGone, l.post(token, "confirm"))
 	})
 }
@@ -161,7 +163,8 @@ func TestNextEndsTheOpenAttemptOnlyWithConcurrencyOne(t *testing.T) {
 			second, _ := l.take(t.Context())
 			require.NotEqual(t, first, second, "the producer's tokens are the same")
 			require.Equal(t, want, l.post(first, "confirm"))
-			require.Equal(t, concurrency == 1, errors.Is(<-outcome, errAskedAgain))
+			err := <-outcome
+			require.Equal(t, concurrency == 1, errors.Is(err, errAskedAgain) && isUnanswered(err))
 			require.Equal(t, http.StatusNoContent, l.post(second, "confirm"))
 		})
 	}

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -255,7 +256,41 @@ func TestJobsOfACrashedHandlerAreTriedElsewhere(t *testing.T) {
 	other, _ := f.agent(map[string]string{podenv.PodUID: "other"})
 	serve(t, other, func(_ http.ResponseWriter, r *http.Request) { attempts <- r.Header.Get("Workpull-Attempt") })
 	f.until("both jobs are done", func(s producer.Status) bool { return s.Confirmed == 2 })
-	require.Equal(t, []string{"2", "2"}, []string{<-attempts, <-attempts})
+	require.Equal(t, []string{"1", "1"}, []string{<-attempts, <-attempts}, "either job may be the cause")
+}
+
+// Each job has one attempt here, so a charged attempt would make it dead.
+func TestJobThatCrashesItsServerIsTheOnlyDeadOne(t *testing.T) {
+	const jobs = 8
+	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1", podenv.Backoff: "1ms"})
+	environment, _ := f.agent(map[string]string{podenv.Concurrency: strconv.Itoa(jobs), podenv.FlowControlWindow: "1"})
+	var runs atomic.Int32
+	crashes := make(chan struct{}, 1)
+	handle := func(_ http.ResponseWriter, r *http.Request) {
+		if first := runs.Add(1) <= jobs; r.Header.Get("Workpull-Id") == "bad" {
+			crashes <- struct{}{}
+		} else if !first {
+			time.Sleep(50 * time.Millisecond) // the job's work, which a later crash may meet
+			return
+		}
+		<-r.Context().Done()
+	}
+	server := serve(t, environment, handle)
+	for i := range jobs - 1 {
+		f.post(strconv.Itoa(i), "")
+	}
+	await.True(t, "the good jobs run", func() bool { return runs.Load() == jobs-1 })
+	f.post("bad", "")
+	status := f.until("all jobs have ended", func(s producer.Status) bool {
+		if len(crashes) > 0 {
+			<-crashes
+			_ = server.Close()
+			server = serve(t, environment, handle)
+		}
+		return int(s.Confirmed)+s.Dead == jobs
+	})
+	require.Equal(t, 1, status.Dead)
+	require.Contains(t, f.becomes("bad", producer.Dead).Reason, "the handler sent no HTTP response")
 }
 
 // A dying process may close its connections before its port.
