@@ -78,7 +78,7 @@ export PROMETHEUS := $(or $(shell command -v prometheus),$(BIN)/prometheus/prome
 # Checks build without the paths of this folder, so that all clones share Go's
 # build cache.
 CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api testrun test test-exact test-real test-modules race conformance verify-conformance \
-  bench-elastic e2e e2e-smoke e2e-up e2e-python-image e2e-shell-image e2e-run e2e-down cluster-build cluster-up cluster-down
+  bench-elastic e2e e2e-smoke e2e-up e2e-python-image e2e-shell-image e2e-run e2e-down chaos chaos-run cluster-build cluster-up cluster-down
 $(CHECKS): export GOFLAGS := -buildvcs=false -trimpath $(FAST)
 $(CHECKS): export CGO_ENABLED := 0
 
@@ -462,6 +462,16 @@ e2e-run: $(HELM) $(KUSTOMIZE) $(PROMETHEUS)
 .PHONY: e2e-down
 e2e-down:
 	$(CLUSTER_TOOL) --name e2e down
+
+.PHONY: chaos
+chaos: ## Faults under load on a real cluster, for DURATION=20m, with a new or given SEED (needs root)
+	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; $(MAKE) chaos-run
+
+# The same on the cluster of `make e2e-up`.
+.PHONY: chaos-run
+chaos-run: $(HELM) $(KUSTOMIZE)
+	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e go test -tags e2e -count 1 -timeout 0 -v -run '^TestChaos$$' ./test/e2e \
+	  -args -chaos $(or $(DURATION),20m) -seed $(or $(SEED),0)
 
 ##@ Images and cluster
 
