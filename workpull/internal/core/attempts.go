@@ -176,6 +176,7 @@ func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 			b.process.ended = p.tokens
 		}
 		p.requeued++
+		j.trouble.interruptions++
 		p.suspect(now, b, j)
 		return
 	}

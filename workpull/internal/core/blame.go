@@ -11,7 +11,7 @@ import (
 // A streak is the failures of a pod since its last confirmation. The evidence against the pod is
 // the jobs of its streak that other pods have confirmed. With enough evidence, the next job that
 // the pod is given and fails pauses it. So does each failure after a pause, for twice as long.
-// One confirmation ends all of that.
+// The confirmation of one later job ends all of that.
 
 const (
 	// longStreak is how many failures make a pod a failing one, and how many of these jobs
@@ -36,6 +36,7 @@ type blame struct {
 	// after is the highest token of all jobs when the evidence was complete or the last pause
 	// began. Only a later job can pause the pod: an earlier one may have met an outage of all pods.
 	after  uint64
+	trial  bool          // its next job decides on a pause, and may be one that it has failed
 	pauses int           // in this streak
 	until  time.Duration // the end of the pause, 0 if there is none
 }
@@ -66,6 +67,9 @@ func (p *Producer) failedAt(now time.Duration, o *pod, j *Job) {
 // confirmedAt notes that a pod has confirmed a job. That ends its streak. If the pod has been
 // doing well, it is also evidence against the pods that failed the job.
 func (p *Producer) confirmedAt(now time.Duration, o *pod, j *Job) {
+	if o.pauses > 0 && j.token <= o.after { // a long job may have begun before the pod broke
+		return
+	}
 	trusted := o.probation == 0 && o.streak == 0
 	if o.streak >= longStreak {
 		o.recovered = now
@@ -87,7 +91,7 @@ func (p *Producer) confirmedAt(now time.Duration, o *pod, j *Job) {
 		other.probation = probation
 		if trusted && other.has(m) && m.at >= o.recovered { // else both failed alike
 			if other.evidence++; other.evidence == longStreak {
-				other.after = p.tokens
+				other.after, other.trial = p.tokens, true
 			}
 		}
 	}
@@ -108,7 +112,7 @@ func (p *Producer) expireBlame(now time.Duration, o *pod) {
 		p.endStreak(o)
 	}
 	if o.paused() && now >= o.until {
-		o.until = 0
+		o.until, o.trial = 0, true
 		p.indexPod(o)
 	}
 }

@@ -115,6 +115,38 @@ func TestABrokenPodIsPausedForGrowingTimesUntilItConfirmsAJob(t *testing.T) {
 	}
 }
 
+func TestAPodThatHasFailedAWholeBurstIsPausedOrCleared(t *testing.T) {
+	for brokenFor, want := range map[time.Duration]int{time.Hour: 4, 2 * time.Second: 0} {
+		w := newRig(t, stock, 4, 1)
+		w.handler = func(pod, job int) (time.Duration, bool) {
+			if w.now > brokenFor {
+				return 3 * time.Second, false
+			}
+			return brokenBelow(1, 3*time.Second)(pod, job)
+		}
+		w.submitMany(60, 0)
+		w.play(70 * time.Second)
+		if s := w.want(60, 0); s.Workers[0].Pauses != want || s.Rejected > uint64(57+want) {
+			t.Errorf("a pod that was broken for %v is %+v, wanted %d pauses", brokenFor, s.Workers[0], want)
+		}
+	}
+}
+
+func TestALongJobFromBeforeAPauseDoesNotClearItsPod(t *testing.T) {
+	w := newRig(t, stock, 2, 2)
+	w.handler = func(pod, job int) (time.Duration, bool) {
+		if job == 0 {
+			return 30 * time.Second, false
+		}
+		return brokenBelow(1, time.Second)(pod, job)
+	}
+	w.submitMany(100, 400*time.Millisecond)
+	w.play(32 * time.Second)
+	if o := w.p.Snapshot(w.now).Workers[0]; o.Pauses < 3 {
+		t.Errorf("the broken worker is %+v", o)
+	}
+}
+
 func TestABrokenPodDoesNotFailAWholeBacklog(t *testing.T) {
 	w := newRig(t, stock, 2, 1)
 	w.handler = func(pod, _ int) (time.Duration, bool) { return 100 * time.Millisecond, pod == 0 }
@@ -174,6 +206,28 @@ func TestABadJobAfterAnOutagePausesNoPod(t *testing.T) {
 		if w.want(299, 1); len(pauses) > 0 {
 			t.Errorf("after an outage of %d s, the pauses are %v", length, pauses)
 		}
+	}
+}
+
+// The outage lets pod 1 fail five jobs at once and one slowly, while pod 0 is busy.
+func TestAFailureThatBeganBeforeTheEvidencePausesNoPod(t *testing.T) {
+	cfg := stock
+	cfg.MaxAttempts = 2
+	w := newRig(t, cfg, 2, 1)
+	w.handler = func(pod, job int) (time.Duration, bool) {
+		switch {
+		case job == 0:
+			return 5 * time.Second, false
+		case job == 6 && pod == 1:
+			return 20 * time.Second, true
+		}
+		return time.Millisecond, pod == 1
+	}
+	pauses := w.pauses()
+	w.submitMany(7, 100*time.Millisecond)
+	w.play(time.Minute)
+	if w.want(7, 0); len(pauses) > 0 || w.p.pods["1"].evidence < longStreak {
+		t.Errorf("the pauses are %v, with the evidence of %d jobs", pauses, w.p.pods["1"].evidence)
 	}
 }
 

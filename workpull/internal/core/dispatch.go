@@ -93,7 +93,7 @@ func (p *Producer) assign(now time.Duration, b *binding, j *Job) {
 func (p *Producer) place(now time.Duration, b *binding, j *Job) {
 	b.dispatched++
 	p.tokens++
-	b.used, b.process.used = true, true
+	b.used, b.process.used, b.pod.trial = true, true, false
 	j.state, j.binding, j.sequence, j.token = jobDispatched, b, b.dispatched, p.tokens
 	b.jobs.push(j)
 	b.held++

@@ -35,10 +35,11 @@ func (p *Producer) missedPods(j *Job) (pods []*pod) {
 }
 
 // avoided returns the pods that a job must not go to now. It leaves at least one usable pod:
-// if all have failed the job, the one that did so longest ago.
+// if all have failed the job, the one that did so longest ago. A pod on trial gets one of its
+// jobs back, because it may have failed all that there are.
 func (p *Producer) avoided(now time.Duration, j *Job) []*pod {
 	pods := p.missedPods(j)
-	if len(pods) == 0 {
+	if len(pods) == 0 || len(pods) == 1 && pods[0].trial && !p.lastAttempt(j) {
 		return nil
 	}
 	patient := p.lastAttempt(j) || !j.trouble.overdue(now) && p.retries.length < manyRetries

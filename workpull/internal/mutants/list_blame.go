@@ -22,7 +22,9 @@ var blameMutants = []mutant{
 
 	{"pauses", "a paused pod gets jobs", "binding.go", " || b.pod.paused()", ""},
 	{"pauses", "a pod is paused without evidence", "blame.go", "o.evidence < longStreak ||", "o.streak < longStreak ||"},
-	{"pauses", "the jobs of an outage pause a pod", "blame.go", "\t\t\t\tother.after = p.tokens\n", ""},
+	{"pauses", "the jobs of an outage pause a pod", "blame.go", "other.after, other.trial = p.tokens, true", "other.trial = true"},
+	{"pauses", "a pod that has failed all jobs gets no trial", "blame.go", "other.after, other.trial = p.tokens, true", "other.after = p.tokens"},
+	{"pauses", "an old job clears a paused pod", "blame.go", "o.pauses > 0 && j.token <= o.after", "false"},
 	{"pauses", "every confirmation is evidence", "blame.go", "if trusted && other.has(m)", "if other.has(m)"},
 	{"pauses", "failures in a shared outage are evidence", "blame.go", " && m.at >= o.recovered", ""},
 	{"pauses", "blame never ends", "blame.go", "o.streak > 0 && now-o.failed > podMemory", "false"},

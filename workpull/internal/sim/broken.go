@@ -52,7 +52,7 @@ func (w *World) turnProbe(v *process) {
 }
 
 // judgeRetry checks a job that goes to the pod of its last failure. If another pod is healthy,
-// that is not its last attempt, and it has waited for that pod. A job that has run
+// that is not its last attempt, and it has waited for that pod or its own is on trial. A job that has run
 // elsewhere since may have missed there too.
 func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 	if d.Attempt == 1 {
@@ -75,11 +75,21 @@ func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 	case other < 0, ran != nil && podName(w.identities[ran.identity].name) != name:
 	case int(d.Attempt) == w.opt.Attempts:
 		w.fail("no job dies by one pod", "%s has its last attempt at %s again, and %s is healthy", d.ID, name, s.Workers[other].Identity)
-	case w.now-last.At < lastBackoff:
+	case w.now-last.At < lastBackoff && w.doneElsewhere(name) < evidence:
 		w.fail("a retry goes to another pod", "%s returns to %s after %s, and %s is healthy", d.ID, name, w.now-last.At, s.Workers[other].Identity)
 	default:
 		w.Seen[RetriedAtSamePod]++
 	}
+}
+
+// doneElsewhere counts the unfinished runs at a pod whose jobs are done.
+func (w *World) doneElsewhere(pod string) (done int) {
+	for n, runs := range w.pods[pod].failed {
+		if w.jobs[n].everFinished {
+			done += runs
+		}
+	}
+	return done
 }
 
 // judgePauses checks that a paused pod asks for no jobs, and that others have done what it failed.
@@ -90,13 +100,7 @@ func (w *World) judgePauses(s *core.Snapshot) {
 			continue
 		}
 		w.Seen[PausedWorkers]++
-		done := 0
-		for n, runs := range w.pods[podName(o.Identity)].failed {
-			if w.jobs[n].everFinished {
-				done += runs
-			}
-		}
-		if done < evidence || o.Demand > 0 {
+		if done := w.doneElsewhere(podName(o.Identity)); done < evidence || o.Demand > 0 {
 			w.fail("a pod is paused for what others confirm", "%s is paused and asks for %d jobs; %d that it failed are done", o.Identity, o.Demand, done)
 		}
 	}
