@@ -116,7 +116,7 @@ func (p *Producer) requeueLost(now time.Duration, b *binding, j *Job, why Reason
 	killed := vanished && b.draining || why == ReasonPodEnded
 	ran := j.sequence <= b.started
 	switch {
-	case died && !(alone && ran): // it may have run, for less than the worker takes to say so
+	case died && (!alone || !ran): // it may have run, for less than the worker takes to say so
 		if ran {
 			p.failedAt(now, b.pod, j)
 		}

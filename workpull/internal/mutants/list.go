@@ -93,7 +93,7 @@ var mutants = append([]mutant{
 	// Extensions.
 	{"B2", "a tick tells the delivery again", "contact.go", "\theard, spoke := c.heard, c.spoke\n", "\theard, spoke := c.heard, c.spoke\n\tif c.running != nil {\n\t\tc.tell()\n\t}\n"},
 	{"B3", "a lost rejection is covered by the next cumulative confirmation", "consumer_control.go", "\t\tm.Exceptions = append(m.Exceptions, r.Exception)\n", "\t\tif r.control == c.control {\n\t\t\tm.Exceptions = append(m.Exceptions, r.Exception)\n\t\t}\n"},
-	{"B3", "a buffered job is charged", "attempts.go", "died && !(alone && ran):", "died && !(alone || ran):"},
+	{"B3", "a buffered job is charged", "attempts.go", "died && (!alone || !ran):", "died && !(alone || ran):"},
 	{"B3", "a job that never started is charged", "attempts.go", "ran := j.sequence <= b.started", "ran := true"},
 	{"B3", "a lost node is the job's fault", "attempts.go", "died := (vanished ||", "died := (vanished || why == ReasonLease ||"},
 	{"B3", "a rejected job goes to the pool's head", "producer.go", "p.sample(j) {", "true {"},
@@ -135,7 +135,7 @@ var mutants = append([]mutant{
 	{"B6", "what an ended binding did not do is confirmed", "late.go", "slices.ContainsFunc(m.Exceptions, isIt)", "isIt == nil"},
 	{"B3, S31", "a suspect is not announced", "dispatch.go", "Payload: j.Body(), Announce: j.solo}", "Payload: j.Body()}"},
 	{"B3, S31", "an announced job starts at once", "consumer.go", "\t\tc.announce()\n\t\treturn\n\t}\n\tc.tell()", "\t\tc.announce()\n\t}\n\tc.tell()"},
-	{"B3, S31", "a job that kills in an instant is no suspect", "attempts.go", "died && !(alone && ran):", "died && !alone:"},
+	{"B3, S31", "a job that kills in an instant is no suspect", "attempts.go", "died && (!alone || !ran):", "died && !alone:"},
 	{"B4", "any buffered job is recalled first", "recall.go", "from, sequence, below = b, s, j.StoreSequence", "from, sequence = b, s"},
 	{"B4", "a window is filled behind a slow job", "producer.go", "free > 0 && b.held < b.depth)", "free > 0)"},
 	{"B4", "younger jobs go before stuck ones", "dispatch.go", "\t\tp.recallOlder(now, j.StoreSequence)\n", ""},
