@@ -186,31 +186,30 @@ func TestPodsThatFailAlikeAreNotPaused(t *testing.T) {
 	}
 }
 
-// Packed dispatch leaves one pod idle after the outage, so it has no confirmation to its name.
+// Eight jobs fail at pod 0 and then at pod 1. Pod 0 confirms them, so pod 1 has only its failures.
+// It then gets a bad job, while pod 0 is full.
 func TestABadJobAfterAnOutagePausesNoPod(t *testing.T) {
-	for _, length := range []time.Duration{2, 3, 5, 8} {
-		w := newRig(t, stock, 2, 8)
-		end := 10*time.Second + length*time.Second
-		w.handler = func(_, job int) (time.Duration, bool) {
-			return 100 * time.Millisecond, w.now > 10*time.Second && w.now < end || job == 200
+	w := newRig(t, stock, 2, 8)
+	runs := map[int]int{}
+	w.handler = func(_, job int) (time.Duration, bool) {
+		if runs[job]++; job < 8 {
+			return 100 * time.Millisecond, runs[job] < 3
 		}
-		w.submitMany(300, 200*time.Millisecond)
-		w.play(30 * time.Second)
-		for name, o := range w.p.pods {
-			if o.evidence >= longStreak {
-				t.Errorf("after an outage of %d s, the evidence against pod %s is %d jobs", length, name, o.evidence)
-			}
-		}
-		pauses := w.pauses()
-		w.play(6 * time.Minute)
-		if w.want(299, 1); len(pauses) > 0 {
-			t.Errorf("after an outage of %d s, the pauses are %v", length, pauses)
-		}
+		return time.Second, job == 16
+	}
+	pauses := w.pauses()
+	w.submitMany(8, 0)
+	for job := 8; job <= 16; job++ {
+		w.submit(30*time.Second, job)
+	}
+	w.play(6 * time.Minute)
+	if w.want(16, 1); len(pauses) > 0 {
+		t.Errorf("the pauses are %v", pauses)
 	}
 }
 
-// The outage lets pod 1 fail five jobs at once and one slowly, while pod 0 is busy.
-func TestAFailureThatBeganBeforeTheEvidencePausesNoPod(t *testing.T) {
+// An outage lets pod 1 fail five jobs at once and one slowly, while pod 0 is busy. Later, job 7 fails everywhere.
+func TestNeitherAnEarlyJobNorABadOnePausesAPod(t *testing.T) {
 	cfg := stock
 	cfg.MaxAttempts = 2
 	w := newRig(t, cfg, 2, 1)
@@ -221,12 +220,13 @@ func TestAFailureThatBeganBeforeTheEvidencePausesNoPod(t *testing.T) {
 		case job == 6 && pod == 1:
 			return 20 * time.Second, true
 		}
-		return time.Millisecond, pod == 1
+		return time.Millisecond, pod == 1 || job == 7
 	}
 	pauses := w.pauses()
 	w.submitMany(7, 100*time.Millisecond)
+	w.submit(30*time.Second, 7)
 	w.play(time.Minute)
-	if w.want(7, 0); len(pauses) > 0 || w.p.pods["1"].evidence < longStreak {
+	if w.want(7, 1); len(pauses) > 0 || w.p.pods["1"].evidence < longStreak {
 		t.Errorf("the pauses are %v, with the evidence of %d jobs", pauses, w.p.pods["1"].evidence)
 	}
 }

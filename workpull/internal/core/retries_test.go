@@ -70,6 +70,24 @@ func TestAMendedPodTakesRetriesThatTheOthersCannot(t *testing.T) {
 	w.want(3*manyRetries-1, 0)
 }
 
+func TestManyRetriesDoNotWaitForABusyPod(t *testing.T) {
+	w := newRig(t, stock, 2, 1)
+	ran := map[int]bool{}
+	w.handler = func(_, job int) (time.Duration, bool) {
+		if job == 0 {
+			return time.Hour, false
+		}
+		first := !ran[job]
+		ran[job] = true
+		return time.Millisecond, first && job%2 == 1
+	}
+	w.submitMany(4*manyRetries, time.Millisecond)
+	w.play(30 * time.Second)
+	if s := w.p.Snapshot(w.now); s.Waiting != manyRetries-1 {
+		t.Errorf("%d jobs wait, wanted %d", s.Waiting, manyRetries-1)
+	}
+}
+
 func TestARetryPrefersAnIdleUnreadyPodToTheOneThatFailedIt(t *testing.T) {
 	w := newRig(t, stock, 2, 1)
 	w.handler = brokenBelow(1, time.Second)

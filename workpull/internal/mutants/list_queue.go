@@ -102,7 +102,7 @@ var queueMutants = []mutant{
 	{"B6", "only answers to registrations keep a lower epoch away", "consumer.go", "c.heard, c.silent, c.heardAt = true, 0, now", "c.heard, c.silent = true, 0"},
 
 	// Snoozes, jobs that are declared dead, and pauses.
-	{"snoozing", "a snooze is charged", "flow.go", "\t\t\tp.snooze(now, j, x.After)\n", "\t\t\tp.charge(now, j, b.reg.Identity, x.Reason)\n\t\t\tp.snooze(now, j, x.After)\n"},
+	{"snoozing", "a snooze is charged", "flow.go", "\t\t\tp.snooze(now, j, x.After)\n", "\t\t\tp.charge(now, b, j, x.Reason)\n\t\t\tp.snooze(now, j, x.After)\n"},
 	{"snoozing", "a snooze without a time takes the first backoff", "attempts.go", "after = p.cfg.LastBackoff", "after = p.cfg.FirstBackoff"},
 	{"snoozing", "a snooze has no upper bound", "attempts.go", "min(max(after, MinSnooze), MaxSnooze)", "max(after, MinSnooze)"},
 	{"snoozing", "a snooze has no lower bound", "attempts.go", "min(max(after, MinSnooze), MaxSnooze)", "min(after, MaxSnooze)"},
