@@ -95,6 +95,12 @@ linters:
               desc: the operator's protocol knows nothing of GoAkt; runtime/control/endpoint does
             - pkg: github.com/workpull/operator/runtime/control/endpoint
               desc: the operator's protocol knows nothing of GoAkt
+        job:
+          # Clients import it.
+          list-mode: strict
+          files: ["${base-path}/job/**", "!$test"]
+          allow:
+            - $gostd
         podenv:
           # Both sides import it, so that it must bring nothing along.
           files: ["${base-path}/runtime/podenv/**"]

@@ -46,6 +46,9 @@ const (
 	// ControlPort is where a producer serves the control service. The operator sets it only
 	// if another container has the default port: a new variable would replace the producer's pod at an upgrade.
 	ControlPort = "WORKPULL_CONTROL_PORT"
+	// AdminPort is where a producer serves the routes that read or change many jobs. The operator
+	// sets it only if another container has the default port.
+	AdminPort = "WORKPULL_ADMIN_PORT"
 
 	// Concurrency is the number of worker endpoints in a pod, each with one
 	// job in flight.
@@ -152,6 +155,8 @@ const (
 	DefaultIntakePort = 8080
 	// DefaultHealthPort: HTTP on producers and workers: /healthz, /readyz and /metrics.
 	DefaultHealthPort = 8081
+	// DefaultAdminPort: HTTP on the producer, on 127.0.0.1 only. It serves the intake's routes, and those that list and repair jobs.
+	DefaultAdminPort = 8082
 	// DefaultPullPort: HTTP on the agent of a pull handler, on 127.0.0.1 only. The handler asks for jobs here.
 	DefaultPullPort = 8082
 	// DefaultRemotingPort: GoAkt remoting on producers and workers. Jobs and confirmations are sent here.

@@ -15,6 +15,7 @@ type Settings struct {
 
 	IntakePort    int           `env:"WORKPULL_INTAKE_PORT" envDefault:"8080" min:"0" max:"65535" from:"operator" usage:"port of the HTTP intake; 0 picks a free port"`
 	ControlPort   int           `env:"WORKPULL_CONTROL_PORT" envDefault:"9004" min:"0" max:"65535" usage:"port of the control service, used by the operator and by 'workpull top'; 0 turns it off"`
+	AdminPort     int           `env:"WORKPULL_ADMIN_PORT" envDefault:"8082" min:"0" max:"65535" usage:"port on 127.0.0.1 that also lists and repairs jobs; 0 turns it off; it can be the intake's port if that listens on loopback"`
 	MaxPending    int           `env:"WORKPULL_MAX_PENDING" envDefault:"10000" min:"1" max:"10000000" from:"spec.intake.maxPending" usage:"maximum number of waiting jobs; beyond it the intake answers 429"`
 	MaxJobBytes   int64         `env:"WORKPULL_MAX_JOB_BYTES" envDefault:"1048576" min:"1" max:"15728640" from:"spec.intake.maxJobBytes" usage:"maximum size of a job in bytes; beyond it the intake answers 413"`
 	RetryInterval time.Duration `env:"WORKPULL_RETRY_INTERVAL" envDefault:"500ms" min:"10ms" max:"1m" from:"spec.delivery.retryInterval" usage:"interval at which the producer resends unanswered messages"`

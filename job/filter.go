@@ -1,0 +1,83 @@
+package job
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// DefaultLimit and MaxLimit are the default and the highest number of jobs in a Page.
+const (
+	DefaultLimit = 100
+	MaxLimit     = 1000
+)
+
+// ErrInvalidFilter is wrapped by every FilterError.
+var ErrInvalidFilter = errors.New("invalid selection")
+
+// FilterError says what is wrong with a Filter.
+type FilterError struct{ Problem, Wanted string }
+
+func (e *FilterError) Error() string { return e.Problem + "; wanted " + e.Wanted }
+
+// Unwrap returns ErrInvalidFilter.
+func (e *FilterError) Unwrap() error { return ErrInvalidFilter }
+
+// Filter selects unfinished jobs. A job must match every field that is set.
+type Filter struct {
+	// State is Waiting, Running, Delayed or Dead.
+	State State
+	// Prefix is the beginning of the id.
+	Prefix string
+	// Reason is a part of Info.Reason. Upper and lower case differ.
+	Reason string
+	// Pattern is the whole result of Info.Pattern.
+	Pattern string
+
+	// After is the Next of the page before, which had the same selection.
+	After string
+	// Limit is the highest number of jobs in the page. 0 means DefaultLimit.
+	Limit int
+}
+
+// Validate returns a *FilterError if no list can have this filter.
+func (f *Filter) Validate() error {
+	const states = "waiting, running, delayed or dead"
+	switch f.State {
+	case "", Delayed, Dead:
+	case Waiting, Running:
+		if f.Reason != "" || f.Pattern != "" {
+			return &FilterError{fmt.Sprintf("a %s job has no reason", f.State), "the state delayed or dead with a reason or a pattern"}
+		}
+	case Confirmed, Dropped:
+		return &FilterError{fmt.Sprintf("%s jobs are not kept", f.State), states}
+	default:
+		return &FilterError{fmt.Sprintf("the state %.64q is unknown", f.State), states}
+	}
+	if f.Limit < 0 || f.Limit > MaxLimit {
+		return &FilterError{fmt.Sprintf("the limit is %d", f.Limit), fmt.Sprintf("1 to %d", MaxLimit)}
+	}
+	return nil
+}
+
+// Matches reports whether the filter selects a job.
+func (f *Filter) Matches(j *Info) bool {
+	return (f.State == "" || j.State == f.State) && strings.HasPrefix(j.ID, f.Prefix) &&
+		strings.Contains(j.Reason, f.Reason) && (f.Pattern == "" || j.Pattern() == f.Pattern)
+}
+
+// Page is a part of a list. It is the answer of GET /v1/jobs.
+type Page struct {
+	// Jobs are in the order in which they were accepted. A page can be empty and still have a Next.
+	Jobs []Info `json:"jobs"`
+	// Next is the Filter.After of the next page. It is empty in the last page.
+	Next string `json:"next,omitempty"`
+}
+
+// Changes is the answer of POST /v1/redrive and POST /v1/cancel.
+type Changes struct {
+	// Changed counts the jobs that the request has redriven or canceled.
+	Changed int `json:"changed"`
+	// Next is the Filter.After of the next request. It is empty if no selected job is left.
+	Next string `json:"next,omitempty"`
+}

@@ -1,0 +1,95 @@
+// Package job describes a job. Go programs get these types from package workpull, and decode the
+// answers of a producer's HTTP interface into them. It imports only the standard library.
+package job
+
+import "time"
+
+// State is the state of a job.
+type State string
+
+// The states of a job.
+const (
+	// Waiting jobs are accepted and have not reached a worker's handler.
+	Waiting State = "waiting"
+	// Running jobs are in a worker's handler.
+	Running State = "running"
+	// Delayed jobs failed or were snoozed, and will run again later.
+	Delayed State = "delayed"
+	// Dead jobs have run out of attempts, or their handler gave up. They are kept
+	// until they are redriven or dropped.
+	Dead State = "dead"
+	// Confirmed jobs were completed by a worker.
+	Confirmed State = "confirmed"
+	// Dropped jobs were canceled, or were dead and have been discarded.
+	Dropped State = "dropped"
+)
+
+// Finished reports whether the state is final.
+func (s State) Finished() bool { return s == Confirmed || s == Dropped }
+
+// Detail says more about a state.
+type Detail string
+
+// The details of a state.
+const (
+	// Stored is the detail of a waiting job whose acceptance is not complete.
+	Stored Detail = "stored"
+	// Buffered is the detail of a waiting job that a worker has received.
+	Buffered Detail = "buffered"
+	// Confirming is the detail of a job that has ended, until the queue has stored that.
+	Confirming Detail = "confirming"
+	// Backoff is the detail of a delayed job whose last attempt failed.
+	Backoff Detail = "backoff"
+	// Snoozed is the detail of a job that its handler has delayed.
+	Snoozed Detail = "snoozed"
+)
+
+// MaxFailures is how many failures an Info has at most.
+const MaxFailures = 5
+
+// Info describes a job. It is the answer of GET /v1/jobs/{id}.
+type Info struct {
+	ID     string `json:"id"`
+	State  State  `json:"state"`
+	Detail Detail `json:"detail,omitempty"`
+	// Canceling is set for a canceled job that has not ended yet.
+	Canceling bool `json:"canceling,omitempty"`
+	// Attempt counts from 1. It is the current attempt of a running job, the last
+	// attempt of a dead job, and otherwise the next attempt. A finished job has none.
+	Attempt int `json:"attempt,omitempty"`
+	// Interruptions counts the runs that were cut short without using an attempt, as by an eviction.
+	Interruptions int `json:"interruptions,omitempty"`
+	// Reason is the error of the last failed attempt of a delayed or dead job.
+	Reason string `json:"reason,omitempty"`
+	// Failures are the last failed attempts of an unfinished job, the oldest first.
+	Failures []Failure `json:"failures,omitempty"`
+	// Worker is the identity of the worker endpoint that runs the job.
+	Worker string `json:"worker,omitempty"`
+	// Pod is the name of that worker's pod. For a delayed or dead job, it is the pod of
+	// the last failed attempt. Only the HTTP interface knows pods.
+	Pod string `json:"pod,omitempty"`
+
+	// Received and Accepted are zero for a job that was loaded from a queue.
+	Received time.Time `json:"received,omitzero"`
+	Accepted time.Time `json:"accepted,omitzero"`
+	// Started is when the producer learned that a running job had started.
+	Started time.Time `json:"started,omitzero"`
+	// Due is when a delayed job waits for a worker again.
+	Due time.Time `json:"due,omitzero"`
+	// Confirmed is when the job was confirmed or dropped.
+	Confirmed time.Time `json:"confirmed,omitzero"`
+
+	// Digest is the value that the producer actor noted with Received, or 0.
+	Digest uint64 `json:"-"`
+}
+
+// Failure is one failed attempt of a job.
+type Failure struct {
+	Attempt int `json:"attempt"`
+	// Worker is the identity of the worker endpoint that had the job.
+	Worker string `json:"worker,omitempty"`
+	// Pod is the name of that worker's pod, if it is known.
+	Pod    string    `json:"pod,omitempty"`
+	Time   time.Time `json:"time"`
+	Reason string    `json:"reason,omitempty"`
+}

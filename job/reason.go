@@ -1,0 +1,87 @@
+package job
+
+import (
+	"regexp"
+	"strings"
+	"time"
+	"unicode"
+)
+
+// Reasons is the answer of GET /v1/reasons.
+type Reasons struct {
+	// Reasons are the most frequent reasons, the most frequent first.
+	Reasons []Reason `json:"reasons"`
+	// Others counts the selected jobs that have other reasons.
+	Others int `json:"others,omitempty"`
+}
+
+// Reason counts the jobs whose reasons have one pattern.
+type Reason struct {
+	// Pattern selects exactly these jobs as Filter.Pattern.
+	Pattern string `json:"pattern"`
+	Count   int    `json:"count"`
+	// Reason and ID are those of the job that failed last, and Last is the time of that failure.
+	Reason string    `json:"reason"`
+	ID     string    `json:"id"`
+	Last   time.Time `json:"last,omitzero"`
+}
+
+// NoReason is the pattern of a delayed or dead job whose reason is empty.
+const NoReason = "(no reason)"
+
+// minID is the length of the shortest id that is replaced in a reason. A shorter one is probably a word there.
+const minID = 4
+
+// code matches the numbers that name a kind of failure: a status code or an exit code at the beginning.
+var code = regexp.MustCompile(`^(?:[1-5]\d\d|exit (?:code|status) \d{1,3})(?::| |$)`)
+
+// Pattern returns the reason of a delayed or dead job without the parts that differ from job to
+// job. A * replaces the job's id, mail addresses, and every word that has a digit. A status code or
+// an exit code at the beginning stays. Jobs in other states have the empty pattern.
+func (j *Info) Pattern() string {
+	if j.State != Delayed && j.State != Dead {
+		return ""
+	}
+	reason := strings.Join(strings.Fields(j.Reason), " ")
+	if reason == "" {
+		return NoReason
+	}
+	pattern := append(make([]byte, 0, len(reason)), code.FindString(reason)...)
+	for rest := reason[len(pattern):]; rest != ""; {
+		token, varies := nextToken(rest, j.ID)
+		rest = rest[len(token):]
+		switch n := len(pattern); {
+		case !varies:
+			pattern = append(pattern, token...)
+		case n > 1 && pattern[n-2] == '*' && strings.IndexByte(":,/", pattern[n-1]) >= 0: // as in 10.0.0.7:25
+			pattern = pattern[:n-1]
+		default:
+			pattern = append(pattern, '*')
+		}
+	}
+	return string(pattern)
+}
+
+// nextToken returns the id, the word or the other byte at the beginning of a text.
+func nextToken(text, id string) (token string, varies bool) {
+	if after, ok := strings.CutPrefix(text, id); ok && len(id) >= minID && word(after) == "" {
+		return id, true
+	}
+	if token = word(text); token == "" {
+		return text[:1], false
+	}
+	return token, strings.ContainsAny(token, "0123456789@")
+}
+
+// word returns the letters, digits and joining marks at the beginning of a text. It begins and ends with no mark.
+func word(text string) string {
+	end := 0
+	for i, r := range text {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			end = i + len(string(r))
+		} else if end == 0 || !strings.ContainsRune("-_.+@", r) {
+			break
+		}
+	}
+	return text[:end]
+}

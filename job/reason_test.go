@@ -1,0 +1,48 @@
+package job_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/workpull/operator/job"
+)
+
+func TestAPatternLeavesOutWhatDiffersFromJobToJob(t *testing.T) {
+	for reason, want := range map[string]string{
+		"500: smtp: connection refused":                      "500: smtp: connection refused",
+		"422":                                                "422",
+		"exit code 3: line 17":                               "exit code 3: line *",
+		"4711 rows are missing":                              "* rows are missing",
+		"dial tcp 10.0.0.7:25: i/o timeout":                  "dial tcp *: i/o timeout",
+		"dial tcp [2001:db8::7]:25: refused":                 "dial tcp [*::*]:*: refused",
+		"timed out after 1.5s at 2026-01-02T03:04:05Z.":      "timed out after * at *.",
+		"user 550e8400-e29b-41d4-a716-446655440000 is gone":  "user * is gone",
+		"no mailbox <ada.l+x@example.com>":                   "no mailbox <*>",
+		"GET https://api.example.com/orders/17/items failed": "GET https://api.example.com/orders/*/items failed",
+		`job "to ada" failed, and so did to adam`:            `job "*" failed, and so did to adam`,
+		"Größe 1,024\n\tüberschritten: 日本":                   "Größe * überschritten: 日本",
+		" \n": job.NoReason,
+	} {
+		j := job.Info{ID: "to ada", State: job.Dead, Reason: reason}
+		assert.Equal(t, want, j.Pattern())
+	}
+	short := job.Info{ID: "a", State: job.Delayed, Reason: "not a file"}
+	assert.Equal(t, "not a file", short.Pattern())
+}
+
+func TestAFilterSelectsByEveryField(t *testing.T) {
+	dead := job.Info{ID: "mail-1", State: job.Dead, Reason: "connect timeout after 3s"}
+	for filter, want := range map[job.Filter]bool{
+		{}: true,
+		{State: job.Dead, Prefix: "mail-", Reason: "timeout"}: true,
+		{Pattern: "connect timeout after *"}:                  true,
+		{Pattern: "timeout after *"}:                          false,
+		{Reason: "Timeout"}:                                   false,
+		{State: job.Delayed}:                                  false,
+		{Prefix: "ail"}:                                       false,
+	} {
+		assert.Equal(t, want, filter.Matches(&dead), "%+v", filter)
+	}
+	assert.False(t, (&job.Filter{Pattern: job.NoReason}).Matches(&job.Info{State: job.Waiting}))
+}
