@@ -54,8 +54,8 @@ func (n *node) deadLetter(j *core.Job) DeadLetter {
 	}
 }
 
-// bury tells subscribers and the log of a new dead letter.
-func (n *node) bury(e *endpoint, j *core.Job) {
+// reportDead logs and publishes a new dead letter.
+func (n *node) reportDead(e *endpoint, j *core.Job) {
 	letter := n.deadLetter(j)
 	last := ""
 	if len(letter.History) > 0 {
@@ -66,7 +66,7 @@ func (n *node) bury(e *endpoint, j *core.Job) {
 		attempts = "attempt"
 	}
 	n.system.Logger().Warnf("%s: job %s is a dead letter after %d %s: %s", e.spec.name, j.ID, letter.Attempts, attempts, last)
-	n.events.bury(DeadLettered{endpoint: e.spec.name, job: letter})
+	n.events.publishDead(DeadLettered{endpoint: e.spec.name, job: letter})
 }
 
 // order carries a command out on the turn of a producer endpoint's controller.

@@ -135,7 +135,7 @@ func (h *hub) publish(f ReliableDeliveryFailed) {
 	h.each(func(s *Subscription) { offer(s, s.events, f) })
 }
 
-func (h *hub) bury(d DeadLettered) {
+func (h *hub) publishDead(d DeadLettered) {
 	h.each(func(s *Subscription) { offer(s, s.dead, d) })
 }
 

@@ -384,7 +384,7 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 	case core.Restarted:
 		c.arm()
 	case core.DeadLettered:
-		c.node.bury(c.endpoint, e.Job)
+		c.node.reportDead(c.endpoint, e.Job)
 	case core.Failed:
 		c.failed.Store(true)
 		c.node.publish(c.endpoint, ReliableDeliveryStage(e.Stage), e.Err)

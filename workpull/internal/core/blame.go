@@ -49,7 +49,7 @@ func (o *blame) has(m miss) bool { return o.streak > 0 && m.at >= o.began }
 // failedAt notes that a job has failed or got no answer at a pod, and pauses the pod if that is
 // due. A job that other pods have failed too may be a bad one, and pauses none.
 func (p *Producer) failedAt(now time.Duration, o *pod, j *Job) {
-	t := j.befallen()
+	t := j.editRuns()
 	elsewhere := slices.ContainsFunc(t.misses, func(m miss) bool { return m.pod != o.name })
 	t.misses, t.waitsUntil = keepLast(append(t.misses, miss{pod: o.name, at: now})), 0
 	if o.streak++; o.streak == 1 {
@@ -78,11 +78,11 @@ func (p *Producer) confirmedAt(now time.Duration, o *pod, j *Job) {
 		p.endStreak(o)
 		o.probation = max(0, o.probation-1)
 	}
-	if j.trouble == nil {
+	if j.runs == nil {
 		return
 	}
 	var counted []*pod
-	for _, m := range slices.Backward(j.trouble.misses) {
+	for _, m := range slices.Backward(j.runs.misses) {
 		other := p.pods[m.pod]
 		if other == nil || other == o || slices.Contains(counted, other) {
 			continue
@@ -121,7 +121,7 @@ func (p *Producer) expireBlame(now time.Duration, o *pod) {
 // first jobs of a failing pod do. Otherwise the pod could fail the whole backlog before there is
 // any evidence against it.
 func (p *Producer) sample(j *Job) bool {
-	t := j.trouble
+	t := j.runs
 	if t.snoozed || len(t.misses) != 1 {
 		return false
 	}

@@ -91,13 +91,12 @@ func (p *Producer) unlist(j *Job) {
 	case jobDead:
 		p.dead.remove(j)
 	case jobDelayed:
-		heap.Remove(&p.delayed, j.trouble.heapIndex)
+		heap.Remove(&p.delayed, j.runs.heapIndex)
 	}
 }
 
 // drop gives up a job that is in no list and at no worker.
 func (p *Producer) drop(now time.Duration, j *Job) {
-	p.ages.remove(j)
 	j.dropped = true
 	p.completeOnceSaved(now, j)
 }
@@ -114,7 +113,6 @@ func (p *Producer) dropReturned(now time.Duration, b *binding, x Exception, j *J
 // succeed ends a job that a worker has confirmed. If it was canceled, the queue has it as
 // dropped, which is corrected to done first.
 func (p *Producer) succeed(now time.Duration, j *Job) {
-	p.ages.remove(j)
 	if !j.canceled {
 		p.complete(now, j)
 		return
@@ -130,7 +128,7 @@ func (p *Producer) completeOnceSaved(now time.Duration, j *Job) {
 		p.complete(now, j)
 		return
 	}
-	j.state = jobEnding
+	p.setState(j, jobEnding)
 	p.unsaved(j)
 }
 

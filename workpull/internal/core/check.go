@@ -9,6 +9,9 @@ import (
 // names the first that disagrees. It costs time in proportion to jobs and
 // workers: it is for tests.
 func (p *Producer) Check() error {
+	if p.illegal != nil {
+		return p.illegal
+	}
 	if err := p.checkJobs(); err != nil {
 		return err
 	}
@@ -262,7 +265,7 @@ func (p *Producer) checkJobs() error {
 		}
 	}
 	for i, j := range p.delayed {
-		if j.state != jobDelayed || j.trouble.heapIndex != i || p.jobs[j.ID] != j {
+		if j.state != jobDelayed || j.runs.heapIndex != i || p.jobs[j.ID] != j {
 			return fmt.Errorf("delayed: %s is at %d, in state %d", j.ID, i, j.state)
 		}
 	}

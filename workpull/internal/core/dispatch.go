@@ -94,7 +94,8 @@ func (p *Producer) place(now time.Duration, b *binding, j *Job) {
 	b.dispatched++
 	p.tokens++
 	b.used, b.process.used, b.pod.trial = true, true, false
-	j.state, j.binding, j.sequence, j.token = jobDispatched, b, b.dispatched, p.tokens
+	p.setState(j, jobDispatched)
+	j.binding, j.sequence, j.token = b, b.dispatched, p.tokens
 	b.jobs.push(j)
 	b.held++
 	if b.held == 1 {

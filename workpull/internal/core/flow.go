@@ -39,10 +39,10 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 		b.requested = m.RequestedUpTo // rule 39
 	case Drain:
 		b.draining = true
-		p.handBack(now, b, max(m.KeepUpTo, b.confirmed))
+		p.requeueUnstarted(now, b, max(m.KeepUpTo, b.confirmed))
 		p.dropRecalls(b)
 	case Stop: // its last word on what has started: the rest is under no suspicion
-		p.handBack(now, b, max(b.started, b.confirmed))
+		p.requeueUnstarted(now, b, max(b.started, b.confirmed))
 		p.end(now, b, ReasonStopped)
 		p.pump(now)
 		return
@@ -99,7 +99,7 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 		switch x.Kind {
 		case Recalled:
 			p.recalled++
-			p.handOver(now, b, x.Sequence, j)
+			p.requeueRecalled(now, b, x.Sequence, j)
 		case Snoozed:
 			p.snoozed++
 			b.done++
@@ -108,7 +108,7 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 			p.rejected++
 			b.done++
 			p.charge(now, b, j, x.Reason)
-			p.bury(j)
+			p.markDead(j)
 		default:
 			b.done++
 			p.reject(now, b, j, x)
@@ -146,7 +146,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64) {
 // (rule 38, B10).
 func (p *Producer) complete(now time.Duration, j *Job) {
 	if p.lane.durable {
-		j.state = jobConfirming
+		p.setState(j, jobConfirming)
 		if !j.fetching { // else it is confirmed once it is not
 			p.lane.confirms = append(p.lane.confirms, j)
 		}
@@ -158,6 +158,7 @@ func (p *Producer) complete(now time.Duration, j *Job) {
 // done forgets a job.
 func (p *Producer) done(now time.Duration, j *Job) {
 	delete(p.jobs, j.ID)
+	p.setState(j, jobFinished)
 	p.remember(now, j)
 	if j.canceled {
 		p.canceled++

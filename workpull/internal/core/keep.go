@@ -5,13 +5,11 @@ import (
 	"time"
 )
 
-// What befalls a job is kept in the queue, so that attempts, backoff and dead
-// letters outlive the controller (B3). That is written beside the jobs' own
-// way: what is charged, delayed or dead does not wait for it. A requeue that
-// charges nothing writes nothing (rule 47): interruptions and deaths that were
-// nobody's fault are kept with the next charge.
+// The queue keeps a job's progress, so that attempts, backoff and dead letters outlive the
+// controller. A job does not wait for that write. A requeue without a charge writes nothing, so
+// interruptions and deaths are stored with the next charge.
 
-// unsaved notes that the queue has to learn what befell the job.
+// unsaved notes that the queue has to store the job's progress.
 func (p *Producer) unsaved(j *Job) {
 	if p.cfg.Keeps && !j.unsaved {
 		j.unsaved = true
@@ -21,7 +19,7 @@ func (p *Producer) unsaved(j *Job) {
 
 // progress is what the queue keeps of the job.
 func (j *Job) progress() *Progress {
-	t := j.record()
+	t := j.readRuns()
 	return &Progress{
 		Attempt: j.Attempt, Interruptions: t.interruptions, Deaths: t.deaths,
 		Failures: append([]Failure(nil), t.failures...), Due: t.due,
@@ -89,7 +87,7 @@ func (p *Producer) Kept(id string) bool {
 // the policy or the longest snooze does.
 func (p *Producer) resume(now time.Duration, j *Job, k *Progress) (elsewhere bool) {
 	j.Attempt = max(1, k.Attempt)
-	t := j.befallen()
+	t := j.editRuns()
 	t.interruptions, t.deaths, t.failures = k.Interruptions, k.Deaths, keepLast(k.Failures)
 	for _, f := range t.failures {
 		t.misses = append(t.misses, miss{pod: podName(f.Worker), at: f.At})
@@ -102,7 +100,7 @@ func (p *Producer) resume(now time.Duration, j *Job, k *Progress) (elsewhere boo
 	case k.Done:
 		p.complete(now, j)
 	case k.Dead:
-		j.state = jobDead
+		p.setState(j, jobDead)
 		p.dead.pushBack(j)
 	case k.Snoozed && k.Due > now:
 		t.due, t.snoozed = min(k.Due, now+MaxSnooze), true

@@ -281,7 +281,7 @@ func (p *Producer) stored(h *handshake, s *StoreOutcome) {
 			payload = s.Payload
 		}
 		if s.Already { // and not held: it is done, whether or not it was accepted, and runs no more (rule 16, B1)
-			job.state = jobFinished
+			p.setState(job, jobFinished)
 			_, job.dropped = p.lane.dropped[h.id]
 			job.dropped = job.dropped || s.Dropped
 		} else {

@@ -60,7 +60,7 @@ func (p *Producer) Late(now time.Duration, from Peer, session uint64, h HeldAtte
 	if p.stopped || j == nil || !h.of(j) || j.state == jobConfirming || j.state == jobStored || j.state == jobEnding {
 		return
 	}
-	if !p.outdated(from, h.Epoch) && (session != p.session || !slices.Contains(j.record().past, attempt{token: h.Token, peer: from})) {
+	if !p.outdated(from, h.Epoch) && (session != p.session || !slices.Contains(j.readRuns().past, attempt{token: h.Token, peer: from})) {
 		return
 	}
 	p.unlist(j)

@@ -52,15 +52,15 @@ func (p *Producer) leave(l *pool, j *Job) {
 	}
 }
 
-// leaveBuried leaves the payloads of dead letters with the queue, once whoever
-// was told of them has had the time to look.
-func (p *Producer) leaveBuried() {
-	for _, j := range p.buried {
+// unloadDead frees the payloads of new dead letters. It runs one tick later, because the effect
+// DeadLettered needs them.
+func (p *Producer) unloadDead() {
+	for _, j := range p.newlyDead {
 		if j.state == jobDead {
 			j.Payload = nil
 		}
 	}
-	p.buried = nil
+	p.newlyDead = nil
 }
 
 // page sees to it that the payloads of the first jobs are there.
@@ -115,7 +115,7 @@ func (p *Producer) Fetched(now time.Duration, session, number uint64, payloads [
 		return
 	}
 	if err == nil && len(payloads) != len(g.asked) {
-		err = fmt.Errorf("%d payloads of %d jobs: %w", len(payloads), len(g.asked), ErrQueueConflict)
+		err = fmt.Errorf("the queue returned %d payloads, wanted %d: %w", len(payloads), len(g.asked), ErrQueueConflict)
 	}
 	if errors.Is(err, ErrQueueFenced) || errors.Is(err, ErrQueueConflict) { // rule 61
 		p.fail(StageLoad, err)

@@ -1,7 +1,6 @@
 package core
 
 import (
-	"container/heap"
 	"fmt"
 	"time"
 )
@@ -27,7 +26,7 @@ type ProducerConfig struct {
 	// takes many of these in one commit, and gives the sequences (B8).
 	Durable, Batches bool
 	// Pages, Keeps, Remembers and Reloads tell that the queue gives out
-	// payloads (B11), keeps what befalls jobs (B3), remembers what is done (B9)
+	// payloads (B11), keeps jobs' progress (B3), remembers what is done (B9)
 	// and can be loaded again on a condition (B16).
 	Pages, Keeps, Remembers, Reloads bool
 	// PageBytes is about how much is asked for at once; 0 is 4 MiB (B11).
@@ -73,6 +72,7 @@ type Producer struct {
 	session    uint64
 	generation uint64
 	stopped    bool
+	illegal    error // the first change of a job's state that setState does not allow
 
 	handshakes handshakes
 	lane       lane
@@ -85,7 +85,7 @@ type Producer struct {
 	settled    time.Duration
 	memory     memory
 	paging     paging
-	buried     []*Job        // since the last tick
+	newlyDead  []*Job        // since the last tick
 	solos      pool          // suspects: each goes to a process that holds nothing else (B3)
 	solosSince time.Duration // since when they wait for an empty process
 	patience   time.Duration // how long a process may take to run empty for them
@@ -252,8 +252,8 @@ func (p *Producer) fail(stage Stage, err error) {
 	p.emit(Effect{Kind: Failed, Session: p.session, Terminal: &Terminal{Stage: stage, Err: err}})
 }
 
-// Tick resends what the producer actor has not answered, brings back jobs
-// whose backoff is over, and judges leases. A tick of an older incarnation is
+// Tick resends what the producer actor has not answered, requeues jobs
+// that are due, and checks leases. A tick of an older incarnation is
 // ignored (rule 18).
 func (p *Producer) Tick(now time.Duration, generation uint64) {
 	if p.stopped || generation != p.generation {
@@ -269,14 +269,8 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.forgetDone(now)
 	p.forgetPods(now)
 	p.settle(now)
-	p.leaveBuried()
-	for len(p.delayed) > 0 && p.delayed[0].trouble.due <= now {
-		if j := heap.Pop(&p.delayed).(*Job); p.sample(j) {
-			p.putBack(now, j)
-		} else {
-			p.enqueue(now, j)
-		}
-	}
+	p.unloadDead()
+	p.requeueDue(now)
 	for _, b := range p.slots {
 		if b == nil {
 			continue

@@ -139,7 +139,7 @@ type QueueOperation struct {
 	// Finished are those among the accepts whose jobs were done before they were
 	// submitted: the queue may have forgotten them since.
 	Finished []string
-	// Saves are what befell jobs.
+	// Saves are the progress of jobs.
 	Saves []SavedProgress
 }
 

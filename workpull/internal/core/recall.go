@@ -154,36 +154,6 @@ func (p *Producer) expect(target *binding, expecting bool) {
 	p.index(target)
 }
 
-// handOver gives a recalled job to the worker for which it was recalled, or to
-// the pool's head when that one is busy by now. Packed dispatch may have a better
-// one.
-func (p *Producer) handOver(now time.Duration, b *binding, sequence uint64, j *Job) {
-	for i, r := range b.recalls {
-		if r.sequence != sequence {
-			continue
-		}
-		b.recalls = append(b.recalls[:i], b.recalls[i+1:]...)
-		target := p.bindings[r.target]
-		if target == nil {
-			break
-		}
-		p.expect(target, false)
-		if p.cfg.Packed || target.held > 0 || target.free() == 0 {
-			break
-		}
-		if !p.avoids(now, j, target) {
-			p.assign(now, target, j)
-			return
-		}
-		p.putBack(now, j)
-		if p.line(j) == &p.waiting { // from there it would return to a busy worker
-			p.setAside(now, j)
-		}
-		return
-	}
-	p.putBack(now, j)
-}
-
 // settleRecalls ends those that came too late: the job has started.
 func (p *Producer) settleRecalls(b *binding, started uint64) {
 	p.endRecalls(b, func(r recall) bool { return r.sequence <= started })

@@ -132,7 +132,7 @@ func (p *Producer) compactSlots() {
 // (rule 48).
 func (p *Producer) end(now time.Duration, b *binding, why Reason) {
 	held := b.held
-	p.judge(now, b, why)
+	p.requeueAll(now, b, why)
 	p.dropRecalls(b)
 	b.ended, b.occupied = true, false
 	p.index(b)

@@ -23,10 +23,10 @@ type miss struct {
 
 // missedPods returns the known pods at which a job has missed, the latest first.
 func (p *Producer) missedPods(j *Job) (pods []*pod) {
-	if j.trouble == nil {
+	if j.runs == nil {
 		return nil
 	}
-	for _, m := range slices.Backward(j.trouble.misses) {
+	for _, m := range slices.Backward(j.runs.misses) {
 		if o := p.pods[m.pod]; o != nil && !slices.Contains(pods, o) {
 			pods = append(pods, o)
 		}
@@ -42,7 +42,7 @@ func (p *Producer) avoided(now time.Duration, j *Job) []*pod {
 	if len(pods) == 0 || len(pods) == 1 && pods[0].trial && !p.lastAttempt(j) {
 		return nil
 	}
-	patient := p.lastAttempt(j) || !j.trouble.overdue(now) && p.retries.length < manyRetries
+	patient := p.lastAttempt(j) || !j.runs.overdue(now) && p.retries.length < manyRetries
 	rest := p.usable
 	return slices.DeleteFunc(pods, func(o *pod) bool {
 		if o.usable == rest || !patient && !p.failing(now, o) {
@@ -77,12 +77,12 @@ func (p *Producer) failing(now time.Duration, o *pod) bool {
 }
 
 // overdue reports whether the job has waited long enough for another pod.
-func (t *trouble) overdue(now time.Duration) bool { return t.waitsUntil != 0 && now >= t.waitsUntil }
+func (t *runHistory) overdue(now time.Duration) bool { return t.waitsUntil != 0 && now >= t.waitsUntil }
 
 // awaitOtherPod starts the wait of a job that avoids a pod, unless it has begun.
 func (p *Producer) awaitOtherPod(now time.Duration, j *Job) {
-	if j.trouble.waitsUntil == 0 {
-		j.trouble.waitsUntil = now + p.cfg.LastBackoff
+	if j.runs.waitsUntil == 0 {
+		j.runs.waitsUntil = now + p.cfg.LastBackoff
 	}
 }
 
@@ -90,7 +90,7 @@ func (p *Producer) awaitOtherPod(now time.Duration, j *Job) {
 func (p *Producer) setAside(now time.Duration, j *Job) {
 	p.waiting.remove(j)
 	p.awaitOtherPod(now, j)
-	j.trouble.aside = true
+	j.runs.aside = true
 	p.leave(&p.retries, j)
 	p.retries.pushBack(j)
 }
@@ -102,7 +102,7 @@ func (p *Producer) rotate(now time.Duration, l *pool) {
 	if j == nil || len(p.avoided(now, j)) == 0 {
 		return
 	}
-	if p.awaitOtherPod(now, j); j.trouble.overdue(now) && l.length > 1 {
+	if p.awaitOtherPod(now, j); j.runs.overdue(now) && l.length > 1 {
 		l.remove(j)
 		p.leave(l, j)
 		l.pushBack(j)

@@ -180,7 +180,7 @@ func (p *Producer) Explain(id string) (JobState, bool) {
 	if j == nil {
 		return JobState{}, false
 	}
-	t := j.record()
+	t := j.readRuns()
 	s := JobState{Attempt: j.Attempt, Interruptions: t.interruptions, Failures: t.failures, Alone: j.solo, Canceled: j.canceled}
 	switch j.state {
 	case jobStored:

@@ -5,7 +5,7 @@ var blameMutants = []mutant{
 	{"retries", "a retry returns to the pod that failed it", "retries.go", "\t\treturn false\n", "\t\treturn true\n"},
 	{"retries", "a retry waits although no other pod is left", "retries.go", "o.usable == rest || ", ""},
 	{"retries", "a last attempt returns to its pod", "retries.go", "patient := p.lastAttempt(j) || ", "patient := "},
-	{"retries", "a retry waits without a limit", "retries.go", "!j.trouble.overdue(now) && ", ""},
+	{"retries", "a retry waits without a limit", "retries.go", "!j.runs.overdue(now) && ", ""},
 	{"retries", "a long list keeps a working pod idle", "retries.go", " && p.retries.length < manyRetries", ""},
 	{"retries", "a retry returns to a pod that fails everything", "retries.go", "!patient && !p.failing(now, o)", "!patient"},
 	{"retries", "a failing pod gets no second chance", "retries.go", " && now < o.failed+p.cfg.LastBackoff", ""},

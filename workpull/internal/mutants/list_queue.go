@@ -56,7 +56,7 @@ var queueMutants = []mutant{
 	{"B9", "a resubmission of what is done runs", "handshake.go", "job, known = p.recollect(now, id)", "p.recollect(now, id)"},
 	{"B9, 53", "a resubmission is not told that it is done", "handshake.go", "\t\tp.admit(now, job)\n\t\tp.repeat(job)\n", "\t\tp.admit(now, job)\n"},
 	{"B9, 53", "a resubmission of what is accepted is not told that it is done", "lane.go", "\t\tp.handshakes.complete(h)\n\t\tp.repeat(job)\n", "\t\tp.handshakes.complete(h)\n"},
-	{"B9", "what is done keeps its payload", "remember.go", "j.state, j.Payload, j.trouble = jobFinished, nil, nil", "j.state, j.trouble = jobFinished, nil"},
+	{"B9", "what is done keeps its payload", "remember.go", "j.state, j.Payload, j.runs = jobFinished, nil, nil", "j.state, j.runs = jobFinished, nil"},
 
 	// Reload.
 	{"B16", "a queue is taken back from another writer", "lane.go", "if p.cfg.Reloads {", "if false {"},

@@ -1,0 +1,148 @@
+package core
+
+import (
+	"fmt"
+	"time"
+)
+
+// Job is one accepted job. The caller may read it and must not change it. It is kept small,
+// because a million jobs may wait. What few jobs need is behind pointers.
+type Job struct {
+	// ID is the MessageID, unique among the jobs that the producer holds.
+	ID string
+	// StoreSequence is the number that Stored carried.
+	StoreSequence uint64
+	// Payload is nil while only the queue has it, and when the job is finished.
+	Payload *Payload
+	// Attempt is the number of the attempt that is under way or comes next,
+	// from 1: one more than the attempts that were charged.
+	Attempt uint32
+
+	state      jobState // only setState changes it
+	accepted   bool     // durably
+	accepting  bool     // its accept waits or is under way
+	dropped    bool     // given up: its confirmation is no news
+	canceled   bool     // is never dispatched again
+	solo       bool     // goes to a worker that holds nothing else
+	loaded     bool     // came from the queue when this session began
+	covered    bool     // in its pool
+	fetching   bool     // its payload is asked for
+	unsaved    bool     // its progress waits to be kept
+	cohort     uint16   // number of its cohort from 1, while it is waiting or buffered; else 0
+	binding    *binding // while dispatched
+	sequence   uint64   // while dispatched
+	token      uint64   // of the last attempt
+	runs       *runHistory
+	prev, next *Job // while waiting or dead
+}
+
+type jobState uint8
+
+const (
+	// jobStored is the first state. The producer actor was told Stored and has not answered, or
+	// the job is being loaded.
+	jobStored jobState = iota
+	// jobWaiting is in the backlog, in the list that line returns.
+	jobWaiting
+	// jobDispatched is at a worker, buffered or running.
+	jobDispatched
+	// jobDelayed waits for the end of its backoff or snooze.
+	jobDelayed
+	// jobDead is a dead letter.
+	jobDead
+	// jobEnding was dropped, or confirmed after a cancellation. It waits until the queue has stored which.
+	jobEnding
+	// jobConfirming has ended, and waits until the queue has removed it.
+	jobConfirming
+	// jobFinished is not held any more.
+	jobFinished
+)
+
+// ends are the steps by which a job ends. It skips those that its queue does not need.
+const ends = 1<<jobEnding | 1<<jobConfirming | 1<<jobFinished
+
+// transitions has a bit for each state that can follow a state. A late confirmation or a
+// cancellation can end a job wherever it is.
+var transitions = [...]uint8{
+	jobStored:     1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | 1<<jobConfirming | 1<<jobFinished,
+	jobWaiting:    1<<jobDispatched | ends,
+	jobDispatched: 1<<jobDispatched | 1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
+	jobDelayed:    1<<jobWaiting | ends,
+	jobDead:       1<<jobWaiting | ends,
+	jobEnding:     1 << jobConfirming,
+	jobConfirming: 1 << jobFinished,
+	jobFinished:   0,
+}
+
+// setState changes a job's state. A change that is not in the table is made all the same, because
+// a panic would lose the jobs of a producer without a queue. Check reports it.
+func (p *Producer) setState(j *Job, to jobState) {
+	if transitions[j.state]&(1<<to) == 0 && p.illegal == nil {
+		p.illegal = fmt.Errorf("job %s went from state %d to %d", j.ID, j.state, to)
+	}
+	j.state = to
+	if to != jobWaiting && to != jobDispatched {
+		p.ages.remove(j)
+	}
+}
+
+// runHistory records the runs of a job that did not succeed.
+type runHistory struct {
+	interruptions uint32
+	failures      []Failure
+	past          []attempt     // attempts that may still confirm, the last maxHistory
+	deaths        uint32        // workers that died while they held it
+	lived         time.Duration // the longest time for which it ran in a process that died
+	due           time.Duration
+	snoozed       bool // due is the end of a snooze, not of a backoff
+	heapIndex     int
+	misses        []miss        // the last maxHistory
+	waitsUntil    time.Duration // the end of its wait for another pod, 0 before that has begun
+	aside         bool          // is in the list of retries, if it is waiting
+}
+
+// Failure is one charged attempt of a job.
+type Failure struct {
+	Attempt uint32
+	// Worker is the identity of the worker that had it.
+	Worker string
+	// At is when the producer learned of it.
+	At     time.Duration
+	Reason string
+}
+
+// attempt is a run that ended without an outcome. It may continue at its worker.
+type attempt struct {
+	token uint64
+	peer  Peer
+}
+
+// Interruptions counts the runs that were cut short without a charge, as by a lost node.
+func (j *Job) Interruptions() uint32 { return j.readRuns().interruptions }
+
+// Failures are the charged attempts, the last maxHistory of them.
+func (j *Job) Failures() []Failure { return j.readRuns().failures }
+
+// Body returns the payload, or the zero value while only the queue has it.
+func (j *Job) Body() Payload {
+	if j.Payload == nil {
+		return Payload{}
+	}
+	return *j.Payload
+}
+
+// readRuns returns a copy of the job's history, which is empty for most jobs.
+func (j *Job) readRuns() runHistory {
+	if j.runs == nil {
+		return runHistory{}
+	}
+	return *j.runs
+}
+
+// editRuns returns the job's history, and creates it if there is none.
+func (j *Job) editRuns() *runHistory {
+	if j.runs == nil {
+		j.runs = &runHistory{}
+	}
+	return j.runs
+}

@@ -1,0 +1,191 @@
+package core
+
+import (
+	"container/heap"
+	"slices"
+	"time"
+)
+
+// This file has every way into the backlog.
+
+// line returns the list in which a job waits.
+func (p *Producer) line(j *Job) *pool {
+	switch {
+	case j.solo:
+		return &p.solos
+	case j.runs != nil && j.runs.aside:
+		return &p.retries
+	case j.loaded && p.settles():
+		return &p.loaded
+	}
+	return &p.waiting
+}
+
+// backlog counts the jobs in all lines.
+func (p *Producer) backlog() int {
+	return p.waiting.length + p.retries.length + p.loaded.length + p.solos.length
+}
+
+// wait marks a job as waiting.
+func (p *Producer) wait(now time.Duration, j *Job) {
+	p.setState(j, jobWaiting)
+	p.ages.add(now, j)
+	if j.runs != nil {
+		j.runs.aside = false
+	}
+}
+
+// enqueue puts a job at the end of the backlog.
+func (p *Producer) enqueue(now time.Duration, j *Job) {
+	p.wait(now, j)
+	l := p.line(j)
+	p.leave(l, j)
+	l.pushBack(j)
+}
+
+// requeue puts a job at the head of the backlog, behind the older jobs there.
+func (p *Producer) requeue(now time.Duration, j *Job) {
+	p.wait(now, j)
+	if p.paged(j) { // it was adopted or delayed
+		p.want(j)
+	}
+	p.line(j).pushFront(j)
+}
+
+// takeLast removes the last sequence from a binding, and returns its job for a requeue. It returns
+// nil if the sequence has no job, or a canceled one, which it drops.
+func (p *Producer) takeLast(now time.Duration, b *binding) *Job {
+	j := b.jobs.popBack()
+	b.dispatched--
+	if j == nil {
+		return nil
+	}
+	b.held--
+	j.binding = nil
+	if j.canceled {
+		p.drop(now, j)
+		return nil
+	}
+	p.requeued++
+	return j
+}
+
+// requeueUnstarted requeues the jobs above a sequence, which a leaving worker has not started.
+func (p *Producer) requeueUnstarted(now time.Duration, b *binding, keep uint64) {
+	for b.dispatched > keep && b.jobs.length > 0 {
+		if j := p.takeLast(now, b); j != nil {
+			p.requeue(now, j)
+		}
+	}
+}
+
+// requeueAll requeues the jobs of a binding that has ended.
+func (p *Producer) requeueAll(now time.Duration, b *binding, why Reason) {
+	// A worker that says its end, or is watched, ends alone: its process lives on.
+	alone := b.held == 1 && (why == ReasonStopped || !b.company(b.first()))
+	if b.holds() > 0 {
+		b.process.ended = p.tokens
+	}
+	e := &endedBinding{peer: b.peer, at: now, dispatched: b.dispatched}
+	for b.jobs.length > 0 {
+		j := p.takeLast(now, b)
+		if j == nil {
+			continue
+		}
+		if why != ReasonIllegal { // it may continue there, and then its confirmation counts
+			t := j.editRuns()
+			t.past = keepLast(append(t.past, attempt{token: j.token, peer: b.peer}))
+			e.held = append(e.held, heldJob{sequence: j.sequence, id: j.ID, token: j.token})
+		}
+		p.requeueLost(now, b, j, why, alone)
+	}
+	if len(e.held) > 0 {
+		p.ended[b.id] = e
+	}
+}
+
+// requeueLost requeues a job whose binding has ended. After the death of a worker that was not
+// leaving, the job is charged or becomes a suspect. Every other end is an interruption.
+//
+// A job can cause its interruptions too: the kubelet kills a pod that fills its disk, and a job may
+// be longer than any drain. So a job whose pod was killed becomes a suspect, and so does one that
+// is interrupted very often. It is charged only once it runs alone.
+func (p *Producer) requeueLost(now time.Duration, b *binding, j *Job, why Reason, alone bool) {
+	vanished := why == ReasonGone || why == ReasonReplaced
+	died := (vanished || why == ReasonStopped) && !b.draining
+	killed := vanished && b.draining || why == ReasonPodEnded
+	ran := j.sequence <= b.started
+	switch {
+	case died && (!alone || !ran): // it may have run, for less than the worker takes to say so
+		if ran {
+			p.failedAt(now, b.pod, j)
+		}
+		p.suspect(now, b, j)
+	case died:
+		p.chargeDeath(now, b, j, string(why))
+	case !ran:
+		p.requeue(now, j)
+	case !killed && j.Interruptions() < maxInterruptions:
+		j.editRuns().interruptions++
+		p.requeue(now, j)
+	case !alone || !j.solo:
+		j.editRuns().interruptions++
+		p.suspect(now, b, j)
+	case killed:
+		p.chargeDeath(now, b, j, "pod evicted or killed")
+	default:
+		p.chargeDeath(now, b, j, "interrupted too often: "+string(why))
+	}
+}
+
+// requeueRecalled dispatches a recalled job to the worker for which it was recalled. It requeues
+// the job if that worker is busy by now, or if packed dispatch may find a better one.
+func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint64, j *Job) {
+	var target *binding
+	if i := slices.IndexFunc(b.recalls, func(r recall) bool { return r.sequence == sequence }); i >= 0 {
+		target = p.bindings[b.recalls[i].target]
+		b.recalls = slices.Delete(b.recalls, i, i+1)
+	}
+	if target != nil {
+		p.expect(target, false)
+	}
+	switch {
+	case target == nil || p.cfg.Packed || target.held > 0 || target.free() == 0:
+		p.requeue(now, j)
+	case !p.avoids(now, j, target):
+		p.assign(now, target, j)
+	default:
+		p.requeue(now, j)
+		if p.line(j) == &p.waiting { // from there it would return to a busy worker
+			p.setAside(now, j)
+		}
+	}
+}
+
+// requeueDue moves the delayed jobs that are due to the backlog.
+func (p *Producer) requeueDue(now time.Duration) {
+	for len(p.delayed) > 0 && p.delayed[0].runs.due <= now {
+		if j := heap.Pop(&p.delayed).(*Job); p.sample(j) {
+			p.requeue(now, j)
+		} else {
+			p.enqueue(now, j)
+		}
+	}
+}
+
+// Redrive gives a dead letter all its attempts again and puts it at the pool's
+// end. It tells whether there is such a dead letter.
+func (p *Producer) Redrive(now time.Duration, id string) bool {
+	j := p.jobs[id]
+	if p.stopped || j == nil || j.state != jobDead {
+		return false
+	}
+	p.dead.remove(j)
+	p.unsaved(j)
+	j.Attempt, j.solo = 1, false
+	t := j.editRuns()
+	t.failures, t.misses, t.deaths = nil, nil, 0
+	p.enqueue(now, j)
+	p.pump(now)
+	return true
+}
