@@ -36,7 +36,7 @@ type Filter struct {
 
 	// After is the Next of the page before, which had the same selection.
 	After string
-	// Limit is the highest number of jobs in the page. 0 means DefaultLimit.
+	// Limit is the highest number of jobs or reasons in the answer. 0 means DefaultLimit.
 	Limit int
 }
 

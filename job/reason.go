@@ -13,6 +13,8 @@ type Reasons struct {
 	Reasons []Reason `json:"reasons"`
 	// Others counts the selected jobs that have other reasons.
 	Others int `json:"others,omitempty"`
+	// Next is set if only a part of the jobs was examined. It is the Filter.After of the next part.
+	Next string `json:"next,omitempty"`
 }
 
 // Reason counts the jobs whose reasons have one pattern.

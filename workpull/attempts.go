@@ -8,17 +8,12 @@ import (
 
 	"github.com/tochemey/goakt/v3/actor"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
 // FailedAttempt is one charged attempt of a job.
-type FailedAttempt struct {
-	Attempt int `json:"attempt"`
-	// Worker is the identity of the worker that had it.
-	Worker string    `json:"worker,omitempty"`
-	Time   time.Time `json:"time"`
-	Reason string    `json:"reason,omitempty"`
-}
+type FailedAttempt = job.Failure
 
 // DeadLetter is a job that is out of attempts, or that a worker answered with Dead.
 type DeadLetter struct {
@@ -39,18 +34,10 @@ type DeadLetter struct {
 // maxDeadLetters bounds one answer of DeadLetters.
 const maxDeadLetters = 10_000
 
-func (n *node) history(failures []core.Failure) []FailedAttempt {
-	history := make([]FailedAttempt, len(failures))
-	for i, f := range failures {
-		history[i] = FailedAttempt{Attempt: int(f.Attempt), Worker: f.Worker, Time: n.origin.Add(f.At), Reason: f.Reason}
-	}
-	return history
-}
-
 func (n *node) deadLetter(j *core.Job) DeadLetter {
 	return DeadLetter{
 		MessageID: j.ID, StoreSequence: j.StoreSequence, Attempts: int(j.Attempt - 1), Interruptions: int(j.Interruptions()),
-		History: n.history(j.Failures()), TypeURL: j.Body().TypeURL, Payload: j.Body().Value,
+		History: core.DescribeFailures(n.origin, j.Failures()), TypeURL: j.Body().TypeURL, Payload: j.Body().Value,
 	}
 }
 
@@ -133,8 +120,8 @@ func deadLetters(ctx context.Context, producer *actor.PID, limit int) ([]DeadLet
 	return letters, epoch, nil
 }
 
-// Redrive gives a dead letter all its attempts again and puts it at the end of
-// the pool. It returns ErrNoDeadLetter when there is none under that id. With a
+// Redrive puts a dead letter or a delayed job at the end of the backlog. A dead letter gets all its
+// attempts again. Redrive returns ErrNoDeadLetter when the id has neither. With a
 // durable queue it returns when the queue has stored the change, so that no restart
 // undoes it. When ctx ends first, the change may still be made.
 func Redrive(ctx context.Context, producer *actor.PID, messageID string) error {
@@ -181,8 +168,7 @@ func orderDead(ctx context.Context, what string, producer *actor.PID, id string,
 		if do(p, now, id) {
 			return false
 		}
-		_, held := p.Explain(id)
-		found = stays || !held
+		found = stays || p.Job(id) == nil
 		return true
 	})
 	if err == nil && !found {
@@ -207,61 +193,10 @@ func (c *producerController) obey(now time.Duration) {
 		}
 		over := m.do(c.core, now)
 		if over {
+			c.reportBacklog(false) // the caller may submit a job next
 			close(m.done)
 		}
 		return over
 	})
 	c.carryOut(now)
-}
-
-// JobState is where a job is and why (B12).
-type JobState struct {
-	// State is stored, waiting, buffered, running, delayed or dead.
-	State string
-	// Worker is the identity of the worker that has it.
-	Worker string
-	// Attempt is the attempt under way, or the next one.
-	Attempt, Interruptions int
-	History                []FailedAttempt
-	// Due is when a delayed job is given out again.
-	Due time.Time
-	// Alone tells that the job goes to a process that holds nothing else in any
-	// of its workers, because several processes died while they held it.
-	Alone bool
-	// Canceled reports that Cancel was called for the job, which has not ended yet.
-	Canceled bool
-}
-
-// Explain tells where a job of a producer endpoint is. It returns
-// ErrUnknownJob for one that the controller does not hold: it was never
-// accepted, or is done. While the controller loads its queue, Explain waits.
-func Explain(ctx context.Context, producer *actor.PID, messageID string) (JobState, error) {
-	e, ok := endpointOf(producer)
-	if !ok {
-		return JobState{}, fmt.Errorf("explain %s: %w", messageID, ErrNotEndpoint)
-	}
-	var state JobState
-	found := false
-	err := orderUntil(ctx, producer, func(p *core.Producer, _ time.Duration) (over bool) {
-		if loading(producer, p) {
-			return false
-		}
-		s, held := p.Explain(messageID)
-		found = held
-		state = JobState{
-			State: s.State, Worker: s.Worker, Attempt: int(s.Attempt), Interruptions: int(s.Interruptions),
-			History: e.node.history(s.Failures), Alone: s.Alone, Canceled: s.Canceled,
-		}
-		if s.State == core.StateDelayed {
-			state.Due = e.node.origin.Add(s.Due)
-		}
-		return true
-	})
-	if err == nil && !found {
-		err = ErrUnknownJob
-	}
-	if err != nil {
-		return JobState{}, fmt.Errorf("explain %s: %w", messageID, err)
-	}
-	return state, nil
 }

@@ -51,9 +51,9 @@ func (c *cancellation) advance(p *core.Producer, now time.Duration) (over bool) 
 	if j := p.Cancel(now, c.id); j != nil {
 		c.job = j
 	}
-	s, held := p.Explain(c.id)
-	c.running = held && s.State == core.StateRunning
-	return (!held || c.running) && p.Kept(c.id)
+	j := p.Job(c.id)
+	c.running = j != nil && j.Phase() == core.StateRunning
+	return (j == nil || c.running) && p.Kept(c.id)
 }
 
 // Canceled tells the worker actor that the job of its Delivery was canceled. The actor should

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/goaktpb"
+	"golang.org/x/time/rate"
 
 	"github.com/workpull/operator/workpull/internal/core"
 	"github.com/workpull/operator/workpull/internal/wire"
@@ -29,6 +30,7 @@ type endpoint struct {
 	spec    *spec
 	mailbox *mailbox
 	pulses  pulses
+	scans   *rate.Limiter
 
 	// Of the actor's own turns.
 	start    *actor.Context
@@ -47,7 +49,7 @@ type endpoint struct {
 var _ actor.Actor = (*endpoint)(nil)
 
 func newEndpoint(n *node, s *spec) *endpoint {
-	return &endpoint{node: n, spec: s, mailbox: newMailbox()}
+	return &endpoint{node: n, spec: s, mailbox: newMailbox(), scans: rate.NewLimiter(scanRate, scanBurst)}
 }
 
 // PreStart implements actor.Actor.

@@ -3,12 +3,14 @@ package workpull
 import (
 	"fmt"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/tochemey/goakt/v3/actor"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/codec"
 	"github.com/workpull/operator/workpull/internal/core"
 	"github.com/workpull/operator/workpull/internal/wire"
@@ -54,6 +56,13 @@ type Produced struct {
 	session, token uint64
 	id             string
 	payload        core.Payload
+	note           *note
+}
+
+// note is what WithReceipt adds to a Produced.
+type note struct {
+	received time.Time
+	digest   uint64
 }
 
 // NewProduced answers request with a job. The payload is encoded here, once;
@@ -81,6 +90,22 @@ func NewProduced(request *RequestNext, messageID string, payload proto.Message) 
 	return &Produced{session: request.session, token: request.token, id: messageID, payload: encoded}, nil
 }
 
+// WithReceipt returns the same answer with two values that Lookup and List report for the job: when
+// the program received it, and a digest of the program's choice. No queue stores them.
+func (m *Produced) WithReceipt(received time.Time, digest uint64) *Produced {
+	with := *m
+	with.note = &note{received, digest}
+	return &with
+}
+
+// receipt returns the note on a controller's clock, or nil.
+func (m *Produced) receipt(origin time.Time) *core.Receipt {
+	if m.note == nil {
+		return nil
+	}
+	return &core.Receipt{Received: m.note.received.Sub(origin), Digest: m.note.digest}
+}
+
 // MessageID of the job.
 func (m *Produced) MessageID() string { return m.id }
 
@@ -103,10 +128,21 @@ type Stored struct {
 	session, token uint64
 	id             string
 	sequence       uint64
+	known          *job.Info
 }
 
 // MessageID of the job.
 func (m *Stored) MessageID() string { return m.id }
+
+// Known describes the job that had the MessageID already, and reports whether there was one. If so,
+// the Produced has created no job. It may also be a job that the same program produced for an
+// earlier session, without getting Stored.
+func (m *Stored) Known() (job.Info, bool) {
+	if m.known == nil {
+		return job.Info{}, false
+	}
+	return *m.known, true
+}
 
 // StoreSequence is the job's place in the order of stored jobs.
 func (m *Stored) StoreSequence() uint64 { return m.sequence }

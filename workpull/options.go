@@ -58,9 +58,11 @@ type spec struct {
 	stays        bool // relocation is disabled
 
 	// of a producer
-	producer core.ProducerConfig
-	queue    DurableWorkQueue // nil is none
-	retry    queueRetry
+	producer     core.ProducerConfig
+	queue        DurableWorkQueue // nil is none
+	retry        queueRetry
+	history      *core.History   // nil is none
+	backlogWatch func(full bool) // nil without a limit
 
 	// of a worker
 	follows  string

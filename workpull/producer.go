@@ -10,6 +10,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/goaktpb"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/codec"
 	"github.com/workpull/operator/workpull/internal/core"
 	"github.com/workpull/operator/workpull/internal/outbox"
@@ -28,20 +29,21 @@ type producerController struct {
 	failed   atomic.Bool
 
 	// mu guards the turns against PostStop, which GoAkt runs beside them.
-	mu       sync.Mutex
-	begun    bool
-	stopped  bool
-	core     *core.Producer
-	self     *actor.PID
-	peer     core.Peer // self
-	noSender *actor.PID
-	timer    *time.Timer
-	recall   *time.Timer
-	bound    map[core.Peer]*carrier
-	unbound  []*carrier // in this turn
-	pulse    core.Pulse // after the last turn
-	commands []*command // that are not over
-	full     bool       // the queue had no room for the last job
+	mu          sync.Mutex
+	begun       bool
+	stopped     bool
+	core        *core.Producer
+	self        *actor.PID
+	peer        core.Peer // self
+	noSender    *actor.PID
+	timer       *time.Timer
+	recall      *time.Timer
+	bound       map[core.Peer]*carrier
+	unbound     []*carrier // in this turn
+	pulse       core.Pulse // after the last turn
+	commands    []*command // that are not over
+	backlogFull bool       // as the watch was last told
+	full        bool       // the queue had no room for the last job
 }
 
 // carrier brings messages to the controller of one binding.
@@ -62,6 +64,7 @@ func newProducerController(e *endpoint, self *actor.PID) (*producerController, e
 	if err != nil {
 		return nil, err
 	}
+	machine.Local = core.Local{Origin: e.node.origin, History: e.spec.history, Limited: e.spec.backlogWatch != nil}
 	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, core: machine}
 	c.mailbox.ours, c.mailbox.at, c.mailbox.handle = c.frequent, c.fromActor, c.here
 	return c, nil
@@ -173,7 +176,7 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 			c.arm()
 		}
 	case *Produced:
-		c.core.Produced(now, c.local(ctx), m.session, m.token, m.id, m.payload)
+		c.core.Produced(now, c.local(ctx), m.session, m.token, m.id, m.payload, m.receipt(c.node.origin))
 	case *StoredAck:
 		c.core.StoredAck(now, c.local(ctx), m.session, m.token)
 	case *registration:
@@ -245,6 +248,7 @@ func (c *producerController) start(ctx *actor.ReceiveContext, now time.Duration)
 	c.peer = core.Peer(c.self.ID())
 	c.node.enter(companion{pid: c.self, endpoint: c.endpoint})
 	c.core.Start(now, randomID(), c.endpoint.takeQueue())
+	c.reportBacklog(true)
 	c.arm()
 }
 
@@ -297,7 +301,7 @@ func (c *producerController) setRecall() {
 	c.recall = time.AfterFunc(core.RecallDelay, func() { _ = self.Tell(context.Background(), self, &recallDue{}) })
 }
 
-// lost tells the core of every node at the host, or of one.
+// lost reports each matching worker address to the core as lost.
 func (c *producerController) lost(now time.Duration, m *peerLost) {
 	hosts := map[string]struct{}{}
 	for _, to := range c.bound {
@@ -312,10 +316,12 @@ func (c *producerController) lost(now time.Duration, m *peerLost) {
 
 // carryOut does what the core asks for, in order, until it asks for nothing.
 func (c *producerController) carryOut(now time.Duration) {
+	c.reportBacklog(false) // before the producer actor hears of this turn
 	for effects := c.core.Take(); len(effects) > 0; effects = c.core.Take() {
 		for i := range effects {
 			c.do(now, &effects[i])
 		}
+		c.reportBacklog(false)
 	}
 	for i, from := range c.unbound {
 		c.drop(from)
@@ -337,7 +343,7 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 	case core.Stored:
 		c.tellActor(&Stored{
 			parties: c.parties(), producer: c.endpoint.spec.name, session: e.Session, token: e.Token,
-			id: e.Job.ID, sequence: e.Job.StoreSequence,
+			id: e.Job.ID, sequence: e.Job.StoreSequence, known: c.known(now, e),
 		})
 	case core.DeliveryConfirmed:
 		c.tellActor(&DeliveryConfirmed{
@@ -389,6 +395,18 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 		c.failed.Store(true)
 		c.node.publish(c.endpoint, ReliableDeliveryStage(e.Stage), e.Err)
 	}
+}
+
+// known describes the job of a Stored if it existed before. Otherwise it returns nil.
+func (c *producerController) known(now time.Duration, e *core.Effect) *job.Info {
+	if !e.Known {
+		return nil
+	}
+	info, ok := c.core.Lookup(now, e.Job.ID)
+	if !ok { // only the queue knows it
+		info = c.core.Describe(e.Job)
+	}
+	return &info
 }
 
 func (c *producerController) parties() parties { return parties{endpoint: c.actor, controller: c.self} }

@@ -60,7 +60,7 @@ func (c *producerController) tune(now time.Duration, m *tune) {
 	close(m.done)
 }
 
-// producerConfig is that of the endpoint's next controller.
+// producerConfig returns the settings for the next controller.
 func (e *endpoint) producerConfig() core.ProducerConfig {
 	e.mu.Lock()
 	defer e.mu.Unlock()

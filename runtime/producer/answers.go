@@ -6,26 +6,21 @@ import (
 	"net/http"
 	"strconv"
 	"time"
+
+	"github.com/workpull/operator/job"
 )
 
 // State is the state of a job in the HTTP API.
-type State string
+type State = job.State
 
-// The states of a job.
+// The states of a job, which package job describes.
 const (
-	// Waiting jobs are accepted and have not reached a worker's handler.
-	Waiting State = "waiting"
-	// Running jobs are in a worker's handler.
-	Running State = "running"
-	// Delayed jobs failed or were snoozed, and will run again later.
-	Delayed State = "delayed"
-	// Dead jobs have run out of attempts, or their handler gave up. They are kept
-	// until they are redriven or dropped.
-	Dead State = "dead"
-	// Done jobs were completed and confirmed by a worker.
-	Done State = "confirmed"
-	// Dropped jobs were canceled, or were dead and have been discarded.
-	Dropped State = "dropped"
+	Waiting = job.Waiting
+	Running = job.Running
+	Delayed = job.Delayed
+	Dead    = job.Dead
+	Done    = job.Confirmed
+	Dropped = job.Dropped
 )
 
 // Problem is the body of an error response.
@@ -44,35 +39,22 @@ type Submitted struct {
 	State State `json:"state"`
 }
 
-// JobStatus is the response of GET /v1/jobs/{id}.
+// JobStatus decodes a part of the response of GET /v1/jobs/{id}. [job.Info] decodes all of it,
+// and describes the fields.
 type JobStatus struct {
-	// ID is the job's id.
-	ID string `json:"id"`
-	// State is the job's state.
-	State State `json:"state"`
-	// Canceling is set for a canceled job that has not ended yet.
-	Canceling bool `json:"canceling,omitempty"`
-	// Attempt counts from 1. It is the current attempt of a running job, the last
-	// attempt of a dead job, and otherwise the next attempt.
-	Attempt int `json:"attempt,omitempty"`
-	// Interruptions counts the runs that were cut short without using an attempt, as by an
-	// eviction. It is set until the job is confirmed or dropped.
-	Interruptions int `json:"interruptions,omitempty"`
-	// Reason is the error of the last failed attempt of a delayed or dead job.
-	Reason string `json:"reason,omitempty"`
-	// Worker is the identity of the worker endpoint that runs the job.
-	Worker string `json:"worker,omitempty"`
-	// Pod is the name of that worker's pod. For a delayed or dead job, it is the pod of
-	// the last failed attempt.
-	Pod string `json:"pod,omitempty"`
-	// Received, Accepted and Confirmed are the times of these steps. A time may be
-	// missing if the step happened before this process started.
+	ID        string     `json:"id"`
+	State     State      `json:"state"`
+	Canceling bool       `json:"canceling,omitempty"`
+	Attempt   int        `json:"attempt,omitempty"`
+	Reason    string     `json:"reason,omitempty"`
+	Worker    string     `json:"worker,omitempty"`
+	Pod       string     `json:"pod,omitempty"`
 	Received  *time.Time `json:"received,omitempty"`
 	Accepted  *time.Time `json:"accepted,omitempty"`
 	Confirmed *time.Time `json:"confirmed,omitempty"`
 }
 
-// Conflict is the body of a 409 response: the job's state does not allow the request.
+// Conflict decodes the body of a 409 response: the job's state does not allow the request.
 type Conflict struct {
 	Problem
 	JobStatus

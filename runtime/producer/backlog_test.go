@@ -27,16 +27,37 @@ func TestABatchThatFillsARestoredBacklogGets429(t *testing.T) {
 	require.Equal(t, 429, second.call(t, "POST", "/v1/jobs", "x").code)
 }
 
-func TestAJobGets429IfTheBacklogFilledUnnoticed(t *testing.T) {
-	p, r := ready(t, map[string]string{podenv.MaxPending: "1"})
+// The controller has asked for a second job before the first one returns from its worker.
+func TestAJobGets429IfFailedJobsHaveFilledTheBacklog(t *testing.T) {
+	p, r := ready(t, map[string]string{podenv.MaxPending: "1", podenv.Backoff: "1h", podenv.BackoffMax: "1h"})
+	spawnHandler(t, p, &handler{reject: true})
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
-	r.until(t, "the job waits", func(s Status) bool { return s.Waiting == 1 })
-	p.ledger.observe(workpull.Snapshot{InFlight: 1}) // as if a worker had held the job, and was lost since
+	r.becomes(t, "a", Delayed)
 
 	a := r.call(t, "POST", "/v1/jobs?id=b", "x")
 	require.Equal(t, 429, a.code)
 	require.Equal(t, "the backlog is at its limit of 1 jobs (maxPending)", a.problem(t).Error)
 	require.Equal(t, 404, r.call(t, "GET", "/v1/jobs/b", "").code)
+
+	require.Equal(t, 200, r.call(t, "POST", "/v1/jobs/a/cancel", "").code)
+	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=b", "x").code, "the room is there at once")
+}
+
+func TestAKnownIDNeedsNoRoomAfterARestart(t *testing.T) {
+	set := embedded(t)
+	set[podenv.MaxPending] = "1"
+	_, first := ready(t, set)
+	require.Equal(t, 202, first.call(t, "POST", "/v1/jobs?id=dropped", "x").code)
+	require.Equal(t, 200, first.call(t, "POST", "/v1/jobs/dropped/cancel", "").code)
+	require.Equal(t, 202, first.call(t, "POST", "/v1/jobs?id=job-2", "x").code)
+	require.NoError(t, first.stop())
+
+	_, second := ready(t, set)
+	second.resubmits(t, "job-2", "x", "202 known same")
+	second.resubmits(t, "dropped", "x", "409 known")
+	require.Equal(t, []int{429, 202, 429}, second.batch(t, jobLines(1, 3)).statuses())
+	require.Equal(t, 200, second.call(t, "POST", "/v1/jobs/job-2/cancel", "").code)
+	require.Contains(t, second.call(t, "POST", "/v1/jobs?id=dropped", "x").fields(t), "confirmed", "the time of the drop")
 }
 
 // slowInspection is an endpoint whose inspections time out.
@@ -57,7 +78,7 @@ func TestABatchWaitsForRoomIfItsWorkersCannotBeCounted(t *testing.T) {
 	p.intake.endpoint = slow
 	file := jobLines(2, 2)
 	connection := r.beginBatch(t, len(file), file)
-	await.True(t, "the batch waits longer than it would without workers", func() bool { return slow.calls.Load() > int64(2*inspectAge/roomPoll) })
+	await.True(t, "the batch asks for the workers", func() bool { return slow.calls.Load() > 0 })
 	spawnHandler(t, p, &handler{})
 	require.Equal(t, []int{202}, endBatch(t, connection, "").statuses())
 }

@@ -74,14 +74,13 @@ var _ control.CheckpointSource = (*controlService)(nil)
 // Checkpoint implements control.CheckpointSource.
 func (c *controlService) Checkpoint(ctx context.Context, token string) (int, func(), error) {
 	_, queue, _ := c.source.parts()
-	loaded, open := queue.(*loadedQueue)
-	if !open {
+	if queue == nil {
 		if err := c.watch.trouble(); err != nil {
 			return 0, nil, err
 		}
 		return 0, nil, errors.New("no embedded queue is open: the producer is starting or stopping, or has another kind of queue")
 	}
-	q, embedded := loaded.durable.(*embeddedQueue)
+	q, embedded := queue.(*embeddedQueue)
 	if !embedded {
 		return 0, nil, errors.New("the queue is not an embedded one")
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,11 +27,9 @@ const (
 	// while their bodies have pipelineBytes.
 	pipelineLines = 4 * credits
 	pipelineBytes = 4 << 20
-	// roomPoll is how often a batch looks for room in a full backlog.
-	roomPoll = 5 * time.Millisecond
-	// batchCompare is for how long a batch reads bodies from the queue to compare them. A slow
-	// queue must not use up the time for the upload.
-	batchCompare = 5 * time.Second
+	// batchQuestions is how long a batch waits in total for the queue to return bodies, and to
+	// look up the ids that find no room. A slow queue must not use up the time for the upload.
+	batchQuestions = 5 * time.Second
 )
 
 // batches is what the batches of an intake share. The time limits are fields, so that tests can set them.
@@ -70,7 +69,7 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 	// The lines that have arrived are submitted even if the connection breaks.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), i.batches.upload+i.acceptWithin)
 	defer cancel()
-	b := &batch{intake: i, request: r, answers: newBatchAnswers(i.batches.lines), room: i.batches.batchRoom, compareUntil: time.Now().Add(batchCompare)}
+	b := &batch{intake: i, request: r, answers: newBatchAnswers(i.batches.lines), questions: batchQuestions}
 	refused := b.submitAll(ctx, newLineReader(i.batchBody(w, r), i.maxBytes.Load()))
 	_ = connection.SetWriteDeadline(time.Now().Add(writeTimeout))
 	if refused != nil {
@@ -115,10 +114,10 @@ type batch struct {
 	request *http.Request
 	answers *batchAnswers
 
-	pipeline     []batchLine // the lines whose answers are not noted yet, in order
-	bytes        int         // of their bodies
-	room         time.Duration
-	compareUntil time.Time
+	pipeline  []batchLine   // the lines whose answers are not noted yet, in order
+	bytes     int           // of their bodies
+	waited    time.Duration // for room in the backlog
+	questions time.Duration // what is left of batchQuestions
 	// halt is the answer for all further new jobs, once a line got 429 or 503. So the lines do not
 	// wait for a stalled queue one after the other, and no job that is read later overtakes the refused one.
 	// Lines that are in the pipeline already may still be accepted.
@@ -193,7 +192,7 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 	}
 }
 
-func (l *batchLine) decided() bool { return l.reply != nil || l.ticket.settled() }
+func (l *batchLine) decided() bool { return l.reply != nil || l.ticket.isSettled() }
 
 // read returns the job of a line, or its answer. It checks in the order of POST /v1/jobs.
 func (b *batch) read(ctx context.Context, text inputLine) (string, *jobpb.Job, *reply) {
@@ -201,7 +200,7 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, *jobpb.Job, *
 	if refused != nil {
 		return post.id, nil, refused
 	}
-	early := b.intake.screen(ctx, post.id)
+	early := b.intake.screen(post.id)
 	for _, name := range []string{"Traceparent", "Tracestate"} {
 		post.header[name] = b.request.Header[name]
 	}
@@ -219,44 +218,47 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, *jobpb.Job, *
 	return post.id, job, nil
 }
 
-// hand gives a job to the endpoint, unless the batch has halted.
+// hand gives a job to the inbox, unless the batch has halted.
 func (b *batch) hand(ctx context.Context, id string, job *jobpb.Job) (*ticket, *reply) {
-	if b.halt != nil {
-		if _, known := b.intake.ledger.find(id); known && b.halt.code == http.StatusTooManyRequests {
-			return b.intake.hand(ctx, id, job) // it needs no room
-		}
+	switch {
+	case b.halt == nil:
+		return b.intake.hand(ctx, id, job), nil
+	case b.halt.code != http.StatusTooManyRequests:
 		return nil, b.halt
 	}
-	if t, full := b.intake.hand(ctx, id, job); full == nil {
-		return t, nil
-	}
-	return b.handWhenRoom(ctx, id, job)
+	return nil, b.ask(ctx, func(ctx context.Context) *reply {
+		return b.intake.compare(ctx, b.intake.answerFull(ctx, id), job.GetBody())
+	})
 }
 
-// handWhenRoom waits for workers to make room in the backlog. A batch arrives faster than any
-// worker runs, so it would otherwise be refused after maxPending lines however fast they are.
-func (b *batch) handWhenRoom(ctx context.Context, id string, job *jobpb.Job) (*ticket, *reply) {
-	b.drain(ctx)
-	if b.halt != nil {
-		return nil, b.halt
-	}
-	patience := min(b.intake.batches.lineRoom, b.room)
-	if held, err := b.intake.endpoint.inspect(ctx); err == nil && len(held.Workers) == 0 {
-		patience = min(patience, inspectAge) // only until the count of waiting jobs is fresh
-	}
+// ask calls a function that may wait for the queue, within what is left of batchQuestions.
+func (b *batch) ask(ctx context.Context, question func(context.Context) *reply) *reply {
+	ctx, cancel := context.WithTimeout(ctx, b.questions)
+	defer cancel()
 	began := time.Now()
-	defer func() { b.room -= time.Since(began) }()
-	poll := time.NewTicker(roomPoll)
-	defer poll.Stop()
-	for {
-		if closed := b.intake.checkAccepting(); closed != nil {
-			return nil, closed
+	defer func() { b.questions -= time.Since(began) }()
+	return question(ctx)
+}
+
+// waitForRoom waits for workers to make room in the backlog for the first line of the pipeline. A
+// batch arrives faster than any worker runs, so it would otherwise be refused after maxPending lines.
+// If no room comes, it withdraws the queued lines. It begins with the last, so that none overtakes another.
+func (b *batch) waitForRoom(ctx context.Context, first *ticket) {
+	i, began := b.intake, time.Now()
+	if held, err := i.endpoint.inspect(ctx); err != nil || len(held.Workers) > 0 {
+		i.wait(b.request.Context(), first, began.Add(min(i.batches.lineRoom, i.batches.batchRoom-b.waited)), nil)
+	}
+	b.waited += time.Since(began)
+	if !i.inbox.queued(first.submission) || i.accepting() != accepting {
+		return
+	}
+	for _, line := range slices.Backward(b.pipeline) {
+		if t := line.ticket; t != nil && !t.noRoom {
+			t.noRoom = i.inbox.withdraw(t.submission)
 		}
-		last := time.Since(began) >= patience || b.request.Context().Err() != nil
-		if t, full := b.intake.hand(ctx, id, job); full == nil || last {
-			return t, full
-		}
-		<-poll.C
+	}
+	if first.noRoom {
+		b.haltAfter(i.answerFull(ctx, ""))
 	}
 }
 
@@ -273,18 +275,24 @@ func (b *batch) haltAfter(r *reply) {
 // answerFirst waits for the oldest line of the pipeline, and notes its answer.
 func (b *batch) answerFirst(ctx context.Context) {
 	line := b.pipeline[0]
+	if line.ticket != nil {
+		line.reply = b.await(ctx, line.ticket, line.body)
+		b.haltAfter(line.reply)
+	}
 	b.pipeline[0] = batchLine{}
 	b.pipeline, b.bytes = b.pipeline[1:], b.bytes-len(line.body)
-	if line.ticket != nil {
-		line.reply = b.intake.await(ctx, line.ticket)
-		b.haltAfter(line.reply)
-		if line.reply.Known {
-			ctx, cancel := context.WithDeadline(ctx, b.compareUntil)
-			defer cancel()
-			b.intake.compare(ctx, line.reply, line.body)
-		}
-	}
 	b.answers.add(line)
+}
+
+// await returns the answer for the first line of the pipeline. The wait for room does not count
+// against a line's deadline.
+func (b *batch) await(ctx context.Context, t *ticket, body []byte) *reply {
+	i := b.intake
+	if i.wait(ctx, t, t.deadline.Add(b.waited), i.inbox.whenFull()) && i.inbox.queued(t.submission) {
+		b.waitForRoom(ctx, t)
+	}
+	i.wait(ctx, t, t.deadline.Add(b.waited), nil)
+	return b.ask(ctx, func(ctx context.Context) *reply { return i.compare(ctx, i.outcome(ctx, t), body) })
 }
 
 func (b *batch) drain(ctx context.Context) {

@@ -7,17 +7,19 @@ import (
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/workpull/operator/job"
 )
 
 // lineAnswer is the answer to one line of a batch.
 type lineAnswer struct {
 	Line   int `json:"line"`
 	Status int `json:"status"`
-	// ID hides that of JobStatus, so that a refused line can have one too.
+	// ID hides that of Info, so that a refused line can have one too.
 	ID string `json:"id,omitempty"`
 	// DuplicateOf is the earlier line that was accepted with the same id.
 	DuplicateOf int `json:"duplicateOf,omitempty"`
-	*JobStatus
+	*job.Info
 	*Problem
 	remarks
 }
@@ -55,13 +57,13 @@ func newBatchAnswers(counted *prometheus.CounterVec) *batchAnswers {
 
 func (a *batchAnswers) add(line batchLine) {
 	r := line.reply
-	told := lineAnswer{Line: line.number, Status: r.code, ID: line.id, JobStatus: r.job, Problem: r.problem, remarks: r.remarks}
+	told := lineAnswer{Line: line.number, Status: r.code, ID: line.id, Info: r.job, Problem: r.problem, remarks: r.remarks}
 	told.Warnings.checkID(line.id)
 	if r.wantedOfLine != "" {
 		told.Problem = &Problem{Error: r.problem.Error, Wanted: r.wantedOfLine}
 	}
-	if line.id == "" && line.ticket != nil {
-		told.ID, a.unnamed = line.ticket.entry.id, true
+	if line.id == "" && line.ticket != nil && !line.ticket.noRoom {
+		told.ID, a.unnamed = line.ticket.id, true
 	}
 	if temporary(r.code) {
 		a.retry = max(a.retry, r.code)

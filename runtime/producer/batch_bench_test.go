@@ -50,7 +50,7 @@ func BenchmarkSubmit(b *testing.B) {
 // embeddedIntake starts a producer, and returns a function that posts to it.
 func embeddedIntake(b *testing.B) func(path, body string) error {
 	given := map[string]string{
-		podenv.Producer: "bench", podenv.ControlPort: "0", podenv.MaxPending: "10000000",
+		podenv.Producer: "bench", podenv.ControlPort: "0", podenv.AdminPort: "0", podenv.MaxPending: "10000000",
 		podenv.Queue: podenv.QueueEmbedded, podenv.QueueDir: b.TempDir(),
 	}
 	for _, name := range []string{podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.LinkPort, podenv.IntakePort, podenv.HealthPort} {

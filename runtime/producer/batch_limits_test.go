@@ -128,7 +128,7 @@ func TestTroubleDuringABatchAnswersEveryLine(t *testing.T) {
 			p.intake.close("another producer took over the queue")
 			p.intake.connections.endAccepting()
 		},
-		errAbandoned.Error(): func(p *process) { p.ledger.abandon() },
+		errAbandoned.Error(): func(p *process) { p.inbox.abandon() },
 	} {
 		t.Run(want, func(t *testing.T) {
 			p, r := patient(t, nil)
@@ -136,9 +136,8 @@ func TestTroubleDuringABatchAnswersEveryLine(t *testing.T) {
 			p.intake.open()
 			file := jobLines(1, pipelineLines+10)
 			connection := r.beginBatch(t, len(file), file)
-			await.True(t, "the pipeline is full", func() bool { _, ok := p.ledger.find(fmt.Sprint("job-", pipelineLines)); return ok })
-			_, beyond := p.ledger.find(fmt.Sprint("job-", pipelineLines+1))
-			require.False(t, beyond)
+			await.True(t, "the pipeline is full", func() bool { return p.inbox.find(fmt.Sprint("job-", pipelineLines)) != nil })
+			require.Nil(t, p.inbox.find(fmt.Sprint("job-", pipelineLines+1)))
 			trouble(p)
 			b := endBatch(t, connection, "")
 			require.Equal(t, 503, b.code)
@@ -147,8 +146,7 @@ func TestTroubleDuringABatchAnswersEveryLine(t *testing.T) {
 			require.Contains(t, b.lines[0].Error, want)
 			require.Contains(t, b.lines[0].Wanted, `the field "id":"job-1"`)
 			require.NotContains(t, b.body, IDHeader)
-			_, left := p.ledger.find("job-1")
-			require.False(t, left, "a refused job is not stored later")
+			require.Nil(t, p.inbox.find("job-1"), "a refused job is not stored later")
 		})
 	}
 }

@@ -120,7 +120,7 @@ func patient(t *testing.T, set map[string]string) (*process, *running) {
 	p, r := inProcess(t, s)
 	i := p.intake
 	for _, limit := range []*time.Duration{
-		&p.source.timeout, &i.acceptWithin, &i.connections.lingerTime, &i.connections.lingerSilence,
+		&p.source.timeout, &i.acceptWithin, &i.compareWithin, &i.connections.lingerTime, &i.connections.lingerSilence,
 		&i.batches.silence, &i.batches.lineRoom, &i.batches.batchRoom,
 	} {
 		*limit = await.Patience

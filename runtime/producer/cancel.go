@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -16,31 +17,33 @@ func (i *intake) cancel(w http.ResponseWriter, r *http.Request) {
 	defer release()
 	switch running, err := i.endpoint.cancel(ctx, id); {
 	case err == nil && running:
-		answer(w, http.StatusAccepted, JobStatus{ID: id, State: Running, Canceling: true})
+		answer(w, http.StatusAccepted, job.Info{ID: id, State: Running, Canceling: true})
 		return
 	case err == nil:
 		answer(w, http.StatusOK, Submitted{ID: id, State: Dropped})
 		return
 	case !errors.Is(err, workpull.ErrUnknownJob):
 		denyFor(w, http.StatusServiceUnavailable, retryAfter,
-			fmt.Sprintf("job %q may not be canceled yet: %s", id, i.whyUnanswered()), tryLater)
+			fmt.Sprintf("job %q may not be canceled yet: %s", id, i.whyUnanswered(unansweredChange)), tryLater)
 		return
 	}
-	switch status, known, err := i.statusOf(ctx, id); {
-	case err == nil && !known:
-		i.denyUnknown(w, id)
-	case status.State == Dropped:
+	switch j, ok := i.find(ctx, w, id); {
+	case !ok:
+	case j.State == Dropped:
 		answer(w, http.StatusOK, Submitted{ID: id, State: Dropped})
-	case status.State == Done:
-		conflict(w, status, fmt.Sprintf("job %q is already confirmed", id), "a job that has not finished")
+	case j.State == Done:
+		i.conflict(j, fmt.Sprintf("job %q is already confirmed", id), "a job that has not finished").write(w)
 	default: // it is being accepted, or has just ended
-		i.denyUnclear(w, id, tryLater)
+		denyUnclear(w, id)
 	}
 }
 
-func (i *intake) whyUnanswered() string {
+const unansweredChange = "the queue or the worker that holds the job has not answered"
+
+// whyUnanswered returns why the producer takes no jobs, or else the given cause.
+func (i *intake) whyUnanswered(otherwise string) string {
 	if reason := i.accepting(); reason != accepting {
 		return reason
 	}
-	return "the queue or the worker that holds the job has not answered"
+	return otherwise
 }

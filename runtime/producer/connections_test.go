@@ -35,7 +35,7 @@ func TestWhoWaitsForAcceptanceIsAnsweredBeforeTheEnd(t *testing.T) {
 		}
 		answers <- a
 	}()
-	await.True(t, "the job is in the ledger", func() bool { _, ok := p.ledger.find("a"); return ok })
+	await.True(t, "the job is in the inbox", func() bool { return p.inbox.find("a") != nil })
 	p.intake.close(stopping)
 	ended := make(chan struct{})
 	go func() { p.end(); close(ended) }()
@@ -66,7 +66,7 @@ func TestALateRequestIsAnsweredBeforeTheEnd(t *testing.T) {
 // Questions wait for each other, and none longer than it may take itself: a controller
 // that does not answer would keep them one after the other.
 func TestAQuestionWaitsForOthersWithinItsTime(t *testing.T) {
-	s := newSource(newLedger(nil, 1, false))
+	s := newSource()
 	s.pid = &actor.PID{}
 	s.asking <- struct{}{}
 	ctx, cancel := context.WithCancel(t.Context())

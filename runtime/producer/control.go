@@ -14,13 +14,12 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
-// controlRetry is how long the process waits before it tries again to serve the control service.
+// controlRetry is how long the process waits before it tries again to listen on a port that is taken.
 const controlRetry = 2 * time.Second
 
 // controlService is the control service of this process, whose endpoint comes and goes.
 type controlService struct {
 	*controlendpoint.Current
-	ledger *ledger
 	source *source
 	watch  *queueWatch
 	logger *slog.Logger
@@ -53,18 +52,9 @@ func (c *controlService) Inspect(ctx context.Context) (*control.Snapshot, error)
 	return s, nil
 }
 
-// Drop implements control.Source. It also notes the end of the job for the clients of the intake.
-func (c *controlService) Drop(ctx context.Context, id string) error {
-	if err := c.Current.Drop(ctx, id); err != nil {
-		return err
-	}
-	c.ledger.giveUp(id)
-	return nil
-}
-
 // startControl serves the control service until its stop is called. With port 0 it is off.
 func (p *process) startControl() *controlService {
-	c := &controlService{Current: controlendpoint.NewCurrent(p.source.pods, p.intake.accepting), ledger: p.ledger, source: p.source, watch: p.watch, logger: p.logger}
+	c := &controlService{Current: controlendpoint.NewCurrent(p.source.pods, p.intake.accepting), source: p.source, watch: p.watch, logger: p.logger}
 	ctx, cancel := context.WithCancel(context.Background())
 	var serving sync.WaitGroup
 	switch s, port := p.settings, p.settings.ControlPort; port {
@@ -72,7 +62,11 @@ func (p *process) startControl() *controlService {
 	case s.RemotingPort, s.GossipPort, s.PeersPort, s.LinkPort, s.IntakePort, s.HealthPort:
 		p.logger.Warn("the control service is off, because another setting uses its port; workpull top and backup do not work", "port", port, "setting", podenv.ControlPort)
 	default:
-		serving.Go(func() { c.serve(ctx, net.JoinHostPort(s.ListenIP, strconv.Itoa(port)), p.logger) })
+		serving.Go(func() {
+			keepServing(ctx, net.JoinHostPort(s.ListenIP, strconv.Itoa(port)), p.logger,
+				"cannot serve the control service; retrying. Jobs are still dispatched, but workpull top and backup do not work",
+				func(listener net.Listener) error { return control.Serve(ctx, listener, c) })
+		})
 	}
 	c.stop = func() {
 		cancel()
@@ -81,19 +75,19 @@ func (p *process) startControl() *controlService {
 	return c
 }
 
-// serve returns when ctx ends. If the port is taken it tries again, because jobs can be dispatched
-// without the service.
-func (c *controlService) serve(ctx context.Context, address string, logger *slog.Logger) {
+// keepServing returns when ctx ends. If the port is taken, it warns once and tries again, because
+// jobs can be dispatched without it.
+func keepServing(ctx context.Context, address string, logger *slog.Logger, warning string, serve func(net.Listener) error) {
 	for warned := false; ; {
 		listener, err := net.Listen("tcp", address)
 		if err == nil {
-			err, warned = control.Serve(ctx, listener, c), false
+			err, warned = serve(listener), false
 		}
 		if ctx.Err() != nil {
 			return
 		}
 		if !warned {
-			logger.Warn("cannot serve the control service; retrying. Jobs are still dispatched, but workpull top and backup do not work", "address", address, "error", err)
+			logger.Warn(warning, "address", address, "error", err)
 			warned = true
 		}
 		if pause(ctx, controlRetry) != nil {

@@ -9,10 +9,10 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// redrive gives a dead job all its attempts again.
+// redrive gives a dead job all its attempts again, or ends the wait of a delayed job.
 func (i *intake) redrive(w http.ResponseWriter, r *http.Request) {
 	id := r.PathValue("id")
-	if i.changeDead(w, r, id, i.endpoint.redrive, "") {
+	if i.changeDead(w, r, id, i.endpoint.redrive, "", "a dead or delayed job") {
 		answer(w, http.StatusAccepted, Submitted{ID: id, State: Waiting})
 	}
 }
@@ -21,14 +21,14 @@ func (i *intake) redrive(w http.ResponseWriter, r *http.Request) {
 // the first one may have been lost.
 func (i *intake) drop(w http.ResponseWriter, r *http.Request) {
 	id := r.PathValue("id")
-	if i.changeDead(w, r, id, i.endpoint.drop, Dropped) {
+	if i.changeDead(w, r, id, i.endpoint.drop, Dropped, "a dead job") {
 		answer(w, http.StatusOK, Submitted{ID: id, State: Dropped})
 	}
 }
 
 // changeDead calls do, which redrives or drops a dead job. It reports whether that
 // succeeded, or the job was in the state end before. Otherwise it has answered why not.
-func (i *intake) changeDead(w http.ResponseWriter, r *http.Request, id string, do func(context.Context, string) error, end State) bool {
+func (i *intake) changeDead(w http.ResponseWriter, r *http.Request, id string, do func(context.Context, string) error, end State, wanted string) bool {
 	ctx, release := i.orderContext(r)
 	defer release()
 	err := do(ctx, id)
@@ -36,19 +36,17 @@ func (i *intake) changeDead(w http.ResponseWriter, r *http.Request, id string, d
 		return true
 	}
 	if !errors.Is(err, workpull.ErrNoDeadLetter) { // it may still be done
-		i.denyUnclear(w, id, tryLater)
+		denyUnclear(w, id)
 		return false
 	}
-	status, known, err := i.statusOf(ctx, id)
-	switch {
-	case err != nil, status.State == Dead: // it has died since
-		i.denyUnclear(w, id, tryLater)
-	case !known:
-		i.denyUnknown(w, id)
-	case status.State == end:
+	switch j, ok := i.find(ctx, w, id); {
+	case !ok:
+	case j.State == end:
 		return true
+	case j.State == Dead: // it has died since
+		denyUnclear(w, id)
 	default:
-		conflict(w, status, fmt.Sprintf("job %q is not dead: its state is %s", id, status.State), "a dead job")
+		i.conflict(j, fmt.Sprintf("job %q is not dead: its state is %s", id, j.State), wanted).write(w)
 	}
 	return false
 }

@@ -11,11 +11,11 @@ import (
 )
 
 // dispatcher is the producer endpoint: it answers the controller's requests
-// with jobs from the ledger, and writes into the ledger what becomes of them.
+// with jobs from the inbox.
 // It is restarted in place after a panic and then hears again of everything
 // that was not answered, so it keeps nothing else.
 type dispatcher struct {
-	ledger *ledger
+	inbox  *inbox
 	logger *slog.Logger
 
 	credits []credit // open, in the order of their tokens
@@ -49,28 +49,20 @@ func (d *dispatcher) Receive(ctx *actor.ReceiveContext) {
 		if m.IsAuthorizedFor(ctx.Self(), ctx.Sender()) {
 			d.stored(ctx, m)
 		}
-	case *workpull.DeliveryConfirmed:
-		if m.IsAuthorizedFor(ctx.Self(), ctx.Sender()) {
-			d.ledger.confirm(m.MessageID())
-		}
-	case *workpull.DeliveryCanceled:
-		if m.IsAuthorizedFor(ctx.Self(), ctx.Sender()) {
-			d.ledger.cancel(m.MessageID())
-		}
 	case *jobpb.Wake:
 		d.serve(ctx)
 	}
 }
 
 func (d *dispatcher) request(ctx *actor.ReceiveContext, m *workpull.RequestNext) {
-	if lost := d.ledger.enter(m.Session()); lost > 0 {
+	if lost := d.inbox.enter(m.Session()); lost > 0 {
 		d.logger.Error("dispatcher restarted; unfinished jobs are lost because the queue is in memory", "queue", podenv.QueueMemory, "lost", lost)
 	}
 	if len(d.credits) > 0 && d.credits[0].request.Session() != m.Session() {
 		d.credits = d.credits[:0]
 	}
-	if r, old := d.ledger.repeated(m.Token()); old {
-		d.again(ctx, m, r)
+	if s, answered := d.inbox.repeated(m.Token()); answered {
+		d.again(ctx, m, s)
 		return
 	}
 	for _, c := range d.credits {
@@ -83,11 +75,11 @@ func (d *dispatcher) request(ctx *actor.ReceiveContext, m *workpull.RequestNext)
 }
 
 // again repeats the answer to a credit, unless that is stored by now.
-func (d *dispatcher) again(ctx *actor.ReceiveContext, m *workpull.RequestNext, r *record) {
-	if r == nil {
+func (d *dispatcher) again(ctx *actor.ReceiveContext, m *workpull.RequestNext, s *submission) {
+	if s == nil {
 		return
 	}
-	if produced, err := workpull.NewProduced(m, r.id, r.job); err == nil {
+	if produced, err := s.produce(m); err == nil {
 		ctx.Tell(ctx.Sender(), produced)
 	}
 }
@@ -96,16 +88,15 @@ func (d *dispatcher) again(ctx *actor.ReceiveContext, m *workpull.RequestNext, r
 func (d *dispatcher) serve(ctx *actor.ReceiveContext) {
 	for len(d.credits) > 0 {
 		c := d.credits[0]
-		r := d.ledger.offer(c.request.Token())
-		if r == nil {
+		s := d.inbox.offer(c.request.Token())
+		if s == nil {
 			return
 		}
-		produced, err := workpull.NewProduced(c.request, r.id, r.job)
+		produced, err := s.produce(c.request)
 		if err != nil {
-			d.ledger.refuse(c.request.Token(), err)
+			d.inbox.refuse(c.request.Token(), err)
 			continue
 		}
-		d.ledger.answer(c.request.Token())
 		d.credits = d.credits[1:]
 		ctx.Tell(c.from, produced)
 	}
@@ -118,5 +109,18 @@ func (d *dispatcher) stored(ctx *actor.ReceiveContext, m *workpull.Stored) {
 		return
 	}
 	ctx.Tell(ctx.Sender(), ack)
-	d.ledger.accept(m.Token(), m.StoreSequence())
+	if known, ok := m.Known(); ok {
+		d.inbox.accept(m.Token(), new(known))
+		return
+	}
+	d.inbox.accept(m.Token(), nil)
+}
+
+// produce returns the answer to a credit.
+func (s *submission) produce(request *workpull.RequestNext) (*workpull.Produced, error) {
+	produced, err := workpull.NewProduced(request, s.id, s.payload)
+	if err != nil {
+		return nil, err
+	}
+	return produced.WithReceipt(s.received, s.digest), nil
 }

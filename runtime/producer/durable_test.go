@@ -17,6 +17,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
@@ -48,10 +49,10 @@ func (r *running) status(t *testing.T) Status {
 	return s
 }
 
-func (r *running) job(t *testing.T, id string) JobStatus {
+func (r *running) job(t *testing.T, id string) job.Info {
 	t.Helper()
 	a := r.answers(t, 200, "GET", "/v1/jobs/"+id, "")
-	var s JobStatus
+	var s job.Info
 	require.NoError(t, json.Unmarshal([]byte(a.body), &s))
 	return s
 }
@@ -148,7 +149,7 @@ func TestAcceptedJobsOutliveTheProcess(t *testing.T) {
 	require.Zero(t, s.Lost)
 	known := second.job(t, "a")
 	require.Equal(t, Waiting, known.State)
-	require.Nil(t, known.Received, "when it came is not known here, and absent is not zero")
+	require.Zero(t, known.Received, "when it came is not known here")
 	require.Equal(t, 429, second.call(t, "POST", "/v1/jobs?id=d", "x").code, "the backlog of before counts")
 	a := second.call(t, "GET", "/v1/jobs/d", "")
 	require.Equal(t, 404, a.code)
@@ -224,7 +225,7 @@ func TestReloadedJobsAreDone(t *testing.T) {
 	third := start(t, set)
 	known := third.job(t, "a")
 	require.Equal(t, Done, known.State)
-	require.NotNil(t, known.Confirmed)
+	require.NotZero(t, known.Confirmed)
 	require.Equal(t, 200, third.call(t, "POST", "/v1/jobs?id=a", "x").code)
 	require.Zero(t, third.status(t).Waiting, "it runs nothing again")
 	require.NoError(t, third.stop())

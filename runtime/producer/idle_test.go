@@ -50,6 +50,7 @@ func inVirtualTime(t *testing.T, test func(t *testing.T, p *process, l *pipes)) 
 		l := &pipes{connections: make(chan net.Conn)}
 		l.close = sync.OnceFunc(func() { close(l.connections) })
 		p := &process{
+			settings: &Settings{},
 			listener: l, logger: slog.New(slog.DiscardHandler), clock: clock.RealClock{},
 			intake: &intake{connections: newConnections()}, served: make(chan error, 1),
 		}

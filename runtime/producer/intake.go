@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"io"
 	"log/slog"
 	"mime"
@@ -14,6 +15,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/workpull"
 )
@@ -44,18 +46,20 @@ const (
 
 // intake serves HTTP.
 type intake struct {
-	ledger   *ledger
-	endpoint endpoint
-	maxBytes atomic.Int64
-	settings atomic.Pointer[map[string]string] // for clients to see
-	producer string
-	queue    string // its kind
-	window   time.Duration
-	watch    *queueWatch
-	started  time.Time
-	logger   *slog.Logger
+	inbox                *inbox
+	history              *workpull.History
+	seed                 maphash.Seed // of digests
+	endpoint             endpoint
+	maxBytes, maxPending atomic.Int64
+	settings             atomic.Pointer[map[string]string] // for clients to see
+	producer             string
+	queue                string // its kind
+	window               time.Duration
+	watch                *queueWatch
+	started              time.Time
+	logger               *slog.Logger
 
-	acceptWithin time.Duration // acceptTimeout, unless a test sets it
+	acceptWithin, compareWithin time.Duration // acceptTimeout and inspectTimeout, unless a test sets them
 
 	batches     *batches
 	connections *connections
@@ -70,23 +74,21 @@ type endpoint interface {
 	// inspect asks its controller, or returns an answer that is at most
 	// inspectAge old.
 	inspect(ctx context.Context) (workpull.Snapshot, error)
-	// explain asks its controller about a job: workpull.ErrUnknownJob where it
-	// does not hold it.
-	explain(ctx context.Context, id string) (workpull.JobState, error)
-	// completed asks its queue about a job that is done.
-	completed(ctx context.Context, id string) (workpull.CompletedMessage, bool, error)
-	// body reads the body of an unfinished job from its durable queue.
-	body(ctx context.Context, id string) ([]byte, error)
-	// redrive and drop change a dead job, and return when the queue has stored that. The
-	// error is workpull.ErrNoDeadLetter when the job is not dead.
+	// lookup and payload are workpull.Lookup and workpull.Payload.
+	lookup(ctx context.Context, id string) (job.Info, error)
+	payload(ctx context.Context, id string) (*jobpb.Job, error)
+	// list and reasons are workpull.List and workpull.CountReasons.
+	list(ctx context.Context, filter job.Filter) (job.Page, error)
+	reasons(ctx context.Context, filter job.Filter) (job.Reasons, error)
+	// redrive and drop are workpull.Redrive and workpull.Drop.
 	redrive(ctx context.Context, id string) error
 	drop(ctx context.Context, id string) error
 	// cancel is workpull.Cancel.
 	cancel(ctx context.Context, id string) (running bool, err error)
 	// pods maps worker processes to the names of their pods.
 	pods() map[string]string
-	// podOf returns the name of a worker's pod, also after its end, or "".
-	podOf(identity string) string
+	// podNames returns a function that names a worker's pod, also after its end, or returns "".
+	podNames() func(identity string) string
 }
 
 // close makes the intake answer 503 to new jobs, with a reason.
@@ -129,22 +131,18 @@ func (i *intake) submit(w http.ResponseWriter, r *http.Request) {
 
 // take returns the answer to POST /v1/jobs. A line of a batch goes through the same steps.
 func (i *intake) take(w http.ResponseWriter, r *http.Request, id string) *reply {
-	answered := i.screen(r.Context(), id)
+	answered := i.screen(id)
 	if answered != nil && !answered.Known {
 		return answered
 	}
-	job, refused := i.read(w, r)
+	payload, refused := i.read(w, r)
 	if refused != nil {
 		return cmp.Or(answered, refused)
 	}
 	if answered == nil {
-		t, refused := i.hand(r.Context(), id, job)
-		if refused != nil {
-			return refused
-		}
-		answered = i.await(r.Context(), t)
+		answered = i.accept(r.Context(), id, payload)
 	}
-	return i.compare(r.Context(), answered, job.GetBody())
+	return i.compare(r.Context(), answered, payload.GetBody())
 }
 
 // read takes the job out of a request, or refuses it.
@@ -152,7 +150,7 @@ func (i *intake) read(w http.ResponseWriter, r *http.Request) (*jobpb.Job, *repl
 	if refused := checkEncoding(r.Header); refused != nil {
 		return nil, refused
 	}
-	job, refused := jobOf(r.Header)
+	payload, refused := jobOf(r.Header)
 	if refused != nil {
 		return nil, refused
 	}
@@ -161,7 +159,7 @@ func (i *intake) read(w http.ResponseWriter, r *http.Request) (*jobpb.Job, *repl
 		return nil, tooLarge(maxBytes)
 	}
 	var err error
-	job.Body, err = io.ReadAll(http.MaxBytesReader(w, r.Body, maxBytes))
+	payload.Body, err = io.ReadAll(http.MaxBytesReader(w, r.Body, maxBytes))
 	var beyond *http.MaxBytesError
 	switch {
 	case errors.As(err, &beyond):
@@ -169,7 +167,7 @@ func (i *intake) read(w http.ResponseWriter, r *http.Request) (*jobpb.Job, *repl
 	case err != nil:
 		return nil, i.brokenUpload(fmt.Sprintf("a complete request within %s", readTimeout))
 	}
-	return job, nil
+	return payload, nil
 }
 
 func checkEncoding(header http.Header) *reply {

@@ -11,6 +11,8 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 
 	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
@@ -106,7 +108,7 @@ func TestAKnownJobIsToldAsItIs(t *testing.T) {
 			require.Equal(t, 202, a.code, a.body)
 			require.JSONEq(t, `{"id":"done","state":"waiting"}`, a.body)
 			r.becomes(t, "done", Done)
-			r.answers(t, 200, "POST", "/v1/jobs?id=done", "x") // once the intake is told, too
+			r.answers(t, 200, "POST", "/v1/jobs?id=done", "x")
 			judge(t, r)
 
 			for path, want := range map[string]struct {
@@ -135,8 +137,8 @@ func TestAKnownJobIsToldAsItIs(t *testing.T) {
 			s, again := r.status(t), r.job(t, "done")
 			require.Equal(t, Done, again.State)
 			require.True(t, again.Confirmed.Before(s.Since), "when it was done, not when it was posted again")
-			require.Nil(t, again.Received)
-			require.Nil(t, again.Accepted)
+			require.Zero(t, again.Received)
+			require.Zero(t, again.Accepted)
 			require.Equal(t, []int{0, 1}, []int{s.Waiting, s.Dead}, "nothing runs again")
 			require.Equal(t, 202, r.call(t, "POST", "/v1/jobs/dead/redrive", "").code, "it can be redriven still")
 			require.Equal(t, Waiting, r.job(t, "dead").State)
@@ -150,23 +152,17 @@ type counted struct {
 	questions, bodies atomic.Int64
 }
 
-func (c *counted) explain(ctx context.Context, id string) (workpull.JobState, error) {
+func (c *counted) lookup(ctx context.Context, id string) (job.Info, error) {
 	c.questions.Add(1)
-	return c.endpoint.explain(ctx, id)
+	return c.endpoint.lookup(ctx, id)
 }
 
-func (c *counted) completed(ctx context.Context, id string) (workpull.CompletedMessage, bool, error) {
-	c.questions.Add(1)
-	return c.endpoint.completed(ctx, id)
-}
-
-func (c *counted) body(ctx context.Context, id string) ([]byte, error) {
+func (c *counted) payload(ctx context.Context, id string) (*jobpb.Job, error) {
 	c.bodies.Add(1)
-	return c.endpoint.body(ctx, id)
+	return c.endpoint.payload(ctx, id)
 }
 
-// A new job costs no question, also where the queue has jobs from before. One that is
-// posted again costs one, or two when it is done. Only a body from before is read.
+// A job costs no question, whether it is new or posted again. Only a body from before is read.
 func TestNewJobsAreAcceptedWithoutAQuestion(t *testing.T) {
 	set := map[string]string{podenv.Queue: podenv.QueueEmbedded, podenv.QueueDir: filepath.Join(t.TempDir(), "queue")}
 	first := start(t, set)
@@ -181,12 +177,11 @@ func TestNewJobsAreAcceptedWithoutAQuestion(t *testing.T) {
 	for _, id := range []string{"a", "b", "c"} {
 		require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id="+id, "x").code)
 	}
-	require.Zero(t, asked.questions.Load())
-	for n, id := range []string{"old", "a"} {
+	for _, id := range []string{"old", "a"} {
 		a := r.call(t, "POST", "/v1/jobs?id="+id, "x")
 		require.Equal(t, 202, a.code)
 		require.JSONEq(t, `{"id":"`+id+`","state":"waiting","known":true,"sameBody":true}`, a.body)
-		require.EqualValues(t, n+1, asked.questions.Load())
+		require.Zero(t, asked.questions.Load())
 		require.EqualValues(t, 1, asked.bodies.Load())
 	}
 }
@@ -194,8 +189,8 @@ func TestNewJobsAreAcceptedWithoutAQuestion(t *testing.T) {
 // silent is an endpoint whose controller gives no answer.
 type silent struct{ endpoint }
 
-func (silent) explain(context.Context, string) (workpull.JobState, error) {
-	return workpull.JobState{}, context.DeadlineExceeded
+func (silent) lookup(context.Context, string) (job.Info, error) {
+	return job.Info{}, context.DeadlineExceeded
 }
 func (silent) redrive(context.Context, string) error { return context.DeadlineExceeded }
 func (silent) drop(context.Context, string) error    { return context.DeadlineExceeded }
@@ -208,7 +203,7 @@ func TestNothingIsSaidOfAJobWhileTheControllerIsSilent(t *testing.T) {
 	r.becomesReady(t, "the producer becomes ready")
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
 	for _, request := range [][2]string{
-		{"POST", "/v1/jobs?id=a"}, {"GET", "/v1/jobs/a"}, {"POST", "/v1/jobs/a/redrive"}, {"POST", "/v1/jobs/a/drop"},
+		{"GET", "/v1/jobs/a"}, {"POST", "/v1/jobs/a/redrive"}, {"POST", "/v1/jobs/a/drop"},
 	} {
 		a := r.call(t, request[0], request[1], "")
 		require.Equal(t, 503, a.code, request)

@@ -136,7 +136,7 @@ func (p *process) stepDown(ctx context.Context) error {
 	defer cancel()
 	p.close(stopping)
 	p.stand("this pod is a standby")
-	p.ledger.abandon()
+	p.inbox.abandon()
 	p.leave(stopping)
 	p.turn.Resign()
 	p.turn = nil
@@ -247,7 +247,7 @@ func (p *process) open(ctx context.Context) error {
 	p.queue = p.newQueue()
 	spawning, cancel := context.WithTimeout(ctx, spawnTimeout)
 	defer cancel()
-	pid, err := workpull.Spawn(spawning, p.node.System, s.Endpoint(), &dispatcher{ledger: p.ledger, logger: p.logger},
+	pid, err := workpull.Spawn(spawning, p.node.System, s.Endpoint(), &dispatcher{inbox: p.inbox, logger: p.logger},
 		append(node.SpawnOptions(), workpull.AsReliableWorkPullingProducer(p.endpointOptions(p.queue)...))...)
 	if err != nil {
 		return fmt.Errorf("start the dispatcher of producer %s: %w", s.Producer, err)
@@ -256,7 +256,7 @@ func (p *process) open(ctx context.Context) error {
 	p.source.connect(pid, p.queue)
 	p.endGather = p.startGather(ctx, pid)
 	p.control.Set(pid)
-	held, err := p.source.inspect(ctx) // so that the backlog counts from the first job on
+	held, err := p.source.inspect(ctx)
 	if err != nil {
 		p.logger.Warn("failed to read the dispatch state", "error", err)
 	}

@@ -5,72 +5,50 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 
 // job answers what is known of one job.
 func (i *intake) job(w http.ResponseWriter, r *http.Request) {
-	id := r.PathValue("id")
-	status, known, err := i.statusOf(r.Context(), id)
-	switch {
-	case err != nil:
-		i.denyUnclear(w, id, tryLater)
-	case !known:
-		i.denyUnknown(w, id)
+	if j, ok := i.find(r.Context(), w, r.PathValue("id")); ok {
+		namePods(&j, i.endpoint.podNames())
+		answer(w, http.StatusOK, j)
+	}
+}
+
+// find returns a job, or answers why it cannot.
+func (i *intake) find(ctx context.Context, w http.ResponseWriter, id string) (job.Info, bool) {
+	if finished, ok := i.history.Lookup(id); ok { // also while there is no controller
+		return finished, true
+	}
+	posted := i.inbox.find(id) // first, because a job moves from there to the controller
+	switch j, err := i.endpoint.lookup(ctx, id); {
+	case err == nil:
+		return j, true
+	case !errors.Is(err, workpull.ErrUnknownJob):
+		denyUnclear(w, id)
+	case posted != nil:
+		return job.Info{ID: id, State: Waiting, Received: posted.received.UTC()}, true
 	default:
-		answer(w, http.StatusOK, status)
+		deny(w, http.StatusNotFound, fmt.Sprintf("job %q not found", id), i.remembered())
 	}
+	return job.Info{}, false
 }
 
-// denyUnclear answers that nobody can say now what became of a job.
-func (i *intake) denyUnclear(w http.ResponseWriter, id, wanted string) {
-	denyFor(w, http.StatusServiceUnavailable, retryAfter, unclear(id), wanted)
-}
-
-// denyUnknown answers that there is no such job, and which ones are remembered.
-func (i *intake) denyUnknown(w http.ResponseWriter, id string) {
-	deny(w, http.StatusNotFound, fmt.Sprintf("job %q not found", id), i.remembered())
-}
-
-// statusOf returns what is known of one job: by this process, by the controller that
-// holds it, or by the queue that knows that it is done. Its cost does not grow with the
-// number of jobs.
-func (i *intake) statusOf(ctx context.Context, id string) (status JobStatus, known bool, err error) {
-	status = JobStatus{ID: id, State: Waiting}
-	here, ok := i.ledger.find(id)
-	status.Received, status.Accepted, status.Confirmed = stamp(here.received), stamp(here.accepted), stamp(here.finished)
-	if ok {
-		switch here.phase {
-		case queued, offered:
-			return status, true, nil
-		case confirmed:
-			status.State = Done
-		case dropped:
-			status.State = Dropped
-		}
-		if here.phase != accepted && !here.resubmitted {
-			return status, true, nil
-		}
-	}
-	held, err := i.locate(ctx, &status)
-	switch {
-	case err != nil || held || !ok:
-		return status, held, err
-	case here.phase != accepted:
-		return status, true, nil // the queue has forgotten when that was
-	case i.ledger.durable:
-		i.ledger.release(id)
-		return status, false, nil
-	}
-	return status, true, nil // the notice of its end is on its way to the ledger
+// denyUnclear answers that the state of a job is not available now.
+func denyUnclear(w http.ResponseWriter, id string) {
+	denyFor(w, http.StatusServiceUnavailable, retryAfter, fmt.Sprintf("the state of job %q is temporarily unavailable", id), tryLater)
 }
 
 // remembered says which jobs are known.
 func (i *intake) remembered() string {
-	if i.ledger.durable {
+	if i.queue != podenv.QueueMemory {
 		return fmt.Sprintf("the id of a job that is in the %s queue or finished within the last %s; this process also remembers the last %d jobs finished since %s, for %s each",
 			i.queue, i.window, maxFinished, i.started.Format(time.RFC3339), finishedAge)
 	}
@@ -78,67 +56,24 @@ func (i *intake) remembered() string {
 		i.started.Format(time.RFC3339), maxFinished, finishedAge)
 }
 
-// locate asks where a job is, and fills that in. A job that is done while it is
-// asked for is not held any more when the queue is asked, which knows it then.
-func (i *intake) locate(ctx context.Context, status *JobStatus) (held bool, err error) {
-	state, err := i.endpoint.explain(ctx, status.ID)
-	if err == nil {
-		status.fill(state, i.endpoint.podOf)
-		return true, nil
-	}
-	if !errors.Is(err, workpull.ErrUnknownJob) {
-		return false, err
-	}
-	done, known, err := i.endpoint.completed(ctx, status.ID)
-	if err != nil || !known {
-		return false, err
-	}
-	status.State, status.Confirmed = Done, stamp(done.Time())
-	if done.Dropped() {
-		status.State = Dropped
-		i.ledger.release(status.ID) // there is no notice of it
-	}
-	return true, nil
-}
-
-// States of workpull.JobState that a client is told by another name; buffered
-// jobs are at a worker and have not reached its handler, and those that are
-// confirming are done as soon as the queue has it.
-var statesOfJobs = map[string]State{"running": Running, "confirming": Running, "delayed": Delayed, "dead": Dead}
-
-func (s *JobStatus) fill(from workpull.JobState, podOf func(identity string) string) {
-	dropping := from.Canceled && from.State == "confirming" // it does not run, and is not stored as dropped yet
-	if state, ok := statesOfJobs[from.State]; ok && !dropping {
-		s.State = state
-	}
-	s.Attempt, s.Interruptions, s.Canceling = from.Attempt, from.Interruptions, from.Canceled
-	switch s.State {
-	case Running:
-		s.Worker, s.Pod = from.Worker, podOf(from.Worker)
-	case Dead:
-		s.Attempt-- // there is no next one
-		fallthrough
-	case Delayed:
-		if n := len(from.History); n > 0 {
-			s.Reason, s.Pod = from.History[n-1].Reason, podOf(from.History[n-1].Worker)
+// namePods adds the names of pods to a job.
+func namePods(j *job.Info, podOf func(identity string) string) {
+	j.Pod, j.Failures = podOf(j.Worker), slices.Clone(j.Failures) // other requests may share them
+	for n := range j.Failures {
+		f := &j.Failures[n]
+		if f.Pod = podOf(f.Worker); j.State == Delayed || j.State == Dead {
+			j.Pod = f.Pod
 		}
 	}
-}
-
-func stamp(t time.Time) *time.Time {
-	if t.IsZero() {
-		return nil
-	}
-	t = t.UTC()
-	return &t
 }
 
 // status answers what the producer does.
 func (i *intake) status(w http.ResponseWriter, r *http.Request) {
 	status := Status{
 		Producer: i.producer, Queue: i.queue, Since: i.started.UTC(), Accepting: i.accepting(),
-		Settings: *i.settings.Load(), Lost: i.ledger.losses(), Workers: []WorkerStatus{},
+		Settings: *i.settings.Load(), Workers: []WorkerStatus{},
 	}
+	status.Lost, _ = i.inbox.losses()
 	snapshot, err := i.endpoint.inspect(r.Context())
 	if err != nil {
 		if status.Accepting == accepting {

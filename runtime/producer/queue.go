@@ -25,39 +25,21 @@ type durable interface {
 	io.Closer
 }
 
-// loadedQueue tells the ledger at each load which store sequence is the highest that the
-// queue has given. A job that is posted and gets a lower one was known before, and the
-// ledger does not have to look the others up.
-type loadedQueue struct {
-	durable
-	ledger *ledger
-}
-
-// Load implements workpull.DurableWorkQueue.
-func (q *loadedQueue) Load(ctx context.Context) (workpull.WorkQueueState, workpull.QueueEpoch, error) {
-	return q.note(q.durable.Load(ctx))
-}
-
-// Reload implements workpull.ConditionalWorkQueue.
-func (q *loadedQueue) Reload(ctx context.Context, epoch workpull.QueueEpoch) (workpull.WorkQueueState, workpull.QueueEpoch, error) {
-	return q.note(q.durable.Reload(ctx, epoch))
-}
-
-func (q *loadedQueue) note(state workpull.WorkQueueState, epoch workpull.QueueEpoch, err error) (workpull.WorkQueueState, workpull.QueueEpoch, error) {
-	if err == nil {
-		q.ledger.load(state.Cursor())
-	}
-	return state, epoch, err
-}
+// The history has the last maxFinished jobs, for finishedAge. A client can ask for them, and a
+// job that is posted again does not run twice.
+const (
+	maxFinished = 10_000
+	finishedAge = time.Hour
+)
 
 // openQueue returns the queue that the settings name, or nil where jobs are in
 // memory. It connects to nothing yet.
 func (p *process) openQueue() durable {
 	switch p.settings.Queue {
 	case podenv.QueueEmbedded:
-		return &loadedQueue{p.openEmbedded(), p.ledger}
+		return p.openEmbedded()
 	case podenv.QueuePostgres:
-		return &loadedQueue{postgres.New(p.settings.QueueURL, p.settings.flow()), p.ledger}
+		return postgres.New(p.settings.QueueURL, p.settings.flow())
 	}
 	return nil
 }
@@ -66,8 +48,9 @@ func (p *process) openQueue() durable {
 func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 	s := p.settings
 	options := []workpull.ProducerOption{
-		workpull.WithReliableDeliveryConfirmation(),
+		workpull.WithReliableHistory(p.intake.history),
 		workpull.WithReliableStoreAhead(s.MaxPending),
+		workpull.WithReliableBacklogLimit(p.noteBacklog),
 		workpull.WithReliableCredits(credits),
 		workpull.WithReliableRetryInterval(s.RetryInterval),
 		workpull.WithReliableRetryPolicy(s.MaxAttempts, s.Backoff),
@@ -80,7 +63,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 	if s.WorkerLease > 0 {
 		options = append(options, workpull.WithReliableLease(s.WorkerLease))
 	}
-	if queue == nil { // the ledger remembers what is done, within bounds
+	if queue == nil {
 		return options
 	}
 	if s.DeduplicationWindow > 0 {
@@ -92,6 +75,13 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableQueueRetry(s.QueueAttempts, s.QueueBackoff),
 		workpull.WithReliableQueueWatch(p.watch.note),
 	)
+}
+
+// noteBacklog runs in the controller's turn.
+func (p *process) noteBacklog(full bool) {
+	if p.inbox.setFull(full) {
+		_ = p.source.wake(context.Background()) // a dispatcher that is starting looks at the inbox anyway
+	}
 }
 
 // queueWatch knows whether the queue works.

@@ -3,13 +3,15 @@ package producer
 import (
 	"net/http"
 	"strconv"
+
+	"github.com/workpull/operator/job"
 )
 
 // reply is the answer to a submitted job, before it is written as a response or as a line of one.
 type reply struct {
 	code    int
-	problem *Problem   // nil if the job is accepted
-	job     *JobStatus // nil if the answer says nothing about the job
+	problem *Problem  // nil if the job is accepted
+	job     *job.Info // nil if the answer says nothing about the job
 	// wantedOfLine replaces problem.Wanted in the answer to a line of a batch, unless it is empty.
 	wantedOfLine string
 	remarks
@@ -23,16 +25,6 @@ type remarks struct {
 	SameBody *bool `json:"sameBody,omitempty"`
 	// Warnings name what was ignored.
 	Warnings warnings `json:"warnings,omitempty"`
-}
-
-// known marks the answer to a resubmission, unless it says nothing about the job.
-func (r *reply) known() *reply {
-	r.Known = r.job != nil
-	return r
-}
-
-func submitted(code int, id string, state State) *reply {
-	return &reply{code: code, job: &JobStatus{ID: id, State: state}}
 }
 
 func refusal(code int, problem, wanted string) *reply {
@@ -63,6 +55,9 @@ func (r *reply) write(w http.ResponseWriter) {
 	case r.job == nil:
 		answerWith(w, r.code, r.problem, r.remarks)
 	default:
-		answerWith(w, r.code, Conflict{*r.problem, *r.job}, r.remarks)
+		answerWith(w, r.code, struct {
+			*Problem
+			*job.Info
+		}{r.problem, r.job}, r.remarks)
 	}
 }

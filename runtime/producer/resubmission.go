@@ -4,56 +4,71 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"hash/maphash"
 	"net/http"
 	"net/url"
+
+	"github.com/workpull/operator/job"
 )
 
 const newID = "a new id: the producer still remembers this one and will not run it again"
 
 // answerKnown returns the answer to a client that posts a job which was accepted before, with the
 // job's state. A job that is dead, canceled or dropped is refused, because nothing runs it.
-func (i *intake) answerKnown(ctx context.Context, id string) *reply {
-	status, known, err := i.statusOf(ctx, id)
+func (i *intake) answerKnown(known job.Info) *reply {
+	r := &reply{code: http.StatusAccepted, job: &job.Info{ID: known.ID, State: known.State, Digest: known.Digest}}
 	switch {
-	case err != nil, !known: // not known: it was forgotten in this moment, and is a new job next time
-		return undecided(id, unclear(id))
-	case status.Canceling:
-		return conflicting(status, fmt.Sprintf("job %q is being canceled", id), newID)
-	case status.State == Dead:
+	case known.Canceling:
+		r = i.conflict(known, fmt.Sprintf("job %q is being canceled", known.ID), newID)
+	case known.State == Dead:
 		attempts := "attempts"
-		if status.Attempt == 1 {
+		if known.Attempt == 1 {
 			attempts = "attempt"
 		}
-		path := "/v1/jobs/" + url.PathEscape(id)
-		return conflicting(status, fmt.Sprintf("job %q is dead after %d %s: %s", id, status.Attempt, attempts, status.Reason),
+		path := "/v1/jobs/" + url.PathEscape(known.ID)
+		r = i.conflict(known, fmt.Sprintf("job %q is dead after %d %s: %s", known.ID, known.Attempt, attempts, known.Reason),
 			fmt.Sprintf("POST %s/redrive to retry the job, POST %s/drop to discard it, or a new id to submit a new job", path, path))
-	case status.State == Dropped:
-		return conflicting(status, fmt.Sprintf("job %q was dropped", id), newID)
-	case status.State == Done:
-		return submitted(http.StatusOK, id, Done)
-	default:
-		return submitted(http.StatusAccepted, id, status.State)
+	case known.State == Dropped:
+		r = i.conflict(known, fmt.Sprintf("job %q was dropped", known.ID), newID)
+	case known.State == Done:
+		r.code = http.StatusOK
 	}
+	r.Known = true
+	return r
 }
 
-// compare adds to the answer for a known id whether the body is that of the first job. It adds
-// nothing if it cannot tell. The queue is read only for a job of which the ledger has no digest.
-func (i *intake) compare(ctx context.Context, r *reply, body []byte) *reply {
-	if !r.Known {
-		return r
+// withEnd adds the time of the drop to a job that only the queue remembers. A 409 has that time.
+func (i *intake) withEnd(ctx context.Context, known job.Info) job.Info {
+	if known.State == Dropped && known.Confirmed.IsZero() {
+		if found, err := i.endpoint.lookup(ctx, known.ID); err == nil {
+			return found
+		}
 	}
-	switch first, _ := i.ledger.find(r.job.ID); {
-	case first.digest != 0:
-		r.SameBody = new(first.digest == i.ledger.digest(body))
-	case r.job.State == Done, r.job.State == Dropped: // the queue keeps only the id
+	return known
+}
+
+// digest stands for a body in this process. It is never 0.
+func (i *intake) digest(body []byte) uint64 { return maphash.Bytes(i.seed, body) | 1 }
+
+// compare adds to the answer for a known id whether the body is that of the first job. It adds
+// nothing if it cannot tell. The first body is read only for a job without a digest.
+func (i *intake) compare(ctx context.Context, r *reply, body []byte) *reply {
+	switch {
+	case !r.Known:
+		return r
+	case r.job.Digest != 0:
+		r.SameBody = new(r.job.Digest == i.digest(body))
+	case r.job.State.Finished(): // the queue keeps only the id
 		return r
 	default:
-		stored, err := i.endpoint.body(ctx, r.job.ID)
+		ctx, cancel := context.WithTimeout(ctx, i.compareWithin)
+		defer cancel()
+		first, err := i.endpoint.payload(ctx, r.job.ID)
 		if err != nil {
 			i.logger.Debug("failed to read a job's body for a comparison", "id", r.job.ID, "error", err)
 			return r
 		}
-		r.SameBody = new(bytes.Equal(stored, body))
+		r.SameBody = new(bytes.Equal(first.GetBody(), body))
 	}
 	if !*r.SameBody {
 		r.Warnings.add("the body differs from that of the first job with this id, and was ignored; wanted a new id for a new job")
@@ -61,15 +76,8 @@ func (i *intake) compare(ctx context.Context, r *reply, body []byte) *reply {
 	return r
 }
 
-func unclear(id string) string {
-	return fmt.Sprintf("the state of job %q is temporarily unavailable", id)
-}
-
-func conflicting(status JobStatus, problem, wanted string) *reply {
-	return &reply{code: http.StatusConflict, problem: &Problem{Error: problem, Wanted: wanted}, job: &status}
-}
-
-// conflict answers 409 with the job's state.
-func conflict(w http.ResponseWriter, status JobStatus, problem, wanted string) {
-	conflicting(status, problem, wanted).write(w)
+// conflict returns a 409 with the job's fields.
+func (i *intake) conflict(j job.Info, problem, wanted string) *reply {
+	namePods(&j, i.endpoint.podNames())
+	return &reply{code: http.StatusConflict, problem: &Problem{Error: problem, Wanted: wanted}, job: &j}
 }

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -68,17 +68,13 @@ func TestAResubmissionIsToldWhetherItsBodyDiffers(t *testing.T) {
 // unreadable is an endpoint whose queue returns no body.
 type unreadable struct{ endpoint }
 
-func (unreadable) body(context.Context, string) ([]byte, error) { return nil, context.DeadlineExceeded }
+func (unreadable) payload(context.Context, string) (*jobpb.Job, error) {
+	return nil, context.DeadlineExceeded
+}
 
-// The job in the ledger may itself be a resubmission, so its body proves nothing.
 func TestABodyIsNotCalledTheSameWithoutTheFirst(t *testing.T) {
-	l := newLedger(clock.RealClock{}, 10, true)
-	i := &intake{ledger: l, endpoint: unreadable{}, logger: slog.New(slog.DiscardHandler)}
-	l.load(7)
-	_, _, err := l.submit("a", &jobpb.Job{})
-	require.NoError(t, err)
-	for _, step := range []func(){func() { l.offer(1) }, func() { l.accept(1, 7) }, func() { l.confirm("a") }} {
-		step()
-		require.Equal(t, remarks{Known: true}, i.compare(t.Context(), submitted(202, "a", Waiting).known(), nil).remarks)
+	i := &intake{endpoint: unreadable{}, logger: slog.New(slog.DiscardHandler)}
+	for _, state := range []State{Waiting, Done} {
+		require.Equal(t, remarks{Known: true}, i.compare(t.Context(), i.answerKnown(job.Info{ID: "a", State: state}), nil).remarks)
 	}
 }

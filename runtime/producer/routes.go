@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -8,39 +9,53 @@ import (
 	"strings"
 )
 
-// route is a request that the intake serves.
+// route is a request that the producer serves.
 type route struct {
 	method string
 	path   []string
 	reads  input
 	serve  http.HandlerFunc
+	admin  bool // it reads bodies or many jobs, or changes many
 }
 
-// handler routes requests. It does not use http.ServeMux, which redirects a path such as
-// //v1/jobs. Many clients neither follow a redirect nor report it, so the job would be lost.
-func (i *intake) handler() http.Handler {
-	routes := []route{
-		{"POST", []string{"v1", "jobs"}, jobInput, i.submit},
-		{"POST", []string{"v1", "batch"}, batchInput, i.submitBatch},
-		{"GET", []string{"v1", "jobs", "{id}"}, noInput, i.job},
-		{"POST", []string{"v1", "jobs", "{id}", "cancel"}, noInput, i.cancel},
-		{"POST", []string{"v1", "jobs", "{id}", "redrive"}, noInput, i.redrive},
-		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, i.drop},
-		{"GET", []string{"v1", "status"}, noInput, i.status},
+func (i *intake) routes() []route {
+	return []route{
+		{"POST", []string{"v1", "jobs"}, jobInput, i.submit, false},
+		{"POST", []string{"v1", "batch"}, batchInput, i.submitBatch, false},
+		{"GET", []string{"v1", "jobs", "{id}"}, noInput, i.job, false},
+		{"POST", []string{"v1", "jobs", "{id}", "cancel"}, noInput, i.cancel, false},
+		{"POST", []string{"v1", "jobs", "{id}", "redrive"}, noInput, i.redrive, false},
+		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, i.drop, false},
+		{"GET", []string{"v1", "status"}, noInput, i.status, false},
+		{"GET", []string{"v1", "jobs"}, selectionInput, i.list, true},
+		{"GET", []string{"v1", "reasons"}, selectionInput, i.reasons, true},
+		{"GET", []string{"v1", "jobs", "{id}", "body"}, noInput, i.body, true},
+		{"POST", []string{"v1", "redrive"}, selectionInput, i.redriveAll, true},
+		{"POST", []string{"v1", "cancel"}, selectionInput, i.cancelAll, true},
 	}
+}
+
+// handler routes requests. Admin routes are refused with closed, unless that is nil.
+//
+// It does not use http.ServeMux, which redirects a path such as //v1/jobs. Many clients neither
+// follow a redirect nor report it, so the job would be lost.
+func (i *intake) handler(closed *reply) http.Handler {
+	routes := i.routes()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path := appendSegments(make([]string, 0, 4), r.URL.EscapedPath())
-		at := slices.IndexFunc(routes, func(to route) bool { return to.matches(path) })
+		at := slices.IndexFunc(routes, func(to route) bool {
+			return to.matches(path) && (r.Method == to.method || r.Method == http.MethodHead && to.method == http.MethodGet)
+		})
 		if at < 0 {
-			deny(w, http.StatusNotFound, fmt.Sprintf("path %q not found", r.URL.Path),
-				"/v1/jobs, /v1/batch, /v1/jobs/{id}, /v1/jobs/{id}/cancel, /v1/jobs/{id}/redrive, /v1/jobs/{id}/drop or /v1/status; percent-encode the id, with %2F for a slash")
+			denyRoute(w, r, routes, path, closed == nil)
 			return
 		}
 		to := routes[at]
-		if r.Method != to.method && (r.Method != http.MethodHead || to.method != http.MethodGet) {
-			w.Header().Set("Allow", to.method)
-			deny(w, http.StatusMethodNotAllowed, "method "+r.Method+" is not allowed", to.method)
-			return
+		if to.admin {
+			if refused := cmp.Or(closed, checkLocal(r)); refused != nil {
+				refused.write(w)
+				return
+			}
 		}
 		if len(path) > 2 {
 			r.SetPathValue("id", path[2])
@@ -50,6 +65,28 @@ func (i *intake) handler() http.Handler {
 		}
 		to.serve(w, r)
 	})
+}
+
+// denyRoute answers a request that has no route, and names those that this port serves.
+func denyRoute(w http.ResponseWriter, r *http.Request, routes []route, path []string, admin bool) {
+	var paths, methods []string
+	for _, to := range routes {
+		served := admin || !to.admin
+		if name := "/" + strings.Join(to.path, "/"); served && !slices.Contains(paths, name) {
+			paths = append(paths, name)
+		}
+		if to.matches(path) && (served || methods == nil) {
+			methods = append(methods, to.method)
+		}
+	}
+	if methods == nil {
+		last := len(paths) - 1
+		deny(w, http.StatusNotFound, fmt.Sprintf("path %q not found", r.URL.Path),
+			fmt.Sprintf("%s or %s; percent-encode the id, with %%2F for a slash", strings.Join(paths[:last], ", "), paths[last]))
+		return
+	}
+	w.Header().Set("Allow", strings.Join(methods, ", "))
+	deny(w, http.StatusMethodNotAllowed, "method "+r.Method+" is not allowed", strings.Join(methods, " or "))
 }
 
 func (to route) matches(path []string) bool {

@@ -37,7 +37,7 @@ func TestNoPathIsRedirected(t *testing.T) {
 		{"HEAD", "//v1/status", 200, ""},
 		{"GET", "//v1/jobs/a", 200, `"id":"a"`},
 		{"GET", "/v1/jobs/.", 200, `"id":"."`},
-		{"GET", "//v1/jobs", 405, `"wanted":"POST"`},
+		{"PUT", "//v1/jobs", 405, `"wanted":"POST"`},
 		{"GET", "//", 404, "/v1/status"},
 		{"POST", "/v1/jobs//", 404, "%2F"},
 		{"GET", "/v1/jobs/invoices/2026/7", 404, "%2F"},

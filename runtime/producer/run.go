@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"log/slog"
 	"net"
 	"net/http"
@@ -65,27 +66,28 @@ func Run(ctx context.Context, s *Settings, logger *slog.Logger) error {
 
 // process is everything that a producer's process consists of.
 type process struct {
-	settings   *Settings
-	logger     *slog.Logger
-	clock      clock.Clock                 // times the farewell and the last answers
-	leases     coordinationv1.LeasesGetter // nil: of the cluster that the pod is in
-	lease      time.Duration               // 0: election.Duration
-	pods       *node.Pods                  // nil outside of Kubernetes
-	gatherTime time.Duration               // gatherTime, unless a test has its own
-	newQueue   func() durable              // openQueue, unless a test has its own
-	intake     *intake
-	ledger     *ledger
-	watch      *queueWatch
-	server     *http.Server
-	listener   net.Listener
-	served     chan error
-	serving    sync.WaitGroup // until no connection is accepted any more
-	health     *node.Health
-	source     *source
-	control    *controlService
-	restore    restore
-	standby    atomic.Bool
-	wanted     chan *Settings // with what changed while it runs; has room for the latest
+	settings      *Settings
+	logger        *slog.Logger
+	clock         clock.Clock                 // times the farewell and the last answers
+	leases        coordinationv1.LeasesGetter // nil: of the cluster that the pod is in
+	lease         time.Duration               // 0: election.Duration
+	pods          *node.Pods                  // nil outside of Kubernetes
+	gatherTime    time.Duration               // gatherTime, unless a test has its own
+	newQueue      func() durable              // openQueue, unless a test has its own
+	intake        *intake
+	inbox         *inbox
+	watch         *queueWatch
+	server, admin *http.Server
+	closeAdmin    func() // ends its listener
+	listener      net.Listener
+	served        chan error
+	serving       sync.WaitGroup // until no connection is accepted any more
+	health        *node.Health
+	source        *source
+	control       *controlService
+	restore       restore
+	standby       atomic.Bool
+	wanted        chan *Settings // with what changed while it runs; has room for the latest
 
 	// While it is active.
 	turn      *election.Term // nil where there is no standby
@@ -102,15 +104,18 @@ type process struct {
 // the intake, with 503.
 func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	p := &process{settings: s, logger: logger, clock: clock.RealClock{}, gatherTime: gatherTime, served: make(chan error, 1), wanted: make(chan *Settings, 1)}
-	p.ledger = newLedger(p.clock, s.MaxPending, s.Queue != podenv.QueueMemory)
-	p.source = newSource(p.ledger)
+	history := workpull.NewHistory(maxFinished, finishedAge)
+	p.inbox, p.source = newInbox(history), newSource()
+	if s.Queue != podenv.QueueMemory {
+		p.inbox.history = nil
+	}
 	p.newQueue = p.openQueue
 	registry := node.NewRegistry()
 	p.watch = newQueueWatch(registry)
 	p.intake = &intake{
-		ledger: p.ledger, endpoint: p.source,
+		inbox: p.inbox, history: history, seed: maphash.MakeSeed(), endpoint: p.source,
 		producer: s.Producer, queue: s.Queue, window: s.DeduplicationWindow, watch: p.watch, started: time.Now(), logger: logger,
-		acceptWithin: acceptTimeout, connections: newConnections(),
+		acceptWithin: acceptTimeout, compareWithin: inspectTimeout, connections: newConnections(),
 	}
 	p.adopt(s)
 	p.intake.close(starting)
@@ -125,20 +130,25 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 		_ = listener.Close()
 		return nil, err
 	}
-	p.serveIntake(p.intake.dismissing(p.intake.lingering(metrics.measure(p.intake.handler()))))
+	p.serveIntake(metrics.measure(p.intake.handler(p.adminElsewhere())))
 	p.control = p.startControl()
 	return p, nil
 }
 
-// serveIntake answers the connections of the listener until endIntake.
+// serveIntake answers the connections of the listener and of the admin port until endIntake.
 func (p *process) serveIntake(handler http.Handler) {
-	p.server = &http.Server{
-		Handler:           handler,
+	p.server = p.newServer(handler)
+	p.serving.Go(func() { p.served <- p.server.Serve(newLobby(p.listener, &p.intake.connections.idle)) })
+	p.startAdmin()
+}
+
+func (p *process) newServer(handler http.Handler) *http.Server {
+	return &http.Server{
+		Handler:           p.intake.dismissing(p.intake.lingering(handler)),
 		ReadHeaderTimeout: readHeaderTimeout, ReadTimeout: readTimeout, WriteTimeout: writeTimeout,
 		IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes, ConnState: p.intake.connections.note,
 		ErrorLog: slog.NewLogLogger(p.logger.Handler(), slog.LevelDebug),
 	}
-	p.serving.Go(func() { p.served <- p.server.Serve(newLobby(p.listener, &p.intake.connections.idle)) })
 }
 
 // lost has the controller probe the workers of a process whose link ended.
@@ -178,6 +188,7 @@ func (p *process) ready(ctx context.Context) error {
 // too long.
 func (p *process) endIntake() {
 	_ = p.listener.Close()
+	p.closeAdmin()
 	p.serving.Wait() // every connection that was accepted is counted from now on
 	if !p.answered(answerTimeout) {
 		p.intake.connections.hurry()
@@ -185,7 +196,7 @@ func (p *process) endIntake() {
 			p.logger.Warn("closing connections with unfinished HTTP requests")
 		}
 	}
-	_ = p.server.Close()
+	_, _ = p.server.Close(), p.admin.Close()
 }
 
 // answered reports whether every request has its answer within a time.
@@ -211,7 +222,7 @@ func (p *process) end() {
 	if p.turn != nil {
 		p.turn.Resign()
 	}
-	lost := p.ledger.unfinished()
+	_, lost := p.inbox.losses()
 	switch {
 	case !p.begun:
 	case p.settings.Queue != podenv.QueueMemory && err != nil:

@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/workpull"
@@ -31,7 +33,6 @@ var errStarting = errors.New("the dispatcher is starting")
 
 // source is the endpoint that runs in this process.
 type source struct {
-	ledger  *ledger
 	timeout time.Duration // inspectTimeout, unless a test sets it
 
 	mu    sync.Mutex
@@ -44,12 +45,13 @@ type source struct {
 	asking chan struct{} // holds a token over one question, so that others wait for its answer
 	last   workpull.Snapshot
 	asked  time.Time
+	stale  atomic.Bool
 }
 
 var _ endpoint = (*source)(nil)
 
-func newSource(ledger *ledger) *source {
-	return &source{ledger: ledger, timeout: inspectTimeout, asking: make(chan struct{}, 1)}
+func newSource() *source {
+	return &source{timeout: inspectTimeout, asking: make(chan struct{}, 1)}
 }
 
 // connect says which endpoint runs now, and which queue it has.
@@ -61,11 +63,7 @@ func (s *source) connect(pid *actor.PID, queue durable) {
 }
 
 // expire makes the next inspect ask the controller.
-func (s *source) expire() {
-	s.asking <- struct{}{}
-	defer func() { <-s.asking }()
-	s.asked = time.Time{}
-}
+func (s *source) expire() { s.stale.Store(true) }
 
 // link says where workers hold their connections.
 func (s *source) link(links *node.LinkServer) {
@@ -101,6 +99,9 @@ func (s *source) inspect(ctx context.Context) (workpull.Snapshot, error) {
 	case <-ctx.Done():
 		return workpull.Snapshot{}, fmt.Errorf("wait for an earlier status query to finish: %w", ctx.Err())
 	}
+	if s.stale.Swap(false) {
+		s.asked = time.Time{}
+	}
 	if !s.asked.IsZero() && time.Since(s.asked) < inspectAge {
 		return s.last, nil
 	}
@@ -109,84 +110,60 @@ func (s *source) inspect(ctx context.Context) (workpull.Snapshot, error) {
 		return workpull.Snapshot{}, err
 	}
 	s.last, s.asked = snapshot, time.Now()
-	s.ledger.observe(snapshot)
 	return snapshot, nil
 }
 
-func (s *source) explain(ctx context.Context, id string) (workpull.JobState, error) {
+// call calls a function of package workpull for the endpoint that runs now.
+func call[A, R any](ctx context.Context, s *source, f func(context.Context, *actor.PID, A) (R, error), argument A) (none R, _ error) {
 	pid, _, _ := s.parts()
 	if pid == nil {
-		return workpull.JobState{}, errStarting
+		return none, errStarting
 	}
+	return f(ctx, pid, argument)
+}
+
+func (s *source) lookup(ctx context.Context, id string) (job.Info, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	return workpull.Explain(ctx, pid, id)
+	return call(ctx, s, workpull.Lookup, id)
+}
+
+func (s *source) payload(ctx context.Context, id string) (*jobpb.Job, error) {
+	encoded, err := call(ctx, s, workpull.Payload, id)
+	if err != nil {
+		return nil, err
+	}
+	payload := new(jobpb.Job)
+	return payload, proto.Unmarshal(encoded.Value(), payload)
+}
+
+func (s *source) list(ctx context.Context, filter job.Filter) (job.Page, error) {
+	return call(ctx, s, workpull.List, filter)
+}
+
+func (s *source) reasons(ctx context.Context, filter job.Filter) (job.Reasons, error) {
+	return call(ctx, s, workpull.CountReasons, filter)
 }
 
 func (s *source) redrive(ctx context.Context, id string) error {
-	pid, _, _ := s.parts()
-	if pid == nil {
-		return errStarting
-	}
-	return workpull.Redrive(ctx, pid, id)
+	return s.change(ctx, workpull.Redrive, id)
 }
 
-func (s *source) drop(ctx context.Context, id string) error {
-	pid, _, _ := s.parts()
-	if pid == nil {
-		return errStarting
-	}
-	if err := workpull.Drop(ctx, pid, id); err != nil {
-		return err
-	}
-	s.ledger.giveUp(id)
-	return nil
-}
+func (s *source) drop(ctx context.Context, id string) error { return s.change(ctx, workpull.Drop, id) }
 
 func (s *source) cancel(ctx context.Context, id string) (running bool, err error) {
+	defer s.expire()
+	return call(ctx, s, workpull.Cancel, id)
+}
+
+// change changes a job, so that the next status shows it.
+func (s *source) change(ctx context.Context, do func(context.Context, *actor.PID, string) error, id string) error {
 	pid, _, _ := s.parts()
 	if pid == nil {
-		return false, errStarting
+		return errStarting
 	}
-	if running, err = workpull.Cancel(ctx, pid, id); err == nil && !running {
-		s.ledger.cancel(id) // the notice may come after the client's next request
-		s.expire()
-	}
-	return running, err
-}
-
-func (s *source) completed(ctx context.Context, id string) (workpull.CompletedMessage, bool, error) {
-	_, queue, _ := s.parts()
-	if queue == nil {
-		return workpull.CompletedMessage{}, false, nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, s.timeout)
-	defer cancel()
-	return queue.Completed(ctx, id)
-}
-
-func (s *source) body(ctx context.Context, id string) ([]byte, error) {
-	_, queue, _ := s.parts()
-	if queue == nil {
-		return nil, errors.New("no durable queue is open")
-	}
-	ctx, cancel := context.WithTimeout(ctx, s.timeout)
-	defer cancel()
-	held, err := s.inspect(ctx)
-	if err != nil {
-		return nil, err
-	}
-	epoch, err := workpull.NewQueueEpoch(held.Epoch)
-	if err != nil {
-		return nil, err
-	}
-	payloads, err := queue.Payloads(ctx, epoch, []string{id})
-	if err != nil {
-		return nil, err
-	}
-	var job jobpb.Job
-	err = proto.Unmarshal(payloads[0].Value(), &job)
-	return job.GetBody(), err
+	defer s.expire()
+	return do(ctx, pid, id)
 }
 
 func (s *source) pods() map[string]string {
@@ -206,11 +183,15 @@ func (s *source) noteDeparture(worker node.Hello) {
 	s.departed[worker.Process] = worker.Pod
 }
 
-func (s *source) podOf(identity string) string {
-	if pod := podOf(identity, s.pods()); pod != "" {
-		return pod
+func (s *source) podNames() func(identity string) string {
+	linked := sync.OnceValue(s.pods) // it copies a map
+	return func(identity string) string {
+		if identity == "" {
+			return ""
+		}
+		pod := podOf(identity, linked())
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return cmp.Or(pod, podOf(identity, s.departed), podOf(identity, s.earlier))
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return cmp.Or(podOf(identity, s.departed), podOf(identity, s.earlier))
 }

@@ -86,7 +86,7 @@ func (p *process) followSettings(ctx context.Context, first *Settings) {
 // adopt takes up settings in everything but the endpoint.
 func (p *process) adopt(s *Settings) {
 	p.settings = s
-	p.ledger.allow(s.MaxPending)
+	p.intake.maxPending.Store(int64(s.MaxPending))
 	p.watch.setRetry(s.RetryInterval)
 	p.intake.maxBytes.Store(s.MaxJobBytes)
 	shown := s.changeable()

@@ -58,13 +58,17 @@ func warningsOf(w http.ResponseWriter, own warnings) warnings {
 type input uint8
 
 const (
-	noInput    input = iota
-	jobInput         // the body, the parameter id, and the headers of a job
-	batchInput       // the body and the trace context
+	noInput        input = iota
+	jobInput             // the body, the parameter id, and the headers of a job
+	batchInput           // the body and the trace context
+	selectionInput       // the parameters of a selection; it refuses all others
 )
 
 // ignored returns a warning for each part of a request that its route does not read.
 func (in input) ignored(r *http.Request) (notes warnings) {
+	if in == selectionInput {
+		return nil
+	}
 	for name := range parameters(r.URL) {
 		if name != "id" || in != jobInput {
 			notes.add("the query parameter %.64q was ignored; wanted %s", name, in.wantedParameter())

@@ -193,7 +193,7 @@ func fuzzedProducer(t testing.TB) *core.Producer {
 	r := core.Registration{Producer: "p", Endpoint: "e", Identity: "i", Incarnation: "n", Nonce: 1, Host: "h:1"}
 	p.Register(0, "peer", r)
 	p.Verified(0, "peer", r, true, 1)
-	p.Produced(0, "actor", 1, 1, "job", core.Payload{TypeURL: "x"})
+	p.Produced(0, "actor", 1, 1, "job", core.Payload{TypeURL: "x"}, nil)
 	p.StoredAck(0, "actor", 1, 1)
 	p.Take()
 	return p

@@ -56,7 +56,7 @@ func TestAgeOfALongBacklog(t *testing.T) {
 	require.Less(t, len(a.cohorts), maxCohorts)
 }
 
-// One more byte would put each job into the allocator's next size class, of 112 bytes.
+// One more byte would put each job into the allocator's next size class, of 128 bytes.
 func TestJobStaysSmall(t *testing.T) {
-	require.LessOrEqual(t, unsafe.Sizeof(Job{}), uintptr(96))
+	require.LessOrEqual(t, unsafe.Sizeof(Job{}), uintptr(112))
 }

@@ -21,32 +21,12 @@ const staleRun = 0
 // maxCanceled is how many canceled jobs the controller remembers after it has dropped them.
 const maxCanceled = 10_000
 
-// canceledIDs are the MessageIDs of the latest canceled jobs that were dropped.
-type canceledIDs struct {
-	count map[string]int // an id can be submitted and canceled again
-	order []string
-}
-
-func (c *canceledIDs) add(id string) {
-	if c.count == nil {
-		c.count = map[string]int{}
-	}
-	c.count[id]++
-	if c.order = append(c.order, id); len(c.order) > maxCanceled {
-		oldest := c.order[0]
-		c.order = c.order[1:]
-		if c.count[oldest]--; c.count[oldest] == 0 {
-			delete(c.count, oldest)
-		}
-	}
-}
-
 // wasCanceled reports whether the latest job with that MessageID was canceled.
 func (p *Producer) wasCanceled(id string) bool {
 	if j := p.jobs[id]; j != nil {
 		return j.canceled
 	}
-	return p.lastCanceled.count[id] > 0
+	return p.lastCanceled.find(p.Origin, id) != nil
 }
 
 // HeldBack reports whether a job was loaded, and waits for the workers to say whether they

@@ -18,6 +18,9 @@ func (p *Producer) Check() error {
 	if err := p.checkAges(); err != nil {
 		return err
 	}
+	if err := p.checkCatalog(); err != nil {
+		return err
+	}
 	demand := 0
 	for slot, b := range p.slots {
 		if b == nil {
@@ -49,6 +52,23 @@ func (p *Producer) Check() error {
 		return err
 	}
 	return p.checkCredits()
+}
+
+// checkCatalog checks that the catalog has the held jobs in order, and at most as many finished ones.
+func (p *Producer) checkCatalog() error {
+	c, finished := &p.catalog, 0
+	for i, j := range c.jobs {
+		if j.state == jobFinished {
+			finished++
+		}
+		if i > 0 && j.StoreSequence <= c.jobs[i-1].StoreSequence || j.state == jobFinished && j.Payload != nil {
+			return fmt.Errorf("catalog: %s has sequence %d in place %d, in state %d", j.ID, j.StoreSequence, i, j.state)
+		}
+	}
+	if finished != c.finished || len(c.jobs)-finished != len(p.jobs) || finished > len(p.jobs) {
+		return fmt.Errorf("catalog: %d jobs, %d of them finished, counted %d; %d are held", len(c.jobs), c.finished, finished, len(p.jobs))
+	}
+	return nil
 }
 
 // checkAges checks that the cohorts count the waiting and buffered jobs, and no others.
@@ -257,11 +277,6 @@ func (p *Producer) checkJobs() error {
 		}
 		if n != l.list.length || l.all != count[l.state] {
 			return fmt.Errorf("%s: %d jobs, counted %d, %d are in that state", l.name, l.list.length, n, count[l.state])
-		}
-	}
-	for id, j := range p.memory.jobs {
-		if j.ID != id || j.state != jobFinished || j.Payload != nil || len(p.memory.order) < len(p.memory.jobs) { // B9
-			return fmt.Errorf("remembered: %s is under %s, in state %d, with %d bytes", j.ID, id, j.state, len(j.Body().Value))
 		}
 	}
 	for i, j := range p.delayed {

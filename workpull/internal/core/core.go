@@ -65,7 +65,7 @@ const (
 	// (Session, Token).
 	RequestNext Kind = iota + 1
 	// Stored: tell the producer actor that its job is stored
-	// (Session, Token, Job).
+	// (Session, Token, Job, Known).
 	Stored
 	// DeliveryConfirmed: tell the producer actor that a worker did Job.
 	DeliveryConfirmed
@@ -137,7 +137,9 @@ const (
 // Effect is one thing that the caller has to do. Which fields are set depends
 // on Kind; it is kept small, since several are made for each job.
 type Effect struct {
-	Kind     Kind
+	Kind Kind
+	// Known reports that the job of a Stored existed before it was produced.
+	Known    bool
 	Peer     Peer
 	Session  uint64
 	Binding  uint64

@@ -155,14 +155,17 @@ func (p *Producer) complete(now time.Duration, j *Job) {
 	p.done(now, j)
 }
 
-// done forgets a job.
+// done finishes a job.
 func (p *Producer) done(now time.Duration, j *Job) {
-	delete(p.jobs, j.ID)
 	p.setState(j, jobFinished)
-	p.remember(now, j)
+	j.Payload, j.runs = nil, nil
+	p.release(j)
+	if p.history != nil {
+		p.history.add(j, p.Origin, now)
+	}
 	if j.canceled {
 		p.canceled++
-		p.lastCanceled.add(j.ID)
+		p.lastCanceled.add(j, p.Origin, now)
 		if p.cfg.Confirmations {
 			p.emit(Effect{Kind: DeliveryCanceled, Session: p.session, Job: j})
 		}

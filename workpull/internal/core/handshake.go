@@ -11,12 +11,22 @@ type handshake struct {
 	state handshakeState
 	id    string // once answered
 	job   *Job   // once stored
-	// payload is the controller's snapshot, until the queue has it.
+	known bool   // the job existed before
+	// payload and receipt are kept here until the queue has stored the job.
 	payload Payload
+	receipt *Receipt
 }
 
-// answer completes the store.
-func (h *handshake) answer(job *Job) { h.state, h.job, h.payload = stored, job, Payload{} }
+// answer completes the store, and tells the producer actor.
+func (p *Producer) answer(h *handshake, job *Job, known bool) {
+	h.state, h.job, h.known, h.payload, h.receipt = stored, job, known, Payload{}, nil
+	p.retell(h)
+}
+
+// newJob returns the job that a handshake has stored.
+func (h *handshake) newJob(now time.Duration, sequence uint64) *Job {
+	return &Job{ID: h.id, StoreSequence: sequence, Attempt: 1, Payload: new(h.payload), stored: now, receipt: h.receipt}
+}
 
 type handshakeState uint8
 
@@ -88,11 +98,18 @@ func (h *handshakes) each(f func(*handshake)) {
 // that are out stay below the demand and the store-ahead (rule 4, B7, B8).
 // Jobs that wait for their backoff or for another pod use up store-ahead: they take memory too.
 func (p *Producer) openCredits() {
-	ahead := max(0, p.cfg.StoreAhead-len(p.delayed)-p.retries.length)
-	for p.handshakes.open < p.cfg.Credits && p.backlog()-p.retries.length+p.handshakes.open < p.demand+ahead {
+	wanted := max(0, p.cfg.StoreAhead-len(p.delayed)-p.retries.length)
+	if !p.Limited {
+		wanted += p.demand
+	}
+	for p.handshakes.open < p.cfg.Credits && p.backlog()-p.retries.length+p.handshakes.open < wanted {
 		p.retell(p.handshakes.grant())
 	}
 }
+
+// Full reports whether the waiting and delayed jobs have used up the store-ahead. A limited
+// controller that is not full has a credit open, unless it loads its queue.
+func (p *Producer) Full() bool { return p.backlog()+len(p.delayed) >= p.cfg.StoreAhead }
 
 // retell tells the producer actor once more what it has not answered
 // (rules 5, 14, 17).
@@ -101,13 +118,13 @@ func (p *Producer) retell(h *handshake) {
 	case granted:
 		p.emit(Effect{Kind: RequestNext, Session: p.session, Token: h.token})
 	case stored:
-		p.emit(Effect{Kind: Stored, Session: p.session, Token: h.token, Job: h.job})
+		p.emit(Effect{Kind: Stored, Session: p.session, Token: h.token, Job: h.job, Known: h.known})
 	}
 }
 
 // Produced is the producer actor's answer to a RequestNext. Payload is a
-// snapshot that nobody changes any more (rule 10).
-func (p *Producer) Produced(now time.Duration, from Peer, session, token uint64, id string, payload Payload) {
+// snapshot that nobody changes any more (rule 10). The receipt may be nil.
+func (p *Producer) Produced(now time.Duration, from Peer, session, token uint64, id string, payload Payload, receipt *Receipt) {
 	if p.stopped || from != p.cfg.Actor || session != p.session { // rule 6
 		return
 	}
@@ -125,28 +142,22 @@ func (p *Producer) Produced(now time.Duration, from Peer, session, token uint64,
 	case h.state != granted: // rule 7
 		return
 	}
-	h.id = id
-	job, known := p.jobs[id]
-	if !known {
-		job, known = p.recollect(now, id)
-	}
-	if !known && p.lane.durable {
-		h.state, h.payload = storing, payload
+	h.id, h.payload, h.receipt = id, payload, receipt
+	switch job := p.known(now, id); {
+	case job != nil:
+		p.answer(h, job, true)
+	case p.lane.durable:
+		h.state = storing
 		p.lane.stores = append(p.lane.stores, token)
 		p.pumpLane()
-		return
-	}
-	if !known {
-		if p.cursor == math.MaxUint64 { // rule 19
-			p.fail(StageProtocol, ErrExhausted)
-			return
-		}
+	case p.cursor == math.MaxUint64: // rule 19
+		p.fail(StageProtocol, ErrExhausted)
+	default:
 		p.cursor++
-		job = &Job{ID: id, StoreSequence: p.cursor, Attempt: 1, Payload: &payload}
-		p.jobs[id] = job
+		job = h.newJob(now, p.cursor)
+		p.hold(job)
+		p.answer(h, job, false)
 	}
-	h.answer(job)
-	p.retell(h)
 }
 
 // StoredAck completes a handshake: the job is accepted and joins the pool

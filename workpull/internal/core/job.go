@@ -18,20 +18,22 @@ type Job struct {
 	// from 1: one more than the attempts that were charged.
 	Attempt uint32
 
-	state      jobState // only setState changes it
-	accepted   bool     // durably
-	accepting  bool     // its accept waits or is under way
-	dropped    bool     // given up: its confirmation is no news
-	canceled   bool     // is never dispatched again
-	solo       bool     // goes to a worker that holds nothing else
-	loaded     bool     // came from the queue when this session began
-	covered    bool     // in its pool
-	fetching   bool     // its payload is asked for
-	unsaved    bool     // its progress waits to be kept
-	cohort     uint16   // number of its cohort from 1, while it is waiting or buffered; else 0
-	binding    *binding // while dispatched
-	sequence   uint64   // while dispatched
-	token      uint64   // of the last attempt
+	state      jobState      // only setState changes it
+	accepted   bool          // durably
+	accepting  bool          // its accept waits or is under way
+	dropped    bool          // given up: its confirmation is no news
+	canceled   bool          // is never dispatched again
+	solo       bool          // goes to a worker that holds nothing else
+	loaded     bool          // came from the queue when this session began
+	covered    bool          // in its pool
+	fetching   bool          // its payload is asked for
+	unsaved    bool          // its progress waits to be kept
+	cohort     uint16        // number of its cohort from 1, while it is waiting or buffered; else 0
+	binding    *binding      // while dispatched
+	sequence   uint64        // while dispatched
+	token      uint64        // of the last attempt
+	stored     time.Duration // when it was stored; 0 if it was loaded
+	receipt    *Receipt
 	runs       *runHistory
 	prev, next *Job // while waiting or dead
 }

@@ -106,7 +106,7 @@ func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) 
 	if p.cfg.Settle > 0 && len(state.Jobs) > 0 {
 		p.settled = now + p.cfg.Settle
 	}
-	p.jobs = make(map[string]*Job, len(state.Jobs))
+	p.jobs, p.catalog.jobs = make(map[string]*Job, len(state.Jobs)), make([]*Job, 0, len(state.Jobs))
 	for i := range state.Jobs {
 		s := &state.Jobs[i]
 		j := &Job{ID: s.ID, StoreSequence: s.Sequence, Attempt: 1, accepted: s.Accepted, loaded: true}
@@ -115,7 +115,7 @@ func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) 
 			j.Payload = &payload
 			p.weigh(j.Payload)
 		}
-		p.jobs[j.ID] = j
+		p.hold(j)
 		if s.Progress == nil || !p.resume(now, j, s.Progress) {
 			p.enqueue(now, j)
 		}
@@ -226,7 +226,7 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 		}
 	}
 	for i, token := range c.stores {
-		p.stored(p.handshakes.find(token), &outcomes[i])
+		p.stored(now, p.handshakes.find(token), &outcomes[i])
 	}
 	for _, a := range c.accepts {
 		p.acceptedJob(now, a)
@@ -269,28 +269,26 @@ func (p *Producer) unclear(o *QueueOperation, outcomes []StoreOutcome) bool {
 	return false
 }
 
-// stored goes on with what the queue returned, never with what was proposed
-// (rules 12, 13).
-func (p *Producer) stored(h *handshake, s *StoreOutcome) {
+// stored continues with what the queue returned, never with what was proposed (rules 12, 13).
+func (p *Producer) stored(now time.Duration, h *handshake, s *StoreOutcome) {
 	p.cursor = max(p.cursor, s.Sequence)
-	job := p.jobs[h.id]
-	if job == nil {
-		payload := h.payload
-		job = &Job{ID: h.id, StoreSequence: s.Sequence, Attempt: 1, Payload: &payload}
+	switch job := p.jobs[h.id]; {
+	case job != nil:
+		p.answer(h, job, true)
+	case s.Already: // and not held: it is done, whether or not it was accepted, and runs no more (rule 16, B1)
+		_, dropped := p.lane.dropped[h.id]
+		job = &Job{ID: h.id, StoreSequence: s.Sequence, dropped: dropped || s.Dropped}
+		p.setState(job, jobFinished)
+		p.answer(h, job, true)
+	default:
 		if s.Payload.TypeURL != "" {
-			payload = s.Payload
+			h.payload = s.Payload
 		}
-		if s.Already { // and not held: it is done, whether or not it was accepted, and runs no more (rule 16, B1)
-			p.setState(job, jobFinished)
-			_, job.dropped = p.lane.dropped[h.id]
-			job.dropped = job.dropped || s.Dropped
-		} else {
-			p.jobs[h.id] = job
-			p.weigh(job.Payload)
-		}
+		job = h.newJob(now, s.Sequence)
+		p.hold(job)
+		p.weigh(job.Payload)
+		p.answer(h, job, false)
 	}
-	h.answer(job)
-	p.retell(h)
 }
 
 // accept lets the queue know that the producer actor acknowledged the job. With

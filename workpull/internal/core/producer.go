@@ -57,6 +57,17 @@ type ProducerConfig struct {
 	FirstBackoff, LastBackoff time.Duration
 }
 
+// Local holds the settings that do not move with a relocated endpoint. Set them before Start.
+type Local struct {
+	// Origin is the wall time at which the controller's time is 0.
+	Origin time.Time
+	// History remembers finished jobs beyond a session, in place of the controller's own memory
+	// of the Window. It may be nil.
+	History *History
+	// Limited makes StoreAhead a limit of the waiting and delayed jobs, whatever the demand is.
+	Limited bool
+}
+
 // Default backoff of a job after a charged attempt.
 const (
 	DefaultFirstBackoff = time.Second
@@ -66,6 +77,7 @@ const (
 // Producer is the producer controller. Each start (Start) is an incarnation of
 // its own.
 type Producer struct {
+	Local
 	cfg        ProducerConfig
 	out, taken []Effect
 
@@ -83,7 +95,8 @@ type Producer struct {
 	retries    pool // reached the head of waiting when only pods that had failed them were free
 	loaded     pool // those that a load brought, until settled (B15)
 	settled    time.Duration
-	memory     memory
+	catalog    catalog
+	history    *History // nil if nothing is remembered
 	paging     paging
 	newlyDead  []*Job        // since the last tick
 	solos      pool          // suspects: each goes to a process that holds nothing else (B3)
@@ -92,7 +105,7 @@ type Producer struct {
 	delayed    delayed
 	dead       pool
 
-	lastCanceled canceledIDs
+	lastCanceled *History
 
 	ages ages
 
@@ -195,23 +208,24 @@ func (p *Producer) Start(now time.Duration, session uint64, queue *LoadedQueue) 
 		own = p.lane.own
 	}
 	*p = Producer{
-		cfg: p.cfg, out: p.out[:0], taken: p.taken,
-		session:    session,
-		generation: p.generation + 1,
-		jobs:       map[string]*Job{},
-		bindings:   map[uint64]*binding{},
-		byPeer:     map[Peer]*binding{},
-		byIdentity: map[string]*binding{},
-		processes:  map[string]*process{},
-		pods:       map[string]*pod{},
-		verifying:  map[Peer]struct{}{},
-		successors: map[uint64]successor{},
-		ended:      map[uint64]*endedBinding{},
-		retired:    retired{workers: map[string]bool{}, pods: map[string]bool{}},
-		lastTick:   now,
-		solosSince: now,
-		patience:   firstPatience,
-		memory:     memory{jobs: map[string]*Job{}},
+		Local: p.Local, cfg: p.cfg, out: p.out[:0], taken: p.taken,
+		session:      session,
+		generation:   p.generation + 1,
+		jobs:         map[string]*Job{},
+		bindings:     map[uint64]*binding{},
+		byPeer:       map[Peer]*binding{},
+		byIdentity:   map[string]*binding{},
+		processes:    map[string]*process{},
+		pods:         map[string]*pod{},
+		verifying:    map[Peer]struct{}{},
+		successors:   map[uint64]successor{},
+		ended:        map[uint64]*endedBinding{},
+		retired:      retired{workers: map[string]bool{}, pods: map[string]bool{}},
+		lastTick:     now,
+		solosSince:   now,
+		patience:     firstPatience,
+		history:      p.sessionHistory(),
+		lastCanceled: NewHistory(maxCanceled, 0),
 	}
 	if p.cfg.Durable {
 		p.lane = lane{durable: true, own: own, dropped: map[string]struct{}{}}
@@ -266,7 +280,9 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.lane.full, p.lane.closed = false, false
 	p.handshakes.each(func(h *handshake) { p.retell(h) })
 	p.forgetEnded(now)
-	p.forgetDone(now)
+	if p.history != nil {
+		p.history.expire(p.Origin.Add(now))
+	}
 	p.forgetPods(now)
 	p.settle(now)
 	p.unloadDead()

@@ -173,18 +173,20 @@ func (p *Producer) requeueDue(now time.Duration) {
 	}
 }
 
-// Redrive gives a dead letter all its attempts again and puts it at the pool's
-// end. It tells whether there is such a dead letter.
+// Redrive puts a dead or delayed job at the end of the backlog, and reports whether there was one.
+// A dead job gets all its attempts again.
 func (p *Producer) Redrive(now time.Duration, id string) bool {
 	j := p.jobs[id]
-	if p.stopped || j == nil || j.state != jobDead {
+	if p.stopped || j == nil || j.state != jobDead && j.state != jobDelayed {
 		return false
 	}
-	p.dead.remove(j)
+	p.unlist(j)
 	p.unsaved(j)
-	j.Attempt, j.solo = 1, false
-	t := j.editRuns()
-	t.failures, t.misses, t.deaths = nil, nil, 0
+	if j.state == jobDead {
+		j.Attempt, j.solo = 1, false
+		t := j.editRuns()
+		t.failures, t.misses, t.deaths = nil, nil, 0
+	}
 	p.enqueue(now, j)
 	p.pump(now)
 	return true

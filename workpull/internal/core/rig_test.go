@@ -115,7 +115,7 @@ func (w *rig) offer() {
 	for len(w.backlog) > 0 && len(w.open) > 0 {
 		id, token := strconv.Itoa(w.backlog[0]), w.open[0]
 		w.backlog, w.open = w.backlog[1:], w.open[1:]
-		w.toProducer(func() { w.p.Produced(w.now, self, session1, token, id, Payload{Value: []byte{1}}) })
+		w.toProducer(func() { w.p.Produced(w.now, self, session1, token, id, Payload{Value: []byte{1}}, nil) })
 	}
 }
 

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -184,13 +185,13 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "request", "ack", "farewell", "stop":
 		s.control(a)
 	case "produce":
-		s.p.Produced(s.now, Peer(a.str("from", string(self))), a.num("session", s.p.session), a.num("token", s.token), a.str("id", "job"), Payload{TypeURL: "job", Value: make([]byte, a.num("size", 1))})
+		s.p.Produced(s.now, Peer(a.str("from", string(self))), a.num("session", s.p.session), a.num("token", s.token), a.str("id", "job"), Payload{TypeURL: "job", Value: make([]byte, a.num("size", 1))}, nil)
 	case "stored-ack":
 		s.p.StoredAck(s.now, Peer(a.str("from", string(self))), a.num("session", s.p.session), a.num("token", s.token))
 	case "submit":
 		for _, arg := range d.CmdArgs {
 			token := s.token
-			s.p.Produced(s.now, self, s.p.session, token, arg.Key, Payload{TypeURL: "job"})
+			s.p.Produced(s.now, self, s.p.session, token, arg.Key, Payload{TypeURL: "job"}, nil)
 			s.note()
 			s.p.StoredAck(s.now, self, s.p.session, token)
 			s.note()
@@ -295,11 +296,11 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		}
 		return b.String()
 	case "remembered":
-		bytes := 0
-		for _, j := range s.p.memory.jobs {
-			bytes += len(j.Body().TypeURL) + len(j.Body().Value)
+		h, bytes := cmp.Or(s.p.history, &History{}), 0
+		for _, f := range h.byID {
+			bytes += len(f.job.Body().TypeURL) + len(f.job.Body().Value)
 		}
-		return fmt.Sprintf("%d jobs, payloads of %d bytes", len(s.p.memory.jobs), bytes)
+		return fmt.Sprintf("%d jobs, payloads of %d bytes", len(h.byID), bytes)
 	case "hold":
 		s.p.Hold(s.now, a.duration("for", 0))
 	case "recall-due":

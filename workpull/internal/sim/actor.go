@@ -77,7 +77,7 @@ func (w *World) newJob() int32 {
 
 func (w *World) produced(session uint64, number uint32) {
 	if session != w.session {
-		w.core.Produced(w.now, "actor", session, uint64(number), "stale", core.Payload{})
+		w.core.Produced(w.now, "actor", session, uint64(number), "stale", core.Payload{}, nil)
 		return
 	}
 	t := &w.tokens[number-1]
@@ -101,7 +101,7 @@ func (w *World) produced(session uint64, number uint32) {
 	if w.tracing {
 		w.say("actor: Produced %s for token %d", j.id, number)
 	}
-	w.core.Produced(w.now, "actor", session, uint64(number), j.id, core.Payload{TypeURL: "job", Value: j.payload})
+	w.core.Produced(w.now, "actor", session, uint64(number), j.id, core.Payload{TypeURL: "job", Value: j.payload}, nil)
 }
 
 // acknowledge is what the actor does on Stored.

@@ -65,7 +65,7 @@ func (w *World) crashServer(v *process) {
 
 // judgeUnanswered checks that a job without an answer is not charged if others ran beside it.
 // Those that were canceled or done since are no company.
-func (w *World) judgeUnanswered(en *entry, s *core.JobState) {
+func (w *World) judgeUnanswered(en *entry, s *core.Explanation) {
 	w.Seen[Unanswered]++
 	for _, n := range en.company {
 		if j := &w.jobs[n]; s.Attempt > en.attempt && !j.everFinished && !j.everCanceled {

@@ -96,7 +96,7 @@ func (w *World) noteSaved(o *operation) {
 
 // judgeKept: while nothing is under way, or full, the queue has what befell a job, but for
 // interruptions since its last charge (rule 47).
-func (w *World) judgeKept(j *job, s *core.JobState) {
+func (w *World) judgeKept(j *job, s *core.Explanation) {
 	q := w.queue.known[j.id]
 	if !w.opt.Keeps || w.foreign || w.full || w.under != none || q == nil || s.State == core.StateConfirming {
 		return

@@ -1,0 +1,113 @@
+package core
+
+import (
+	"time"
+
+	"github.com/workpull/operator/job"
+)
+
+// Receipt is what the producer actor noted about a job. The queue does not store it.
+type Receipt struct {
+	Received time.Duration
+	Digest   uint64
+}
+
+// Job returns the job that the controller holds under an id, or nil.
+func (p *Producer) Job(id string) *Job { return p.jobs[id] }
+
+// Lookup describes a job that the controller holds or remembers.
+func (p *Producer) Lookup(now time.Duration, id string) (job.Info, bool) {
+	if j := p.jobs[id]; j != nil {
+		return p.Describe(j), true
+	}
+	if p.history == nil {
+		return job.Info{}, false
+	}
+	return p.history.Lookup(p.Origin.Add(now), id)
+}
+
+// Describe returns the description of a job.
+func (p *Producer) Describe(j *Job) job.Info { return j.describe(p.Origin) }
+
+// State returns the state that users see, and its detail.
+func (j *Job) State() (job.State, job.Detail) {
+	switch j.state {
+	case jobStored:
+		return job.Waiting, job.Stored
+	case jobWaiting:
+		return job.Waiting, ""
+	case jobDispatched:
+		if j.sequence > j.binding.started {
+			return job.Waiting, job.Buffered
+		}
+		return job.Running, ""
+	case jobDelayed:
+		if j.runs.snoozed {
+			return job.Delayed, job.Snoozed
+		}
+		return job.Delayed, job.Backoff
+	case jobDead:
+		return job.Dead, ""
+	case jobEnding, jobConfirming: // a restart can still undo the end
+		if j.dropped {
+			return job.Waiting, job.Confirming
+		}
+		return job.Running, job.Confirming
+	}
+	if j.dropped {
+		return job.Dropped, ""
+	}
+	return job.Confirmed, ""
+}
+
+// Alone reports whether the job goes to a process that holds nothing else.
+func (j *Job) Alone() bool { return j.solo }
+
+// Worker returns the identity of the worker that has the job, or "".
+func (j *Job) Worker() string {
+	if j.binding == nil {
+		return ""
+	}
+	return j.binding.reg.Identity
+}
+
+// describe reads nothing of a finished job that can still change.
+func (j *Job) describe(origin time.Time) job.Info {
+	at := func(d time.Duration) time.Time { return origin.Add(d).UTC() }
+	info := job.Info{ID: j.ID}
+	if j.stored != 0 {
+		info.Accepted = at(j.stored)
+	}
+	if r := j.receipt; r != nil {
+		info.Received, info.Digest = at(r.Received), r.Digest
+	}
+	if info.State, info.Detail = j.State(); info.State.Finished() {
+		return info
+	}
+	info.Attempt, info.Interruptions, info.Canceling = int(j.Attempt), int(j.Interruptions()), j.canceled
+	failures := j.Failures()
+	info.Failures = DescribeFailures(origin, failures[max(0, len(failures)-job.MaxFailures):])
+	switch j.state {
+	case jobDelayed:
+		info.Due = at(j.runs.due)
+	case jobDead:
+		info.Attempt-- // there is no next one
+	case jobDispatched:
+		if info.State == job.Running {
+			info.Worker, info.Started = j.Worker(), at(j.binding.startedAt)
+		}
+	}
+	if len(failures) > 0 && (j.state == jobDelayed || j.state == jobDead) {
+		info.Reason = failures[len(failures)-1].Reason
+	}
+	return info
+}
+
+// DescribeFailures returns failures in their public form.
+func DescribeFailures(origin time.Time, failures []Failure) []job.Failure {
+	list := make([]job.Failure, len(failures))
+	for i, f := range failures {
+		list[i] = job.Failure{Attempt: int(f.Attempt), Worker: f.Worker, Time: origin.Add(f.At).UTC(), Reason: f.Reason}
+	}
+	return list
+}

@@ -1,0 +1,65 @@
+package core
+
+import (
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/workpull/operator/job"
+)
+
+// MaxExamined bounds the jobs that one call of List looks at.
+const MaxExamined = 1000
+
+// catalog has every held job in the order of store sequences, so that a list can continue anywhere.
+// Finished jobs stay until they are the majority, which makes removal constant work on average.
+type catalog struct {
+	jobs     []*Job
+	finished int
+}
+
+// hold adds a new job, whose store sequence is above all others.
+func (p *Producer) hold(j *Job) {
+	p.jobs[j.ID] = j
+	p.catalog.jobs = append(p.catalog.jobs, j)
+}
+
+// release removes a job that has finished.
+func (p *Producer) release(j *Job) {
+	delete(p.jobs, j.ID)
+	c := &p.catalog
+	if c.finished++; c.finished <= len(c.jobs)/2 {
+		return
+	}
+	c.jobs, c.finished = slices.DeleteFunc(c.jobs, func(j *Job) bool { return j.state == jobFinished }), 0
+	if cap(c.jobs) > 4*max(len(c.jobs), MaxExamined) {
+		c.jobs = slices.Clone(c.jobs)
+	}
+}
+
+// Span is the store sequences above After, up to Last.
+type Span struct{ After, Last uint64 }
+
+// All returns the span of all jobs that are stored by now.
+func (p *Producer) All() Span { return Span{Last: p.cursor} }
+
+// List returns at most limit jobs of a span that have a prefix, and a state unless that is empty.
+// It leaves out jobs that have ended. It also returns the part of the span that it has not examined, which is empty at the end.
+func (p *Producer) List(in Span, state job.State, prefix string, limit int) (found []*Job, rest Span) {
+	all := p.catalog.jobs
+	first := sort.Search(len(all), func(i int) bool { return all[i].StoreSequence > in.After })
+	for i, j := range all[first:] {
+		if j.StoreSequence > in.Last {
+			break
+		}
+		is, _ := j.State()
+		selected := j.state < jobEnding && (state == "" || is == state) && strings.HasPrefix(j.ID, prefix)
+		if i == MaxExamined || selected && len(found) == limit {
+			return found, in
+		}
+		if in.After = j.StoreSequence; selected {
+			found = append(found, j)
+		}
+	}
+	return found, Span{After: in.Last, Last: in.Last}
+}

@@ -1,0 +1,140 @@
+package workpull
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/tochemey/goakt/v3/actor"
+
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// query returns the result of a function that runs in a turn of a producer endpoint's controller.
+// While the controller loads its queue, query waits.
+func query[T any](ctx context.Context, producer *actor.PID, read func(p *core.Producer, now time.Duration) (T, error)) (T, error) {
+	var result, none T // result and failure must not be read after an error: the turn may still come
+	var failure error
+	err := orderUntil(ctx, producer, func(p *core.Producer, now time.Duration) (over bool) {
+		if over = !loading(producer, p); over {
+			result, failure = read(p, now)
+		}
+		return over
+	})
+	if err != nil {
+		return none, err
+	}
+	return result, failure
+}
+
+// Lookup describes a job of a producer endpoint. It finds a finished job for as long as the endpoint's
+// History, its deduplication window or its DeduplicatingWorkQueue has it. Otherwise the error is ErrUnknownJob.
+func Lookup(ctx context.Context, producer *actor.PID, messageID string) (job.Info, error) {
+	info, err := query(ctx, producer, func(p *core.Producer, now time.Duration) (job.Info, error) {
+		if info, ok := p.Lookup(now, messageID); ok {
+			return info, nil
+		}
+		return job.Info{}, ErrUnknownJob
+	})
+	if errors.Is(err, ErrUnknownJob) { // a job leaves the controller only after the queue has it as finished
+		e, _ := endpointOf(producer)
+		info, err = completed(ctx, e.spec.queue, messageID)
+	}
+	if err != nil {
+		return job.Info{}, fmt.Errorf("look up %s: %w", messageID, err)
+	}
+	return info, nil
+}
+
+func completed(ctx context.Context, queue DurableWorkQueue, id string) (job.Info, error) {
+	remembering, ok := queue.(DeduplicatingWorkQueue)
+	if !ok {
+		return job.Info{}, ErrUnknownJob
+	}
+	m, ok, err := remembering.Completed(ctx, id)
+	if err != nil || !ok {
+		return job.Info{}, cmp.Or(err, ErrUnknownJob)
+	}
+	info := job.Info{ID: id, State: job.Confirmed, Confirmed: m.time.UTC()}
+	if m.dropped {
+		info.State = job.Dropped
+	}
+	return info, nil
+}
+
+// Payload returns the payload of an unfinished job of a producer endpoint. For any other job the
+// error is ErrUnknownJob.
+func Payload(ctx context.Context, producer *actor.PID, messageID string) (ReliablePayload, error) {
+	var epoch uint64
+	held, err := query(ctx, producer, func(p *core.Producer, _ time.Duration) (*core.Payload, error) {
+		j := p.Job(messageID)
+		if epoch = p.Epoch(); j == nil {
+			return nil, ErrUnknownJob
+		}
+		return j.Payload, nil
+	})
+	if err == nil && held == nil {
+		e, _ := endpointOf(producer)
+		held, err = stored(ctx, e.spec.queue.(PagingWorkQueue), QueueEpoch{epoch}, messageID)
+	}
+	if err != nil {
+		return ReliablePayload{}, fmt.Errorf("read the payload of %s: %w", messageID, err)
+	}
+	return ReliablePayload{*held}, nil
+}
+
+// stored reads a payload past the queue's watch, because a reader's failure must not stop the producer.
+func stored(ctx context.Context, queue PagingWorkQueue, epoch QueueEpoch, id string) (*core.Payload, error) {
+	switch payloads, err := queue.Payloads(ctx, epoch, []string{id}); {
+	case errors.Is(err, ErrQueueConflict): // it has just finished
+		return nil, ErrUnknownJob
+	case err != nil:
+		return nil, err
+	case len(payloads) != 1:
+		return nil, fmt.Errorf("the queue returned %d payloads, wanted 1", len(payloads))
+	default:
+		return &payloads[0].payload, nil
+	}
+}
+
+// JobState is where a job is and why. Lookup has more, and also finds finished jobs.
+type JobState struct {
+	// State is stored, waiting, buffered, running, delayed or dead.
+	State string
+	// Worker is the identity of the worker that has it.
+	Worker string
+	// Attempt is the attempt under way, or the next one.
+	Attempt, Interruptions int
+	History                []FailedAttempt
+	// Due is when a delayed job is given out again.
+	Due time.Time
+	// Alone tells that the job goes to a process that holds nothing else in any
+	// of its workers, because several processes died while they held it.
+	Alone bool
+	// Canceled reports that Cancel was called for the job, which has not ended yet.
+	Canceled bool
+}
+
+// Explain tells where a job of a producer endpoint is. It returns
+// ErrUnknownJob for one that the controller does not hold: it was never
+// accepted, or is done. While the controller loads its queue, Explain waits.
+func Explain(ctx context.Context, producer *actor.PID, messageID string) (JobState, error) {
+	state, err := query(ctx, producer, func(p *core.Producer, _ time.Duration) (JobState, error) {
+		j := p.Job(messageID)
+		if j == nil {
+			return JobState{}, ErrUnknownJob
+		}
+		info := p.Describe(j)
+		return JobState{
+			State: j.Phase(), Worker: j.Worker(), Attempt: int(j.Attempt), Interruptions: info.Interruptions,
+			History: core.DescribeFailures(p.Origin, j.Failures()), Due: info.Due, Alone: j.Alone(), Canceled: info.Canceling,
+		}, nil
+	})
+	if err != nil {
+		return JobState{}, fmt.Errorf("explain %s: %w", messageID, err)
+	}
+	return state, nil
+}
