@@ -56,6 +56,7 @@ func experiments(at folders) []series.Experiment {
 		add("submit to done, "+l.name+", PostgreSQL", "jobs/s", series.Higher, setup{postgres: true}, l.submitToDone)
 	}
 	add("producer's memory, a million waiting, embedded", "B/job", series.Lower, setup{}, memoryOfAJob)
+	all = append(all, listExperiment(at))
 	for _, h := range handlers {
 		add("HTTP handler: "+h.name, "jobs/s", series.Higher, setup{handler: h.command}, func(ctx context.Context, s *system) (float64, error) {
 			return fromBacklog(ctx, s, h.body)
