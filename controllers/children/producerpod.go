@@ -1,7 +1,9 @@
 package children
 
 import (
+	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -67,11 +69,11 @@ func producerPod(p *v1alpha1.Producer, image StockImage, group FSGroup) corev1.P
 	if stock {
 		useStockImage(pod, main, image)
 	}
-	setEnv(main, append(producerEnv(p), controlEnv(pod, main)...))
 	addPorts(main, append(memberPorts(),
 		tcpPort(podenv.LinkPortName, podenv.DefaultLinkPort),
 		tcpPort(podenv.IntakePortName, podenv.DefaultIntakePort),
 		tcpPort(podenv.HealthPortName, podenv.DefaultHealthPort))...)
+	setEnv(main, append(producerEnv(p), movedPorts(pod, main)...))
 	setStartupProbe(main, producerStartup(stock))
 	setProbes(main)
 	if p.Spec.Queue.Embedded != nil {
@@ -149,28 +151,34 @@ func producerEnv(p *v1alpha1.Producer) []corev1.EnvVar {
 	return env
 }
 
-// controlEnv moves the control service to the next free port where a container of the pod lists the
-// default one. Templates of the first release may do so, as its producers did not serve it.
-func controlEnv(pod *corev1.PodSpec, main *corev1.Container) []corev1.EnvVar {
-	if slices.ContainsFunc(main.Env, func(e corev1.EnvVar) bool { return e.Name == podenv.ControlPort }) {
-		return nil
-	}
+// movedPorts moves the control port and the admin port to the next free port where the pod uses the
+// default one. Templates of the first release may do so, as its producers served neither.
+func movedPorts(pod *corev1.PodSpec, main *corev1.Container) (env []corev1.EnvVar) {
 	taken := map[int32]bool{}
-	for _, containers := range [][]corev1.Container{pod.InitContainers, pod.Containers} {
-		for i := range containers {
-			for _, port := range containers[i].Ports {
-				taken[port.ContainerPort] = true
-			}
+	for _, c := range slices.Concat(pod.InitContainers, pod.Containers) {
+		for _, port := range c.Ports {
+			taken[port.ContainerPort] = true
 		}
 	}
-	port := int32(podenv.DefaultControlPort)
-	if !taken[port] {
-		return nil // another environment would replace pods without need
+	ports := map[string]int32{podenv.ControlPort: podenv.DefaultControlPort, podenv.AdminPort: podenv.DefaultAdminPort}
+	for _, e := range main.Env {
+		if _, movable := ports[e.Name]; movable { // the user's choice stays
+			delete(ports, e.Name)
+			port, _ := strconv.ParseInt(e.Value, 10, 32)
+			taken[int32(port)] = true
+		}
 	}
-	for taken[port] {
-		port++
+	for _, name := range slices.Sorted(maps.Keys(ports)) {
+		port := ports[name]
+		for taken[port] {
+			port++
+		}
+		taken[port] = true
+		if port != ports[name] {
+			env = append(env, intEnv(name, port))
+		}
 	}
-	return []corev1.EnvVar{intEnv(podenv.ControlPort, port)}
+	return env
 }
 
 func deliveryEnv(d *v1alpha1.Delivery) []corev1.EnvVar {

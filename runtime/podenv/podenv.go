@@ -44,7 +44,7 @@ const (
 	IntakePort   = "WORKPULL_INTAKE_PORT"
 	HealthPort   = "WORKPULL_HEALTH_PORT"
 	// ControlPort is where a producer serves the control service. The operator sets it only
-	// if another container has the default port: a new variable would replace the producer's pod at an upgrade.
+	// if another container has the default port.
 	ControlPort = "WORKPULL_CONTROL_PORT"
 	// AdminPort is where a producer serves the routes that read or change many jobs. The operator
 	// sets it only if another container has the default port.
