@@ -46,7 +46,7 @@ func newContainer(t *testing.T, producer string) *container {
 	c := &container{T: t, volume: t.TempDir()}
 	c.environment = map[string]string{
 		asProgram: "true", podenv.Producer: producer, podenv.PodIP: "127.0.0.1", podenv.PodName: producer + "-producer-0", podenv.PodNamespace: "shop",
-		podenv.Queue: podenv.QueueEmbedded, podenv.QueueDir: filepath.Join(c.volume, "queue"),
+		podenv.Queue: podenv.QueueEmbedded, podenv.QueueDir: filepath.Join(c.volume, "queue"), podenv.AdminPort: "0",
 	}
 	names := []string{podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.LinkPort, podenv.IntakePort, podenv.HealthPort, podenv.ControlPort}
 	for i, port := range testport.Free(t, len(names)) {

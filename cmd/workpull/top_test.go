@@ -27,7 +27,7 @@ import (
 )
 
 func TestTopAsksTheProducerOfItsPod(t *testing.T) {
-	environment := map[string]string{podenv.Producer: "jobs", podenv.PodIP: "127.0.0.1"}
+	environment := map[string]string{podenv.Producer: "jobs", podenv.PodIP: "127.0.0.1", podenv.AdminPort: "0"}
 	names := []string{podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.LinkPort, podenv.IntakePort, podenv.HealthPort, podenv.ControlPort}
 	for i, port := range testport.Free(t, len(names)) {
 		environment[names[i]] = strconv.Itoa(port)

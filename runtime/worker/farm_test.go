@@ -49,7 +49,7 @@ func newFarm(t *testing.T, set map[string]string) *farm {
 		}
 	}
 	maps.Copy(ports, set)
-	environment := map[string]string{podenv.Producer: "thumbs", podenv.RetryInterval: "50ms", podenv.ControlPort: "0"}
+	environment := map[string]string{podenv.Producer: "thumbs", podenv.RetryInterval: "50ms", podenv.ControlPort: "0", podenv.AdminPort: "0"}
 	maps.Copy(environment, ports)
 	s := new(producer.Settings)
 	require.NoError(t, node.Parse(s, environment))
