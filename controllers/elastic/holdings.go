@@ -12,6 +12,7 @@ import (
 type holding struct {
 	workers, jobs int
 	done          uint64    // jobs that the processes in it have finished
+	failed        uint64    // those that failed, since the workers registered
 	certain       bool      // they have no more than that
 	retired       bool      // all of them
 	registered    time.Time // when the last of them registered, zero if that is not known
@@ -39,7 +40,8 @@ func holdings(s *control.Snapshot, heard time.Time) map[types.UID]*holding {
 		h.workers++
 		h.jobs += jobs
 		done, _ := w.Done.Get()
-		h.done += done
+		failed, _ := w.Failed.Get()
+		h.done, h.failed = h.done+done, h.failed+failed
 		h.pauses, _ = w.Pauses.Get()
 		h.paused, h.unready = w.Paused.Is(true), w.Unready
 		h.certain = h.certain && known && w.Uncertain.Is(false)
@@ -57,4 +59,15 @@ func holdings(s *control.Snapshot, heard time.Time) map[types.UID]*holding {
 		}
 	}
 	return pods
+}
+
+// keepPauses copies the pauses that a producer has forgotten from its answer before. It forgets them
+// after ten minutes without a failure, also of a pod that got no job. A pool may wait longer for
+// the pod to finish one.
+func keepPauses(before, pods map[types.UID]*holding) {
+	for uid, h := range pods {
+		if old := before[uid]; old != nil && h.pauses == 0 && h.done-h.failed == old.done-old.failed {
+			h.pauses = old.pauses
+		}
+	}
 }

@@ -233,7 +233,11 @@ func (l *link) note(v control.View) {
 	if rejected, known := s.Rejected.Get(); known && identified {
 		l.rejections.Observe(v.Heard.Sub(l.made), session, rejected)
 	}
-	l.holdings, l.retired, l.done = holdings(s, v.Heard), map[types.UID]bool{}, make(map[types.UID]uint64, len(l.done))
+	pods := holdings(s, v.Heard)
+	if same {
+		keepPauses(l.holdings, pods)
+	}
+	l.holdings, l.retired, l.done = pods, map[types.UID]bool{}, make(map[types.UID]uint64, len(l.done))
 	l.pauses = map[types.UID]int{}
 	for uid, h := range l.holdings {
 		l.done[uid] = h.done

@@ -77,7 +77,7 @@ type Worker struct {
 	// Failed is how many of its attempts have failed since it registered.
 	Failed Known[uint64]
 	// Pauses is how often in a row its pod was paused, because it failed jobs that other pods
-	// confirmed. It is 0 again when the pod confirms a job.
+	// confirmed. It is 0 again when the pod confirms a later job, or after ten minutes without a failure.
 	Pauses Known[int]
 	// Paused: its pod gets no jobs now. Unready: its pod is in the set of SetUnready.
 	Paused, Unready Known[bool]

@@ -42,20 +42,24 @@ func TestWorkerThatFailsEveryJobIsNamedAndReplaced(t *testing.T) {
 	}
 }
 
-// The pod gets no further job, and so no further pause.
+// The pod gets no further job, and so no further pause. The producer forgets its failures after ten minutes.
 func TestPausedWorkerIsReplacedAtItsDeadline(t *testing.T) {
-	play(t, 10, func(w *world) {
-		w.addPool(mail, nil, fourWorkers)
-		w.run(time.Minute)
-		sick := w.readyWorkers()[0]
-		w.sicken(sick, failsJobs)
-		w.submit(9, time.Second)
-		w.run(9 * time.Minute)
-		require.Equal(w.t, 1, sick.pauses)
-		require.False(w.t, sick.gone)
-		w.run(2 * time.Minute)
-		require.True(w.t, sick.gone)
-	})
+	for _, deadline := range []time.Duration{10 * time.Minute, 20 * time.Minute} {
+		t.Run(deadline.String(), func(t *testing.T) {
+			play(t, 10, func(w *world) {
+				w.addPool(mail, nil, fourWorkers, func(spec *v1alpha1.WorkerPoolSpec) { spec.StartupDeadlineSeconds = new(int32(deadline.Seconds())) })
+				w.run(time.Minute)
+				sick := w.readyWorkers()[0]
+				w.sicken(sick, failsJobs)
+				w.submit(9, time.Second)
+				w.run(deadline - time.Minute)
+				require.Equal(w.t, 1, sick.pauses)
+				require.False(w.t, sick.gone)
+				w.run(2 * time.Minute)
+				require.True(w.t, sick.gone)
+			})
+		})
+	}
 }
 
 func TestReplacementsThatFailJobsTooComeAfterABackoff(t *testing.T) {

@@ -34,12 +34,22 @@ type blame struct {
 	failures, pauses         int
 	doneBefore               uint64 // jobs of all pods, at its first failure
 	firstPaused, pausedUntil time.Time
+	lastFailure              time.Time
+}
+
+// reportedPauses is 0 once the producer has forgotten the pod's failures.
+func (b *blame) reportedPauses() int {
+	if time.Since(b.lastFailure) > 10*time.Minute {
+		return 0
+	}
+	return b.pauses
 }
 
 func (b *blame) paused() bool { return time.Now().Before(b.pausedUntil) }
 
 // failJob has a pod fail a job, which then waits for another pod. The pod is paused once others have finished five jobs.
 func (w *world) failJob(p *pod) {
+	p.lastFailure = time.Now()
 	if p.failures++; p.failures == 1 {
 		p.doneBefore = w.done
 	}
@@ -258,7 +268,7 @@ func (p *pod) appendSlots(slots []control.Worker) []control.Worker {
 	for i := range p.slots {
 		slot := control.Worker{
 			Identity: string(p.UID), Held: control.Some(0), IdleSince: control.Some(p.used), BoundSince: control.Some(p.bound),
-			Uncertain: control.Some(false), Retired: control.Some(p.retired), Pauses: control.Some(p.pauses), Paused: control.Some(p.paused()),
+			Uncertain: control.Some(false), Retired: control.Some(p.retired), Pauses: control.Some(p.reportedPauses()), Paused: control.Some(p.paused()),
 		}
 		if i < len(p.jobs) {
 			slot.Held, slot.RunningSince, slot.IdleSince = control.Some(1), control.Some(p.jobs[i].began), control.Known[time.Time]{}
