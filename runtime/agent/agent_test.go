@@ -31,7 +31,7 @@ func isUnanswered(err error) bool {
 func TestRetryAfter(t *testing.T) {
 	now := time.Date(2026, 12, 1, 8, 0, 0, 0, time.UTC)
 	for value, want := range map[string]time.Duration{
-		"0": 0, "90": 90 * time.Second, "1.5": 1500 * time.Millisecond, strings.Repeat("9", 400): 24 * time.Hour,
+		"0": 0, "90": 90 * time.Second, "1.5": 1500 * time.Millisecond, strings.Repeat("9", 400): maxSeconds * time.Second,
 		"Tue, 01 Dec 2026 08:10:00 GMT": 10 * time.Minute, "Tue, 01 Dec 2026 07:59:00 GMT": -time.Minute,
 		"Tue, 01 Dec 2026 09:00:00 -0000": time.Hour,
 	} {

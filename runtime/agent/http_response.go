@@ -47,7 +47,7 @@ func postpone(response *http.Response, reason string, outcome func(time.Duration
 	if !ok {
 		return fmt.Errorf("the header Retry-After is %.40q, wanted seconds or an HTTP date; %s", value, reason)
 	}
-	return fmt.Errorf("%s; %w", reason, outcome(after))
+	return fmt.Errorf("%s; %w", quoteIfCut(reason, "Retry-After", value, after), outcome(after))
 }
 
 func retryAfter(value string, now time.Time) (time.Duration, bool) {

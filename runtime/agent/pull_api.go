@@ -147,7 +147,7 @@ func rejection(query url.Values, reason error) (p *problem, outcome error) {
 	case dead:
 		return nil, worker.Dead(reason)
 	case isDuration:
-		return nil, fmt.Errorf("%w; %w", reason, worker.Snooze(after))
+		return nil, fmt.Errorf("%s; %w", quoteIfCut(reason.Error(), "after", query.Get("after"), after), worker.Snooze(after))
 	}
 	return nil, reason
 }

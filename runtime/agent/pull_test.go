@@ -78,7 +78,7 @@ func TestAnswerDecidesTheOutcome(t *testing.T) {
 			{"reject?after=5m", "limit", "limit; snoozed for 5m0s"},
 			{"reject?after=90&dead=0", "limit", "limit; snoozed for 1m30s"},
 			{"reject?after=0", "limit", "limit; snoozed for 1s"},
-			{"reject?after=999h", "limit", "limit; snoozed for 24h0m0s"},
+			{"reject?after=999h", "limit", `limit; after is "999h"; snoozed for 24h0m0s`},
 		} {
 			token, outcome := l.take(t.Context())
 			require.Equal(t, http.StatusNoContent, l.call(http.MethodPost, "/v1/attempts/"+token+"/"+c.verb, strings.NewReader(c.body)).Code, c.verb)

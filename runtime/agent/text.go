@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -23,11 +24,22 @@ func oneLine(text string) string {
 // seconds allows a fraction. HTTP does not, but handlers compute the value.
 var seconds = regexp.MustCompile(`^[0-9]+(\.[0-9]+)?$`)
 
-// parseSeconds returns at most the longest snooze.
+// maxSeconds is about the most that a Duration holds.
+const maxSeconds = 9e9
+
+// parseSeconds returns at most maxSeconds.
 func parseSeconds(value string) (time.Duration, bool) {
 	if !seconds.MatchString(value) {
 		return 0, false
 	}
 	n, _ := strconv.ParseFloat(value, 64) // too many digits give infinity
-	return time.Duration(min(n, workpull.MaxSnooze.Seconds()) * float64(time.Second)), true
+	return time.Duration(min(n, maxSeconds) * float64(time.Second)), true
+}
+
+// quoteIfCut adds a time to a reason as the handler wrote it, if the worker will cut it and warn of that.
+func quoteIfCut(reason, name, value string, after time.Duration) string {
+	if after <= workpull.MaxSnooze {
+		return reason
+	}
+	return fmt.Sprintf("%s; %s is %.40q", reason, name, value)
 }

@@ -25,6 +25,7 @@ type outcomeError struct {
 	error
 	outcome string        // snoozed, dead, or failed without an answer
 	after   time.Duration // of a snooze; 0 means the longest backoff
+	asked   time.Duration // the handler's time, before it was bounded
 	pause   bool          // the worker takes no jobs during the snooze
 }
 
@@ -32,11 +33,8 @@ func (e *outcomeError) Unwrap() error { return e.error }
 
 // Snooze returns an error with which a handler postpones its job by d. No attempt is counted, so
 // a job can be snoozed any number of times. A d below 1 s counts as 1 s, and one above 24 h as 24 h.
-// The error may be wrapped.
-func Snooze(d time.Duration) error {
-	d = snoozeTime(d)
-	return &outcomeError{error: errors.New("snoozed for " + d.String()), outcome: snoozed, after: d}
-}
+// The latter is logged as a warning. The error may be wrapped.
+func Snooze(d time.Duration) error { return snooze("snoozed", d, false) }
 
 // SnoozeForMaxBackoff is like [Snooze]. The time is spec.delivery.backoff.max of the Producer.
 func SnoozeForMaxBackoff() error {
@@ -46,13 +44,27 @@ func SnoozeForMaxBackoff() error {
 // Unavailable is like [Snooze], but for a cause that affects all jobs, such as a database that is
 // down. The worker also takes no jobs for d. Its other running jobs continue, and once they have
 // ended it is not ready.
-func Unavailable(d time.Duration) error {
-	d = snoozeTime(d)
-	return &outcomeError{error: errors.New("unavailable for " + d.String()), outcome: snoozed, after: d, pause: true}
+func Unavailable(d time.Duration) error { return snooze("unavailable", d, true) }
+
+func snooze(word string, asked time.Duration, pause bool) error {
+	d := min(max(asked, workpull.MinSnooze), workpull.MaxSnooze)
+	return &outcomeError{error: errors.New(word + " for " + d.String()), outcome: snoozed, after: d, asked: asked, pause: pause}
 }
 
-func snoozeTime(d time.Duration) time.Duration {
-	return min(max(d, workpull.MinSnooze), workpull.MaxSnooze)
+// cutWarningInterval is the least time between two warnings of a process about a time that was cut.
+const cutWarningInterval = time.Minute
+
+// warnIfCut logs a handler's time that is above the longest snooze. A wrong unit affects every job.
+func (p *process) warnIfCut(id string, chosen *outcomeError, err error) {
+	if chosen.asked <= workpull.MaxSnooze {
+		return
+	}
+	now, last := p.clock.Now(), p.cutWarned.Load()
+	if last != nil && now.Sub(*last) < cutWarningInterval || !p.cutWarned.CompareAndSwap(last, &now) {
+		return
+	}
+	p.logger.Warn("the handler asked to wait for more than 24 h, which counts as 24 h; check that it gives no milliseconds or Unix time in place of seconds",
+		"id", id, "asked", chosen.asked.String(), "reason", err)
 }
 
 // Dead returns an error with which a handler reports that its job can never succeed. The job is
@@ -111,6 +123,7 @@ func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
 		return dead, reply, err
 	}
 	e.logger.Info("job snoozed", "id", job.MessageID(), "attempt", job.Attempt(), "reason", r.err)
+	e.warnIfCut(job.MessageID(), chosen, r.err)
 	if chosen.after == 0 {
 		reply, err := workpull.NewSnoozedForMaxBackoff(job)
 		return snoozed, reply, err

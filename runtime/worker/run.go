@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -141,6 +142,8 @@ type process struct {
 	gate     *gate
 	leave    context.CancelCauseFunc // begins the drain
 	draining chan struct{}           // closed when the drain begins
+
+	cutWarned atomic.Pointer[time.Time] // when warnIfCut last logged
 
 	mu        sync.Mutex
 	endpoints []*actor.PID
