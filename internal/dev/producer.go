@@ -27,6 +27,7 @@ type producer struct {
 	*instance
 	name    string
 	started bool // it has been ready
+	advised bool // the user was told how to see its dead jobs
 	view    atomic.Pointer[control.View]
 }
 
@@ -93,6 +94,7 @@ func (m *machine) assignProducerPorts() (err error) {
 		if m.Port != 0 {
 			p.ports[podenv.IntakePort] = m.Port + i
 		}
+		p.ports[podenv.AdminPort] = p.ports[podenv.IntakePort] // one port serves every route
 	}
 	return nil
 }
@@ -102,6 +104,10 @@ func (p *producer) step(ctx context.Context, now time.Time) error {
 	p.instance.step(now)
 	switch {
 	case p.started:
+		if s := p.snapshot(); !p.advised && s != nil && orZero(s.Dead) > 0 {
+			p.advised = true
+			p.machine.say("Producer %s has dead jobs. See why: curl %s/v1/reasons", p.name, p.url())
+		}
 	case p.phase == scaling.Failing:
 		return fmt.Errorf("could not start Producer %s (%s): see its log above", p.name, p.lastExit)
 	case p.phase == scaling.Ready:
