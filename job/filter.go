@@ -1,7 +1,6 @@
 package job
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 )
@@ -12,16 +11,10 @@ const (
 	MaxLimit     = 1000
 )
 
-// ErrInvalidFilter is wrapped by every FilterError.
-var ErrInvalidFilter = errors.New("invalid selection")
-
 // FilterError says what is wrong with a Filter.
 type FilterError struct{ Problem, Wanted string }
 
 func (e *FilterError) Error() string { return e.Problem + "; wanted " + e.Wanted }
-
-// Unwrap returns ErrInvalidFilter.
-func (e *FilterError) Unwrap() error { return ErrInvalidFilter }
 
 // Filter selects unfinished jobs. A job must match every field that is set.
 type Filter struct {

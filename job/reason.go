@@ -1,7 +1,7 @@
 package job
 
 import (
-	"regexp"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -19,7 +19,7 @@ type Reasons struct {
 
 // Reason counts the jobs whose reasons have one pattern.
 type Reason struct {
-	// Pattern selects exactly these jobs as Filter.Pattern.
+	// Pattern selects exactly these jobs as Filter.Pattern, with the same other fields.
 	Pattern string `json:"pattern"`
 	Count   int    `json:"count"`
 	// Reason and ID are those of the job that failed last, and Last is the time of that failure.
@@ -34,12 +34,13 @@ const NoReason = "(no reason)"
 // minID is the length of the shortest id that is replaced in a reason. A shorter one is probably a word there.
 const minID = 4
 
-// code matches the numbers that name a kind of failure: a status code or an exit code at the beginning.
-var code = regexp.MustCompile(`^(?:[1-5]\d\d|exit (?:code|status) \d{1,3})(?::| |$)`)
+// beforeCode are the words after which a number of up to three digits names a kind of failure.
+var beforeCode = []string{"answered", "code", "errno", "error", "http", "responded", "returned", "status"}
 
 // Pattern returns the reason of a delayed or dead job without the parts that differ from job to
-// job. A * replaces the job's id, mail addresses, and every word that has a digit. A status code or
-// an exit code at the beginning stays. Jobs in other states have the empty pattern.
+// job. A * replaces the job's id, mail addresses, and every word that has a digit. A number of up to
+// three digits stays after a word such as "status" or "code", and so does a status code at the
+// beginning. Jobs in other states have the empty pattern.
 func (j *Info) Pattern() string {
 	if j.State != Delayed && j.State != Dead {
 		return ""
@@ -48,20 +49,34 @@ func (j *Info) Pattern() string {
 	if reason == "" {
 		return NoReason
 	}
-	pattern := append(make([]byte, 0, len(reason)), code.FindString(reason)...)
-	for rest := reason[len(pattern):]; rest != ""; {
+	pattern, before := make([]byte, 0, len(reason)), ""
+	for rest := reason; rest != ""; {
 		token, varies := nextToken(rest, j.ID)
 		rest = rest[len(token):]
 		switch n := len(pattern); {
-		case !varies:
+		case !varies || isCode(token, before, rest):
 			pattern = append(pattern, token...)
 		case n > 1 && pattern[n-2] == '*' && strings.IndexByte(":,/", pattern[n-1]) >= 0: // as in 10.0.0.7:25
 			pattern = pattern[:n-1]
 		default:
 			pattern = append(pattern, '*')
 		}
+		if token != " " && token != "=" {
+			before = token
+		}
 	}
 	return string(pattern)
+}
+
+// isCode reports whether a token between another token and the rest of a reason is a status code or an exit code.
+func isCode(token, before, rest string) bool {
+	if len(token) > 3 || strings.Trim(token, "0123456789") != "" {
+		return false
+	}
+	if before == "" {
+		return len(token) == 3 && (rest == "" || rest[0] == ':')
+	}
+	return slices.Contains(beforeCode, strings.ToLower(before))
 }
 
 // nextToken returns the id, the word or the other byte at the beginning of a text.

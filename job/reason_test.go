@@ -10,10 +10,12 @@ import (
 
 func TestAPatternLeavesOutWhatDiffersFromJobToJob(t *testing.T) {
 	for reason, want := range map[string]string{
-		"500: smtp: connection refused":                      "500: smtp: connection refused",
-		"422":                                                "422",
-		"exit code 3: line 17":                               "exit code 3: line *",
-		"4711 rows are missing":                              "* rows are missing",
+		"500: smtp: connection refused": "500: smtp: connection refused",
+		"422":                           "422",
+		"exit code 3: line 17":          "exit code 3: line *",
+		"500: upstream answered 404 for order 404":           "500: upstream answered 404 for order *",
+		"HTTP Error 503: [Errno 111] status=1 code 4711":     "HTTP Error 503: [Errno 111] status=1 code *",
+		"471 rows are missing":                               "* rows are missing",
 		"dial tcp 10.0.0.7:25: i/o timeout":                  "dial tcp *: i/o timeout",
 		"dial tcp [2001:db8::7]:25: refused":                 "dial tcp [*::*]:*: refused",
 		"timed out after 1.5s at 2026-01-02T03:04:05Z.":      "timed out after * at *.",

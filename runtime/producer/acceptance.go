@@ -13,7 +13,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// screen returns the answer for a job that has finished of late, or that the producer cannot
+// screen returns the answer for a job that is in the history, or that the producer cannot
 // take now. Otherwise it returns nil.
 func (i *intake) screen(id string) *reply {
 	if finished, ok := i.history.Lookup(id); ok {
@@ -33,22 +33,22 @@ func (i *intake) checkAccepting() *reply {
 type ticket struct {
 	*submission
 	joined    bool            // the submission is that of an earlier request
-	generated bool            // the id is a random one
-	noRoom    bool            // withdrawn, because the backlog is full
 	queueFull <-chan struct{} // closed when the queue has no room
 	deadline  time.Time
 }
 
-// hand gives a job to the inbox. An empty id is replaced by a random one. The caller must pass
-// the ticket to outcome.
-func (i *intake) hand(ctx context.Context, id string, payload *jobpb.Job) *ticket {
-	own := &submission{id: id, payload: payload, digest: i.digest(payload.GetBody()), received: time.Now()}
+// newSubmission replaces an empty id by a random one.
+func (i *intake) newSubmission(id string, payload *jobpb.Job) submission {
 	if id == "" {
-		own.id = rand.Text()
+		id = rand.Text()
 	}
-	t := &ticket{generated: id == "", queueFull: i.watch.isFull(), deadline: own.received.Add(i.acceptWithin)}
-	t.submission = i.inbox.submit(own)
-	if t.joined = t.submission != own; !t.joined {
+	return submission{id: id, payload: payload, digest: i.digest(payload.GetBody()), received: time.Now()}
+}
+
+// post gives a job to the inbox, which refuses it if full is closed.
+func (i *intake) post(ctx context.Context, own submission, full <-chan struct{}) *ticket {
+	t := &ticket{queueFull: i.watch.isFull(), deadline: time.Now().Add(i.acceptWithin), submission: i.inbox.submit(&own, full)}
+	if t.joined = t.submission != &own; !t.joined && !t.noRoom() {
 		if err := i.endpoint.wake(ctx); err != nil {
 			i.logger.Error("failed to notify the dispatcher of a new job", "error", err)
 		}
@@ -56,58 +56,41 @@ func (i *intake) hand(ctx context.Context, id string, payload *jobpb.Job) *ticke
 	return t
 }
 
+func (t *ticket) noRoom() bool { return isClosed(t.settled) && errors.Is(t.err, errNoRoom) }
+
 // accept returns the answer for a single job, which does not wait for room in the backlog.
 func (i *intake) accept(ctx context.Context, id string, payload *jobpb.Job) *reply {
-	if int64(i.inbox.size()) >= i.maxPending.Load() && i.inbox.find(id) == nil { // the queue may be stalled
+	if same, all := i.inbox.find(id); same == nil && int64(all) >= i.maxPending.Load() { // the queue may be stalled
 		return i.answerFull(ctx, id)
 	}
-	t := i.hand(ctx, id, payload)
-	if i.wait(ctx, t, t.deadline, i.inbox.whenFull()) {
-		t.noRoom = i.inbox.withdraw(t.submission)
-		i.wait(ctx, t, t.deadline, nil) // if it is on offer, it has room
-	}
-	return i.outcome(ctx, t)
+	full, _ := i.inbox.backlog()
+	t := i.post(ctx, i.newSubmission(id, payload), full)
+	i.wait(ctx, t)
+	return i.outcome(ctx, id, t)
 }
 
-// isSettled reports whether the job is stored or refused.
-func (t *ticket) isSettled() bool {
-	select {
-	case <-t.settled:
-		return true
-	default:
-		return false
+// wait returns when a job is settled, or cannot be accepted in time.
+func (i *intake) wait(ctx context.Context, t *ticket) {
+	if isClosed(t.settled) {
+		return
 	}
-}
-
-// wait returns when a job is settled or withdrawn, or cannot be accepted in time. It returns true if full is
-// closed before that.
-func (i *intake) wait(ctx context.Context, t *ticket, deadline time.Time, full <-chan struct{}) bool {
-	if t.noRoom || t.isSettled() {
-		return false
-	}
-	timer := time.NewTimer(time.Until(deadline))
-	defer timer.Stop()
 	select {
-	case <-full:
-		return true
 	case <-t.settled:
 	case <-t.queueFull:
-	case <-timer.C:
+	case <-time.After(time.Until(t.deadline)):
 	case <-ctx.Done():
 	case <-i.connections.accepting.Done():
 	}
-	return false
+	i.inbox.leave(t.submission)
 }
 
-// outcome returns the answer for a job whose client waits no longer.
-func (i *intake) outcome(ctx context.Context, t *ticket) *reply {
+// outcome returns the answer for a job after the wait. The id is the client's, and may be empty.
+func (i *intake) outcome(ctx context.Context, id string, t *ticket) *reply {
 	switch {
-	case t.noRoom && t.generated:
-		return i.answerFull(ctx, "")
-	case t.noRoom:
-		return i.answerFull(ctx, t.id)
-	case i.inbox.withdraw(t.submission), !t.isSettled():
+	case !isClosed(t.settled):
 		return i.answerUnaccepted(t.id, nil)
+	case t.noRoom():
+		return i.answerFull(ctx, id)
 	case t.err != nil:
 		return i.answerUnaccepted(t.id, t.err)
 	case t.known != nil:

@@ -74,7 +74,9 @@ func TestOnlyTheAdminPortReadsAndEmptiesTheQueue(t *testing.T) {
 			"Content-Type": {"text/html"}, "Workpull-Header-Language": {"en"}, "Content-Disposition": {"attachment"},
 			"Content-Security-Policy": {"sandbox; default-src 'none'"}, "X-Content-Type-Options": {"nosniff"},
 		})
-		require.Equal(t, 404, admin.call(t, "GET", "/v1/jobs/b/body", "").code)
+		for range maxBodies + 1 {
+			require.Equal(t, 404, admin.call(t, "GET", "/v1/jobs/b/body", "").code, "each request frees its place")
+		}
 		require.Equal(t, 200, intake.call(t, "POST", "/v1/jobs/a/cancel", "").code)
 		require.Equal(t, 410, admin.call(t, "GET", "/v1/jobs/a/body", "").code)
 	})

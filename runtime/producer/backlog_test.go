@@ -2,7 +2,9 @@ package producer
 
 import (
 	"context"
+	"net"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -81,4 +83,37 @@ func TestABatchWaitsForRoomIfItsWorkersCannotBeCounted(t *testing.T) {
 	await.True(t, "the batch asks for the workers", func() bool { return slow.calls.Load() > 0 })
 	spawnHandler(t, p, &handler{})
 	require.Equal(t, []int{202}, endBatch(t, connection, "").statuses())
+}
+
+func TestALineWithoutRoomIsNoJobWhileItsUploadGoesOn(t *testing.T) {
+	_, r := ready(t, map[string]string{podenv.MaxPending: "1"})
+	connection := r.beginBatch(t, len(jobLines(1, 3)), jobLines(1, 2))
+	r.until(t, "the backlog is full", func(s Status) bool { return s.Waiting == 1 })
+	require.Equal(t, 404, r.call(t, "GET", "/v1/jobs/job-2", "").code)
+	require.Equal(t, []int{202, 429, 429}, endBatch(t, connection, jobLines(3, 3)).statuses())
+}
+
+func TestBatchesThatShareTheRoomKeepTheirOrder(t *testing.T) {
+	p, r := ready(t, map[string]string{podenv.MaxPending: "3"})
+	worker := spawnRecorder(t, p, r)
+	first, second := jobLines(1000, 1399), jobLines(2000, 2399)
+	for _, connection := range []net.Conn{r.beginBatch(t, len(first), first), r.beginBatch(t, len(second), second)} {
+		require.Equal(t, batchTotals{Accepted: 400}, endBatch(t, connection, "").totals)
+	}
+	r.until(t, "all jobs are done", func(s Status) bool { return s.Confirmed == 800 })
+	for _, other := range []string{"job-1", "job-2"} {
+		ran := slices.DeleteFunc(worker.ran(), func(id string) bool { return strings.HasPrefix(id, other) })
+		require.Len(t, ran, 400)
+		require.IsIncreasing(t, ran)
+	}
+}
+
+func TestARestartOfTheControllerCountsWhatAMemoryQueueLoses(t *testing.T) {
+	p, r := ready(t, nil)
+	require.Equal(t, 200, r.batch(t, jobLines(1, 3)).code)
+	require.Equal(t, 200, r.call(t, "POST", "/v1/jobs/job-1/cancel", "").code)
+	for range 2 {
+		p.countLost() // as the dispatcher does in a new session
+	}
+	require.EqualValues(t, 2, r.status(t).Lost)
 }

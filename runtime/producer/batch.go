@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -27,9 +26,9 @@ const (
 	// while their bodies have pipelineBytes.
 	pipelineLines = 4 * credits
 	pipelineBytes = 4 << 20
-	// batchQuestions is how long a batch waits in total for the queue to return bodies, and to
+	// batchLookups is how long a batch waits in total for the queue to return bodies, and to
 	// look up the ids that find no room. A slow queue must not use up the time for the upload.
-	batchQuestions = 5 * time.Second
+	batchLookups = 5 * time.Second
 )
 
 // batches is what the batches of an intake share. The time limits are fields, so that tests can set them.
@@ -69,7 +68,8 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 	// The lines that have arrived are submitted even if the connection breaks.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), i.batches.upload+i.acceptWithin)
 	defer cancel()
-	b := &batch{intake: i, request: r, answers: newBatchAnswers(i.batches.lines), questions: batchQuestions}
+	b := &batch{intake: i, request: r, answers: newBatchAnswers(i.batches.lines), lookups: batchLookups}
+	b.full, _ = i.inbox.backlog()
 	refused := b.submitAll(ctx, newLineReader(i.batchBody(w, r), i.maxBytes.Load()))
 	_ = connection.SetWriteDeadline(time.Now().Add(writeTimeout))
 	if refused != nil {
@@ -114,10 +114,11 @@ type batch struct {
 	request *http.Request
 	answers *batchAnswers
 
-	pipeline  []batchLine   // the lines whose answers are not noted yet, in order
-	bytes     int           // of their bodies
-	waited    time.Duration // for room in the backlog
-	questions time.Duration // what is left of batchQuestions
+	pipeline []batchLine     // the lines whose answers are not noted yet, in order
+	bytes    int             // of their bodies
+	waited   time.Duration   // for room in the backlog
+	lookups  time.Duration   // what is left of batchLookups
+	full     <-chan struct{} // closed if a line may have found no room, and waits to be posted again
 	// halt is the answer for all further new jobs, once a line got 429 or 503. So the lines do not
 	// wait for a stalled queue one after the other, and no job that is read later overtakes the refused one.
 	// Lines that are in the pipeline already may still be accepted.
@@ -129,6 +130,7 @@ type batchLine struct {
 	number int
 	id     string // "" if it names no valid id
 	body   []byte
+	posted submission // as it is posted, each time
 	reply  *reply
 	ticket *ticket
 }
@@ -180,7 +182,7 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 	var job *jobpb.Job
 	if line.id, job, line.reply = b.read(ctx, text); line.reply == nil {
 		line.body = job.GetBody()
-		line.ticket, line.reply = b.hand(ctx, line.id, job)
+		b.post(ctx, &line, job)
 	}
 	if line.reply != nil {
 		b.haltAfter(line.reply)
@@ -192,7 +194,7 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 	}
 }
 
-func (l *batchLine) decided() bool { return l.reply != nil || l.ticket.isSettled() }
+func (l *batchLine) decided() bool { return l.reply != nil || isClosed(l.ticket.settled) }
 
 // read returns the job of a line, or its answer. It checks in the order of POST /v1/jobs.
 func (b *batch) read(ctx context.Context, text inputLine) (string, *jobpb.Job, *reply) {
@@ -218,47 +220,59 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, *jobpb.Job, *
 	return post.id, job, nil
 }
 
-// hand gives a job to the inbox, unless the batch has halted.
-func (b *batch) hand(ctx context.Context, id string, job *jobpb.Job) (*ticket, *reply) {
+// post gives a line to the inbox, or answers it if the batch has halted.
+func (b *batch) post(ctx context.Context, line *batchLine, job *jobpb.Job) {
 	switch {
 	case b.halt == nil:
-		return b.intake.hand(ctx, id, job), nil
-	case b.halt.code != http.StatusTooManyRequests:
-		return nil, b.halt
+		line.posted = b.intake.newSubmission(line.id, job)
+		line.ticket = b.intake.post(ctx, line.posted, b.full)
+	case b.halt.code == http.StatusTooManyRequests:
+		b.answer(ctx, line, func(ctx context.Context) *reply { return b.intake.answerFull(ctx, line.id) })
+	default:
+		line.reply = b.halt
 	}
-	return nil, b.ask(ctx, func(ctx context.Context) *reply {
-		return b.intake.compare(ctx, b.intake.answerFull(ctx, id), job.GetBody())
-	})
 }
 
-// ask calls a function that may wait for the queue, within what is left of batchQuestions.
-func (b *batch) ask(ctx context.Context, question func(context.Context) *reply) *reply {
-	ctx, cancel := context.WithTimeout(ctx, b.questions)
+// answer sets a line's reply, and compares its body. Both may wait for the queue, within what is left of batchLookups.
+func (b *batch) answer(ctx context.Context, line *batchLine, reply func(context.Context) *reply) {
+	ctx, cancel := context.WithTimeout(ctx, b.lookups)
 	defer cancel()
 	began := time.Now()
-	defer func() { b.questions -= time.Since(began) }()
-	return question(ctx)
+	line.reply = b.intake.compare(ctx, reply(ctx), line.body)
+	b.lookups -= time.Since(began)
 }
 
-// waitForRoom waits for workers to make room in the backlog for the first line of the pipeline. A
-// batch arrives faster than any worker runs, so it would otherwise be refused after maxPending lines.
-// If no room comes, it withdraws the queued lines. It begins with the last, so that none overtakes another.
-func (b *batch) waitForRoom(ctx context.Context, first *ticket) {
+// waitForRoom posts the lines that found no room again, each time that workers have made some, until
+// the first line has its turn. A batch arrives faster than any worker runs, so it would otherwise be
+// refused after maxPending lines. If no room comes in time, the batch halts.
+func (b *batch) waitForRoom(ctx context.Context, first *batchLine) {
 	i, began := b.intake, time.Now()
-	if held, err := i.endpoint.inspect(ctx); err != nil || len(held.Workers) > 0 {
-		i.wait(b.request.Context(), first, began.Add(min(i.batches.lineRoom, i.batches.batchRoom-b.waited)), nil)
+	defer func() { b.waited += time.Since(began) }()
+	patience := min(i.batches.lineRoom, i.batches.batchRoom-b.waited)
+	if held, err := i.endpoint.inspect(ctx); err == nil && len(held.Workers) == 0 {
+		patience = 0
 	}
-	b.waited += time.Since(began)
-	if !i.inbox.queued(first.submission) || i.accepting() != accepting {
-		return
-	}
-	for _, line := range slices.Backward(b.pipeline) {
-		if t := line.ticket; t != nil && !t.noRoom {
-			t.noRoom = i.inbox.withdraw(t.submission)
+	for first.ticket.noRoom() && b.halt == nil {
+		_, room := i.inbox.backlog()
+		select {
+		case <-room:
+		case <-time.After(patience - time.Since(began)):
+		case <-b.request.Context().Done():
+		case <-i.connections.accepting.Done():
 		}
-	}
-	if first.noRoom {
-		b.haltAfter(i.answerFull(ctx, ""))
+		if b.halt = i.checkAccepting(); b.halt == nil && !isClosed(room) {
+			b.halt = i.answerFull(ctx, "")
+		}
+		if b.halt != nil {
+			return
+		}
+		b.full, _ = i.inbox.backlog()
+		for n := range b.pipeline {
+			if line := &b.pipeline[n]; line.ticket != nil && line.ticket.noRoom() {
+				line.ticket = i.post(ctx, line.posted, b.full)
+			}
+		}
+		i.wait(ctx, first.ticket)
 	}
 }
 
@@ -274,25 +288,22 @@ func (b *batch) haltAfter(r *reply) {
 
 // answerFirst waits for the oldest line of the pipeline, and notes its answer.
 func (b *batch) answerFirst(ctx context.Context) {
-	line := b.pipeline[0]
+	line := &b.pipeline[0]
 	if line.ticket != nil {
-		line.reply = b.await(ctx, line.ticket, line.body)
+		if b.intake.wait(ctx, line.ticket); line.ticket.noRoom() && b.halt == nil {
+			b.waitForRoom(ctx, line)
+		}
+		b.answer(ctx, line, func(ctx context.Context) *reply {
+			if line.ticket.noRoom() && b.halt.code != http.StatusTooManyRequests {
+				return b.halt
+			}
+			return b.intake.outcome(ctx, line.id, line.ticket)
+		})
 		b.haltAfter(line.reply)
 	}
-	b.pipeline[0] = batchLine{}
-	b.pipeline, b.bytes = b.pipeline[1:], b.bytes-len(line.body)
-	b.answers.add(line)
-}
-
-// await returns the answer for the first line of the pipeline. The wait for room does not count
-// against a line's deadline.
-func (b *batch) await(ctx context.Context, t *ticket, body []byte) *reply {
-	i := b.intake
-	if i.wait(ctx, t, t.deadline.Add(b.waited), i.inbox.whenFull()) && i.inbox.queued(t.submission) {
-		b.waitForRoom(ctx, t)
-	}
-	i.wait(ctx, t, t.deadline.Add(b.waited), nil)
-	return b.ask(ctx, func(ctx context.Context) *reply { return i.compare(ctx, i.outcome(ctx, t), body) })
+	b.answers.add(*line)
+	b.bytes -= len(line.body)
+	b.pipeline[0], b.pipeline = batchLine{}, b.pipeline[1:]
 }
 
 func (b *batch) drain(ctx context.Context) {

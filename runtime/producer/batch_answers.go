@@ -62,7 +62,7 @@ func (a *batchAnswers) add(line batchLine) {
 	if r.wantedOfLine != "" {
 		told.Problem = &Problem{Error: r.problem.Error, Wanted: r.wantedOfLine}
 	}
-	if line.id == "" && line.ticket != nil && !line.ticket.noRoom {
+	if line.id == "" && line.ticket != nil && !line.ticket.noRoom() {
 		told.ID, a.unnamed = line.ticket.id, true
 	}
 	if temporary(r.code) {

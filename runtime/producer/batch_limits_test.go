@@ -136,8 +136,9 @@ func TestTroubleDuringABatchAnswersEveryLine(t *testing.T) {
 			p.intake.open()
 			file := jobLines(1, pipelineLines+10)
 			connection := r.beginBatch(t, len(file), file)
-			await.True(t, "the pipeline is full", func() bool { return p.inbox.find(fmt.Sprint("job-", pipelineLines)) != nil })
-			require.Nil(t, p.inbox.find(fmt.Sprint("job-", pipelineLines+1)))
+			await.True(t, "the pipeline is full", func() bool { _, all := p.inbox.find(""); return all == pipelineLines })
+			beyond, _ := p.inbox.find(fmt.Sprint("job-", pipelineLines+1))
+			require.Nil(t, beyond)
 			trouble(p)
 			b := endBatch(t, connection, "")
 			require.Equal(t, 503, b.code)
@@ -146,7 +147,8 @@ func TestTroubleDuringABatchAnswersEveryLine(t *testing.T) {
 			require.Contains(t, b.lines[0].Error, want)
 			require.Contains(t, b.lines[0].Wanted, `the field "id":"job-1"`)
 			require.NotContains(t, b.body, IDHeader)
-			require.Nil(t, p.inbox.find("job-1"), "a refused job is not stored later")
+			_, left := p.inbox.find("")
+			require.Zero(t, left, "a refused job is not stored later")
 		})
 	}
 }

@@ -35,7 +35,7 @@ func TestWhoWaitsForAcceptanceIsAnsweredBeforeTheEnd(t *testing.T) {
 		}
 		answers <- a
 	}()
-	await.True(t, "the job is in the inbox", func() bool { return p.inbox.find("a") != nil })
+	await.True(t, "the job is in the inbox", func() bool { s, _ := p.inbox.find("a"); return s != nil })
 	p.intake.close(stopping)
 	ended := make(chan struct{})
 	go func() { p.end(); close(ended) }()

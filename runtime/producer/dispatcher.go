@@ -5,8 +5,8 @@ import (
 
 	"github.com/tochemey/goakt/v3/actor"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -16,6 +16,7 @@ import (
 // that was not answered, so it keeps nothing else.
 type dispatcher struct {
 	inbox  *inbox
+	begun  func() // is called in each new session
 	logger *slog.Logger
 
 	credits []credit // open, in the order of their tokens
@@ -55,11 +56,9 @@ func (d *dispatcher) Receive(ctx *actor.ReceiveContext) {
 }
 
 func (d *dispatcher) request(ctx *actor.ReceiveContext, m *workpull.RequestNext) {
-	if lost := d.inbox.enter(m.Session()); lost > 0 {
-		d.logger.Error("dispatcher restarted; unfinished jobs are lost because the queue is in memory", "queue", podenv.QueueMemory, "lost", lost)
-	}
-	if len(d.credits) > 0 && d.credits[0].request.Session() != m.Session() {
-		d.credits = d.credits[:0]
+	if d.inbox.enter(m.Session()) {
+		d.credits = nil
+		d.begun()
 	}
 	if s, answered := d.inbox.repeated(m.Token()); answered {
 		d.again(ctx, m, s)
@@ -94,7 +93,7 @@ func (d *dispatcher) serve(ctx *actor.ReceiveContext) {
 		}
 		produced, err := s.produce(c.request)
 		if err != nil {
-			d.inbox.refuse(c.request.Token(), err)
+			d.inbox.endOffer(c.request.Token(), nil, err)
 			continue
 		}
 		d.credits = d.credits[1:]
@@ -109,11 +108,11 @@ func (d *dispatcher) stored(ctx *actor.ReceiveContext, m *workpull.Stored) {
 		return
 	}
 	ctx.Tell(ctx.Sender(), ack)
-	if known, ok := m.Known(); ok {
-		d.inbox.accept(m.Token(), new(known))
-		return
+	var known *job.Info
+	if info, ok := m.Known(); ok {
+		known = new(info)
 	}
-	d.inbox.accept(m.Token(), nil)
+	d.inbox.endOffer(m.Token(), known, nil)
 }
 
 // produce returns the answer to a credit.

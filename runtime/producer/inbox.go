@@ -10,11 +10,14 @@ import (
 
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
-	"github.com/workpull/operator/workpull"
 )
 
-// errAbandoned tells a client that its job was not accepted here.
-var errAbandoned = errors.New("another producer took over before the job was accepted")
+var (
+	// errNoRoom refuses a job because the backlog is at its limit.
+	errNoRoom = errors.New("the backlog is full")
+	// errAbandoned tells a client that its job was not accepted here.
+	errAbandoned = errors.New("another producer took over before the job was accepted")
+)
 
 // submission is a job that was posted and is not stored yet.
 type submission struct {
@@ -23,9 +26,10 @@ type submission struct {
 	digest   uint64 // of the body
 	received time.Time
 
-	// The inbox guards these two.
+	// The inbox guards these three.
 	place   *list.Element // while it is queued
-	waiters int           // requests that have not withdrawn it
+	offered bool          // now or in an earlier session, which may have stored it
+	waiters int           // requests
 
 	settled chan struct{} // closed when it is stored or refused; the fields below are final then
 	err     error         // why it is refused
@@ -35,28 +39,62 @@ type submission struct {
 // inbox holds the submissions. Each is queued until the controller asks for a job, and then
 // offered until the controller has stored it. After that, only the controller knows the job.
 type inbox struct {
-	// history counts the finished jobs. It is nil with a durable queue, which loses no job.
-	history *workpull.History
-
 	mu       sync.Mutex
 	byID     map[string]*submission
 	queue    list.List              // of *submission
 	offers   map[uint64]*submission // by token
 	session  uint64
 	answered uint64 // highest token of the session that got a job
+	created  uint64 // jobs that were stored and had no known id
 
-	full   bool          // the controller's backlog is at its limit
-	filled chan struct{} // closed while full is true
-
-	accepted, lost uint64 // new jobs
+	// One of these is closed: full while the controller's backlog is at its limit, and otherwise room.
+	full, room chan struct{}
 }
 
-func newInbox(history *workpull.History) *inbox {
-	return &inbox{history: history, byID: map[string]*submission{}, offers: map[uint64]*submission{}, filled: make(chan struct{})}
+func newInbox() *inbox {
+	b := &inbox{byID: map[string]*submission{}, offers: map[uint64]*submission{}, full: make(chan struct{}), room: make(chan struct{})}
+	close(b.room)
+	return b
 }
 
-// submit queues a submission and returns it, or returns the earlier one with its id.
-func (b *inbox) submit(s *submission) *submission {
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
+// backlog returns channels that are closed when the backlog is or becomes full, and when it has or gets room.
+func (b *inbox) backlog() (full, room <-chan struct{}) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.full, b.room
+}
+
+// setFull notes the state of the backlog. A full backlog refuses all queued submissions at once.
+func (b *inbox) setFull(full bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	switch {
+	case full == isClosed(b.full):
+	case full:
+		close(b.full)
+		b.room = make(chan struct{})
+		for last := b.queue.Back(); last != nil && !last.Value.(*submission).offered; last = b.queue.Back() {
+			b.settle(last.Value.(*submission), errNoRoom)
+		}
+	default:
+		close(b.room)
+		b.full = make(chan struct{})
+	}
+}
+
+// submit queues a submission and returns it, or returns the earlier one with its id. It refuses
+// the submission if full is closed, a result of backlog. The lines of a batch pass the same
+// channel, so that no line is queued after an earlier line was refused.
+func (b *inbox) submit(s *submission, full <-chan struct{}) *submission {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if earlier := b.byID[s.id]; earlier != nil {
@@ -64,22 +102,19 @@ func (b *inbox) submit(s *submission) *submission {
 		return earlier
 	}
 	s.waiters, s.settled, s.place = 1, make(chan struct{}), b.queue.PushBack(s)
-	b.byID[s.id] = s
+	if b.byID[s.id] = s; isClosed(full) {
+		b.settle(s, errNoRoom)
+	}
 	return s
 }
 
-// withdraw ends the wait of one request for a queued submission, and removes the submission
-// with its last request. It returns false if the submission is not queued.
-func (b *inbox) withdraw(s *submission) bool {
+// leave ends the wait of one request. A queued submission is removed with its last request.
+func (b *inbox) leave(s *submission) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if s.place == nil {
-		return false
-	}
-	if s.waiters--; s.waiters == 0 {
+	if s.waiters--; s.waiters == 0 && s.place != nil {
 		b.settle(s, errors.New("the request ended before the job was accepted"))
 	}
-	return true
 }
 
 // settle removes a submission that is not on offer, and wakes its requests.
@@ -92,53 +127,26 @@ func (b *inbox) settle(s *submission, err error) {
 	close(s.settled)
 }
 
-// find returns the submission with an id, or nil.
-func (b *inbox) find(id string) *submission {
+// find returns the submission with an id or nil, and the number of all submissions.
+func (b *inbox) find(id string) (s *submission, all int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.byID[id]
+	return b.byID[id], len(b.byID)
 }
 
-func (b *inbox) queued(s *submission) bool {
+// total counts the jobs that submissions have created.
+func (b *inbox) total() uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return s.place != nil
+	return b.created
 }
 
-func (b *inbox) size() int {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return len(b.byID)
-}
-
-// setFull notes whether the backlog is full, and reports whether a queued job has got room.
-func (b *inbox) setFull(full bool) (wake bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	switch {
-	case full && !b.full:
-		close(b.filled)
-	case !full && b.full:
-		b.filled = make(chan struct{})
-	}
-	b.full = full
-	return !full && b.queue.Len() > 0
-}
-
-// whenFull returns a channel that is closed if the backlog is full, or as soon as it becomes so.
-func (b *inbox) whenFull() <-chan struct{} {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.filled
-}
-
-// enter notes the controller's session. In a new session, the offers are queued again, and the
-// unfinished jobs of a memory queue are lost. It returns how many are lost.
-func (b *inbox) enter(session uint64) (lost uint64) {
+// enter notes the controller's session, and reports whether it is a new one. The offers are then queued again.
+func (b *inbox) enter(session uint64) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.session == session {
-		return 0
+		return false
 	}
 	b.session, b.answered = session, 0
 	for _, token := range slices.Backward(slices.Sorted(maps.Keys(b.offers))) { // they keep their order
@@ -146,24 +154,7 @@ func (b *inbox) enter(session uint64) (lost uint64) {
 		s.place = b.queue.PushFront(s)
 	}
 	clear(b.offers)
-	lost = b.inMemory()
-	b.lost += lost
-	return lost
-}
-
-// inMemory counts the unfinished jobs of a memory queue. The caller holds mu.
-func (b *inbox) inMemory() uint64 {
-	if b.history == nil {
-		return 0
-	}
-	return b.accepted - b.lost - b.history.Total()
-}
-
-// losses counts the jobs that restarts of the controller have lost, and those that a stop would lose.
-func (b *inbox) losses() (lost, unfinished uint64) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.lost, b.inMemory()
+	return true
 }
 
 // abandon refuses all submissions, because another producer has the queue.
@@ -185,40 +176,34 @@ func (b *inbox) repeated(token uint64) (s *submission, answered bool) {
 	return b.offers[token], token <= b.answered
 }
 
-// offer takes the next queued submission for a credit. It returns nil if there is none, or if the
-// backlog is full. Credits come in the order of their tokens.
+// offer returns the next queued submission for a credit, or nil. Credits come in the order of their tokens.
 func (b *inbox) offer(token uint64) *submission {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.full || b.queue.Len() == 0 {
+	if b.queue.Len() == 0 {
 		return nil
 	}
 	s := b.queue.Remove(b.queue.Front()).(*submission)
-	s.place, b.offers[token], b.answered = nil, s, token
+	s.place, s.offered, b.offers[token], b.answered = nil, true, s, token
 	return s
 }
 
-// refuse ends the latest offer with an error. Its credit is open again.
-func (b *inbox) refuse(token uint64, err error) {
+// endOffer settles an offer. Without an error the controller has stored it, and known is the job
+// that had the id before, or nil. With an error it was never sent, so its credit is open again.
+// A repeat changes nothing.
+func (b *inbox) endOffer(token uint64, known *job.Info, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if s := b.offers[token]; s != nil {
-		delete(b.offers, token)
+	s := b.offers[token]
+	switch {
+	case s == nil:
+		return
+	case err != nil:
 		b.answered = token - 1
-		b.settle(s, err)
+	case known == nil:
+		b.created++
 	}
-}
-
-// accept ends an offer that the controller has stored. Known is the job that had the id
-// before, or nil. A repeat changes nothing.
-func (b *inbox) accept(token uint64, known *job.Info) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if s := b.offers[token]; s != nil {
-		delete(b.offers, token)
-		if s.known = known; known == nil {
-			b.accepted++
-		}
-		b.settle(s, nil)
-	}
+	delete(b.offers, token)
+	s.known = known
+	b.settle(s, err)
 }

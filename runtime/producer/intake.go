@@ -61,6 +61,8 @@ type intake struct {
 
 	acceptWithin, compareWithin time.Duration // acceptTimeout and inspectTimeout, unless a test sets them
 
+	lostJobs    atomic.Uint64 // by restarts of a memory queue's controller
+	bodies      chan struct{} // has a token for each body that is being sent
 	batches     *batches
 	connections *connections
 	closed      atomic.Pointer[string]          // why it takes no jobs; nil when it does
@@ -77,7 +79,8 @@ type endpoint interface {
 	// lookup and payload are workpull.Lookup and workpull.Payload.
 	lookup(ctx context.Context, id string) (job.Info, error)
 	payload(ctx context.Context, id string) (*jobpb.Job, error)
-	// list and reasons are workpull.List and workpull.CountReasons.
+	// list, reasons and awaitStored are workpull.List, workpull.CountReasons and workpull.AwaitStored.
+	awaitStored(ctx context.Context) error
 	list(ctx context.Context, filter job.Filter) (job.Page, error)
 	reasons(ctx context.Context, filter job.Filter) (job.Reasons, error)
 	// redrive and drop are workpull.Redrive and workpull.Drop.

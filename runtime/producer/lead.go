@@ -247,7 +247,7 @@ func (p *process) open(ctx context.Context) error {
 	p.queue = p.newQueue()
 	spawning, cancel := context.WithTimeout(ctx, spawnTimeout)
 	defer cancel()
-	pid, err := workpull.Spawn(spawning, p.node.System, s.Endpoint(), &dispatcher{inbox: p.inbox, logger: p.logger},
+	pid, err := workpull.Spawn(spawning, p.node.System, s.Endpoint(), &dispatcher{inbox: p.inbox, begun: p.countLost, logger: p.logger},
 		append(node.SpawnOptions(), workpull.AsReliableWorkPullingProducer(p.endpointOptions(p.queue)...))...)
 	if err != nil {
 		return fmt.Errorf("start the dispatcher of producer %s: %w", s.Producer, err)

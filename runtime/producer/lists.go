@@ -2,20 +2,17 @@ package producer
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"strconv"
 
-	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull"
 )
 
 // list answers with a page of jobs.
 func (i *intake) list(w http.ResponseWriter, r *http.Request) {
-	filter, refused := parseFilter(r)
-	page, ok := selected(i, w, r, filter, refused, i.endpoint.list)
+	page, ok := askSelected(i, w, r, i.endpoint.list)
 	if !ok {
 		return
 	}
@@ -23,42 +20,31 @@ func (i *intake) list(w http.ResponseWriter, r *http.Request) {
 	for n := range page.Jobs {
 		namePods(&page.Jobs[n], podOf)
 	}
-	answer(w, http.StatusOK, page)
+	answerWith(w, http.StatusOK, page, noMatch(r, len(page.Jobs), page.Next))
 }
 
 // reasons answers with the most frequent reasons.
 func (i *intake) reasons(w http.ResponseWriter, r *http.Request) {
-	filter, refused := parseFailed(r, parseFilter)
-	if reasons, ok := selected(i, w, r, filter, refused, i.endpoint.reasons); ok {
+	if reasons, ok := askSelected(i, w, r, i.endpoint.reasons, failedJobs); ok {
 		answer(w, http.StatusOK, reasons)
 	}
 }
 
-// selected returns the result of a question about the selected jobs, or answers why there is none.
-func selected[T any](i *intake, w http.ResponseWriter, r *http.Request, filter job.Filter, refused *reply, ask func(context.Context, job.Filter) (T, error)) (result T, ok bool) {
-	if refused == nil {
-		ctx, release := i.orderContext(r)
-		defer release()
-		var err error
-		var invalid *job.FilterError
-		switch result, err = ask(ctx, filter); {
-		case err == nil:
-			return result, true
-		case errors.As(err, &invalid):
-			refused = badInput(invalid.Problem, invalid.Wanted)
-		default:
-			refused = unavailable("the jobs cannot be listed now: "+i.whyUnanswered("the dispatcher has not answered"), tryLater)
-		}
-	}
-	refused.write(w)
-	return result, false
-}
+// maxBodies bounds the bodies that are sent at a time, and so their memory.
+const maxBodies = 4
 
-// body answers with a job as it was posted. Strangers have written it, so a browser must not run it.
+// body answers with a job as it was posted. Any client may have written it, so a browser must not run it.
 func (i *intake) body(w http.ResponseWriter, r *http.Request) {
 	id := r.PathValue("id")
 	ctx, release := i.orderContext(r)
 	defer release()
+	select {
+	case i.bodies <- struct{}{}:
+		defer func() { <-i.bodies }()
+	case <-ctx.Done():
+		unavailable(fmt.Sprintf("the producer is at its limit of %d downloads at a time", maxBodies), tryLater).write(w)
+		return
+	}
 	payload, err := i.endpoint.payload(ctx, id)
 	if errors.Is(err, workpull.ErrUnknownJob) {
 		switch j, ok := i.find(ctx, w, id); {

@@ -27,7 +27,7 @@ func (i *intake) find(ctx context.Context, w http.ResponseWriter, id string) (jo
 	if finished, ok := i.history.Lookup(id); ok { // also while there is no controller
 		return finished, true
 	}
-	posted := i.inbox.find(id) // first, because a job moves from there to the controller
+	posted, _ := i.inbox.find(id) // first, because a job moves from there to the controller
 	switch j, err := i.endpoint.lookup(ctx, id); {
 	case err == nil:
 		return j, true
@@ -71,9 +71,8 @@ func namePods(j *job.Info, podOf func(identity string) string) {
 func (i *intake) status(w http.ResponseWriter, r *http.Request) {
 	status := Status{
 		Producer: i.producer, Queue: i.queue, Since: i.started.UTC(), Accepting: i.accepting(),
-		Settings: *i.settings.Load(), Workers: []WorkerStatus{},
+		Settings: *i.settings.Load(), Lost: i.lostJobs.Load(), Workers: []WorkerStatus{},
 	}
-	status.Lost, _ = i.inbox.losses()
 	snapshot, err := i.endpoint.inspect(r.Context())
 	if err != nil {
 		if status.Accepting == accepting {

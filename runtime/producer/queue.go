@@ -50,7 +50,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 	options := []workpull.ProducerOption{
 		workpull.WithReliableHistory(p.intake.history),
 		workpull.WithReliableStoreAhead(s.MaxPending),
-		workpull.WithReliableBacklogLimit(p.noteBacklog),
+		workpull.WithReliableBacklogLimit(p.inbox.setFull),
 		workpull.WithReliableCredits(credits),
 		workpull.WithReliableRetryInterval(s.RetryInterval),
 		workpull.WithReliableRetryPolicy(s.MaxAttempts, s.Backoff),
@@ -77,10 +77,19 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 	)
 }
 
-// noteBacklog runs in the controller's turn.
-func (p *process) noteBacklog(full bool) {
-	if p.inbox.setFull(full) {
-		_ = p.source.wake(context.Background()) // a dispatcher that is starting looks at the inbox anyway
+// inMemory counts the unfinished jobs of a memory queue.
+func (p *process) inMemory() uint64 {
+	if p.intake.queue != podenv.QueueMemory {
+		return 0
+	}
+	return p.inbox.total() - p.intake.history.Total() - p.intake.lostJobs.Load()
+}
+
+// countLost counts the jobs that the session before has taken with it.
+func (p *process) countLost() {
+	if lost := p.inMemory(); lost > 0 {
+		p.intake.lostJobs.Add(lost)
+		p.logger.Error("dispatcher restarted; unfinished jobs are lost because the queue is in memory", "queue", podenv.QueueMemory, "lost", lost)
 	}
 }
 

@@ -19,30 +19,39 @@ const changesAtOnce = 64
 
 // redriveAll redrives the selected jobs.
 func (i *intake) redriveAll(w http.ResponseWriter, r *http.Request) {
-	filter, refused := parseFailed(r, parseChange)
-	if page, ok := selected(i, w, r, filter, refused, i.endpoint.list); ok {
-		i.changeAll(w, r, page, "redriven", i.endpoint.redrive)
+	if page, ok := askSelected(i, w, r, i.listStored, explicit, failedJobs); ok {
+		i.changeAll(w, r, page, "redriven", func(ctx context.Context, j *job.Info) error { return i.endpoint.redrive(ctx, j.ID) })
 	}
 }
 
 // cancelAll cancels the selected jobs.
 func (i *intake) cancelAll(w http.ResponseWriter, r *http.Request) {
-	filter, refused := parseChange(r)
-	cancel := func(ctx context.Context, id string) error {
-		_, err := i.endpoint.cancel(ctx, id)
-		return err
+	if page, ok := askSelected(i, w, r, i.listStored, explicit); ok {
+		i.changeAll(w, r, page, "canceled", func(ctx context.Context, j *job.Info) error {
+			if j.State == Dead { // this spares a job that is redriven meanwhile
+				return i.endpoint.drop(ctx, j.ID)
+			}
+			_, err := i.endpoint.cancel(ctx, j.ID)
+			return err
+		})
 	}
-	if filter.State == Dead { // this spares a job that is redriven meanwhile
-		cancel = i.endpoint.drop
+}
+
+// listStored lists jobs when the queue has stored all earlier changes. A request that is repeated
+// after a 503 no longer selects the jobs that it changed before, and must not answer 200 without them.
+func (i *intake) listStored(ctx context.Context, filter job.Filter) (job.Page, error) {
+	if err := filter.Validate(); err != nil {
+		return job.Page{}, err
 	}
-	if page, ok := selected(i, w, r, filter, refused, i.endpoint.list); ok {
-		i.changeAll(w, r, page, "canceled", cancel)
+	if err := i.endpoint.awaitStored(ctx); err != nil {
+		return job.Page{}, err
 	}
+	return i.endpoint.list(ctx, filter)
 }
 
 // changeAll changes the jobs of a page, and answers when the queue has stored that. It skips the
 // jobs that cannot be changed any more.
-func (i *intake) changeAll(w http.ResponseWriter, r *http.Request, page job.Page, done string, change func(context.Context, string) error) {
+func (i *intake) changeAll(w http.ResponseWriter, r *http.Request, page job.Page, done string, change func(context.Context, *job.Info) error) {
 	ctx, release := i.orderContext(r)
 	defer release()
 	var changed atomic.Int64
@@ -55,7 +64,7 @@ func (i *intake) changeAll(w http.ResponseWriter, r *http.Request, page job.Page
 		group.Go(func() error {
 			err := ctx.Err()
 			if err == nil {
-				err = change(ctx, j.ID)
+				err = change(ctx, &j)
 			}
 			switch {
 			case err == nil:
@@ -70,7 +79,7 @@ func (i *intake) changeAll(w http.ResponseWriter, r *http.Request, page job.Page
 	changes := job.Changes{Changed: int(changed.Load()), Next: page.Next}
 	i.logger.Info("jobs were "+done+" by selection", "selection", r.URL.RawQuery, "changed", changes.Changed, "complete", err == nil)
 	if err == nil {
-		answer(w, http.StatusOK, changes)
+		answerWith(w, http.StatusOK, changes, noMatch(r, len(page.Jobs), page.Next))
 		return
 	}
 	adviseRetry(w, http.StatusServiceUnavailable)

@@ -14,6 +14,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
@@ -138,6 +139,7 @@ func TestAJobShowsItsTimesAndFailures(t *testing.T) {
 	require.WithinRange(t, r.job(t, "runs").Started, began, time.Now())
 	require.Equal(t, []job.Info{snoozed, failed, r.job(t, "runs")}, decoded[job.Page](t, admin, "GET", "/v1/jobs").Jobs)
 
+	require.Zero(t, decoded[job.Changes](t, admin, "POST", "/v1/cancel?reason=failure").Changed, "/v1/reasons does not count it either")
 	require.Zero(t, decoded[job.Changes](t, admin, "POST", "/v1/redrive?prefix=s").Changed, "only dead jobs, unless the state is named")
 	require.Equal(t, 1, decoded[job.Changes](t, admin, "POST", "/v1/redrive?prefix=s&state=delayed").Changed)
 	require.Equal(t, []string{"snoozes"}, listed(t, admin, "state=waiting"))
@@ -155,6 +157,7 @@ func TestABadSelectionChangesNothing(t *testing.T) {
 		"/v1/cancel?limit=5":                     "selects no jobs",
 		"/v1/redrive?after=":                     "selects no jobs",
 		"/v1/cancel?state=waiting&prefix=":       "prefix is empty",
+		"/v1/cancel?reason=%20":                  "reason is empty",
 		"/v1/cancel?state=waiting&prefx=a":       `"prefx" is unknown`,
 		"/v1/cancel?state=waiting&id=job-1":      `"id" is unknown`,
 		"/v1/cancel?state=waiting&state=dead":    "appears 2 times",
@@ -176,6 +179,7 @@ func TestABadSelectionChangesNothing(t *testing.T) {
 		require.Equal(t, 400, a.code, path)
 		require.Contains(t, a.problem(t).Error, problem, path)
 	}
+	require.Contains(t, admin.call(t, "POST", "/v1/cancel?prefix=job-*", "").body, "* is no wildcard")
 	require.Equal(t, []string{"job-1", "job-2", "job-3"}, listed(t, admin, "limit=1"))
 }
 
@@ -199,4 +203,38 @@ func TestAChangeThatFailsInPartSaysHowFarItCame(t *testing.T) {
 	require.EqualValues(t, 2, a.fields(t)["changed"])
 	require.NotContains(t, a.fields(t), "next", "the next request must not pass the job")
 	require.Equal(t, []string{"job-2", "job-4"}, listed(t, admin, ""))
+}
+
+// stalled is a queue that stores no progress until released is closed.
+type stalled struct {
+	durable
+	released chan struct{}
+}
+
+func (q *stalled) SaveProgress(ctx context.Context, epoch workpull.QueueEpoch, progress []workpull.JobProgress) error {
+	<-q.released
+	return q.durable.SaveProgress(ctx, epoch, progress)
+}
+
+func TestARepeatedChangeWaitsForWhatTheFirstHasNotStored(t *testing.T) {
+	set := embedded(t)
+	set[podenv.AdminPort] = free(t)
+	p, r := patient(t, set)
+	released := make(chan struct{})
+	p.newQueue = func() durable { return &stalled{p.openQueue(), released} }
+	r.runs(t, p)
+	r.becomesReady(t, "the producer becomes ready")
+	admin := &running{base: "http://localhost:" + set[podenv.AdminPort]}
+	admin.answers(t, 200, "POST", "/v1/cancel?prefix=job", "")
+	require.Equal(t, 200, r.batch(t, jobLines(1, 1)).code)
+
+	first, giveUp := context.WithCancel(t.Context())
+	go func() { _, _ = p.source.cancel(first, "job-1") }()
+	await.True(t, "the job is canceled", func() bool { return r.job(t, "job-1").Canceling })
+	giveUp()
+	p.intake.acceptWithin = 20 * time.Millisecond
+	require.Equal(t, 503, admin.call(t, "POST", "/v1/cancel?prefix=job", "").code)
+	close(released)
+	admin.answers(t, 200, "POST", "/v1/cancel?prefix=job", "")
+	require.Equal(t, Dropped, r.job(t, "job-1").State)
 }

@@ -104,18 +104,14 @@ type process struct {
 // the intake, with 503.
 func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	p := &process{settings: s, logger: logger, clock: clock.RealClock{}, gatherTime: gatherTime, served: make(chan error, 1), wanted: make(chan *Settings, 1)}
-	history := workpull.NewHistory(maxFinished, finishedAge)
-	p.inbox, p.source = newInbox(history), newSource()
-	if s.Queue != podenv.QueueMemory {
-		p.inbox.history = nil
-	}
+	p.inbox, p.source = newInbox(), newSource()
 	p.newQueue = p.openQueue
 	registry := node.NewRegistry()
 	p.watch = newQueueWatch(registry)
 	p.intake = &intake{
-		inbox: p.inbox, history: history, seed: maphash.MakeSeed(), endpoint: p.source,
+		inbox: p.inbox, history: workpull.NewHistory(maxFinished, finishedAge), seed: maphash.MakeSeed(), endpoint: p.source,
 		producer: s.Producer, queue: s.Queue, window: s.DeduplicationWindow, watch: p.watch, started: time.Now(), logger: logger,
-		acceptWithin: acceptTimeout, compareWithin: inspectTimeout, connections: newConnections(),
+		acceptWithin: acceptTimeout, compareWithin: inspectTimeout, connections: newConnections(), bodies: make(chan struct{}, maxBodies),
 	}
 	p.adopt(s)
 	p.intake.close(starting)
@@ -222,7 +218,7 @@ func (p *process) end() {
 	if p.turn != nil {
 		p.turn.Resign()
 	}
-	_, lost := p.inbox.losses()
+	lost := p.inMemory()
 	switch {
 	case !p.begun:
 	case p.settings.Queue != podenv.QueueMemory && err != nil:

@@ -2,12 +2,15 @@ package producer
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/workpull/operator/job"
@@ -32,12 +35,15 @@ func parseFilter(r *http.Request) (job.Filter, *reply) {
 			return f, badInput(fmt.Sprintf("the query parameter %.64q is unknown", name), "state, prefix, reason, pattern, limit or after, with %26 for an & in a value")
 		case len(values) > 1:
 			return f, badInput(fmt.Sprintf("the query parameter %s appears %d times", name, len(values)), "each parameter once")
-		case values[0] == "" && name != "after": // probably a variable that is not set
+		case strings.TrimSpace(values[0]) == "" && name != "after": // probably a variable that is not set
 			return f, badInput(fmt.Sprintf("the query parameter %s is empty", name), "a value, or no such parameter")
 		case !utf8.ValidString(values[0]):
 			return f, badInput(fmt.Sprintf("the query parameter %s is not UTF-8", name), "percent-encoded UTF-8")
 		}
 		*fields[name] = query.Get(name)
+	}
+	if f.Reason != "" || f.Pattern != "" { // as in /v1/reasons, so that a pattern selects what was counted
+		f.State = cmp.Or(f.State, Dead)
 	}
 	if limit != "" {
 		if f.Limit, err = strconv.Atoi(limit); err != nil || f.Limit < 1 {
@@ -47,21 +53,51 @@ func parseFilter(r *http.Request) (job.Filter, *reply) {
 	return f, nil
 }
 
-// parseFailed is parseFilter for a route that takes only dead or delayed jobs. Dead is the default.
-func parseFailed(r *http.Request, parse func(*http.Request) (job.Filter, *reply)) (job.Filter, *reply) {
-	f, refused := parse(r)
-	if f.State = cmp.Or(f.State, Dead); refused == nil && f.State != Dead && f.State != Delayed {
-		refused = badInput(fmt.Sprintf("the state is %.64q", f.State), "dead or delayed")
+// noMatch returns a warning for a request whose texts select no job at all.
+func noMatch(r *http.Request, jobs int, next string) (more remarks) {
+	if q := r.URL.Query(); jobs == 0 && next == "" && q.Get("after") == "" && (q.Has("prefix") || q.Has("reason") || q.Has("pattern")) {
+		more.Warnings.add("no job matches; upper and lower case differ, * is no wildcard, a pattern must be a whole entry of /v1/reasons, and delayed jobs may need state=delayed")
 	}
-	return f, refused
+	return more
 }
 
-// parseChange is parseFilter for a route that changes jobs, and so needs a selection.
-func parseChange(r *http.Request) (job.Filter, *reply) {
-	f, refused := parseFilter(r)
-	if refused == nil && f.State == "" && f.Prefix == "" && f.Reason == "" && f.Pattern == "" {
-		refused = badInput("the request selects no jobs", "at least one of state, prefix, reason and pattern; ?state=dead selects all dead jobs")
+// A demand adapts a selection to a route, or refuses it.
+type demand func(*job.Filter) *reply
+
+// failedJobs is the demand of a route that takes only dead or delayed jobs. Dead is the default.
+func failedJobs(f *job.Filter) *reply {
+	if f.State = cmp.Or(f.State, Dead); f.State != Dead && f.State != Delayed {
+		return badInput(fmt.Sprintf("the state is %.64q", f.State), "dead or delayed")
+	}
+	return nil
+}
+
+// explicit is the demand of a route that changes jobs. It never changes all by accident.
+func explicit(f *job.Filter) *reply {
+	if f.State == "" && f.Prefix == "" {
+		return badInput("the request selects no jobs", "at least one of state, prefix, reason and pattern; ?state=dead selects all dead jobs")
 	}
 	f.Limit = cmp.Or(f.Limit, job.MaxLimit)
-	return f, refused
+	return nil
+}
+
+// askSelected returns the result of a function for the request's selection, or answers why there is none.
+func askSelected[T any](i *intake, w http.ResponseWriter, r *http.Request, ask func(context.Context, job.Filter) (T, error), demands ...demand) (result T, ok bool) {
+	filter, refused := parseFilter(r)
+	for _, demand := range demands {
+		refused = cmp.Or(refused, demand(&filter))
+	}
+	if refused != nil {
+		refused.write(w)
+		return result, false
+	}
+	ctx, release := i.orderContext(r)
+	defer release()
+	result, err := ask(ctx, filter)
+	if invalid, ok := errors.AsType[*job.FilterError](err); ok {
+		badInput(invalid.Problem, invalid.Wanted).write(w)
+	} else if err != nil {
+		unavailable("the jobs are temporarily unavailable: "+i.whyUnanswered("the queue has not answered, or too many lists run at once"), tryLater).write(w)
+	}
+	return result, err == nil
 }

@@ -145,6 +145,14 @@ func (s *source) reasons(ctx context.Context, filter job.Filter) (job.Reasons, e
 	return call(ctx, s, workpull.CountReasons, filter)
 }
 
+func (s *source) awaitStored(ctx context.Context) error {
+	pid, _, _ := s.parts()
+	if pid == nil {
+		return errStarting
+	}
+	return workpull.AwaitStored(ctx, pid)
+}
+
 func (s *source) redrive(ctx context.Context, id string) error {
 	return s.change(ctx, workpull.Redrive, id)
 }

@@ -82,6 +82,14 @@ func (p *Producer) Kept(id string) bool {
 	return !j.unsaved && !j.dropped && j.state != jobConfirming && !slices.Contains(p.lane.under.saves, j)
 }
 
+// Unsaved returns the ids of the jobs whose progress the queue does not have yet.
+func (p *Producer) Unsaved() (ids []string) {
+	for _, j := range slices.Concat(p.lane.under.saves, p.lane.saves) {
+		ids = append(ids, j.ID)
+	}
+	return ids
+}
+
 // resume takes up what the queue kept of a job, and tells whether it waits for
 // anything but a worker. A clock that was set back delays it no further than
 // the policy or the longest snooze does.
