@@ -135,6 +135,7 @@ func TestDeadJobsAreRedrivenByReason(t *testing.T) {
 			Name: "client", Image: env.image("e2e-python"), Command: []string{"python3", "-c", askBothPorts, w.pod("jobs-producer-0").Status.PodIP},
 		}}},
 	})
+	defer w.kubectl("delete", "pod", "client")
 	w.kubectl("wait", "pod/client", "--for=jsonpath={.status.containerStatuses[0].state.terminated}", patience)
 	require.Equal(t, "8080 403\n8082 refused", strings.TrimSpace(w.kubectl("logs", "client")))
 }
