@@ -1,6 +1,7 @@
 package controllers_test
 
 import (
+	"encoding"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -20,24 +21,49 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 )
 
-// oddValues are JSON values at the edges of what Go's types read.
-var oddValues = strings.Fields(`
-	null true false {} {"a":1} [] [1] ["a"] [{"name":"worker"}] "ReadWriteOnce" "Percent"
-	0 -0 1 -1 0.5 1.0 1e3 1e-7 1.5e300 127 32768 2147483647 2147483648 -2147483649 4294967296
-	9007199254740993 9223372036854775807 9223372036854775808 -9223372036854775809 100000000000000000000
-	"" "a" "0" "1" "-1" "+1" "1.5" "1." ".5" "." "-" "+-1" "1.5.5" "1,5" "0x10" "1_000" "٣"
+// everyType has values of each type of JSON, and strings for the schemas that take few.
+var everyType = strings.Fields(`
+	null true false {} {"a":1} [] [1] ["a"] [{"name":"worker"}] 1 0.5
+	"" "a" "1" "ReadWriteOnce" "Percent" "10.0.0.0/8" "0\u00208\u0020*\u0020*\u0020*"`)
+
+// oddNumbers are at the edges of what Go's types read.
+var oddNumbers = strings.Fields(`
+	0 -0 -1 1.0 1e3 1e-7 1.5e300 127 32768 2147483647 2147483648 -2147483649 4294967296
+	9007199254740993 9223372036854775807 9223372036854775808 -9223372036854775809 100000000000000000000`)
+
+// oddStrings are at the edges of what Go's types parse.
+var oddStrings = strings.Fields(`
+	"0" "-1" "+1" "1.5" "1." ".5" "." "-" "+-1" "1.5.5" "1,5" "0x10" "1_000" "٣"
 	"1e3" "1E3" "1e+3" "1e-3" "1e" "1E" "1e+" "1e1.5" "1E.5" "1e1." "1e999" "1e-999" "1e1000" "1e99999999999999999999"
 	"1k" "1K" "1Ki" "1ki" "1m" "1Mi" "1mi" "1Ei" "1Eii" "1.5Gi" ".5Gi" "1i" "1u" "1µ" "1Gi1" "1kk" "1m3" "NaN" "Inf"
 	"99999999999999999999" "0.00000000001" "1e-20"
 	"1s" "1d" "-1s" "1h1m" "1.5h" "s" "999999h" "9999999h" "10µs"
 	"2006-01-02" "2006-01-02T15:04:05Z" "2006-01-02T15:04:05.999999999+23:59" "2006-13-02T15:04:05Z" "2006-02-30T15:04:05Z" "2006-01-02T15:04:05,5Z" "2006-01-02T15:04:05+0100" "2006-01-02T15:04:05+24:00" "2006-01-02t15:04:05z" "2006-01-02T24:00:00Z" "2006-01-02T15:04:60Z"
-	"10.0.0.0/8" "YQ==" "YQ" "Y" "Y-_=" "%" "0\u00208\u0020*\u0020*\u0020*"`)
+	"YQ==" "YQ" "Y" "Y-_=" "%"`)
+
+// valuesFor returns the values that a schema or a Go type can tell apart. A schema of another type refuses all
+// numbers or all strings, and a plain string of Go reads all strings.
+func valuesFor(t reflect.Type, schema object) []string {
+	values := slices.Clone(everyType)
+	kind := schema["type"]
+	if kind == nil || kind == "integer" || kind == "number" {
+		values = append(values, oddNumbers...)
+	}
+	parses := t.Kind() != reflect.String || reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) ||
+		reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+	if kind == nil || kind == "string" && parses {
+		values = append(values, oddStrings...)
+	}
+	return values
+}
 
 // place is a value of a kind that stands for all with the same schema and Go type.
 type place struct {
 	kind string
 	path []string // names of properties, "[]" for an item of a list, "{}" for one of a map
 	kin  string   // schema and Go type
+
+	values []string // to try there
 }
 
 func (p place) String() string { return p.kind + " " + strings.Join(p.path, ".") }
@@ -56,7 +82,7 @@ func TestGoReadsWhatTheSchemaTakes(t *testing.T) {
 			t.Run(at.String(), func(t *testing.T) {
 				t.Parallel()
 				taken := 0
-				for _, value := range oddValues {
+				for _, value := range at.values {
 					object := objectWith(t, schema, at, value)
 					answer, err := server.Post().Namespace(ns).Resource(strings.ToLower(at.kind)+"s").
 						Param("dryRun", "All").Param("fieldValidation", "Ignore").SetHeader("Content-Type", "application/json").Body(object).Do(t.Context()).Raw()
@@ -116,7 +142,7 @@ func placesOf(kind reflect.Type, spec object) []place {
 			return
 		}
 		kin, _ := json.Marshal([]any{t.String(), schema["type"], schema["format"], schema["pattern"], schema["x-kubernetes-validations"]})
-		p := place{kind.Name(), path, string(kin)}
+		p := place{kind.Name(), path, string(kin), valuesFor(t, schema)}
 		if known, ok := first[p.kin]; !ok || before(p, known) {
 			first[p.kin] = p
 		}
