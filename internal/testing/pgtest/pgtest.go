@@ -106,7 +106,7 @@ func create(t testing.TB, logFolder string, settings []string) (*Server, error) 
 	}
 	defaults := []string{
 		"listen_addresses = '127.0.0.1'", "unix_socket_directories = '" + s.folder + "'", "max_connections = 60",
-		"shared_buffers = 64MB", "fsync = on", "max_wal_size = 128MB", "autovacuum_naptime = 5s",
+		"shared_buffers = 64MB", "fsync = on", "max_wal_size = 128MB",
 	}
 	if err := s.Configure(append(defaults, settings...)...); err != nil {
 		return s, err
