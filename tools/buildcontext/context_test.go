@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,12 +21,15 @@ var (
 	built = regexp.MustCompile(`go build .*-o /out/(\S+) (\S+)`)
 	// flags are how the Makefile and the Dockerfile build what is shipped.
 	flags = regexp.MustCompile(`go build (-trimpath .*"-s -w")`)
+	// tagsFlag is the build tags among those flags.
+	tagsFlag = regexp.MustCompile(`-tags \S+`)
 	// shipped is a binary that a target copies out of the build.
 	shipped = regexp.MustCompile(`COPY --from=build /out/(\S+)`)
 )
 
 // TestEveryBinaryBuildsFromTheContext copies the files that .dockerignore lets
-// through, as `docker build` does, and builds there what the Dockerfile builds.
+// through, as `docker build` does, and compiles there what the Dockerfile builds.
+// It does not link: the linker reads no file of the context.
 func TestEveryBinaryBuildsFromTheContext(t *testing.T) {
 	context := t.TempDir()
 	copyContext(t, context)
@@ -41,12 +45,13 @@ func TestEveryBinaryBuildsFromTheContext(t *testing.T) {
 	if len(targets) == 0 {
 		t.Fatal("the Dockerfile ships no binary that this test recognises")
 	}
+	tags := tagsFlag.FindString(string(dockerfile))
 	for _, m := range targets {
 		t.Run(m[1], func(t *testing.T) {
 			if packages[m[1]] == "" {
 				t.Fatalf("the Dockerfile copies /out/%s and never builds it", m[1])
 			}
-			command := exec.Command("go", "build", "-trimpath", "-ldflags", "-s -w", "-o", filepath.Join(t.TempDir(), m[1]), packages[m[1]])
+			command := exec.Command("go", slices.Concat([]string{"list", "-export", "-trimpath"}, strings.Fields(tags), []string{packages[m[1]]})...)
 			command.Dir = context
 			command.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false", "GOWORK=off")
 			if out, err := command.CombinedOutput(); err != nil {
@@ -76,7 +81,7 @@ func TestNoBinaryHasRequestTraces(t *testing.T) {
 			t.Errorf("the Dockerfile builds with %s, the Makefile with %s", m[1], wanted[1])
 		}
 	}
-	tags := regexp.MustCompile(`-tags \S+`).FindString(string(wanted[1]))
+	tags := tagsFlag.FindString(string(wanted[1]))
 	list := exec.Command("go", append(append([]string{"list", "-deps"}, strings.Fields(tags)...), "./cmd/...", "./examples/...")...)
 	list.Dir = root
 	packages, err := list.Output()
