@@ -20,7 +20,7 @@ import (
 )
 
 func TestFolderHoldsTheRelease(t *testing.T) {
-	o := smallRelease(t)
+	o := wholeRelease(t)
 	o.Platforms, o.DownloadURL = "darwin/arm64,linux/arm64 linux/amd64,linux/amd64", "https://downloads.example/rc/"
 	checkout := tree(t, o.Root)
 	must(t, Build(t.Context(), o))
@@ -107,7 +107,7 @@ func TestFolderHoldsTheRelease(t *testing.T) {
 	})
 
 	t.Run("another checkout gives the same bytes", func(t *testing.T) {
-		again := smallRelease(t)
+		again := wholeRelease(t)
 		again.Platforms, again.DownloadURL = o.Platforms, o.DownloadURL
 		t.Setenv("GOAMD64", "v3")
 		must(t, Build(t.Context(), again))

@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -25,8 +26,21 @@ import "` + module + `/internal/version"
 func main() { println(version.Release()) }
 `
 
-// smallRelease returns options for a checkout with the real charts and manifests, and tiny programs.
+// smallRelease is wholeRelease without the schemas of the CRDs in config, for which kustomize needs a second.
 func smallRelease(t *testing.T) Options {
+	t.Helper()
+	o := wholeRelease(t)
+	crds, err := filepath.Glob(filepath.Join(o.Root, "config", "crd", "bases", "*.yaml"))
+	must(t, err)
+	for _, file := range crds {
+		head, _, _ := bytes.Cut(read(t, file), []byte("\n  versions:\n"))
+		write(t, file, head)
+	}
+	return o
+}
+
+// wholeRelease returns options for a checkout with the real charts and manifests, and tiny programs.
+func wholeRelease(t *testing.T) Options {
 	t.Helper()
 	root := t.TempDir()
 	for _, folder := range []string{"charts", "config"} {
@@ -48,11 +62,19 @@ func smallRelease(t *testing.T) Options {
 	}
 }
 
+// toolPaths has what tool returned, by name.
+var toolPaths sync.Map
+
 // tool returns the path of a pinned tool, which make builds if the cache lacks it.
 func tool(t *testing.T, name string) string {
 	t.Helper()
+	if path, ok := toolPaths.Load(name); ok {
+		return path.(string)
+	}
 	out := strings.TrimSpace(run(t, repository, nil, "make", "-s", name))
-	return out[strings.LastIndex(out, "\n")+1:]
+	path := out[strings.LastIndex(out, "\n")+1:]
+	toolPaths.Store(name, path)
+	return path
 }
 
 // run returns the standard output of a command that must succeed.
