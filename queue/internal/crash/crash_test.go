@@ -102,7 +102,7 @@ func build(t *testing.T) {
 	if _, err := os.Stat(binary); err == nil {
 		return
 	}
-	c := exec.CommandContext(t.Context(), "go", "build", "-tags", "failpoints", "-o", binary, "./child")
+	c := exec.CommandContext(t.Context(), "go", "build", "-tags", "failpoints", "-ldflags=-s -w", "-o", binary, "./child")
 	testchild.EndWithParent(c)
 	out, err := c.CombinedOutput()
 	if err != nil {
