@@ -35,9 +35,16 @@ const (
 	crdChart      = "workpull-crds"
 )
 
+// templated has helm's output by chart and values. Many tests render the same.
+var templated sync.Map
+
 // helmTemplate renders a chart as release "workpull" in namespace "system".
 func helmTemplate(t *testing.T, chart, values string) (objects, error) {
 	t.Helper()
+	key := [2]string{chart, values}
+	if out, ok := templated.Load(key); ok {
+		return decode(t, out.([]byte)), nil
+	}
 	file := filepath.Join(t.TempDir(), "values.yaml")
 	require.NoError(t, os.WriteFile(file, []byte(values), 0o600))
 	out, err := output(t, tool(t, "HELM", "helm"), "template", "workpull", chart,
@@ -45,6 +52,7 @@ func helmTemplate(t *testing.T, chart, values string) (objects, error) {
 	if err != nil {
 		return nil, err
 	}
+	templated.Store(key, out)
 	return decode(t, out), nil
 }
 
@@ -96,7 +104,7 @@ var strictDecoder = sync.OnceValues(func() (runtime.Decoder, error) {
 	return serializer.NewCodecFactory(kinds, serializer.EnableStrict).UniversalDeserializer(), err
 })
 
-// decoded has the objects by their text. Many tests render the same, and a CRD takes seconds with the race detector.
+// decoded has the objects by their text. Most values change few objects, and the CRDs are large.
 var decoded sync.Map
 
 // decode refuses fields that the kinds do not have.
