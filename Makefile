@@ -78,7 +78,7 @@ export PROMETHEUS := $(or $(shell command -v prometheus),$(BIN)/prometheus/prome
 # Checks build without the paths of this folder, so that all clones share Go's
 # build cache.
 CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api testrun test test-exact test-real test-modules race conformance verify-conformance \
-  bench-elastic e2e e2e-smoke e2e-up e2e-python-image e2e-shell-image e2e-run e2e-down chaos chaos-run cluster-build cluster-up cluster-down
+  bench-elastic e2e e2e-smoke e2e-up e2e-images e2e-python-image e2e-shell-image e2e-run e2e-down chaos chaos-run cluster-build cluster-up cluster-down
 $(CHECKS): export GOFLAGS := -buildvcs=false -trimpath $(FAST)
 $(CHECKS): export CGO_ENABLED := 0
 
@@ -234,12 +234,15 @@ test: ## All tests that a change has to pass
 testrun:
 	CGO_ENABLED=0 go build -o $(TESTRUN) ./internal/tools/testrun
 
+# The race detector has nothing to find in these: the simulation of pools has one goroutine, and the charts have no Go.
+NO_RACE := ./charts ./controllers/internal/sim
+
 # The simulation plays 60 of its 1000 seeds with the race detector, which makes them
-# ten times as slow and finds nothing in code of one goroutine. The rest follow. The simulation of pools runs without it.
+# ten times as slow and finds nothing in code of one goroutine. The rest follow.
 .PHONY: test-exact
 test-exact: testrun exact-setup ## State machines, codecs, simulation, scaling, validation, charts
-	CGO_ENABLED=1 RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/exact.jsonl $$(go list ./... | grep -vE '$(REAL)|/controllers/internal/sim$$') -- $(TEST_FLAGS) -race
-	$(TESTRUN) -record $(RESULTS)/pools.jsonl ./controllers/internal/sim -- $(TEST_FLAGS)
+	CGO_ENABLED=1 RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/exact.jsonl $$(go list ./... | grep -vE '$(REAL)' | grep -vxF "$$(go list $(NO_RACE))") -- $(TEST_FLAGS) -race
+	$(TESTRUN) -record $(RESULTS)/no-race.jsonl $(NO_RACE) -- $(TEST_FLAGS)
 	$(TESTRUN) -record $(RESULTS)/sim.jsonl ./workpull/internal/sim -- -count=1 -vet=off -timeout 10m -run '^TestSeeds$$' -args -first 61 -seeds 940 -parallel 0
 
 .PHONY: test-real
@@ -428,16 +431,21 @@ e2e-smoke: testrun ## The end-to-end tests that a change has to pass (needs root
 	  ./test/e2e -- -tags e2e -count=1 -vet=off -parallel 4 -timeout 20m -run '^($(subst $(space),|,$(strip $(SMOKE))))$$'
 
 .PHONY: e2e-up
-e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup languages-setup images e2e-python-image e2e-shell-image
-	$(MAKE) images IMAGES=e2e-worker:./test/e2e/worker
-	$(MAKE) images IMAGES=e2e-root:./test/e2e/worker IMAGE_USER=0
-	$(MAKE) images IMAGES=e2e-no-registry:./examples/thumbnailer/sink IMAGE_PREFIX=workpull
+e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup languages-setup e2e-images
 	$(MAKE) release VERSION=$(notdir $(E2E_RELEASE)) RELEASE_DIR=$(dir $(E2E_RELEASE)) \
 	  IMAGE_PREFIX=localhost/release PLATFORMS=linux/$$(go env GOHOSTARCH)
 	@mkdir -p build/bin
 	cd test/cluster && go build -o $(E2E_CLUSTER) ./cmd/cluster
 	$(E2E_CLUSTER) --name e2e up --nodes 3
 	$(E2E_CLUSTER) --name e2e load-image build/images/{operator,workpull,e2e-worker,e2e-root,e2e-python,e2e-shell}.tar
+
+# The examples' images are those of the release.
+.PHONY: e2e-images
+e2e-images: e2e-python-image e2e-shell-image
+	$(MAKE) images IMAGES='$(filter-out example-%,$(IMAGES)) e2e-worker:./test/e2e/worker'
+	$(MAKE) images IMAGES=e2e-no-registry:./examples/thumbnailer/sink IMAGE_PREFIX=workpull
+	cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/e2e-root:$(IMAGE_TAG)" --user 0 \
+	  --out "$(CURDIR)/build/images/e2e-root.tar" "$(CURDIR)/build/images/bin/e2e-worker"
 
 .PHONY: e2e-python-image
 e2e-python-image: languages-setup
@@ -489,7 +497,7 @@ images: ## Build the images as archives into build/images (no daemon needed)
 	for image in $(IMAGES); do \
 	  name="$${image%%:*}"; \
 	  GOOS=linux $(GO_BUILD) -o "build/images/bin/$$name" "$${image#*:}"; \
-	  (cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/$$name:$(IMAGE_TAG)" $(if $(IMAGE_USER),--user $(IMAGE_USER)) \
+	  (cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/$$name:$(IMAGE_TAG)" \
 	    --public-cas --out "$(CURDIR)/build/images/$$name.tar" --entrypoint "/$$name" "$(CURDIR)/build/images/bin/$$name"); \
 	done
 
