@@ -174,6 +174,10 @@ lint: lint-words lint-go lint-dependencies lint-charts lint-workflows ## Wording
 lint-words:
 	cd tools && go run ./words -root .. $(if $(UPDATE),-update)
 
+# Like the compiler, the linters collect garbage less often.
+lint-go: export GOGC := $(if $(FAST),400,100)
+lint-go: export GOMEMLIMIT := 3GiB
+
 .PHONY: lint-go
 lint-go: $(GOLANGCI_LINT)
 	for m in $(MODULES); do (cd "$$m" && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...); done
