@@ -214,7 +214,8 @@ TESTRUN := $(CURDIR)/build/bin/testrun
 REAL := /operator/(cmd/.+|controllers|docs|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|test/demo|workpull)$$
 SIDE_BY_SIDE ?= 6
 # The slowest packages start first, so that none of them runs alone at the end.
-SLOWEST := ./controllers ./runtime/producer ./runtime/worker ./cmd/kubectl-workpull ./queue/postgres ./workpull
+SLOWEST := ./controllers ./runtime/producer ./runtime/worker ./cmd/kubectl-workpull ./queue/postgres ./workpull \
+  ./queue/pebble ./cmd/operator ./test/demo ./runtime/node
 
 # Like the compiler, the tests and their servers collect garbage less often.
 test-exact test-real test-modules: export GOGC := $(if $(FAST),400,100)
