@@ -218,7 +218,7 @@ SLOWEST := ./controllers ./runtime/producer ./runtime/worker ./cmd/kubectl-workp
   ./queue/pebble ./cmd/operator ./test/demo ./runtime/node
 
 # Like the compiler, the tests and their servers collect garbage less often.
-test-exact test-real test-modules: export GOGC := $(if $(FAST),400,100)
+test-exact test-real test-modules e2e-smoke: export GOGC := $(if $(FAST),400,100)
 
 # Tests that need luck or minutes are left out by -short. RAPID_SEED gives
 # property tests the same values in each run; `make race` draws others. -count=1
