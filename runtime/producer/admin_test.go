@@ -29,6 +29,7 @@ var adminRequests = [][2]string{
 }
 
 func TestOnlyTheAdminPortReadsAndEmptiesTheQueue(t *testing.T) {
+	t.Parallel()
 	p, intake, admin := withAdmin(t, map[string]string{podenv.PodName: "thumbs-0"})
 	const page = "<script>alert(1)</script>\xff"
 	require.Equal(t, 202, admin.call(t, "POST", "/v1/jobs?id=a", page, "Content-Type", "text/html", "Workpull-Header-Language", "en").code)

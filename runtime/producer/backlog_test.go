@@ -16,6 +16,7 @@ import (
 )
 
 func TestABatchThatFillsARestoredBacklogGets429(t *testing.T) {
+	t.Parallel()
 	set := embedded(t)
 	set[podenv.MaxPending] = "1000"
 	_, first := ready(t, set)
@@ -31,6 +32,7 @@ func TestABatchThatFillsARestoredBacklogGets429(t *testing.T) {
 
 // The controller has asked for a second job before the first one returns from its worker.
 func TestAJobGets429IfFailedJobsHaveFilledTheBacklog(t *testing.T) {
+	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxPending: "1", podenv.Backoff: "1h", podenv.BackoffMax: "1h"})
 	spawnHandler(t, p, &handler{reject: true})
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
@@ -46,6 +48,7 @@ func TestAJobGets429IfFailedJobsHaveFilledTheBacklog(t *testing.T) {
 }
 
 func TestAKnownIDNeedsNoRoomAfterARestart(t *testing.T) {
+	t.Parallel()
 	set := embedded(t)
 	set[podenv.MaxPending] = "1"
 	_, first := ready(t, set)
@@ -74,6 +77,7 @@ func (s *slowInspection) inspect(context.Context) (workpull.Snapshot, error) {
 }
 
 func TestABatchWaitsForRoomIfItsWorkersCannotBeCounted(t *testing.T) {
+	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxPending: "1"})
 	require.Equal(t, 200, r.batch(t, jobLines(1, 1)).code)
 	slow := &slowInspection{endpoint: p.source}
@@ -86,6 +90,7 @@ func TestABatchWaitsForRoomIfItsWorkersCannotBeCounted(t *testing.T) {
 }
 
 func TestALineWithoutRoomIsNoJobWhileItsUploadGoesOn(t *testing.T) {
+	t.Parallel()
 	_, r := ready(t, map[string]string{podenv.MaxPending: "1"})
 	connection := r.beginBatch(t, len(jobLines(1, 3)), jobLines(1, 2))
 	r.until(t, "the backlog is full", func(s Status) bool { return s.Waiting == 1 })
@@ -94,6 +99,7 @@ func TestALineWithoutRoomIsNoJobWhileItsUploadGoesOn(t *testing.T) {
 }
 
 func TestBatchesThatShareTheRoomKeepTheirOrder(t *testing.T) {
+	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxPending: "3"})
 	worker := spawnRecorder(t, p, r)
 	first, second := jobLines(1000, 1399), jobLines(2000, 2399)
@@ -109,6 +115,7 @@ func TestBatchesThatShareTheRoomKeepTheirOrder(t *testing.T) {
 }
 
 func TestARestartOfTheControllerCountsWhatAMemoryQueueLoses(t *testing.T) {
+	t.Parallel()
 	p, r := ready(t, nil)
 	require.Equal(t, 200, r.batch(t, jobLines(1, 3)).code)
 	require.Equal(t, 200, r.call(t, "POST", "/v1/jobs/job-1/cancel", "").code)

@@ -10,6 +10,7 @@ import (
 )
 
 func TestFilesOfBatches(t *testing.T) {
+	t.Parallel()
 	p, r := ready(t, nil)
 	worker := spawnRecorder(t, p, r)
 	const a, b = `{"text":"a"}`, `{"text":"b"}`

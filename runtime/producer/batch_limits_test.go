@@ -39,6 +39,7 @@ func endBatch(t *testing.T, connection net.Conn, rest string) batchResponse {
 }
 
 func TestLimitsOfABatch(t *testing.T) {
+	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxJobBytes: "100"})
 
 	t.Run("a length beyond the limit is refused before the body", func(t *testing.T) {
@@ -107,6 +108,7 @@ func TestALongLineIsNotKept(t *testing.T) {
 }
 
 func TestAProducerThatTakesNoJobsRefusesTheWholeBatch(t *testing.T) {
+	t.Parallel()
 	p, r := patient(t, nil)
 	defer p.end()
 	p.stand("this pod is a standby")
@@ -119,6 +121,7 @@ func TestAProducerThatTakesNoJobsRefusesTheWholeBatch(t *testing.T) {
 
 // The producer of this test stores nothing, so the batch waits with a full pipeline.
 func TestTroubleDuringABatchAnswersEveryLine(t *testing.T) {
+	t.Parallel()
 	for want, trouble := range map[string]func(p *process){
 		queueFull: func(p *process) {
 			p.watch.setRetry(time.Hour)
@@ -154,6 +157,7 @@ func TestTroubleDuringABatchAnswersEveryLine(t *testing.T) {
 }
 
 func TestAStoppingProducerAnswersABatchThatStillArrives(t *testing.T) {
+	t.Parallel()
 	p, r := ready(t, nil)
 	finishes := r.beginBatch(t, len(jobLines(1, 2)), jobLines(1, 1))
 	hangs := r.beginBatch(t, 1000, jobLines(3, 3))

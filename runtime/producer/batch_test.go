@@ -147,6 +147,7 @@ func spawnRecorder(t *testing.T, p *process, r *running) *recorder {
 }
 
 func TestABatchThatIsCutAndSentAgainRunsEachJobOnceAndInOrder(t *testing.T) {
+	t.Parallel()
 	bad := map[int]string{17: "not JSON\n", 4000: `{"id":"both","json":1,"text":"a"}` + "\n", 9000: `{"text":"` + strings.Repeat("x", 101) + `"}` + "\n"}
 	var file strings.Builder
 	var good []string
@@ -183,6 +184,7 @@ func TestABatchThatIsCutAndSentAgainRunsEachJobOnceAndInOrder(t *testing.T) {
 }
 
 func TestABatchThatIsSentAgainAfterARestartCreatesNoJob(t *testing.T) {
+	t.Parallel()
 	set := embedded(t)
 	p, first := ready(t, set)
 	spawnRecorder(t, p, first)
@@ -200,6 +202,7 @@ func TestABatchThatIsSentAgainAfterARestartCreatesNoJob(t *testing.T) {
 }
 
 func TestALineGetsTheAnswerOfASinglePost(t *testing.T) {
+	t.Parallel()
 	p, r := ready(t, twoAttempts(map[string]string{podenv.MaxJobBytes: "4"}))
 	worker := &printer{}
 	worker.broken.Store(true)
@@ -228,6 +231,7 @@ func TestALineGetsTheAnswerOfASinglePost(t *testing.T) {
 }
 
 func TestABatchNamesRepeatedIDsAndCountsItsLines(t *testing.T) {
+	t.Parallel()
 	_, r := ready(t, nil)
 	b := r.batch(t, `{"id":"a","text":"1"}`+"\n\n"+`{"id":"a","text":"2"}`+"\n"+`{"id":"b"}`)
 	require.Equal(t, 422, b.code)
@@ -246,6 +250,7 @@ func TestABatchNamesRepeatedIDsAndCountsItsLines(t *testing.T) {
 }
 
 func TestLinesBeyondTheBacklogGet429(t *testing.T) {
+	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxPending: "3"})
 	p.intake.batches.lineRoom, p.intake.batches.batchRoom = time.Hour, time.Hour // without a worker, it does not wait
 
@@ -257,6 +262,7 @@ func TestLinesBeyondTheBacklogGet429(t *testing.T) {
 }
 
 func TestABatchWithJobsWithoutIDsInvitesNoRetry(t *testing.T) {
+	t.Parallel()
 	_, r := ready(t, map[string]string{podenv.MaxPending: "1"})
 	b := r.batch(t, strings.Repeat(`{"text":"a"}`+"\n", 2))
 	require.Equal(t, []int{202, 429}, b.statuses())
@@ -266,6 +272,7 @@ func TestABatchWithJobsWithoutIDsInvitesNoRetry(t *testing.T) {
 }
 
 func TestABatchWaitsForWorkersToMakeRoom(t *testing.T) {
+	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxPending: "20"})
 	worker := spawnRecorder(t, p, r)
 	b := r.batch(t, jobLines(1, 500))
@@ -276,6 +283,7 @@ func TestABatchWaitsForWorkersToMakeRoom(t *testing.T) {
 }
 
 func TestABatchWaitsForRoomOnlyForALimitedTime(t *testing.T) {
+	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxPending: "1", podenv.Backoff: "1h", podenv.BackoffMax: "1h"})
 	spawnHandler(t, p, &handler{reject: true})
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)

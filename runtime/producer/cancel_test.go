@@ -69,7 +69,7 @@ func TestCancelInEachState(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name == podenv.QueuePostgres {
-				set[podenv.QueueURL] = pgtest.New(t).Database(t)
+				set[podenv.QueueURL] = pgtest.Shared(t).Database(t)
 			}
 			p, r := inProcess(t, settings(t, set))
 			r.runs(t, p)

@@ -64,7 +64,7 @@ func TestAKnownJobIsToldAsItIs(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name == podenv.QueuePostgres {
-				set[podenv.QueueURL] = pgtest.New(t).Database(t)
+				set[podenv.QueueURL] = pgtest.Shared(t).Database(t)
 			}
 			r, worker := withPrinter(t, twoAttempts(set))
 			for _, id := range []string{"dead", "dropped", "done"} {

@@ -64,6 +64,7 @@ func listed(t *testing.T, admin *running, query string) (ids []string) {
 }
 
 func TestTheDeadJobsOfOneReasonRunAgainAfterARestart(t *testing.T) {
+	t.Parallel()
 	const jobs = 2000
 	set := embedded(t)
 	p, first, _ := withAdmin(t, set)
@@ -105,6 +106,7 @@ func TestTheDeadJobsOfOneReasonRunAgainAfterARestart(t *testing.T) {
 }
 
 func TestAJobShowsItsTimesAndFailures(t *testing.T) {
+	t.Parallel()
 	began := time.Now()
 	p, r, admin := withAdmin(t, map[string]string{podenv.Backoff: "1h", podenv.BackoffMax: "1h"})
 	spawnScripted(t, p, func(d *workpull.Delivery) (proto.Message, error) {
@@ -149,6 +151,7 @@ func TestAJobShowsItsTimesAndFailures(t *testing.T) {
 }
 
 func TestABadSelectionChangesNothing(t *testing.T) {
+	t.Parallel()
 	_, r, admin := withAdmin(t, map[string]string{})
 	require.Equal(t, 200, r.batch(t, jobLines(1, 3)).code)
 	next := decoded[job.Page](t, admin, "GET", "/v1/jobs?state=waiting&limit=1").Next
@@ -194,6 +197,7 @@ func (s halfDeaf) cancel(ctx context.Context, id string) (bool, error) {
 }
 
 func TestAChangeThatFailsInPartSaysHowFarItCame(t *testing.T) {
+	t.Parallel()
 	p, r, admin := withAdmin(t, map[string]string{})
 	require.Equal(t, 200, r.batch(t, jobLines(1, 4)).code)
 	p.intake.endpoint = halfDeaf{p.source}
@@ -217,6 +221,7 @@ func (q *stalled) SaveProgress(ctx context.Context, epoch workpull.QueueEpoch, p
 }
 
 func TestARepeatedChangeWaitsForWhatTheFirstHasNotStored(t *testing.T) {
+	t.Parallel()
 	set := embedded(t)
 	set[podenv.AdminPort] = free(t)
 	p, r := patient(t, set)

@@ -46,6 +46,7 @@ func (r *running) resubmits(t *testing.T, id, body, want string) {
 }
 
 func TestAResubmissionIsToldWhetherItsBodyDiffers(t *testing.T) {
+	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxJobBytes: "10"})
 	for id, body := range map[string]string{"a": "one", "dropped": "one", "empty": ""} {
 		a := r.call(t, "POST", "/v1/jobs?id="+id, body)

@@ -7,6 +7,7 @@ import (
 )
 
 func TestIDsThatLookLikePathsCanBeAddressed(t *testing.T) {
+	t.Parallel()
 	_, r := ready(t, nil)
 	for id, escaped := range map[string]string{"/": "%2F", "//": "%2F%2F", ".": "%2E", "..": "%2E%2E"} {
 		require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id="+escaped, "x").code)
@@ -22,6 +23,7 @@ func TestIDsThatLookLikePathsCanBeAddressed(t *testing.T) {
 }
 
 func TestNoPathIsRedirected(t *testing.T) {
+	t.Parallel()
 	_, r := ready(t, nil)
 	for _, test := range []struct {
 		method, path string

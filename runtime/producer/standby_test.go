@@ -60,7 +60,7 @@ func TestDatabaseThatComesBack(t *testing.T) {
 // Whoever loads the queue has it: the one before stops, says so and, where
 // there is no standby, ends.
 func TestFencedProducerEnds(t *testing.T) {
-	url := pgtest.New(t).Database(t)
+	url := pgtest.Shared(t).Database(t)
 	p, r := inProcess(t, settings(t, map[string]string{podenv.Queue: podenv.QueuePostgres, podenv.QueueURL: url}))
 	ended := make(chan error, 1)
 	go func() {
@@ -86,7 +86,7 @@ func TestFencedProducerEnds(t *testing.T) {
 func TestStandbyTakesOver(t *testing.T) {
 	client, err := kubernetes.NewForConfig(apitest.Start(t))
 	require.NoError(t, err)
-	url := pgtest.New(t).Database(t)
+	url := pgtest.Shared(t).Database(t)
 	lease, err := client.CoordinationV1().Leases("default").Create(t.Context(), &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "thumbs"}}, metav1.CreateOptions{})
 	require.NoError(t, err)
 	pod := func(name string) (*process, *running) {

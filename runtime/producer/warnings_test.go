@@ -22,6 +22,7 @@ func warns(t *testing.T, answer string, texts ...string) {
 }
 
 func TestWhatIsIgnoredIsNamed(t *testing.T) {
+	t.Parallel()
 	_, r := ready(t, nil)
 	t.Run("in a submission", r.warnsOfASubmission)
 	t.Run("on other routes", r.warnsOnOtherRoutes)
