@@ -12,6 +12,8 @@ type handshake struct {
 	id    string // once answered
 	job   *Job   // once stored
 	known bool   // the job existed before
+	// repeats is set if the job was confirmed before Stored. The producer actor is then told so again.
+	repeats bool
 	// payload and receipt are kept here until the queue has stored the job.
 	payload Payload
 	receipt *Receipt
@@ -20,12 +22,17 @@ type handshake struct {
 // answer completes the store, and tells the producer actor.
 func (p *Producer) answer(h *handshake, job *Job, known bool) {
 	h.state, h.job, h.known, h.payload, h.receipt = stored, job, known, Payload{}, nil
+	h.repeats = job.state == jobFinished && !job.dropped
 	p.retell(h)
 }
 
 // newJob returns the job that a handshake has stored.
 func (h *handshake) newJob(now time.Duration, sequence uint64) *Job {
 	return &Job{ID: h.id, StoreSequence: sequence, Attempt: 1, Payload: new(h.payload), stored: now, receipt: h.receipt}
+}
+
+func (h *handshake) acceptance() acceptance {
+	return acceptance{job: h.job, token: h.token, repeats: h.repeats}
 }
 
 type handshakeState uint8
@@ -183,10 +190,10 @@ func (p *Producer) StoredAck(now time.Duration, from Peer, session, token uint64
 	case p.lane.durable:
 		p.accept(now, h)
 	default:
-		job := h.job
+		a := h.acceptance()
 		p.handshakes.complete(h)
-		p.admit(now, job)
-		p.repeat(job)
+		p.admit(now, a.job)
+		p.repeat(a)
 	}
 	p.pump(now)
 }

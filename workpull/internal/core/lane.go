@@ -57,8 +57,9 @@ type commit struct {
 
 // acceptance is a job to be accepted, and the handshake that waits for it.
 type acceptance struct {
-	job   *Job
-	token uint64
+	job     *Job
+	token   uint64
+	repeats bool
 }
 
 // load asks for the queue's state, under a fresh epoch. A controller that begins
@@ -295,14 +296,14 @@ func (p *Producer) stored(now time.Duration, h *handshake, s *StoreOutcome) {
 // batches that may ride in any later commit: a job that is stored and not
 // accepted is not lost (B1).
 func (p *Producer) accept(now time.Duration, h *handshake) {
-	job := h.job
+	job, a := h.job, h.acceptance()
 	if job.accepted || job.accepting { // a resubmission
 		p.handshakes.complete(h)
-		p.repeat(job)
+		p.repeat(a)
 		return
 	}
 	job.accepting = true
-	p.lane.accepts = append(p.lane.accepts, acceptance{job: job, token: h.token})
+	p.lane.accepts = append(p.lane.accepts, a)
 	if p.cfg.Batches {
 		p.handshakes.complete(h)
 		p.admit(now, job)
@@ -319,13 +320,13 @@ func (p *Producer) acceptedJob(now time.Duration, a acceptance) {
 		p.handshakes.complete(h)
 	}
 	p.admit(now, j)
-	p.repeat(j)
+	p.repeat(a)
 }
 
-// repeat tells of a job that was done before it was submitted again (B9).
-func (p *Producer) repeat(j *Job) {
-	if j.state == jobFinished && !j.dropped {
-		p.tellConfirmed(j)
+// repeat repeats the confirmation of a job that was done before it was submitted again (B9).
+func (p *Producer) repeat(a acceptance) {
+	if a.repeats {
+		p.tellConfirmed(a.job)
 	}
 }
 

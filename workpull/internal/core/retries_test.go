@@ -126,7 +126,8 @@ func TestASuspectThatWaitsForAnotherPodDoesNotBlockOtherSuspects(t *testing.T) {
 	w.submit(0, 0)
 	for job, at := range map[int]time.Duration{1: time.Second, 2: 10 * time.Second} {
 		w.after(at, func() {
-			j := &Job{ID: strconv.Itoa(job), StoreSequence: uint64(job), Attempt: 1, Payload: &Payload{}, solo: true}
+			w.p.cursor++
+			j := &Job{ID: strconv.Itoa(job), StoreSequence: w.p.cursor, Attempt: 1, Payload: &Payload{}, solo: true}
 			w.p.hold(j)
 			w.p.enqueue(w.now, j)
 		})

@@ -23,14 +23,8 @@ func (w *World) remembered(j *job) bool {
 // mayTellAgain notes what an acknowledgement may bring: the producer is told again
 // of a job that was done, and never of one that was given up.
 func (w *World) mayTellAgain(t *token, j *job) {
-	over := j.state == jobConfirmed && j.doneIn == w.session
-	switch {
-	case t.finished:
-		if !t.dropped {
-			w.toldAgain = append(w.toldAgain, again{j.id, j.state == jobConfirmed && t.life == j.life})
-		}
-	case w.remembersItself() && over && t.life == j.life:
-		w.toldAgain = append(w.toldAgain, again{j.id, false})
+	if t.finished && !t.dropped {
+		w.toldAgain = append(w.toldAgain, again{j.id, j.state == jobConfirmed && t.life == j.life})
 	}
 }
 
