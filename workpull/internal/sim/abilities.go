@@ -11,14 +11,18 @@ type Abilities struct {
 	// Known is how long a MessageID that is done stays known, Settle how long
 	// what was loaded is held back.
 	Known, Settle time.Duration
+	// History keeps finished jobs for the time Known across sessions. Limited makes the store-ahead a limit.
+	History, Limited bool
 }
 
 // abilitiesFor are those that belong to a seed. Each is there or not whatever
 // the others are, so that plain queues and those that take batches are seen with
 // each and without.
-func abilitiesFor(seed uint64, mode queueMode) Abilities {
+func abilitiesFor(seed uint64, mode queueMode, storeAhead int) Abilities {
 	d := draw(seed, Key{Place: placeConfig, Number: 1})
 	a := Abilities{Page: []int{40, 300, 2000}[d.below(3)], Known: []time.Duration{0, 0, 4, 30}[d.below(4)] * time.Second}
+	local := draw(seed, Key{Place: placeConfig, Number: 3})
+	a.History, a.Limited = local.below(3) == 0 && a.Known > 0, local.below(4) == 0 && storeAhead > 0
 	if mode == inMemory {
 		return a
 	}

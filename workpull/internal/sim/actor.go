@@ -13,6 +13,8 @@ func (w *World) answer(session, number uint64) {
 	switch {
 	case int(number) == len(w.tokens)+1:
 		w.tokens = append(w.tokens, token{job: -1})
+		w.unacked++
+		w.judgeCredit()
 	case int(number) > len(w.tokens):
 		w.fail("tokens are contiguous", "token %d was granted after %d", number, len(w.tokens))
 		return
@@ -83,8 +85,10 @@ func (w *World) produced(session uint64, number uint32) {
 	t := &w.tokens[number-1]
 	j := &w.jobs[t.job]
 	if !t.produced {
-		t.produced = true
-		t.remembered = w.remembered(j)
+		t.produced, t.known = true, true
+		if t.remembered = w.remembered(j); t.remembered && j.doneIn != w.session {
+			w.Seen[KnownFromHistory]++
+		}
 		if w.queue != nil {
 			w.noteProduced(j)
 		} else if t.remembered && (j.state == jobConfirmed || j.state == jobDropped) {
@@ -95,6 +99,7 @@ func (w *World) produced(session uint64, number uint32) {
 				w.undone++
 			}
 			j.begin(jobStored)
+			t.known = false
 		}
 		t.life = j.life
 	}
@@ -108,6 +113,9 @@ func (w *World) produced(session uint64, number uint32) {
 func (w *World) acknowledge(e *core.Effect) {
 	if w.queue != nil {
 		w.judgeStored(e)
+	}
+	if t := &w.tokens[e.Token-1]; e.Known != t.known {
+		w.fail("Stored is true", "%s is told to be known: %v", e.Job.ID, e.Known)
 	}
 	d, k := w.roll(placeActor)
 	fate, ok := w.fate(&d, k, LateAnswer, RepeatedAnswer)
@@ -129,6 +137,9 @@ func (w *World) storedAck(session uint64, number uint32) {
 	if session == w.session {
 		t := &w.tokens[number-1]
 		j := &w.jobs[t.job]
+		if !t.acked {
+			w.unacked--
+		}
 		if w.queue != nil {
 			w.noteAck(t, j)
 		} else if !t.acked && t.life == j.life && j.state != jobStored {
@@ -144,8 +155,7 @@ func (w *World) storedAck(session uint64, number uint32) {
 	w.judgeTold()
 }
 
-// lookAtDead is the operator, who gives a dead letter another chance, or gives
-// it up.
+// lookAtDead is a person who redrives or drops a job, if it is dead or delayed.
 func (w *World) lookAtDead(n int32) {
 	j := &w.jobs[n]
 	if w.away() {
@@ -163,6 +173,10 @@ func (w *World) lookAtDead(n int32) {
 		}
 		return
 	}
+	if s, _ := w.core.Explain(j.id); s.State == core.StateDelayed {
+		w.redriveDelayed(j, &s)
+		return
+	}
 	if w.core.Redrive(w.now, j.id) != dead {
 		w.fail("dead letters", "redriving %s: told %v, it is dead: %v", j.id, !dead, dead)
 	}
@@ -172,6 +186,21 @@ func (w *World) lookAtDead(n int32) {
 		if !w.opt.Keeps { // else the attempts may come back, if the queue does not hear of this
 			j.starts, j.announced = 0, 0
 		}
+	}
+}
+
+// redriveDelayed checks that a delayed job stops waiting and keeps its attempts. judgeKept checks
+// that the queue learns it.
+func (w *World) redriveDelayed(j *job, before *core.Explanation) {
+	w.Seen[RedrivenDelayed]++
+	j.notBefore = 0
+	found := w.core.Redrive(w.now, j.id)
+	s, _ := w.core.Explain(j.id)
+	if !found || s.State != core.StateWaiting && s.State != core.StateBuffered || s.Attempt != before.Attempt || len(s.Failures) != len(before.Failures) {
+		w.fail("a redrive ends only the delay", "%s was %+v and is %+v", j.id, *before, s)
+	}
+	if w.opt.Keeps && w.core.Kept(j.id) {
+		w.fail("what was kept is not forgotten", "the redrive of %s counts as kept before the queue was asked", j.id)
 	}
 }
 

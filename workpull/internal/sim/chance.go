@@ -182,6 +182,7 @@ const (
 	placeOlder
 	placeCancel
 	placeManner
+	placeList
 	placeSlots = 16
 
 	toWorker    = 0 // within a slot: messages to it

@@ -45,6 +45,9 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 	if x.Unanswered {
 		w.judgeUnanswered(en, &s)
 	}
+	if s.State == core.StateDelayed && en.job%8 == 7 { // see redriveDelayed
+		w.at(firstBackoff, lookAtDead, producerParty, uint64(en.job), nil)
+	}
 	switch x.Kind {
 	case core.Snoozed:
 		w.Seen[Snoozes]++

@@ -2,8 +2,7 @@ package sim
 
 import "github.com/workpull/operator/workpull/internal/core"
 
-// What befalls a job is kept in the queue (B3): the books say what the next
-// controller has to begin with.
+// The queue keeps a job's progress (B3). The books say what the next controller has to begin with.
 
 // noteResumed notes what the queue kept of a job that was loaded.
 func (w *World) noteResumed(n int32, k *core.Progress) {
@@ -106,7 +105,7 @@ func (w *World) judgeKept(j *job, s *core.Explanation) {
 		k = &core.Progress{Attempt: 1}
 	}
 	if k.Attempt != s.Attempt || k.Interruptions > s.Interruptions || len(k.Failures) != len(s.Failures) || k.Dead != (s.State == core.StateDead) ||
-		k.Dropped != s.Canceled ||
+		k.Dropped != s.Canceled || s.State != core.StateDelayed && k.Delayed && k.Due > w.now ||
 		s.State == core.StateDelayed && (!k.Delayed || k.Due != s.Due) {
 		w.fail("what was kept is not forgotten", "%s is %+v, the queue has %+v", j.id, *s, *k)
 	}

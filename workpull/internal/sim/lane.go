@@ -131,7 +131,8 @@ func (w *World) forgetLane() {
 	w.failed, w.gone, w.loading = false, false, false
 	w.foreign = w.foreign || w.queue != nil && w.queue.epoch != w.epoch // a load whose answer nobody waits for any more
 	for i := range w.jobs {
-		w.jobs[i].accepting, w.jobs[i].completing = false, false
+		j := &w.jobs[i]
+		j.accepting, j.completing = j.accepting && w.opt.History && w.remembered(j), false
 	}
 }
 

@@ -212,17 +212,20 @@ func (w *World) judgeStored(e *core.Effect) {
 	if t.told {
 		return
 	}
-	t.told = true
+	t.told, t.known = true, true
 	j := &w.jobs[t.job]
-	if known := w.queue.known[j.id]; !w.foreign && (known == nil || known.seq != e.Job.StoreSequence) {
+	if known := w.queue.known[j.id]; !w.foreign && (known == nil && !t.remembered || known != nil && known.seq != e.Job.StoreSequence) {
 		w.fail("Stored is true", "%s is told to be stored as %d, the queue has %+v", j.id, e.Job.StoreSequence, known)
 	}
 	s, held := w.core.Explain(j.id)
 	switch {
 	case !held:
 		known := w.queue.known[j.id]
-		t.finished, t.ofMemory = true, w.remembersItself() && j.doneIn == w.session && t.remembered
+		t.finished, t.ofMemory = true, t.remembered
 		t.dropped = j.state == jobDropped || w.opt.Keeps && known != nil && known.dropped()
+		if t.ofMemory {
+			t.dropped = j.doneDropped
+		}
 		w.Seen[ResubmittedDone]++
 		if !j.confirmed {
 			w.fail("no stored job is lost", "%s is told to be stored, not confirmed, and not held", j.id)
@@ -234,6 +237,7 @@ func (w *World) judgeStored(e *core.Effect) {
 			w.undone++
 		}
 		j.begin(jobStored)
+		t.known = false
 	}
 	t.life = j.life
 }

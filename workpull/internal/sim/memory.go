@@ -8,16 +8,16 @@ type again struct {
 }
 
 // remembersItself tells whether the controller remembers what is done (B9).
-func (w *World) remembersItself() bool { return w.opt.Known > 0 && !w.opt.Remembers }
+func (w *World) remembersItself() bool { return w.opt.History || w.opt.Known > 0 && !w.opt.Remembers }
 
 // noteDone notes when a job was done, or given up.
 func (w *World) noteDone(j *job) {
-	j.doneAt, j.doneIn = w.now, w.session
+	j.doneAt, j.doneIn, j.doneDropped = w.now, w.session, j.state == jobDropped
 }
 
 // remembered tells whether the controller knows a job as done (B9).
 func (w *World) remembered(j *job) bool {
-	return w.remembersItself() && j.doneIn == w.session && w.now-j.doneAt < w.opt.Known
+	return w.remembersItself() && (j.doneIn == w.session || w.opt.History && j.doneIn != 0) && w.now-j.doneAt < w.opt.Known
 }
 
 // mayTellAgain notes what an acknowledgement may bring: the producer is told again

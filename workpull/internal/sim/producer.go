@@ -20,6 +20,7 @@ type producer struct {
 	late        time.Duration // sum of the ticks' lateness
 	accepted    uint64        // in this session
 	tokens      []token       // those granted in this session, from 1
+	unacked     int           // tokens without a StoredAck
 	again       []int32       // jobs to submit once more, after a restart
 	submitted   int
 	attempts    []int32 // binding id - 1 by attempt token - 1, in this session
@@ -37,6 +38,7 @@ type token struct {
 	due      time.Duration
 	produced bool // the controller has the answer
 	acked    bool
+	known    bool // its job existed before
 	told     bool // Stored was
 	finished bool // and the job was done by then: it runs no more
 	dropped  bool // or given up
@@ -67,6 +69,7 @@ type job struct {
 	deadAfter    int           // its expected failures if a worker has just declared it dead, else 0
 	doneAt       time.Duration // when it was done, and the session in which it was
 	doneIn       uint64
+	doneDropped  bool          // and whether it was dropped then
 	cancellation *cancellation // while this session holds it as canceled
 	everCanceled bool
 	barred       uint64 // store sequence under which the queue is known to have it as canceled
@@ -136,6 +139,9 @@ func (w *World) startProducer() error {
 	if err != nil {
 		return err
 	}
+	if p.Limited = w.opt.Limited; w.opt.History {
+		p.History = core.NewHistory(0, w.opt.Known)
+	}
 	w.core, w.session, w.address = p, 1<<40, "controller0"
 	p.Start(0, w.session, w.openQueue())
 	w.settleProducer()
@@ -193,7 +199,10 @@ func (w *World) beginSession(session uint64) {
 			w.again = append(w.again, int32(i))
 		}
 	}
-	w.session = session
+	w.session, w.unacked = session, 0
+	if w.queue == nil { // store sequences begin again
+		w.list.rest = core.Span{}
+	}
 	w.tokens, w.attempts, w.accepted, w.late, w.lastTick = w.tokens[:0], w.attempts[:0], 0, 0, w.now
 	w.forgetLane()
 	w.forgetCancellations()

@@ -71,6 +71,10 @@ func (w *World) recount() {
 	}
 	s := w.core.Snapshot(w.now)
 	w.judgePauses(&s)
+	w.judgePage()
+	if full := s.Waiting+s.Delayed >= w.opt.StoreAhead; w.core.Full() != full {
+		w.fail(keepsLimit, "%d jobs wait and %d are delayed, and the backlog is full: %v", s.Waiting, s.Delayed, !full)
+	}
 	if sum := s.Waiting + s.InFlight + s.Delayed + s.Dead; sum != held || s.Accepted != w.accepted {
 		w.fail("no accepted job is lost", "%d jobs are held and %d accepted, the controller says %d and %d", held, w.accepted, sum, s.Accepted)
 	}

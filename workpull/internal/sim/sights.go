@@ -76,6 +76,11 @@ const (
 	PausedWorkers
 	Unanswered
 	KilledWhileDraining
+	RedrivenDelayed
+	KnownFromHistory
+	AtLimit
+	Listed
+	ListsContinued
 	sights
 )
 
@@ -114,4 +119,7 @@ var sightTable = [sights]struct {
 
 	RetriedElsewhere: {"retried at another pod", 3_000}, RetriedAtSamePod: {"retried at the same pod", 20}, PausedWorkers: {"paused worker", 100},
 	Unanswered: {"unanswered", 400}, KilledWhileDraining: {"killed while draining", 150},
+
+	RedrivenDelayed: {"redriven while delayed", 700}, KnownFromHistory: {"known from an earlier session", 20}, AtLimit: {"at the limit", 20_000},
+	Listed: {"listed", 100_000}, ListsContinued: {"list continued in another session", 700},
 }

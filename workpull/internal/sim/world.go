@@ -54,7 +54,7 @@ func OptionsFor(seed uint64) Options {
 	o.Work = []time.Duration{2, 50, 400, 12_000, 30_000}[pace] * time.Millisecond
 	o.Jobs = []int{800, 600, 400, 60, 40}[pace]
 	o.Queue = queueMode(d.below(uint64(queueModes)))
-	o.Abilities = abilitiesFor(seed, o.Queue)
+	o.Abilities = abilitiesFor(seed, o.Queue, o.StoreAhead)
 	together := draw(seed, Key{Place: placeConfig, Number: 2})
 	o.Together = []int{1, 1, 2, 4}[together.below(4)]
 	if d.below(16) == 0 { // enough for the controller to close the holes that endings leave
@@ -117,6 +117,7 @@ type World struct {
 
 	producer
 	lane
+	list       listing
 	slots      []int32    // the process of each worker slot
 	processes  []*process // every worker incarnation that ever was
 	ghosts     []int32    // those that live beside their slot's
@@ -226,6 +227,7 @@ func (w *World) do(e *event) {
 		if e.party == producerParty {
 			w.atProducer(e)
 			w.settleProducer()
+			w.judgeRoom()
 			w.mayCancel()
 			return
 		}
