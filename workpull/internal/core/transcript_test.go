@@ -134,6 +134,9 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		if err != nil {
 			return err.Error()
 		}
+		if p.Limited = a.has("limited"); a.has("history") {
+			p.History = NewHistory(int(a.num("history", 0)), a.duration("age", 0))
+		}
 		*s = producerScript{p: p, workers: map[string]*worker{}, next: 10}
 		s.p.Start(s.now, session1, nil)
 	case "restart":
@@ -185,7 +188,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "request", "ack", "farewell", "stop":
 		s.control(a)
 	case "produce":
-		s.p.Produced(s.now, Peer(a.str("from", string(self))), a.num("session", s.p.session), a.num("token", s.token), a.str("id", "job"), Payload{TypeURL: "job", Value: make([]byte, a.num("size", 1))}, nil)
+		s.p.Produced(s.now, Peer(a.str("from", string(self))), a.num("session", s.p.session), a.num("token", s.token), a.str("id", "job"), Payload{TypeURL: "job", Value: make([]byte, a.num("size", 1))}, a.receipt())
 	case "stored-ack":
 		s.p.StoredAck(s.now, Peer(a.str("from", string(self))), a.num("session", s.p.session), a.num("token", s.token))
 	case "submit":
@@ -242,6 +245,12 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		if s.p.Cancel(s.now, a.first()) == nil {
 			return "no such job"
 		}
+	case "lookup":
+		return s.lookup(a)
+	case "list":
+		return s.list(a)
+	case "full":
+		return strconv.FormatBool(s.p.Full())
 	case "kept":
 		return strconv.FormatBool(s.p.Kept(a.first()))
 	case "reject-many":
@@ -418,6 +427,9 @@ func (s *producerScript) text(d *datadriven.TestData) string {
 	for _, e := range s.pending {
 		if d.Cmd == "submit" && e.Kind == Stored {
 			continue
+		}
+		if e.Kind == Stored && d.HasArg("show-known") {
+			fmt.Fprintf(&b, "known=%v ", e.Known)
 		}
 		fmt.Fprintln(&b, describe(e))
 	}

@@ -1,0 +1,55 @@
+package core
+
+import (
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/workpull/operator/job"
+)
+
+func (a args) receipt() *Receipt {
+	if !a.has("received") {
+		return nil
+	}
+	return &Receipt{Received: a.duration("received", 0)}
+}
+
+// lookup shows jobs as JSON, with the minutes and seconds of their times.
+func (s *producerScript) lookup(a args) string {
+	var b strings.Builder
+	for _, id := range a.keys() {
+		text := []byte(id + " is unknown")
+		if info, ok := s.p.Lookup(s.now, id); ok {
+			text, _ = json.Marshal(info)
+		}
+		fmt.Fprintln(&b, strings.NewReplacer(`"`, "", ",", " ", "0001-01-01T00:", "", "Z", "").Replace(string(text)))
+	}
+	return b.String()
+}
+
+func (s *producerScript) list(a args) string {
+	in := Span{After: a.num("after", 0), Last: a.num("last", s.p.All().Last)}
+	found, rest := s.p.List(in, job.State(a.str("state", "")), a.str("prefix", ""), int(a.num("limit", 100)))
+	var b strings.Builder
+	for _, j := range found {
+		fmt.Fprintf(&b, "%d:%s %s\n", j.StoreSequence, j.ID, j.Phase())
+	}
+	if rest.After < rest.Last {
+		fmt.Fprintf(&b, "more: after=%d last=%d\n", rest.After, rest.Last)
+	}
+	return b.String()
+}
+
+func TestAListExaminesABoundedNumberOfJobs(t *testing.T) {
+	p := newRig(t, ProducerConfig{}, 0, 0).p
+	for range MaxExamined + 1 {
+		p.cursor++
+		p.hold(&Job{ID: strconv.FormatUint(p.cursor, 10), StoreSequence: p.cursor})
+	}
+	if found, rest := p.List(p.All(), job.Dead, "", 1); len(found) > 0 || rest != (Span{After: MaxExamined, Last: MaxExamined + 1}) {
+		t.Errorf("found %d jobs, and %+v is left", len(found), rest)
+	}
+}
