@@ -15,8 +15,8 @@ var blameMutants = []mutant{
 	{"retries", "waiting retries use up the demand", "handshake.go", "p.backlog()-p.retries.length", "p.backlog()"},
 	{"retries", "a retry passes an idle unready pod by", "retries.go", "p.unused.first(p.missedPods(j))", "p.unused.first(p.avoided(now, j))"},
 	{"retries", "the backlog takes every place before a retry", "dispatch.go", "case retry != nil && !p.avoids(now, retry, b):", "case false:"},
-	{"retries", "a recalled retry goes to the pod that failed it", "recall.go", "if !p.avoids(now, j, target) {", "if true {"},
-	{"retries", "a suspect returns to the pod that failed it", "attempts.go", "!slices.Contains(avoided, b.pod)", "len(avoided) >= 0"},
+	{"retries", "a recalled retry goes to the pod that failed it", "requeue.go", "case !p.avoids(now, j, target):", "case true:"},
+	{"retries", "a suspect returns to the pod that failed it", "suspects.go", "!slices.Contains(avoided, b.pod)", "len(avoided) >= 0"},
 	{"retries", "an unready pod is chosen first", "pod.go", " - 1<<32", ""},
 	{"retries", "a retry waits for an unready pod", "pod.go", " && !b.unready", ""},
 
@@ -31,12 +31,12 @@ var blameMutants = []mutant{
 	{"pauses", "a job that fails everywhere pauses a pod", "blame.go", " || elsewhere {", " || elsewhere && false {"},
 	{"pauses", "pauses do not grow", "blame.go", "firstPause<<min(o.pauses, 16)", "firstPause"},
 	{"pauses", "a pause never ends", "producer.go", "\t\tp.expireBlame(now, b.pod)\n", ""},
-	{"pauses", "the evidence waits behind the backlog", "producer.go", "p.sample(j) {", "false {"},
+	{"pauses", "the evidence waits behind the backlog", "requeue.go", "p.sample(j) {", "false {"},
 
 	{"harm", "a job without an answer is charged", "attempts.go", "x.Unanswered && b.company(j)", "false"},
 	{"harm", "a job without an answer is never charged", "attempts.go", "x.Unanswered && b.company(j)", "x.Unanswered"},
 	{"harm", "the last job without an answer is charged", "attempts.go", "if b.othersHold() {", "if false {"},
-	{"harm", "an eviction is only an interruption", "attempts.go", "killed := vanished && b.draining || ", "killed := "},
-	{"harm", "interruptions have no limit", "attempts.go", " && j.Interruptions() < maxInterruptions", ""},
-	{"harm", "the first eviction is charged", "attempts.go", "case !alone || !j.solo:", "case !alone:"},
+	{"harm", "an eviction is only an interruption", "requeue.go", "killed := vanished && b.draining || ", "killed := "},
+	{"harm", "interruptions have no limit", "requeue.go", " && j.Interruptions() < maxInterruptions", ""},
+	{"harm", "the first eviction is charged", "requeue.go", "case !alone || !j.solo:", "case !alone:"},
 }

@@ -12,15 +12,15 @@ var queueMutants = []mutant{
 	{"B11, 61", "a page that is fenced is asked for again", "page.go", "if errors.Is(err, ErrQueueFenced) || errors.Is(err, ErrQueueConflict) { // rule 61", "if false && errors.Is(err, ErrQueueFenced) { // rule 61"},
 	{"B11", "so many payloads for so many others are taken", "page.go", "if err == nil && len(payloads) != len(g.asked) {", "if false {"},
 	{"B11", "a job is given out before its payload is there", "dispatch.go", "l.head == nil || p.paged(l.head)", "l.head == nil"},
-	{"B11", "a suspect is given out before its payload is there", "attempts.go", "for p.solos.length > 0 && !p.paged(p.solos.head) {", "for p.solos.length > 0 {"},
+	{"B11", "a suspect is given out before its payload is there", "suspects.go", "for p.solos.length > 0 && !p.paged(p.solos.head) {", "for p.solos.length > 0 {"},
 	{"B11", "a payload on its way is asked for again", "page.go", "if !j.fetching {", "if true {"},
 	{"B11", "a job is confirmed while its payload is asked for", "flow.go", "if !j.fetching { // else", "if true { // else"},
 	{"B11", "a job that was done while its payload was asked for is never confirmed", "page.go", "\t\t\tp.lane.confirms = append(p.lane.confirms, j)\n", ""},
 	{"B11", "the payloads of dead letters stay", "page.go", "if j.state == jobDead {", "if false {"},
 	{"B11", "the payloads of delayed jobs stay", "attempts.go", "if p.cfg.Pages && len(p.delayed) >= 2*p.pageSize() { // B11", "if false { // B11"},
-	{"B11", "what is stored has no size", "lane.go", "\t\t\tp.weigh(job.Payload)\n", ""},
+	{"B11", "what is stored has no size", "lane.go", "\t\tp.weigh(job.Payload)\n", ""},
 	{"B11", "the first page has no bound", "page.go", "cmp.Or(p.paging.mean, guessedSize)))", "max(1, p.paging.mean)))"},
-	{"B11, B15", "an adopted job that comes back has no payload", "attempts.go", "\t\tp.want(j)\n", ""},
+	{"B11, B15", "an adopted job that comes back has no payload", "requeue.go", "\t\tp.want(j)\n", ""},
 
 	// A queue without room, and one whose answer was lost.
 	{"B8", "a full queue is asked for the same again", "lane.go", "l.full, l.closed = len(c.stores) <= 1, len(c.stores) == 0", "l.closed = len(c.stores) == 0"},
@@ -45,18 +45,18 @@ var queueMutants = []mutant{
 	{"B3", "a suspect that was kept is none", "keep.go", "\tj.solo = k.Deaths >= deathsBeforeSolo\n", ""},
 	{"B3", "what is to be kept waits for all else", "lane.go", "if len(l.saves) > 0 && (l.committed || !waits) { // in turn", "if len(l.saves) > 0 && !waits { // in turn"},
 	{"B3", "what is to be kept goes before all else", "lane.go", "if len(l.saves) > 0 && (l.committed || !waits) { // in turn", "if len(l.saves) > 0 { // in turn"},
-	{"B3", "another chance is not kept", "attempts.go", "\tp.dead.remove(j)\n\tp.unsaved(j)\n\tj.Attempt", "\tp.dead.remove(j)\n\tj.Attempt"},
-	{"B3, 16", "what the queue knows as given up is told to be done", "lane.go", "\t\t\tjob.dropped = job.dropped || s.Dropped\n", ""},
+	{"B3", "another chance is not kept", "requeue.go", "\tp.unsaved(j)\n", "\tif j.state != jobDead {\n\t\tp.unsaved(j)\n\t}\n"},
+	{"B3, 16", "what the queue knows as given up is told to be done", "lane.go", "dropped || s.Dropped", "dropped"},
 
 	// Deduplication.
-	{"B9", "a MessageID stays known for ever", "remember.go", "now-m.order[n].at >= p.cfg.Window {", "false {"},
-	{"B9", "a window ends late", "remember.go", "now-m.order[n].at >= p.cfg.Window {", "now-m.order[n].at > p.cfg.Window {"},
-	{"B9", "what the queue remembers takes memory", "remember.go", "if p.cfg.Window == 0 || p.cfg.Remembers {", "if p.cfg.Window == 0 {"},
-	{"B9", "what is done is not remembered", "remember.go", "if p.cfg.Window == 0 || p.cfg.Remembers {", "if true {"},
-	{"B9", "a resubmission of what is done runs", "handshake.go", "job, known = p.recollect(now, id)", "p.recollect(now, id)"},
-	{"B9, 53", "a resubmission is not told that it is done", "handshake.go", "\t\tp.admit(now, job)\n\t\tp.repeat(job)\n", "\t\tp.admit(now, job)\n"},
-	{"B9, 53", "a resubmission of what is accepted is not told that it is done", "lane.go", "\t\tp.handshakes.complete(h)\n\t\tp.repeat(job)\n", "\t\tp.handshakes.complete(h)\n"},
-	{"B9", "what is done keeps its payload", "remember.go", "j.state, j.Payload, j.runs = jobFinished, nil, nil", "j.state, j.runs = jobFinished, nil"},
+	{"B9", "a MessageID stays known for ever", "history.go", "-f.at < h.age", "-f.at >= 0"},
+	{"B9", "a window ends late", "history.go", "-f.at < h.age", "-f.at <= h.age"},
+	{"B9", "what the queue remembers takes memory", "history.go", " && !p.cfg.Remembers", ""},
+	{"B9", "what is done is not remembered", "flow.go", "\t\tp.history.add(j, p.Origin, now)\n", ""},
+	{"B9", "a resubmission of what is done runs", "handshake.go", "p.known(now, id)", "p.jobs[id]"},
+	{"B9, 53", "a resubmission is not told that it is done", "handshake.go", "\t\tp.repeat(a)\n", ""},
+	{"B9, 53", "a resubmission of what is accepted is not told that it is done", "lane.go", "\t\tp.handshakes.complete(h)\n\t\tp.repeat(a)\n", "\t\tp.handshakes.complete(h)\n"},
+	{"B9", "what is done keeps its payload", "flow.go", "j.Payload, j.runs = nil, nil", "j.runs = nil"},
 
 	// Reload.
 	{"B16", "a queue is taken back from another writer", "lane.go", "if p.cfg.Reloads {", "if false {"},
@@ -64,8 +64,8 @@ var queueMutants = []mutant{
 	{"B16", "a restart during a load takes the queue", "producer.go", "\tif p.lane.loading {\n\t\town = p.lane.own\n\t}\n", ""},
 
 	// Adoption.
-	{"B15", "what was loaded goes out at once", "attempts.go", "case j.loaded && p.settles():", "case false:"},
-	{"B15", "what is new is held back too", "attempts.go", "case j.loaded && p.settles():", "case p.settles():"},
+	{"B15", "what was loaded goes out at once", "requeue.go", "case j.loaded && p.settles():", "case false:"},
+	{"B15", "what is new is held back too", "requeue.go", "case j.loaded && p.settles():", "case p.settles():"},
 	{"B15", "what was loaded is held back for ever", "adopt.go", "if !p.settles() || now < p.settled {", "if true {"},
 	{"B15", "what was loaded comes last", "adopt.go", "\tfor p.waiting.length > 0 {\n\t\tj := p.waiting.popFront()\n\t\tp.leave(&p.loaded, j)\n\t\tp.loaded.pushBack(j)\n\t}\n\tp.waiting, p.loaded = p.loaded, pool{}\n", "\tfor p.loaded.length > 0 {\n\t\tp.waiting.pushBack(p.loaded.popFront())\n\t}\n"},
 	{"B15", "an attempt of this epoch is adopted", "adopt.go", "h.Epoch == 0 || h.Epoch >= p.lane.epoch", "h.Epoch == 0 || h.Epoch > p.lane.epoch"},
