@@ -64,6 +64,8 @@ func (s *spec) validate(system actor.ActorSystem) error {
 		return &OptionError{Option: "WithReliableBacklogLimit", Got: "no store-ahead", Want: "WithReliableStoreAhead, which is the limit"}
 	case s.history != nil && s.producer.Window > 0 && !s.producer.Remembers:
 		return &OptionError{Option: "WithReliableHistory", Got: "a deduplication window that no queue keeps", Want: "a history or the window, or a DeduplicatingWorkQueue"}
+	case s.backlogWatch != nil && s.producer.StoreAhead == 0:
+		return &OptionError{Option: "WithReliableBacklogLimit", Got: "a limit of 0 jobs", Want: "WithReliableStoreAhead of at least 1"}
 	case s.address != nil && system != nil && system.InCluster():
 		return &OptionError{
 			Option: "WithReliableRemoteProducer", Got: "an address in a system that resolves through its cluster",
