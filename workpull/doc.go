@@ -50,8 +50,11 @@
 //
 //   - [Subscribe] delivers an event when a controller fails permanently or a job
 //     becomes a dead letter.
-//   - [Inspect] returns the state of a producer, [Explain] the state of one job,
-//     and [WorkerStatus] the state of a worker.
+//   - [Inspect] returns the state of a producer, and [WorkerStatus] that of a worker.
+//   - [Lookup] describes one job, and [Payload] returns its payload. A [History]
+//     remembers finished jobs.
+//   - [List] pages through unfinished jobs, and [CountReasons] groups their failures.
+//   - [Redrive] retries a dead or delayed job now.
 //   - [Cancel] drops a job, or tells its worker to stop it.
 //   - [Drain] lets a worker finish its running job and leave.
 //   - [Pause] stops a worker from taking jobs until [Resume].
@@ -82,6 +85,8 @@
 //   - Rejection, attempts and dead letters: NewRejected,
 //     WithReliableRetryPolicy, DeadLetters, Redrive and Drop
 //     (example_rejection_test.go).
+//   - Finding and repairing failed jobs: CountReasons, List and Redrive
+//     (example_list_test.go).
 //   - Canceling a job: Cancel, Canceled and DeliveryCanceled
 //     (example_cancel_test.go).
 //   - Draining a worker: Drain (example_drain_test.go).

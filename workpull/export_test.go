@@ -45,3 +45,6 @@ func AcceptFinished(ctx context.Context, queue DurableWorkQueue, epoch QueueEpoc
 	_, err := lane.commit(ctx, &core.QueueOperation{Epoch: epoch.value, Accepts: ids, Finished: ids})
 	return err
 }
+
+// MaxPatterns bounds the groups of CountReasons.
+const MaxPatterns = maxPatterns
