@@ -10,12 +10,11 @@ import (
 // maxInterruptions is how often a job can be interrupted before each further time counts as a death.
 const maxInterruptions = 20
 
-// maxHistory is how many failures, and how many attempts without an outcome, a
-// job remembers.
+// maxHistory bounds the failures that a job remembers, and its attempts without an outcome.
 const maxHistory = 32
 
-// chargeDeath charges a job that ran alone when its worker ended. The first time it goes on at
-// once, because most deaths have other causes.
+// chargeDeath charges a job that ran alone when its worker ended. After the first death the job is
+// requeued without a backoff, because most deaths have other causes.
 func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what string) {
 	j.noteDeath(now, b)
 	p.charge(now, b, j, what+" while it ran")
@@ -53,7 +52,7 @@ func (p *Producer) charge(now time.Duration, b *binding, j *Job, reason string) 
 	p.unsaved(j)
 }
 
-// charged is how many attempts were charged.
+// charged returns the number of charged attempts.
 func (j *Job) charged() int { return int(j.Attempt - 1) }
 
 // keepLast bounds the memory of a job that is retried without limit.

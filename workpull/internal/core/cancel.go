@@ -59,8 +59,8 @@ func (p *Producer) Cancel(now time.Duration, id string) *Job {
 	return j
 }
 
-// Dropped reports whether the job was given up. It is final once the controller no longer
-// holds the job.
+// Dropped reports whether the job was dropped. It is final once the controller no longer holds the
+// job.
 func (j *Job) Dropped() bool { return j.dropped }
 
 // unlist removes a waiting, delayed or dead job from its list.
@@ -75,7 +75,7 @@ func (p *Producer) unlist(j *Job) {
 	}
 }
 
-// drop gives up a job that is in no list and at no worker.
+// drop drops a job that is in no list and at no worker.
 func (p *Producer) drop(now time.Duration, j *Job) {
 	j.dropped = true
 	p.completeOnceSaved(now, j)
@@ -129,8 +129,8 @@ func (p *Producer) sendCancel(b *binding, sequence uint64) {
 	}
 }
 
-// Cancel gives back a job that has not started, as Recall does. If the job runs, the worker
-// actor is told once to stop it.
+// Cancel returns a job that has not started, as Recall does. If the job runs, the worker actor is told
+// once to stop it.
 func (c *Consumer) Cancel(now time.Duration, from Peer, session, binding, sequence uint64) {
 	if r := c.running; c.current(from, session, binding) && r != nil && r.named() == sequence {
 		switch {
@@ -160,7 +160,7 @@ func (c *Consumer) runningID() string {
 	return ""
 }
 
-// abandon gives back the canceled job of a worker actor that was restarted.
+// abandon returns the canceled job of a worker actor that was restarted.
 func (c *Consumer) abandon(now time.Duration) {
 	sequence := c.running.sequence
 	c.running = nil

@@ -5,9 +5,8 @@ import (
 	"slices"
 )
 
-// Check counts again what the controller keeps as sums, sets and lists, and
-// names the first that disagrees. It costs time in proportion to jobs and
-// workers: it is for tests.
+// Check recounts the controller's sums, sets and lists, and reports the first that is wrong. It takes
+// time in proportion to jobs and workers, and is for tests.
 func (p *Producer) Check() error {
 	if p.illegal != nil {
 		return p.illegal
@@ -91,7 +90,7 @@ func (p *Producer) checkAges() error {
 	return nil
 }
 
-// checkProcesses holds the sums of processes to their bindings, and the sets to the sums.
+// checkProcesses compares the sums of processes with their bindings, and the sets with the sums.
 func (p *Producer) checkProcesses() error {
 	reserved, bindings, remote := 0, 0, 0
 	for slot, b := range p.slots {
@@ -137,7 +136,7 @@ func (p *Producer) checkProcesses() error {
 	return nil
 }
 
-// checkPods holds the sums of pods to their bindings.
+// checkPods compares the sums of pods with their bindings.
 func (p *Producer) checkPods() error {
 	all, bindings := 0, 0
 	for name, o := range p.pods {
@@ -161,7 +160,7 @@ func (p *Producer) checkPods() error {
 	return nil
 }
 
-// check holds the stacks to the workers in them.
+// check compares the stacks with the workers in them.
 func (u unused) check(slots []*binding) error {
 	stacked, processes := 0, map[*process]bool{}
 	for _, b := range slots {
@@ -215,7 +214,7 @@ func (r *rank) check() (stacked int, err error) {
 	return stacked, nil
 }
 
-// checkCredits holds the open credits to their number and bound (rule 4, B7, B8).
+// checkCredits checks the number of open credits and its bound (rule 4, B7, B8).
 func (p *Producer) checkCredits() error {
 	open := 0
 	p.handshakes.each(func(*handshake) { open++ })
@@ -225,9 +224,8 @@ func (p *Producer) checkCredits() error {
 	return nil
 }
 
-// WaitingPayloads counts the payloads that are held of jobs which wait for a
-// worker or for their backoff (B11), in time proportional to the jobs. It is for
-// tests.
+// WaitingPayloads counts the waiting and delayed jobs whose payloads are in memory (B11). It takes
+// time in proportion to the jobs, and is for tests.
 func (p *Producer) WaitingPayloads() int {
 	n := 0
 	for _, j := range p.jobs {
@@ -331,8 +329,8 @@ func (e *slotSet) has(slot int) bool {
 	return slot/64 < len(e.words) && e.words[slot/64]&(1<<(slot%64)) != 0
 }
 
-// Check counts again what the controller keeps as sums, and names the first
-// that disagrees. It costs time in proportion to the window: it is for tests.
+// Check recounts the controller's sums, and reports the first that is wrong. It takes time in
+// proportion to the window, and is for tests.
 func (c *Consumer) Check() error {
 	buffered := 0
 	for i := range c.buffer {

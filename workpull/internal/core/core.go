@@ -1,11 +1,10 @@
 // Package core holds the two controllers of the work-pulling pattern as pure
 // state machines: no goroutine, clock, I/O, randomness or actor type inside.
 //
-// Each event is a method that takes the time and what happened; what is to be
-// done about it gathers in a list that the caller takes with Take and carries
-// out in order. Random values (sessions, binding ids, incarnations) come in
-// with the events. Time is a monotonic duration since an origin that the
-// caller chooses. Neither machine is safe for concurrent use.
+// Each event is a method that takes the time and the event's data. It appends effects to a list. The
+// caller gets that list with Take, and carries the effects out in order. Random values (sessions,
+// binding ids, incarnations) come in with the events. Time is a monotonic duration since an origin
+// that the caller chooses. Neither machine is safe for concurrent use.
 package core
 
 import (
@@ -19,11 +18,10 @@ const (
 	// MaxWindow is the largest flow-control window and the furthest that a
 	// worker may ask beyond what it has confirmed, in jobs (rules 35, 73).
 	MaxWindow = 10_000
-	// FlushDelay is how long a confirmation may wait for company (rule 83).
+	// FlushDelay is how long a confirmation may wait to be sent with others (rule 83).
 	FlushDelay = 5 * time.Millisecond
-	// RecallDelay is how long a worker holds nothing, and how long the job in
-	// front of a buffered one has run, before the buffered one is recalled
-	// (B4). It keeps short jobs from being sent to and fro.
+	// RecallDelay is how long a worker must be idle, and how long the job before a buffered one must have
+	// run, until the buffered one is recalled (B4). It keeps short jobs from being moved between workers.
 	RecallDelay = 2 * time.Millisecond
 	// DefaultLease is how long a worker's controller may be silent before it
 	// loses its binding (B5).
@@ -33,8 +31,7 @@ const (
 	MaxSnooze = 24 * time.Hour
 )
 
-// Peer is the address of a controller as its transport writes it. The empty
-// Peer is nobody.
+// Peer is the address of a controller as its transport writes it. It is empty if there is none.
 type Peer string
 
 // Payload is a job's encoded message: a snapshot that the controller owns and
@@ -84,26 +81,25 @@ const (
 	Unbound
 	// Dispatch: send Delivery to Peer as Sequence of Binding.
 	Dispatch
-	// Recall: ask Peer to give back Sequence of Binding unless it has started
-	// (Session, Binding, Sequence).
+	// Recall: ask Peer to return Sequence of Binding unless it has started (Session, Binding, Sequence).
 	Recall
 	// SetRecall: call RecallDue after RecallDelay.
 	SetRecall
 	// ControlAck: send the acknowledgement of control message Control to Peer
 	// (Session, Binding, Control).
 	ControlAck
-	// DeadLettered: tell that Job is out of attempts and was put aside.
+	// DeadLettered: report that Job has become a dead letter.
 	DeadLettered
 	// Load: load the queue and call Loaded (Session, Operation.Number); with an
 	// Operation.Epoch, only if the queue is still in it (B16).
 	Load
 	// Commit: have the queue carry Operation out and call Committed.
 	Commit
-	// Fetch: have the queue give out payloads and call Fetched.
+	// Fetch: read payloads from the queue and call Fetched.
 	Fetch
 	// Save: have the queue keep the progress of jobs and call Committed.
 	Save
-	// Restarted: the controller began anew under Session; its timer is over.
+	// Restarted: the controller has restarted under Session, and its old timer is stale.
 	Restarted
 	// Failed: publish a terminal failure (Stage, Err) and stop the controller.
 	Failed
@@ -121,7 +117,7 @@ const (
 	SendRegister
 	// SendControl: send Message to Peer.
 	SendControl
-	// Deliver: hand Delivery to the worker actor (Session, Binding).
+	// Deliver: send Delivery to the worker actor (Session, Binding).
 	Deliver
 	// SetFlush: call Flush after FlushDelay.
 	SetFlush
@@ -158,8 +154,8 @@ type Effect struct {
 	*Terminal
 }
 
-// Link is what the caller keeps of a binding, so that it need not look it up
-// for each job. It lives as long as the binding does.
+// Link is the caller's data for a binding, so that it need not look that up for each job. It lives as
+// long as the binding.
 type Link struct{ Carrier any }
 
 // Grant is the answer to a registration.
@@ -170,8 +166,7 @@ type Grant struct {
 	Retired   bool
 	// Epoch of the producer's queue, 0 without one (B6).
 	Epoch uint64
-	// Adopted is the attempt that goes on as the binding's first sequence, nil
-	// for none (B15).
+	// Adopted is the attempt that continues as the binding's first sequence, or nil (B15).
 	Adopted *HeldAttempt
 	// Snoozes reports whether the producer knows the exceptions Snoozed and Dead.
 	Snoozes bool
@@ -185,7 +180,7 @@ type Terminal struct {
 	Err   error
 }
 
-// Registration is what a consumer controller says of itself.
+// Registration describes a consumer controller to its producer.
 type Registration struct {
 	// Producer is the name of the producer endpoint it follows.
 	Producer string
@@ -225,7 +220,7 @@ const (
 	Request ControlKind = iota + 1
 	// Ack confirms only.
 	Ack
-	// Drain hands back what is above KeepUpTo and takes no more.
+	// Drain returns the jobs above KeepUpTo, and takes no more.
 	Drain
 	// Stop ends the binding: the controller ends, whatever the worker runs.
 	Stop
@@ -242,8 +237,7 @@ type Control struct {
 	// Started is the highest sequence that the worker was given or that is
 	// done.
 	Started uint64
-	// Announce tells that the worker waits for the acknowledgement before it
-	// starts the last of those.
+	// Announce is set if the worker waits for the acknowledgement before it starts the job of Started.
 	Announce bool
 	// Occupied tells that the worker still runs a job that it was given through
 	// another binding.
@@ -270,7 +264,7 @@ type ExceptionKind uint8
 const (
 	// Rejected: the worker actor refused it, or it could not be decoded (B3).
 	Rejected ExceptionKind = iota + 1
-	// Recalled: it had not started when it was asked back (B4).
+	// Recalled: it had not started when it was recalled (B4).
 	Recalled
 	// Snoozed: the job is due again after Exception.After. No attempt is charged.
 	Snoozed
@@ -305,9 +299,8 @@ type Delivery struct {
 	Payload       Payload
 	// Skip tells that there is nothing under this sequence (any more).
 	Skip bool
-	// Announce tells that its start is announced, and acknowledged, before it
-	// is handed to the worker: whether it ran must not be a matter of doubt
-	// (B3).
+	// Announce is set if the start must be announced and acknowledged before the worker actor gets the
+	// job. The producer then knows for certain whether it ran (B3).
 	Announce bool
 }
 

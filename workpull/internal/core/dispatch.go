@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// dispatch gives out jobs until none is left, or no worker is free for the next (rules 42-44).
+// dispatch assigns jobs until none is left, or no worker is free for the next (rules 42-44).
 func (p *Producer) dispatch(now time.Duration) {
 	p.dispatchSolos(now)
 	for {
@@ -68,8 +68,8 @@ func (p *Producer) next(l *pool) *Job {
 	return l.head
 }
 
-// choose is the next worker with free demand, in registration order. Where dispatch is
-// packed, those that hold nothing come first, in the order of unused.
+// choose returns the next worker with free demand, in registration order. With packed dispatch, idle
+// workers come first, in the order of unused.
 func (p *Producer) choose() *binding {
 	if p.cfg.Packed {
 		if b := p.unused.first(nil); b != nil {
@@ -82,7 +82,7 @@ func (p *Producer) choose() *binding {
 	return nil
 }
 
-// assign gives a job to a binding: recorded before it is sent (rule 44).
+// assign records a job at a binding, and then sends it (rule 44).
 func (p *Producer) assign(now time.Duration, b *binding, j *Job) {
 	p.place(now, b, j)
 	p.index(b)

@@ -2,10 +2,9 @@ package core
 
 import "time"
 
-// Control is a worker's demand, confirmation or farewell. One from another
-// session, binding, sender or an earlier registration, or with a number that is
-// not above the last, is dropped (rules 31, 33, 49). A later nonce is good:
-// the registration that carries it is on its way, or was lost.
+// Control handles a worker's demand, confirmation or farewell. It drops a message of another session,
+// binding or sender, of an earlier registration, or with a number that is not above the last (rules
+// 31, 33, 49). A later nonce is accepted, because its registration is on its way or was lost.
 func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	if p.stopped || m.Session != p.session {
 		return
@@ -41,7 +40,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 		b.draining = true
 		p.requeueUnstarted(now, b, max(m.KeepUpTo, b.confirmed))
 		p.dropRecalls(b)
-	case Stop: // its last word on what has started: the rest is under no suspicion
+	case Stop: // jobs that it has not started become no suspects
 		p.requeueUnstarted(now, b, max(b.started, b.confirmed))
 		p.end(now, b, ReasonStopped)
 		p.pump(now)
@@ -73,7 +72,7 @@ func (p *Producer) started(now time.Duration, b *binding, upTo uint64) {
 	}
 }
 
-// legal checks a control message against what was given out (rules 34, 35).
+// legal checks a control message against the dispatched sequences (rules 34, 35).
 func legal(b *binding, m *Control) bool {
 	if m.Confirmed > b.dispatched {
 		return false
@@ -84,8 +83,8 @@ func legal(b *binding, m *Control) bool {
 	return m.RequestedUpTo >= m.Confirmed && m.RequestedUpTo-m.Confirmed <= MaxWindow
 }
 
-// takeExceptions takes back what the worker did not do. A list is repeated
-// until it is acknowledged; what was taken back before is not there any more.
+// takeExceptions handles the jobs that the worker did not complete. The worker repeats the list until
+// it is acknowledged, so a job may have left the binding already.
 func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 	for _, x := range m.Exceptions {
 		j := b.take(x.Sequence)
@@ -142,12 +141,11 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64) {
 	}
 }
 
-// complete takes a worker's confirmation of a job; a queue has to know first
-// (rule 38, B10).
+// complete finishes a job. With a queue, it first has the queue store the confirmation (rule 38, B10).
 func (p *Producer) complete(now time.Duration, j *Job) {
 	if p.lane.durable {
 		p.setState(j, jobConfirming)
-		if !j.fetching { // else it is confirmed once it is not
+		if !j.fetching { // else Fetched does this
 			p.lane.confirms = append(p.lane.confirms, j)
 		}
 		return
@@ -183,9 +181,8 @@ func (p *Producer) tellConfirmed(j *Job) {
 	}
 }
 
-// resend sends again what the worker says it lacks, in order and within its
-// demand (rules 40, 41); where an exception left nothing it says so. received
-// is in ascending order.
+// resend sends the jobs that the worker lacks, in order and within its demand (rules 40, 41). It sends
+// a skip for a sequence without a job. received is in ascending order.
 func (p *Producer) resend(b *binding, received []Range) {
 	last := min(b.dispatched, b.requested)
 	for s := b.confirmed + 1; s <= last; s++ {

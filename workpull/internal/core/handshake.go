@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// handshake is one credit on its way: granted → Stored told → done (rule 3).
+// handshake is the state of one credit, from RequestNext to StoredAck (rule 3).
 type handshake struct {
 	token uint64
 	state handshakeState
@@ -45,9 +45,8 @@ const (
 	done
 )
 
-// handshakes holds the open credits in token order. Tokens are contiguous, so
-// one is found by its distance from the first; those that are done leave as
-// soon as all before them are.
+// handshakes holds the open credits in token order. Tokens are contiguous, so a credit is found by its
+// distance from the first. A completed credit is removed once all before it are complete.
 type handshakes struct {
 	first uint64 // token of list[0]
 	list  []handshake
@@ -101,9 +100,9 @@ func (h *handshakes) each(f func(*handshake)) {
 	}
 }
 
-// openCredits asks the producer actor for jobs while the pool and the credits
-// that are out stay below the demand and the store-ahead (rule 4, B7, B8).
-// Jobs that wait for their backoff or for another pod use up store-ahead: they take memory too.
+// openCredits asks the producer actor for jobs while the backlog and the open credits stay below the
+// demand and the store-ahead (rule 4, B7, B8). A limited controller ignores the demand. Delayed jobs
+// and those that wait for another pod use up store-ahead, because they take memory too.
 func (p *Producer) openCredits() {
 	wanted := max(0, p.cfg.StoreAhead-len(p.delayed)-p.retries.length)
 	if !p.Limited {
@@ -118,8 +117,7 @@ func (p *Producer) openCredits() {
 // controller that is not full has a credit open, unless it loads its queue.
 func (p *Producer) Full() bool { return p.backlog()+len(p.delayed) >= p.cfg.StoreAhead }
 
-// retell tells the producer actor once more what it has not answered
-// (rules 5, 14, 17).
+// retell sends the message of a handshake that the producer actor has not answered (rules 5, 14, 17).
 func (p *Producer) retell(h *handshake) {
 	switch h.state {
 	case granted:
@@ -167,8 +165,7 @@ func (p *Producer) Produced(now time.Duration, from Peer, session, token uint64,
 	}
 }
 
-// StoredAck completes a handshake: the job is accepted and joins the pool
-// unless it is in it, or at a worker, already (rule 16).
+// StoredAck completes a handshake. The job is accepted, and a new one joins the backlog (rule 16).
 func (p *Producer) StoredAck(now time.Duration, from Peer, session, token uint64) {
 	if p.stopped || from != p.cfg.Actor || session != p.session { // rule 15
 		return

@@ -14,19 +14,18 @@ type Job struct {
 	StoreSequence uint64
 	// Payload is nil while only the queue has it, and when the job is finished.
 	Payload *Payload
-	// Attempt is the number of the attempt that is under way or comes next,
-	// from 1: one more than the attempts that were charged.
+	// Attempt is the number of the current or next attempt. It is one more than the charged attempts.
 	Attempt uint32
 
 	state      jobState      // only setState changes it
 	accepted   bool          // durably
 	accepting  bool          // its accept waits or is under way
-	dropped    bool          // given up: its confirmation is no news
+	dropped    bool          // ends without DeliveryConfirmed
 	canceled   bool          // is never dispatched again
 	solo       bool          // goes to a worker that holds nothing else
 	loaded     bool          // came from the queue when this session began
-	covered    bool          // in its pool
-	fetching   bool          // its payload is asked for
+	covered    bool          // is counted in pool.covered
+	fetching   bool          // its payload is being fetched
 	unsaved    bool          // its progress waits to be kept
 	cohort     uint16        // number of its cohort from 1, while it is waiting or buffered; else 0
 	binding    *binding      // while dispatched

@@ -17,7 +17,7 @@ func (p *Producer) unsaved(j *Job) {
 	}
 }
 
-// progress is what the queue keeps of the job.
+// progress returns what the queue keeps of the job.
 func (j *Job) progress() *Progress {
 	t := j.readRuns()
 	return &Progress{
@@ -28,8 +28,8 @@ func (j *Job) progress() *Progress {
 	}
 }
 
-// saving takes jobs whose progress the queue does not have yet. What is done
-// needs none, unless it was given up: that has to be known first.
+// saving takes up to n jobs whose progress is not stored. It skips those that are confirming or
+// finished.
 func (p *Producer) saving(n int) []*Job {
 	l := &p.lane
 	var taken []*Job
@@ -44,7 +44,7 @@ func (p *Producer) saving(n int) []*Job {
 	return taken
 }
 
-// save has the queue keep what it does not have yet, if there is any such.
+// save begins to store unsaved progress, and reports whether there was any.
 func (p *Producer) save() bool {
 	c := commit{saves: p.saving(maxBatch)}
 	if len(c.saves) == 0 {
@@ -68,9 +68,9 @@ func (p *Producer) saved(now time.Duration, j *Job) {
 	}
 }
 
-// Kept reports whether the queue has stored what was last done to a job, so that no
-// restart undoes it. A job that is done or was given up has to be gone from the queue. A
-// queue that keeps no progress has nothing to store of a job that was redriven.
+// Kept reports whether the queue has stored the last change of a job, so that no restart undoes it. A
+// confirmed or dropped job must be gone from the queue. A queue that keeps no progress has nothing to
+// store of a redrive.
 func (p *Producer) Kept(id string) bool {
 	if p.stopped || p.lane.loading {
 		return false
@@ -90,9 +90,8 @@ func (p *Producer) Unsaved() (ids []string) {
 	return ids
 }
 
-// resume takes up what the queue kept of a job, and tells whether it waits for
-// anything but a worker. A clock that was set back delays it no further than
-// the policy or the longest snooze does.
+// resume restores a job's progress, and reports whether the job stays out of the backlog. A clock that
+// was set back delays it by at most the longest backoff or snooze.
 func (p *Producer) resume(now time.Duration, j *Job, k *Progress) (elsewhere bool) {
 	j.Attempt = max(1, k.Attempt)
 	t := j.editRuns()

@@ -7,13 +7,11 @@ import (
 	"time"
 )
 
-// The durable lane (rules 55-63): what the producer controller asks of its
-// queue, one operation under way at a time. The operations of the handshake go
-// before confirmations, and confirmations keep their order. A queue that takes
-// batches gets everything that waits in one commit (B8).
+// The lane runs the controller's operations on its queue, one at a time (rules 55-63). The operations
+// of the handshake go before confirmations, and confirmations keep their order. A queue that takes
+// batches gets all pending writes in one commit (B8).
 //
-// Whoever carries the operations out tries again what may be tried again, so
-// that an error here is final (rule 60).
+// The caller retries the operations, so an error here is final (rule 60).
 
 // maxBatch bounds the operations of one commit, of each kind.
 const maxBatch = 1024
@@ -23,16 +21,15 @@ type lane struct {
 	durable bool
 	loading bool
 	epoch   uint64
-	own     uint64 // the epoch that this controller had when it began anew (B16)
+	own     uint64 // the epoch that this controller had when it restarted (B16)
 	last    uint64 // number of the last operation
 
 	stores   []uint64 // tokens of handshakes that wait to be stored
 	accepts  []acceptance
 	confirms []*Job
 	saves    []*Job // whose progress the queue shall keep
-	// full: the queue had no room for more jobs, and is offered none until the next
-	// tick. closed: it refused an operation without new jobs as well, and is asked for
-	// nothing until then.
+	// full is set if the queue had no room for more jobs. It is offered none until the next tick. closed
+	// is set if it also refused an operation without new jobs. It gets no operation until then.
 	full, closed bool
 	// few bounds the jobs that a commit stores after the queue was full: it may have room
 	// for some of them. 0 is no bound.
@@ -41,8 +38,8 @@ type lane struct {
 	committed bool
 	under     commit // what is under way
 
-	// dropped are MessageIDs of dead letters that were given up: the queue has
-	// them as confirmed, and a resubmission must not be told that it was done.
+	// dropped are the MessageIDs of dropped jobs. The queue has them as confirmed, but a resubmission must
+	// not get a confirmation.
 	dropped map[string]struct{}
 }
 
@@ -62,8 +59,8 @@ type acceptance struct {
 	repeats bool
 }
 
-// load asks for the queue's state, under a fresh epoch. A controller that begins
-// anew takes the queue from nobody: only what is still in its own epoch (B16).
+// load asks for the queue's state, under a new epoch. A controller that restarts loads the queue only
+// if no other writer has taken it (B16).
 func (p *Producer) load() {
 	p.lane.loading = true
 	p.lane.last++
@@ -74,9 +71,8 @@ func (p *Producer) load() {
 	p.emit(Effect{Kind: Load, Session: p.session, Operation: o})
 }
 
-// Loaded answers Load. The pool is the loaded jobs in store order and the
-// cursor goes on where it was (rule 55). A load that failed, after all its
-// attempts, ends the controller (rule 56).
+// Loaded answers Load. The loaded jobs form the backlog in store order, and the cursor continues (rule
+// 55). A load that has failed all its attempts ends the controller (rule 56).
 func (p *Producer) Loaded(now time.Duration, session, number uint64, state QueueState, epoch uint64, err error) {
 	if p.stopped || session != p.session || !p.lane.loading || number != p.lane.last { // rules 57, 63
 		return
@@ -99,9 +95,8 @@ func (p *Producer) Loaded(now time.Duration, session, number uint64, state Queue
 	p.pump(now)
 }
 
-// takeOver takes over what a queue holds. Jobs that are stored and not accepted
-// run too: only a StoredAck accepts them, so that a resubmission still finds
-// its first write (B1).
+// takeOver holds the jobs of a loaded queue. Jobs that are stored and not accepted run too. Only a
+// StoredAck accepts them, so that a resubmission still finds its first write (B1).
 func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) {
 	p.lane.epoch, p.cursor = epoch, state.Cursor
 	if p.cfg.Settle > 0 && len(state.Jobs) > 0 {
@@ -194,10 +189,9 @@ func split[T any](from []T, n int) (front, rest []T) {
 	return from[:n:n], from[n:]
 }
 
-// Committed answers Commit, with one outcome for each store. A stale answer
-// changes nothing (rules 57, 63). fresh is a random session, for a controller
-// that has to begin anew: after an error that is neither a fence nor a conflict
-// nobody knows what the queue holds (rule 62).
+// Committed answers Commit, with one outcome for each store. A stale answer changes nothing (rules 57,
+// 63). After an error that is neither a fence nor a conflict, the queue's content is unknown. The
+// controller then restarts under the random session fresh (rule 62).
 func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes []StoreOutcome, err error, fresh uint64) {
 	o := p.lane.under.operation
 	if p.stopped || session != p.session || o == nil || o.Number != number {
@@ -241,9 +235,8 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 	p.pump(now)
 }
 
-// askAgain puts what a full queue did not do back in front of what waits. There may be
-// room for half as many new jobs. Where there is none for a single one the rest is tried
-// without: confirmations make room.
+// askAgain retries the commit that a full queue has refused, with half as many new jobs. If a single
+// job was refused, the rest is tried without new jobs, because confirmations make room.
 func (p *Producer) askAgain() {
 	l := &p.lane
 	c := l.under
@@ -292,9 +285,8 @@ func (p *Producer) stored(now time.Duration, h *handshake, s *StoreOutcome) {
 	}
 }
 
-// accept lets the queue know that the producer actor acknowledged the job. With
-// batches that may ride in any later commit: a job that is stored and not
-// accepted is not lost (B1).
+// accept has the queue store that the producer actor acknowledged the job. With batches, that can be
+// part of any later commit, because a stored job is not lost (B1).
 func (p *Producer) accept(now time.Duration, h *handshake) {
 	job, a := h.job, h.acceptance()
 	if job.accepted || job.accepting { // a resubmission
@@ -312,7 +304,7 @@ func (p *Producer) accept(now time.Duration, h *handshake) {
 	h.state = accepting
 }
 
-// acceptedJob is accepted durably.
+// acceptedJob notes that the queue has stored an acceptance.
 func (p *Producer) acceptedJob(now time.Duration, a acceptance) {
 	j := a.job
 	j.accepted, j.accepting = true, false
@@ -330,7 +322,7 @@ func (p *Producer) repeat(a acceptance) {
 	}
 }
 
-// admit lets an accepted job join the pool, once (rule 16).
+// admit adds an accepted job to the backlog, once (rule 16).
 func (p *Producer) admit(now time.Duration, j *Job) {
 	if j.state == jobStored && p.jobs[j.ID] == j {
 		p.accepted++
@@ -338,7 +330,7 @@ func (p *Producer) admit(now time.Duration, j *Job) {
 	}
 }
 
-// confirmedJob is confirmed durably: only now it is done (B10).
+// confirmedJob finishes a job whose confirmation the queue has stored (B10).
 func (p *Producer) confirmedJob(now time.Duration, j *Job) {
 	if j.dropped && !p.cfg.Keeps {
 		p.lane.dropped[j.ID] = struct{}{}
@@ -346,8 +338,8 @@ func (p *Producer) confirmedJob(now time.Duration, j *Job) {
 	p.done(now, j)
 }
 
-// reset begins anew within this controller: every binding ends, and the queue
-// is loaded again under a fresh epoch (rule 62).
+// reset restarts the controller. Every binding ends, and the queue is loaded again under a new epoch
+// (rule 62).
 func (p *Producer) reset(now time.Duration, session uint64) {
 	for _, b := range p.slots {
 		if b != nil {
@@ -361,7 +353,7 @@ func (p *Producer) reset(now time.Duration, session uint64) {
 	p.emit(Effect{Kind: Restarted, Session: session})
 }
 
-// QueueSettled tells that the queue knows all that there is to know.
+// QueueSettled reports whether no load or write is pending.
 func (p *Producer) QueueSettled() bool {
 	l := &p.lane
 	return !l.loading && l.under.operation == nil && len(l.stores)+len(l.accepts)+len(l.confirms)+len(l.saves) == 0

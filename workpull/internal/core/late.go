@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// endedBinding is what is remembered of a binding for a lease: a confirmation
-// that was on its way when it ended counts (B6).
+// endedBinding is kept for a lease after a binding has ended, so that a confirmation that was on its
+// way still counts (B6).
 type endedBinding struct {
 	peer       Peer
 	at         time.Duration
@@ -14,14 +14,14 @@ type endedBinding struct {
 	held       []heldJob
 }
 
-// heldJob is what an ended binding held.
+// heldJob is a job that an ended binding held.
 type heldJob struct {
 	sequence, token uint64
 	id              string
 }
 
-// lateControl takes the confirmations out of a control message of a binding
-// that has ended. Nothing else of it counts any more (rule 49).
+// lateControl handles a control message of a binding that has ended. Only its confirmations count
+// (rule 49).
 func (p *Producer) lateControl(now time.Duration, from Peer, m *Control) {
 	e := p.ended[m.Binding]
 	if e == nil || e.peer != from || m.Confirmed > e.dispatched {
@@ -31,7 +31,7 @@ func (p *Producer) lateControl(now time.Duration, from Peer, m *Control) {
 	for _, h := range e.held {
 		isIt := func(x Exception) bool { return x.Sequence == h.sequence }
 		switch {
-		case slices.ContainsFunc(m.Exceptions, isIt): // not done, and back in the pool already
+		case slices.ContainsFunc(m.Exceptions, isIt): // not done, and already requeued
 		case h.sequence > m.Confirmed:
 			kept = append(kept, h)
 		default:
@@ -50,11 +50,9 @@ func (p *Producer) forgetEnded(now time.Duration) {
 	}
 }
 
-// Late is the confirmation of an attempt whose binding has ended: the first
-// confirmation wins, whatever has become of the job since (B6). Only the
-// controller that had the attempt can confirm it, and not if its binding ended
-// for a violation (rule 49). An attempt of an earlier
-// controller of the same queue counts as well (B15).
+// Late confirms an attempt whose binding has ended. The first confirmation wins, in any state of the
+// job (B6). Only the worker that had the attempt can confirm it, and not if its binding ended for a
+// violation (rule 49). An attempt under an earlier controller of the same queue counts too (B15).
 func (p *Producer) Late(now time.Duration, from Peer, session uint64, h HeldAttempt) {
 	j := p.jobs[h.ID]
 	if p.stopped || j == nil || !h.of(j) || j.state == jobConfirming || j.state == jobStored || j.state == jobEnding {

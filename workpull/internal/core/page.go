@@ -7,14 +7,12 @@ import (
 	"time"
 )
 
-// Paging (B11): of a long backlog the controller holds identities, and the
-// queue the payloads. Those of the first jobs are there or on their way, so
-// that dispatch does not wait for the queue.
+// With a long backlog, the controller holds the ids and only the queue has the payloads (B11). The
+// payloads of the first jobs are fetched ahead, so that dispatch does not wait for the queue.
 
 const (
-	// pageBytes is about how much is asked for at once, and twice that, beside
-	// what was given out, is how much of the pool is held in memory, and of what
-	// waits for its backoff.
+	// pageBytes is about how much is fetched at once. The payloads of waiting jobs take up to twice that
+	// in memory, and so do those of delayed jobs.
 	pageBytes = 4 << 20
 	// maxPage bounds the payloads that are asked for at once.
 	maxPage = 1024
@@ -22,7 +20,7 @@ const (
 	guessedSize = 64 << 10
 )
 
-// paging is what is under way to the queue for payloads.
+// paging is the state of the fetches.
 type paging struct {
 	wanted []*Job // in the order in which they are asked for
 	asked  []*Job
@@ -30,7 +28,7 @@ type paging struct {
 	mean   int    // size of a payload, in bytes
 }
 
-// paged tells that a job's payload is left with the queue.
+// paged reports whether only the queue has a job's payload.
 func (p *Producer) paged(j *Job) bool { return p.cfg.Pages && j.Payload == nil }
 
 // pageSize is how many payloads make up a page.
@@ -38,14 +36,13 @@ func (p *Producer) pageSize() int {
 	return max(1, min(maxPage, p.cfg.PageBytes/cmp.Or(p.paging.mean, guessedSize)))
 }
 
-// weigh takes the size of a payload into the mean.
+// weigh adds the size of a payload to the mean.
 func (p *Producer) weigh(payload *Payload) {
 	mean := cmp.Or(p.paging.mean, guessedSize)
 	p.paging.mean = max(1, mean+(len(payload.TypeURL)+len(payload.Value)-mean)/16)
 }
 
-// leave leaves the payload of a job with the queue if enough are held before
-// it.
+// leave frees the payload of a job if enough jobs before it have theirs.
 func (p *Producer) leave(l *pool, j *Job) {
 	if p.cfg.Pages && (l.rest != nil || l.covered >= 2*p.pageSize()) {
 		j.Payload = nil
@@ -63,7 +60,7 @@ func (p *Producer) unloadDead() {
 	p.newlyDead = nil
 }
 
-// page sees to it that the payloads of the first jobs are there.
+// page fetches the payloads of the first jobs.
 func (p *Producer) page() {
 	if !p.cfg.Pages {
 		return
@@ -135,7 +132,7 @@ func (p *Producer) Fetched(now time.Duration, session, number uint64, payloads [
 			continue
 		}
 		if p.paged(j) {
-			payload := payloads[i] // not a whole page for one that is left of it
+			payload := payloads[i] // a copy, so that one job does not keep the page in memory
 			j.Payload = &payload
 		}
 	}

@@ -5,12 +5,11 @@ package core
 type pool struct {
 	head, tail *Job
 	length     int
-	// covered counts jobs whose payload is there, or asked for; rest is the
-	// first of those whose payload is not, and every job before it is covered
-	// (B11).
+	// covered counts the jobs whose payloads are in memory or being fetched. rest is the first job that is
+	// not covered (B11).
 	covered int
 	rest    *Job
-	// returned is the job that was put back last, while it is in the list.
+	// returned is the job that was requeued last, while it is in the list.
 	returned *Job
 }
 

@@ -9,8 +9,8 @@ import (
 type ProducerConfig struct {
 	// Name of the producer endpoint; registrations for others are dropped.
 	Name string
-	// Actor is the address of the producer actor; messages of the handshake
-	// from anybody else are dropped (rules 6, 15).
+	// Actor is the address of the producer actor. Handshake messages from other senders are dropped (rules
+	// 6, 15).
 	Actor Peer
 	// RetryInterval is the tick at which RequestNext and Stored are told
 	// again.
@@ -25,25 +25,21 @@ type ProducerConfig struct {
 	// asks to store, accept and confirm (rules 55-63). Batches tells that it
 	// takes many of these in one commit, and gives the sequences (B8).
 	Durable, Batches bool
-	// Pages, Keeps, Remembers and Reloads tell that the queue gives out
-	// payloads (B11), keeps jobs' progress (B3), remembers what is done (B9)
-	// and can be loaded again on a condition (B16).
+	// Pages, Keeps, Remembers and Reloads are set if the queue returns payloads (B11), keeps jobs'
+	// progress (B3), remembers finished jobs (B9) and has a conditional load (B16).
 	Pages, Keeps, Remembers, Reloads bool
 	// PageBytes is about how much is asked for at once; 0 is 4 MiB (B11).
 	PageBytes int
-	// Window is how long a MessageID that is done stays known, 0 for no longer
-	// than the queue wants (B9).
+	// Window is how long the MessageID of a finished job stays known. With 0, the queue decides (B9).
 	Window time.Duration
-	// Settle is for how long jobs that were loaded are held back, so that
-	// workers which run them can say so (B15); 0 is not at all, and nothing is
-	// adopted then.
+	// Settle is how long loaded jobs are held back, so that workers can name those that they run (B15).
+	// With 0, no job is held back or adopted.
 	Settle time.Duration
 	// Confirmations asks for DeliveryConfirmed (rule 52).
 	Confirmations bool
-	// Packed gives a job to a worker that holds nothing: to one of the greatest
-	// weight, among such to one of a process that is busy already, and among such
-	// to the one used last, so that other processes stay idle and can go. The
-	// default is round-robin (rule 42).
+	// Packed prefers idle workers: first by the greatest weight, then those of a busy process, then the
+	// one used last. So other processes stay idle and can be removed. The default is round-robin (rule
+	// 42).
 	Packed bool
 	// Announces promises that a successor of this producer announces itself to the workers. False is
 	// left out when an endpoint moves, because older members refuse a field that they do not know.
@@ -93,7 +89,7 @@ type Producer struct {
 	jobs       map[string]*Job // every job held, by MessageID
 	waiting    pool
 	retries    pool // reached the head of waiting when only pods that had failed them were free
-	loaded     pool // those that a load brought, until settled (B15)
+	loaded     pool // loaded jobs, until the time settled (B15)
 	settled    time.Duration
 	catalog    catalog
 	history    *History // nil if nothing is remembered
@@ -149,8 +145,8 @@ type successor struct {
 	binding uint64
 }
 
-// NewProducer returns a producer controller that waits for Start. It refuses a
-// configuration that is not whole and substitutes nothing (rule 1).
+// NewProducer returns a producer controller that waits for Start. It refuses an invalid configuration
+// (rule 1).
 func NewProducer(cfg ProducerConfig) (*Producer, error) {
 	switch {
 	case cfg.Name == "":
@@ -199,9 +195,8 @@ func NewProducer(cfg ProducerConfig) (*Producer, error) {
 	return &Producer{cfg: cfg}, nil
 }
 
-// Start begins an incarnation under a new session: everything volatile is
-// gone, and timers of earlier incarnations are stale (rule 2). A queue that was
-// loaded already comes with it; otherwise one is loaded first (rules 55, 56).
+// Start begins an incarnation under a new session. It discards all jobs and bindings, and earlier
+// timers become stale (rule 2). If queue is nil, a durable controller loads it first (rules 55, 56).
 func (p *Producer) Start(now time.Duration, session uint64, queue *LoadedQueue) {
 	own := p.lane.epoch
 	if p.lane.loading {
@@ -250,8 +245,7 @@ func (p *Producer) Generation() uint64 { return p.generation }
 // Stopped tells whether a terminal failure ended the controller.
 func (p *Producer) Stopped() bool { return p.stopped }
 
-// Take returns what is to be done, in order, and forgets it. The slice is
-// valid until the next Take.
+// Take returns the pending effects in order, and forgets them. The slice is valid until the next Take.
 func (p *Producer) Take() []Effect {
 	clear(p.taken)
 	p.out, p.taken = p.taken[:0], p.out
@@ -274,7 +268,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		return
 	}
 	if late := now - p.lastTick - p.cfg.RetryInterval; late > 0 {
-		p.paused += late // B5: our own pause is nobody's silence
+		p.paused += late // B5: the controller's pause uses up no lease
 	}
 	p.lastTick = now
 	p.lane.full, p.lane.closed = false, false
@@ -315,10 +309,10 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.pump(now)
 }
 
-// leaseClock stands still while the controller itself is kept from running.
+// leaseClock returns the time without the pauses of the controller's own process.
 func (p *Producer) leaseClock(now time.Duration) time.Duration { return now - p.paused }
 
-// pump gives out what can be given, then asks for more (rules 4, 51).
+// pump dispatches jobs, and then asks for more (rules 4, 51).
 func (p *Producer) pump(now time.Duration) {
 	if p.stopped || p.lane.loading {
 		return
@@ -333,7 +327,7 @@ func (p *Producer) pump(now time.Duration) {
 	p.considerRecall(now)
 }
 
-// sets are the bindings by what can be done with them.
+// sets index the bindings by their state.
 type sets struct {
 	eligible slotSet // free demand, and holds no more than it should
 	idle     slotSet // free demand, holds nothing, and nothing is recalled for it

@@ -40,7 +40,8 @@ type Progress struct {
 	Failures                       []Failure
 	// Due is when its backoff is over, on the controller's clock.
 	Due time.Duration
-	// Delayed waits for that, Dead is out of attempts, Dropped was given up or canceled.
+	// Delayed is set if the job waits for Due, Dead for a dead letter, and Dropped if it was dropped or
+	// canceled.
 	Delayed, Dead, Dropped bool
 	// Snoozed is set with Delayed if a worker chose Due.
 	Snoozed bool
@@ -57,12 +58,11 @@ type QueueState struct {
 	Jobs []StoredJob
 	// Cursor is the last sequence that was given.
 	Cursor uint64
-	// Valid tells that Validate was called, which of a long backlog takes a
-	// while.
+	// Valid is set if Validate has passed. It takes a while for a long backlog.
 	Valid bool
 }
 
-// Validate holds a state to rule 67.
+// Validate checks the order, ids and payloads of the jobs (rule 67).
 func (s *QueueState) Validate() error {
 	check := NewStateCheck(s.Cursor, len(s.Jobs))
 	for i := range s.Jobs {
@@ -74,19 +74,18 @@ func (s *QueueState) Validate() error {
 	return nil
 }
 
-// StateCheck holds the jobs of a state to rule 67, one after the other.
+// StateCheck validates the jobs of a state one at a time (rule 67).
 type StateCheck struct {
 	cursor, last uint64
 	seen         map[string]struct{}
 }
 
-// NewStateCheck begins with a state of that cursor and about so many jobs.
+// NewStateCheck returns a check for a state with that cursor and about that many jobs.
 func NewStateCheck(cursor uint64, jobs int) *StateCheck {
 	return &StateCheck{cursor: cursor, seen: make(map[string]struct{}, jobs)}
 }
 
-// Next is why the rule does not allow the next job. Payload tells that it has
-// one, or has left it with the queue.
+// Next validates the next job. payload is set if the job has one, in memory or in the queue.
 func (c *StateCheck) Next(id string, sequence uint64, payload bool) error {
 	switch {
 	case id == "":
@@ -112,7 +111,7 @@ type LoadedQueue struct {
 	Epoch uint64
 }
 
-// NewLoadedQueue holds what a queue returned to rules 65 and 67.
+// NewLoadedQueue validates the result of a load (rules 65, 67).
 func NewLoadedQueue(state QueueState, epoch uint64) (*LoadedQueue, error) {
 	if epoch == 0 {
 		return nil, fmt.Errorf("epoch 0, wanted one above all before: %w", ErrQueueConflict)
@@ -149,7 +148,7 @@ type SavedProgress struct {
 	*Progress
 }
 
-// stage is where a failure of the operation belongs.
+// stage returns the stage that a failure of the operation is reported under.
 func (o *QueueOperation) stage() Stage {
 	switch {
 	case len(o.Stores) > 0:
@@ -169,7 +168,7 @@ type StoreOutcome struct {
 	Payload Payload
 	// Already tells that the MessageID was stored before (rule 69).
 	Already bool
-	// Dropped tells that it was given up, and not done.
+	// Dropped is set if that job was dropped.
 	Dropped bool
 	// Unclear tells that it may be this very operation that stored it, in an
 	// attempt whose answer was lost.

@@ -6,11 +6,9 @@ import (
 	"time"
 )
 
-// Recall (B4): when the pool is empty and a worker holds nothing, the oldest job
-// that is buffered behind one that does not progress is asked back and given to
-// the idle one. While the pool is not empty such a job goes to its head when a
-// younger one is given out. The busy worker's controller answers before the job
-// goes elsewhere.
+// If the backlog is empty and a worker is idle, the oldest job that is buffered behind a slow one is
+// recalled for that worker (B4). Otherwise such a job returns to the head of the backlog when a
+// younger one is dispatched. The busy worker's controller answers before the job moves.
 
 // recallsPerTurn bounds the work of one turn, in workers looked at.
 const recallsPerTurn = 64
@@ -18,9 +16,8 @@ const recallsPerTurn = 64
 // recallTimeout is when an unanswered recall is forgotten and may be repeated.
 const recallTimeout = time.Second
 
-// considerRecall recalls for workers that hold nothing. While there are such, or
-// jobs wait, it asks for RecallDue as long as a worker with buffered jobs is not
-// known to be stuck.
+// considerRecall recalls jobs for idle workers. While a worker is idle or jobs wait, it asks for
+// RecallDue if a worker with buffered jobs may become stuck.
 func (p *Producer) considerRecall(now time.Duration) {
 	if p.suspectNext(now) || p.waiting.length == 0 && p.idle.empty() {
 		return
@@ -67,17 +64,17 @@ func (p *Producer) findStuck(now time.Duration) {
 	}
 }
 
-// recallOlder asks back a job that is older than one just given out and lies
-// behind one that takes long even for its worker: it goes to the pool's head.
+// recallOlder recalls a job that is older than the one just dispatched, if it is buffered behind a job
+// that is unusually slow for its worker. It goes to the head of the backlog.
 func (p *Producer) recallOlder(now time.Duration, than uint64) {
 	if !p.stuck.empty() && !p.suspectNext(now) {
 		p.recallOldest(now, nil, than, 2)
 	}
 }
 
-// recallOldest asks back the oldest job that is buffered at a worker that is
-// stuck, for a target if there is one. Only jobs below a store sequence count,
-// and workers whose running job takes so many times as long as usual there.
+// recallOldest recalls the oldest buffered job of a stuck worker, for target unless that is nil. The
+// job's store sequence must be less than below. The running job must have taken times as long as usual
+// at that worker.
 func (p *Producer) recallOldest(now time.Duration, target *binding, below uint64, times time.Duration) bool {
 	var from *binding
 	var sequence uint64
@@ -135,8 +132,7 @@ func (p *Producer) takeBack(now time.Duration, b *binding) {
 	p.index(b)
 }
 
-// recallable is the next sequence that may be asked back, 0 if there is none;
-// the job right above the confirmed ones runs.
+// recallable returns the next sequence that may be recalled, or 0. The first unconfirmed job runs.
 func (b *binding) recallable() uint64 {
 	s := max(b.recallNext, b.confirmed+2)
 	for s <= b.dispatched && b.job(s) == nil {
@@ -154,13 +150,12 @@ func (p *Producer) expect(target *binding, expecting bool) {
 	p.index(target)
 }
 
-// settleRecalls ends those that came too late: the job has started.
+// settleRecalls ends the recalls of jobs that have started.
 func (p *Producer) settleRecalls(b *binding, started uint64) {
 	p.endRecalls(b, func(r recall) bool { return r.sequence <= started })
 }
 
-// expireRecalls forgets those whose answer is long due, so that they can be
-// repeated.
+// expireRecalls forgets unanswered recalls, so that they can be repeated.
 func (p *Producer) expireRecalls(now time.Duration, b *binding) {
 	if p.endRecalls(b, func(r recall) bool { return now-r.at > recallTimeout }) {
 		b.recallNext = 0

@@ -103,8 +103,7 @@ func (p *Producer) bind(now time.Duration, from Peer, r Registration, id uint64)
 	p.repeatCancels(b)
 }
 
-// compactSlots closes the holes once most slots are holes: a cost that the
-// endings which made them have paid for.
+// compactSlots removes the empty slots once they are the majority, which is constant work on average.
 func (p *Producer) compactSlots() {
 	if len(p.slots) < 64 || len(p.slots) < 2*len(p.bindings) {
 		return
@@ -127,9 +126,8 @@ func (p *Producer) compactSlots() {
 	p.slots, p.turn, p.recallTurn = kept, turn, 0
 }
 
-// end removes a binding; its unconfirmed jobs return to the pool's head in
-// order (rules 46, 47). The next worker gets them under sequences of its own
-// (rule 48).
+// end removes a binding, and requeues its unconfirmed jobs in order (rules 46, 47). The next worker
+// gets them under sequences of its own (rule 48).
 func (p *Producer) end(now time.Duration, b *binding, why Reason) {
 	held := b.held
 	p.requeueAll(now, b, why)
@@ -148,9 +146,8 @@ func (p *Producer) end(now time.Duration, b *binding, why Reason) {
 	p.emit(Effect{Kind: Unbound, Peer: b.peer, Link: &b.link, Binding: b.id, Registration: &b.reg, Reason: why, Sequence: uint64(held)})
 }
 
-// SendFailed tells that something sent to a binding may not have arrived:
-// nothing more goes there until the worker asks for jobs (rule 45, S39). A probe
-// finds out whether it is gone.
+// SendFailed reports that a message to a binding may be lost. The worker gets nothing more until it
+// asks for jobs (rule 45, S39). A probe finds out whether it is gone.
 func (p *Producer) SendFailed(now time.Duration, id uint64) {
 	b := p.bindings[id]
 	if p.stopped || b == nil {
@@ -189,9 +186,8 @@ func (p *Producer) PodEnded(pod string) (workers int) {
 	return workers
 }
 
-// doubt probes a binding of whose end there is news, and again with each tick
-// until the worker speaks: a node that is about to end may still answer that
-// it lives, or not at all.
+// doubt probes a worker that may have ended, and repeats that at each tick until the worker sends a
+// message. A node that is about to end may still answer a probe as alive, or not at all.
 func (p *Producer) doubt(b *binding) {
 	b.doubted, b.news = true, b.probing
 	p.probe(b)

@@ -47,7 +47,7 @@ type WorkerSnapshot struct {
 	// the controller learned that.
 	Running      bool
 	RunningSince time.Duration
-	// IdleSince is since when the worker holds nothing, while that is so.
+	// IdleSince is when an idle worker became idle.
 	IdleSince time.Duration
 	// Done counts the jobs that the worker has finished since its process began.
 	Done uint64
@@ -55,8 +55,8 @@ type WorkerSnapshot struct {
 	Since               time.Duration
 	Suspended, Draining bool
 	Retired             bool
-	// Uncertain: something may not have reached it, or there was news of its
-	// end, and it has not spoken since. What it holds it may never have got.
+	// Uncertain is set if a message to the worker may be lost or it may have ended, and it has sent
+	// nothing since. It may never have received its jobs.
 	Uncertain bool
 	// Failed counts the attempts that were charged under this binding.
 	Failed uint64
@@ -77,7 +77,7 @@ type Totals struct {
 	Worked time.Duration
 }
 
-// Totals is constant work.
+// Totals returns the totals in constant time.
 func (p *Producer) Totals() Totals {
 	return Totals{
 		Session: p.session, Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued,
@@ -85,14 +85,14 @@ func (p *Producer) Totals() Totals {
 	}
 }
 
-// Pulse is what a pool is woken up and put to sleep by.
+// Pulse is the state by which a pool wakes up and goes to sleep.
 type Pulse struct {
 	// Waiting: some job has no worker. Idle: some worker holds nothing and asks
 	// for a job.
 	Waiting, Idle bool
 }
 
-// Pulse is constant work.
+// Pulse returns the pulse in constant time.
 func (p *Producer) Pulse() Pulse {
 	return Pulse{Waiting: p.backlog() > 0, Idle: p.unused.first(nil) != nil}
 }

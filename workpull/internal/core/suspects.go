@@ -9,8 +9,8 @@ import (
 // job that is a suspect twice goes to a process that holds nothing else, so that the next death
 // has only one possible cause.
 
-// deathsBeforeSolo is after how many deaths of its workers a suspect goes
-// alone. One death alone says little, and going alone costs throughput.
+// deathsBeforeSolo is the number of worker deaths after which a suspect runs alone. One death says
+// little, and running alone costs throughput.
 const deathsBeforeSolo = 2
 
 // Acquittal is the shortest time for which a suspect runs alone.
@@ -32,9 +32,9 @@ func (p *Producer) suspect(now time.Duration, b *binding, j *Job) {
 	p.requeue(now, j)
 }
 
-// acquit opens the process of a suspect that has run alone for far longer than in any
-// process that died: it was another job that ended those. Without this a few long jobs,
-// one after the other, would keep a pool of one process from everything else.
+// acquit lets a suspect's process take jobs again once the suspect has run far longer than in any
+// process that died. Another job caused those deaths. Otherwise a few long suspects could block a pool
+// of one process.
 func (p *Producer) acquit(now time.Duration, b *binding) {
 	if !b.alone || b.held == 0 {
 		return
