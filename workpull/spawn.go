@@ -60,8 +60,6 @@ func (s *spec) validate(system actor.ActorSystem) error {
 		return &OptionError{Option: "endpoint", Got: "no role", Want: "AsReliableWorkPullingProducer or AsReliableWorkPullingWorker"}
 	case s.role == workerRole && s.follows == s.name:
 		return &OptionError{Option: "AsReliableWorkPullingWorker", Got: "the endpoint's own name", Want: "the name of a producer endpoint"}
-	case s.backlogWatch != nil && s.producer.StoreAhead == 0:
-		return &OptionError{Option: "WithReliableBacklogLimit", Got: "no store-ahead", Want: "WithReliableStoreAhead, which is the limit"}
 	case s.history != nil && s.producer.Window > 0 && !s.producer.Remembers:
 		return &OptionError{Option: "WithReliableHistory", Got: "a deduplication window that no queue keeps", Want: "a history or the window, or a DeduplicatingWorkQueue"}
 	case s.backlogWatch != nil && s.producer.StoreAhead == 0:
