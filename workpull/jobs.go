@@ -86,7 +86,7 @@ func Payload(ctx context.Context, producer *actor.PID, messageID string) (Reliab
 	return ReliablePayload{*held}, nil
 }
 
-// stored reads a payload past the queue's watch, because a reader's failure must not stop the producer.
+// stored reads a payload from the queue. The queue's watch is not told of a failure, which would stop the producer from taking jobs.
 func stored(ctx context.Context, queue PagingWorkQueue, epoch QueueEpoch, id string) (*core.Payload, error) {
 	switch payloads, err := queue.Payloads(ctx, epoch, []string{id}); {
 	case errors.Is(err, ErrQueueConflict): // it has just finished

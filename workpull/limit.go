@@ -17,7 +17,7 @@ func WithReliableBacklogLimit(watch func(full bool)) ProducerOption {
 	}
 }
 
-// reportBacklog calls the watch if the backlog has changed, or if it is told to.
+// reportBacklog calls the watch if the backlog has become full or has room again, or if always is set.
 func (c *producerController) reportBacklog(always bool) {
 	if watch, full := c.endpoint.spec.backlogWatch, c.core.Full(); watch != nil && (always || full != c.backlogFull) {
 		c.backlogFull = full

@@ -26,7 +26,7 @@ const (
 	scanRate, scanBurst = 50_000, 100_000
 	turnCost            = 50
 	describeCost        = 2 // of a job
-	encodeCost          = 3 // of a job that the caller gets, and probably encodes
+	encodeCost          = 8 // of a job that the caller gets, and probably sends as JSON
 
 	// maxPatterns bounds the memory of CountReasons.
 	maxPatterns = 5000
@@ -178,9 +178,9 @@ func parseCursor(f job.Filter, p *core.Producer) (cursor, error) {
 	_, err := fmt.Sscanf(f.After, cursorFormat, &c.After, &c.Last, &c.selection, &c.session)
 	switch {
 	case err != nil || c.String() != f.After:
-		return c, &job.FilterError{Problem: fmt.Sprintf("after is %.80q", f.After), Wanted: "the next of the answer before"}
+		return c, &job.FilterError{Problem: fmt.Sprintf("after is %.80q", f.After), Wanted: "the field next of the previous answer"}
 	case c.selection != first.selection:
-		return c, &job.FilterError{Problem: "after belongs to another selection", Wanted: "the same state, prefix, reason and pattern as in the request before"}
+		return c, &job.FilterError{Problem: "after belongs to another selection", Wanted: "the same state, prefix, reason and pattern as in the previous request"}
 	case c.session != first.session || c.Last > first.Last:
 		return c, &job.FilterError{Problem: "after belongs to another producer, or to jobs that were lost in a restart", Wanted: "a request without after"}
 	}

@@ -19,10 +19,11 @@ var listings = []struct{ name, query string }{
 	{"a search that finds nothing", "prefix=none"},
 }
 
-// The listings take turns, because the rate drifts. Together they use less than half of the backlog.
+// The listings take short turns, because the rate of the embedded queue swings by a factor of four within
+// seconds. A list also spends the allowance of the turn without one, so the figures are on the low side.
 const (
-	listRounds = 4
-	listTime   = 2 * time.Second
+	listTime = 300 * time.Millisecond
+	listJobs = maxPending / 2 // are confirmed in all turns together
 )
 
 func listExperiment(at folders) series.Experiment {
@@ -49,38 +50,36 @@ func dispatchDuringLists(ctx context.Context, s *system) ([]float64, error) {
 	if err := s.startWorker(ctx); err != nil {
 		return nil, err
 	}
-	rates := make([]float64, len(listings))
-	for turn := range listRounds * len(listings) {
-		rate, err := s.rateDuring(ctx, listings[turn%len(listings)].query)
+	turns := make([]struct {
+		after         string
+		jobs, seconds float64
+	}, len(listings))
+	confirmed, begun := 0, time.Now()
+	for n := 0; confirmed < listJobs; n++ {
+		turn, query := &turns[n%len(turns)], listings[n%len(turns)].query
+		if query == "" {
+			time.Sleep(listTime)
+		}
+		for time.Since(begun) < listTime {
+			var err error
+			if turn.after, err = s.page(query + "&after=" + turn.after); err != nil {
+				return nil, err
+			}
+		}
+		now, err := s.await(ctx, "there is a status", func(status) bool { return true })
 		if err != nil {
 			return nil, err
 		}
-		rates[turn%len(listings)] += rate
+		if n >= len(turns) { // the worker starts in the first round
+			turn.jobs, turn.seconds = turn.jobs+float64(now.Confirmed-confirmed), turn.seconds+time.Since(begun).Seconds()
+		}
+		confirmed, begun = now.Confirmed, time.Now()
 	}
 	var shares []float64
-	for _, rate := range rates[1:] {
-		shares = append(shares, 100*rate/rates[0])
+	for _, turn := range turns[1:] {
+		shares = append(shares, 100*turn.jobs/turn.seconds/(turns[0].jobs/turns[0].seconds))
 	}
 	return shares, nil
-}
-
-// rateDuring lists jobs for listTime, and returns the confirmations a second meanwhile.
-func (s *system) rateDuring(ctx context.Context, query string) (float64, error) {
-	always := func(status) bool { return true }
-	time.Sleep(poll) // so that the status is a new one
-	before, err := s.await(ctx, "there is a status", always)
-	begun := time.Now()
-	if query == "" {
-		time.Sleep(listTime)
-	}
-	for after := ""; err == nil && time.Since(begun) < listTime; {
-		after, err = s.page(query + "&after=" + after)
-	}
-	if err != nil {
-		return 0, err
-	}
-	end, err := s.await(ctx, "there is a status", always)
-	return float64(end.Confirmed-before.Confirmed) / time.Since(begun).Seconds(), err
 }
 
 // page reads one page of a list, and returns its next.

@@ -6,7 +6,7 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// Explanation is the inside of a job, for transcripts and the simulation.
+// Explanation has a job's internal fields, for transcripts and the simulation.
 type Explanation struct {
 	// State is one of the constants below.
 	State string
@@ -43,7 +43,7 @@ func (j *Job) Phase() string {
 	return string(detail)
 }
 
-// Explain returns the inside of a job that the controller holds. It is for tests.
+// Explain returns the internal fields of a job that the controller holds. It is for tests.
 func (p *Producer) Explain(id string) (Explanation, bool) {
 	j := p.jobs[id]
 	if j == nil {

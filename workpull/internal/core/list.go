@@ -12,7 +12,7 @@ import (
 const MaxExamined = 1000
 
 // catalog has every held job in the order of store sequences, so that a list can continue anywhere.
-// Finished jobs stay until they are the majority, which makes removal constant work on average.
+// Finished jobs behind a held one stay until they are the majority, which makes removal constant work on average.
 type catalog struct {
 	jobs     []*Job
 	finished int
@@ -28,7 +28,10 @@ func (p *Producer) hold(j *Job) {
 func (p *Producer) release(j *Job) {
 	delete(p.jobs, j.ID)
 	c := &p.catalog
-	if c.finished++; c.finished <= len(c.jobs)/2 {
+	for c.finished++; len(c.jobs) > 0 && c.jobs[0].state == jobFinished; c.finished-- {
+		c.jobs[0], c.jobs = nil, c.jobs[1:]
+	}
+	if c.finished <= len(c.jobs)/2 {
 		return
 	}
 	c.jobs, c.finished = slices.DeleteFunc(c.jobs, func(j *Job) bool { return j.state == jobFinished }), 0
