@@ -58,7 +58,7 @@ func TestAListRefusesABadFilter(t *testing.T) {
 		"are not kept":       {State: job.Confirmed},
 	} {
 		_, err := workpull.List(t.Context(), pid, filter)
-		require.ErrorIs(t, err, job.ErrInvalidFilter, problem)
+		require.ErrorAs(t, err, new(*job.FilterError), problem)
 		require.ErrorContains(t, err, problem)
 	}
 }
