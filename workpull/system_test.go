@@ -21,11 +21,16 @@ import (
 
 const systemName = "workpull-test"
 
+// starting is held while an actor system starts, because GoAkt writes a global variable then.
+var starting sync.Mutex
+
 // startSystem starts an actor system that is stopped with the test.
 func startSystem(t testing.TB, options ...actor.Option) actor.ActorSystem {
 	t.Helper()
 	system, err := actor.NewActorSystem(systemName, append([]actor.Option{actor.WithLogger(testLogger())}, options...)...)
 	require.NoError(t, err)
+	starting.Lock()
+	defer starting.Unlock()
 	require.NoError(t, system.Start(context.Background()))
 	t.Cleanup(func() { stopSystem(system) })
 	return system

@@ -128,10 +128,15 @@ func patient(t *testing.T, set map[string]string) (*process, *running) {
 	return p, r
 }
 
+// startMutex is held while a producer of a parallel test starts, because GoAkt writes a global variable then.
+var startMutex sync.Mutex
+
 // ready starts a patient producer.
 func ready(t *testing.T, set map[string]string) (*process, *running) {
 	t.Helper()
 	p, r := patient(t, set)
+	startMutex.Lock()
+	defer startMutex.Unlock()
 	r.runs(t, p)
 	r.becomesReady(t, "the producer becomes ready")
 	return p, r

@@ -221,7 +221,6 @@ func (q *stalled) SaveProgress(ctx context.Context, epoch workpull.QueueEpoch, p
 }
 
 func TestARepeatedChangeWaitsForWhatTheFirstHasNotStored(t *testing.T) {
-	t.Parallel()
 	set := embedded(t)
 	set[podenv.AdminPort] = free(t)
 	p, r := patient(t, set)
