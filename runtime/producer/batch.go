@@ -294,7 +294,7 @@ func (b *batch) answerFirst(ctx context.Context) {
 			b.waitForRoom(ctx, line)
 		}
 		b.answer(ctx, line, func(ctx context.Context) *reply {
-			if line.ticket.noRoom() && b.halt.code != http.StatusTooManyRequests {
+			if line.ticket.noRoom() && b.halt != nil && b.halt.code != http.StatusTooManyRequests {
 				return b.halt
 			}
 			return b.intake.outcome(ctx, line.id, line.ticket)
