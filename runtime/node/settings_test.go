@@ -146,7 +146,7 @@ func TestTagsMatchPodenv(t *testing.T) {
 	contract := []string{
 		podenv.System, podenv.Producer, podenv.Pool, podenv.PodName, podenv.PodNamespace, podenv.PodUID, podenv.PodIP,
 		podenv.NodeName, podenv.Membership, podenv.ProducerHost, podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort,
-		podenv.LinkPort, podenv.IntakePort, podenv.HealthPort, podenv.ControlPort, podenv.Concurrency, podenv.FlowControlWindow,
+		podenv.LinkPort, podenv.IntakePort, podenv.HealthPort, podenv.ControlPort, podenv.AdminPort, podenv.Concurrency, podenv.FlowControlWindow,
 		podenv.Weight, podenv.DrainTimeout, podenv.MaxPending, podenv.MaxJobBytes, podenv.RetryInterval, podenv.Queue,
 		podenv.QueueDir, podenv.QueueURL, podenv.QueueAttempts, podenv.QueueBackoff, podenv.MaxAttempts, podenv.Backoff,
 		podenv.BackoffMax, podenv.DeduplicationWindow, podenv.Lease, podenv.PodIPs,
@@ -169,7 +169,7 @@ func TestTagsMatchPodenv(t *testing.T) {
 
 	s := new(producer.Settings)
 	require.NoError(t, node.Parse(s, map[string]string{podenv.Producer: "p"}))
-	require.Equal(t, []int{podenv.DefaultRemotingPort, podenv.DefaultGossipPort, podenv.DefaultPeersPort, podenv.DefaultLinkPort, podenv.DefaultIntakePort, podenv.DefaultHealthPort, podenv.DefaultControlPort},
-		[]int{s.RemotingPort, s.GossipPort, s.PeersPort, s.LinkPort, s.IntakePort, s.HealthPort, s.ControlPort})
+	require.Equal(t, []int{podenv.DefaultRemotingPort, podenv.DefaultGossipPort, podenv.DefaultPeersPort, podenv.DefaultLinkPort, podenv.DefaultIntakePort, podenv.DefaultHealthPort, podenv.DefaultControlPort, podenv.DefaultAdminPort},
+		[]int{s.RemotingPort, s.GossipPort, s.PeersPort, s.LinkPort, s.IntakePort, s.HealthPort, s.ControlPort, s.AdminPort})
 	require.Equal(t, podenv.QueueMemory, s.Queue)
 }
