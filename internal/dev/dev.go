@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -59,11 +60,16 @@ type machine struct {
 	producers []*producer
 	pools     []*pool
 	shown     Status // last written to JSON
+
+	// Shared with the goroutines of the server.
+	serverURL string
+	latest    atomic.Pointer[Status]
+	changes   chan func() // are run between two steps
 }
 
 // Run runs the manifests until ctx ends or a producer fails to start. Then it drains the workers and stops the producers.
 func Run(ctx context.Context, o *Options) error {
-	m := &machine{Options: o, console: console.New(o.Log), ports: ports{}}
+	m := &machine{Options: o, console: console.New(o.Log), ports: ports{}, changes: make(chan func())}
 	err := m.prepare()
 	for _, note := range differences(o) { // they may explain an error
 		m.say("%s", note)
@@ -79,6 +85,12 @@ func Run(ctx context.Context, o *Options) error {
 	if err := m.assignProducerPorts(); err != nil {
 		return err
 	}
+	m.latest.Store(new(m.status()))
+	stopServer, err := m.startServer(ctx)
+	if err != nil {
+		return err
+	}
+	defer stopServer()
 
 	// Producers are watched during the drain too.
 	background, cancel := context.WithCancel(context.WithoutCancel(ctx))
@@ -115,6 +127,11 @@ func (m *machine) prepare() error {
 // serve takes steps until ctx ends. Connections to producers last until background ends.
 func (m *machine) serve(ctx, background context.Context) error {
 	for ; ctx.Err() == nil; time.Sleep(tick) {
+		select {
+		case change := <-m.changes:
+			change()
+		default:
+		}
 		now := time.Now()
 		for _, p := range m.producers {
 			if err := p.step(background, now); err != nil {

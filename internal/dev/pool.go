@@ -39,11 +39,16 @@ func newPool(m *machine, object *v1alpha1.WorkerPool, producer *producer) (*pool
 		most = p.autoscaling.MaxReplicas
 	}
 	m.console.Reserve(children.PodName(object.Name, max(most-1, 0)))
-	if object.Spec.Suspend || p.autoscaling == nil && most == 0 {
-		return p, nil // it never needs a command
+	return p, p.checkCommands()
+}
+
+// checkCommands reports mistakes before a worker starts. A pool that never has one needs no command.
+func (p *pool) checkCommands() error {
+	if p.object.Spec.Suspend || p.autoscaling == nil && p.desired() == 0 {
+		return nil
 	}
-	_, err := p.commands(p.pod(0), nil) // report mistakes before anything starts
-	return p, err
+	_, err := p.commands(p.pod(0), nil)
+	return err
 }
 
 func (p *pool) step(now time.Time) {

@@ -25,10 +25,11 @@ import (
 // workers find it again.
 type producer struct {
 	*instance
-	name    string
-	started bool // it has been ready
-	advised bool // the user was told how to see its dead jobs
-	view    atomic.Pointer[control.View]
+	name     string
+	queueDir string
+	started  bool // it has been ready
+	advised  bool // the user was told how to see its dead jobs
+	view     atomic.Pointer[control.View]
 }
 
 func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
@@ -36,7 +37,7 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &producer{instance: newInstance(m, producerPod(object), time.Now()), name: object.Name}
+	p := &producer{instance: newInstance(m, producerPod(object), time.Now()), name: object.Name, queueDir: filepath.Join(dir, "queue")}
 	p.startupDeadline, p.readyHint = time.Duration(v1alpha1.DefaultStartupDeadlineSeconds)*time.Second, "call producer.Run"+goRunHint
 	main := program{container: v1alpha1.ProducerContainer, runName: producerRunPrefix + p.name}
 	if container(&p.pod.Spec, main.container).Image == "" {
@@ -44,7 +45,7 @@ func newProducer(m *machine, object *v1alpha1.Producer) (*producer, error) {
 	}
 	p.commands = func() (commands, error) {
 		settings := p.ports.environment()
-		settings[podenv.QueueDir] = filepath.Join(dir, "queue")
+		settings[podenv.QueueDir], settings[podenv.LocalMode] = p.queueDir, m.serverURL
 		settings[node.Seeds] = strings.Join(p.members(), ",")
 		if main.stock != nil && m.Run[main.runName] == "" {
 			settings["HOME"] = filepath.Dir(dir) // GoAkt writes files there
@@ -106,7 +107,7 @@ func (p *producer) step(ctx context.Context, now time.Time) error {
 	case p.started:
 		if s := p.snapshot(); !p.advised && s != nil && orZero(s.Dead) > 0 {
 			p.advised = true
-			p.machine.say("Producer %s has dead jobs. See why: curl %s/v1/reasons", p.name, p.url())
+			p.machine.say("Producer %s has dead jobs. See why: kubectl workpull jobs %[1]s --by reason --url %s", p.name, p.url())
 		}
 	case p.phase == scaling.Failing:
 		return fmt.Errorf("could not start Producer %s (%s): see its log above", p.name, p.lastExit)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/runtime/control"
+	"github.com/workpull/operator/runtime/podenv"
 )
 
 // Status is the state of a run. Its JSON form is the output of `--output json`, which scripts rely on.
@@ -44,6 +45,9 @@ type ProcessStatus struct {
 type ProducerStatus struct {
 	ProcessStatus
 	URL string `json:"url"`
+	// QueueDir and ControlPort are for backups and for retiring workers.
+	QueueDir    string `json:"queueDir"`
+	ControlPort int    `json:"controlPort"`
 	// Jobs is nil while the producer does not answer.
 	Jobs *Jobs `json:"jobs,omitempty"`
 }
@@ -61,6 +65,8 @@ type Jobs struct {
 // suspended.
 type PoolStatus struct {
 	Name      string         `json:"name"`
+	Producer  string         `json:"producer"`
+	Suspended bool           `json:"suspended,omitempty"`
 	Desired   int            `json:"desired"`
 	LimitedBy string         `json:"limitedBy,omitempty"`
 	Message   string         `json:"message,omitempty"`
@@ -76,8 +82,7 @@ type WorkerStatus struct {
 	Running []string `json:"running,omitempty"`
 }
 
-// show writes the status, as a table or as JSON.
-func (m *machine) show() error {
+func (m *machine) status() Status {
 	status := Status{Pools: []PoolStatus{}}
 	for _, p := range m.producers {
 		status.Producers = append(status.Producers, p.status())
@@ -85,6 +90,13 @@ func (m *machine) show() error {
 	for _, p := range m.pools {
 		status.Pools = append(status.Pools, p.status())
 	}
+	return status
+}
+
+// show writes the status, as a table or as JSON.
+func (m *machine) show() error {
+	status := m.status()
+	m.latest.Store(&status)
 	var err error
 	if m.JSON == nil {
 		m.console.Table(status.table())
@@ -100,7 +112,7 @@ func (i *instance) processStatus(name string) ProcessStatus {
 }
 
 func (p *producer) status() ProducerStatus {
-	status := ProducerStatus{ProcessStatus: p.processStatus(p.name), URL: p.url()}
+	status := ProducerStatus{ProcessStatus: p.processStatus(p.name), URL: p.url(), QueueDir: p.queueDir, ControlPort: p.ports[podenv.ControlPort]}
 	if s := p.snapshot(); s != nil {
 		status.Jobs = &Jobs{
 			Waiting: orZero(s.Waiting) + orZero(s.Buffered), Running: orZero(s.Running), Delayed: orZero(s.Delayed),
@@ -111,7 +123,7 @@ func (p *producer) status() ProducerStatus {
 }
 
 func (p *pool) status() PoolStatus {
-	status := PoolStatus{Name: p.object.Name, Desired: p.desired(), Workers: []WorkerStatus{}}
+	status := PoolStatus{Name: p.object.Name, Producer: p.producer.name, Suspended: p.object.Spec.Suspend, Desired: p.desired(), Workers: []WorkerStatus{}}
 	switch {
 	case p.autoscaling != nil:
 		status.LimitedBy, status.Message = p.order.Decision.LimitedBy, p.order.Decision.Message

@@ -35,6 +35,17 @@ var (
 	errCrowded  = fmt.Errorf("there are %d watchers already", maxWatchers)
 )
 
+// Rates are the ArrivalRate, ServiceRate and JobTime of a State.
+type Rates struct {
+	Arrival, Service Known[float64]
+	JobTime          Known[time.Duration]
+}
+
+// RateReceiver is a Source that is told its rates about once a second, also without a watcher.
+type RateReceiver interface {
+	Measured(Rates)
+}
+
 // publication is what a watcher is told: a state, or why there is none.
 type publication struct {
 	version  uint64
@@ -53,6 +64,7 @@ type hub struct {
 	// Of the goroutine of run.
 	arrivals, services meter.Rate
 	jobTime            meter.JobTime
+	rates              Rates
 
 	mu       sync.Mutex
 	stopped  bool
@@ -126,7 +138,7 @@ func (h *hub) round(ctx context.Context) {
 	if known && both && all {
 		h.measure(Counts{Session: session, Accepted: accepted, Confirmed: confirmed, Timed: timed, Worked: worked})
 	}
-	s.ArrivalRate, s.ServiceRate, s.JobTime = measured(h.arrivals.PerSecond()), measured(h.services.PerSecond()), measured(h.jobTime.Mean())
+	s.ArrivalRate, s.ServiceRate, s.JobTime = h.rates.Arrival, h.rates.Service, h.rates.JobTime
 	for i := range s.Workers {
 		w := &s.Workers[i]
 		w.Identity, w.Pod, w.Host, w.RunningID = valid(w.Identity), valid(w.Pod), valid(w.Host), Cut(w.RunningID, maxText)
@@ -141,6 +153,10 @@ func (h *hub) measure(c Counts) {
 	h.arrivals.Observe(now, c.Session, c.Accepted)
 	h.services.Observe(now, c.Session, c.Confirmed)
 	h.jobTime.Observe(now, c.Session, c.Timed, c.Worked)
+	h.rates = Rates{Arrival: measured(h.arrivals.PerSecond()), Service: measured(h.services.PerSecond()), JobTime: measured(h.jobTime.Mean())}
+	if receiver, ok := h.source.(RateReceiver); ok {
+		receiver.Measured(h.rates)
+	}
 }
 
 // measured is a value that a meter knows, or not.

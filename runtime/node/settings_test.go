@@ -151,7 +151,7 @@ func TestTagsMatchPodenv(t *testing.T) {
 		podenv.QueueDir, podenv.QueueURL, podenv.QueueAttempts, podenv.QueueBackoff, podenv.MaxAttempts, podenv.Backoff,
 		podenv.BackoffMax, podenv.DeduplicationWindow, podenv.Lease, podenv.PodIPs,
 	}
-	own := []string{node.Seeds, node.LogLevel, node.ProducerPort, node.ListenIP}
+	own := []string{node.Seeds, node.LogLevel, node.ProducerPort, node.ListenIP, podenv.LocalMode}
 	read := map[string]string{}
 	for _, settings := range []any{new(producer.Settings), new(worker.Settings)} {
 		for _, s := range node.Describe(settings) {

@@ -5,12 +5,10 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"net/netip"
-	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 
+	"github.com/workpull/operator/internal/loopback"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -28,10 +26,12 @@ func (p *process) adminElsewhere() *reply {
 	const problem = "the intake does not list jobs, return bodies or change jobs by selection"
 	switch s := p.settings; {
 	case s.hasAdminPort() && s.PodName != "":
-		return refusal(http.StatusForbidden, problem, fmt.Sprintf("the admin port: run kubectl port-forward -n %s pod/%s %d, and send the request to localhost:%[3]d", s.PodNamespace, s.PodName, s.AdminPort))
+		return refusal(http.StatusForbidden, problem, fmt.Sprintf(
+			"the admin port: run kubectl workpull jobs -n %s %s, or run kubectl port-forward -n %[1]s pod/%[3]s %d and send the request to localhost:%[4]d",
+			s.PodNamespace, s.Producer, s.PodName, s.AdminPort))
 	case s.hasAdminPort():
 		return refusal(http.StatusForbidden, problem, fmt.Sprintf("the admin port: localhost:%d on the producer's machine", s.AdminPort))
-	case s.AdminPort != 0 && s.AdminPort == s.IntakePort && isLoopback(s.ListenIP):
+	case s.AdminPort != 0 && s.AdminPort == s.IntakePort && loopback.Is(s.ListenIP):
 		return nil
 	case s.AdminPort != 0:
 		p.logger.Warn("the admin port is off, because another setting uses its port; jobs cannot be listed", "port", s.AdminPort, "setting", podenv.AdminPort)
@@ -62,22 +62,10 @@ func (p *process) startAdmin() {
 	})
 }
 
-// checkLocal refuses a request that a web site has made. Any site can send requests to loopback, and
-// can read the answers if it points its own name there.
+// checkLocal refuses a request that a web site has made.
 func checkLocal(r *http.Request) *reply {
-	const wanted = "a request from a program, or from a page of this address"
-	switch origin, site := r.Header.Get("Origin"), r.Header.Get("Sec-Fetch-Site"); {
-	case !isLoopback((&url.URL{Host: r.Host}).Hostname()):
-		return refusal(http.StatusForbidden, fmt.Sprintf("the Host header is %.64q", r.Host), "localhost or a loopback address")
-	case origin != "" && origin != "http://"+r.Host:
-		return refusal(http.StatusForbidden, fmt.Sprintf("the request comes from the web site %.64q", origin), wanted)
-	case site != "" && site != "same-origin" && site != "none":
-		return refusal(http.StatusForbidden, "the request comes from another web site", wanted)
+	if problem, wanted := loopback.Check(r); problem != "" {
+		return refusal(http.StatusForbidden, problem, wanted)
 	}
 	return nil
-}
-
-func isLoopback(host string) bool {
-	address, err := netip.ParseAddr(host)
-	return err == nil && address.IsLoopback() || strings.EqualFold(host, "localhost")
 }

@@ -38,6 +38,7 @@ func TestOnlyTheAdminPortReadsAndEmptiesTheQueue(t *testing.T) {
 		for _, request := range adminRequests {
 			a := intake.call(t, request[0], request[1], "")
 			require.Equal(t, 403, a.code, request)
+			require.Contains(t, a.problem(t).Wanted, "kubectl workpull jobs -n default thumbs,")
 			require.Contains(t, a.problem(t).Wanted, "kubectl port-forward -n default pod/thumbs-0 "+strconv.Itoa(p.settings.AdminPort))
 		}
 		require.Equal(t, "POST, GET", admin.call(t, "PUT", "/v1/jobs", "").header.Get("Allow"))

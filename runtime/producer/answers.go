@@ -95,6 +95,14 @@ type Status struct {
 	// Lost counts the jobs that the memory queue lost because the dispatcher
 	// restarted inside this process.
 	Lost uint64 `json:"lost"`
+	// OldestSeconds is the age of the oldest waiting or buffered job, and 0 without one.
+	OldestSeconds float64 `json:"oldestSeconds,omitempty"`
+	// AcceptedPerSecond and ConfirmedPerSecond are moving averages over 30 s. They are nil
+	// just after the start, and while the control port is off.
+	AcceptedPerSecond  *float64 `json:"acceptedPerSecond,omitempty"`
+	ConfirmedPerSecond *float64 `json:"confirmedPerSecond,omitempty"`
+	// LocalMode is the URL at which local mode serves its pools to the plug-in. It is empty in a cluster.
+	LocalMode string `json:"localMode,omitempty"`
 	// Workers lists the registered worker endpoints.
 	Workers []WorkerStatus `json:"workers"`
 }
@@ -115,12 +123,18 @@ type WorkerStatus struct {
 	// Running is the id of the job in the handler, and Attempt is that job's attempt.
 	Running string `json:"running,omitempty"`
 	Attempt int    `json:"attempt,omitempty"`
+	// Started is when the producer learned that the running job had started.
+	Started time.Time `json:"started,omitzero"`
 	// Since is when the endpoint registered.
 	Since time.Time `json:"since"`
 	// Suspended endpoints are not responding. They get no jobs until they respond.
 	Suspended bool `json:"suspended,omitempty"`
 	// Draining endpoints are shutting down, or their handler is unavailable. They get no jobs.
 	Draining bool `json:"draining,omitempty"`
+	// Retired endpoints finish their running job, and get no other.
+	Retired bool `json:"retired,omitempty"`
+	// Paused endpoints get no jobs for a while, because their pod fails jobs that other pods finish.
+	Paused bool `json:"paused,omitempty"`
 }
 
 // answer writes a body of JSON, with its length: the client knows that it has all

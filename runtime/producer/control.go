@@ -7,6 +7,7 @@ import (
 	"net"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/workpull/operator/runtime/control"
@@ -23,6 +24,7 @@ type controlService struct {
 	source *source
 	watch  *queueWatch
 	logger *slog.Logger
+	rates  *atomic.Pointer[control.Rates]
 	stop   func()
 
 	mu     sync.Mutex
@@ -52,9 +54,12 @@ func (c *controlService) Inspect(ctx context.Context) (*control.Snapshot, error)
 	return s, nil
 }
 
+// Measured implements control.RateReceiver.
+func (c *controlService) Measured(rates control.Rates) { c.rates.Store(&rates) }
+
 // startControl serves the control service until its stop is called. With port 0 it is off.
 func (p *process) startControl() *controlService {
-	c := &controlService{Current: controlendpoint.NewCurrent(p.source.pods, p.intake.accepting), source: p.source, watch: p.watch, logger: p.logger}
+	c := &controlService{Current: controlendpoint.NewCurrent(p.source.pods, p.intake.accepting), source: p.source, watch: p.watch, logger: p.logger, rates: &p.intake.rates}
 	ctx, cancel := context.WithCancel(context.Background())
 	var serving sync.WaitGroup
 	switch s, port := p.settings, p.settings.ControlPort; port {

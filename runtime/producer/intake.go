@@ -16,6 +16,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/workpull"
 )
@@ -54,6 +55,7 @@ type intake struct {
 	settings             atomic.Pointer[map[string]string] // for clients to see
 	producer             string
 	queue                string // its kind
+	localMode            string // the URL of its server, or ""
 	window               time.Duration
 	watch                *queueWatch
 	started              time.Time
@@ -61,8 +63,9 @@ type intake struct {
 
 	acceptWithin, compareWithin time.Duration // acceptTimeout and inspectTimeout, unless a test sets them
 
-	lostJobs    atomic.Uint64 // by restarts of a memory queue's controller
-	bodies      chan struct{} // has a token for each body that is being sent
+	rates       atomic.Pointer[control.Rates] // nil until the control service has measured them
+	lostJobs    atomic.Uint64                 // by restarts of a memory queue's controller
+	bodies      chan struct{}                 // has a token for each body that is being sent
 	batches     *batches
 	connections *connections
 	closed      atomic.Pointer[string]          // why it takes no jobs; nil when it does

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
@@ -71,7 +72,7 @@ func namePods(j *job.Info, podOf func(identity string) string) {
 func (i *intake) status(w http.ResponseWriter, r *http.Request) {
 	status := Status{
 		Producer: i.producer, Queue: i.queue, Since: i.started.UTC(), Accepting: i.accepting(),
-		Settings: *i.settings.Load(), Lost: i.lostJobs.Load(), Workers: []WorkerStatus{},
+		Settings: *i.settings.Load(), Lost: i.lostJobs.Load(), LocalMode: i.localMode, Workers: []WorkerStatus{},
 	}
 	snapshot, err := i.endpoint.inspect(r.Context())
 	if err != nil {
@@ -82,20 +83,30 @@ func (i *intake) status(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	status.fill(snapshot, i.endpoint.pods())
+	if rates := i.rates.Load(); rates != nil {
+		status.AcceptedPerSecond, status.ConfirmedPerSecond = ifKnown(rates.Arrival), ifKnown(rates.Service)
+	}
 	answer(w, http.StatusOK, status)
+}
+
+func ifKnown(rate control.Known[float64]) *float64 {
+	if value, known := rate.Get(); known {
+		return &value
+	}
+	return nil
 }
 
 func (s *Status) fill(from workpull.Snapshot, pods map[string]string) {
 	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting, from.InFlight, from.Delayed, from.Dead
 	s.Accepted, s.Confirmed, s.Requeued, s.Rejected = from.Accepted, from.Confirmed, from.Requeued, from.Rejected
-	s.Running, s.Snoozed, s.Canceled = from.Running, from.Snoozed, from.Canceled
+	s.Running, s.Snoozed, s.Canceled, s.OldestSeconds = from.Running, from.Snoozed, from.Canceled, from.UnstartedAge.Seconds()
 	for _, w := range from.Workers {
 		worker := WorkerStatus{
 			Identity: w.Identity, Pod: podOf(w.Identity, pods), Host: w.Host, Demand: w.Demand, InFlight: w.InFlight,
-			Since: w.Since.UTC(), Suspended: w.Suspended, Draining: w.Draining,
+			Since: w.Since.UTC(), Suspended: w.Suspended, Draining: w.Draining, Retired: w.Retired, Paused: !w.PausedUntil.IsZero(),
 		}
 		if w.Running { // else the oldest only lies there
-			worker.Running, worker.Attempt = w.RunningID, w.RunningAttempt
+			worker.Running, worker.Attempt, worker.Started = w.RunningID, w.RunningAttempt, w.RunningSince.UTC()
 		}
 		s.Workers = append(s.Workers, worker)
 	}

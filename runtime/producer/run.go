@@ -110,7 +110,7 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	p.watch = newQueueWatch(registry)
 	p.intake = &intake{
 		inbox: p.inbox, history: workpull.NewHistory(maxFinished, finishedAge), seed: maphash.MakeSeed(), endpoint: p.source,
-		producer: s.Producer, queue: s.Queue, window: s.DeduplicationWindow, watch: p.watch, started: time.Now(), logger: logger,
+		producer: s.Producer, queue: s.Queue, localMode: s.LocalMode, window: s.DeduplicationWindow, watch: p.watch, started: time.Now(), logger: logger,
 		acceptWithin: acceptTimeout, compareWithin: inspectTimeout, connections: newConnections(), bodies: make(chan struct{}, maxBodies),
 	}
 	p.adopt(s)

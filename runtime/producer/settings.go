@@ -30,6 +30,7 @@ type Settings struct {
 	QueueBackoff        time.Duration `env:"WORKPULL_QUEUE_BACKOFF" envDefault:"100ms" min:"1ms" max:"1m" from:"spec.delivery.queueRetry.backoff" usage:"delay between two attempts of a queue operation"`
 	DeduplicationWindow time.Duration `env:"WORKPULL_DEDUPLICATION_WINDOW" envDefault:"5m" min:"0s" max:"168h" from:"spec.delivery.deduplicationWindow" usage:"how long an embedded or PostgreSQL queue remembers a finished job"`
 	Lease               string        `env:"WORKPULL_LEASE" from:"spec.replicas" usage:"name of the Lease that elects the active producer; set only with standbys"`
+	LocalMode           string        `env:"WORKPULL_LOCAL_MODE" usage:"URL at which local mode serves its pools, for the producer's status; set only by local mode"`
 
 	// WorkerLease is how long a worker may be silent before its jobs go to others;
 	// 0 is the default. Only tests set it; it is not read from the environment.

@@ -1,4 +1,4 @@
-package main
+package stock
 
 import (
 	"bytes"
@@ -30,7 +30,7 @@ const asProgram = "TEST_RUNS_MAIN"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) != "" {
-		main()
+		Main()
 	}
 	os.Exit(m.Run())
 }

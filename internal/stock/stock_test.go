@@ -1,8 +1,9 @@
-package main
+package stock
 
 import (
 	"bytes"
 	"context"
+	"io"
 	"strings"
 	"testing"
 
@@ -53,4 +54,9 @@ func TestHelpNamesEverySetting(t *testing.T) {
 	require.Equal(t, 0, run(context.Background(), []string{"version"}, nil, &out, &errors))
 	require.Contains(t, out.String(), "go1.")
 	require.Empty(t, errors.String())
+}
+
+// run is Run without input.
+func run(ctx context.Context, arguments []string, environment map[string]string, out, errors io.Writer) int {
+	return Run(ctx, arguments, environment, strings.NewReader(""), out, errors)
 }

@@ -1,17 +1,15 @@
-package main
+package stock
 
 import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
-	"unicode"
 
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/runtime/control"
 )
 
@@ -31,11 +29,11 @@ const (
 func text(v control.View, now time.Time) string {
 	var b strings.Builder
 	if v.Err != nil {
-		fmt.Fprintf(&b, "The producer last answered %s ago: %s\n\n", duration.HumanDuration(now.Sub(v.Heard)), plain(v.Err.Error(), shownText))
+		fmt.Fprintf(&b, "The producer last answered %s ago: %s\n\n", duration.HumanDuration(now.Sub(v.Heard)), display.Plain(v.Err.Error(), shownText))
 	}
 	s := v.Snapshot
 	oldest := age(s.UnstartedAge, age(s.OldestAge, none)) // an older producer knows only its waiting jobs
-	table(&b, []string{"WAITING", "BUFFERED", "RUNNING", "DELAYED", "DEAD", "OLDEST", "IN/S", "OUT/S", "JOB TIME"}, func(row func(...string)) {
+	display.Table(&b, []string{"WAITING", "BUFFERED", "RUNNING", "DELAYED", "DEAD", "OLDEST", "IN/S", "OUT/S", "JOB TIME"}, func(row func(...string)) {
 		row(count(s.Waiting), count(s.Buffered), count(s.Running), count(s.Delayed), count(s.Dead),
 			oldest, perSecond(s.ArrivalRate), perSecond(s.ServiceRate), jobTime(s.JobTime))
 	})
@@ -45,11 +43,11 @@ func text(v control.View, now time.Time) string {
 		return b.String()
 	}
 	// The id is last: how wide it is on a terminal, and in which direction it runs, moves no column.
-	table(&b, []string{"WORKER", "STATE", "JOBS", "FAILED", "ATTEMPT", "FOR", "RUNS"}, func(row func(...string)) {
+	display.Table(&b, []string{"WORKER", "STATE", "JOBS", "FAILED", "ATTEMPT", "FOR", "RUNS"}, func(row func(...string)) {
 		for _, w := range byPod(s.Workers) {
 			runs, attempt, since := none, none, w.IdleSince
 			if w.RunningID != "" {
-				runs, attempt, since = plain(w.RunningID, shownID), count(w.RunningAttempt), w.RunningSince
+				runs, attempt, since = display.Plain(w.RunningID, shownID), count(w.RunningAttempt), w.RunningSince
 			}
 			row(name(&w), state(&w), count(w.Held), count(w.Failed), attempt, age(between(since, s.At), none), runs)
 		}
@@ -60,28 +58,16 @@ func text(v control.View, now time.Time) string {
 // byPod orders workers by the names of their pods, mailers-9 before mailers-10.
 func byPod(workers []control.Worker) []control.Worker {
 	return slices.SortedFunc(slices.Values(workers), func(a, b control.Worker) int {
-		poolA, slotA := splitName(a.Pod)
-		poolB, slotB := splitName(b.Pod)
-		return cmp.Or(cmp.Compare(poolA, poolB), cmp.Compare(slotA, slotB), cmp.Compare(a.Pod, b.Pod), cmp.Compare(a.Identity, b.Identity))
+		return cmp.Or(display.ComparePods(a.Pod, b.Pod), cmp.Compare(a.Identity, b.Identity))
 	})
-}
-
-// splitName splits the name of a worker's pod into its pool and its number there.
-func splitName(pod string) (pool string, slot int) {
-	if dash := strings.LastIndexByte(pod, '-'); dash >= 0 {
-		if slot, err := strconv.Atoi(pod[dash+1:]); err == nil {
-			return pod[:dash], slot
-		}
-	}
-	return pod, -1
 }
 
 // name is that of the worker's pod, or its identity while no connection names the pod.
 func name(w *control.Worker) string {
 	if w.Pod != "" {
-		return plain(w.Pod, shownText)
+		return display.Plain(w.Pod, shownText)
 	}
-	return plain(w.Identity, shownText)
+	return display.Plain(w.Identity, shownText)
 }
 
 func state(w *control.Worker) string {
@@ -114,19 +100,6 @@ func between(from, to control.Known[time.Time]) control.Known[time.Duration] {
 	return control.Some(max(0, b.Sub(a)))
 }
 
-// table writes columns, each as wide as its widest cell.
-func table(to *strings.Builder, headings []string, rows func(row func(cells ...string))) {
-	var b strings.Builder
-	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	row := func(cells ...string) { fmt.Fprintln(w, strings.Join(cells, "\t")) }
-	row(headings...)
-	rows(row)
-	_ = w.Flush() // a Builder takes everything
-	for line := range strings.Lines(b.String()) {
-		to.WriteString(strings.TrimRight(line, " \n") + "\n")
-	}
-}
-
 func count[T int | uint64](n control.Known[T]) string {
 	if v, ok := n.Get(); ok {
 		return fmt.Sprint(v)
@@ -134,19 +107,11 @@ func count[T int | uint64](n control.Known[T]) string {
 	return unknown
 }
 
-// perSecond is a rate with three significant digits.
 func perSecond(n control.Known[float64]) string {
-	v, ok := n.Get()
-	switch {
-	case !ok:
-		return unknown
-	case v < 0.01:
-		return "0"
-	case v >= 100:
-		return strconv.FormatFloat(v, 'f', 0, 64)
-	default:
-		return strconv.FormatFloat(v, 'g', 3, 64)
+	if v, ok := n.Get(); ok {
+		return display.Rate(v)
 	}
+	return unknown
 }
 
 // age is a duration as kubectl shows it.
@@ -168,22 +133,4 @@ func jobTime(d control.Known[time.Duration]) string {
 		unit *= 10
 	}
 	return v.Round(unit).String()
-}
-
-// plain makes text from the producer safe to print: nothing in it moves the cursor or changes a
-// colour.
-func plain(text string, most int) string {
-	var b strings.Builder
-	n := 0
-	for _, r := range text {
-		if n++; n > most {
-			b.WriteRune('…')
-			break
-		}
-		if !unicode.IsPrint(r) {
-			r = '\uFFFD'
-		}
-		b.WriteRune(r)
-	}
-	return b.String()
 }

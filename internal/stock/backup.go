@@ -1,4 +1,4 @@
-package main
+package stock
 
 import (
 	"context"
@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc/codes"
 
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/queue/pebble"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/podenv"
@@ -87,7 +88,7 @@ func checkpoint(ctx context.Context, client *control.Client, token string) (int,
 func describe(info pebble.BackupInfo) string {
 	var source, jobs string
 	if info.Source != "" {
-		source = "of " + plain(info.Source, 2*shownText) + " "
+		source = "of " + display.Plain(info.Source, 2*shownText) + " "
 	}
 	switch {
 	case info.Jobs == 1:

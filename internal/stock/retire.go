@@ -1,4 +1,4 @@
-package main
+package stock
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/runtime/control"
 )
 
@@ -152,7 +153,7 @@ func findIn(s *control.Snapshot, names []string) ([]pod, error) {
 func among(known map[string]string) string {
 	names := slices.Sorted(maps.Keys(known))
 	for i := range names {
-		names[i] = plain(names[i], shownText)
+		names[i] = display.Plain(names[i], shownText)
 	}
 	switch n := len(names); {
 	case n == 0:

@@ -1,0 +1,100 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+)
+
+// Outcome is the producer's last answer to one line of a batch.
+type Outcome struct {
+	// Refusal has the status of every answer. Its Problem is empty if the job is accepted.
+	Refusal
+	// Line is the line's number in its request.
+	Line int `json:"line"`
+	// Known is set if the id already had a job.
+	Known    bool     `json:"known"`
+	Warnings []string `json:"warnings"`
+}
+
+// SubmitBatch submits lines of POST /v1/batch, and calls decided once for each that is accepted or
+// refused for good. It waits for room in the backlog, and sends only the other lines again. Each line
+// must have an id, because a request without an answer is repeated.
+//
+// When ctx ends, the request in progress still gets its answer.
+func (c *Client) SubmitBatch(ctx context.Context, lines [][]byte, decided func(index int, o Outcome)) error {
+	open := make([]int, len(lines))
+	for i := range open {
+		open[i] = i
+	}
+	for len(open) > 0 {
+		err := c.Retry(ctx, func() error {
+			if ctx.Err() != nil {
+				return Final{context.Cause(ctx)}
+			}
+			before := len(open)
+			outcomes, err := c.sendBatch(context.WithoutCancel(ctx), lines, open)
+			for _, o := range outcomes {
+				if !o.Temporary() {
+					decided(open[o.Line-1], o)
+					open[o.Line-1] = -1
+				} else if err == nil {
+					err = &o.Refusal
+				}
+			}
+			if open = slices.DeleteFunc(open, func(i int) bool { return i < 0 }); len(open) < before {
+				return nil // progress renews the patience
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sendBatch makes one request with the open lines. It returns at least one outcome, or an error.
+// Lines that the producer has not read have no outcome.
+func (c *Client) sendBatch(ctx context.Context, lines [][]byte, open []int) ([]Outcome, error) {
+	var body []byte
+	for _, i := range open {
+		body = append(append(body, lines[i]...), '\n')
+	}
+	answer, err := c.Send(ctx, http.MethodPost, "/v1/batch", body)
+	if err != nil {
+		return nil, err
+	}
+	if !strings.HasPrefix(answer.Header.Get("Content-Type"), "application/x-ndjson") {
+		if err := answer.Err(); err != nil {
+			return nil, err
+		}
+		return nil, Final{errors.New(answer.foreign())}
+	}
+	var outcomes []Outcome
+	for text := range bytes.Lines(answer.Body) {
+		var line struct {
+			Outcome
+			UnreadFrom int `json:"unreadFrom"`
+		}
+		switch n := len(outcomes); {
+		case json.Unmarshal(text, &line) != nil:
+			return nil, fmt.Errorf("line %d of the answer is not JSON", n+1)
+		case line.Line == n+1 && n < len(open):
+			line.retryAfter = answer.retryAfter()
+			outcomes = append(outcomes, line.Outcome)
+		case line.Line != 0 || n == 0:
+			return nil, Final{errors.New(answer.foreign())}
+		case line.UnreadFrom > 0: // the last outcome stands for the rest, as after a slow upload
+			return outcomes[:n-1], errors.New(outcomes[n-1].Problem)
+		default:
+			return outcomes, nil
+		}
+	}
+	return nil, errors.New("the answer is incomplete")
+}

@@ -1,0 +1,142 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"iter"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/workpull/operator/job"
+)
+
+// jobPath escapes dots too, because proxies resolve the segments . and .. of a path.
+func jobPath(id string) string {
+	return "/v1/jobs/" + strings.ReplaceAll(url.PathEscape(id), ".", "%2E")
+}
+
+// Get returns a job. An unknown id is a Refusal with the status 404.
+func (c *Client) Get(ctx context.Context, id string) (j job.Info, err error) {
+	err = c.Call(ctx, http.MethodGet, jobPath(id), &j)
+	return j, err
+}
+
+// Body returns the payload of an unfinished job.
+func (c *Client) Body(ctx context.Context, id string) (body []byte, err error) {
+	err = c.Retry(ctx, func() error {
+		answer, err := c.Send(ctx, http.MethodGet, jobPath(id)+"/body", nil)
+		if err != nil {
+			return err
+		}
+		body = answer.Body
+		return answer.Err()
+	})
+	return body, err
+}
+
+// Change is what can be done to a job. It is the last segment of the route.
+type Change string
+
+// The changes of a job.
+const (
+	Redrive Change = "redrive"
+	Cancel  Change = "cancel"
+)
+
+// Change changes one job, and returns its state afterwards.
+func (c *Client) Change(ctx context.Context, change Change, id string) (j job.Info, err error) {
+	err = c.Call(ctx, http.MethodPost, jobPath(id)+"/"+string(change), &j)
+	return j, err
+}
+
+func query(f job.Filter) string {
+	values := url.Values{}
+	for name, value := range map[string]string{"state": string(f.State), "prefix": f.Prefix, "reason": f.Reason, "pattern": f.Pattern, "after": f.After} {
+		if value != "" {
+			values.Set(name, value)
+		}
+	}
+	if f.Limit > 0 {
+		values.Set("limit", strconv.Itoa(f.Limit))
+	}
+	return "?" + values.Encode()
+}
+
+// Pages returns the pages of a list, up to the first error.
+func (c *Client) Pages(ctx context.Context, f job.Filter) iter.Seq2[job.Page, error] {
+	return func(yield func(job.Page, error) bool) {
+		for {
+			var page job.Page
+			err := c.Call(ctx, http.MethodGet, "/v1/jobs"+query(f), &page)
+			if f.After = page.Next; !yield(page, err) || err != nil || f.After == "" {
+				return
+			}
+		}
+	}
+}
+
+// maxPatterns bounds the memory of Reasons. The jobs of further patterns count as Others.
+const maxPatterns = 10_000
+
+// Reasons counts all selected jobs by reason, and returns the most frequent reasons. Progress gets
+// the number of jobs so far.
+func (c *Client) Reasons(ctx context.Context, f job.Filter, most int, progress func(int)) (job.Reasons, error) {
+	var all job.Reasons
+	byPattern, counted := map[string]job.Reason{}, 0
+	for f.Limit = job.MaxLimit; ; progress(counted) {
+		var part job.Reasons
+		if err := c.Call(ctx, http.MethodGet, "/v1/reasons"+query(f), &part); err != nil {
+			return job.Reasons{}, err
+		}
+		counted += part.Others
+		for _, r := range part.Reasons {
+			counted += r.Count
+			before, known := byPattern[r.Pattern]
+			count := before.Count + r.Count
+			if before.Last.After(r.Last) {
+				r = before
+			}
+			if r.Count = count; known || len(byPattern) < maxPatterns {
+				byPattern[r.Pattern] = r
+			}
+		}
+		if f.After = part.Next; f.After == "" {
+			break
+		}
+	}
+	all.Reasons = slices.SortedFunc(maps.Values(byPattern), func(a, b job.Reason) int {
+		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Pattern, b.Pattern))
+	})
+	all.Reasons, all.Others = all.Reasons[:min(most, len(all.Reasons))], counted
+	for _, r := range all.Reasons {
+		all.Others -= r.Count
+	}
+	return all, nil
+}
+
+// ChangeAll changes the selected jobs. It returns how many are certainly changed, also with an
+// error. Progress gets that number after each request.
+func (c *Client) ChangeAll(ctx context.Context, change Change, f job.Filter, progress func(int)) (changed int, err error) {
+	for more := true; more && err == nil; more = f.After != "" {
+		err = c.Retry(ctx, func() error {
+			answer, err := c.Send(ctx, http.MethodPost, "/v1/"+string(change)+query(f), nil)
+			if err != nil {
+				return err
+			}
+			var part job.Changes
+			_ = json.Unmarshal(answer.Body, &part) // a 503 counts the changes that are certain
+			if err = answer.Decode(&part); err == nil {
+				f.After = part.Next
+			}
+			changed += part.Changed
+			progress(changed)
+			return err
+		})
+	}
+	return changed, err
+}

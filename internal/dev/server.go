@@ -1,0 +1,76 @@
+package dev
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/http"
+	"slices"
+	"time"
+
+	guard "github.com/workpull/operator/internal/loopback"
+)
+
+// startServer serves to the plug-in's other commands what they get from the API server in a cluster:
+// the Status, and changes of spec.suspend. They find it in the status of any producer. Changes are
+// refused after ctx has ended.
+func (m *machine) startServer(ctx context.Context) (stop func(), err error) {
+	listener, err := net.Listen("tcp", address(0))
+	if err != nil {
+		return nil, fmt.Errorf("listen on loopback: %w", err)
+	}
+	m.serverURL = "http://" + listener.Addr().String()
+	routes := http.NewServeMux()
+	routes.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) { answer(w, http.StatusOK, m.latest.Load()) })
+	routes.HandleFunc("POST /pools/{name}", func(w http.ResponseWriter, r *http.Request) {
+		done := make(chan error, 1)
+		select {
+		case m.changes <- func() { done <- m.suspend(r.PathValue("name"), r.URL.Query().Get("suspend") == "true") }:
+		case <-ctx.Done():
+			refuse(w, http.StatusConflict, "local mode is stopping", "a new start")
+			return
+		}
+		if err := <-done; err != nil {
+			refuse(w, http.StatusConflict, err.Error(), "a pool that can run")
+			return
+		}
+		answer(w, http.StatusOK, struct{}{})
+	})
+	server := &http.Server{ReadHeaderTimeout: 5 * time.Second, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if problem, wanted := guard.Check(r); problem != "" {
+			refuse(w, http.StatusForbidden, problem, wanted)
+			return
+		}
+		routes.ServeHTTP(w, r)
+	})}
+	go func() { _ = server.Serve(listener) }() // until stop
+	return func() { _ = server.Close() }, nil
+}
+
+// suspend sets spec.suspend of a pool until the end of the run.
+func (m *machine) suspend(name string, suspend bool) error {
+	i := slices.IndexFunc(m.pools, func(p *pool) bool { return p.object.Name == name })
+	if i < 0 {
+		return fmt.Errorf("there is no WorkerPool %q", name)
+	}
+	p := m.pools[i]
+	p.object.Spec.Suspend = suspend
+	if err := p.checkCommands(); err != nil { // a pool that was suspended from the start may have none
+		p.object.Spec.Suspend = true
+		return err
+	}
+	m.say("WorkerPool %s has spec.suspend: %t.", name, suspend)
+	m.latest.Store(new(m.status()))
+	return nil
+}
+
+func answer(w http.ResponseWriter, code int, body any) {
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(code)
+	_ = json.NewEncoder(w).Encode(body) // the client is gone, or gets it
+}
+
+func refuse(w http.ResponseWriter, code int, problem, wanted string) {
+	answer(w, code, map[string]string{"error": problem, "wanted": wanted})
+}

@@ -1,0 +1,173 @@
+package site
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic"
+	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/untyped"
+	"github.com/workpull/operator/internal/client"
+)
+
+// fieldManager is the name under which the API server notes changes of the plug-in.
+const fieldManager = "kubectl-workpull"
+
+// cluster is one namespace.
+type cluster struct {
+	config           *rest.Config // without a time-out, for streams
+	namespace        string
+	core             *coreclient.CoreV1Client
+	producers, pools dynamic.ResourceInterface
+}
+
+// OpenCluster returns the namespace that a kubeconfig selects. It sends no request.
+func OpenCluster(kubeconfig clientcmd.ClientConfig) (Site, error) {
+	config, err := kubeconfig.ClientConfig()
+	if clientcmd.IsEmptyConfig(err) {
+		return nil, errors.New("there is no kubeconfig: set KUBECONFIG for a cluster, or add --url 8080 for local mode")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the kubeconfig: %w", err)
+	}
+	c := &cluster{config: rest.CopyConfig(config)}
+	if c.namespace, _, err = kubeconfig.Namespace(); err != nil {
+		return nil, fmt.Errorf("read the kubeconfig: %w", err)
+	}
+	c.config.Timeout, config.Timeout = 0, cmp.Or(config.Timeout, lookupTimeout)
+	config.QPS = -1 // top asks for all Producers at once, and the API server has its own limits
+	objects, err := dynamic.NewForConfig(config)
+	if err == nil {
+		c.core, err = coreclient.NewForConfig(config)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("use the kubeconfig: %w", err)
+	}
+	c.producers = objects.Resource(v1alpha1.GroupVersion.WithResource("producers")).Namespace(c.namespace)
+	c.pools = objects.Resource(v1alpha1.GroupVersion.WithResource("workerpools")).Namespace(c.namespace)
+	return c, nil
+}
+
+func (c *cluster) String() string { return "in namespace " + c.namespace }
+
+// listFailed explains the error of a list. Only a missing CRD is not found.
+func (c *cluster) listFailed(err error) error {
+	if apierrors.IsNotFound(err) {
+		return fmt.Errorf("the cluster at %s has no CRDs of Workpull: install it, choose another --context, or add --url 8080 for local mode", c.config.Host)
+	}
+	return c.failed(err)
+}
+
+// failed adds advice to an error that did not come from the API server.
+func (c *cluster) failed(err error) error {
+	if _, answered := errors.AsType[*apierrors.StatusError](err); answered {
+		return err
+	}
+	return fmt.Errorf("the cluster does not answer (for local mode, add --url 8080): %w", err)
+}
+
+func (c *cluster) Producers(ctx context.Context) ([]*Producer, error) {
+	list, err := c.producers.List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return nil, c.listFailed(err)
+	}
+	all := make([]*Producer, len(list.Items))
+	for i := range list.Items {
+		all[i] = c.connect(&list.Items[i])
+	}
+	return all, nil
+}
+
+// Producer needs no right to list.
+func (c *cluster) Producer(ctx context.Context, name string) (*Producer, error) {
+	object, err := c.producers.Get(ctx, name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) || name == "" || len(rest.IsValidPathSegmentName(name)) > 0 {
+		p, err := find(ctx, c, name)
+		if apierrors.IsForbidden(err) {
+			err = fmt.Errorf("there is no Producer %q %s", name, c)
+		}
+		return p, err
+	}
+	if err != nil {
+		return nil, c.failed(err)
+	}
+	return c.connect(object), nil
+}
+
+func (c *cluster) connect(object metav1.Object) *Producer {
+	forwarded := &http.Transport{DialContext: (&forwarder{cluster: c, producer: object.GetName()}).dial}
+	// The admin port wants a Host on loopback.
+	return &Producer{Client: client.Client{URL: "http://localhost", Transport: forwarded}, Name: object.GetName(), Key: string(object.GetUID())}
+}
+
+// producer reads a Producer. Like the operator, it leaves out the fields that cannot be read.
+func (c *cluster) producer(ctx context.Context, name string) (*v1alpha1.Producer, error) {
+	object, err := c.producers.Get(ctx, name, metav1.GetOptions{})
+	if err != nil {
+		return nil, err
+	}
+	p := new(v1alpha1.Producer)
+	_, err = untyped.Decode(object.Object, p)
+	return p, err
+}
+
+func (c *cluster) Pools(ctx context.Context) ([]Pool, error) {
+	list, err := c.pools.List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return nil, c.listFailed(err)
+	}
+	all := make([]Pool, len(list.Items))
+	for i := range list.Items {
+		var object v1alpha1.WorkerPool
+		if _, err := untyped.Decode(list.Items[i].Object, &object); err != nil {
+			return nil, err
+		}
+		all[i] = poolOf(&object)
+	}
+	return all, nil
+}
+
+func poolOf(object *v1alpha1.WorkerPool) Pool {
+	s := &object.Status
+	p := Pool{
+		Name: object.Name, Producer: object.Spec.ProducerRef.Name, Suspended: object.Spec.Suspend, Desired: int(s.DesiredReplicas),
+		Ready: int(s.ReadyReplicas), Starting: int(s.StartingReplicas), Stopping: int(s.RetiringReplicas + s.TerminatingReplicas), Failed: int(s.FailedReplicas),
+	}
+	if d := s.LastDecision; d != nil {
+		p.LimitedBy, p.Decision = d.LimitedBy, d.Message
+	}
+	if s.ObservedGeneration < object.Generation {
+		p.Problems = append(p.Problems, "The operator has not seen the latest spec yet.")
+	}
+	for _, condition := range s.Conditions {
+		bad := condition.Type == v1alpha1.ConditionReady && condition.Status != metav1.ConditionTrue ||
+			(condition.Type == v1alpha1.ConditionDegraded || condition.Type == v1alpha1.ConditionReplicaFailure) && condition.Status == metav1.ConditionTrue
+		if bad && condition.Message != "" && !slices.Contains(p.Problems, condition.Message) {
+			p.Problems = append(p.Problems, condition.Message)
+		}
+	}
+	return p
+}
+
+// Suspend removes the field to resume a pool, so that a manifest without it is in sync again.
+func (c *cluster) Suspend(ctx context.Context, pool string, suspend bool) error {
+	patch := `{"spec":{"suspend":null}}`
+	if suspend {
+		patch = `{"spec":{"suspend":true}}`
+	}
+	// Without the strict check, an earlier CRD would drop the field and report success.
+	options := metav1.PatchOptions{FieldManager: fieldManager, FieldValidation: metav1.FieldValidationStrict}
+	_, err := c.pools.Patch(ctx, pool, types.MergePatchType, []byte(patch), options)
+	return err
+}

@@ -1,0 +1,102 @@
+package site
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/dev"
+	"github.com/workpull/operator/internal/stock"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+// local is a run of kubectl workpull dev.
+type local struct{ server client.Client }
+
+func (*local) String() string { return "in local mode" }
+
+func (l *local) call(ctx context.Context, method, path string, into any) error {
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	answer, err := l.server.Send(ctx, method, path, nil)
+	if err != nil {
+		return fmt.Errorf("local mode does not answer: %w", err)
+	}
+	return answer.Decode(into)
+}
+
+func (l *local) status(ctx context.Context) (s dev.Status, err error) {
+	err = l.call(ctx, http.MethodGet, "/status", &s)
+	return s, err
+}
+
+func (l *local) Producers(ctx context.Context) ([]*Producer, error) {
+	s, err := l.status(ctx)
+	var all []*Producer
+	for _, p := range s.Producers {
+		all = append(all, &Producer{Client: client.Client{URL: p.URL}, Name: p.Name, Key: p.QueueDir})
+	}
+	slices.SortFunc(all, func(a, b *Producer) int { return cmp.Compare(a.Name, b.Name) })
+	return all, err
+}
+
+func (l *local) Producer(ctx context.Context, name string) (*Producer, error) {
+	return find(ctx, l, name)
+}
+
+func (l *local) Pools(ctx context.Context) ([]Pool, error) {
+	s, err := l.status(ctx)
+	var all []Pool
+	for _, p := range s.Pools {
+		count := map[string]int{}
+		for _, w := range p.Workers {
+			count[w.State]++
+		}
+		pool := Pool{
+			Name: p.Name, Producer: p.Producer, Suspended: p.Suspended, Desired: p.Desired, LimitedBy: p.LimitedBy,
+			Ready: count[dev.Ready] + count[dev.Busy] + count[dev.Idle], Starting: count[dev.Starting], Stopping: count[dev.Stopping], Failed: count[dev.Failing],
+		}
+		if p.LimitedBy != "" || !p.Suspended {
+			pool.Decision = p.Message
+		}
+		if pool.Failed > 0 {
+			pool.Problems = []string{"The log of kubectl workpull dev says why workers fail."}
+		}
+		all = append(all, pool)
+	}
+	slices.SortFunc(all, func(a, b Pool) int { return cmp.Compare(a.Name, b.Name) })
+	return all, err
+}
+
+func (l *local) Suspend(ctx context.Context, pool string, suspend bool) error {
+	return l.call(ctx, http.MethodPost, fmt.Sprintf("/pools/%s?suspend=%t", url.PathEscape(pool), suspend), new(struct{}))
+}
+
+// Run runs the command in this process, which shares the files and the ports of local mode.
+func (l *local) Run(ctx context.Context, producer string, arguments []string, in io.Reader, out, report io.Writer) error {
+	s, err := l.status(ctx)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(s.Producers, func(p dev.ProducerStatus) bool { return p.Name == producer })
+	if i < 0 {
+		return NotFound(l, "Producer", producer, nil)
+	}
+	environment := map[string]string{
+		podenv.Producer: producer, podenv.Queue: podenv.QueueEmbedded,
+		podenv.QueueDir: s.Producers[i].QueueDir, podenv.ControlPort: fmt.Sprint(s.Producers[i].ControlPort),
+	}
+	if in == nil {
+		in = strings.NewReader("")
+	}
+	if stock.Run(ctx, arguments, environment, in, out, report) != 0 {
+		return ErrFailed
+	}
+	return nil
+}

@@ -1,0 +1,134 @@
+// Package site finds Producers and WorkerPools for the plug-in: in a namespace of a cluster, in
+// local mode, or behind one URL.
+package site
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/runtime/producer"
+)
+
+// Site is where Producers and their pools run.
+type Site interface {
+	// String completes "There is no Producer ...", as in "in namespace shop".
+	String() string
+	// Producers and Pools are sorted by name. A site without access to pools returns ErrNoPools.
+	Producers(ctx context.Context) ([]*Producer, error)
+	Pools(ctx context.Context) ([]Pool, error)
+	// Producer returns one of Producers.
+	Producer(ctx context.Context, name string) (*Producer, error)
+	// Suspend sets spec.suspend of a pool.
+	Suspend(ctx context.Context, pool string, suspend bool) error
+	// Run runs a command of the program workpull beside a producer. In may be nil.
+	Run(ctx context.Context, producer string, arguments []string, in io.Reader, out, report io.Writer) error
+}
+
+// ErrNoPools is the error of a site that is only the URL of a producer.
+var ErrNoPools = errors.New("--url leads to a producer alone, and this needs its cluster or local mode: leave --url out")
+
+// ErrFailed is the error of a command of Run that has failed. The last line of its report says why.
+var ErrFailed = errors.New("the command has failed")
+
+// lookupTimeout bounds a request to the API server or to local mode, and the first request to a URL.
+const lookupTimeout = 15 * time.Second
+
+// Producer is a client that follows a Producer through restarts and fail-overs.
+type Producer struct {
+	client.Client
+	Name string
+	// Key differs between Producers of one name.
+	Key string
+}
+
+// Status returns the producer's counts and workers.
+func (p *Producer) Status(ctx context.Context) (s *producer.Status, err error) {
+	err = p.Retry(ctx, func() error {
+		answer, err := p.Send(ctx, http.MethodGet, statusPath, nil)
+		if err == nil {
+			s, err = statusOf(answer)
+		}
+		return err
+	})
+	return s, err
+}
+
+const statusPath = "/v1/status"
+
+// statusOf decodes an answer. A producer that has no counts gives a status and an error.
+func statusOf(answer *client.Answer) (*producer.Status, error) {
+	s := new(producer.Status)
+	switch err := json.Unmarshal(answer.Body, s); {
+	case err != nil || s.Producer == "" || s.Accepting == "":
+		if err := answer.Decode(new(struct{})); err != nil && !errors.Is(err, client.ErrTooOld) {
+			return nil, err
+		}
+		return nil, client.Final{Err: fmt.Errorf("the answer is not the status of a producer: %d %.100q", answer.Status, answer.Body)}
+	case answer.Status != http.StatusOK:
+		return s, notAccepting(s)
+	}
+	return s, nil
+}
+
+func notAccepting(s *producer.Status) error {
+	return errors.New(strings.TrimPrefix(s.Accepting, "no: "))
+}
+
+// Pool is the state of a WorkerPool. The numbers count pods.
+type Pool struct {
+	Name      string `json:"name"`
+	Producer  string `json:"producer"`
+	Suspended bool   `json:"suspended"`
+	Desired   int    `json:"desired"`
+	Ready     int    `json:"ready"`
+	Starting  int    `json:"starting"`
+	// Stopping pods are retiring or terminating.
+	Stopping int `json:"stopping"`
+	Failed   int `json:"failed"`
+	// LimitedBy and Decision explain Desired. They are empty without autoscaling.
+	LimitedBy string `json:"limitedBy,omitempty"`
+	Decision  string `json:"decision,omitempty"`
+	// Problems are the messages of the conditions that are not as they should be.
+	Problems []string `json:"problems,omitempty"`
+}
+
+// NotFound returns the error for a name that a site does not have. It lists some names that exist.
+func NotFound(s Site, kind, name string, known []string) error {
+	const most = 10
+	switch n := len(known); {
+	case n == 0:
+		return fmt.Errorf("there is no %s %q %s, and no other", kind, name, s)
+	case n > most:
+		known = append(known[:most:most], fmt.Sprintf("%d others", n-most))
+	}
+	return fmt.Errorf("there is no %s %q %s; it has %s", kind, name, s, strings.Join(known, ", "))
+}
+
+// Names returns the names of Producers.
+func Names(producers []*Producer) []string {
+	names := make([]string, len(producers))
+	for i, p := range producers {
+		names[i] = p.Name
+	}
+	return names
+}
+
+// find returns the Producer of a name among all of a site.
+func find(ctx context.Context, s Site, name string) (*Producer, error) {
+	all, err := s.Producers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if i := slices.Index(Names(all), name); i >= 0 {
+		return all[i], nil
+	}
+	return nil, NotFound(s, "Producer", name, Names(all))
+}

@@ -1,0 +1,79 @@
+package site
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/loopback"
+)
+
+// OpenURL returns the site of the producer at an address: all of local mode, or that producer alone.
+func OpenURL(ctx context.Context, address string) (Site, error) {
+	u, err := parseURL(address)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeoutCause(ctx, lookupTimeout, fmt.Errorf("no answer within %s", lookupTimeout))
+	defer cancel()
+	first := client.Client{URL: u.String()}
+	answer, err := first.Send(ctx, http.MethodGet, statusPath, nil)
+	if err != nil {
+		return nil, fmt.Errorf("no producer answers at %s: %w", u.Redacted(), err)
+	}
+	status, err := statusOf(answer)
+	if status == nil {
+		return nil, fmt.Errorf("no producer answers at %s: %w", u.Redacted(), err)
+	}
+	// A producer elsewhere must not send the plug-in to a port of this machine.
+	if to, err := url.Parse(status.LocalMode); err == nil && loopback.Is(to.Hostname()) && loopback.Is(u.Hostname()) {
+		return &local{client.Client{URL: status.LocalMode}}, nil
+	}
+	return &single{name: status.Producer, url: u}, nil
+}
+
+// parseURL also accepts what people paste: host:port, a port, and the URL of a route.
+func parseURL(address string) (*url.URL, error) {
+	text := strings.TrimSpace(address)
+	if port := strings.TrimPrefix(text, ":"); port != "" && strings.Trim(port, "0123456789") == "" {
+		text = "127.0.0.1:" + port
+	}
+	if !strings.Contains(text, "://") {
+		text = "http://" + text
+	}
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.RawQuery != "" || u.Fragment != "" {
+		return nil, fmt.Errorf("--url is %.100q: want the URL of a producer, such as http://127.0.0.1:8080", address)
+	}
+	for _, suffix := range []string{"/", "/v1/jobs", "/v1/batch", statusPath} {
+		u.Path, u.RawPath = strings.TrimSuffix(u.Path, suffix), strings.TrimSuffix(u.RawPath, suffix)
+	}
+	return u, nil
+}
+
+// single is one producer behind a URL.
+type single struct {
+	name string
+	url  *url.URL
+}
+
+func (s *single) String() string { return "at " + s.url.Redacted() }
+
+func (s *single) Producers(context.Context) ([]*Producer, error) {
+	return []*Producer{{Client: client.Client{URL: s.url.String()}, Name: s.name, Key: s.url.Redacted() + " " + s.name}}, nil
+}
+
+func (s *single) Producer(ctx context.Context, name string) (*Producer, error) {
+	return find(ctx, s, name)
+}
+
+func (*single) Pools(context.Context) ([]Pool, error)       { return nil, ErrNoPools }
+func (*single) Suspend(context.Context, string, bool) error { return ErrNoPools }
+
+func (*single) Run(context.Context, string, []string, io.Reader, io.Writer, io.Writer) error {
+	return ErrNoPools
+}
