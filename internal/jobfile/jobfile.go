@@ -1,0 +1,200 @@
+// Package jobfile reads the files that people submit as jobs: CSV, JSON, batch files and lines of text.
+// It reads a stream in bounded memory. If a file can be read in two ways, the error names the flag that decides.
+package jobfile
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// MaxJobBytes bounds a row, value or line, both in the file and as JSON.
+// It leaves room for the rest of a batch line in a request of 64 MiB.
+const MaxJobBytes = 64<<20 - 4<<10
+
+var errNoJobs = errors.New("the file has no jobs; want at least one")
+
+// Options are the flags that describe a file. The zero value detects everything.
+type Options struct {
+	// Format is "csv", "json", "batch" or "lines". "" detects one of the first three.
+	Format string
+	// ID names the column, or the top-level field of each JSON object, that has the job's id.
+	ID string
+	// Encoding is a name such as windows-1252. "" is UTF-8, or UTF-16 or UTF-32 if that is evident.
+	// A byte-order mark wins.
+	Encoding string
+	// Delimiter is one character, "tab" or `\t`. "" detects comma, semicolon, tab or |.
+	Delimiter string
+	// HeaderLine is the line of the CSV header, from 1. 0 detects it.
+	HeaderLine int
+}
+
+// Job is one job of a file.
+type Job struct {
+	// Line is the physical line where the job begins, from 1.
+	Line int
+	// ID is "" if the job has none.
+	ID string
+	// Members are the members of the job's batch line other than "id", on one line and without braces.
+	// They are valid until the next call of Next.
+	Members []byte
+}
+
+// LineError is a problem of one job. The jobs after it can still be read.
+type LineError struct {
+	Line    int
+	Problem string
+}
+
+func (e *LineError) Error() string { return fmt.Sprintf("line %d: %s", e.Line, e.Problem) }
+
+// Reader reads the jobs of one file.
+type Reader struct {
+	text   *text
+	next   func() (Job, error)
+	format string // for Describe
+	detail string // for Describe
+	begun  bool   // Next has returned a job or a LineError
+	err    error  // final
+}
+
+// NewReader validates the options and reads the start of the file to detect its format.
+// Its errors are final.
+func NewReader(r io.Reader, o Options) (*Reader, error) {
+	delimiter, err := parseDelimiter(o.Delimiter)
+	if err != nil {
+		return nil, err
+	}
+	if o.Format, err = o.format(); err != nil {
+		return nil, err
+	}
+	t, err := openText(r, o.Encoding)
+	if err != nil {
+		return nil, err
+	}
+	head, err := t.head()
+	if err != nil {
+		return nil, err
+	}
+	start := bytes.TrimSpace(head)
+	reader := &Reader{text: t}
+	switch {
+	case len(start) == 0 && len(head) < headBytes:
+		err = errors.New("the file is empty; want at least one job")
+	case o.Format == "lines":
+		reader.openLines()
+	case o.Format == "json", o.Format == "batch", o.Format == "" && bytes.IndexAny(start, "{[") == 0:
+		err = reader.openJSON(start, o)
+	case o.Format == "" && bytes.HasPrefix(start, []byte("<")):
+		err = errors.New("the file looks like XML or HTML; want CSV or JSON (--format csv reads it as CSV)")
+	default:
+		err = reader.openCSV(delimiter, o)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return reader, nil
+}
+
+// format returns the format that the options name or imply, or "".
+func (o Options) format() (string, error) {
+	forCSV := o.Delimiter != "" || o.HeaderLine != 0
+	switch {
+	case !slices.Contains([]string{"", "csv", "json", "batch", "lines"}, o.Format):
+		return "", fmt.Errorf("--format is %.64q; want csv, json, batch or lines", o.Format)
+	case o.HeaderLine < 0:
+		return "", fmt.Errorf("--header-line is %d; want a line number from 1", o.HeaderLine)
+	case forCSV && o.Format != "" && o.Format != "csv":
+		return "", fmt.Errorf("--delimiter and --header-line are for CSV; want neither with --format %s", o.Format)
+	case o.Format == "lines" && o.ID != "", o.Format == "batch" && o.ID != "" && o.ID != "id":
+		return "", fmt.Errorf("--id is for CSV and plain JSON; want no --id with --format %s", o.Format)
+	case forCSV:
+		return "csv", nil
+	}
+	return o.Format, nil
+}
+
+// Next returns the next job, or io.EOF at the end. After a *LineError the caller may go on.
+// Any other error is final. A file without jobs is an error.
+func (r *Reader) Next() (Job, error) {
+	if r.err != nil {
+		return Job{}, r.err
+	}
+	job, err := r.next()
+	_, oneLine := errors.AsType[*LineError](err)
+	switch {
+	case r.text.err != nil: // It is the cause of whatever the parser found.
+		r.err = r.text.err
+	case len(job.Members)+len(job.ID) > MaxJobBytes:
+		r.err = fmt.Errorf("line %d: the job has 64 MiB or more as JSON; want less", job.Line)
+	case err == nil || oneLine:
+		r.begun = true
+		return job, err
+	case errors.Is(err, io.EOF) && !r.begun:
+		r.err = errNoJobs
+	default:
+		r.err = err
+	}
+	return Job{}, r.err
+}
+
+// Describe says what was detected, for people. It has no control characters.
+func (r *Reader) Describe() string {
+	parts := slices.Concat([]string{r.format}, r.text.layers, []string{r.detail})
+	return strings.TrimSuffix(strings.Join(parts, ", "), ", ")
+}
+
+// rounded matches a long number as a spreadsheet shows it. The plus sign tells it from a hash such as 12e45.
+var rounded = regexp.MustCompile(`^\d([.,]\d+)?[eE]\+\d+$`)
+
+// checkID refuses ids that would make different jobs look like duplicates.
+func checkID(line int, id string) error {
+	switch {
+	case strings.TrimSpace(id) == "":
+		return &LineError{line, "the id is empty; want an id for every job"}
+	case strings.Contains(id, "+") && rounded.MatchString(id):
+		return &LineError{line, fmt.Sprintf("the id %.64q looks rounded by a spreadsheet; want all its digits: export the column as text", id)}
+	}
+	return nil
+}
+
+// list shows up to 20 names. It quotes those that are long or not plain.
+func list(names []string) string {
+	var shown []string
+	for _, name := range names[:min(len(names), 20)] {
+		if quoted := fmt.Sprintf("%.64q", name); quoted != `"`+name+`"` || strings.Contains(name, ",") {
+			name = quoted
+		}
+		shown = append(shown, name)
+	}
+	if more := len(names) - len(shown); more > 0 {
+		shown = append(shown, fmt.Sprintf("and %d more", more))
+	}
+	return strings.Join(shown, ", ")
+}
+
+// members builds Job.Members in a buffer that all jobs share.
+type members struct {
+	bytes.Buffer
+	encoder *json.Encoder
+}
+
+func (m *members) begin(prefix string) {
+	m.Reset()
+	m.WriteString(prefix)
+}
+
+// quote appends a JSON string. The pointer saves an allocation for each cell.
+func (m *members) quote(s *string) {
+	if m.encoder == nil {
+		m.encoder = json.NewEncoder(&m.Buffer)
+		m.encoder.SetEscapeHTML(false)
+	}
+	_ = m.encoder.Encode(s) // Neither a string nor a buffer can fail.
+	m.Truncate(m.Len() - 1) // Encode adds a newline.
+}

@@ -1,0 +1,189 @@
+package jobfile
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+)
+
+// values makes a job of each element of a JSON array, or of each value in a series.
+type values struct {
+	text    *text
+	in      *json.Decoder
+	o       Options
+	array   bool
+	batch   bool
+	raw     json.RawMessage
+	pending bool         // detection has read the current value, but next has not
+	line    int          // of the current value
+	value   bytes.Buffer // the current value, compact
+	out     members
+}
+
+// openJSON reads the first value to tell batch lines from plain data. Start is the file's head without white space.
+func (r *Reader) openJSON(start []byte, o Options) error {
+	v := &values{text: r.text, in: json.NewDecoder(r.text), o: o, batch: o.Format == "batch"}
+	v.array = bytes.HasPrefix(start, []byte("[")) && (o.Format != "json" || !isSeries(start))
+	r.next, r.format = v.next, "JSON values"
+	if v.array {
+		r.format = "JSON array"
+		_, _ = v.in.Token() // The bracket is in the head.
+	}
+	err := v.read()
+	if failed(err) {
+		return cmp.Or(r.text.err, err)
+	}
+	if err != nil {
+		return errNoJobs
+	}
+	v.pending = true
+	if o.Format == "" {
+		if err := v.detect(); err != nil {
+			return cmp.Or(r.text.err, err)
+		}
+	}
+	r.detail = "each is a payload"
+	if v.batch {
+		r.detail = `each is a batch line: only its "json", "text" or "base64" is the payload (--format json submits whole objects)`
+	}
+	return nil
+}
+
+// isSeries reports whether another value follows the first one.
+func isSeries(start []byte) bool {
+	in := json.NewDecoder(bytes.NewReader(start))
+	return in.Decode(new(json.RawMessage)) == nil && in.More()
+}
+
+// detect decides from the first value whether the file has batch lines.
+func (v *values) detect() error {
+	payload, other := batchFields(v.value.Bytes())
+	v.batch = payload != "" && other == nil
+	switch {
+	case payload != "" && payload != "text" && other != nil:
+		return fmt.Errorf("line %d: the object has %q like a batch line, but also %.64q; want --format batch, or --format json to submit whole objects", v.line, payload, other[0])
+	case v.batch && v.o.ID != "" && (v.o.ID != "id" || payload == "text"):
+		return fmt.Errorf("line %d: the object looks like a batch line, which needs no --id; want --format batch, or --format json to submit whole objects", v.line)
+	case v.batch || v.array || v.in.More():
+		return nil
+	}
+	if name, ok := wrapped(v.value.Bytes(), 3); ok {
+		return fmt.Errorf("line %d: the file is one object with a list in %.64q; want only the list for a job an element (jq can extract it), or --format json to submit the file as one job", v.line, name)
+	}
+	return nil
+}
+
+// read advances to the next value.
+func (v *values) read() error {
+	v.text.beginJob()
+	if v.array && !v.in.More() {
+		if _, err := v.in.Token(); err != nil {
+			return v.explain(err)
+		}
+		if _, err := v.in.Token(); !errors.Is(err, io.EOF) {
+			return fmt.Errorf("line %d: there is more after the array; want one array, or --format json if each array is a payload", v.text.line)
+		}
+		return io.EOF
+	}
+	if err := v.in.Decode(&v.raw); err != nil {
+		if errors.Is(err, io.EOF) && !v.array {
+			return io.EOF
+		}
+		return v.explain(err)
+	}
+	v.line = v.text.line - newlines(v.raw)
+	v.value.Reset()
+	return json.Compact(&v.value, v.raw)
+}
+
+// explain turns an error of the decoder into a final error.
+func (v *values) explain(err error) error {
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return fmt.Errorf("line %d: the file ends inside a JSON value; want a complete file: it is cut off, or a bracket is missing", v.text.line)
+	}
+	begun := ""
+	if first := v.text.first; first != 0 && first < v.text.line {
+		begun = fmt.Sprintf(" (reading from line %d)", first)
+	}
+	return fmt.Errorf("line %d: %w%s; want valid JSON, or --format if the file is not JSON", v.text.line, err, begun)
+}
+
+func (v *values) next() (Job, error) {
+	if !v.pending {
+		if err := v.read(); err != nil {
+			return Job{}, err
+		}
+	}
+	v.pending = false
+	if v.batch {
+		return v.batchLine()
+	}
+	v.out.begin(`"json":`)
+	v.out.Write(v.value.Bytes())
+	if v.o.ID == "" {
+		return Job{Line: v.line, Members: v.out.Bytes()}, nil
+	}
+	id, err := v.id(v.o.ID, true)
+	if err != nil {
+		return Job{}, err
+	}
+	return Job{Line: v.line, ID: id, Members: v.out.Bytes()}, nil
+}
+
+func (v *values) batchLine() (Job, error) {
+	id, err := v.id("id", v.o.ID != "")
+	if err != nil {
+		return Job{}, err
+	}
+	v.out.Reset()
+	for f := range fields(v.value.Bytes()) {
+		// The producer checks batch lines. This checks only that the guess from the first object holds.
+		if v.o.Format == "" && !isBatchField(f.name) {
+			return Job{}, &LineError{v.line, fmt.Sprintf("the first object is a batch line, but this one has %.64q; want --format batch, or --format json to submit whole objects", f.name)}
+		}
+		if f.name != "id" {
+			v.out.Write(f.member)
+			v.out.WriteByte(',')
+		}
+	}
+	if v.out.Len() == 0 {
+		return Job{}, &LineError{v.line, `the object has no payload; want "json", "text" or "base64"`}
+	}
+	return Job{Line: v.line, ID: id, Members: v.out.Bytes()[:v.out.Len()-1]}, nil
+}
+
+// id returns the id in a field of the current value, which must be an object.
+func (v *values) id(name string, required bool) (string, error) {
+	object := v.value.Bytes()
+	if object[0] != '{' {
+		return "", &LineError{v.line, fmt.Sprintf("the value is %.64q; want an object", object)}
+	}
+	var value []byte
+	var names []string
+	for f := range fields(object) {
+		if f.name == name && value != nil {
+			return "", &LineError{v.line, fmt.Sprintf("the object has %.64q twice; want one id", name)}
+		}
+		if f.name == name {
+			value = f.value
+		}
+		names = append(names, f.name)
+	}
+	switch {
+	case value == nil && required:
+		return "", &LineError{v.line, fmt.Sprintf("the object has no %.64q; want the field that --id names (it has: %s)", name, list(names))}
+	case value == nil, len(bytes.Trim(value, "-0123456789")) == 0:
+		return string(value), nil
+	case value[0] != '"':
+		return "", &LineError{v.line, fmt.Sprintf("the id is %.64q; want a string or an integer", value)}
+	}
+	id := unquote(value)
+	if strings.ContainsRune(id, '\ufffd') { // Half a surrogate pair decodes to it, so different ids would be equal.
+		return "", &LineError{v.line, fmt.Sprintf("the id %.64q has a damaged character; want valid Unicode", id)}
+	}
+	return id, checkID(v.line, id)
+}
