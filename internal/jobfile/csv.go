@@ -83,7 +83,7 @@ func (t *table) next() (Job, error) {
 	}
 	job := Job{Line: line}
 	if t.id >= 0 {
-		job.ID = strings.Clone(row[t.id]) // A caller that keeps ids would otherwise keep whole rows.
+		job.ID = strings.Clone(strings.TrimSpace(row[t.id])) // Without the copy, a caller that keeps ids keeps whole rows.
 		if err := checkID(line, job.ID); err != nil {
 			return Job{}, err
 		}

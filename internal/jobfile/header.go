@@ -75,7 +75,7 @@ func findLayout(t *text, delimiter rune, o Options) (layout, error) {
 	l := found[0]
 	switch {
 	case l.rows == nil, o.HeaderLine > 0 && l.line != o.HeaderLine:
-		return l, fmt.Errorf("line %d: there is no header; want column names with paired quotes, or --header-line with their line", max(o.HeaderLine, 1))
+		return l, fmt.Errorf("line %d: no header was found, or it has a stray quote; want column names, and --header-line if they are in another line", max(o.HeaderLine, t.ended+1))
 	case len(found) > 1 && len(l.rows[0]) > 1 && slices.Equal(l.rank(), found[1].rank()):
 		return l, fmt.Errorf("line %d: both %q and %q could separate the columns; want --delimiter", l.line, l.delimiter, found[1].delimiter)
 	case o.HeaderLine > 0:
@@ -90,11 +90,8 @@ func sample(head []byte, delimiter rune, skipped int, isHeader func([]string) bo
 	in := newCSVReader(bytes.NewReader(head), delimiter)
 	for len(l.rows) <= 100 {
 		row, err := in.Read()
-		if errors.Is(err, io.EOF) {
+		if errors.Is(err, io.EOF) || err != nil && l.rows == nil { // A broken header must not pass for a title.
 			break
-		}
-		if err != nil && l.rows == nil && len(row) > 0 {
-			break // A broken header must not pass for a title.
 		}
 		if err != nil || filled(row) == 0 || l.rows == nil && !isHeader(row) {
 			continue
@@ -130,10 +127,14 @@ func (l layout) doubt(o Options) error {
 	switch {
 	case o.Format == "" && yaml.MatchString(header[0]) && yaml.MatchString(l.rows[min(1, len(l.rows)-1)][0]):
 		return fmt.Errorf("line %d: the file looks like YAML; want CSV or JSON: convert it, for example with yq -o json", l.line)
+	case o.Format == "" && (strings.HasPrefix(header[0], "```") || strings.HasPrefix(header[0], "//")):
+		return fmt.Errorf("line %d: %.64q is a comment or a Markdown fence; want only the data: remove such lines", l.line, header[0])
 	case o.Format == "" && len(header) == 1 && header[0] != o.ID:
 		return fmt.Errorf("line %d: %.64q is neither JSON nor a header with several columns; want --format lines for a job a line, --format csv for one column, or --delimiter", l.line, header[0])
 	case value >= 0:
 		return fmt.Errorf("line %d: %.64q looks like data, not like a column's name; want a header: add one, or give its line with --header-line", l.line, header[value])
+	case l.line > 1 && len(header) > 1 && strings.HasPrefix(header[1], " "): // Such as "Smith, Ann" below "name".
+		return fmt.Errorf("line %d: this could be the header or a row of one column; want --header-line with the header's line", l.line)
 	case l.gap && len(l.rows) > 2 && !hasData(1) && hasData(2):
 		return fmt.Errorf("line %d: this could be the header or a title above it; want --header-line with the header's line", l.line)
 	}

@@ -32,6 +32,7 @@ func (r *Reader) openJSON(start []byte, o Options) error {
 	if v.array {
 		r.format = "JSON array"
 		_, _ = v.in.Token() // The bracket is in the head.
+		v.text.beginJob()
 	}
 	err := v.read()
 	if failed(err) {
@@ -79,7 +80,6 @@ func (v *values) detect() error {
 
 // read advances to the next value.
 func (v *values) read() error {
-	v.text.beginJob()
 	if v.array && !v.in.More() {
 		if _, err := v.in.Token(); err != nil {
 			return v.explain(err)
@@ -96,6 +96,7 @@ func (v *values) read() error {
 		return v.explain(err)
 	}
 	v.line = v.text.line - newlines(v.raw)
+	v.text.beginJob() // Detection may look at the next value before the next call.
 	v.value.Reset()
 	return json.Compact(&v.value, v.raw)
 }

@@ -97,6 +97,10 @@ func (c *cleaner) Transform(dst, src []byte, atEOF bool) (written, read int, err
 		if len(dst)-written < utf8.UTFMax {
 			return written, read, transform.ErrShortDst
 		}
+		if n := copy(dst[written:], printable(rest[:min(len(rest), len(dst)-written)])); n > 0 {
+			written, read, c.last = written+n, read+n, rune(rest[n-1])
+			continue
+		}
 		r, size := utf8.DecodeRune(rest)
 		switch {
 		case r == 0:
@@ -118,4 +122,14 @@ func (c *cleaner) Transform(dst, src []byte, atEOF bool) (written, read int, err
 		read += size
 	}
 	return written, read, nil
+}
+
+// printable returns the printable ASCII at the start of b. It is most of a file, and needs no cleaning.
+func printable(b []byte) []byte {
+	for i, c := range b {
+		if c < ' ' || c >= utf8.RuneSelf {
+			return b[:i]
+		}
+	}
+	return b
 }

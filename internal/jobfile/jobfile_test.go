@@ -1,0 +1,320 @@
+package jobfile
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+	"testing/iotest"
+	"unicode/utf8"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/encoding/unicode/utf32"
+)
+
+// transcript has the description, a line for each job or LineError, and the final error after "stop: ".
+func transcript(in io.Reader, o Options) []string {
+	r, err := NewReader(in, o)
+	if err != nil {
+		return []string{"stop: " + err.Error()}
+	}
+	lines := []string{r.Describe()}
+	for {
+		job, err := r.Next()
+		_, oneLine := errors.AsType[*LineError](err)
+		switch {
+		case err == nil:
+			lines = append(lines, fmt.Sprintf("%d <%s> %s", job.Line, job.ID, job.Members))
+		case oneLine:
+			lines = append(lines, err.Error())
+		case errors.Is(err, io.EOF):
+			return lines
+		default:
+			return append(lines, "stop: "+err.Error())
+		}
+	}
+}
+
+func encode(e encoding.Encoding, s string) string {
+	s, _ = e.NewEncoder().String(s)
+	return s
+}
+
+func zipped(s string) string {
+	var b bytes.Buffer
+	w := gzip.NewWriter(&b)
+	_, _ = io.WriteString(w, s)
+	_ = w.Close()
+	return b.String()
+}
+
+const (
+	clean      = "order,to\n17,Zoë\n18,\"a\nb\"\n"
+	commas     = "CSV with commas, header in line 1: "
+	plain      = "JSON values, each is a payload"
+	array      = "JSON array, each is a payload"
+	batchLines = `, each is a batch line: only its "json", "text" or "base64" is the payload (--format json submits whole objects)`
+	choose     = "; want --format batch, or --format json to submit whole objects"
+	wrapper    = "; want only the list for a job an element (jq can extract it), or --format json to submit the file as one job"
+	cutOff     = ": the file ends inside a JSON value; want a complete file: it is cut off, or a bracket is missing"
+	ragged     = "; want 2 as in the header in line 1: quote cells that contain ',', or set --header-line"
+	quoting    = `; want quotes around the whole cell, and "" for a quote in it`
+	noHeader   = ": no header was found, or it has a stray quote; want column names, and --header-line if they are in another line"
+)
+
+func TestFormsOfOneTableGiveTheSameJobs(t *testing.T) {
+	replace := func(old, with string) string { return strings.ReplaceAll(clean, old, with) }
+	for name, c := range map[string]struct {
+		file   string
+		o      Options
+		format string
+		header int
+	}{
+		"clean":             {clean, Options{}, "commas", 1},
+		"byte-order mark":   {"\ufeff" + clean, Options{}, "commas", 1},
+		"mark beats flag":   {"\ufeff" + clean, Options{Encoding: "latin1"}, "commas", 1},
+		"CRLF":              {replace("\n", "\r\n"), Options{}, "commas", 1},
+		"CR CR LF":          {replace("\n", "\r\r\n"), Options{}, "commas", 1},
+		"CR":                {replace("\n", "\r"), Options{}, "commas", 1},
+		"no final newline":  {strings.TrimSpace(clean), Options{}, "commas", 1},
+		"semicolons":        {replace(",", ";"), Options{}, "semicolons", 1},
+		"tabs":              {replace(",", "\t"), Options{}, "tabs", 1},
+		"tabs by flag":      {replace(",", "\t"), Options{Delimiter: `\t`}, "tabs", 1},
+		"bars":              {replace(",", "|"), Options{}, "'|'", 1},
+		"sep line":          {"sep=:\r\n" + replace(",", ":"), Options{}, "':'", 2},
+		"title":             {"Orders,\n,\n" + clean, Options{}, "commas", 3},
+		"title with comma":  {"Orders, March\n" + replace(",", ";"), Options{}, "semicolons", 2},
+		"header line":       {"Orders, \"March\n" + clean, Options{HeaderLine: 2}, "commas", 2},
+		"empty rows":        {clean + "\n,\n , \n", Options{}, "commas", 1},
+		"empty columns":     {"order,to,,\n17,Zoë,,\n18,\"a\nb\"\n", Options{}, "commas", 1},
+		"rows end in comma": {"order,to\n17,Zoë,\n18,\"a\nb\",\n", Options{}, "commas", 1},
+		"spaces in header":  {replace("order,to", "order , to"), Options{}, "commas", 1},
+		"UTF-16 in gzip":    {zipped(encode(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), clean)), Options{}, "commas, gzip, UTF-16", 1},
+		"UTF-16, no mark":   {encode(unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), clean), Options{}, "commas, UTF-16", 1},
+		"UTF-32":            {encode(utf32.UTF32(utf32.LittleEndian, utf32.UseBOM), clean), Options{}, "commas, UTF-32", 1},
+		"windows-1252":      {encode(charmap.Windows1252, clean), Options{Encoding: "windows-1252"}, "commas, windows-1252", 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.o.ID = "order"
+			require.Equal(t, []string{
+				fmt.Sprintf("CSV with %s, header in line %d: order, to", c.format, c.header),
+				fmt.Sprintf(`%d <17> "json":{"order":"17","to":"Zoë"}`, c.header+1),
+				fmt.Sprintf(`%d <18> "json":{"order":"18","to":"a\nb"}`, c.header+2),
+			}, transcript(iotest.OneByteReader(strings.NewReader(c.file)), c.o))
+		})
+	}
+}
+
+var files = []struct {
+	name, file string
+	o          Options
+	want       []string
+}{
+	{"cells are unchanged", "b,a\n <&> ,\"0\r\"\"7\"\n", Options{}, []string{commas + "b, a", `2 <> "json":{"b":" <&> ","a":"0\r\"7"}`}},
+	{"decimal commas", "a;b\nx;1,5\ny;2,5\n", Options{}, []string{"CSV with semicolons, header in line 1: a, b", `2 <> "json":{"a":"x","b":"1,5"}`, `3 <> "json":{"a":"y","b":"2,5"}`}},
+	{"one column by id", "url\nhttp://a\n", Options{ID: "url"}, []string{commas + "url", `2 <http://a> "json":{"url":"http://a"}`}},
+	{"one column by format", "a\nb\n", Options{Format: "csv"}, []string{commas + "a", `2 <> "json":{"a":"b"}`}},
+	{"numbers as names", "1,\x1b\na,b\n", Options{HeaderLine: 1}, []string{commas + `1, "\x1b"`, `2 <> "json":{"1":"a","\u001b":"b"}`}},
+	{"bad rows", "a,b\n1\n1,2,3\n1,2,\n1,2\"\n\ufeffa,b\n1,2\n1,\"2\n3,4\n", Options{}, []string{commas + "a, b",
+		"line 2: the row has 1 cell" + ragged, "line 3: the row has 3 cells" + ragged, "line 4: the row has 3 cells" + ragged,
+		"line 5: a cell has a stray quote" + quoting,
+		"line 6: the row repeats the header; want one header: remove this row",
+		`7 <> "json":{"a":"1","b":"2"}`,
+		"stop: line 8: a quoted cell is not closed, or has text after its closing quote" + quoting}},
+	{"ids in CSV", "a,b\n,x\n1.23E+11,x\n 12e45,x\n", Options{ID: "a"}, []string{commas + "a, b",
+		"line 2: the id is empty; want an id for every job",
+		`line 3: the id "1.23E+11" looks rounded by a spreadsheet; want all its digits: export the column as text`,
+		`4 <12e45> "json":{"a":" 12e45","b":"x"}`}},
+	{"only a header", "a,b\n", Options{}, []string{commas + "a, b", "stop: the file has no jobs; want at least one"}},
+	{"lines", "a, \"b\"\r\n \n\n{c", Options{Format: "lines"}, []string{"lines of text", `1 <> "text":"a, \"b\""`, `4 <> "text":"{c"`}},
+
+	{"series", "{\"b\": 1.50, \"a\": \"<\"}\n\n{\n\"n\": 12345678901234567890\n} 7\n\ufeff\"x\"", Options{}, []string{plain,
+		`1 <> "json":{"b":1.50,"a":"<"}`, `3 <> "json":{"n":12345678901234567890}`, `5 <> "json":7`, `6 <> "json":"x"`}},
+	{"array", "\n[\n {\n  \"a\": 1\n },\n 2\n\n ,[3]\n]\n", Options{}, []string{array, `3 <> "json":{"a":1}`, `6 <> "json":2`, `8 <> "json":[3]`}},
+	{"one object", `{"a":1,"tags":["x"]}`, Options{}, []string{plain, `1 <> "json":{"a":1,"tags":["x"]}`}},
+	{"wrapper as one job", `{"items":[{}]}`, Options{Format: "json"}, []string{plain, `1 <> "json":{"items":[{}]}`}},
+	{"series of arrays", "[1]\n[2]", Options{Format: "json"}, []string{plain, `1 <> "json":[1]`, `2 <> "json":[2]`}},
+	{"two arrays", "[1]\n[2]", Options{}, []string{array, `1 <> "json":1`,
+		"stop: line 2: there is more after the array; want one array, or --format json if each array is a payload"}},
+	{"array without an end", "[1,\n2\n", Options{}, []string{array, `1 <> "json":1`, `2 <> "json":2`, "stop: line 2" + cutOff}},
+	{"broken line", "{}\n{\"a\":1\n{}\n", Options{}, []string{plain, `1 <> "json":{}`,
+		"stop: line 3: invalid character '{' after object key:value pair (reading from line 2); want valid JSON, or --format if the file is not JSON"}},
+	{"ids in JSON", `{"x":{"k":1},"k":12345678901234567890}
+{"\u006b":"a\",b"}
+{"k":null}
+{"k":1.5}
+{"k":""}
+{"K":1}
+{"k":1,"k":2}
+{"k":"\ud800"}
+3`, Options{ID: "k"}, []string{plain,
+		`1 <12345678901234567890> "json":{"x":{"k":1},"k":12345678901234567890}`, `2 <a",b> "json":{"\u006b":"a\",b"}`,
+		`line 3: the id is "null"; want a string or an integer`, `line 4: the id is "1.5"; want a string or an integer`,
+		"line 5: the id is empty; want an id for every job",
+		`line 6: the object has no "k"; want the field that --id names (it has: K)`,
+		`line 7: the object has "k" twice; want one id`,
+		"line 8: the id \"\ufffd\" has a damaged character; want valid Unicode",
+		`line 9: the value is "3"; want an object`}},
+
+	{"batch", "{\"text\":\"a\", \"id\":1, \"header\":{\"id\":2}}\n{\"json\":[1.0]}\n{\"id\":3}\n{\"to\":1}\n[]", Options{}, []string{"JSON values" + batchLines,
+		`1 <1> "text":"a","header":{"id":2}`, `2 <> "json":[1.0]`,
+		`line 3: the object has no payload; want "json", "text" or "base64"`,
+		`line 4: the first object is a batch line, but this one has "to"` + choose,
+		`line 5: the value is "[]"; want an object`}},
+	{"batch array", "[\n{\n\"id\": \"a\",\n\"json\": [{}]\n}\n]", Options{}, []string{"JSON array" + batchLines, `2 <a> "json":[{}]`}},
+	{"batch by flag", `{"json":1,"new":2}`, Options{Format: "batch"}, []string{"JSON values" + batchLines, `1 <> "json":1,"new":2`}},
+	{"text as data by flag", `{"id":1,"text":"a"}`, Options{Format: "json", ID: "id"}, []string{plain, `1 <1> "json":{"id":1,"text":"a"}`}},
+	{"text among data", `{"to":1,"text":"a"}`, Options{}, []string{plain, `1 <> "json":{"to":1,"text":"a"}`}},
+}
+
+func TestJobsAndLineErrors(t *testing.T) {
+	for _, c := range files {
+		t.Run(c.name, func(t *testing.T) {
+			require.Equal(t, c.want, transcript(strings.NewReader(c.file), c.o))
+			require.Equal(t, c.want, transcript(iotest.OneByteReader(strings.NewReader(c.file)), c.o))
+		})
+	}
+}
+
+var refusals = []struct {
+	file string
+	o    Options
+	want string
+}{
+	{clean, Options{Format: "xml"}, `--format is "xml"; want csv, json, batch or lines`},
+	{clean, Options{Encoding: "x"}, `--encoding is "x"; want a name such as utf-8, utf-16le or windows-1252`},
+	{clean, Options{Delimiter: ";;"}, `--delimiter is ";;"; want tab, or one character other than a quote or a line end`},
+	{clean, Options{HeaderLine: -1}, "--header-line is -1; want a line number from 1"},
+	{clean, Options{HeaderLine: 9}, "line 9" + noHeader},
+	{clean, Options{Format: "json", Delimiter: ";"}, "--delimiter and --header-line are for CSV; want neither with --format json"},
+	{clean, Options{Format: "lines", ID: "a"}, "--id is for CSV and plain JSON; want no --id with --format lines"},
+	{clean, Options{ID: "Order"}, `--id is "Order"; want a column of the header in line 1: order, to`},
+
+	{"\ufeff \n", Options{}, "the file is empty; want at least one job"},
+	{"PK\x03\x04", Options{}, "the file is an xlsx workbook or a zip archive; want CSV or JSON: save it as CSV, or unpack it"},
+	{zipped("%PDF-1.7"), Options{}, "the file is a PDF; want CSV or JSON: export the data as CSV"},
+	{"\x89PNG\r\n\x1a\n\x00", Options{}, "the file is binary; want CSV or JSON, or --encoding if it is text"},
+	{"a,b\n1,\x00", Options{}, "line 2: the file has a zero byte, so it is binary or in another encoding; want text, or --encoding such as utf-16le"},
+	{"a,b\n1,Zo\xeb\n", Options{}, "line 2: the text is not valid UTF-8; want --encoding with the file's encoding, such as windows-1252"},
+	{"\xff\xfea\x00b", Options{}, "line 1: the text is not valid UTF-16LE; want --encoding with the file's encoding, such as windows-1252"},
+	{zipped(clean)[:30], Options{}, "the gzip data is cut off or damaged (unexpected EOF); want a complete copy of the file"},
+	{"<?xml?>", Options{}, "the file looks like XML or HTML; want CSV or JSON (--format csv reads it as CSV)"},
+	{"- a: 1\n  b: [x, y]\n", Options{}, "line 2: the file looks like YAML; want CSV or JSON: convert it, for example with yq -o json"},
+	{"jobs:\n- a: \"x\"\n", Options{}, "line 1: the file looks like YAML; want CSV or JSON: convert it, for example with yq -o json"},
+	{"```json\n{}\n```", Options{}, "line 1: \"```json\" is a comment or a Markdown fence; want only the data: remove such lines"},
+
+	{strings.Repeat("a", 99) + "\nb\n", Options{}, `line 1: "` + strings.Repeat("a", 64) +
+		`" is neither JSON nor a header with several columns; want --format lines for a job a line, --format csv for one column, or --delimiter`},
+	{"Ann,17\nBob,18\n", Options{}, `line 1: "17" looks like data, not like a column's name; want a header: add one, or give its line with --header-line`},
+	{"Orders, March\n\na,b\n1,2\n", Options{}, "line 1: this could be the header or a title above it; want --header-line with the header's line"},
+	{"name\nSmith, Ann\nDoe, Bob\n", Options{}, "line 2: this could be the header or a row of one column; want --header-line with the header's line"},
+	{"a;b,c\nx;1,5\n", Options{}, "line 1: both ',' and ';' could separate the columns; want --delimiter"},
+	{"a\",b\nc,d\ne,f\n", Options{}, "line 1" + noHeader},
+	{"a,,b\n1,2,3\n", Options{}, "line 1: column 2 has no name; want a name for each column, or --header-line if this is not the header"},
+	{"a,a\n1,2\n", Options{}, `line 1: two columns are named "a"; want different names, or --header-line if this is not the header`},
+
+	{"[]", Options{}, "the file has no jobs; want at least one"},
+	{"{\n\"a\":", Options{}, "line 2" + cutOff},
+	{`{"items":[1]}`, Options{}, `line 1: the file is one object with a list in "items"` + wrapper},
+	{`{"n":1,"data":{"m":2,"rows":[{}]}}`, Options{}, `line 1: the file is one object with a list in "data.rows"` + wrapper},
+	{`{"json":1,"Id":2}`, Options{}, `line 1: the object has "json" like a batch line, but also "Id"` + choose},
+	{`{"id":1,"text":"a"}`, Options{ID: "id"}, "line 1: the object looks like a batch line, which needs no --id" + choose},
+}
+
+func TestRefusedFiles(t *testing.T) {
+	for _, c := range refusals {
+		require.Equal(t, []string{"stop: " + c.want}, transcript(strings.NewReader(c.file), c.o), "%q", c.file)
+	}
+}
+
+// A read error after the part that detection sees must not pass for the end of the file, or for a short last job.
+func TestLateReadErrorIsFinal(t *testing.T) {
+	row := `"` + strings.Repeat("x", headBytes/2) + "\"\n"
+	for format, start := range map[string]string{"csv": "a\n", "json": "1\n", "lines": "a\n"} {
+		in := io.MultiReader(strings.NewReader(start+row+row+row+"123456789"), iotest.ErrReader(errors.New("disk failed")))
+		got := transcript(in, Options{Format: format})
+		require.Equal(t, "stop: line 5: disk failed", got[len(got)-1], format)
+		require.Equal(t, "4 ", got[len(got)-2][:2], format)
+	}
+}
+
+// repeated is a file without an end.
+type repeated struct {
+	text   string
+	offset int
+}
+
+func (r *repeated) Read(p []byte) (int, error) {
+	n := copy(p, r.text[r.offset:])
+	r.offset = (r.offset + n) % len(r.text)
+	return n, nil
+}
+
+func TestUnclosedQuoteInAnEndlessFile(t *testing.T) {
+	in := io.MultiReader(strings.NewReader("a,b\n\n1,\""), &repeated{text: strings.Repeat("x", 4000) + "\n"})
+	require.Equal(t, []string{commas + "a, b",
+		"stop: line 3: the row, value or line has 64 MiB or more; want less: look for an unclosed quote, or an object around all jobs",
+	}, transcript(in, Options{}))
+}
+
+func TestJobThatGrowsTooLargeAsJSON(t *testing.T) {
+	in := strings.NewReader(strings.Repeat("\x01", MaxJobBytes/len(`\u0001`)+1))
+	require.Equal(t, []string{"lines of text", "stop: line 1: the job has 64 MiB or more as JSON; want less"}, transcript(in, Options{Format: "lines"}))
+}
+
+func FuzzJobsAreBatchLines(f *testing.F) {
+	for _, c := range files {
+		f.Add(c.file, c.o.Format, c.o.ID)
+	}
+	for _, c := range refusals {
+		f.Add(c.file, c.o.Format, c.o.ID)
+	}
+	f.Fuzz(func(t *testing.T, file, format, id string) {
+		r, err := NewReader(strings.NewReader(file), Options{Format: format, ID: id})
+		if err != nil {
+			return
+		}
+		for last := 1; ; {
+			job, err := r.Next()
+			if _, ok := errors.AsType[*LineError](err); ok {
+				continue
+			}
+			if err != nil {
+				_, again := r.Next()
+				require.Equal(t, err, again)
+				return
+			}
+			line := "{" + string(job.Members) + "}"
+			require.True(t, json.Valid([]byte(line)) && utf8.ValidString(line) && !strings.ContainsAny(line, "\r\n"), line)
+			require.True(t, id == "" || job.ID != "")
+			require.GreaterOrEqual(t, job.Line, last)
+			last = job.Line
+		}
+	})
+}
+
+// BenchmarkNext reads one job in each operation.
+func BenchmarkNext(b *testing.B) {
+	for _, c := range []struct{ name, header, row string }{
+		{"CSV", "order,to,subject,amount,due\n", "4711,ann@example.com,\"Hello, Zoë\",12.50,2026-01-02\n"},
+		{"JSON", "", `{"order":4711,"to":"ann@example.com","subject":"Hello, Zoë","amount":12.50,"due":"2026-01-02"}` + "\n"},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			r, err := NewReader(io.MultiReader(strings.NewReader(c.header), &repeated{text: strings.Repeat(c.row, 1000)}), Options{ID: "order"})
+			require.NoError(b, err)
+			b.ReportAllocs()
+			for b.Loop() {
+				if _, err := r.Next(); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+	}
+}
