@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"os"
 	"os/signal"
 	"syscall"
@@ -16,8 +17,11 @@ const (
 	exitInterrupted = 130
 )
 
-// untilSignal returns a context that ends at the first signal to stop. A second one ends the process at once, and its
-// workers and producers are killed with it.
+var errInterrupted = errors.New("interrupted")
+
+// untilSignal returns a context that ends with errInterrupted at the first signal to stop.
+// A second one ends the process at once. In local mode,
+// the workers and producers are killed with it.
 func untilSignal(parent context.Context) context.Context {
 	// With a handler, a write to a closed stdout fails instead of ending the process. Ctrl-C also ends a `| tee`.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
@@ -27,11 +31,11 @@ func untilSignal(parent context.Context) context.Context {
 	if !signal.Ignored(syscall.SIGHUP) { // by nohup
 		signal.Notify(signals, syscall.SIGHUP)
 	}
-	ctx, cancel := context.WithCancel(parent)
+	ctx, cancel := context.WithCancelCause(parent)
 	go func() {
 		<-signals
 		first := time.Now()
-		cancel()
+		cancel(errInterrupted)
 		for s := range signals {
 			if s != syscall.SIGHUP && time.Since(first) >= sameSignal {
 				os.Exit(exitInterrupted)

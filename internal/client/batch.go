@@ -2,12 +2,12 @@ package client
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 )
 
@@ -15,19 +15,19 @@ import (
 type Outcome struct {
 	// Refusal has the status of every answer. Its Problem is empty if the job is accepted.
 	Refusal
-	// Line is the line's number in its request.
-	Line int `json:"line"`
+	// Index is the line's place among those of SubmitBatch.
+	Index int `json:"-"`
 	// Known is set if the id already had a job.
 	Known    bool     `json:"known"`
 	Warnings []string `json:"warnings"`
 }
 
-// SubmitBatch submits lines of POST /v1/batch, and calls decided once for each that is accepted or
-// refused for good. It waits for room in the backlog, and sends only the other lines again. Each line
-// must have an id, because a request without an answer is repeated.
+// SubmitBatch submits lines of POST /v1/batch, and tells decided after each request which are accepted
+// or refused for good. It waits for room in the backlog, and sends only the other lines again. Each
+// line must have an id, because a request without an answer is repeated.
 //
 // When ctx ends, the request in progress still gets its answer.
-func (c *Client) SubmitBatch(ctx context.Context, lines [][]byte, decided func(index int, o Outcome)) error {
+func (c *Client) SubmitBatch(ctx context.Context, lines [][]byte, decided func([]Outcome) error) error {
 	open := make([]int, len(lines))
 	for i := range open {
 		open[i] = i
@@ -37,20 +37,23 @@ func (c *Client) SubmitBatch(ctx context.Context, lines [][]byte, decided func(i
 			if ctx.Err() != nil {
 				return Final{context.Cause(ctx)}
 			}
-			before := len(open)
 			outcomes, err := c.sendBatch(context.WithoutCancel(ctx), lines, open)
+			var final []Outcome
+			var again []int
 			for _, o := range outcomes {
-				if !o.Temporary() {
-					decided(open[o.Line-1], o)
-					open[o.Line-1] = -1
-				} else if err == nil {
-					err = &o.Refusal
+				if o.Temporary() {
+					again, err = append(again, o.Index), cmp.Or[error](err, &o.Refusal)
+				} else {
+					final = append(final, o)
 				}
 			}
-			if open = slices.DeleteFunc(open, func(i int) bool { return i < 0 }); len(open) < before {
-				return nil // progress renews the patience
+			if open = append(again, open[len(outcomes):]...); len(final) == 0 {
+				return err
 			}
-			return err
+			if err := decided(final); err != nil {
+				return Final{err}
+			}
+			return nil // progress renews the patience
 		})
 		if err != nil {
 			return err
@@ -59,8 +62,8 @@ func (c *Client) SubmitBatch(ctx context.Context, lines [][]byte, decided func(i
 	return nil
 }
 
-// sendBatch makes one request with the open lines. It returns at least one outcome, or an error.
-// Lines that the producer has not read have no outcome.
+// sendBatch makes one request with the open lines. It returns the outcomes of the lines that the
+// producer has read, and an error unless those are all.
 func (c *Client) sendBatch(ctx context.Context, lines [][]byte, open []int) ([]Outcome, error) {
 	var body []byte
 	for _, i := range open {
@@ -80,15 +83,16 @@ func (c *Client) sendBatch(ctx context.Context, lines [][]byte, open []int) ([]O
 	for text := range bytes.Lines(answer.Body) {
 		var line struct {
 			Outcome
+			Line       int `json:"line"`
 			UnreadFrom int `json:"unreadFrom"`
 		}
 		switch n := len(outcomes); {
 		case json.Unmarshal(text, &line) != nil:
 			return nil, fmt.Errorf("line %d of the answer is not JSON", n+1)
 		case line.Line == n+1 && n < len(open):
-			line.retryAfter = answer.retryAfter()
+			line.Index, line.retryAfter = open[n], answer.retryAfter()
 			outcomes = append(outcomes, line.Outcome)
-		case line.Line != 0 || n == 0:
+		case line.Line != 0 || n == 0 || line.UnreadFrom == 0 && n < len(open):
 			return nil, Final{errors.New(answer.foreign())}
 		case line.UnreadFrom > 0: // the last outcome stands for the rest, as after a slow upload
 			return outcomes[:n-1], errors.New(outcomes[n-1].Problem)

@@ -95,7 +95,7 @@ func (c *cluster) Producer(ctx context.Context, name string) (*Producer, error) 
 	if apierrors.IsNotFound(err) || name == "" || len(rest.IsValidPathSegmentName(name)) > 0 {
 		p, err := find(ctx, c, name)
 		if apierrors.IsForbidden(err) {
-			err = fmt.Errorf("there is no Producer %q %s", name, c)
+			err = &NotFoundError{c, "Producer", name, nil}
 		}
 		return p, err
 	}

@@ -86,7 +86,7 @@ func (l *local) Run(ctx context.Context, producer string, arguments []string, in
 	}
 	i := slices.IndexFunc(s.Producers, func(p dev.ProducerStatus) bool { return p.Name == producer })
 	if i < 0 {
-		return NotFound(l, "Producer", producer, nil)
+		return &NotFoundError{l, "Producer", producer, nil}
 	}
 	environment := map[string]string{
 		podenv.Producer: producer, podenv.Queue: podenv.QueueEmbedded,

@@ -100,16 +100,24 @@ type Pool struct {
 	Problems []string `json:"problems,omitempty"`
 }
 
-// NotFound returns the error for a name that a site does not have. It lists some names that exist.
-func NotFound(s Site, kind, name string, known []string) error {
+// NotFoundError is the error for a name that a site does not have.
+type NotFoundError struct {
+	Site       Site
+	Kind, Name string
+	// Known are the names that it has.
+	Known []string
+}
+
+func (e *NotFoundError) Error() string {
 	const most = 10
+	text, known := fmt.Sprintf("there is no %s %q %s", e.Kind, e.Name, e.Site), e.Known
 	switch n := len(known); {
 	case n == 0:
-		return fmt.Errorf("there is no %s %q %s, and no other", kind, name, s)
+		return text
 	case n > most:
 		known = append(known[:most:most], fmt.Sprintf("%d others", n-most))
 	}
-	return fmt.Errorf("there is no %s %q %s; it has %s", kind, name, s, strings.Join(known, ", "))
+	return text + "; it has " + strings.Join(known, ", ")
 }
 
 // Names returns the names of Producers.
@@ -130,5 +138,5 @@ func find(ctx context.Context, s Site, name string) (*Producer, error) {
 	if i := slices.Index(Names(all), name); i >= 0 {
 		return all[i], nil
 	}
-	return nil, NotFound(s, "Producer", name, Names(all))
+	return nil, &NotFoundError{s, "Producer", name, Names(all)}
 }

@@ -1,0 +1,178 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/job"
+)
+
+// mostCounted bounds the count before a confirmation, which takes 2 s for so many jobs.
+const mostCounted = 10_000
+
+// changeFlags are those of redrive and cancel.
+type changeFlags struct {
+	connection
+	selection selection
+	change    client.Change
+	done      string // the past participle of change
+	yes       bool
+	cobra     *cobra.Command
+}
+
+func redriveCommand() *cobra.Command {
+	f := &changeFlags{change: client.Redrive, done: "redriven", yes: true}
+	f.cobra = &cobra.Command{
+		Use:   "redrive PRODUCER [ID...]",
+		Short: "Run dead jobs again, or delayed jobs now",
+		Long: `Run dead jobs again, each with all its attempts. With --state delayed, end the
+wait of delayed jobs. Name the jobs, or select them as in kubectl workpull jobs.`,
+		Example: `  kubectl workpull redrive mails --reason smtp
+  kubectl workpull redrive mails --state dead
+  kubectl workpull redrive mails mail-7 mail-8`,
+		Args: takes(1, -1),
+	}
+	f.selection.bind(f.cobra, "dead", "delayed")
+	return f.attach(f.cobra, jobIDs(job.Dead), f.run)
+}
+
+func cancelCommand() *cobra.Command {
+	f := &changeFlags{change: client.Cancel, done: "canceled"}
+	f.cobra = &cobra.Command{
+		Use:   "cancel PRODUCER [ID...]",
+		Short: "Drop jobs, and stop those that run",
+		Long: `Drop waiting, delayed or dead jobs, and tell the handlers of running jobs to stop.
+This cannot be undone. Name the jobs, or select them as in kubectl workpull jobs.
+For a selection, the command shows the number of jobs and asks.`,
+		Example: `  kubectl workpull cancel mails mail-7
+  kubectl workpull cancel mails --reason 'no recipient'
+  kubectl workpull cancel mails --prefix newsletter- --yes`,
+		Args: takes(1, -1),
+	}
+	f.selection.bind(f.cobra, "waiting", "running", "delayed", "dead")
+	f.cobra.Flags().BoolVarP(&f.yes, "yes", "y", false, "cancel the selected jobs without asking")
+	return f.attach(f.cobra, jobIDs(""), f.run)
+}
+
+func (f *changeFlags) run(ctx context.Context, arguments []string) error {
+	ids := arguments[1:]
+	filter, err := f.selection.filter(f.change == client.Redrive)
+	switch {
+	case err != nil:
+		return err
+	case len(ids) > 0 && f.selection.given():
+		return fmt.Errorf("there is a selection and the id %q: want one of the two, and quotes around a text with spaces", ids[0])
+	case len(ids) == 0 && !f.selection.given():
+		return errors.New("no job is selected: want ids, --reason, --pattern, --prefix or --state; --state dead selects all dead jobs")
+	case slices.Contains(ids, ""):
+		return errors.New("an id is empty: want the id of a job")
+	}
+	p, err := f.producer(ctx, arguments[0])
+	if err != nil {
+		return err
+	}
+	if len(ids) > 0 {
+		return f.changeEach(ctx, p, ids)
+	}
+	return f.changeAll(ctx, p, filter)
+}
+
+func (f *changeFlags) changeEach(ctx context.Context, p *site.Producer, ids []string) (refused error) {
+	for _, id := range ids {
+		j, err := p.Change(ctx, f.change, id)
+		switch refusal, ok := errors.AsType[*client.Refusal](err); {
+		case ok && !refusal.Temporary():
+			refused = errReported
+			f.object(refusedJob{ID: id, Refusal: refusal})
+			f.note("error: %s", describeRefusal(refusal))
+		case err != nil:
+			return fmt.Errorf("%s %q: %w", f.change, id, err)
+		case j.Canceling:
+			f.object(j)
+			f.text("%s is running, and its handler is told to stop", cell(id, idWidth))
+		default:
+			f.object(j)
+			f.text("%s %s", cell(id, idWidth), f.done)
+		}
+	}
+	return refused
+}
+
+// refusedJob is a refusal with -o json. Line is the job's line in a file.
+type refusedJob struct {
+	Line int    `json:"line,omitempty"`
+	ID   string `json:"id"`
+	*client.Refusal
+}
+
+func describeRefusal(r *client.Refusal) string { return cell(r.Error(), 500) }
+
+func (f *changeFlags) changeAll(ctx context.Context, p *site.Producer, filter job.Filter) error {
+	if !f.yes {
+		if agreed, err := f.confirm(ctx, p, filter); !agreed {
+			return err
+		}
+	}
+	changed, err := p.ChangeAll(untilSignal(ctx), f.change, filter, func(n int) { f.progress(n, 0, "jobs "+f.done) })
+	if changed > 0 || err == nil {
+		f.object(job.Changes{Changed: changed})
+	}
+	if changed > 0 {
+		f.text("%s %s", counted(changed, "job"), f.done)
+	}
+	switch {
+	case errors.Is(err, errInterrupted), err != nil && changed > 0:
+		return fmt.Errorf("%w; more jobs may be %s, and the same command does the rest", err, f.done)
+	case err == nil && changed == 0:
+		return f.nothingSelected(filter)
+	}
+	return err
+}
+
+// nothingSelected is an error if a text matches no job, because that is mostly a mistake.
+func (f *changeFlags) nothingSelected(filter job.Filter) error {
+	if f.note("%s", f.selection.noMatch(filter)); f.selection.hasText() {
+		return errReported
+	}
+	return nil
+}
+
+// confirm names the number of selected jobs, and asks the user.
+func (f *changeFlags) confirm(ctx context.Context, p *site.Producer, filter job.Filter) (agreed bool, err error) {
+	count, more := 0, ""
+	filter.Limit = job.MaxLimit
+	for page, err := range p.Pages(ctx, filter) {
+		if err != nil {
+			return false, err
+		}
+		if count += len(page.Jobs); count >= mostCounted && page.Next != "" {
+			more = "at least "
+			break
+		}
+		f.progress(count, 0, "jobs counted")
+	}
+	if count == 0 {
+		f.object(job.Changes{})
+		return false, f.nothingSelected(filter)
+	}
+	jobs := fmt.Sprintf("%s%s of %s %s", more, counted(count, strings.TrimSpace(string(filter.State)+" job")), p.Name, f.site)
+	in := f.cobra.InOrStdin()
+	if !isTerminal(in) {
+		return false, fmt.Errorf("this would cancel %s: add --yes to do it", jobs)
+	}
+	f.write(f.report, lines("Cancel "+jobs+"? This cannot be undone. [y/N] "))
+	answer, _ := bufio.NewReader(io.LimitReader(in, 100)).ReadString('\n') // no answer is no
+	if answer = strings.ToLower(strings.TrimSpace(answer)); answer != "y" && answer != "yes" {
+		return false, errors.New("no job was canceled")
+	}
+	return true, nil
+}

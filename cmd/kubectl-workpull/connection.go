@@ -1,0 +1,207 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/site"
+)
+
+// connection has the flags that all commands for a cluster or local mode share, and what they lead to.
+type connection struct {
+	kubeconfig, url, output string
+	overrides               clientcmd.ConfigOverrides
+	retryFor                time.Duration
+	flags, kubectl          *pflag.FlagSet
+
+	site site.Site
+	*printer
+}
+
+// attach gives a command the shared flags and its work. Call it after the command's own flags, which
+// help then lists first. Complete returns the names that can follow some arguments, and may be nil.
+func (c *connection) attach(command *cobra.Command, complete completer, work func(ctx context.Context, arguments []string) error) *cobra.Command {
+	c.flags, c.kubectl = command.Flags(), pflag.NewFlagSet("kubectl", pflag.ContinueOnError)
+	c.flags.SortFlags = false
+	c.flags.StringVarP(&c.output, "output", "o", "table", "`format`: table, or json for one object a line")
+	c.flags.StringVar(&c.url, "url", "", "`URL` or port of a producer in local mode, or of an intake, in place of a cluster")
+	c.flags.DurationVar(&c.retryFor, "retry-for", 2*time.Minute, "how long to wait for a producer that is unavailable")
+
+	clientcmd.BindOverrideFlags(&c.overrides, c.kubectl, clientcmd.RecommendedConfigOverrideFlags(""))
+	c.kubectl.StringVar(&c.kubeconfig, "kubeconfig", "", "")
+	c.kubectl.Lookup("server").Shorthand = "s"
+	shown := map[string]string{
+		"namespace": "`name` of the namespace", "context": "`name` of the context in the kubeconfig",
+		"kubeconfig": "`path` of the kubeconfig; kubectl's other flags, such as --as and --token, work too",
+	}
+	c.kubectl.VisitAll(func(f *pflag.Flag) {
+		f.Usage, f.Hidden = shown[f.Name], shown[f.Name] == ""
+		c.flags.AddFlag(f)
+	})
+	offer(command, "output", "table", "json")
+
+	command.ValidArgsFunction = c.completion(complete)
+	command.RunE = func(command *cobra.Command, arguments []string) error {
+		if c.output != "table" && c.output != "json" {
+			return fmt.Errorf("--output is %q: want table or json", c.output)
+		}
+		c.printer = newPrinter(command.OutOrStdout(), command.ErrOrStderr(), c.output == "json")
+		defer c.endProgress()
+		if err := work(command.Context(), arguments); err != nil {
+			return err
+		}
+		return c.writeErr()
+	}
+	return command
+}
+
+// open finds the cluster or local mode.
+func (c *connection) open(ctx context.Context) (err error) {
+	var conflict string
+	c.kubectl.VisitAll(func(f *pflag.Flag) {
+		if f.Changed {
+			conflict = f.Name
+		}
+	})
+	switch {
+	case c.flags.Changed("url") && conflict != "":
+		return fmt.Errorf("--url and --%s exclude each other, because --url needs no cluster", conflict)
+	case c.flags.Changed("url"): // also an empty one, which must not lead to the cluster
+		c.site, err = site.OpenURL(ctx, c.url)
+	default:
+		rules := clientcmd.NewDefaultClientConfigLoadingRules()
+		rules.ExplicitPath = c.kubeconfig
+		c.site, err = site.OpenCluster(clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &c.overrides))
+	}
+	return err
+}
+
+// producer opens the site, and returns the Producer of an argument.
+func (c *connection) producer(ctx context.Context, argument string) (*site.Producer, error) {
+	if err := c.open(ctx); err != nil {
+		return nil, err
+	}
+	name, _ := cutKind(argument, "producer", "producers", "producer.workpull.dev", "wpp")
+	p, err := c.site.Producer(ctx, name)
+	if err != nil {
+		return nil, c.explainName(ctx, argument, err)
+	}
+	p.Patience = c.retryFor
+	p.Waiting = func(cause error) {
+		if client.Refused(cause, http.StatusTooManyRequests) {
+			c.waiting("Waiting for room in the backlog of "+name+".", "")
+		} else {
+			c.waiting("Waiting for Producer "+name+": ", cause.Error())
+		}
+	}
+	return p, nil
+}
+
+// explainName adds the right Producer to the error for an argument that names a pool.
+func (c *connection) explainName(ctx context.Context, argument string, err error) error {
+	if _, missing := errors.AsType[*site.NotFoundError](err); !missing {
+		return err
+	}
+	name, _ := poolName(argument)
+	pools, _ := c.site.Pools(ctx) // only for the advice
+	for _, p := range pools {
+		if p.Name == name {
+			return fmt.Errorf("%s is a WorkerPool: want its Producer, %s", name, p.Producer)
+		}
+	}
+	return err
+}
+
+// poolName returns the name in an argument such as pool/mailers.
+func poolName(argument string) (name string, ok bool) {
+	return cutKind(argument, "pool", "pools", "workerpool", "workerpools", "workerpool.workpull.dev", "wp")
+}
+
+func cutKind(argument string, kinds ...string) (name string, ok bool) {
+	for _, kind := range kinds {
+		if name, ok := strings.CutPrefix(argument, kind+"/"); ok {
+			return name, true
+		}
+	}
+	return argument, false
+}
+
+// pools returns the pools of an argument: one pool, or all of a Producer. The Producer is nil for one pool.
+func (c *connection) pools(ctx context.Context, argument string) (p *site.Producer, chosen []site.Pool, err error) {
+	name, one := poolName(argument)
+	if one {
+		err = c.open(ctx)
+	} else {
+		p, err = c.producer(ctx, argument)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	all, err := c.site.Pools(ctx)
+	var names []string
+	for _, pool := range all {
+		if names = append(names, pool.Name); one && pool.Name == name || !one && pool.Producer == p.Name {
+			chosen = append(chosen, pool)
+		}
+	}
+	if err == nil && one && chosen == nil {
+		err = &site.NotFoundError{Site: c.site, Kind: "WorkerPool", Name: name, Known: names}
+	}
+	return p, chosen, err
+}
+
+// command returns a command line that the user can paste. It has the flags that chose this site, without secrets.
+func (c *connection) command(words ...string) string {
+	var rest []string
+	if dashes := slices.Index(words, "--"); dashes >= 0 {
+		words, rest = words[:dashes:dashes], words[dashes:]
+	}
+	for _, name := range []string{"url", "kubeconfig", "context", "cluster", "server", "user", "as", "namespace"} {
+		if f := c.flags.Lookup(name); f.Changed {
+			value := f.Value.String()
+			if u, err := url.Parse(value); err == nil && u.User != nil {
+				value = u.Redacted()
+			}
+			words = append(words, "--"+name, value)
+		}
+	}
+	line := "kubectl workpull"
+	for _, word := range slices.Concat(words, rest) {
+		line += " " + shellWord(word)
+	}
+	return line
+}
+
+// shellWord quotes a word for sh, bash and zsh, if it needs that.
+func shellWord(word string) string {
+	const safe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:@,+"
+	if word != "" && strings.Trim(word, safe) == "" {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
+// takes checks the number of arguments against the command's usage line. A most of -1 is no limit.
+func takes(least, most int) cobra.PositionalArgs {
+	return func(command *cobra.Command, arguments []string) error {
+		usage := strings.TrimSuffix(command.UseLine(), " [flags]")
+		switch {
+		case len(arguments) < least:
+			return fmt.Errorf("an argument is missing: want %s", usage)
+		case most >= 0 && len(arguments) > most:
+			return fmt.Errorf("unexpected argument %q: want %s", arguments[most], usage)
+		}
+		return nil
+	}
+}

@@ -1,0 +1,207 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+type explainFlags struct {
+	connection
+	body bool
+}
+
+func explainCommand() *cobra.Command {
+	f := new(explainFlags)
+	command := &cobra.Command{
+		Use:   "explain (PRODUCER [ID] | pool/POOL)",
+		Short: "Say what has happened to a job, or why a pool has its workers",
+		Long: `Say what has happened to a job, with its last failures. Without an id, say why
+each pool of the Producer has its number of workers.`,
+		Example: `  kubectl workpull explain mails mail-4712
+  kubectl workpull explain mails mail-4712 --body > mail.json
+  kubectl workpull explain pool/mailers`,
+		Args: takes(1, 2),
+	}
+	command.Flags().BoolVar(&f.body, "body", false, "print only the job's payload")
+	complete := func(ctx context.Context, c *connection, arguments []string, begun string) []string {
+		if len(arguments) == 1 {
+			return jobIDs("")(ctx, c, arguments, begun)
+		}
+		return poolNames(ctx, c, arguments, begun)
+	}
+	return f.attach(command, complete, f.run)
+}
+
+func (f *explainFlags) run(ctx context.Context, arguments []string) error {
+	switch {
+	case len(arguments) == 1 && f.body:
+		return errors.New("--body needs a job: want PRODUCER ID")
+	case len(arguments) == 1:
+		p, pools, err := f.pools(ctx, arguments[0])
+		for _, pool := range pools {
+			f.object(pool)
+			f.text("%s", describePool(pool))
+		}
+		if err == nil && len(pools) == 0 {
+			f.note("%s", noPools(p))
+		}
+		return err
+	case arguments[1] == "":
+		return errors.New("the id is empty: want the id of a job")
+	}
+	p, err := f.producer(ctx, arguments[0])
+	if err != nil {
+		return err
+	}
+	if f.body {
+		return f.printBody(ctx, p, arguments[1])
+	}
+	return f.explainJob(ctx, p, arguments[1])
+}
+
+func noPools(p *site.Producer) string {
+	return "No WorkerPool has the Producer " + p.Name + " in spec.producerRef."
+}
+
+// printBody writes the exact bytes, unless a terminal would get them.
+func (f *explainFlags) printBody(ctx context.Context, p *site.Producer, id string) error {
+	body, err := p.Body(ctx, id)
+	switch {
+	case err != nil:
+		return err
+	case f.json:
+		f.object(map[string]any{"id": id, "base64": body})
+	case isTerminal(f.out):
+		f.text("%s", body)
+	default:
+		f.write(f.out, string(body))
+	}
+	return nil
+}
+
+func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id string) error {
+	j, err := p.Get(ctx, id)
+	if err != nil {
+		return err
+	}
+	if f.object(j); f.json {
+		return nil
+	}
+	status, err := p.Status(ctx)
+	if err != nil {
+		return err
+	}
+	f.text("%s", describeJob(&j, status.Settings[podenv.MaxAttempts]))
+	f.table(nil, func(row func(...string)) {
+		for _, failure := range j.Failures {
+			row(fmt.Sprint("  attempt ", failure.Attempt), ago(failure.Time), cell(failure.Pod, idWidth), cell(failure.Reason, reasonWidth))
+		}
+	})
+	if j.Reason != "" && (len(j.Failures) == 0 || cell(j.Reason, reasonWidth) != j.Reason) {
+		f.text("The whole reason:\n  %s", strings.ReplaceAll(lines(j.Reason), "\n", "\n  "))
+	}
+	switch {
+	case j.State == job.Dead && strings.HasPrefix(id, "-"):
+		f.note("Try again: %s", f.command("redrive", p.Name, "--", id))
+	case j.State == job.Dead:
+		f.note("Try again: %s", f.command("redrive", p.Name, id))
+	case j.State == job.Waiting && j.Detail == "":
+		f.text("%s has %d waiting and %s.", p.Name, status.Waiting, counted(status.Running, "running job"))
+		f.explainPools(ctx, p)
+	}
+	return nil
+}
+
+// explainPools says why a job has no worker. It says nothing if the pools cannot be read.
+func (f *explainFlags) explainPools(ctx context.Context, p *site.Producer) {
+	pools, err := f.site.Pools(ctx)
+	pools = slices.DeleteFunc(pools, func(pool site.Pool) bool { return pool.Producer != p.Name })
+	for _, pool := range pools {
+		f.text("%s", describePool(pool))
+	}
+	if err == nil && len(pools) == 0 {
+		f.text("%s", noPools(p))
+	}
+}
+
+// describeJob says in a sentence or two what state a job is in. MaxAttempts is empty if it is unknown.
+func describeJob(j *job.Info, maxAttempts string) string {
+	attempt := fmt.Sprint("attempt ", j.Attempt)
+	if maxAttempts != "" {
+		attempt += " of " + maxAttempts
+	}
+	var text string
+	switch due := span(time.Until(j.Due)); {
+	case j.State == job.Waiting && j.Detail == job.Buffered:
+		text = "is buffered at a worker, and waits for " + attempt
+	case j.State == job.Waiting:
+		text = "waits for a worker, for " + attempt
+	case j.State == job.Running:
+		text = "runs " + attempt + optional(" on %s", j.Pod) + optional(", for %s", since(j.Started))
+	case j.State == job.Delayed && j.Due.IsZero(): // an earlier release
+		text = "waits for " + attempt
+	case j.State == job.Delayed && j.Detail == job.Snoozed:
+		text = "was snoozed, and waits for " + attempt + ", due in " + due
+	case j.State == job.Delayed:
+		text = "waits for " + attempt + ", due in " + due
+	case j.State == job.Dead:
+		text = "is dead after " + attempt
+	case j.State == job.Confirmed:
+		text = "was done" + optional(" %s", ago(j.Confirmed))
+	case j.State == job.Dropped:
+		text = "was canceled or dropped" + optional(" %s", ago(j.Confirmed))
+	default: // a later release
+		text = "is " + string(j.State)
+	}
+	text = cell(j.ID, idWidth) + " " + text + "." + optional(" It was accepted %s.", ago(j.Accepted))
+	if j.Canceling {
+		text += " It is canceled, and its handler is told to stop."
+	}
+	if j.Interruptions > 0 {
+		text += " It had " + counted(j.Interruptions, "interruption") + ", which used no attempt."
+	}
+	return text
+}
+
+// optional formats a value, unless that is unknown.
+func optional(format, value string) string {
+	if value == "" || value == "-" {
+		return ""
+	}
+	return fmt.Sprintf(format, cell(value, idWidth))
+}
+
+// describePool says how many workers a pool has, and why.
+func describePool(p site.Pool) string {
+	text := fmt.Sprintf("%s has %s and wants %d", p.Name, counted(p.Ready, "ready worker"), p.Desired)
+	for _, part := range []struct {
+		pods  int
+		state string
+	}{{p.Starting, "starting"}, {p.Stopping, "stopping"}, {p.Failed, "failing"}} {
+		if part.pods > 0 {
+			text += fmt.Sprintf(", with %d %s", part.pods, part.state)
+		}
+	}
+	switch {
+	case p.Suspended:
+		text += ". It is paused by spec.suspend, until kubectl workpull resume."
+	case p.Decision != "":
+		text += ". " + p.Decision
+	default:
+		text += "."
+	}
+	for _, problem := range p.Problems {
+		text += "\n  " + cell(problem, 1000)
+	}
+	return text
+}

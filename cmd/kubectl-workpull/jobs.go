@@ -1,0 +1,174 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/job"
+)
+
+type jobsFlags struct {
+	connection
+	selection selection
+	by        string
+	limit     int
+}
+
+func jobsCommand() *cobra.Command {
+	f := new(jobsFlags)
+	command := &cobra.Command{
+		Use:   "jobs PRODUCER",
+		Short: "List unfinished and dead jobs, or count them by reason",
+		Long:  "List unfinished and dead jobs, the oldest first, or count them by reason.\nJobs that are done are not kept.",
+		Example: `  kubectl workpull jobs mails --state running
+  kubectl workpull jobs mails --state dead --by reason
+  kubectl workpull jobs mails --reason smtp --limit 0 -o json | jq -r .id`,
+		Args: takes(1, 1),
+	}
+	f.selection.bind(command, "waiting", "running", "delayed", "dead")
+	command.Flags().StringVar(&f.by, "by", "", "count dead or delayed jobs by `reason`")
+	command.Flags().IntVar(&f.limit, "limit", job.DefaultLimit, "highest number of lines; 0 for all")
+	offer(command, "by", "reason")
+	return f.attach(command, nothing, f.run)
+}
+
+func (f *jobsFlags) run(ctx context.Context, arguments []string) error {
+	switch {
+	case f.flags.Changed("by") && f.by != "reason":
+		return fmt.Errorf("--by is %q: want reason", f.by)
+	case f.limit < 0:
+		return fmt.Errorf("--limit is %d: want a number of lines, or 0 for all", f.limit)
+	case f.limit == 0:
+		f.limit = math.MaxInt
+	}
+	filter, err := f.selection.filter(f.by != "")
+	if err != nil {
+		return err
+	}
+	p, err := f.producer(ctx, arguments[0])
+	if err != nil {
+		return err
+	}
+	if f.by != "" {
+		return f.countReasons(ctx, p, filter)
+	}
+	return f.list(ctx, p, filter)
+}
+
+// list prints each page as it comes, so a million jobs take no more memory than a thousand.
+func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filter) error {
+	columns, shown := columnsOf(filter.State), 0
+	filter.Limit = min(f.limit, job.MaxLimit-1) + 1 // one more tells whether the list is cut
+	for page, err := range p.Pages(ctx, filter) {
+		if err != nil {
+			return err
+		}
+		jobs := page.Jobs[:min(len(page.Jobs), f.limit-shown)]
+		var headings []string
+		if shown == 0 && len(jobs) > 0 {
+			headings = columns
+		}
+		f.table(headings, func(row func(...string)) {
+			for i := range jobs {
+				f.object(&jobs[i])
+				row(cellsOf(&jobs[i], columns)...)
+			}
+		})
+		if shown += len(jobs); len(jobs) < len(page.Jobs) {
+			f.note("These are the first %s. --limit 0 lists all.", counted(shown, "job"))
+			return nil
+		}
+		if err := f.writeErr(); err != nil {
+			return err
+		}
+		if len(jobs) == 0 && page.Next != "" {
+			f.progress(shown, 0, "found; searching")
+		}
+	}
+	if shown == 0 {
+		f.note("%s", f.selection.noMatch(filter))
+	}
+	return nil
+}
+
+func columnsOf(state job.State) []string {
+	switch state {
+	case job.Waiting:
+		return []string{"ID", "AGE", "ATTEMPT"}
+	case job.Running:
+		return []string{"ID", "FOR", "ATTEMPT", "POD"}
+	case job.Delayed:
+		return []string{"ID", "DUE", "ATTEMPT", "POD", "REASON"}
+	case job.Dead:
+		return []string{"ID", "FAILED", "ATTEMPT", "POD", "REASON"}
+	default:
+		return []string{"ID", "STATE", "AGE", "ATTEMPT", "POD", "REASON"}
+	}
+}
+
+func cellsOf(j *job.Info, columns []string) []string {
+	var failed time.Time
+	if n := len(j.Failures); n > 0 {
+		failed = j.Failures[n-1].Time
+	}
+	all := map[string]string{
+		"ID": cell(j.ID, idWidth), "STATE": cell(string(j.State), idWidth), "AGE": since(j.Accepted), "FOR": since(j.Started),
+		"DUE": "in " + span(time.Until(j.Due)), "FAILED": ago(failed), "ATTEMPT": strconv.Itoa(j.Attempt),
+		"POD": cell(j.Pod, idWidth), "REASON": cell(j.Reason, reasonWidth),
+	}
+	cells := make([]string, len(columns))
+	for i, name := range columns {
+		cells[i] = all[name]
+	}
+	return cells
+}
+
+func (f *jobsFlags) countReasons(ctx context.Context, p *site.Producer, filter job.Filter) error {
+	all, err := p.Reasons(ctx, filter, f.limit, func(n int) { f.progress(n, 0, "jobs counted") })
+	if err != nil {
+		return err
+	}
+	if len(all.Reasons) == 0 {
+		f.note("%s", f.selection.noMatch(filter))
+		return nil
+	}
+	f.table([]string{"COUNT", "LAST", "EXAMPLE", "REASON"}, func(row func(...string)) {
+		for _, r := range all.Reasons {
+			f.object(r)
+			row(strconv.Itoa(r.Count), ago(r.Last), cell(r.ID, idWidth), cell(r.Pattern, math.MaxInt)) // whole, for --pattern
+		}
+	})
+	if all.Others > 0 {
+		f.note("Other reasons: %s.", counted(all.Others, "job"))
+	}
+	if !f.json {
+		f.note("Try the first again: %s", f.command(redriveWords(p.Name, filter, all.Reasons[0].Pattern)...))
+	}
+	return nil
+}
+
+// redriveWords returns the command that redrives the jobs that were counted for a pattern. For a
+// pattern that cannot be pasted, it has a placeholder.
+func redriveWords(producer string, f job.Filter, pattern string) []string {
+	words := []string{"redrive", producer}
+	if f.State != job.Dead {
+		words = append(words, "--state", string(f.State))
+	}
+	if f.Prefix != "" {
+		words = append(words, "--prefix", f.Prefix)
+	}
+	if display.Plain(pattern, 2*reasonWidth) != pattern {
+		return append(words, "--reason", "a part of its reason")
+	}
+	if f.Reason != "" {
+		words = append(words, "--reason", f.Reason)
+	}
+	return append(words, "--pattern", pattern)
+}

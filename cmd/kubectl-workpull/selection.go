@@ -1,0 +1,70 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/workpull/operator/job"
+)
+
+// selection has the flags that select jobs. They mean the same in jobs, redrive and cancel.
+type selection struct {
+	state, prefix, reason, pattern string
+	flags                          *pflag.FlagSet
+}
+
+func (s *selection) bind(command *cobra.Command, states ...string) {
+	s.flags = command.Flags()
+	s.flags.StringVar(&s.state, "state", "", "jobs in this `state`: "+strings.Join(states, ", "))
+	s.flags.StringVar(&s.prefix, "prefix", "", "jobs whose id begins with this `text`")
+	s.flags.StringVar(&s.reason, "reason", "", "jobs whose last error contains this `text`; they are dead, unless --state is delayed")
+	s.flags.StringVar(&s.pattern, "pattern", "", "like --reason, but exactly the jobs of one `line` of jobs --by reason")
+	offer(command, "state", states...)
+}
+
+// filter returns the selection. With failed, only dead or delayed jobs can be selected, and dead is the default.
+func (s *selection) filter(failed bool) (job.Filter, error) {
+	for _, name := range []string{"state", "prefix", "reason", "pattern"} {
+		if f := s.flags.Lookup(name); f.Changed && strings.TrimSpace(f.Value.String()) == "" { // probably a variable that is not set
+			return job.Filter{}, fmt.Errorf("--%s is empty: want a value, or no such flag", name)
+		}
+	}
+	f := job.Filter{State: job.State(strings.ToLower(s.state)), Prefix: s.prefix, Reason: s.reason, Pattern: s.pattern}
+	if failed || f.Reason != "" || f.Pattern != "" {
+		f.State = cmp.Or(f.State, job.Dead)
+	}
+	if err := f.Validate(); err != nil {
+		return f, err
+	}
+	if failed && f.State != job.Dead && f.State != job.Delayed {
+		return f, fmt.Errorf("--state is %s: want dead or delayed", f.State)
+	}
+	return f, nil
+}
+
+func (s *selection) given() bool { return s.state != "" || s.hasText() }
+
+func (s *selection) hasText() bool { return s.prefix+s.reason+s.pattern != "" }
+
+// noMatch says that a filter selects no job, and names likely causes.
+func (s *selection) noMatch(f job.Filter) string {
+	subject := strings.TrimSpace(string(f.State) + " job")
+	if !s.hasText() {
+		return "There is no " + subject + "."
+	}
+	text := "No " + subject + " matches. Upper and lower case differ."
+	switch {
+	case strings.Contains(f.Reason+f.Prefix, "*"):
+		text += " * is no wildcard. For a line of jobs --by reason, use --pattern."
+	case f.Pattern != "":
+		text += " --pattern wants a whole line of jobs --by reason, and --reason takes a part."
+	}
+	if s.state == "" && f.State == job.Dead {
+		text += " Jobs that wait for a retry need --state delayed."
+	}
+	return text
+}

@@ -1,0 +1,258 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/dev/console"
+	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/runtime/producer"
+)
+
+const (
+	// topTimeout is how long one sick producer can hold up the table.
+	topTimeout    = 5 * time.Second
+	watchInterval = 2 * time.Second
+	// askedAtOnce bounds the producers that top connects to at a time.
+	askedAtOnce = 16
+)
+
+type topFlags struct {
+	connection
+	watch bool
+}
+
+func topCommand() *cobra.Command {
+	f := new(topFlags)
+	command := &cobra.Command{
+		Use:   "top [PRODUCER]",
+		Short: "Show the jobs and workers of each Producer",
+		Long: `Show the jobs and workers of each Producer. With a name, also show its pools and
+the job in each slot. OLDEST is the age of the oldest waiting job. IN/S and OUT/S
+are the jobs that are accepted and done per second, over the last 30 s.`,
+		Example: "  kubectl workpull top\n  kubectl workpull top mails --watch",
+		Args:    takes(0, 1),
+	}
+	command.Flags().BoolVarP(&f.watch, "watch", "w", false, "update every "+watchInterval.String()+" until Ctrl-C")
+	return f.attach(command, nothing, f.run)
+}
+
+// reading is what top knows of one Producer. It is also a line of -o json.
+type reading struct {
+	Producer string `json:"producer"`
+	// Status is nil if there is an Error.
+	Status *producer.Status `json:"status,omitempty"`
+	Error  string           `json:"error,omitempty"`
+	Pools  []site.Pool      `json:"pools,omitempty"`
+}
+
+func (f *topFlags) run(ctx context.Context, arguments []string) error {
+	producers, err := f.choose(ctx, arguments)
+	if err != nil {
+		return err
+	}
+	if len(producers) == 0 {
+		f.note("There is no Producer %s.", f.site)
+		return nil
+	}
+	for screen := console.New(f.out); ; {
+		readings, noPools := f.readAll(ctx, producers)
+		for i := range readings {
+			f.object(&readings[i])
+		}
+		text := tables(readings, len(arguments) > 0, noPools)
+		if !f.watch {
+			if f.text("%s", text); slices.ContainsFunc(readings, func(r reading) bool { return r.Status == nil }) {
+				return errReported
+			}
+			return nil
+		}
+		if !f.json {
+			screen.Table(strings.Split(lines(text), "\n"))
+		}
+		if err := errors.Join(screen.Err(), f.writeErr(), client.Sleep(ctx, watchInterval)); err != nil {
+			return err
+		}
+	}
+}
+
+func (f *topFlags) choose(ctx context.Context, arguments []string) ([]*site.Producer, error) {
+	if len(arguments) == 0 {
+		if err := f.open(ctx); err != nil {
+			return nil, err
+		}
+		return f.site.Producers(ctx)
+	}
+	p, err := f.producer(ctx, arguments[0])
+	if err != nil {
+		return nil, err
+	}
+	p.Patience, p.Waiting = 0, nil // the table says why it does not answer
+	return []*site.Producer{p}, nil
+}
+
+// readAll asks each producer once. The error says why the pools are unknown.
+func (f *topFlags) readAll(ctx context.Context, producers []*site.Producer) (_ []reading, noPools error) {
+	readings := make([]reading, len(producers))
+	var pools []site.Pool
+	var group errgroup.Group
+	group.SetLimit(askedAtOnce)
+	ask := func(request func(context.Context) error) {
+		group.Go(func() error {
+			ctx, cancel := context.WithTimeoutCause(ctx, topTimeout, fmt.Errorf("no answer within %s", topTimeout))
+			defer cancel()
+			return request(ctx)
+		})
+	}
+	ask(func(ctx context.Context) (err error) {
+		pools, err = f.site.Pools(ctx)
+		return err
+	})
+	for i, p := range producers {
+		ask(func(ctx context.Context) error {
+			status, err := p.Status(ctx)
+			if readings[i] = (reading{Producer: p.Name, Status: status}); err != nil {
+				readings[i].Status, readings[i].Error = nil, err.Error()
+			}
+			return nil
+		})
+	}
+	noPools = group.Wait()
+	for _, pool := range pools {
+		if i := slices.Index(site.Names(producers), pool.Producer); i >= 0 {
+			readings[i].Pools = append(readings[i].Pools, pool)
+		}
+	}
+	return readings, noPools
+}
+
+// tables shows the readings. With details, it also shows their pools and slots.
+func tables(readings []reading, details bool, noPools error) string {
+	var b strings.Builder
+	display.Table(&b, []string{"PRODUCER", "WAITING", "RUNNING", "DELAYED", "DEAD", "OLDEST", "IN/S", "OUT/S", "WORKERS"}, func(row func(...string)) {
+		for i := range readings {
+			row(readings[i].cells()...)
+		}
+	})
+	if noPools != nil && !errors.Is(noPools, site.ErrNoPools) {
+		fmt.Fprintf(&b, "The pools are unknown: %s\n", cell(noPools.Error(), 300))
+	}
+	for _, r := range readings {
+		switch {
+		case r.Status == nil:
+			fmt.Fprintf(&b, "%s: %s\n", r.Producer, cell(r.Error, 300))
+		case r.Status.Accepting != "yes":
+			fmt.Fprintf(&b, "%s accepts no jobs: %s\n", r.Producer, cell(strings.TrimPrefix(r.Status.Accepting, "no: "), 300))
+		}
+		if !details {
+			continue
+		}
+		if len(r.Pools) > 0 {
+			b.WriteString("\n")
+		}
+		for _, pool := range r.Pools {
+			b.WriteString(describePool(pool) + "\n")
+		}
+		if r.Status != nil && len(r.Status.Workers) > 0 {
+			b.WriteString("\n")
+			slotTable(&b, r.Status.Workers)
+		}
+	}
+	return b.String()
+}
+
+func (r *reading) cells() []string {
+	s := r.Status
+	if s == nil {
+		return append([]string{r.Producer}, slices.Repeat([]string{"?"}, 8)...)
+	}
+	oldest := "-"
+	if s.OldestSeconds > 0 {
+		oldest = span(time.Duration(s.OldestSeconds * float64(time.Second)))
+	}
+	return []string{
+		r.Producer, strconv.Itoa(s.Waiting + s.InFlight - s.Running), strconv.Itoa(s.Running), strconv.Itoa(s.Delayed), strconv.Itoa(s.Dead),
+		oldest, rate(s.AcceptedPerSecond), rate(s.ConfirmedPerSecond), r.workers(),
+	}
+}
+
+func rate(perSecond *float64) string {
+	if perSecond == nil {
+		return "?"
+	}
+	return display.Rate(*perSecond)
+}
+
+// workers counts pods. The producer knows the registered ones, and the pools know the others.
+func (r *reading) workers() string {
+	busy, count := map[string]bool{}, map[string]int{}
+	for _, w := range r.Status.Workers {
+		pod, _, _ := strings.Cut(w.Identity, "/")
+		busy[pod] = busy[pod] || w.InFlight > 0
+	}
+	for _, hasJob := range busy {
+		if hasJob {
+			count["busy"]++
+		}
+	}
+	for _, p := range r.Pools {
+		count["starting"] += p.Starting
+		if count["failing"] += p.Failed; p.Suspended {
+			count["paused"]++
+		}
+	}
+	text := fmt.Sprintf("%d busy, %d idle", count["busy"], len(busy)-count["busy"])
+	for _, state := range []string{"starting", "failing"} {
+		if count[state] > 0 {
+			text += fmt.Sprintf(", %d %s", count[state], state)
+		}
+	}
+	if count["paused"] > 0 {
+		text += ", " + counted(count["paused"], "pool") + " paused"
+	}
+	return text
+}
+
+// slotTable has the id last, because its width and direction then move no column.
+func slotTable(to *strings.Builder, slots []producer.WorkerStatus) {
+	slices.SortFunc(slots, func(a, b producer.WorkerStatus) int {
+		return cmp.Or(display.ComparePods(a.Pod, b.Pod), cmp.Compare(a.Identity, b.Identity))
+	})
+	display.Table(to, []string{"POD", "STATE", "FOR", "ATTEMPT", "RUNS"}, func(row func(...string)) {
+		for _, w := range slots {
+			attempt := "-"
+			if w.Running != "" {
+				attempt = strconv.Itoa(w.Attempt)
+			}
+			row(cell(cmp.Or(w.Pod, w.Identity), idWidth), slotState(&w), since(w.Started), attempt, cell(w.Running, idWidth))
+		}
+	})
+}
+
+func slotState(w *producer.WorkerStatus) string {
+	switch {
+	case w.Suspended:
+		return "not answering"
+	case w.Draining:
+		return "draining"
+	case w.Retired:
+		return "retired"
+	case w.Paused:
+		return "paused"
+	case w.InFlight > 0:
+		return "busy"
+	default:
+		return "idle"
+	}
+}

@@ -1,0 +1,74 @@
+package submit
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+)
+
+// accepted marks a job in a Record.
+const accepted = 1
+
+// Record says which jobs of a spool a producer has accepted, with one byte for each job. It outlives a
+// run that is cut, because a producer forgets the ids of finished jobs after some minutes.
+type Record struct {
+	marks []byte
+	file  *os.File // nil if the record is only in memory
+}
+
+// OpenRecord opens the record of these jobs for one producer, or with fresh starts it again. After an
+// error, the record still works, but is not stored.
+func OpenRecord(s *Spool, producer string, fresh bool) (*Record, error) {
+	r := &Record{marks: make([]byte, s.Jobs)}
+	dir, err := os.UserCacheDir()
+	if err != nil {
+		return r, err
+	}
+	dir = filepath.Join(dir, "kubectl-workpull")
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return r, err
+	}
+	flags := os.O_RDWR | os.O_CREATE
+	if fresh {
+		flags |= os.O_TRUNC
+	}
+	sum := sha256.Sum256(s.digest.Sum([]byte(producer)))
+	if r.file, err = os.OpenFile(filepath.Join(dir, fmt.Sprintf("submit-%x", sum[:16])), flags, 0o600); err != nil {
+		return r, err
+	}
+	if _, err := r.file.ReadAt(r.marks, 0); err != nil && !errors.Is(err, io.EOF) {
+		return r, err
+	}
+	return r, nil
+}
+
+// store writes the marks of the jobs from one index to another.
+func (r *Record) store(first, last int) error {
+	if r.file == nil {
+		return nil
+	}
+	if _, err := r.file.WriteAt(r.marks[first:last+1], int64(first)); err != nil {
+		return fmt.Errorf("note which jobs are accepted: %w", err)
+	}
+	return nil
+}
+
+// Close keeps the record if the run was cut after it had submitted a job. Otherwise the next run of
+// the same jobs is a new one.
+func (r *Record) Close(cut bool) error {
+	if r.file == nil {
+		return nil
+	}
+	err := r.file.Close()
+	if !cut || !slices.Contains(r.marks, accepted) {
+		if removal := os.Remove(r.file.Name()); !errors.Is(removal, fs.ErrNotExist) {
+			err = errors.Join(err, removal)
+		}
+	}
+	return err
+}

@@ -1,0 +1,94 @@
+package submit
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/job"
+)
+
+// A request has at most partLines jobs, and more than partBytes only if it has one job. A cut leaves
+// the jobs of one request in doubt, and each queue remembers that many ids.
+const (
+	partLines = 1000
+	partBytes = 2 << 20
+)
+
+// Totals count the jobs of a run.
+type Totals struct {
+	Jobs     int `json:"jobs"`
+	Accepted int `json:"accepted"`
+	// Known and Earlier are among the accepted jobs. The producer already had a known job. An earlier
+	// job was accepted in a run that was cut, and is not sent again.
+	Known   int `json:"known,omitempty"`
+	Earlier int `json:"earlier,omitempty"`
+	Refused int `json:"refused"`
+	// Done and Dead are counted by Wait. A job that is canceled counts as done.
+	Done int `json:"done,omitempty"`
+	Dead int `json:"dead,omitempty"`
+}
+
+// Run is the submission of one spool.
+type Run struct {
+	Client *client.Client
+	Spool  *Spool
+	Record *Record
+	// Answered gets the last answer for each job that is sent. Died gets each dead job in Wait.
+	// Progress is called when Totals has changed.
+	Answered func(line int, id string, o client.Outcome)
+	Died     func(job.Info)
+	Progress func()
+
+	Totals Totals
+}
+
+// Send submits the jobs that the record does not have, in order.
+func (r *Run) Send(ctx context.Context) error {
+	r.Totals.Jobs = r.Spool.Jobs
+	var part []spooled
+	size := 0
+	for j, err := range r.Spool.all() {
+		if err != nil {
+			return err
+		}
+		if r.Record.marks[j.index] == accepted {
+			r.Totals.Accepted++
+			r.Totals.Earlier++
+			continue
+		}
+		if len(part) == partLines || size+len(j.Members) > partBytes {
+			if err := r.sendPart(ctx, part); err != nil {
+				return err
+			}
+			part, size = nil, 0
+		}
+		part, size = append(part, j), size+len(j.Members)
+	}
+	return r.sendPart(ctx, part)
+}
+
+func (r *Run) sendPart(ctx context.Context, part []spooled) error {
+	lines := make([][]byte, len(part))
+	for i, j := range part {
+		id, _ := json.Marshal(j.ID) // a string has a JSON form
+		lines[i] = slices.Concat([]byte(`{"id":`), id, []byte(","), j.Members, []byte("}"))
+	}
+	return r.Client.SubmitBatch(ctx, lines, func(outcomes []client.Outcome) error {
+		for _, o := range outcomes {
+			j := &part[o.Index]
+			if o.Problem != "" {
+				r.Totals.Refused++
+			} else {
+				r.Record.marks[j.index] = accepted
+				if r.Totals.Accepted++; o.Known {
+					r.Totals.Known++
+				}
+			}
+			r.Answered(j.Line, j.ID, o)
+		}
+		r.Progress()
+		return r.Record.store(part[0].index, part[len(part)-1].index)
+	})
+}

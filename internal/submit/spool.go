@@ -1,0 +1,150 @@
+// Package submit sends the jobs of a file to a producer. It checks the whole file first, continues
+// after a cut, and can wait until the jobs have ended.
+package submit
+
+import (
+	"bufio"
+	"crypto/sha256"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"hash"
+	"hash/maphash"
+	"io"
+	"iter"
+	"os"
+	"slices"
+
+	"github.com/workpull/operator/internal/jobfile"
+)
+
+// maxProblems is how many bad lines of a file are named.
+const maxProblems = 10
+
+// Spool has checked jobs, each with an id, in a temporary file. So the input is read once, and may be a pipe.
+type Spool struct {
+	// Jobs is their number.
+	Jobs int
+
+	file   *os.File
+	digest hash.Hash // of the ids and payloads
+	seed   maphash.Seed
+}
+
+// NewSpool reads jobs until io.EOF, and puts a prefix before each id. A job without an id gets one
+// from its number and its payload, so that it has the same id in the next run. The error names the
+// first bad lines.
+func NewSpool(next func() (jobfile.Job, error), prefix string) (*Spool, error) {
+	file, err := os.CreateTemp("", "workpull-")
+	if err != nil {
+		return nil, fmt.Errorf("create a temporary file: %w", err)
+	}
+	s := &Spool{file: file, digest: sha256.New(), seed: maphash.MakeSeed()}
+	if err = os.Remove(file.Name()); err == nil { // so that no end of the process leaves payloads behind
+		err = s.fill(next, prefix)
+	}
+	if err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+// Close frees the file.
+func (s *Spool) Close() error { return s.file.Close() }
+
+func (s *Spool) fill(next func() (jobfile.Job, error), prefix string) error {
+	const full = "write a temporary copy of the jobs: %w; set TMPDIR to a folder with more space"
+	buffer := bufio.NewWriterSize(s.file, 256<<10)
+	encoder := gob.NewEncoder(buffer)
+	var problems []error
+	var chosen []uint64 // hashes of the ids that the file has
+	for len(problems) < maxProblems {
+		j, err := next()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			problems = append(problems, err)
+			if _, ok := errors.AsType[*jobfile.LineError](err); ok {
+				continue
+			}
+			break
+		}
+		if s.Jobs++; j.ID == "" {
+			sum := sha256.Sum256(j.Members)
+			j.ID = fmt.Sprintf("%s%d-%x", prefix, s.Jobs, sum[:6])
+		} else {
+			j.ID = prefix + j.ID
+			chosen = append(chosen, s.hash(j.ID))
+		}
+		fmt.Fprintf(s.digest, "%s\n%s\n", j.ID, j.Members)
+		if err := encoder.Encode(&j); err != nil {
+			return fmt.Errorf(full, err)
+		}
+	}
+	if len(problems) > 0 {
+		return errors.Join(problems...)
+	}
+	if s.Jobs == 0 {
+		return errors.New("it has no job")
+	}
+	if err := buffer.Flush(); err != nil {
+		return fmt.Errorf(full, err)
+	}
+	return s.checkUnique(chosen)
+}
+
+func (s *Spool) hash(id string) uint64 { return maphash.String(s.seed, id) }
+
+// checkUnique refuses an id that two jobs have. The producer would run only the first of them.
+func (s *Spool) checkUnique(hashes []uint64) error {
+	slices.Sort(hashes)
+	repeated := map[uint64]bool{}
+	for i := 1; i < len(hashes) && len(repeated) < maxProblems; i++ {
+		if hashes[i] == hashes[i-1] {
+			repeated[hashes[i]] = true
+		}
+	}
+	if len(repeated) == 0 {
+		return nil
+	}
+	var problems []error
+	first := map[string]int{}
+	for j, err := range s.all() {
+		switch line, seen := first[j.ID]; {
+		case err != nil:
+			return err
+		case seen:
+			problems = append(problems, &jobfile.LineError{Line: j.Line, Problem: fmt.Sprintf("the id %.64q is also that of line %d; want an id that differs for each job", j.ID, line)})
+		case repeated[s.hash(j.ID)]:
+			first[j.ID] = j.Line
+		}
+		if len(problems) == maxProblems {
+			break
+		}
+	}
+	return errors.Join(problems...)
+}
+
+// spooled is a job with its place in the spool, from 0.
+type spooled struct {
+	jobfile.Job
+	index int
+}
+
+// all returns the jobs in order, up to the first error.
+func (s *Spool) all() iter.Seq2[spooled, error] {
+	return func(yield func(spooled, error) bool) {
+		decoder := gob.NewDecoder(bufio.NewReaderSize(io.NewSectionReader(s.file, 0, 1<<62), 256<<10))
+		for i := range s.Jobs {
+			j := spooled{index: i}
+			if err := decoder.Decode(&j.Job); err != nil {
+				yield(j, fmt.Errorf("read the temporary copy of the jobs: %w", err))
+				return
+			}
+			if !yield(j, nil) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,122 @@
+package submit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/job"
+)
+
+const (
+	// askOneByOne is the number of jobs up to which asking for each is cheaper than a list of all.
+	askOneByOne = 1000
+	// listInterval is the pause between two lists. askInterval is the longest between two requests for one job.
+	listInterval = 2 * time.Second
+	askInterval  = time.Second
+)
+
+// Wait returns when every accepted job is done or dead. It follows Send.
+//
+// A producer keeps every unfinished and dead job, and forgets the others. So a job that it does not know is done.
+func (r *Run) Wait(ctx context.Context) error {
+	open := slices.Clone(r.Record.marks)
+	if err := r.waitByLists(ctx, open); err != nil && !client.Refused(err, http.StatusForbidden) && !errors.Is(err, client.ErrTooOld) {
+		return err
+	}
+	for j, err := range r.Spool.all() {
+		if err == nil && open[j.index] == accepted {
+			err = r.waitFor(ctx, j.ID)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *Run) unended() int { return r.Totals.Accepted - r.Totals.Done - r.Totals.Dead }
+
+func (r *Run) waitFor(ctx context.Context, id string) error {
+	defer r.Progress()
+	for pause := askInterval / 32; ; pause = min(2*pause, askInterval) {
+		switch j, err := r.Client.Get(ctx, id); {
+		case client.Refused(err, http.StatusNotFound), err == nil && j.State.Finished():
+			r.Totals.Done++
+			return nil
+		case err != nil:
+			return err
+		case j.State == job.Dead:
+			r.Totals.Dead++
+			r.Died(j)
+			return nil
+		}
+		if err := client.Sleep(ctx, pause); err != nil {
+			return err
+		}
+		r.Progress()
+	}
+}
+
+// place finds a job in the spool by the hash of its id.
+type place struct {
+	hash  uint64
+	index int
+}
+
+// waitByLists clears the marks of jobs that have ended, until few are left. An intake has no lists.
+func (r *Run) waitByLists(ctx context.Context, open []byte) error {
+	if r.unended() <= askOneByOne {
+		return nil
+	}
+	places := make([]place, 0, r.Spool.Jobs)
+	for j, err := range r.Spool.all() {
+		if err != nil {
+			return err
+		}
+		places = append(places, place{r.Spool.hash(j.ID), j.index})
+	}
+	slices.SortFunc(places, func(a, b place) int { return cmp.Compare(a.hash, b.hash) })
+	for {
+		if err := r.list(ctx, places, open); err != nil || r.unended() <= askOneByOne {
+			return err
+		}
+		if err := client.Sleep(ctx, listInterval); err != nil {
+			return err
+		}
+	}
+}
+
+// list lists all jobs once. It does not select by state, because it would miss a job whose state changes meanwhile.
+func (r *Run) list(ctx context.Context, places []place, open []byte) error {
+	listed := make([]bool, len(open))
+	for page, err := range r.Client.Pages(ctx, job.Filter{Limit: job.MaxLimit}) {
+		if err != nil {
+			return err
+		}
+		for _, j := range page.Jobs {
+			at, ours := slices.BinarySearchFunc(places, r.Spool.hash(j.ID), func(p place, hash uint64) int { return cmp.Compare(p.hash, hash) })
+			if !ours {
+				continue
+			}
+			i := places[at].index
+			if listed[i] = true; j.State == job.Dead && open[i] == accepted {
+				open[i] = 0
+				r.Totals.Dead++
+				r.Died(j)
+			}
+		}
+	}
+	for i := range open {
+		if open[i] == accepted && !listed[i] {
+			open[i] = 0
+			r.Totals.Done++
+		}
+	}
+	r.Progress()
+	return nil
+}
