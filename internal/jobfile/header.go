@@ -41,7 +41,6 @@ type layout struct {
 	delimiter rune
 	line      int        // of the header
 	rows      [][]string // the header and the first rows, without empty ones
-	gap       bool       // an empty row follows the header
 }
 
 // findLayout finds the delimiter and the header. It consumes only lines above the header.
@@ -99,7 +98,6 @@ func sample(head []byte, delimiter rune, skipped int, isHeader func([]string) bo
 		line, _ := in.FieldPos(0)
 		l.rows = append(l.rows, row)
 		l.line = cmp.Or(l.line, skipped+line)
-		l.gap = l.gap || len(l.rows) == 2 && skipped+line > l.line+1
 	}
 	return l
 }
@@ -123,7 +121,7 @@ func (l layout) rank() []int {
 func (l layout) doubt(o Options) error {
 	header := l.rows[0]
 	value := slices.IndexFunc(header, data.MatchString)
-	hasData := func(i int) bool { return slices.ContainsFunc(l.rows[i], data.MatchString) }
+	onlyWords := func(row []string) bool { return !slices.ContainsFunc(row, data.MatchString) }
 	switch {
 	case o.Format == "" && yaml.MatchString(header[0]) && yaml.MatchString(l.rows[min(1, len(l.rows)-1)][0]):
 		return fmt.Errorf("line %d: the file looks like YAML; want CSV or JSON: convert it, for example with yq -o json", l.line)
@@ -135,8 +133,8 @@ func (l layout) doubt(o Options) error {
 		return fmt.Errorf("line %d: %.64q looks like data, not like a column's name; want a header: add one, or give its line with --header-line", l.line, header[value])
 	case l.line > 1 && len(header) > 1 && strings.HasPrefix(header[1], " "): // Such as "Smith, Ann" below "name".
 		return fmt.Errorf("line %d: this could be the header or a row of one column; want --header-line with the header's line", l.line)
-	case l.gap && len(l.rows) > 2 && !hasData(1) && hasData(2):
-		return fmt.Errorf("line %d: this could be the header or a title above it; want --header-line with the header's line", l.line)
+	case len(l.rows) > 2 && onlyWords(l.rows[1]) && !slices.ContainsFunc(l.rows[2:], onlyWords):
+		return fmt.Errorf("line %d: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it", l.line)
 	}
 	return nil
 }

@@ -213,7 +213,8 @@ var refusals = []struct {
 	{strings.Repeat("a", 99) + "\nb\n", Options{}, `line 1: "` + strings.Repeat("a", 64) +
 		`" is neither JSON nor a header with several columns; want --format lines for a job a line, --format csv for one column, or --delimiter`},
 	{"Ann,17\nBob,18\n", Options{}, `line 1: "17" looks like data, not like a column's name; want a header: add one, or give its line with --header-line`},
-	{"Orders, March\n\na,b\n1,2\n", Options{}, "line 1: this could be the header or a title above it; want --header-line with the header's line"},
+	{"Orders, March\n\na,b\n1,2\n", Options{}, "line 1: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it"},
+	{"item,weight\n-,kg\nx,2\n", Options{}, "line 1: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it"},
 	{"name\nSmith, Ann\nDoe, Bob\n", Options{}, "line 2: this could be the header or a row of one column; want --header-line with the header's line"},
 	{"a;b,c\nx;1,5\n", Options{}, "line 1: both ',' and ';' could separate the columns; want --delimiter"},
 	{"a\",b\nc,d\ne,f\n", Options{}, "line 1" + noHeader},
