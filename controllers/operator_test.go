@@ -205,7 +205,9 @@ func (o *running) wrote(verb string, object any) bool {
 	return true
 }
 
-// pass moves the operator's clock on. The operator notices at its next reconcile.
+// pass moves the operator's clock on. The operator notices at its next reconcile. A reconcile that is under way
+// keeps the earlier time, and dates its status write by it. So a test that depends on when the next write of
+// counts is due calls quiet instead.
 func (o *running) pass(d time.Duration) { o.clock.SetTime(o.clock.Now().Add(d)) }
 
 // countInterval is how long the operator may keep a status whose counts alone
@@ -214,7 +216,8 @@ const countInterval = 5 * time.Second
 
 // quiet waits until the operator is at rest, and returns how much it wrote until
 // then. At rest means that it reconciled every object from beginning to end, with
-// all in its cache that the API server has, and wrote nothing.
+// all in its cache that the API server has, and wrote nothing. Afterwards a write of
+// counts is due at once, and every reconcile has the present time.
 func quiet(t *testing.T, o *running) int64 {
 	t.Helper()
 	for range 100 {

@@ -115,6 +115,7 @@ func TestScaleDownWaitsForASilentProducer(t *testing.T) {
 	o, _ := operator(t, ns)
 	pool, producer, _ := held(t, ns, 1, 0)
 	waitForActivity(t, o, pool, "1 busy, 1 idle")
+	quiet(t, o) // a pending write would delay that of the silence
 	asked := producer.Asked()
 	eventually(t, "the operator to hear of the producer, by a clock that stands still", func(c *complaints) {
 		assert.Greater(c, producer.Asked(), asked+1)

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/control/controltest"
 )
 
@@ -48,11 +49,16 @@ func TestProducerWithoutPoolsCountsItsJobs(t *testing.T) {
 	activeProducer(t, ns, "jobs-0", port)
 	waitForJobs(t, o, producer, &v1alpha1.JobCounts{Waiting: 3})
 
-	o.pass(countInterval)
-	program.SetDead(62)
-	eventually(t, "a write without an event of the API server", func(c *complaints) {
+	// On a stalled machine the producer counts as silent, and that takes the one write that is due. The check then starts again.
+	dead := 0
+	eventually(t, "a write of the new counts", func(c *complaints) {
+		before := quiet(t, o)
+		dead++
+		program.SetDead(dead)
+		await.True(t, "a write without an event of the API server", func() bool { return o.all.Load() > before })
+		reconcileAll(t, o)
 		read(t, ns, "jobs", producer)
-		assert.Equal(c, &v1alpha1.JobCounts{Waiting: 3, Dead: 62}, producer.Status.Jobs)
+		assert.Equal(c, &v1alpha1.JobCounts{Waiting: 3, Dead: int64(dead)}, producer.Status.Jobs)
 	})
 	writes, asked := o.statuses.Load(), program.Asked()
 	program.Wait(4)
