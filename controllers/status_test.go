@@ -55,3 +55,22 @@ func TestStatusIsWrittenWithoutFieldsThatTheInstalledCRDLacks(t *testing.T) {
 	require.Equal(t, 3, write(status(2, 3)), "the CRD may have been upgraded")
 	require.Zero(t, write(status(2, 4)))
 }
+
+// A webhook that hangs can hold a reconcile for longer than the operator waits for its cache.
+func TestWaitForTheCacheOutlastsASlowReconcile(t *testing.T) {
+	t.Parallel()
+	stale := newPool(namespace(t), "pool", "jobs", 2)
+	create(t, stale)
+	var answers apply.Answers
+	began := time.Now()
+	status := v1alpha1.WorkerPoolStatus{ObservedGeneration: 1}
+	require.NoError(t, answers.Status(t.Context(), api, stale, v1alpha1.WorkerPoolKind, &stale.Status, &status, began))
+
+	ended := began.Add(30 * time.Second)
+	require.Equal(t, 10*time.Second, answers.Behind(stale, ended))
+	require.Equal(t, time.Second, answers.Behind(stale, ended.Add(9*time.Second)))
+	var current v1alpha1.WorkerPool
+	read(t, stale.Namespace, stale.Name, &current)
+	require.Zero(t, answers.Behind(&current, ended.Add(9*time.Second)), "the cache has caught up")
+	require.Zero(t, answers.Behind(stale, ended.Add(10*time.Second)), "etcd may have been restored")
+}

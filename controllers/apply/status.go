@@ -95,20 +95,29 @@ func (a *Answers) Status(ctx context.Context, c client.Client, owner client.Obje
 // statusWrite is a write of a status, and the resource version that the object got by it.
 type statusWrite struct {
 	version string
-	at      time.Time
+	at      time.Time // when its reconcile began
+	missed  time.Time // when the cache was first found without the version; zero until then
 }
 
 // catchUpLimit bounds the wait for the cache. After a restore of etcd, it may never show the version.
+// The wait does not count from statusWrite.at, since a slow reconcile would use it up before it writes.
 const catchUpLimit = 10 * time.Second
 
 // Behind returns how long to wait for the cache if it shows an owner from before the last write of its status, and otherwise
 // 0. A status that follows from an older one would repeat its Events, and lose its messages and transition times.
 func (a *Answers) Behind(cached client.Object, now time.Time) time.Duration {
-	last := a.lastStatus(cached)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	key := client.ObjectKeyFromObject(cached)
+	last := a.statuses[key]
 	if order, err := resourceversion.CompareResourceVersion(cached.GetResourceVersion(), last.version); err != nil || order >= 0 {
 		return 0
 	}
-	return max(last.at.Add(catchUpLimit).Sub(now), 0)
+	if last.missed.IsZero() {
+		last.missed = now
+		a.statuses[key] = last
+	}
+	return max(last.missed.Add(catchUpLimit).Sub(now), 0)
 }
 
 // detailInterval is the least time between a write of a status and one that changes only details.
