@@ -168,8 +168,8 @@ func (c *Client) DeadLetters(ctx context.Context, limit int) (letters []DeadLett
 	return letters, r.GetMore(), nil
 }
 
-// Redrive gives a dead letter all its attempts again. It returns ErrNoDeadLetter
-// where there is none.
+// Redrive puts a dead letter or a delayed job at the end of the backlog. A dead letter gets all its
+// attempts again. Redrive returns ErrNoDeadLetter when the job is neither dead nor delayed.
 func (c *Client) Redrive(ctx context.Context, id string) error {
 	if _, err := call(ctx, c.api.Redrive, &controlpb.RedriveRequest{JobId: id}); err != nil {
 		return c.failed("redrive job "+Cut(id, maxText), notFound(err, ErrNoDeadLetter))

@@ -38,8 +38,9 @@ type Source interface {
 	Explain(ctx context.Context, id string) (Job, error)
 	// DeadLetters lists at most limit, the oldest first.
 	DeadLetters(ctx context.Context, limit int) ([]DeadLetter, error)
-	// Redrive and Drop return ErrNoDeadLetter where there is none.
+	// Redrive returns ErrNoDeadLetter when the job is neither dead nor delayed.
 	Redrive(ctx context.Context, id string) error
+	// Drop returns ErrNoDeadLetter when the job is not dead.
 	Drop(ctx context.Context, id string) error
 }
 

@@ -1604,7 +1604,7 @@ func (x *DeadLetter) GetPayloadBytes() uint64 {
 
 type RedriveRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// MessageID of the dead letter, 1 to 65,536 bytes long.
+	// MessageID of the dead letter or delayed job, 1 to 65,536 bytes long.
 	JobId         string `protobuf:"bytes,1,opt,name=job_id,json=jobId,proto3" json:"job_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -73,7 +73,8 @@ type ControlClient interface {
 	Explain(ctx context.Context, in *ExplainRequest, opts ...grpc.CallOption) (*ExplainResponse, error)
 	// ListDeadLetters lists dead jobs, the oldest first.
 	ListDeadLetters(ctx context.Context, in *ListDeadLettersRequest, opts ...grpc.CallOption) (*ListDeadLettersResponse, error)
-	// Redrive gives a dead letter all its attempts again.
+	// Redrive puts a dead letter or a delayed job at the end of the backlog. A
+	// dead letter gets all its attempts again.
 	Redrive(ctx context.Context, in *RedriveRequest, opts ...grpc.CallOption) (*RedriveResponse, error)
 	// Drop forgets a dead letter.
 	Drop(ctx context.Context, in *DropRequest, opts ...grpc.CallOption) (*DropResponse, error)
@@ -232,7 +233,8 @@ type ControlServer interface {
 	Explain(context.Context, *ExplainRequest) (*ExplainResponse, error)
 	// ListDeadLetters lists dead jobs, the oldest first.
 	ListDeadLetters(context.Context, *ListDeadLettersRequest) (*ListDeadLettersResponse, error)
-	// Redrive gives a dead letter all its attempts again.
+	// Redrive puts a dead letter or a delayed job at the end of the backlog. A
+	// dead letter gets all its attempts again.
 	Redrive(context.Context, *RedriveRequest) (*RedriveResponse, error)
 	// Drop forgets a dead letter.
 	Drop(context.Context, *DropRequest) (*DropResponse, error)
