@@ -119,7 +119,7 @@ type JobState struct {
 }
 
 // Explain tells where a job of a producer endpoint is. It returns
-// ErrUnknownJob for one that the controller does not hold: it was never
+// ErrUnknownJob if the controller does not hold the job: it was never
 // accepted, or is done. While the controller loads its queue, Explain waits.
 func Explain(ctx context.Context, producer *actor.PID, messageID string) (JobState, error) {
 	state, err := query(ctx, producer, func(p *core.Producer, _ time.Duration) (JobState, error) {

@@ -108,8 +108,8 @@ func (p *Producer) requeueAll(now time.Duration, b *binding, why Reason) {
 // leaving, the job is charged or becomes a suspect. Every other end is an interruption.
 //
 // A job can cause its interruptions too: the kubelet kills a pod that fills its disk, and a job may
-// be longer than any drain. So a job whose pod was killed becomes a suspect, and so does one that
-// is interrupted very often. It is charged only once it runs alone.
+// be longer than any drain. So a job becomes a suspect if its pod was killed, or if it is
+// interrupted very often. It is charged only once it runs alone.
 func (p *Producer) requeueLost(now time.Duration, b *binding, j *Job, why Reason, alone bool) {
 	vanished := why == ReasonGone || why == ReasonReplaced
 	died := (vanished || why == ReasonStopped) && !b.draining
