@@ -101,6 +101,12 @@ linters:
           files: ["${base-path}/job/**", "!$test"]
           allow:
             - $gostd
+        client:
+          list-mode: strict
+          files: ["${base-path}/internal/client/**", "!$test"]
+          allow:
+            - $gostd
+            - github.com/workpull/operator/job
         podenv:
           # Both sides import it, so that it must bring nothing along.
           files: ["${base-path}/runtime/podenv/**"]

@@ -305,6 +305,10 @@ bench-product: build postgres-setup languages-setup ## Measure jobs from submiss
 	mkdir -p .bench
 	cd bench && go run ./product -dir $(CURDIR)/.bench -run '$(BENCH)' -out $(CURDIR)/.bench/product.jsonl
 
+.PHONY: bench-submit
+bench-submit: ## Measure the time and the memory of kubectl workpull submit for large files
+	go test -run '^$$' -bench Submit -benchtime 1x -count 3 -timeout 30m ./cmd/kubectl-workpull
+
 .PHONY: bench-workpull
 bench-workpull: ## Measure the pattern: a table, and .bench/workpull.jsonl
 	cd bench && go run ./workpull -out $(CURDIR)/.bench/workpull.jsonl
@@ -414,11 +418,13 @@ RUN ?= .
 E2E_RELEASE := $(CURDIR)/build/e2e-release/v0.0.0-e2e
 export E2E_RELEASE
 
-# What the gate runs: installations from the checkout and from a release, jobs, the death and the removal of workers.
+# What the gate runs: installations from the checkout and from a release, jobs, the death and the removal of workers,
+# and the plug-in.
 SMOKE := TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestRejectedJobIsTriedAgain \
   TestKilledWorkerLosesNothing TestDeletedWorkerFinishesItsJob TestPoolRisesFromZeroAndReturns \
   TestNewTemplateStopsNoLongJob TestDrainWaitsForALongJob TestRelease TestImageWithoutRegistryIsFound \
-  TestDeletedHandlerFinishesItsJob TestCrashedHandlerGetsItsJobAgain TestExitCodesDecideAndOrphansAreReaped
+  TestDeletedHandlerFinishesItsJob TestCrashedHandlerGetsItsJobAgain TestExitCodesDecideAndOrphansAreReaped \
+  TestDeadJobsAreRedrivenByReason
 empty :=
 space := $(empty) $(empty)
 

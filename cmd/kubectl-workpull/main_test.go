@@ -30,6 +30,8 @@ func TestMain(m *testing.M) {
 		main()
 	case "worker":
 		worker.Main(work)
+	case "mailer":
+		worker.Main(mail)
 	default:
 		os.Exit(m.Run())
 	}
@@ -46,14 +48,20 @@ func work(ctx context.Context, job *worker.Job) error {
 const runWorker = `--run=mailers=TEST_ROLE=worker "$TEST_PROGRAM"; exit $?`
 
 // project returns a folder with a Producer and a pool that has these fields.
-func project(t *testing.T, fields string) string {
+func project(t testing.TB, fields string) string {
+	t.Helper()
+	return projectWith(t, "", fields)
+}
+
+// projectWith also takes fields of the Producer.
+func projectWith(t testing.TB, producerFields, fields string) string {
 	t.Helper()
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "all.yaml"), []byte(`
 apiVersion: workpull.dev/v1alpha1
 kind: Producer
 metadata: {name: jobs}
-spec: {queue: {memory: {}}}
+spec: {queue: {memory: {}}, `+producerFields+`}
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool
@@ -64,14 +72,14 @@ spec: {producerRef: {name: jobs}, template: {spec: {containers: [{name: worker, 
 
 // plugin is a running `kubectl workpull dev`.
 type plugin struct {
-	t       *testing.T
+	t       testing.TB
 	command *exec.Cmd
 	logFile string
 	status  atomic.Pointer[dev.Status]
 	ended   chan struct{}
 }
 
-func start(t *testing.T, dir string, flags ...string) *plugin {
+func start(t testing.TB, dir string, flags ...string) *plugin {
 	t.Helper()
 	self, err := os.Executable()
 	require.NoError(t, err)

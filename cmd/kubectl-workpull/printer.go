@@ -100,7 +100,7 @@ func (p *printer) waiting(subject, cause string) {
 	}
 	p.mu.Unlock()
 	if tell {
-		p.note("%s%s", subject, cell(cause, 300))
+		p.note("%s", cell(subject+cause, 400))
 	}
 }
 

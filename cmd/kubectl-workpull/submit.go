@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"strings"
 	"time"
 
@@ -94,9 +95,11 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 		return err
 	}
 	defer spool.Close()
-	record, err := submit.OpenRecord(spool, p.Key, f.restart)
-	if err != nil && spool.Jobs > 1 {
-		f.note("Warning: after a cut, this run cannot be continued: %v", err)
+	record := submit.NewRecord(spool)
+	if len(f.files) > 0 {
+		if err := record.Open(spool, p.Key, f.restart); err != nil {
+			f.note("Warning: after a cut, this run cannot be continued: %v", err)
+		}
 	}
 	ctx = untilSignal(ctx)
 	defer context.AfterFunc(ctx, func() { f.note("Stopping after the current request. Press Ctrl-C again to stop at once.") })()
@@ -130,22 +133,34 @@ func (f *submitFlags) send(ctx context.Context, p *site.Producer, run *submit.Ru
 				f.note("Warning: %s: %s", where, cell(warning, 500))
 			}
 		}
+		if o.Status == http.StatusConflict { // the producer's advice has routes
+			o.Wanted = "a new id, or kubectl workpull redrive for a dead job"
+		}
 		switch {
 		case o.Problem != "":
 			f.object(refusedJob{Line: line, ID: id, Refusal: &o.Refusal})
 			f.text("  %s  %d  %s", where, o.Status, describeRefusal(&o.Refusal))
+		case line == 0 && o.Known:
+			f.object(map[string]any{"id": id, "known": true})
+			f.text("%s is known already, so there is no new job", where)
 		case line == 0:
-			f.object(map[string]string{"id": id})
-			f.text("%s", where)
+			f.object(map[string]any{"id": id})
+			f.text("%s accepted", where)
 		}
 	}
 	err = run.Send(ctx)
 	if warnings > mostShown {
 		f.note("Warning: there are %d more warnings.", warnings-mostShown)
 	}
-	f.summarize(t, err == nil)
-	if err != nil && t.Accepted > 0 {
+	if len(f.files) > 0 {
+		f.summarize(t, err == nil)
+	}
+	switch _, final := errors.AsType[client.Final](err); {
+	case err == nil, final && t.Accepted == 0:
+	case len(f.files) > 0:
 		return fmt.Errorf("%w; run the same command to continue", err)
+	default:
+		return fmt.Errorf("%w; the job may be accepted, so try again with --id %s", err, shellWord(f.options.ID))
 	}
 	if err != nil || !f.wait || t.Accepted == 0 {
 		return err

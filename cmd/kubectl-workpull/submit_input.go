@@ -75,8 +75,9 @@ func (f *submitFlags) readOne(data string) (*submit.Spool, error) {
 		}
 	}
 	mediaType, _ := json.Marshal(cmp.Or(f.mediaType, mediaTypeOf(payload))) // a string has a JSON form
+	f.options.ID = cmp.Or(f.options.ID, strings.ToLower(rand.Text()))
 	jobs := []jobfile.Job{{
-		ID:      cmp.Or(f.options.ID, strings.ToLower(rand.Text())),
+		ID:      f.options.ID,
 		Members: fmt.Appendf(nil, `"contentType":%s,"base64":%q`, mediaType, base64.StdEncoding.EncodeToString(payload)),
 	}}
 	if !utf8.ValidString(f.prefix + jobs[0].ID) {

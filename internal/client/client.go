@@ -57,6 +57,7 @@ type Refusal struct {
 	Wanted  string `json:"wanted,omitempty"`
 
 	retryAfter time.Duration
+	foreign    bool // it is not from a producer
 }
 
 func (r *Refusal) Error() string {
@@ -71,10 +72,10 @@ func (r *Refusal) Temporary() bool {
 	return r.Status == http.StatusTooManyRequests || r.Status >= http.StatusBadGateway && r.Status <= http.StatusGatewayTimeout
 }
 
-// Refused reports whether an error is a Refusal with this status.
+// Refused reports whether the producer itself has answered with this status.
 func Refused(err error, status int) bool {
 	refusal, ok := errors.AsType[*Refusal](err)
-	return ok && refusal.Status == status
+	return ok && refusal.Status == status && !refusal.foreign
 }
 
 // Answer is a response with its whole body.
@@ -123,7 +124,7 @@ func (a *Answer) Err() error {
 	}
 	r := new(Refusal)
 	if json.Unmarshal(a.Body, r) != nil || r.Problem == "" || r.Wanted == "" {
-		r.Problem, r.Wanted = a.foreign(), ""
+		r.Problem, r.Wanted, r.foreign = a.foreign(), "", true
 	} else if a.Status == http.StatusMethodNotAllowed || a.Status == http.StatusNotFound && isUnknownPath(r.Problem) {
 		return Final{ErrTooOld}
 	}

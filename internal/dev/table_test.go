@@ -12,14 +12,14 @@ import (
 func TestStatusAsJSON(t *testing.T) {
 	process := ProcessStatus{Name: "n", State: Busy, PID: 7, Restarts: 1}
 	text, err := json.Marshal(Status{
-		Producers: []ProducerStatus{{process, "url", &Jobs{Waiting: 1, Running: 2, Delayed: 3, Dead: 4, Done: 5}}},
-		Pools:     []PoolStatus{{"w", 2, "MaxReplicas", "Why.", []WorkerStatus{{process, "u", []string{"a"}}}}},
+		Producers: []ProducerStatus{{process, "url", "dir", 9004, &Jobs{Waiting: 1, Running: 2, Delayed: 3, Dead: 4, Done: 5}}},
+		Pools:     []PoolStatus{{"w", "n", true, 2, "MaxReplicas", "Why.", []WorkerStatus{{process, "u", []string{"a"}}}}},
 	})
 	require.NoError(t, err)
 	require.JSONEq(t, `{
-		"producers": [{"name": "n", "state": "Busy", "pid": 7, "restarts": 1, "url": "url",
+		"producers": [{"name": "n", "state": "Busy", "pid": 7, "restarts": 1, "url": "url", "queueDir": "dir", "controlPort": 9004,
 			"jobs": {"waiting": 1, "running": 2, "delayed": 3, "dead": 4, "done": 5}}],
-		"pools": [{"name": "w", "desired": 2, "limitedBy": "MaxReplicas", "message": "Why.",
+		"pools": [{"name": "w", "producer": "n", "suspended": true, "desired": 2, "limitedBy": "MaxReplicas", "message": "Why.",
 			"workers": [{"name": "n", "state": "Busy", "pid": 7, "restarts": 1, "uid": "u", "running": ["a"]}]}]}`, string(text))
 }
 

@@ -21,17 +21,19 @@ type Record struct {
 	file  *os.File // nil if the record is only in memory
 }
 
-// OpenRecord opens the record of these jobs for one producer, or with fresh starts it again. After an
-// error, the record still works, but is not stored.
-func OpenRecord(s *Spool, producer string, fresh bool) (*Record, error) {
-	r := &Record{marks: make([]byte, s.Jobs)}
+// NewRecord returns a record without accepted jobs, which is only in memory.
+func NewRecord(s *Spool) *Record { return &Record{marks: make([]byte, s.Jobs)} }
+
+// Open stores the record from now on. Unless fresh is set, it loads that of an earlier run with the
+// same jobs and producer. After an error, the record still works.
+func (r *Record) Open(s *Spool, producer string, fresh bool) error {
 	dir, err := os.UserCacheDir()
 	if err != nil {
-		return r, err
+		return err
 	}
 	dir = filepath.Join(dir, "kubectl-workpull")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return r, err
+		return err
 	}
 	flags := os.O_RDWR | os.O_CREATE
 	if fresh {
@@ -39,12 +41,12 @@ func OpenRecord(s *Spool, producer string, fresh bool) (*Record, error) {
 	}
 	sum := sha256.Sum256(s.digest.Sum([]byte(producer)))
 	if r.file, err = os.OpenFile(filepath.Join(dir, fmt.Sprintf("submit-%x", sum[:16])), flags, 0o600); err != nil {
-		return r, err
+		return err
 	}
 	if _, err := r.file.ReadAt(r.marks, 0); err != nil && !errors.Is(err, io.EOF) {
-		return r, err
+		return err
 	}
-	return r, nil
+	return nil
 }
 
 // store writes the marks of the jobs from one index to another.

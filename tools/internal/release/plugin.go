@@ -61,6 +61,7 @@ func (b builder) writeKrewManifest(platforms []platform) error {
 			"homepage":         "https://" + module,
 			"shortDescription": "Work with Workpull's Producers and WorkerPools",
 			"description": "Workpull runs elastic pools of workers on Kubernetes.\n" +
+				"The plug-in submits, lists and repairs jobs, and pauses pools.\n" +
 				"`kubectl workpull dev` runs its manifests on your machine, without a cluster.\n",
 			"platforms": archives,
 		},

@@ -1,0 +1,141 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/job"
+)
+
+// exchange is one request, as "METHOD URI BODY", and its answer. The status 0 is a broken connection.
+type exchange struct {
+	request string
+	status  int
+	body    string
+}
+
+// script stands for a producer, and for what may be between it and the client. It repeats its last exchange.
+type script struct {
+	t    *testing.T
+	left []exchange
+}
+
+func (s *script) RoundTrip(r *http.Request) (*http.Response, error) {
+	body, err := io.ReadAll(r.Body)
+	require.NoError(s.t, err)
+	e := s.left[0]
+	if len(s.left) > 1 {
+		s.left = s.left[1:]
+	}
+	require.Equal(s.t, e.request, strings.Join(strings.Fields(r.Method+" "+r.URL.RequestURI()+" "+string(body)), " "))
+	if e.status == 0 {
+		return nil, io.ErrUnexpectedEOF
+	}
+	w := httptest.NewRecorder()
+	if strings.HasPrefix(e.body, `{"line"`) {
+		w.Header().Set("Content-Type", "application/x-ndjson")
+	}
+	if e.status == http.StatusFound {
+		w.Header().Set("Location", "https://example.com/login")
+	}
+	w.WriteHeader(e.status)
+	_, err = w.WriteString(e.body)
+	return w.Result(), err
+}
+
+func scripted(t *testing.T, exchanges ...exchange) *Client {
+	return &Client{URL: "http://jobs", Transport: &script{t, exchanges}, Patience: time.Minute}
+}
+
+func TestBatchSendsOnlyUndecidedLinesAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := scripted(t,
+			exchange{"POST /v1/batch a b c d e", 0, ""},
+			exchange{"POST /v1/batch a b c d e", 502, "<html>"},
+			exchange{"POST /v1/batch a b c d e", 200, `{"line":1,"status":202}` + "\n"}, // cut before its totals
+			exchange{"POST /v1/batch a b c d e", 429, `{"line":1,"status":202,"known":true}
+				{"line":2,"status":429,"error":"full"}
+				{"line":3,"status":413,"error":"large"}
+				{"line":4,"status":400,"error":"slow upload"}
+				{"accepted":1,"refused":3,"unreadFrom":4}`},
+			exchange{"POST /v1/batch b d e", 200, `{"line":1,"status":202}
+				{"line":2,"status":202}
+				{"line":3,"status":200}
+				{"accepted":3,"refused":0}`},
+		)
+		var got [][2]int
+		require.NoError(t, c.SubmitBatch(t.Context(), [][]byte{{'a'}, {'b'}, {'c'}, {'d'}, {'e'}}, func(outcomes []Outcome) error {
+			for _, o := range outcomes {
+				got = append(got, [2]int{o.Index, o.Status})
+			}
+			return nil
+		}))
+		require.Equal(t, [][2]int{{0, 202}, {2, 413}, {1, 202}, {3, 202}, {4, 200}}, got)
+	})
+}
+
+func TestOnlyAFullBacklogOutlastsThePatience(t *testing.T) {
+	for status, want := range map[string]time.Duration{"429": time.Hour, "503": time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			c := scripted(t, exchange{"POST /v1/batch a", 422, `{"line":1,"status":` + status + `,"error":"not now"}` + "\n{}"})
+			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+			defer cancel()
+			began := time.Now()
+			require.Error(t, c.SubmitBatch(ctx, [][]byte{{'a'}}, nil))
+			require.Equal(t, want, time.Since(began))
+		})
+	}
+}
+
+func TestAnswersThatEndARequestAtOnce(t *testing.T) {
+	for want, e := range map[string]exchange{
+		"earlier release, which cannot":             {status: 404, body: `{"error":"nothing is at \"/v1/jobs/a%2F\"","wanted":"/v1/jobs"}`},
+		"runs an earlier release":                   {status: 405, body: `{"error":"method GET is not allowed","wanted":"POST"}`},
+		`job "a" not found; wanted an id`:           {status: 404, body: `{"error":"job \"a\" not found","wanted":"an id"}`},
+		`no producer answered 404 Not Found: "no"`:  {status: 404, body: "no\n"},
+		`no producer answered 200 OK: "<html>"`:     {status: 200, body: "<html>"},
+		`and points to "https://example.com/login"`: {status: 302},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			e.request = "GET /v1/jobs/%2E%2E%2Fa"
+			c := scripted(t, e)
+			c.Waiting = func(cause error) { t.Errorf("waits after %v", cause) }
+			_, err := c.Get(t.Context(), "../a")
+			require.ErrorContains(t, err, want)
+			require.Equal(t, strings.Contains(want, "release"), errors.Is(err, ErrTooOld))
+			require.Equal(t, strings.HasPrefix(want, "job"), Refused(err, http.StatusNotFound), "only the producer's 404 says that a job has ended")
+		})
+	}
+}
+
+func TestChangeAllCountsAFailedRequestAndKeepsItsPlace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := scripted(t,
+			exchange{"POST /v1/redrive?reason=a%26b", 200, `{"changed":1000,"next":"x"}`},
+			exchange{"POST /v1/redrive?after=x&reason=a%26b", 503, `{"changed":7,"error":"slow","wanted":"later"}`},
+			exchange{"POST /v1/redrive?after=x&reason=a%26b", 200, `{"changed":3}`},
+		)
+		changed, err := c.ChangeAll(t.Context(), Redrive, job.Filter{Reason: "a&b"}, func(int) {})
+		require.NoError(t, err)
+		require.Equal(t, 1010, changed)
+	})
+}
+
+func TestReasonsAddsTheParts(t *testing.T) {
+	c := scripted(t,
+		exchange{"GET /v1/reasons?limit=1000", 200, `{"reasons":[{"pattern":"a","count":5},{"pattern":"b","count":4,"id":"late","last":"2026-01-02T00:00:00Z"}],"others":1,"next":"x"}`},
+		exchange{"GET /v1/reasons?after=x&limit=1000", 200, `{"reasons":[{"pattern":"b","count":3,"id":"early","last":"2026-01-01T00:00:00Z"}]}`},
+	)
+	got, err := c.Reasons(t.Context(), job.Filter{}, 1, func(int) {})
+	require.NoError(t, err)
+	require.Equal(t, job.Reasons{Reasons: []job.Reason{{Pattern: "b", Count: 7, ID: "late", Last: time.Date(2026, 1, 2, 0, 0, 0, 0, time.UTC)}}, Others: 6}, got)
+}
