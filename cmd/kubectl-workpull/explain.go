@@ -196,7 +196,7 @@ func describePool(p site.Pool) string {
 	case p.Suspended:
 		text += ". It is paused by spec.suspend, until kubectl workpull resume."
 	case p.Decision != "":
-		text += ". " + p.Decision
+		text += ". " + p.Decision + optional(" The limit is %s.", p.LimitedBy)
 	default:
 		text += "."
 	}

@@ -30,7 +30,7 @@ func (i intake) restore(archive string) {
 	i.awaitIncarnation(deleted)
 }
 
-// These are the commands of docs/operate/backup.md. The first restore replaces a queue whose workers
+// These are the commands without the plug-in. The first restore replaces a queue whose workers
 // stay. The second replaces a corrupt queue, whose pod is not ready.
 func TestBackupAndRestore(t *testing.T) {
 	needOperator(t)
