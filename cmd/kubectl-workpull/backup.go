@@ -114,9 +114,10 @@ type metered struct {
 	err          error // client-go only logs that of a write
 }
 
-func (m *metered) Write(p []byte) (int, error) { return m.Read(p) }
+func (m *metered) Read(p []byte) (int, error)  { return m.do(p) }
+func (m *metered) Write(p []byte) (int, error) { return m.do(p) }
 
-func (m *metered) Read(p []byte) (n int, _ error) {
+func (m *metered) do(p []byte) (n int, _ error) {
 	if m.err == nil {
 		n, m.err = m.transfer(p)
 	}

@@ -42,6 +42,7 @@ wait of delayed jobs. Name the jobs, or select them as in kubectl workpull jobs.
 		Args: takes(1, -1),
 	}
 	f.selection.bind(f.cobra, "dead", "delayed")
+	f.bePatient(f.cobra)
 	return f.attach(f.cobra, jobIDs(job.Dead), f.run)
 }
 
@@ -60,6 +61,7 @@ For a selection, the command shows the number of jobs and asks.`,
 	}
 	f.selection.bind(f.cobra, "waiting", "running", "delayed", "dead")
 	f.cobra.Flags().BoolVarP(&f.yes, "yes", "y", false, "cancel the selected jobs without asking")
+	f.bePatient(f.cobra)
 	return f.attach(f.cobra, jobIDs(""), f.run)
 }
 
@@ -81,9 +83,14 @@ func (f *changeFlags) run(ctx context.Context, arguments []string) error {
 		return err
 	}
 	if len(ids) > 0 {
-		return f.changeEach(ctx, p, ids)
+		err = f.changeEach(ctx, p, ids)
+	} else {
+		err = f.changeAll(ctx, p, filter)
 	}
-	return f.changeAll(ctx, p, filter)
+	if f.unanswered.Load() && (err == nil && len(ids) == 0 || errors.Is(err, errReported)) {
+		f.note("A request without an answer may have %s jobs too.", f.done)
+	}
+	return err
 }
 
 func (f *changeFlags) changeEach(ctx context.Context, p *site.Producer, ids []string) (refused error) {
@@ -138,9 +145,10 @@ func (f *changeFlags) changeAll(ctx context.Context, p *site.Producer, filter jo
 	return err
 }
 
-// nothingSelected is an error if a text matches no job, because that is mostly a mistake.
+// nothingSelected is an error if a text matches no job, because that is mostly a mistake. It is
+// none if a request without an answer may have changed the jobs.
 func (f *changeFlags) nothingSelected(filter job.Filter) error {
-	if f.note("%s", f.selection.noMatch(filter)); f.selection.hasText() {
+	if f.note("%s", f.selection.noMatch(filter)); f.selection.hasText() && !f.unanswered.Load() {
 		return errReported
 	}
 	return nil

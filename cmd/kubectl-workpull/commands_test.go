@@ -197,25 +197,28 @@ func TestBadCommandsNameTheCauseAndChangeNothing(t *testing.T) {
 		"cancel jobs --state dead -y -n shop":      "--url and --namespace exclude each other",
 		"cancel jobs --state dead -y --url ''":     "want the URL of a producer",
 		"cancel jobs dead --url " + stranger.URL:   "no producer answers at " + stranger.URL,
-		"jobs":                                     "want kubectl workpull jobs PRODUCER",
-		"jobs mails":                               `there is no Producer "mails" in local mode; it has jobs`,
-		"jobs jobs -o yaml":                        "want table or json",
-		"pause pool/other":                         "it has mailers",
-		"submit jobs":                              "there is nothing to submit",
-		"submit jobs -f ragged.csv -f twice.csv":   "more than one -f",
-		"submit jobs -f ragged.csv":                "\n  line 4: ",
-		"submit jobs -f twice.csv --id order":      `line 4: the id "1" is also that of line 2`,
-		"submit jobs -f twice.csv --id number":     `"number"`,
-		"submit jobs -f cut.json":                  "nothing was submitted from cut.json",
-		"submit jobs -f - </dev/null":              "nothing was submitted from stdin",
-		"submit jobs -d x --id dead":               "kubectl workpull redrive for a dead job",
-		"backup jobs /dev/null":                    "not a regular file",
-		"restore jobs twice.csv":                   "not a Workpull backup",
+		"top --url http://ann:secret@127.0.0.1/?x": `--url is "http://127.0.0.1/?x"`,
+		"jobs":                                   "want kubectl workpull jobs PRODUCER",
+		"jobs mails":                             `there is no Producer "mails" in local mode; it has jobs`,
+		"jobs jobs -o yaml":                      "want table or json",
+		"pause pool/other":                       "it has mailers",
+		"submit jobs":                            "there is nothing to submit",
+		"submit jobs -f ragged.csv -f twice.csv": "more than one -f",
+		"submit jobs -f ragged.csv":              "\n  line 4: ",
+		"submit jobs -f twice.csv --id order":    `line 4: job 3 has the id "1", as job 1 in line 2 has`,
+		"submit jobs -f twice.csv --id number":   `"number"`,
+		"submit jobs -f cut.json":                "nothing was submitted from cut.json",
+		"submit jobs -f - </dev/null":            "nothing was submitted from stdin",
+		"submit jobs -d x --id dead":             "kubectl workpull redrive for a dead job",
+		"backup jobs /dev/null":                  "not a regular file",
+		"restore jobs twice.csv":                 "not a Workpull backup",
 	} {
 		out, report := p.paste(1, "kubectl workpull --url $URL "+arguments)
 		require.Contains(t, out+report, cause, arguments)
 	}
-	_, report := p.paste(1, "kubectl workpull top")
+	_, report := p.paste(0, "kubectl workpull explain jobs dead --url token@${URL#http://}")
+	require.Contains(t, report, " dead --url 127.0.0.1:")
+	_, report = p.paste(1, "kubectl workpull top")
 	require.Contains(t, report, "there is no kubeconfig")
 	require.Regexp(t, "^ID .*\ndead +dead .*\n$", p.do("jobs jobs"))
 	require.Equal(t, map[string]int{"dead": 1}, p.runs())
@@ -237,7 +240,7 @@ func TestIDsAndReasonsStayText(t *testing.T) {
 	for line := range strings.Lines(p.do("jobs jobs -o json")) {
 		var j job.Info
 		require.NoError(t, json.Unmarshal([]byte(line), &j))
-		require.Contains(t, j.Reason, reasons[j.ID][:1])
+		require.Equal(t, reasons[j.ID], j.Reason)
 		delete(reasons, j.ID)
 		require.Contains(t, p.do("explain jobs -- "+shellWord(j.ID)), j.ID+" is dead after attempt 1 of 10.")
 	}

@@ -73,16 +73,14 @@ func jobIDs(state job.State) completer {
 }
 
 // podNames offers the pods that are registered with a Producer.
-func podNames() completer {
-	return afterProducer(func(ctx context.Context, p *site.Producer, _ string) (words []string) {
-		if status, err := p.Status(ctx); err == nil {
-			for _, w := range status.Workers {
-				words = append(words, w.Pod)
-			}
+func podNames(ctx context.Context, p *site.Producer, _ string) (words []string) {
+	if status, err := p.Status(ctx); err == nil {
+		for _, w := range status.Workers {
+			words = append(words, w.Pod)
 		}
-		slices.SortFunc(words, display.ComparePods)
-		return slices.Compact(words)
-	})
+	}
+	slices.SortFunc(words, display.ComparePods)
+	return slices.Compact(words)
 }
 
 func afterProducer(words func(ctx context.Context, p *site.Producer, begun string) []string) completer {

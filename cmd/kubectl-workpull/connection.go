@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -27,6 +27,7 @@ type connection struct {
 
 	site site.Site
 	*printer
+	unanswered atomic.Bool // a request was slow or was repeated
 }
 
 // attach gives a command the shared flags and its work. Call it after the command's own flags, which
@@ -36,7 +37,6 @@ func (c *connection) attach(command *cobra.Command, complete completer, work fun
 	c.flags.SortFlags = false
 	c.flags.StringVarP(&c.output, "output", "o", "table", "`format`: table, or json for one object a line")
 	c.flags.StringVar(&c.url, "url", "", "`URL` or port of a producer in local mode, or of an intake, in place of a cluster")
-	c.flags.DurationVar(&c.retryFor, "retry-for", 2*time.Minute, "how long to wait for a producer that is unavailable")
 
 	clientcmd.BindOverrideFlags(&c.overrides, c.kubectl, clientcmd.RecommendedConfigOverrideFlags(""))
 	c.kubectl.StringVar(&c.kubeconfig, "kubeconfig", "", "")
@@ -66,6 +66,11 @@ func (c *connection) attach(command *cobra.Command, complete completer, work fun
 	return command
 }
 
+// bePatient lets a command wait for a producer that is unavailable.
+func (c *connection) bePatient(command *cobra.Command) {
+	command.Flags().DurationVar(&c.retryFor, "retry-for", 2*time.Minute, "how long to wait for a producer that is unavailable")
+}
+
 // open finds the cluster or local mode.
 func (c *connection) open(ctx context.Context) (err error) {
 	var conflict string
@@ -78,7 +83,11 @@ func (c *connection) open(ctx context.Context) (err error) {
 	case c.flags.Changed("url") && conflict != "":
 		return fmt.Errorf("--url and --%s exclude each other, because --url needs no cluster", conflict)
 	case c.flags.Changed("url"): // also an empty one, which must not lead to the cluster
-		c.site, err = site.OpenURL(ctx, c.url)
+		var first client.Client
+		if c.flags.Changed("retry-for") && c.printer != nil { // by default, a wrong URL fails at once
+			first.Patience, first.Waiting = c.retryFor, func(cause error) { c.waiting("Waiting for the producer: ", cause.Error()) }
+		}
+		c.site, err = site.OpenURL(ctx, c.url, first)
 	default:
 		rules := clientcmd.NewDefaultClientConfigLoadingRules()
 		rules.ExplicitPath = c.kubeconfig
@@ -102,6 +111,7 @@ func (c *connection) producer(ctx context.Context, argument string) (*site.Produ
 		if client.Refused(cause, http.StatusTooManyRequests) {
 			c.waiting("Waiting for room in the backlog of "+name+".", "")
 		} else {
+			c.unanswered.Store(true)
 			c.waiting("Waiting for Producer "+name+": ", cause.Error())
 		}
 	}
@@ -170,8 +180,8 @@ func (c *connection) command(words ...string) string {
 	for _, name := range []string{"url", "kubeconfig", "context", "cluster", "server", "user", "as", "namespace"} {
 		if f := c.flags.Lookup(name); f.Changed {
 			value := f.Value.String()
-			if u, err := url.Parse(value); err == nil && u.User != nil {
-				value = u.Redacted()
+			if name == "url" || name == "server" {
+				value = site.Redact(value)
 			}
 			words = append(words, "--"+name, value)
 		}

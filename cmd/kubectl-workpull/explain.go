@@ -39,6 +39,7 @@ each pool of the Producer has its number of workers.`,
 		}
 		return poolNames(ctx, c, arguments, begun)
 	}
+	f.bePatient(command)
 	return f.attach(command, complete, f.run)
 }
 

@@ -36,6 +36,7 @@ func jobsCommand() *cobra.Command {
 	command.Flags().StringVar(&f.by, "by", "", "count dead or delayed jobs by `reason`")
 	command.Flags().IntVar(&f.limit, "limit", job.DefaultLimit, "highest number of lines; 0 for all")
 	offer(command, "by", "reason")
+	f.bePatient(command)
 	return f.attach(command, nothing, f.run)
 }
 

@@ -25,7 +25,7 @@ their pool replaces them. For a pod that has not registered yet, use its UID.`,
 		Args:    takes(2, -1),
 	}
 	command.Flags().Bool("wait", false, "return when the pods hold no job")
-	return c.attach(command, podNames(), func(ctx context.Context, arguments []string) error {
+	return c.attach(command, afterProducer(podNames), func(ctx context.Context, arguments []string) error {
 		return c.forPods(ctx, arguments, c.passOn("retire", "wait"))
 	})
 }
@@ -38,7 +38,7 @@ func releaseCommand() *cobra.Command {
 		Example: "  kubectl workpull release mails mailers-1",
 		Args:    takes(2, -1),
 	}
-	return c.attach(command, podNames(), func(ctx context.Context, arguments []string) error {
+	return c.attach(command, afterProducer(podNames), func(ctx context.Context, arguments []string) error {
 		return c.forPods(ctx, arguments, c.passOn("release"))
 	})
 }
@@ -75,7 +75,9 @@ func (c *connection) runStock(ctx context.Context, p *site.Producer, words []str
 				failure = cause
 				continue
 			}
-			if c.text("%s", scanner.Text()); scanner.Text() != "" {
+			if strings.HasPrefix(scanner.Text(), "Warning: ") {
+				c.note("%s", scanner.Text())
+			} else if c.text("%s", scanner.Text()); scanner.Text() != "" {
 				c.object(map[string]string{"message": scanner.Text()})
 			}
 		}

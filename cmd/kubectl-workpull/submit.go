@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -17,20 +19,22 @@ import (
 	"github.com/workpull/operator/internal/submit"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer"
 )
 
 // mostShown is how many warnings and dead jobs of a run are printed for people.
 const mostShown = 10
 
-var errLost = errors.New("the producer has restarted and its queue is in memory, so jobs that count as done may be lost")
+// freshRecord is how long the same command continues a run that was cut. Later it may be tomorrow's run of the same file.
+const freshRecord = 12 * time.Hour
 
 type submitFlags struct {
 	connection
-	files, data       []string
-	options           jobfile.Options
-	prefix, mediaType string
-	wait, restart     bool
-	in                func() io.Reader
+	files, data           []string
+	options               jobfile.Options
+	prefix, mediaType     string
+	wait, resume, restart bool
+	in                    func() io.Reader
 }
 
 func submitCommand() *cobra.Command {
@@ -40,7 +44,7 @@ func submitCommand() *cobra.Command {
 		Short: "Submit one job, or the jobs of a file",
 		Long: `Submit one job, or the jobs of a file of any size: CSV with a header, JSON lines,
 a JSON array, or lines of POST /v1/batch. A row of CSV becomes a JSON object of
-strings. A file with a bad line submits nothing.
+strings. If a line cannot be read, nothing is submitted.
 
 The command waits for room in the backlog. After a cut, run it again: it continues
 where it stopped. The exit status is 1 if a job is refused, or with --wait is dead.`,
@@ -56,6 +60,7 @@ where it stopped. The exit status is 1 if a job is refused, or with --wait is de
 	flags.StringVar(&f.options.ID, "id", "", "with -f, the `column` or field that has each job's id; with -d, the id")
 	flags.StringVar(&f.prefix, "id-prefix", "", "`text` to put before each id")
 	flags.BoolVar(&f.wait, "wait", false, "wait until each job is done or dead")
+	flags.BoolVar(&f.resume, "continue", false, "continue a run that was cut more than 12 hours ago")
 	flags.BoolVar(&f.restart, "restart", false, "begin at the first job, although an earlier run of these jobs was cut")
 	flags.StringVar(&f.options.Format, "format", "", "`format` of the file: csv, json, batch or lines (default: detected)")
 	flags.StringVar(&f.options.Encoding, "encoding", "", "`name` of the file's encoding, such as windows-1252 (default: UTF-8 or UTF-16)")
@@ -63,6 +68,8 @@ where it stopped. The exit status is 1 if a job is refused, or with --wait is de
 	flags.IntVar(&f.options.HeaderLine, "header-line", 0, "`number` of the line that has the header of CSV (default: detected)")
 	flags.StringVar(&f.mediaType, "content-type", "", "media `type` of the payload of -d (default: JSON or text, if it is that)")
 	offer(command, "format", "csv", "json", "batch", "lines")
+	command.MarkFlagsMutuallyExclusive("continue", "restart")
+	f.bePatient(command)
 	return f.attach(command, nothing, f.run)
 }
 
@@ -95,19 +102,28 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 		return err
 	}
 	defer spool.Close()
-	record := submit.NewRecord(spool)
-	if len(f.files) > 0 {
-		if err := record.Open(spool, p.Key, f.restart); err != nil {
-			f.note("Warning: after a cut, this run cannot be continued: %v", err)
-		}
+	before, err := p.Status(ctx)
+	if err != nil {
+		return err
+	}
+	record, err := f.openRecord(spool, p, before)
+	if err != nil {
+		return err
 	}
 	ctx = untilSignal(ctx)
 	defer context.AfterFunc(ctx, func() { f.note("Stopping after the current request. Press Ctrl-C again to stop at once.") })()
-	run := &submit.Run{Client: &p.Client, Spool: spool, Record: record}
-	cut := f.send(ctx, p, run)
+	run, began := &submit.Run{Client: &p.Client, Spool: spool, Record: record}, time.Now()
+	if err = f.send(ctx, run); err == nil && f.wait && run.Totals.Accepted > 0 {
+		err = f.await(ctx, p, run, began)
+	}
 	f.object(run.Totals)
-	if err := errors.Join(cut, record.Close(cut != nil && !errors.Is(cut, errLost))); err != nil {
+	if err := errors.Join(err, record.Close(err != nil)); err != nil {
 		return err
+	}
+	if f.wait {
+		if after, err := p.Status(ctx); err == nil && queueKey(p, after) != queueKey(p, before) {
+			return errors.New("the producer has restarted and its queue is not durable, so jobs that count as done may be lost")
+		}
 	}
 	if run.Totals.Refused+run.Totals.Dead > 0 {
 		return errReported
@@ -115,18 +131,45 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 	return nil
 }
 
-// send submits the jobs, waits for them if it should, and prints what has happened.
-func (f *submitFlags) send(ctx context.Context, p *site.Producer, run *submit.Run) error {
-	began, t, warnings := time.Now(), &run.Totals, 0
-	before, err := p.Status(ctx)
-	if err != nil {
-		return err
+// queueKey changes when a producer may have lost its jobs.
+func queueKey(p *site.Producer, s *producer.Status) string {
+	if p.Ephemeral || s.Queue == podenv.QueueMemory {
+		return fmt.Sprint(p.Key, s.Since.UnixNano(), s.Lost)
 	}
+	return p.Key
+}
+
+// openRecord returns the record of a file's jobs, which an earlier run may have begun.
+func (f *submitFlags) openRecord(spool *submit.Spool, p *site.Producer, status *producer.Status) (*submit.Record, error) {
+	record := submit.NewRecord(spool)
+	if len(f.files) == 0 {
+		return record, nil
+	}
+	dir, err := p.Dir, error(nil)
+	if dir == "" {
+		dir, err = os.UserCacheDir()
+	}
+	if err == nil {
+		err = record.Open(spool, filepath.Join(dir, "kubectl-workpull"), queueKey(p, status), f.restart)
+	}
+	if err != nil {
+		f.note("Warning: after a cut, this run cannot be continued: %v", err)
+	}
+	if jobs, last := record.Accepted(); jobs > 0 && time.Since(last) > freshRecord && !f.resume {
+		return nil, errors.Join(record.Close(true), fmt.Errorf("a run of the same jobs was cut %s, after %d of %d: "+
+			"add --continue to skip those, or --restart to send all", ago(last), jobs, spool.Jobs))
+	}
+	return record, nil
+}
+
+// send submits the jobs, and prints what has happened.
+func (f *submitFlags) send(ctx context.Context, run *submit.Run) error {
+	t, warnings := &run.Totals, 0
 	run.Progress = func() { f.progress(t.Accepted+t.Refused, t.Jobs, "submitted") }
 	run.Answered = func(line int, id string, o client.Outcome) {
 		where := cell(id, idWidth)
 		if line > 0 {
-			where = fmt.Sprint("line ", line)
+			where = fmt.Sprintf("line %d  %s", line, where)
 		}
 		for _, warning := range o.Warnings {
 			if warnings++; warnings <= mostShown {
@@ -148,7 +191,7 @@ func (f *submitFlags) send(ctx context.Context, p *site.Producer, run *submit.Ru
 			f.text("%s accepted", where)
 		}
 	}
-	err = run.Send(ctx)
+	err := run.Send(ctx)
 	if warnings > mostShown {
 		f.note("Warning: there are %d more warnings.", warnings-mostShown)
 	}
@@ -162,16 +205,7 @@ func (f *submitFlags) send(ctx context.Context, p *site.Producer, run *submit.Ru
 	default:
 		return fmt.Errorf("%w; the job may be accepted, so try again with --id %s", err, shellWord(f.options.ID))
 	}
-	if err != nil || !f.wait || t.Accepted == 0 {
-		return err
-	}
-	if err := f.await(ctx, p, run, began); err != nil {
-		return fmt.Errorf("%w; the jobs are still submitted", err)
-	}
-	if after, err := p.Status(ctx); err == nil && after.Queue == podenv.QueueMemory && (!after.Since.Equal(before.Since) || after.Lost != before.Lost) {
-		return errLost
-	}
-	return nil
+	return err
 }
 
 func (f *submitFlags) summarize(t *submit.Totals, complete bool) {
@@ -203,7 +237,7 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 		}
 	}
 	if err := run.Wait(ctx); err != nil {
-		return err
+		return fmt.Errorf("%w; the jobs are still submitted", err)
 	}
 	if t.Dead == 0 {
 		f.text("%d done in %s", t.Done, since(began))

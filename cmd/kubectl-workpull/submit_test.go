@@ -38,22 +38,25 @@ func TestACutSubmitContinuesWithoutAJobTwice(t *testing.T) {
 	require.NoError(t, err)
 	require.ErrorContains(t, cut.Wait(), "exit status 130")
 	require.Contains(t, string(rest), "run the same command to continue")
-	require.Regexp(t, "^  line 1501  413  .*\n1200 accepted, 1 refused, 299 left\n$", out.String())
+	require.Regexp(t, "^  line 1501  1500-\\w+  413  .*\n1200 accepted, 1 refused, 299 left\n$", out.String())
 
 	p.do("resume jobs")
 	p.awaitJobs(dev.Jobs{Done: 1200})
 	p.restartProducer()
-	text, notes := p.paste(1, line+" --wait")
-	require.Regexp(t, `^  line 1501  413  .*\n1499 accepted, 1 refused\n1499 done in \w+\n$`, text)
+	records := filepath.Join(p.command.Dir, ".workpull", "jobs", "kubectl-workpull", "*")
+	_, notes := p.paste(1, "touch -t 202601010000 "+records+"; "+line)
+	require.Contains(t, notes, "after 1200 of 1500: add --continue")
+	text, notes := p.paste(1, line+" --continue --wait")
+	require.Regexp(t, `^  line 1501  1500-\w+  413  .*\n1499 accepted, 1 refused\n1499 done in \w+\n$`, text)
 	require.Contains(t, notes, "1200 of them were accepted in an earlier run")
 	runs := p.runs()
 	require.Len(t, runs, 1499)
 	for id, n := range runs {
 		require.Equal(t, 1, n, id)
 	}
-	records, err := filepath.Glob(filepath.Join(p.command.Dir, ".cache", "*", "*"))
+	left, err := filepath.Glob(records)
 	require.NoError(t, err)
-	require.Empty(t, records)
+	require.Empty(t, left)
 }
 
 func TestOneJobKeepsItsBytes(t *testing.T) {

@@ -67,11 +67,11 @@ func (f *topFlags) run(ctx context.Context, arguments []string) error {
 		return nil
 	}
 	for screen := console.New(f.out); ; {
-		readings, noPools := f.readAll(ctx, producers)
+		readings, poolsErr := f.readAll(ctx, producers)
 		for i := range readings {
 			f.object(&readings[i])
 		}
-		text := tables(readings, len(arguments) > 0, noPools)
+		text := tables(readings, len(arguments) > 0, poolsErr)
 		if !f.watch {
 			if f.text("%s", text); slices.ContainsFunc(readings, func(r reading) bool { return r.Status == nil }) {
 				return errReported
@@ -98,12 +98,12 @@ func (f *topFlags) choose(ctx context.Context, arguments []string) ([]*site.Prod
 	if err != nil {
 		return nil, err
 	}
-	p.Patience, p.Waiting = 0, nil // the table says why it does not answer
+	p.Waiting = nil // the table says why it does not answer
 	return []*site.Producer{p}, nil
 }
 
 // readAll asks each producer once. The error says why the pools are unknown.
-func (f *topFlags) readAll(ctx context.Context, producers []*site.Producer) (_ []reading, noPools error) {
+func (f *topFlags) readAll(ctx context.Context, producers []*site.Producer) (_ []reading, poolsErr error) {
 	readings := make([]reading, len(producers))
 	var pools []site.Pool
 	var group errgroup.Group
@@ -128,25 +128,25 @@ func (f *topFlags) readAll(ctx context.Context, producers []*site.Producer) (_ [
 			return nil
 		})
 	}
-	noPools = group.Wait()
+	poolsErr = group.Wait()
 	for _, pool := range pools {
 		if i := slices.Index(site.Names(producers), pool.Producer); i >= 0 {
 			readings[i].Pools = append(readings[i].Pools, pool)
 		}
 	}
-	return readings, noPools
+	return readings, poolsErr
 }
 
 // tables shows the readings. With details, it also shows their pools and slots.
-func tables(readings []reading, details bool, noPools error) string {
+func tables(readings []reading, details bool, poolsErr error) string {
 	var b strings.Builder
 	display.Table(&b, []string{"PRODUCER", "WAITING", "RUNNING", "DELAYED", "DEAD", "OLDEST", "IN/S", "OUT/S", "WORKERS"}, func(row func(...string)) {
 		for i := range readings {
 			row(readings[i].cells()...)
 		}
 	})
-	if noPools != nil && !errors.Is(noPools, site.ErrNoPools) {
-		fmt.Fprintf(&b, "The pools are unknown: %s\n", cell(noPools.Error(), 300))
+	if poolsErr != nil && !errors.Is(poolsErr, site.ErrNoPools) {
+		fmt.Fprintf(&b, "The pools are unknown: %s\n", cell(poolsErr.Error(), 300))
 	}
 	for _, r := range readings {
 		switch {

@@ -17,7 +17,7 @@ type Outcome struct {
 	Refusal
 	// Index is the line's place among those of SubmitBatch.
 	Index int `json:"-"`
-	// Known is set if the id already had a job.
+	// Known is set if the id had a job before SubmitBatch. It is not set if an earlier request may have made that job.
 	Known    bool     `json:"known"`
 	Warnings []string `json:"warnings"`
 }
@@ -32,16 +32,21 @@ func (c *Client) SubmitBatch(ctx context.Context, lines [][]byte, decided func([
 	for i := range open {
 		open[i] = i
 	}
+	inDoubt := make([]bool, len(lines))
 	for len(open) > 0 {
 		err := c.Retry(ctx, func() error {
 			if ctx.Err() != nil {
 				return Final{context.Cause(ctx)}
 			}
 			outcomes, err := c.sendBatch(context.WithoutCancel(ctx), lines, open)
+			for _, i := range open[len(outcomes):] {
+				inDoubt[i] = true
+			}
 			var final []Outcome
 			var again []int
 			for _, o := range outcomes {
-				if o.Temporary() {
+				if o.Known = o.Known && !inDoubt[o.Index]; o.Temporary() {
+					inDoubt[o.Index] = inDoubt[o.Index] || o.Status != http.StatusTooManyRequests
 					again, err = append(again, o.Index), cmp.Or[error](err, &o.Refusal)
 				} else {
 					final = append(final, o)

@@ -75,6 +75,7 @@ func TestBatchSendsOnlyUndecidedLinesAgain(t *testing.T) {
 		var got [][2]int
 		require.NoError(t, c.SubmitBatch(t.Context(), [][]byte{{'a'}, {'b'}, {'c'}, {'d'}, {'e'}}, func(outcomes []Outcome) error {
 			for _, o := range outcomes {
+				require.False(t, o.Known, "an unanswered request has made the job")
 				got = append(got, [2]int{o.Index, o.Status})
 			}
 			return nil

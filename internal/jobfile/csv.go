@@ -27,7 +27,7 @@ func (r *Reader) openCSV(delimiter rune, o Options) error {
 		return err
 	}
 	r.text.skipTo(l.line)
-	t := &table{text: r.text, in: newCSVReader(r.text, l.delimiter), header: l.line}
+	t := &table{text: r.text, in: newCSVReader(r.text, l.delimiter), header: l.line, id: -1}
 	t.in.ReuseRecord = true
 	if err := t.readHeader(o.ID); err != nil {
 		return err
@@ -49,10 +49,13 @@ func (t *table) readHeader(id string) error {
 	}
 	t.width = len(row)
 	seen := map[string]bool{}
-	for i, name := range row[:filled(row)] {
+	for filled(row) > 0 && filled(row[len(row)-1:]) == 0 {
+		row = row[:len(row)-1]
+	}
+	for i, name := range row {
 		name = strings.TrimSpace(name)
 		switch {
-		case name == "":
+		case name == "" && i > 0: // pandas and R do not name their index.
 			return fmt.Errorf("line %d: column %d has no name; want a name for each column, or --header-line if this is not the header", t.header, i+1)
 		case seen[name]:
 			return fmt.Errorf("line %d: two columns are named %.64q; want different names, or --header-line if this is not the header", t.header, name)
@@ -62,7 +65,10 @@ func (t *table) readHeader(id string) error {
 		t.out.quote(&name)
 		t.names, t.keys = append(t.names, name), append(t.keys, t.out.String()+":")
 	}
-	if t.id = slices.Index(t.names, id); id != "" && t.id < 0 {
+	if id == "" {
+		return nil
+	}
+	if t.id = slices.Index(t.names, id); t.id < 0 {
 		return fmt.Errorf("--id is %.64q; want a column of the header in line %d: %s", id, t.header, list(t.names))
 	}
 	return nil
@@ -89,11 +95,15 @@ func (t *table) next() (Job, error) {
 		}
 	}
 	t.out.begin(`"json":{`)
-	for i, key := range t.keys {
-		if i > 0 {
+	first := 0
+	if t.names[0] == "" && row[0] == "" { // The table begins in a spreadsheet's second column.
+		first = 1
+	}
+	for i := first; i < n; i++ {
+		if i > first {
 			t.out.WriteByte(',')
 		}
-		t.out.WriteString(key)
+		t.out.WriteString(t.keys[i])
 		t.out.quote(&row[i])
 	}
 	t.out.WriteByte('}')

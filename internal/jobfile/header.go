@@ -22,6 +22,9 @@ var (
 	yaml = regexp.MustCompile(`^\s*(---|%YAML|- |[\w.-]+:( |$))`)
 )
 
+// maxTitles is how many rows above the header are skipped without asking. More may be the jobs of one column.
+const maxTitles = 2
+
 // parseDelimiter returns 0 for "".
 func parseDelimiter(s string) (rune, error) {
 	r, size := utf8.DecodeRuneInString(s)
@@ -40,6 +43,7 @@ func parseDelimiter(s string) (rune, error) {
 type layout struct {
 	delimiter rune
 	line      int        // of the header
+	titles    int        // rows above the header that are not empty
 	rows      [][]string // the header and the first rows, without empty ones
 }
 
@@ -92,7 +96,11 @@ func sample(head []byte, delimiter rune, skipped int, isHeader func([]string) bo
 		if errors.Is(err, io.EOF) || err != nil && l.rows == nil { // A broken header must not pass for a title.
 			break
 		}
-		if err != nil || filled(row) == 0 || l.rows == nil && !isHeader(row) {
+		if err != nil || filled(row) == 0 {
+			continue
+		}
+		if l.rows == nil && !isHeader(row) {
+			l.titles++
 			continue
 		}
 		line, _ := in.FieldPos(0)
@@ -122,6 +130,7 @@ func (l layout) doubt(o Options) error {
 	header := l.rows[0]
 	value := slices.IndexFunc(header, data.MatchString)
 	onlyWords := func(row []string) bool { return !slices.ContainsFunc(row, data.MatchString) }
+	spaced := func(row []string) bool { return len(row) > 1 && strings.HasPrefix(row[1], " ") } // as in a sentence
 	switch {
 	case o.Format == "" && yaml.MatchString(header[0]) && yaml.MatchString(l.rows[min(1, len(l.rows)-1)][0]):
 		return fmt.Errorf("line %d: the file looks like YAML; want CSV or JSON: convert it, for example with yq -o json", l.line)
@@ -131,9 +140,9 @@ func (l layout) doubt(o Options) error {
 		return fmt.Errorf("line %d: %.64q is neither JSON nor a header with several columns; want --format lines for a job a line, --format csv for one column, or --delimiter", l.line, header[0])
 	case value >= 0:
 		return fmt.Errorf("line %d: %.64q looks like data, not like a column's name; want a header: add one, or give its line with --header-line", l.line, header[value])
-	case l.line > 1 && len(header) > 1 && strings.HasPrefix(header[1], " "): // Such as "Smith, Ann" below "name".
+	case l.titles > maxTitles, l.line > 1 && spaced(header): // Such as "Smith, Ann" below "name".
 		return fmt.Errorf("line %d: this could be the header or a row of one column; want --header-line with the header's line", l.line)
-	case len(l.rows) > 2 && onlyWords(l.rows[1]) && !slices.ContainsFunc(l.rows[2:], onlyWords):
+	case len(l.rows) > 2 && onlyWords(l.rows[1]) && (!slices.ContainsFunc(l.rows[2:], onlyWords) || spaced(header) && !spaced(l.rows[1])):
 		return fmt.Errorf("line %d: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it", l.line)
 	}
 	return nil

@@ -118,6 +118,7 @@ var files = []struct {
 	want       []string
 }{
 	{"cells are unchanged", "b,a\n <&> ,\"0\r\"\"7\"\n", Options{}, []string{commas + "b, a", `2 <> "json":{"b":" <&> ","a":"0\r\"7"}`}},
+	{"an index without a name", ",a,b\n0,x,y\n,1,2\n", Options{}, []string{commas + ", a, b", `2 <> "json":{"":"0","a":"x","b":"y"}`, `3 <> "json":{"a":"1","b":"2"}`}},
 	{"decimal commas", "a;b\nx;1,5\ny;2,5\n", Options{}, []string{"CSV with semicolons, header in line 1: a, b", `2 <> "json":{"a":"x","b":"1,5"}`, `3 <> "json":{"a":"y","b":"2,5"}`}},
 	{"one column by id", "url\nhttp://a\n", Options{ID: "url"}, []string{commas + "url", `2 <http://a> "json":{"url":"http://a"}`}},
 	{"one column by format", "a\nb\n", Options{Format: "csv"}, []string{commas + "a", `2 <> "json":{"a":"b"}`}},
@@ -216,6 +217,8 @@ var refusals = []struct {
 	{"Orders, March\n\na,b\n1,2\n", Options{}, "line 1: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it"},
 	{"item,weight\n-,kg\nx,2\n", Options{}, "line 1: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it"},
 	{"name\nSmith, Ann\nDoe, Bob\n", Options{}, "line 2: this could be the header or a row of one column; want --header-line with the header's line"},
+	{"Orders, March\nname,city\nann,berlin\n", Options{}, "line 1: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it"},
+	{"name\nann\nbob\nfoo,bar\nbaz,qux\n", Options{}, "line 4: this could be the header or a row of one column; want --header-line with the header's line"},
 	{"a;b,c\nx;1,5\n", Options{}, "line 1: both ',' and ';' could separate the columns; want --delimiter"},
 	{"a\",b\nc,d\ne,f\n", Options{}, "line 1" + noHeader},
 	{"a,,b\n1,2,3\n", Options{}, "line 1: column 2 has no name; want a name for each column, or --header-line if this is not the header"},

@@ -10,6 +10,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
@@ -105,10 +106,11 @@ func (c *cluster) Producer(ctx context.Context, name string) (*Producer, error) 
 	return c.connect(object), nil
 }
 
-func (c *cluster) connect(object metav1.Object) *Producer {
+func (c *cluster) connect(object *unstructured.Unstructured) *Producer {
 	forwarded := &http.Transport{DialContext: (&forwarder{cluster: c, producer: object.GetName()}).dial}
+	ephemeral, _, _ := unstructured.NestedBool(object.Object, "spec", "queue", "embedded", "ephemeral")
 	// The admin port wants a Host on loopback.
-	return &Producer{Client: client.Client{URL: "http://localhost", Transport: forwarded}, Name: object.GetName(), Key: string(object.GetUID())}
+	return &Producer{Client: client.Client{URL: "http://localhost", Transport: forwarded}, Name: object.GetName(), Key: string(object.GetUID()), Ephemeral: ephemeral}
 }
 
 // producer reads a Producer. Like the operator, it leaves out the fields that cannot be read.

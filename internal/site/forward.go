@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -67,7 +68,8 @@ func (f *forwarder) dial(ctx context.Context, _, _ string) (_ net.Conn, err erro
 
 // finalIfRefused marks the errors of the API server that a later attempt would get too.
 func finalIfRefused(err error) error {
-	if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) {
+	// client-go keeps only the text of a refused upgrade.
+	if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) || strings.Contains(err.Error(), " is forbidden: ") {
 		return client.Final{Err: err}
 	}
 	return err

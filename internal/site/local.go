@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -40,7 +41,7 @@ func (l *local) Producers(ctx context.Context) ([]*Producer, error) {
 	s, err := l.status(ctx)
 	var all []*Producer
 	for _, p := range s.Producers {
-		all = append(all, &Producer{Client: client.Client{URL: p.URL}, Name: p.Name, Key: p.QueueDir})
+		all = append(all, &Producer{Client: client.Client{URL: p.URL}, Name: p.Name, Key: p.Name, Dir: filepath.Dir(p.QueueDir)})
 	}
 	slices.SortFunc(all, func(a, b *Producer) int { return cmp.Compare(a.Name, b.Name) })
 	return all, err

@@ -47,6 +47,10 @@ type Producer struct {
 	Name string
 	// Key differs between Producers of one name.
 	Key string
+	// Ephemeral is set if an embedded queue ends with its pod.
+	Ephemeral bool
+	// Dir is a folder that is deleted with the queue. Only local mode has one.
+	Dir string
 }
 
 // Status returns the producer's counts and workers.

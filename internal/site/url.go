@@ -10,30 +10,47 @@ import (
 
 	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/loopback"
+	"github.com/workpull/operator/runtime/producer"
 )
 
 // OpenURL returns the site of the producer at an address: all of local mode, or that producer alone.
-func OpenURL(ctx context.Context, address string) (Site, error) {
+// It repeats its request with the patience of first.
+func OpenURL(ctx context.Context, address string, first client.Client) (Site, error) {
 	u, err := parseURL(address)
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, lookupTimeout, fmt.Errorf("no answer within %s", lookupTimeout))
-	defer cancel()
-	first := client.Client{URL: u.String()}
-	answer, err := first.Send(ctx, http.MethodGet, statusPath, nil)
-	if err != nil {
-		return nil, fmt.Errorf("no producer answers at %s: %w", u.Redacted(), err)
-	}
-	status, err := statusOf(answer)
-	if status == nil {
-		return nil, fmt.Errorf("no producer answers at %s: %w", u.Redacted(), err)
+	first.URL = u.String()
+	var status *producer.Status
+	var cause error
+	if first.Retry(ctx, func() error {
+		ctx, cancel := context.WithTimeoutCause(ctx, lookupTimeout, fmt.Errorf("no answer within %s", lookupTimeout))
+		defer cancel()
+		var answer *client.Answer
+		if answer, cause = first.Send(ctx, http.MethodGet, statusPath, nil); cause == nil {
+			status, cause = statusOf(answer)
+		}
+		if status != nil { // also of a producer that is starting
+			return nil
+		}
+		return cause
+	}) != nil {
+		return nil, fmt.Errorf("no producer answers at %s: %w", Redact(first.URL), cause)
 	}
 	// A producer elsewhere must not send the plug-in to a port of this machine.
 	if to, err := url.Parse(status.LocalMode); err == nil && loopback.Is(to.Hostname()) && loopback.Is(u.Hostname()) {
 		return &local{client.Client{URL: status.LocalMode}}, nil
 	}
 	return &single{name: status.Producer, url: u}, nil
+}
+
+// Redact removes the user and the password from an address, which need not be valid. A user can be a token.
+func Redact(address string) string {
+	at := strings.LastIndexByte(address, '@')
+	if scheme, _, ok := strings.Cut(address[:at+1], "://"); ok {
+		return scheme + "://" + address[at+1:]
+	}
+	return address[at+1:]
 }
 
 // parseURL also accepts what people paste: host:port, a port, and the URL of a route.
@@ -47,7 +64,7 @@ func parseURL(address string) (*url.URL, error) {
 	}
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.RawQuery != "" || u.Fragment != "" {
-		return nil, fmt.Errorf("--url is %.100q: want the URL of a producer, such as http://127.0.0.1:8080", address)
+		return nil, fmt.Errorf("--url is %.100q: want the URL of a producer, such as http://127.0.0.1:8080", Redact(address))
 	}
 	for _, suffix := range []string{"/", "/v1/jobs", "/v1/batch", statusPath} {
 		u.Path, u.RawPath = strings.TrimSuffix(u.Path, suffix), strings.TrimSuffix(u.RawPath, suffix)
@@ -61,10 +78,10 @@ type single struct {
 	url  *url.URL
 }
 
-func (s *single) String() string { return "at " + s.url.Redacted() }
+func (s *single) String() string { return "at " + Redact(s.url.String()) }
 
 func (s *single) Producers(context.Context) ([]*Producer, error) {
-	return []*Producer{{Client: client.Client{URL: s.url.String()}, Name: s.name, Key: s.url.Redacted() + " " + s.name}}, nil
+	return []*Producer{{Client: client.Client{URL: s.url.String()}, Name: s.name, Key: s.String() + " " + s.name}}, nil
 }
 
 func (s *single) Producer(ctx context.Context, name string) (*Producer, error) {

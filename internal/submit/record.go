@@ -1,6 +1,7 @@
 package submit
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 )
 
 // accepted marks a job in a Record.
@@ -24,14 +26,9 @@ type Record struct {
 // NewRecord returns a record without accepted jobs, which is only in memory.
 func NewRecord(s *Spool) *Record { return &Record{marks: make([]byte, s.Jobs)} }
 
-// Open stores the record from now on. Unless fresh is set, it loads that of an earlier run with the
-// same jobs and producer. After an error, the record still works.
-func (r *Record) Open(s *Spool, producer string, fresh bool) error {
-	dir, err := os.UserCacheDir()
-	if err != nil {
-		return err
-	}
-	dir = filepath.Join(dir, "kubectl-workpull")
+// Open stores the record in a folder from now on. It loads the record of an earlier run with the same
+// jobs and queue, unless fresh is set. After an error, the record still works.
+func (r *Record) Open(s *Spool, dir, queue string, fresh bool) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
@@ -39,14 +36,24 @@ func (r *Record) Open(s *Spool, producer string, fresh bool) error {
 	if fresh {
 		flags |= os.O_TRUNC
 	}
-	sum := sha256.Sum256(s.digest.Sum([]byte(producer)))
-	if r.file, err = os.OpenFile(filepath.Join(dir, fmt.Sprintf("submit-%x", sum[:16])), flags, 0o600); err != nil {
+	sum := sha256.Sum256(s.digest.Sum([]byte(queue)))
+	file, err := os.OpenFile(filepath.Join(dir, fmt.Sprintf("submit-%x", sum[:16])), flags, 0o600)
+	if err != nil {
 		return err
 	}
-	if _, err := r.file.ReadAt(r.marks, 0); err != nil && !errors.Is(err, io.EOF) {
+	r.file = file
+	if _, err := file.ReadAt(r.marks, 0); err != nil && !errors.Is(err, io.EOF) {
 		return err
 	}
 	return nil
+}
+
+// Accepted returns the number of accepted jobs, and when the last of them was stored.
+func (r *Record) Accepted() (jobs int, last time.Time) {
+	if info, err := r.file.Stat(); err == nil { // a nil file gives an error
+		last = info.ModTime()
+	}
+	return bytes.Count(r.marks, []byte{accepted}), last
 }
 
 // store writes the marks of the jobs from one index to another.

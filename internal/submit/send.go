@@ -10,10 +10,10 @@ import (
 )
 
 // A request has at most partLines jobs, and more than partBytes only if it has one job. A cut leaves
-// the jobs of one request in doubt, and each queue remembers that many ids.
+// the jobs of one request in doubt, and each queue remembers that many ids. nginx passes 1 MiB by default.
 const (
 	partLines = 1000
-	partBytes = 2 << 20
+	partBytes = 512 << 10
 )
 
 // Totals count the jobs of a run.
@@ -58,13 +58,13 @@ func (r *Run) Send(ctx context.Context) error {
 			r.Totals.Earlier++
 			continue
 		}
-		if len(part) == partLines || size+len(j.Members) > partBytes {
+		if len(part) == partLines || size+len(j.ID)+len(j.Members) > partBytes {
 			if err := r.sendPart(ctx, part); err != nil {
 				return err
 			}
 			part, size = nil, 0
 		}
-		part, size = append(part, j), size+len(j.Members)
+		part, size = append(part, j), size+len(j.ID)+len(j.Members)
 	}
 	return r.sendPart(ctx, part)
 }

@@ -85,9 +85,6 @@ func (s *Spool) fill(next func() (jobfile.Job, error), prefix string) error {
 	if len(problems) > 0 {
 		return errors.Join(problems...)
 	}
-	if s.Jobs == 0 {
-		return errors.New("it has no job")
-	}
 	if err := buffer.Flush(); err != nil {
 		return fmt.Errorf(full, err)
 	}
@@ -109,15 +106,16 @@ func (s *Spool) checkUnique(hashes []uint64) error {
 		return nil
 	}
 	var problems []error
-	first := map[string]int{}
+	first := map[string]spooled{}
 	for j, err := range s.all() {
-		switch line, seen := first[j.ID]; {
+		switch before, seen := first[j.ID]; {
 		case err != nil:
 			return err
 		case seen:
-			problems = append(problems, &jobfile.LineError{Line: j.Line, Problem: fmt.Sprintf("the id %.64q is also that of line %d; want an id that differs for each job", j.ID, line)})
+			problems = append(problems, &jobfile.LineError{Line: j.Line, Problem: fmt.Sprintf(
+				"job %d has the id %.64q, as job %d in line %d has; want an id that differs for each job", j.index+1, j.ID, before.index+1, before.Line)})
 		case repeated[s.hash(j.ID)]:
-			first[j.ID] = j.Line
+			first[j.ID] = j
 		}
 		if len(problems) == maxProblems {
 			break

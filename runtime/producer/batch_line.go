@@ -83,7 +83,7 @@ func checkSyntax(line inputLine) *reply {
 // fieldsOfLine returns the known fields of an object, and refuses the first that is unknown or repeated.
 // Decoding into a struct would accept a field twice, and in any case of letters.
 func fieldsOfLine(object []byte) (fields map[string][]byte, refused *reply) {
-	known := []string{"id", "json", "text", "base64", "contentType", "header"}
+	known := []string{"id", "json", "text", "base64", "contentType", "header"} // internal/jobfile detects a batch file by these
 	fields = map[string][]byte{}
 	for name, value := range members(object) {
 		switch _, repeated := fields[name]; {
