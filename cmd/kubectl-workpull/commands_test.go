@@ -23,6 +23,7 @@ import (
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/producer"
 	"github.com/workpull/operator/runtime/worker"
 )
 
@@ -220,6 +221,15 @@ func TestBadCommandsNameTheCauseAndChangeNothing(t *testing.T) {
 	require.Contains(t, report, " dead --url 127.0.0.1:")
 	_, report = p.paste(1, "kubectl workpull top")
 	require.Contains(t, report, "there is no kubeconfig")
+	var status producer.Status
+	require.NoError(t, json.Unmarshal([]byte(p.do("top -o json")), &struct{ Status *producer.Status }{&status}))
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, status.LocalMode+"/pools/mailers?suspend=true", http.NoBody)
+	require.NoError(t, err)
+	request.Header.Set("Origin", "https://example.com")
+	answer, err := http.DefaultClient.Do(request)
+	require.NoError(t, err)
+	require.NoError(t, answer.Body.Close())
+	require.Equal(t, http.StatusForbidden, answer.StatusCode, "a web site cannot pause a pool")
 	require.Regexp(t, "^ID .*\ndead +dead .*\n$", p.do("jobs jobs"))
 	require.Equal(t, map[string]int{"dead": 1}, p.runs())
 }

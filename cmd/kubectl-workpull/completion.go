@@ -62,11 +62,9 @@ func poolNames(ctx context.Context, c *connection, arguments []string, _ string)
 // jobIDs offers the ids of jobs after a Producer. The empty state stands for all.
 func jobIDs(state job.State) completer {
 	return afterProducer(func(ctx context.Context, p *site.Producer, begun string) (words []string) {
-		for page := range p.Pages(ctx, job.Filter{State: state, Prefix: begun}) {
-			for _, j := range page.Jobs {
-				words = append(words, j.ID)
-			}
-			break
+		page, _ := p.List(ctx, job.Filter{State: state, Prefix: begun})
+		for _, j := range page.Jobs {
+			words = append(words, j.ID)
 		}
 		return words
 	})

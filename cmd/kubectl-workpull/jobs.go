@@ -66,7 +66,7 @@ func (f *jobsFlags) run(ctx context.Context, arguments []string) error {
 // list prints each page as it comes, so a million jobs take no more memory than a thousand.
 func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filter) error {
 	columns, shown := columnsOf(filter.State), 0
-	filter.Limit = min(f.limit, job.MaxLimit-1) + 1 // one more tells whether the list is cut
+	filter.Limit = min(f.limit, job.MaxLimit-1) + 1 // one more shows whether the list is cut
 	for page, err := range p.Pages(ctx, filter) {
 		if err != nil {
 			return err

@@ -5,10 +5,15 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 
@@ -59,6 +64,44 @@ func TestACutSubmitContinuesWithoutAJobTwice(t *testing.T) {
 	require.Empty(t, left)
 }
 
+// The proxy stands for the intake of a Producer with a memory queue: it has no lists, and its status has no local mode.
+func TestSubmitThroughAnIntake(t *testing.T) {
+	t.Parallel()
+	p := startMailers(t, "", "replicas: 1, worker: {concurrency: 4}")
+	target, err := url.Parse(p.status.Load().Producers[0].URL)
+	require.NoError(t, err)
+	producer := httputil.NewSingleHostReverseProxy(target)
+	var since, restartAtBatch atomic.Int64
+	var loseAnswer atomic.Bool
+	intake := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.URL.Path == "/v1/status":
+			fmt.Fprintf(w, `{"producer":"jobs","accepting":"yes","queue":"memory","since":"2026-01-01T00:00:0%dZ"}`, since.Load())
+		case r.URL.Path == "/v1/jobs":
+			http.Error(w, `{"error":"no lists","wanted":"the admin port"}`, http.StatusForbidden)
+		case r.URL.Path == "/v1/batch" && loseAnswer.Swap(false):
+			producer.ServeHTTP(httptest.NewRecorder(), r)
+			http.Error(w, "<html>", http.StatusBadGateway)
+		default:
+			since.Add(restartAtBatch.Swap(0))
+			producer.ServeHTTP(w, r)
+		}
+	}))
+	defer intake.Close()
+	loseAnswer.Store(true)
+	out, report := p.paste(0, "seq 1100 | kubectl workpull submit jobs -f - --format lines --wait --url "+intake.URL+"/v1/jobs")
+	require.Regexp(t, `^1100 accepted\n1100 done in \w+\n$`, out)
+	require.Contains(t, report, "Waiting for Producer jobs: a server that is no producer answered 502")
+	require.NotContains(t, report, "made no new job", "the run itself has made the jobs of the lost answer")
+	require.Len(t, p.runs(), 1100)
+
+	restartAtBatch.Store(1)
+	_, report = p.paste(1, "kubectl workpull submit jobs -d x --wait --url "+intake.URL)
+	require.Contains(t, report, "jobs that count as done may be lost")
+	_, report = p.paste(1, "kubectl workpull pause jobs --url "+intake.URL)
+	require.Contains(t, report, "leave --url out")
+}
+
 func TestOneJobKeepsItsBytes(t *testing.T) {
 	t.Parallel()
 	p := startMailers(t, "", "replicas: 0")
@@ -69,7 +112,7 @@ func TestOneJobKeepsItsBytes(t *testing.T) {
 	p.paste(0, "cmp image copy")
 	require.NotEqual(t, p.do("submit jobs -d hello"), p.do("submit jobs -d hello"))
 
-	for payload, want := range map[string]string{` {"a":1}`: "application/json", "17": "text/plain; charset=utf-8", "{a": "text/plain; charset=utf-8", "\xff": "application/octet-stream"} {
+	for payload, want := range map[string]string{`{"a": 1}`: "application/json", "17": "text/plain; charset=utf-8", "{a": "text/plain; charset=utf-8", "\xff": "application/octet-stream"} {
 		require.Equal(t, want, mediaTypeOf([]byte(payload)), payload)
 	}
 }

@@ -67,12 +67,17 @@ func query(f job.Filter) string {
 	return "?" + values.Encode()
 }
 
+// List returns one page of a list.
+func (c *Client) List(ctx context.Context, f job.Filter) (page job.Page, err error) {
+	err = c.Call(ctx, http.MethodGet, "/v1/jobs"+query(f), &page)
+	return page, err
+}
+
 // Pages returns the pages of a list, up to the first error.
 func (c *Client) Pages(ctx context.Context, f job.Filter) iter.Seq2[job.Page, error] {
 	return func(yield func(job.Page, error) bool) {
 		for {
-			var page job.Page
-			err := c.Call(ctx, http.MethodGet, "/v1/jobs"+query(f), &page)
+			page, err := c.List(ctx, f)
 			if f.After = page.Next; !yield(page, err) || err != nil || f.After == "" {
 				return
 			}

@@ -131,7 +131,7 @@ func TestPluginOperatesPoolsAndQueues(t *testing.T) {
 	w := newWorld(t, "plugin")
 	noAdminPort := func(p *v1alpha1.Producer) {
 		p.Spec.Template = &corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{{
-			Name: "producer", Env: []corev1.EnvVar{{Name: podenv.AdminPort, Value: "0"}},
+			Name: "producer", Env: []corev1.EnvVar{{Name: podenv.AdminPort, Value: "8081"}}, // the health server answers there, as a sidecar could
 		}}}}
 	}
 	w.create(w.producer("shut", noAdminPort))

@@ -1,0 +1,51 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
+
+	"github.com/workpull/operator/internal/dev"
+)
+
+// onTerminal runs a command line on a terminal, types a text, and returns what the terminal has received.
+func (p *plugin) onTerminal(status int, line, typed string) string {
+	p.t.Helper()
+	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
+	require.NoError(p.t, err)
+	defer keyboard.Close()
+	require.NoError(p.t, unix.IoctlSetPointerInt(int(keyboard.Fd()), unix.TIOCSPTLCK, 0))
+	number, err := unix.IoctlGetInt(int(keyboard.Fd()), unix.TIOCGPTN)
+	require.NoError(p.t, err)
+	terminal, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
+	require.NoError(p.t, err)
+	command := p.shell(line)
+	command.Stdin, command.Stdout, command.Stderr = terminal, terminal, terminal
+	require.NoError(p.t, command.Start())
+	require.NoError(p.t, terminal.Close())
+	_, err = keyboard.WriteString(typed)
+	require.NoError(p.t, err)
+	shown, _ := io.ReadAll(keyboard) // it fails when the command has ended
+	err = command.Wait()
+	require.Equal(p.t, status, command.ProcessState.ExitCode(), "%v: %s", err, shown)
+	return string(shown)
+}
+
+func TestCancelAsksOnATerminalAndABodyStaysText(t *testing.T) {
+	t.Parallel()
+	p := startMailers(t, "", "replicas: 0")
+	p.write("body", "a\x1b[2Jb")
+	p.do("submit jobs -d @body --id a")
+	require.Equal(t, "a\ufffd[2Jb\r\n", p.onTerminal(0, "kubectl workpull explain jobs a --body --url $URL", ""))
+
+	const cancel = "kubectl workpull cancel jobs --state waiting --url $URL"
+	for _, typed := range []string{"\n", "yesterday\n", "\x04"} {
+		require.Contains(t, p.onTerminal(1, cancel, typed), "Cancel 1 waiting job of jobs in local mode?")
+	}
+	require.Contains(t, p.onTerminal(0, cancel, "y\n"), "1 job canceled")
+	p.awaitJobs(dev.Jobs{})
+}
