@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/job"
 )
@@ -105,10 +106,10 @@ func (f *changeFlags) changeEach(ctx context.Context, p *site.Producer, ids []st
 			return fmt.Errorf("%s %q: %w", f.change, id, err)
 		case j.Canceling:
 			f.object(j)
-			f.text("%s is running, and its handler is told to stop", cell(id, idWidth))
+			f.text("%s is running, and its handler is told to stop", display.Cell(id, idWidth))
 		default:
 			f.object(j)
-			f.text("%s %s", cell(id, idWidth), f.done)
+			f.text("%s %s", display.Cell(id, idWidth), f.done)
 		}
 	}
 	return refused
@@ -121,7 +122,7 @@ type refusedJob struct {
 	*client.Refusal
 }
 
-func describeRefusal(r *client.Refusal) string { return cell(r.Error(), 500) }
+func describeRefusal(r *client.Refusal) string { return display.Cell(r.Error(), 500) }
 
 func (f *changeFlags) changeAll(ctx context.Context, p *site.Producer, filter job.Filter) error {
 	if !f.yes {
@@ -134,7 +135,7 @@ func (f *changeFlags) changeAll(ctx context.Context, p *site.Producer, filter jo
 		f.object(job.Changes{Changed: changed})
 	}
 	if changed > 0 {
-		f.text("%s %s", counted(changed, "job"), f.done)
+		f.text("%s %s", display.Counted(changed, "job"), f.done)
 	}
 	switch {
 	case errors.Is(err, errInterrupted), err != nil && changed > 0:
@@ -172,12 +173,12 @@ func (f *changeFlags) confirm(ctx context.Context, p *site.Producer, filter job.
 		f.object(job.Changes{})
 		return false, f.nothingSelected(filter)
 	}
-	jobs := fmt.Sprintf("%s%s of %s %s", more, counted(count, strings.TrimSpace(string(filter.State)+" job")), p.Name, f.site)
+	jobs := fmt.Sprintf("%s%s of %s %s", more, display.Counted(count, strings.TrimSpace(string(filter.State)+" job")), p.Name, f.site)
 	in := f.cobra.InOrStdin()
 	if !isTerminal(in) {
 		return false, fmt.Errorf("this would cancel %s: add --yes to do it", jobs)
 	}
-	f.write(f.report, lines("Cancel "+jobs+"? This cannot be undone. [y/N] "))
+	f.write(f.report, display.Lines("Cancel "+jobs+"? This cannot be undone. [y/N] "))
 	answer, _ := bufio.NewReader(io.LimitReader(in, 100)).ReadString('\n') // no answer is no
 	if answer = strings.ToLower(strings.TrimSpace(answer)); answer != "y" && answer != "yes" {
 		return false, errors.New("no job was canceled")

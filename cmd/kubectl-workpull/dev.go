@@ -1,8 +1,10 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"strconv"
 	"strings"
@@ -11,6 +13,8 @@ import (
 
 	"github.com/workpull/operator/internal/dev"
 	"github.com/workpull/operator/internal/dev/manifest"
+	"github.com/workpull/operator/internal/page"
+	"github.com/workpull/operator/internal/site"
 )
 
 type devFlags struct {
@@ -101,6 +105,7 @@ func (f *devFlags) options(command *cobra.Command) (*dev.Options, error) {
 	o := &dev.Options{
 		StockProducer: []string{self, producerCommandName}, StockAgent: []string{self, agentCommandName},
 		DataDir: f.dataDir, Port: int(f.port), Log: command.OutOrStdout(),
+		Page: func(ctx context.Context, server string) http.Handler { return page.Handler(ctx, site.Local(server)) },
 	}
 	if f.output == "json" {
 		o.JSON, o.Log = command.OutOrStdout(), command.ErrOrStderr()

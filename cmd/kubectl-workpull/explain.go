@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
@@ -102,14 +102,14 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	if err != nil {
 		return err
 	}
-	f.text("%s", describeJob(&j, status.Settings[podenv.MaxAttempts]))
+	f.text("%s %s", display.Cell(j.ID, idWidth), display.Job(&j, status.Settings[podenv.MaxAttempts]))
 	f.table(nil, func(row func(...string)) {
 		for _, failure := range j.Failures {
-			row(fmt.Sprint("  attempt ", failure.Attempt), ago(failure.Time), cell(failure.Pod, idWidth), cell(failure.Reason, reasonWidth))
+			row(fmt.Sprint("  attempt ", failure.Attempt), display.Ago(failure.Time), display.Cell(failure.Pod, idWidth), display.Cell(failure.Reason, reasonWidth))
 		}
 	})
-	if j.Reason != "" && (len(j.Failures) == 0 || cell(j.Reason, reasonWidth) != j.Reason) {
-		f.text("The whole reason:\n  %s", strings.ReplaceAll(lines(j.Reason), "\n", "\n  "))
+	if j.Reason != "" && (len(j.Failures) == 0 || display.Cell(j.Reason, reasonWidth) != j.Reason) {
+		f.text("The whole reason:\n  %s", strings.ReplaceAll(display.Lines(j.Reason), "\n", "\n  "))
 	}
 	switch {
 	case j.State == job.Dead && strings.HasPrefix(id, "-"):
@@ -117,7 +117,7 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	case j.State == job.Dead:
 		f.note("Try again: %s", f.command("redrive", p.Name, id))
 	case j.State == job.Waiting && j.Detail == "":
-		f.text("%s has %d waiting and %s.", p.Name, status.Waiting, counted(status.Running, "running job"))
+		f.text("%s has %d waiting and %s.", p.Name, status.Waiting, display.Counted(status.Running, "running job"))
 		f.explainPools(ctx, p)
 	}
 	return nil
@@ -135,56 +135,9 @@ func (f *explainFlags) explainPools(ctx context.Context, p *site.Producer) {
 	}
 }
 
-// describeJob says in a sentence or two what state a job is in. MaxAttempts is empty if it is unknown.
-func describeJob(j *job.Info, maxAttempts string) string {
-	attempt := fmt.Sprint("attempt ", j.Attempt)
-	if maxAttempts != "" {
-		attempt += " of " + maxAttempts
-	}
-	var text string
-	switch due := span(time.Until(j.Due)); {
-	case j.State == job.Waiting && j.Detail == job.Buffered:
-		text = "is buffered at a worker, and waits for " + attempt
-	case j.State == job.Waiting:
-		text = "waits for a worker, for " + attempt
-	case j.State == job.Running:
-		text = "runs " + attempt + optional(" on %s", j.Pod) + optional(", for %s", since(j.Started))
-	case j.State == job.Delayed && j.Due.IsZero(): // an earlier release
-		text = "waits for " + attempt
-	case j.State == job.Delayed && j.Detail == job.Snoozed:
-		text = "was snoozed, and waits for " + attempt + ", due in " + due
-	case j.State == job.Delayed:
-		text = "waits for " + attempt + ", due in " + due
-	case j.State == job.Dead:
-		text = "is dead after " + attempt
-	case j.State == job.Confirmed:
-		text = "was done" + optional(" %s", ago(j.Confirmed))
-	case j.State == job.Dropped:
-		text = "was canceled or dropped" + optional(" %s", ago(j.Confirmed))
-	default: // a later release
-		text = "is " + string(j.State)
-	}
-	text = cell(j.ID, idWidth) + " " + text + "." + optional(" It was accepted %s.", ago(j.Accepted))
-	if j.Canceling {
-		text += " It is canceled, and its handler is told to stop."
-	}
-	if j.Interruptions > 0 {
-		text += " It had " + counted(j.Interruptions, "interruption") + ", which used no attempt."
-	}
-	return text
-}
-
-// optional formats a value, unless that is unknown.
-func optional(format, value string) string {
-	if value == "" || value == "-" {
-		return ""
-	}
-	return fmt.Sprintf(format, cell(value, idWidth))
-}
-
 // describePool says how many workers a pool has, and why.
 func describePool(p site.Pool) string {
-	text := fmt.Sprintf("%s has %s and wants %d", p.Name, counted(p.Ready, "ready worker"), p.Desired)
+	text := fmt.Sprintf("%s has %s and wants %d", p.Name, display.Counted(p.Ready, "ready worker"), p.Desired)
 	for _, part := range []struct {
 		pods  int
 		state string
@@ -197,12 +150,12 @@ func describePool(p site.Pool) string {
 	case p.Suspended:
 		text += ". It is paused by spec.suspend, until kubectl workpull resume."
 	case p.Decision != "":
-		text += ". " + p.Decision + optional(" The limit is %s.", p.LimitedBy)
+		text += ". " + p.Decision + display.Optional(" The limit is %s.", p.LimitedBy)
 	default:
 		text += "."
 	}
 	for _, problem := range p.Problems {
-		text += "\n  " + cell(problem, 1000)
+		text += "\n  " + display.Cell(problem, 1000)
 	}
 	return text
 }

@@ -83,7 +83,7 @@ func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filte
 			}
 		})
 		if shown += len(jobs); len(jobs) < len(page.Jobs) {
-			f.note("These are the first %s. --limit 0 lists all.", counted(shown, "job"))
+			f.note("These are the first %s. --limit 0 lists all.", display.Counted(shown, "job"))
 			return nil
 		}
 		if err := f.writeErr(); err != nil {
@@ -120,9 +120,9 @@ func cellsOf(j *job.Info, columns []string) []string {
 		failed = j.Failures[n-1].Time
 	}
 	all := map[string]string{
-		"ID": cell(j.ID, idWidth), "STATE": cell(string(j.State), idWidth), "AGE": since(j.Accepted), "FOR": since(j.Started),
-		"DUE": "in " + span(time.Until(j.Due)), "FAILED": ago(failed), "ATTEMPT": strconv.Itoa(j.Attempt),
-		"POD": cell(j.Pod, idWidth), "REASON": cell(j.Reason, reasonWidth),
+		"ID": display.Cell(j.ID, idWidth), "STATE": display.Cell(string(j.State), idWidth), "AGE": display.Since(j.Accepted), "FOR": display.Since(j.Started),
+		"DUE": "in " + display.Span(time.Until(j.Due)), "FAILED": display.Ago(failed), "ATTEMPT": strconv.Itoa(j.Attempt),
+		"POD": display.Cell(j.Pod, idWidth), "REASON": display.Cell(j.Reason, reasonWidth),
 	}
 	cells := make([]string, len(columns))
 	for i, name := range columns {
@@ -143,11 +143,11 @@ func (f *jobsFlags) countReasons(ctx context.Context, p *site.Producer, filter j
 	f.table([]string{"COUNT", "LAST", "EXAMPLE", "REASON"}, func(row func(...string)) {
 		for _, r := range all.Reasons {
 			f.object(r)
-			row(strconv.Itoa(r.Count), ago(r.Last), cell(r.ID, idWidth), cell(r.Pattern, math.MaxInt)) // whole, for --pattern
+			row(strconv.Itoa(r.Count), display.Ago(r.Last), display.Cell(r.ID, idWidth), display.Cell(r.Pattern, math.MaxInt)) // whole, for --pattern
 		}
 	})
 	if all.Others > 0 {
-		f.note("Other reasons: %s.", counted(all.Others, "job"))
+		f.note("Other reasons: %s.", display.Counted(all.Others, "job"))
 	}
 	if !f.json {
 		f.note("Try the first again: %s", f.command(redriveWords(p.Name, filter, all.Reasons[0].Pattern)...))

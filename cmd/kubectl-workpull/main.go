@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/klog/v2"
 
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/version"
 )
 
@@ -44,7 +45,7 @@ func run(ctx context.Context, arguments []string, in io.Reader, out, report io.W
 		return 0
 	}
 	if !errors.Is(err, errReported) {
-		fmt.Fprintln(report, "error:", strings.ReplaceAll(lines(err.Error()), "\n", "\n  "))
+		fmt.Fprintln(report, "error:", strings.ReplaceAll(display.Lines(err.Error()), "\n", "\n  "))
 	}
 	if errors.Is(err, errInterrupted) {
 		return exitInterrupted
@@ -66,7 +67,7 @@ func rootCommand() *cobra.Command {
 	}{
 		{"Jobs:", []*cobra.Command{submitCommand(), jobsCommand(), explainCommand(), redriveCommand(), cancelCommand()}},
 		{"Producers and pools:", []*cobra.Command{
-			topCommand(), pauseCommand(), resumeCommand(), retireCommand(), releaseCommand(), backupCommand(), restoreCommand(),
+			uiCommand(), topCommand(), pauseCommand(), resumeCommand(), retireCommand(), releaseCommand(), backupCommand(), restoreCommand(),
 		}},
 		{"Local mode:", []*cobra.Command{devCommand()}},
 	} {

@@ -32,6 +32,8 @@ func TestMain(m *testing.M) {
 		worker.Main(work)
 	case "mailer":
 		worker.Main(mail)
+	case "deliverer":
+		worker.Main(deliver)
 	default:
 		os.Exit(m.Run())
 	}

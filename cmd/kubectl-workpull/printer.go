@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"math"
 	"os"
 	"strings"
 	"sync"
@@ -14,7 +13,6 @@ import (
 	"unicode/utf16"
 
 	"golang.org/x/term"
-	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/workpull/operator/internal/display"
 )
@@ -23,6 +21,8 @@ const (
 	// redrawInterval is the least time between two progress lines on a terminal, and logInterval elsewhere.
 	redrawInterval, logInterval = 100 * time.Millisecond, 10 * time.Second
 	barWidth                    = 24
+	// idWidth and reasonWidth bound cells, in characters.
+	idWidth, reasonWidth = display.IDWidth, 120
 )
 
 // printer writes results to stdout, and notes and progress to stderr. It replaces whatever could move
@@ -51,7 +51,7 @@ func isTerminal(stream any) bool {
 // text prints a result for people. It does nothing with -o json.
 func (p *printer) text(format string, arguments ...any) {
 	if !p.json {
-		p.write(p.out, lines(fmt.Sprintf(format, arguments...))+"\n")
+		p.write(p.out, display.Lines(fmt.Sprintf(format, arguments...))+"\n")
 	}
 }
 
@@ -87,7 +87,7 @@ func (p *printer) object(value any) {
 
 // note prints advice or a warning.
 func (p *printer) note(format string, arguments ...any) {
-	p.write(p.report, lines(fmt.Sprintf(format, arguments...))+"\n")
+	p.write(p.report, display.Lines(fmt.Sprintf(format, arguments...))+"\n")
 }
 
 // waiting says why a command is held up. It repeats a subject at most once in logInterval, and only
@@ -100,7 +100,7 @@ func (p *printer) waiting(subject, cause string) {
 	}
 	p.mu.Unlock()
 	if tell {
-		p.note("%s", cell(subject+cause, 400))
+		p.note("%s", display.Cell(subject+cause, 400))
 	}
 }
 
@@ -142,50 +142,4 @@ func (p *printer) writeErr() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.err
-}
-
-// lines makes a text safe to print, and keeps its inner line breaks.
-func lines(text string) string {
-	all := strings.Split(strings.NewReplacer("\r\n", "\n", "\t", "    ").Replace(strings.TrimRight(text, "\r\n")), "\n")
-	for i := range all {
-		all[i] = display.Plain(all[i], math.MaxInt)
-	}
-	return strings.Join(all, "\n")
-}
-
-// cell returns a stranger's text on one line of at most so many characters, or a dash for none.
-func cell(text string, most int) string {
-	if text = strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' || r == '\t' }), " "); text == "" {
-		return "-"
-	}
-	return display.Plain(text, most)
-}
-
-// Widths of cells, in characters. An id is shown whole, so that it can be copied.
-const idWidth, reasonWidth = 256, 120
-
-// since returns the time from a moment until now as kubectl shows it, or a dash if the moment is unknown.
-func since(moment time.Time) string {
-	if moment.IsZero() {
-		return "-"
-	}
-	return span(time.Since(moment))
-}
-
-func ago(moment time.Time) string {
-	if moment.IsZero() {
-		return "-"
-	}
-	return since(moment) + " ago"
-}
-
-// span is never negative, although clocks differ.
-func span(d time.Duration) string { return duration.HumanDuration(max(d, 0)) }
-
-// counted returns a number with its noun, as in "1 job" and "2 jobs".
-func counted(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }

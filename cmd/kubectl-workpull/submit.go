@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/jobfile"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/internal/submit"
@@ -157,7 +158,7 @@ func (f *submitFlags) openRecord(spool *submit.Spool, p *site.Producer, status *
 	}
 	if jobs, last := record.Accepted(); jobs > 0 && time.Since(last) > freshRecord && !f.resume {
 		return nil, errors.Join(record.Close(true), fmt.Errorf("a run of the same jobs was cut %s, after %d of %d: "+
-			"add --continue to skip those, or --restart to send all", ago(last), jobs, spool.Jobs))
+			"add --continue to skip those, or --restart to send all", display.Ago(last), jobs, spool.Jobs))
 	}
 	return record, nil
 }
@@ -167,13 +168,13 @@ func (f *submitFlags) send(ctx context.Context, run *submit.Run) error {
 	t, warnings := &run.Totals, 0
 	run.Progress = func() { f.progress(t.Accepted+t.Refused, t.Jobs, "submitted") }
 	run.Answered = func(line int, id string, o client.Outcome) {
-		where := cell(id, idWidth)
+		where := display.Cell(id, idWidth)
 		if line > 0 {
 			where = fmt.Sprintf("line %d  %s", line, where)
 		}
 		for _, warning := range o.Warnings {
 			if warnings++; warnings <= mostShown {
-				f.note("Warning: %s: %s", where, cell(warning, 500))
+				f.note("Warning: %s: %s", where, display.Cell(warning, 500))
 			}
 		}
 		if o.Status == http.StatusConflict { // the producer's advice has routes
@@ -233,17 +234,17 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 	run.Progress = func() { f.progress(t.Done+t.Dead, t.Accepted, "ended") }
 	run.Died = func(j job.Info) {
 		if f.object(j); t.Dead <= mostShown {
-			f.text("  %s  dead  %s", cell(j.ID, idWidth), cell(j.Reason, reasonWidth))
+			f.text("  %s  dead  %s", display.Cell(j.ID, idWidth), display.Cell(j.Reason, reasonWidth))
 		}
 	}
 	if err := run.Wait(ctx); err != nil {
 		return fmt.Errorf("%w; the jobs are still submitted", err)
 	}
 	if t.Dead == 0 {
-		f.text("%d done in %s", t.Done, since(began))
+		f.text("%d done in %s", t.Done, display.Since(began))
 		return nil
 	}
-	f.text("%d done in %s, %d dead", t.Done, since(began), t.Dead)
+	f.text("%d done in %s, %d dead", t.Done, display.Since(began), t.Dead)
 	f.note("See why: %s", f.command("jobs", p.Name, "--by", "reason"))
 	return nil
 }

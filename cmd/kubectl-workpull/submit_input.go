@@ -11,6 +11,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/jobfile"
 	"github.com/workpull/operator/internal/submit"
 )
@@ -42,7 +43,7 @@ func (f *submitFlags) read() (*submit.Spool, error) {
 	if err != nil {
 		return nil, fmt.Errorf("nothing was submitted from %s (%s):\n%w", name, jobs.Describe(), err)
 	}
-	f.note("%s has %s: %s", name, counted(spool.Jobs, "job"), jobs.Describe())
+	f.note("%s has %s: %s", name, display.Counted(spool.Jobs, "job"), jobs.Describe())
 	return spool, nil
 }
 

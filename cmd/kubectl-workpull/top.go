@@ -79,7 +79,7 @@ func (f *topFlags) run(ctx context.Context, arguments []string) error {
 			return nil
 		}
 		if !f.json {
-			screen.Table(strings.Split(lines(text), "\n"))
+			screen.Table(strings.Split(display.Lines(text), "\n"))
 		}
 		if err := errors.Join(screen.Err(), f.writeErr(), client.Sleep(ctx, watchInterval)); err != nil {
 			return err
@@ -146,14 +146,14 @@ func tables(readings []reading, details bool, poolsErr error) string {
 		}
 	})
 	if poolsErr != nil && !errors.Is(poolsErr, site.ErrNoPools) {
-		fmt.Fprintf(&b, "The pools are unknown: %s\n", cell(poolsErr.Error(), 300))
+		fmt.Fprintf(&b, "The pools are unknown: %s\n", display.Cell(poolsErr.Error(), 300))
 	}
 	for _, r := range readings {
 		switch {
 		case r.Status == nil:
-			fmt.Fprintf(&b, "%s: %s\n", r.Producer, cell(r.Error, 300))
+			fmt.Fprintf(&b, "%s: %s\n", r.Producer, display.Cell(r.Error, 300))
 		case r.Status.Accepting != "yes":
-			fmt.Fprintf(&b, "%s accepts no jobs: %s\n", r.Producer, cell(strings.TrimPrefix(r.Status.Accepting, "no: "), 300))
+			fmt.Fprintf(&b, "%s accepts no jobs: %s\n", r.Producer, display.Cell(strings.TrimPrefix(r.Status.Accepting, "no: "), 300))
 		}
 		if !details {
 			continue
@@ -179,7 +179,7 @@ func (r *reading) cells() []string {
 	}
 	oldest := "-"
 	if s.OldestSeconds > 0 {
-		oldest = span(time.Duration(s.OldestSeconds * float64(time.Second)))
+		oldest = display.Span(time.Duration(s.OldestSeconds * float64(time.Second)))
 	}
 	return []string{
 		r.Producer, strconv.Itoa(s.Waiting + s.InFlight - s.Running), strconv.Itoa(s.Running), strconv.Itoa(s.Delayed), strconv.Itoa(s.Dead),
@@ -219,7 +219,7 @@ func (r *reading) workers() string {
 		}
 	}
 	if count["paused"] > 0 {
-		text += ", " + counted(count["paused"], "pool") + " paused"
+		text += ", " + display.Counted(count["paused"], "pool") + " paused"
 	}
 	return text
 }
@@ -235,7 +235,7 @@ func slotTable(to *strings.Builder, slots []producer.WorkerStatus) {
 			if w.Running != "" {
 				attempt = strconv.Itoa(w.Attempt)
 			}
-			row(cell(cmp.Or(w.Pod, w.Identity), idWidth), slotState(&w), since(w.Started), attempt, cell(w.Running, idWidth))
+			row(display.Cell(cmp.Or(w.Pod, w.Identity), idWidth), slotState(&w), display.Since(w.Started), attempt, display.Cell(w.Running, idWidth))
 		}
 	})
 }

@@ -46,6 +46,8 @@ type Change string
 const (
 	Redrive Change = "redrive"
 	Cancel  Change = "cancel"
+	// Drop is Cancel for one job, if that is dead.
+	Drop Change = "drop"
 )
 
 // Change changes one job, and returns its state afterwards.
@@ -124,11 +126,18 @@ func (c *Client) Reasons(ctx context.Context, f job.Filter, most int, progress f
 	return all, nil
 }
 
-// ChangeAll changes the selected jobs. It returns how many are certainly changed, also with an
-// error. Progress gets that number after each request.
+// ChangeAll changes the selected jobs, and only the oldest f.Limit if that is set. It returns how many
+// are certainly changed, also with an error. Progress gets that number after each request.
 func (c *Client) ChangeAll(ctx context.Context, change Change, f job.Filter, progress func(int)) (changed int, err error) {
+	most := f.Limit
 	for more := true; more && err == nil; more = f.After != "" {
 		err = c.Retry(ctx, func() error {
+			if most > 0 {
+				if f.Limit = min(most-changed, job.MaxLimit); f.Limit == 0 {
+					f.After = ""
+					return nil
+				}
+			}
 			answer, err := c.Send(ctx, http.MethodPost, "/v1/"+string(change)+query(f), nil)
 			if err != nil {
 				return err

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -48,6 +49,8 @@ type Options struct {
 	Log io.Writer
 	// JSON gets a Status at each change. If it is nil, Log gets a table instead.
 	JSON io.Writer
+	// Page returns the handler of the page, for the URL of this run's server. Its work ends with ctx.
+	Page func(ctx context.Context, server string) http.Handler
 }
 
 // machine is the state of one run.
@@ -85,16 +88,14 @@ func Run(ctx context.Context, o *Options) error {
 	if err := m.assignProducerPorts(); err != nil {
 		return err
 	}
-	m.latest.Store(new(m.status()))
-	stopServer, err := m.startServer(ctx)
-	if err != nil {
-		return err
-	}
-	defer stopServer()
 
 	// Producers are watched during the drain too.
 	background, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
+	if err := m.startServer(ctx, background); err != nil {
+		return err
+	}
+	m.say("The page with pools and jobs is at %s", m.serverURL)
 	logger := funcr.New(func(_, line string) { m.say("%s", line) }, funcr.Options{LogInfoLevel: new("")})
 	m.decisions = elastic.StartLocal(logr.NewContext(background, logger), m.pods.of)
 	defer m.shutDown()

@@ -4,8 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"net"
 	"net/http"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -14,14 +16,16 @@ import (
 
 // startServer serves to the plug-in's other commands what they get from the API server in a cluster:
 // the Status, and changes of spec.suspend. They find it in the status of any producer. Changes are
-// refused after ctx has ended.
-func (m *machine) startServer(ctx context.Context) (stop func(), err error) {
-	listener, err := net.Listen("tcp", address(0))
+// refused after ctx has ended. It also serves the page. It stops when background ends.
+func (m *machine) startServer(ctx, background context.Context) error {
+	listener, err := m.listen()
 	if err != nil {
-		return nil, fmt.Errorf("listen on loopback: %w", err)
+		return fmt.Errorf("listen on loopback: %w", err)
 	}
 	m.serverURL = "http://" + listener.Addr().String()
+	m.latest.Store(new(m.status()))
 	routes := http.NewServeMux()
+	routes.Handle("/", m.Page(background, m.serverURL))
 	routes.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) { answer(w, http.StatusOK, m.latest.Load()) })
 	routes.HandleFunc("POST /pools/{name}", func(w http.ResponseWriter, r *http.Request) {
 		done := make(chan error, 1)
@@ -44,8 +48,21 @@ func (m *machine) startServer(ctx context.Context) (stop func(), err error) {
 		}
 		routes.ServeHTTP(w, r)
 	})}
-	go func() { _ = server.Serve(listener) }() // until stop
-	return func() { _ = server.Close() }, nil
+	go func() { _ = server.Serve(listener) }() // until it is closed
+	context.AfterFunc(background, func() { _ = server.Close() })
+	return nil
+}
+
+// listen prefers a port that follows from the data folder, so that an open page works again after the next start.
+func (m *machine) listen() (net.Listener, error) {
+	dir, _ := filepath.Abs(m.DataDir) // any port will do otherwise
+	port := firstPort + int(crc32.ChecksumIEEE([]byte(dir))%portCount)
+	if m.ports.reserve(port) == nil {
+		if listener, err := net.Listen("tcp", address(port)); err == nil {
+			return listener, nil
+		}
+	}
+	return net.Listen("tcp", address(0))
 }
 
 // suspend sets spec.suspend of a pool until the end of the run.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"reflect"
+	"time"
 
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/runtime/control"
@@ -14,6 +15,8 @@ import (
 type Status struct {
 	Producers []ProducerStatus `json:"producers"`
 	Pools     []PoolStatus     `json:"pools"`
+	// Page is the URL of the page.
+	Page string `json:"page"`
 }
 
 // States of a process. A ready worker is Busy or Idle while its producer answers.
@@ -39,6 +42,10 @@ type ProcessStatus struct {
 	PID int `json:"pid,omitempty"`
 	// Restarts counts how often the process ended without being asked to.
 	Restarts int `json:"restarts"`
+	// LastExit says how it last ended.
+	LastExit string `json:"lastExit,omitempty"`
+	// Since is when it entered its state. Ready, Busy and Idle count as one.
+	Since time.Time `json:"since"`
 }
 
 // ProducerStatus is the state of a Producer.
@@ -83,7 +90,7 @@ type WorkerStatus struct {
 }
 
 func (m *machine) status() Status {
-	status := Status{Pools: []PoolStatus{}}
+	status := Status{Pools: []PoolStatus{}, Page: m.serverURL}
 	for _, p := range m.producers {
 		status.Producers = append(status.Producers, p.status())
 	}
@@ -108,7 +115,7 @@ func (m *machine) show() error {
 }
 
 func (i *instance) processStatus(name string) ProcessStatus {
-	return ProcessStatus{Name: name, State: states[i.phase], PID: i.pid(), Restarts: i.exits}
+	return ProcessStatus{Name: name, State: states[i.phase], PID: i.pid(), Restarts: i.exits, LastExit: i.lastExit, Since: i.since}
 }
 
 func (p *producer) status() ProducerStatus {

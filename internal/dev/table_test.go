@@ -4,23 +4,28 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
 
 // Scripts rely on these names.
 func TestStatusAsJSON(t *testing.T) {
-	process := ProcessStatus{Name: "n", State: Busy, PID: 7, Restarts: 1}
+	process := ProcessStatus{Name: "n", State: Busy, PID: 7, Restarts: 1, LastExit: "x", Since: time.Unix(0, 0).UTC()}
 	text, err := json.Marshal(Status{
 		Producers: []ProducerStatus{{process, "url", "dir", 9004, &Jobs{Waiting: 1, Running: 2, Delayed: 3, Dead: 4, Done: 5}}},
 		Pools:     []PoolStatus{{"w", "n", true, 2, "MaxReplicas", "Why.", []WorkerStatus{{process, "u", []string{"a"}}}}},
+		Page:      "p",
 	})
 	require.NoError(t, err)
 	require.JSONEq(t, `{
-		"producers": [{"name": "n", "state": "Busy", "pid": 7, "restarts": 1, "url": "url", "queueDir": "dir", "controlPort": 9004,
+		"producers": [{"name": "n", "state": "Busy", "pid": 7, "restarts": 1, "lastExit": "x", "since": "1970-01-01T00:00:00Z",
+			"url": "url", "queueDir": "dir", "controlPort": 9004,
 			"jobs": {"waiting": 1, "running": 2, "delayed": 3, "dead": 4, "done": 5}}],
 		"pools": [{"name": "w", "producer": "n", "suspended": true, "desired": 2, "limitedBy": "MaxReplicas", "message": "Why.",
-			"workers": [{"name": "n", "state": "Busy", "pid": 7, "restarts": 1, "uid": "u", "running": ["a"]}]}]}`, string(text))
+			"workers": [{"name": "n", "state": "Busy", "pid": 7, "restarts": 1, "lastExit": "x", "since": "1970-01-01T00:00:00Z",
+				"uid": "u", "running": ["a"]}]}],
+		"page": "p"}`, string(text))
 }
 
 func TestTableShowsUnknownCountsAndEscapesJobIDs(t *testing.T) {

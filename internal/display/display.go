@@ -1,4 +1,4 @@
-// Package display formats values for a terminal.
+// Package display formats values for people, in a terminal and on the page.
 package display
 
 import (
@@ -58,13 +58,13 @@ func Rate(perSecond float64) string {
 
 // ComparePods orders the names of worker pods, mailers-9 before mailers-10.
 func ComparePods(a, b string) int {
-	poolA, slotA := splitName(a)
-	poolB, slotB := splitName(b)
+	poolA, slotA := SplitPod(a)
+	poolB, slotB := SplitPod(b)
 	return cmp.Or(cmp.Compare(poolA, poolB), cmp.Compare(slotA, slotB), cmp.Compare(a, b))
 }
 
-// splitName splits the name of a worker's pod into its pool and its number there.
-func splitName(pod string) (pool string, slot int) {
+// SplitPod splits the name of a worker's pod into its pool and its number there.
+func SplitPod(pod string) (pool string, slot int) {
 	if dash := strings.LastIndexByte(pod, '-'); dash >= 0 {
 		if slot, err := strconv.Atoi(pod[dash+1:]); err == nil {
 			return pod[:dash], slot

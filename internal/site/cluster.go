@@ -29,7 +29,7 @@ const fieldManager = "kubectl-workpull"
 type cluster struct {
 	config           *rest.Config // without a time-out, for streams
 	namespace        string
-	core             *coreclient.CoreV1Client
+	core, streams    *coreclient.CoreV1Client // the second has no time-out
 	producers, pools dynamic.ResourceInterface
 }
 
@@ -51,6 +51,9 @@ func OpenCluster(kubeconfig clientcmd.ClientConfig) (Site, error) {
 	objects, err := dynamic.NewForConfig(config)
 	if err == nil {
 		c.core, err = coreclient.NewForConfig(config)
+	}
+	if err == nil {
+		c.streams, err = coreclient.NewForConfig(c.config)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("use the kubeconfig: %w", err)
@@ -107,7 +110,7 @@ func (c *cluster) Producer(ctx context.Context, name string) (*Producer, error) 
 }
 
 func (c *cluster) connect(object *unstructured.Unstructured) *Producer {
-	forwarded := &http.Transport{DialContext: (&forwarder{cluster: c, producer: object.GetName()}).dial}
+	forwarded := &http.Transport{DialContext: (&forwarder{cluster: c, producer: object.GetName()}).dial, IdleConnTimeout: idleTimeout}
 	ephemeral, _, _ := unstructured.NestedBool(object.Object, "spec", "queue", "embedded", "ephemeral")
 	// The admin port wants a Host on loopback.
 	return &Producer{Client: client.Client{URL: "http://localhost", Transport: forwarded}, Name: object.GetName(), Key: string(object.GetUID()), Ephemeral: ephemeral}

@@ -25,6 +25,8 @@ import (
 const (
 	// followInterval is how often a connection checks that its pod is still the active one.
 	followInterval = 2 * time.Second
+	// idleTimeout ends an unused connection, and with it that check.
+	idleTimeout = 30 * time.Second
 	// probeTimeout bounds the opening of a port and its first answer.
 	probeTimeout = 10 * time.Second
 	// maxStatus is more than the status of a producer with 10,000 slots.

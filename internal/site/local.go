@@ -20,6 +20,9 @@ import (
 // local is a run of kubectl workpull dev.
 type local struct{ server client.Client }
 
+// Local returns the site of local mode, whose own server has this URL.
+func Local(server string) Site { return &local{client.Client{URL: server}} }
+
 func (*local) String() string { return "in local mode" }
 
 func (l *local) call(ctx context.Context, method, path string, into any) error {
@@ -73,6 +76,29 @@ func (l *local) Pools(ctx context.Context) ([]Pool, error) {
 	}
 	slices.SortFunc(all, func(a, b Pool) int { return cmp.Compare(a.Name, b.Name) })
 	return all, err
+}
+
+// podStates has the states of processes, except those of a ready one.
+var podStates = map[string]PodState{dev.Starting: PodStarting, dev.NotReady: PodNotReady, dev.Failing: PodFailing, dev.Stopping: PodStopping}
+
+func (l *local) WatchPods(context.Context) func(context.Context) ([]Pod, error) {
+	return func(ctx context.Context) ([]Pod, error) {
+		s, err := l.status(ctx)
+		var all []Pod
+		for _, p := range s.Pools {
+			for _, w := range p.Workers {
+				pod := Pod{Name: w.Name, UID: w.UID, Producer: p.Producer, State: cmp.Or(podStates[w.State], PodReady), Since: w.Since, Restarts: w.Restarts}
+				if w.PID != 0 {
+					pod.Place = fmt.Sprint("pid ", w.PID)
+				}
+				if w.State == dev.Failing {
+					pod.Cause = w.LastExit
+				}
+				all = append(all, pod)
+			}
+		}
+		return all, err
+	}
 }
 
 func (l *local) Suspend(ctx context.Context, pool string, suspend bool) error {

@@ -26,6 +26,9 @@ type Site interface {
 	Pools(ctx context.Context) ([]Pool, error)
 	// Producer returns one of Producers.
 	Producer(ctx context.Context, name string) (*Producer, error)
+	// WatchPods follows the worker pods until ctx ends. The function returns the latest ones, and may
+	// wait for them.
+	WatchPods(ctx context.Context) func(context.Context) ([]Pod, error)
 	// Suspend sets spec.suspend of a pool.
 	Suspend(ctx context.Context, pool string, suspend bool) error
 	// Run runs a command of the program workpull beside a producer. In may be nil.

@@ -39,7 +39,7 @@ func OpenURL(ctx context.Context, address string, first client.Client) (Site, er
 	}
 	// A producer elsewhere must not send the plug-in to a port of this machine.
 	if to, err := url.Parse(status.LocalMode); err == nil && loopback.Is(to.Hostname()) && loopback.Is(u.Hostname()) {
-		return &local{client.Client{URL: status.LocalMode}}, nil
+		return Local(status.LocalMode), nil
 	}
 	return &single{name: status.Producer, url: u}, nil
 }
@@ -90,6 +90,10 @@ func (s *single) Producer(ctx context.Context, name string) (*Producer, error) {
 
 func (*single) Pools(context.Context) ([]Pool, error)       { return nil, ErrNoPools }
 func (*single) Suspend(context.Context, string, bool) error { return ErrNoPools }
+
+func (*single) WatchPods(context.Context) func(context.Context) ([]Pod, error) {
+	return func(context.Context) ([]Pod, error) { return nil, ErrNoPools }
+}
 
 func (*single) Run(context.Context, string, []string, io.Reader, io.Writer, io.Writer) error {
 	return ErrNoPools

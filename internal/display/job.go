@@ -1,0 +1,55 @@
+package display
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/workpull/operator/job"
+)
+
+// Job says what state a job is in. The text follows a subject, such as the id. MaxAttempts is empty if it is unknown.
+func Job(j *job.Info, maxAttempts string) string {
+	attempt := fmt.Sprint("attempt ", j.Attempt)
+	if maxAttempts != "" {
+		attempt += " of " + maxAttempts
+	}
+	var text string
+	switch due := Span(time.Until(j.Due)); {
+	case j.State == job.Waiting && j.Detail == job.Buffered:
+		text = "is buffered at a worker, and waits for " + attempt
+	case j.State == job.Waiting:
+		text = "waits for a worker, for " + attempt
+	case j.State == job.Running:
+		text = "runs " + attempt + Optional(" on %s", j.Pod) + Optional(", for %s", Since(j.Started))
+	case j.State == job.Delayed && j.Due.IsZero(): // an earlier release
+		text = "waits for " + attempt
+	case j.State == job.Delayed && j.Detail == job.Snoozed:
+		text = "was snoozed, and waits for " + attempt + ", due in " + due
+	case j.State == job.Delayed:
+		text = "waits for " + attempt + ", due in " + due
+	case j.State == job.Dead:
+		text = "is dead after " + attempt
+	case j.State == job.Confirmed:
+		text = "was done" + Optional(" %s", Ago(j.Confirmed))
+	case j.State == job.Dropped:
+		text = "was canceled or dropped" + Optional(" %s", Ago(j.Confirmed))
+	default: // a later release
+		text = "is " + string(j.State)
+	}
+	text = text + "." + Optional(" It was accepted %s.", Ago(j.Accepted))
+	if j.Canceling {
+		text += " It is canceled, and its handler is told to stop."
+	}
+	if j.Interruptions > 0 {
+		text += " It had " + Counted(j.Interruptions, "interruption") + ", which used no attempt."
+	}
+	return text
+}
+
+// Optional formats a value, unless that is unknown.
+func Optional(format, value string) string {
+	if value == "" || value == "-" {
+		return ""
+	}
+	return fmt.Sprintf(format, Cell(value, IDWidth))
+}

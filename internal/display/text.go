@@ -1,0 +1,57 @@
+package display
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/duration"
+)
+
+// Lines makes a text safe to print, and keeps its inner line breaks.
+func Lines(text string) string {
+	all := strings.Split(strings.NewReplacer("\r\n", "\n", "\t", "    ").Replace(strings.TrimRight(text, "\r\n")), "\n")
+	for i := range all {
+		all[i] = Plain(all[i], math.MaxInt)
+	}
+	return strings.Join(all, "\n")
+}
+
+// Cell returns a stranger's text on one line of at most so many characters, or a dash for none.
+func Cell(text string, most int) string {
+	if text = strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' || r == '\t' }), " "); text == "" {
+		return "-"
+	}
+	return Plain(text, most)
+}
+
+// IDWidth is enough characters to show an id whole, so that it can be copied.
+const IDWidth = 256
+
+// Since returns the time from a moment until now as kubectl shows it, or a dash if the moment is unknown.
+func Since(moment time.Time) string {
+	if moment.IsZero() {
+		return "-"
+	}
+	return Span(time.Since(moment))
+}
+
+// Ago is Since with the word "ago".
+func Ago(moment time.Time) string {
+	if moment.IsZero() {
+		return "-"
+	}
+	return Since(moment) + " ago"
+}
+
+// Span is never negative, although clocks differ.
+func Span(d time.Duration) string { return duration.HumanDuration(max(d, 0)) }
+
+// Counted returns a number with its noun, as in "1 job" and "2 jobs".
+func Counted(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}

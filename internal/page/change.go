@@ -1,0 +1,95 @@
+package page
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/job"
+)
+
+// action has the words for a change of jobs in one state.
+type action struct {
+	Verb, Done, Effect string
+	// Final actions cannot be undone.
+	Final bool
+}
+
+// Action describes the change of the query.
+func (q *query) Action() action {
+	switch {
+	case q.Change == client.Redrive && q.State == job.Delayed:
+		return action{"Run", "will run now", "The wait ends now. Attempts that are used stay used.", false}
+	case q.Change == client.Redrive:
+		return action{"Redrive", "redriven", "A redriven job waits for a worker again, with all its attempts.", false}
+	case q.State == job.Dead:
+		return action{"Drop", "dropped", "A dropped job is deleted with its body. This cannot be undone.", true}
+	default:
+		return action{"Cancel", "canceled", "A canceled job is deleted with its body, and its handler is told to stop. This cannot be undone.", true}
+	}
+}
+
+// Named returns a number of jobs in the state of the query, as in "2,000 dead jobs".
+func (q *query) Named(n int) string { return counted(n, strings.TrimSpace(string(q.State)+" job")) }
+
+// confirm counts the jobs of a change.
+func (s *server) confirm(ctx context.Context, q *query) (any, error) {
+	if q.ID != "" {
+		return reasons{query: q, Total: 1}, nil
+	}
+	return s.countReasons(ctx, q)
+}
+
+// change makes a confirmed change, and sends the browser to its outcome.
+func (s *server) change(w http.ResponseWriter, r *http.Request) {
+	q, err := parse(r.URL.RawQuery)
+	if err == nil {
+		err = q.suits("confirm")
+	}
+	if err == nil && q.Count == 0 {
+		err = errors.New("the address has no count; wanted the number of jobs that were confirmed")
+	}
+	if err != nil {
+		s.refuse(w, http.StatusBadRequest, q, err)
+		return
+	}
+	changed, err := s.apply(q)
+	if err != nil {
+		s.refuse(w, http.StatusConflict, q, err)
+		return
+	}
+	outcome := q.Link("job", "change", q.Change, "count", changed, "done", 1)
+	if q.ID == "" {
+		outcome = q.Link("jobs", "change", q.Change, "count", changed, "done", 1, "pattern", "")
+	}
+	w.Header().Set("Location", outcome) // http.Redirect would make it absolute, without the secret
+	w.WriteHeader(http.StatusSeeOther)
+}
+
+// apply changes no more jobs than the confirmation has named. It goes on when the browser leaves.
+func (s *server) apply(q *query) (changed int, err error) {
+	p, err := s.answering(s.ctx, q)
+	if err != nil {
+		return 0, fmt.Errorf("no job was changed: %w", err)
+	}
+	switch {
+	case q.ID == "":
+		f := q.Filter
+		f.Limit = q.Count
+		changed, err = p.ChangeAll(s.ctx, q.Change, f, func(int) {})
+	case q.Change == client.Cancel && q.State == job.Dead: // not if it has been redriven since
+		_, err = p.Change(s.ctx, client.Drop, q.ID)
+	default:
+		_, err = p.Change(s.ctx, q.Change, q.ID)
+	}
+	switch refusal, ok := errors.AsType[*client.Refusal](err); {
+	case err == nil && q.ID != "":
+		return 1, nil
+	case err == nil, changed == 0 && ok && !refusal.Temporary():
+		return changed, err
+	}
+	return changed, fmt.Errorf("the change was cut after %s, and may have reached more: %w", counted(changed, "job"), err)
+}

@@ -1,0 +1,181 @@
+package page
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/producer"
+)
+
+// mostTiles bounds the tiles of a pool, unless the overview shows its Producer alone.
+const mostTiles = 24
+
+type overview struct {
+	Site      string
+	Problems  []string
+	Producers []producerView
+}
+
+// summary has the counts of a Producer. Status is nil until it answers, and while it has a Problem.
+type summary struct {
+	Name    string
+	Status  *producer.Status
+	Problem string
+}
+
+type producerView struct {
+	summary
+	Plots []plot
+	Pools []poolView
+	// NoPools is set if the site is known to have no pool for it.
+	NoPools bool
+}
+
+// poolView is a pool with its pods. Pods that are in no known pool have one without a name.
+type poolView struct {
+	site.Pool
+	Tiles []tile
+	// Hidden counts the pods that have no tile.
+	Hidden int
+	Tones  []toneCount
+}
+
+type toneCount struct {
+	Tone string
+	Pods int
+}
+
+type stateCount struct {
+	State job.State
+	Jobs  int
+}
+
+func (s *server) overview(ctx context.Context, q *query) (any, error) {
+	r, err := s.watches.latest(ctx)
+	if err != nil {
+		return nil, err
+	}
+	shown := r.producers
+	if q.Producer != "" {
+		one, err := r.find(s.site, q.Producer)
+		if err != nil {
+			return nil, err
+		}
+		shown = []reading{*one}
+	}
+	o := overview{Site: s.site.String(), Problems: r.problems()}
+	for i := range shown {
+		p := &shown[i]
+		pools := r.poolsOf(p.Name)
+		o.Producers = append(o.Producers, producerView{
+			summary: p.summary(), Plots: p.history.plots(time.Now(), !errors.Is(r.poolsErr, site.ErrNoPools)),
+			Pools: poolViews(pools, tilesOf(p.Name, r.pods, p.status), q.Producer != ""), NoPools: r.poolsErr == nil && len(pools) == 0,
+		})
+	}
+	return o, nil
+}
+
+func (r *reading) summary() summary {
+	s := summary{Name: r.Name, Status: r.status}
+	if r.err != nil {
+		s.Problem = strings.TrimPrefix(r.err.Error(), "the producer is unavailable: ")
+	}
+	return s
+}
+
+// States counts the jobs of each state. The counts are 0 without a Status.
+func (s summary) States() []stateCount {
+	status := s.Status
+	if status == nil {
+		status = new(producer.Status)
+	}
+	return []stateCount{{job.Waiting, waiting(status)}, {job.Running, status.Running}, {job.Delayed, status.Delayed}, {job.Dead, status.Dead}}
+}
+
+// Oldest is the age of the oldest waiting job.
+func (s summary) Oldest() string {
+	if s.Status == nil || s.Status.OldestSeconds == 0 {
+		return "–"
+	}
+	return display.Span(time.Duration(s.Status.OldestSeconds * float64(time.Second)))
+}
+
+// Rates are the jobs that are accepted and done per second.
+func (s summary) Rates() [2]string {
+	rates := [2]string{"–", "–"}
+	if s.Status != nil {
+		for i, rate := range []*float64{s.Status.AcceptedPerSecond, s.Status.ConfirmedPerSecond} {
+			if rate != nil {
+				rates[i] = display.Rate(*rate)
+			}
+		}
+	}
+	return rates
+}
+
+// Refusal says why a producer that answers accepts no jobs.
+func (s summary) Refusal() string {
+	if s.Status == nil || s.Status.Accepting == "yes" {
+		return ""
+	}
+	return strings.TrimPrefix(s.Status.Accepting, "no: ")
+}
+
+// poolViews gives each tile to the pool that its name begins with.
+func poolViews(pools []site.Pool, tiles []tile, all bool) []poolView {
+	views := make([]poolView, len(pools)+1)
+	for i, p := range pools {
+		views[i].Pool = p
+	}
+	for _, t := range tiles {
+		name, _ := display.SplitPod(t.Name)
+		i := slices.IndexFunc(pools, func(p site.Pool) bool { return p.Name == name })
+		if i < 0 {
+			i = len(pools)
+		}
+		views[i].Tiles = append(views[i].Tiles, t)
+	}
+	if len(views[len(pools)].Tiles) == 0 {
+		views = views[:len(pools)]
+	}
+	for i := range views {
+		if views[i].countTones(); !all {
+			views[i].cut()
+		}
+	}
+	return views
+}
+
+func (v *poolView) countTones() {
+	pods := map[string]int{}
+	for i := range v.Tiles {
+		pods[v.Tiles[i].Tone]++
+	}
+	for _, tone := range []string{toneBusy, toneIdle, toneStarting, toneRetiring, toneSick} {
+		if pods[tone] > 0 {
+			v.Tones = append(v.Tones, toneCount{tone, pods[tone]})
+		}
+	}
+}
+
+// cut keeps mostTiles tiles. Sick pods come first then, because nobody would find them among hundreds.
+func (v *poolView) cut() {
+	if v.Hidden = max(0, len(v.Tiles)-mostTiles); v.Hidden == 0 {
+		return
+	}
+	var sick, others []tile
+	for _, t := range v.Tiles {
+		if t.Tone == toneSick {
+			sick = append(sick, t)
+		} else {
+			others = append(others, t)
+		}
+	}
+	v.Tiles = append(sick, others...)[:mostTiles]
+}

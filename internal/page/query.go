@@ -1,0 +1,113 @@
+package page
+
+import (
+	"errors"
+	"fmt"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/job"
+)
+
+// query is the part of an address that says what to show or to change. Names and ids are never in the
+// path, where a browser would resolve the id "..".
+type query struct {
+	Producer string
+	job.Filter
+	ID     string
+	Change client.Change
+	// Count is the number of jobs that a change may reach. After a change, Done is set, and Count is the number that it has reached.
+	Count int
+	Done  bool
+}
+
+// parse returns a query also with an error.
+func parse(raw string) (*query, error) {
+	q := new(query)
+	values, err := url.ParseQuery(raw)
+	if err != nil {
+		return q, fmt.Errorf("the address is damaged: %w", err)
+	}
+	for name, all := range values {
+		if len(all) > 1 {
+			return q, fmt.Errorf("the address has %.64q more than once", name)
+		}
+		if err := q.set(name, all[0]); err != nil {
+			return q, err
+		}
+	}
+	return q, q.Validate()
+}
+
+// set refuses an unknown name, because ignoring it would select more jobs.
+func (q *query) set(name, value string) (err error) {
+	switch name {
+	case "producer":
+		q.Producer = value
+	case "id":
+		q.ID = value
+	case "state":
+		q.State = job.State(value)
+	case "prefix":
+		q.Prefix = strings.TrimSpace(value)
+	case "reason":
+		q.Reason = strings.TrimSpace(value)
+	case "pattern":
+		q.Pattern = value
+	case "after":
+		q.After = value
+	case "done":
+		q.Done = true
+	case "change":
+		if q.Change = client.Change(value); q.Change != client.Redrive && q.Change != client.Cancel {
+			return fmt.Errorf("the change is %.64q; wanted redrive or cancel", value)
+		}
+	case "count":
+		if q.Count, err = strconv.Atoi(value); err != nil || q.Count < 0 {
+			return fmt.Errorf("the count is %.64q; wanted a number of jobs", value)
+		}
+	default:
+		return fmt.Errorf("the address has the unknown parameter %.64q; wanted producer, state, prefix, reason, pattern or id", name)
+	}
+	return nil
+}
+
+// suits checks that the query has what a document needs.
+func (q *query) suits(document string) error {
+	switch {
+	case document == "overview":
+	case q.Producer == "":
+		return errors.New("the address names no Producer")
+	case document == "job" && q.ID == "":
+		return errors.New("the address names no job")
+	case document == "confirm" && (q.Change == "" || q.ID == "" && !q.Failed()):
+		return errors.New("the address names no change; wanted redrive or cancel, with an id or the state dead or delayed")
+	}
+	return nil
+}
+
+// Failed reports whether the selected jobs have reasons.
+func (q *query) Failed() bool { return q.State == job.Dead || q.State == job.Delayed }
+
+// Searches reports whether a text narrows the selection.
+func (q *query) Searches() bool { return q.Prefix+q.Reason+q.Pattern != "" }
+
+// Link returns the address of a document or a part for the same jobs. Names and values in pairs change the query.
+func (q *query) Link(path string, pairs ...any) string {
+	same := []any{"producer", q.Producer, "state", q.State, "prefix", q.Prefix, "reason", q.Reason, "pattern", q.Pattern, "id", q.ID}
+	return link(path, append(same, pairs...)...)
+}
+
+// link returns a relative address. The last value of a name counts, and an empty one removes the name.
+func link(path string, pairs ...any) string {
+	values := url.Values{}
+	for i := 0; i+1 < len(pairs); i += 2 {
+		name, value := fmt.Sprint(pairs[i]), fmt.Sprint(pairs[i+1])
+		if values.Del(name); value != "" {
+			values.Set(name, value)
+		}
+	}
+	return strings.TrimSuffix(path+"?"+values.Encode(), "?")
+}

@@ -1,0 +1,120 @@
+package page
+
+import (
+	"bytes"
+	"context"
+	"html/template"
+	"math"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/job"
+)
+
+// templates escape all values. The functions line and lines also replace invisible characters, which
+// could hide a difference between two ids, or reverse the text around them.
+var templates = template.Must(template.New("").Funcs(template.FuncMap{
+	"line":     func(text string) string { return display.Cell(text, math.MaxInt) },
+	"lines":    display.Lines,
+	"sentence": sentence,
+	"number":   number,
+	"counted":  counted,
+	"since":    display.Since,
+	"ago":      display.Ago,
+	"moment":   moment,
+	"exact":    func(t time.Time) string { return t.Local().Format("2006-01-02 15:04:05 MST") },
+	"link":     link,
+}).ParseFS(files, "templates/*.html"))
+
+// number groups the digits, as in 12,000.
+func number(n int) string {
+	text := strconv.Itoa(n)
+	for i := len(text) - 3; i > 0 && n > 0; i -= 3 {
+		text = text[:i] + "," + text[i:]
+	}
+	return text
+}
+
+// counted returns a number with its noun, as in "2,000 jobs".
+func counted(n int, noun string) string {
+	return strings.Replace(display.Counted(n, noun), strconv.Itoa(n), number(n), 1)
+}
+
+// sentence gives the text of an error a capital and a full stop.
+func sentence(text string) string {
+	text = display.Cell(text, 2000)
+	first, size := utf8.DecodeRuneInString(text)
+	return string(unicode.ToUpper(first)) + strings.TrimSuffix(text[size:], ".") + "."
+}
+
+// moment returns the time that matters in a job's state, if it is known.
+func moment(j job.Info) string {
+	switch n := len(j.Failures); {
+	case j.State == job.Running:
+		return display.Optional("running for %s", display.Since(j.Started))
+	case j.State == job.Delayed && !j.Due.IsZero():
+		return "due in " + display.Span(time.Until(j.Due))
+	case j.State == job.Dead && n > 0:
+		return "failed " + display.Ago(j.Failures[n-1].Time)
+	}
+	return display.Optional("accepted %s", display.Ago(j.Accepted))
+}
+
+// frame is the value of a document.
+type frame struct {
+	*query
+	Site    string
+	Problem string
+}
+
+// document serves a frame.
+func (s *server) document(name string) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		q, err := parse(r.URL.RawQuery)
+		if err == nil {
+			err = q.suits(name)
+		}
+		if err != nil {
+			s.refuse(w, http.StatusBadRequest, q, err)
+			return
+		}
+		render(w, http.StatusOK, name+"-document", frame{query: q, Site: s.site.String()})
+	}
+}
+
+// refuse serves a document that has only an error.
+func (s *server) refuse(w http.ResponseWriter, status int, q *query, err error) {
+	render(w, status, "problem-document", frame{query: q, Site: s.site.String(), Problem: err.Error()})
+}
+
+// part serves a part of a frame. An error takes the place of the part, so its status is 200 too.
+func (s *server) part(name string, load func(context.Context, *query) (any, error)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		q, err := parse(r.URL.RawQuery)
+		var value any
+		if err == nil {
+			value, err = load(r.Context(), q)
+		}
+		if err != nil {
+			render(w, http.StatusOK, "problem", err.Error())
+			return
+		}
+		render(w, http.StatusOK, name, value)
+	}
+}
+
+func render(w http.ResponseWriter, status int, name string, value any) {
+	var text bytes.Buffer
+	if err := templates.ExecuteTemplate(&text, name, value); err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(status)
+	_, _ = text.WriteTo(w) // the browser is gone, or gets it
+}

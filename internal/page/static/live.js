@@ -1,0 +1,133 @@
+// Loads each element that has data-part from the server, and keeps it up to date. The server writes all
+// HTML. This script only changes what differs, so the focus and a selected text stay.
+
+/** The least pause between two loads of a part, in milliseconds. */
+const interval = 1000;
+/** The pause while the server itself still waits for an answer. */
+const shortInterval = 250;
+/** A slow part pauses this many times as long as it took, so that it leaves the producer alone. */
+const restFactor = 5;
+
+/** @param {number} milliseconds */
+const sleep = (milliseconds) => new Promise((wake) => setTimeout(wake, milliseconds));
+
+/**
+ * Returns the children by a name that stays from load to load: data-key, or the kind and its count.
+ * @param {Node} parent
+ * @returns {Map<string, ChildNode>}
+ */
+function childrenOf(parent) {
+  /** @type {Map<string, ChildNode>} */
+  const children = new Map();
+  /** @type {Map<string, number>} */
+  const seen = new Map();
+  for (const node of parent.childNodes) {
+    const kind = `${node.nodeName} ${(node instanceof Element && node.getAttribute("data-key")) || ""}`;
+    const count = (seen.get(kind) ?? 0) + 1;
+    seen.set(kind, count);
+    children.set(`${count} ${kind}`, node);
+  }
+  return children;
+}
+
+/**
+ * Makes the children of a node equal to those of another, which it may take.
+ * @param {Node} shown
+ * @param {Node} wanted
+ */
+function updateChildren(shown, wanted) {
+  const before = childrenOf(shown);
+  const after = childrenOf(wanted);
+  for (const [name, node] of before) {
+    if (!after.has(name)) node.remove();
+  }
+  let place = shown.firstChild;
+  for (const [name, node] of after) {
+    const kept = before.get(name);
+    if (kept) update(kept, node);
+    if (kept && kept === place) place = kept.nextSibling;
+    else shown.insertBefore(kept ?? node, place);
+  }
+}
+
+/**
+ * @param {Node} shown
+ * @param {Node} wanted
+ */
+function update(shown, wanted) {
+  if (shown.isEqualNode(wanted)) return;
+  if (!(shown instanceof Element && wanted instanceof Element)) {
+    shown.nodeValue = wanted.nodeValue;
+    return;
+  }
+  for (const name of shown.getAttributeNames()) {
+    if (!wanted.hasAttribute(name)) shown.removeAttribute(name);
+  }
+  for (const { name, value } of wanted.attributes) {
+    if (shown.getAttribute(name) !== value) shown.setAttribute(name, value);
+  }
+  updateChildren(shown, wanted);
+}
+
+/**
+ * Loads a part once. It throws if the server does not answer.
+ * @param {HTMLElement} part
+ */
+async function load(part) {
+  const answer = await fetch(part.dataset.part ?? "");
+  if (!answer.ok) throw new Error(`the server answered ${answer.status}`);
+  const next = document.createElement("template");
+  next.innerHTML = await answer.text();
+  const focused = document.activeElement;
+  updateChildren(part, next.content);
+  // A row that has moved loses the focus.
+  if (focused instanceof HTMLElement && focused !== document.activeElement) focused.focus({ preventScroll: true });
+}
+
+/** @param {boolean} lost */
+function showLost(lost) {
+  document.getElementById("lost")?.toggleAttribute("hidden", !lost);
+  document.body.classList.toggle("stale", lost);
+}
+
+/**
+ * Loads a part again and again. With data-once, it stops after the first answer that is no error.
+ * @param {HTMLElement} part
+ */
+async function follow(part) {
+  const details = part.closest("details");
+  if (details && !details.open) await new Promise((opened) => details.addEventListener("toggle", opened, { once: true }));
+  for (;;) {
+    const began = performance.now();
+    const loaded = await load(part).then(() => true, () => false);
+    showLost(!loaded);
+    const failed = !loaded || part.querySelector(":scope > [role=alert]") !== null;
+    if (!failed && "once" in part.dataset) break;
+    const rest = failed ? 0 : restFactor * (performance.now() - began);
+    await sleep(!failed && part.querySelector(".loading") ? shortInterval : Math.max(interval, rest));
+  }
+  /** @type {HTMLElement | null} */ (part.querySelector("[data-focus]"))?.focus();
+}
+
+// A second click must not send a change twice.
+document.addEventListener("submit", (event) => {
+  if (event.target instanceof HTMLFormElement && event.target.method === "post") {
+    for (const button of event.target.querySelectorAll("button")) button.disabled = true;
+  }
+});
+
+// A confirmation that the Back button restores would have an old count.
+window.addEventListener("pageshow", (event) => {
+  if (event.persisted) location.reload();
+});
+
+// The outcome of a change is shown once, and not again after a reload.
+const address = new URL(location.href);
+if (address.searchParams.has("done")) {
+  for (const name of ["done", "change", "count"]) address.searchParams.delete(name);
+  history.replaceState(null, "", address);
+}
+
+for (const part of document.querySelectorAll("[data-part]")) {
+  if (part instanceof HTMLElement) follow(part);
+}

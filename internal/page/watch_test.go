@@ -1,0 +1,102 @@
+package page
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/site"
+)
+
+// scripted is a site in virtual time. Its Producer "frozen" never answers.
+type scripted struct {
+	site.Site
+	requests atomic.Int64
+
+	mu    sync.Mutex
+	names []string
+	err   error
+}
+
+func (s *scripted) set(err error, names ...string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.names, s.err = names, err
+}
+
+func (*scripted) String() string { return "in namespace shop" }
+
+func (s *scripted) Producers(context.Context) (all []*site.Producer, _ error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, name := range s.names {
+		all = append(all, &site.Producer{Name: name, Key: name, Client: client.Client{URL: "http://" + name, Transport: s}})
+	}
+	return all, s.err
+}
+
+func (*scripted) Pools(context.Context) ([]site.Pool, error) { return nil, site.ErrNoPools }
+
+func (*scripted) WatchPods(context.Context) func(context.Context) ([]site.Pod, error) {
+	return func(context.Context) ([]site.Pod, error) { return nil, site.ErrNoPools }
+}
+
+func (s *scripted) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Host == "frozen" {
+		<-r.Context().Done()
+		return nil, context.Cause(r.Context())
+	}
+	s.requests.Add(1)
+	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(`{"producer":"mails","accepting":"yes","dead":4711}`))}, nil
+}
+
+func TestAWatchFollowsItsSiteWhileABrowserAsks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		where := new(scripted)
+		page := Handler(t.Context(), where)
+		after := func(d time.Duration) string {
+			sleep(d)
+			answer := httptest.NewRecorder()
+			page.ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "http://localhost/part/overview", http.NoBody))
+			return answer.Body.String()
+		}
+		require.Contains(t, after(0), "There is no Producer in namespace shop.")
+
+		where.set(nil, "frozen", "mails")
+		require.Regexp(t, "(?s)>frozen<.*Connecting.*>mails<.*4,711", after(listInterval))
+		require.Regexp(t, "(?s)>frozen<.*No answer within 5s.*>mails<.*4,711", after(readTimeout))
+		where.set(errors.New("the cluster does not answer"))
+		require.Regexp(t, "(?s)The cluster does not answer.*>mails<.*4,711", after(listInterval))
+
+		where.set(nil, "mails")
+		require.NotContains(t, after(listInterval), "frozen")
+		before := where.requests.Load()
+		for range 100 {
+			after(readInterval / 10)
+		}
+		require.EqualValues(t, 10, where.requests.Load()-before, "requests share the readings")
+
+		sleep(idleAfter)
+		before = where.requests.Load()
+		sleep(time.Hour)
+		require.Equal(t, before, where.requests.Load(), "without a browser nothing is read")
+		after(0)
+		require.Contains(t, after(readInterval), "4,711")
+	})
+}
+
+func sleep(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
