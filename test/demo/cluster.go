@@ -16,6 +16,8 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/internal/page"
+	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -25,6 +27,8 @@ type cluster struct {
 	objects client.Client
 	http    *http.Client
 	server  string // URL of the API server
+	// kubeconfig has the demo's namespace.
+	kubeconfig clientcmd.ClientConfig
 }
 
 func (m *machine) connect(ctx context.Context) (*cluster, error) {
@@ -36,11 +40,28 @@ func (m *machine) connect(ctx context.Context) (*cluster, error) {
 		}
 		rules.ExplicitPath = strings.TrimSpace(string(path))
 	}
-	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{}).ClientConfig()
+	overrides := new(clientcmd.ConfigOverrides)
+	overrides.Context.Namespace = demoNamespace
+	kubeconfig := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides)
+	config, err := kubeconfig.ClientConfig()
 	if err != nil {
 		return nil, fmt.Errorf("read the kubeconfig: %w", err)
 	}
-	return m.connectTo(config)
+	c, err := m.connectTo(config)
+	if err != nil {
+		return nil, err
+	}
+	c.kubeconfig = kubeconfig
+	return c, nil
+}
+
+// startPage does what kubectl workpull ui does, until the demo's process ends.
+func (c *cluster) startPage(ctx context.Context) (url string, err error) {
+	where, err := site.OpenCluster(c.kubeconfig)
+	if err != nil {
+		return "", err
+	}
+	return page.Start(context.WithoutCancel(ctx), where, 0)
 }
 
 func (m *machine) connectTo(config *rest.Config) (*cluster, error) {

@@ -63,7 +63,11 @@ func (m *machine) deploy(ctx context.Context) (*demo, error) {
 	if err := c.install(ctx, objects); err != nil {
 		return nil, errors.Join(err, c.close())
 	}
-	return &demo{machine: m, platform: c, services: c.services()}, nil
+	address, err := c.startPage(ctx)
+	if err != nil {
+		return nil, errors.Join(err, c.close())
+	}
+	return &demo{machine: m, platform: c, services: c.services(), page: address}, nil
 }
 
 func (c *cluster) install(ctx context.Context, objects []object) error {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,6 +26,8 @@ type machine struct {
 	options
 	out  *report
 	root string // of the repository
+	// keyboard is nil unless a person can answer.
+	keyboard io.Reader
 }
 
 func (m *machine) findRoot(ctx context.Context) error {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
+	"golang.org/x/term"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
@@ -54,6 +55,9 @@ func main() {
 
 func command() *cobra.Command {
 	m := &machine{out: newReport(os.Stdout)}
+	if m.out.terminal && term.IsTerminal(int(os.Stdin.Fd())) && os.Getenv("CI") == "" {
+		m.keyboard = os.Stdin
+	}
 	root := &cobra.Command{
 		Use:           "demo",
 		Short:         "Show a pool that follows its load",
@@ -127,13 +131,20 @@ func (m *machine) up(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return m.inTime(ctx, func(ctx context.Context) error {
-		d, err := start(ctx)
-		if err != nil {
+	var d *demo
+	err = m.inTime(ctx, func(ctx context.Context) (err error) {
+		if d, err = start(ctx); err != nil {
 			return err
 		}
-		return errors.Join(d.show(ctx, pictures), d.platform.close())
+		return d.show(ctx, pictures)
 	})
+	for err == nil && d.wantsAnotherRun(ctx) {
+		err = m.inTime(ctx, func(ctx context.Context) error { return d.show(ctx, pictures) })
+	}
+	if d == nil {
+		return err
+	}
+	return errors.Join(err, d.platform.close())
 }
 
 // down removes what up left.

@@ -55,6 +55,7 @@ func (m *machine) startProcesses(ctx context.Context) (_ *demo, err error) {
 	if err != nil {
 		return nil, errors.Join(err, p.close())
 	}
+	d.page = p.status.Load().Page
 	return d, nil
 }
 
