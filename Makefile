@@ -60,6 +60,7 @@ export HELM KUSTOMIZE
 GOLANGCI_LINT := $(call cached,golangci-lint,golangci-lint)
 export KWOK := $(call cached,kwok,kwok)
 CONTROLLER_GEN := $(call cached,.,controller-gen)
+JS_TOOLS := $(BIN)/tools-js-$(firstword $(shell cksum tools/js/package-lock.json))/node_modules
 
 # The folder of etcd, kube-apiserver and kubectl. `make assets` fills the default.
 CACHED_ASSETS := $(BIN)/assets
@@ -168,7 +169,7 @@ vet: ## Compile everything, tests too, and run go vet
 	GOOS=darwin GOARCH=arm64 go vet ./cmd/kubectl-workpull ./examples/... ./test/demo
 
 .PHONY: lint
-lint: lint-words lint-go lint-dependencies lint-charts lint-workflows ## Wording, golangci-lint, dependency directions, helm lint, actionlint
+lint: lint-words lint-go lint-js lint-dependencies lint-charts lint-workflows ## Wording, golangci-lint, ESLint and tsc, dependency directions, helm lint, actionlint
 
 .PHONY: lint-words
 lint-words:
@@ -181,6 +182,11 @@ lint-go: export GOMEMLIMIT := 3GiB
 .PHONY: lint-go
 lint-go: $(GOLANGCI_LINT)
 	for m in $(MODULES); do (cd "$$m" && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...); done
+
+.PHONY: lint-js
+lint-js: $(JS_TOOLS)
+	NODE_PATH=$(JS_TOOLS) $(JS_TOOLS)/.bin/eslint --config tools/js/eslint.config.cjs internal/page/static
+	$(JS_TOOLS)/.bin/tsc --project tools/js
 
 # depguard sees what a package imports itself; this sees what it links.
 # Older versions of Olric lose members that start together (docs/decisions/001).
@@ -374,7 +380,7 @@ exact-setup: $(HELM) $(KUSTOMIZE) $(PROMTOOL) assets
 	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends gcc libc6-dev; \
 	fi
 
-real-setup: $(HELM) $(KUSTOMIZE) assets postgres-setup languages-setup
+real-setup: $(HELM) $(KUSTOMIZE) assets postgres-setup languages-setup browser-setup
 
 # Tests run PostgreSQL servers and PgBouncers of their own. PgBouncer's package would start and
 # enable a service, so only its program and its dependencies are installed.
@@ -408,6 +414,19 @@ languages-setup:
 	  [ "$$(id -u)" = 0 ] || { echo "not root: install$$missing yourself" >&2; exit 1; }; \
 	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends $$missing; \
 	fi
+
+.PHONY: browser-setup
+browser-setup:
+	@if ! command -v chromedriver > /dev/null; then \
+	  echo "the tests open the page in a browser: installing Debian's chromium and chromium-driver"; \
+	  [ "$$(id -u)" = 0 ] || { echo "not root: install chromium and chromium-driver yourself" >&2; exit 1; }; \
+	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends chromium chromium-driver; \
+	fi
+
+.PHONY: screenshots
+screenshots: browser-setup ## Take pictures of the page, light and dark, into build/screenshots
+	mkdir -p build/screenshots
+	go test -count 1 ./cmd/kubectl-workpull -run TestScreenshots -screenshots $(CURDIR)/build/screenshots
 
 # The tests' cluster, beside the demo's. `make e2e-run RUN=TestScale` repeats one
 # test on the cluster of `make e2e-up`.
@@ -626,6 +645,9 @@ $(KWOK):
 	$(call tool,kwok,sigs.k8s.io/kwok/cmd/kwok,$@)
 $(CONTROLLER_GEN):
 	$(call tool,.,sigs.k8s.io/controller-tools/cmd/controller-gen,$@)
+$(JS_TOOLS):
+	@command -v npm > /dev/null || { echo "the page's script is checked with ESLint and tsc: install Node.js and npm" >&2; exit 1; }
+	mkdir -p $(@D) && cp tools/js/package*.json $(@D) && cd $(@D) && { npm ci --ignore-scripts --no-audit --no-fund || { rm -rf $@; exit 1; }; }
 
 # The package is unpacked and not installed, which would start a service. Since Debian 13,
 # promtool has a package of its own.
