@@ -153,8 +153,13 @@ func TestPluginOperatesPoolsAndQueues(t *testing.T) {
 	w.kubectl("delete", "pod", "jobs-producer-0")
 	w.awaitRun("saved", 2)
 
-	pod := in.awaitWorkers(1).Workers[0].Pod
-	require.Contains(t, cli.run("retire", "jobs", pod), pod+" is retired")
+	w.eventually("the new producer knows the worker's pod", func() error { // the name can come after the registration
+		if status := in.awaitWorkers(1); status.Workers[0].Pod == "" {
+			return fmt.Errorf("the status is %+v", status)
+		}
+		return nil
+	})
+	require.Contains(t, cli.run("retire", "jobs", "workers-0"), "workers-0 is retired")
 	cli.refuses(`no worker of pod "other" is registered`, "release", "jobs", "other")
 	cli.refuses("workers is a WorkerPool: want its Producer, jobs", "jobs", "workers")
 
