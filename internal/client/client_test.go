@@ -131,6 +131,16 @@ func TestChangeAllCountsAFailedRequestAndKeepsItsPlace(t *testing.T) {
 	})
 }
 
+func TestChangeAllStopsAtItsLimit(t *testing.T) {
+	c := scripted(t,
+		exchange{"POST /v1/cancel?limit=1000&state=dead", 200, `{"changed":1000,"next":"x"}`},
+		exchange{"POST /v1/cancel?after=x&limit=200&state=dead", 200, `{"changed":200,"next":"y"}`},
+	)
+	changed, err := c.ChangeAll(t.Context(), Cancel, job.Filter{State: job.Dead, Limit: 1200}, func(int) {})
+	require.NoError(t, err)
+	require.Equal(t, 1200, changed)
+}
+
 func TestReasonsAddsTheParts(t *testing.T) {
 	c := scripted(t,
 		exchange{"GET /v1/reasons?limit=1000", 200, `{"reasons":[{"pattern":"a","count":5},{"pattern":"b","count":4,"id":"late","last":"2026-01-02T00:00:00Z"}],"others":1,"next":"x"}`},
