@@ -3,6 +3,7 @@ package job
 import (
 	"fmt"
 	"strings"
+	"time"
 )
 
 // DefaultLimit and MaxLimit are the default and the highest number of jobs in a Page.
@@ -26,6 +27,8 @@ type Filter struct {
 	Reason string
 	// Pattern is the whole result of Info.Pattern.
 	Pattern string
+	// Until leaves out the jobs whose last failure is later.
+	Until time.Time
 
 	// After is the Next of the page before, which had the same selection.
 	After string
@@ -56,7 +59,8 @@ func (f *Filter) Validate() error {
 // Matches reports whether the filter selects a job.
 func (f *Filter) Matches(j *Info) bool {
 	return (f.State == "" || j.State == f.State) && strings.HasPrefix(j.ID, f.Prefix) &&
-		strings.Contains(j.Reason, f.Reason) && (f.Pattern == "" || j.Pattern() == f.Pattern)
+		strings.Contains(j.Reason, f.Reason) && (f.Pattern == "" || j.Pattern() == f.Pattern) &&
+		(f.Until.IsZero() || !j.LastFailure().After(f.Until))
 }
 
 // Page is a part of a list. It is the answer of GET /v1/jobs.

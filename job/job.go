@@ -83,6 +83,14 @@ type Info struct {
 	Digest uint64 `json:"-"`
 }
 
+// LastFailure returns the time of the last failed attempt, or the zero time.
+func (j *Info) LastFailure() time.Time {
+	if len(j.Failures) == 0 {
+		return time.Time{}
+	}
+	return j.Failures[len(j.Failures)-1].Time
+}
+
 // Failure is one failed attempt of a job.
 type Failure struct {
 	Attempt int `json:"attempt"`

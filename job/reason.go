@@ -13,8 +13,20 @@ type Reasons struct {
 	Reasons []Reason `json:"reasons"`
 	// Others counts the selected jobs that have other reasons.
 	Others int `json:"others,omitempty"`
+	// Began is when the count began, by the producer's clock. As Filter.Until, it keeps a change to the
+	// jobs that were counted.
+	Began time.Time `json:"began,omitzero"`
 	// Next is set if only a part of the jobs was examined. It is the Filter.After of the next part.
 	Next string `json:"next,omitempty"`
+}
+
+// Total returns the number of jobs.
+func (r Reasons) Total() int {
+	total := r.Others
+	for i := range r.Reasons {
+		total += r.Reasons[i].Count
+	}
+	return total
 }
 
 // Reason counts the jobs whose reasons have one pattern.

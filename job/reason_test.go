@@ -2,6 +2,7 @@ package job_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -34,7 +35,7 @@ func TestAPatternLeavesOutWhatDiffersFromJobToJob(t *testing.T) {
 }
 
 func TestAFilterSelectsByEveryField(t *testing.T) {
-	dead := job.Info{ID: "mail-1", State: job.Dead, Reason: "connect timeout after 3s"}
+	dead := job.Info{ID: "mail-1", State: job.Dead, Reason: "connect timeout after 3s", Failures: []job.Failure{{Time: time.Unix(1, 0)}, {Time: time.Unix(3, 0)}}}
 	for filter, want := range map[job.Filter]bool{
 		{}: true,
 		{State: job.Dead, Prefix: "mail-", Reason: "timeout"}: true,
@@ -42,6 +43,8 @@ func TestAFilterSelectsByEveryField(t *testing.T) {
 		{Pattern: "timeout after *"}:                          false,
 		{Reason: "Timeout"}:                                   false,
 		{State: job.Delayed}:                                  false,
+		{Until: time.Unix(3, 0)}:                              true,
+		{Until: time.Unix(2, 0)}:                              false,
 		{Prefix: "ail"}:                                       false,
 	} {
 		assert.Equal(t, want, filter.Matches(&dead), "%+v", filter)

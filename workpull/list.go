@@ -51,6 +51,10 @@ func List(ctx context.Context, producer *actor.PID, filter job.Filter) (job.Page
 // CountReasons groups the selected jobs by the patterns of their reasons, and returns the most frequent
 // groups. It examines as many jobs as List. Only dead and delayed jobs are counted.
 func CountReasons(ctx context.Context, producer *actor.PID, filter job.Filter) (job.Reasons, error) {
+	began, err := query(ctx, producer, func(p *core.Producer, now time.Duration) (time.Time, error) { return p.Origin.Add(now).UTC(), nil })
+	if err != nil {
+		return job.Reasons{}, fmt.Errorf("count reasons: %w", err)
+	}
 	groups, others := map[string]job.Reason{}, 0
 	next, err := scan(ctx, producer, filter, math.MaxInt, 0, func(j *job.Info) {
 		pattern := j.Pattern()
@@ -59,7 +63,7 @@ func CountReasons(ctx context.Context, producer *actor.PID, filter job.Filter) (
 		case g.Count == 0 && len(groups) == maxPatterns:
 			others++
 		default:
-			if at := lastFailure(j); !at.Before(g.Last) {
+			if at := j.LastFailure(); !at.Before(g.Last) {
 				g.Pattern, g.Reason, g.ID, g.Last = pattern, j.Reason, j.ID, at
 			}
 			g.Count++
@@ -75,14 +79,7 @@ func CountReasons(ctx context.Context, producer *actor.PID, filter job.Filter) (
 	for _, g := range all[shown:] {
 		others += g.Count
 	}
-	return job.Reasons{Reasons: all[:shown], Others: others, Next: next}, nil
-}
-
-func lastFailure(j *job.Info) time.Time {
-	if len(j.Failures) == 0 {
-		return time.Time{}
-	}
-	return j.Failures[len(j.Failures)-1].Time
+	return job.Reasons{Reasons: all[:shown], Others: others, Began: began, Next: next}, nil
 }
 
 // scan calls visit for at most limit selected jobs, and returns where the next scan continues.
@@ -134,7 +131,7 @@ func examine(p *core.Producer, filter job.Filter, limit int) (part, error) {
 	if err != nil {
 		return part{}, err
 	}
-	if filter.Reason != "" || filter.Pattern != "" {
+	if filter.Reason != "" || filter.Pattern != "" || !filter.Until.IsZero() {
 		limit = core.MaxExamined
 	}
 	var found []*core.Job
@@ -166,7 +163,7 @@ func (c cursor) String() string {
 // parseCursor returns the place at which a filter begins.
 func parseCursor(f job.Filter, p *core.Producer) (cursor, error) {
 	hash := fnv.New32a()
-	_, _ = fmt.Fprintf(hash, "%q%q%q%q", f.State, f.Prefix, f.Reason, f.Pattern) // a hash returns no error
+	_, _ = fmt.Fprintf(hash, "%q%q%q%q%s", f.State, f.Prefix, f.Reason, f.Pattern, f.Until.UTC()) // a hash returns no error
 	first := cursor{Span: p.All(), selection: hash.Sum32()}
 	if p.Epoch() == 0 {
 		first.session = p.Session()
@@ -180,7 +177,7 @@ func parseCursor(f job.Filter, p *core.Producer) (cursor, error) {
 	case err != nil || c.String() != f.After:
 		return c, &job.FilterError{Problem: fmt.Sprintf("after is %.80q", f.After), Wanted: "the field next of the previous answer"}
 	case c.selection != first.selection:
-		return c, &job.FilterError{Problem: "after belongs to another selection", Wanted: "the same state, prefix, reason and pattern as in the previous request"}
+		return c, &job.FilterError{Problem: "after belongs to another selection", Wanted: "the same state, prefix, reason, pattern and until as in the previous request"}
 	case c.session != first.session || c.Last > first.Last:
 		return c, &job.FilterError{Problem: "after belongs to another producer, or to jobs that were lost in a restart", Wanted: "a request without after"}
 	}

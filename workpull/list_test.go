@@ -105,13 +105,13 @@ func TestCountReasonsSumsUpTheRareOnes(t *testing.T) {
 		require.NotZero(t, got.Reasons[i].Last)
 		got.Reasons[i].Last = time.Time{}
 	}
-	require.Equal(t, job.Reasons{Others: 1, Reasons: []job.Reason{
+	require.Equal(t, job.Reasons{Others: 1, Began: got.Began, Reasons: []job.Reason{
 		{Pattern: "port *", Count: 3, Reason: "port 465", ID: "job-5"}, {Pattern: "disk", Count: 2, Reason: "disk", ID: "job-4"},
 	}}, got)
 
 	got, err = workpull.CountReasons(t.Context(), waitingJobs(t, 1), job.Filter{})
 	require.NoError(t, err)
-	require.Equal(t, job.Reasons{Reasons: []job.Reason{}}, got, "a waiting job has no reason")
+	require.Equal(t, job.Reasons{Reasons: []job.Reason{}, Began: got.Began}, got, "a waiting job has no reason")
 }
 
 func TestCountReasonsKeepsABoundedNumberOfPatterns(t *testing.T) {

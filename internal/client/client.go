@@ -50,6 +50,9 @@ func (f Final) Unwrap() error { return f.Err }
 // ErrTooOld is the error for a route that the producer does not have.
 var ErrTooOld = errors.New("the producer runs an earlier release, which cannot do this: upgrade it")
 
+// ErrUnavailable begins the error of a request that has used up the patience.
+var ErrUnavailable = errors.New("the producer is unavailable")
+
 // Refusal is an answer with an error status.
 type Refusal struct {
 	Status  int    `json:"status"`
@@ -192,7 +195,7 @@ func (c *Client) Retry(ctx context.Context, try func() error) error {
 		case Refused(err, http.StatusTooManyRequests):
 			since = time.Now()
 		case time.Since(since) >= c.Patience:
-			return fmt.Errorf("the producer is unavailable: %w", err)
+			return fmt.Errorf("%w: %w", ErrUnavailable, err)
 		}
 		c.wait(err)
 		if err := Sleep(ctx, delay); err != nil {

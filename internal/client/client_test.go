@@ -143,10 +143,10 @@ func TestChangeAllStopsAtItsLimit(t *testing.T) {
 
 func TestReasonsAddsTheParts(t *testing.T) {
 	c := scripted(t,
-		exchange{"GET /v1/reasons?limit=1000", 200, `{"reasons":[{"pattern":"a","count":5},{"pattern":"b","count":4,"id":"late","last":"2026-01-02T00:00:00Z"}],"others":1,"next":"x"}`},
-		exchange{"GET /v1/reasons?after=x&limit=1000", 200, `{"reasons":[{"pattern":"b","count":3,"id":"early","last":"2026-01-01T00:00:00Z"}]}`},
+		exchange{"GET /v1/reasons?limit=1000", 200, `{"reasons":[{"pattern":"a","count":5},{"pattern":"b","count":4,"id":"late","last":"2026-01-02T00:00:00Z"}],"others":1,"began":"2026-01-03T00:00:00Z","next":"x"}`},
+		exchange{"GET /v1/reasons?after=x&limit=1000", 200, `{"reasons":[{"pattern":"b","count":3,"id":"early","last":"2026-01-01T00:00:00Z"}],"began":"2026-01-04T00:00:00Z"}`},
 	)
 	got, err := c.Reasons(t.Context(), job.Filter{}, 1, func(int) {})
 	require.NoError(t, err)
-	require.Equal(t, job.Reasons{Reasons: []job.Reason{{Pattern: "b", Count: 7, ID: "late", Last: time.Date(2026, 1, 2, 0, 0, 0, 0, time.UTC)}}, Others: 6}, got)
+	require.Equal(t, job.Reasons{Reasons: []job.Reason{{Pattern: "b", Count: 7, ID: "late", Last: time.Date(2026, 1, 2, 0, 0, 0, 0, time.UTC)}}, Others: 6, Began: time.Date(2026, 1, 3, 0, 0, 0, 0, time.UTC)}, got)
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/workpull/operator/job"
 )
@@ -46,7 +47,7 @@ type Change string
 const (
 	Redrive Change = "redrive"
 	Cancel  Change = "cancel"
-	// Drop is Cancel for one job, if that is dead.
+	// Drop deletes one dead job, and refuses other states.
 	Drop Change = "drop"
 )
 
@@ -62,6 +63,9 @@ func query(f job.Filter) string {
 		if value != "" {
 			values.Set(name, value)
 		}
+	}
+	if !f.Until.IsZero() {
+		values.Set("until", f.Until.UTC().Format(time.RFC3339Nano))
 	}
 	if f.Limit > 0 {
 		values.Set("limit", strconv.Itoa(f.Limit))
@@ -100,9 +104,8 @@ func (c *Client) Reasons(ctx context.Context, f job.Filter, most int, progress f
 		if err := c.Call(ctx, http.MethodGet, "/v1/reasons"+query(f), &part); err != nil {
 			return job.Reasons{}, err
 		}
-		counted += part.Others
+		counted, all.Began = counted+part.Total(), cmp.Or(all.Began, part.Began)
 		for _, r := range part.Reasons {
-			counted += r.Count
 			before, known := byPattern[r.Pattern]
 			count := before.Count + r.Count
 			if before.Last.After(r.Last) {
@@ -119,10 +122,8 @@ func (c *Client) Reasons(ctx context.Context, f job.Filter, most int, progress f
 	all.Reasons = slices.SortedFunc(maps.Values(byPattern), func(a, b job.Reason) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Pattern, b.Pattern))
 	})
-	all.Reasons, all.Others = all.Reasons[:min(most, len(all.Reasons))], counted
-	for _, r := range all.Reasons {
-		all.Others -= r.Count
-	}
+	all.Reasons = all.Reasons[:min(most, len(all.Reasons))]
+	all.Others = counted - all.Total()
 	return all, nil
 }
 

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/workpull/operator/job"
@@ -27,12 +28,15 @@ func parseFilter(r *http.Request) (job.Filter, *reply) {
 	if err != nil {
 		return f, badInput(fmt.Sprintf("the query is malformed: %v", err), "percent-encoded values, with %25 for % and %3B for ;")
 	}
-	var limit string
-	fields := map[string]*string{"state": (*string)(&f.State), "prefix": &f.Prefix, "reason": &f.Reason, "pattern": &f.Pattern, "limit": &limit, "after": &f.After}
+	var limit, until string
+	fields := map[string]*string{
+		"state": (*string)(&f.State), "prefix": &f.Prefix, "reason": &f.Reason, "pattern": &f.Pattern,
+		"until": &until, "limit": &limit, "after": &f.After,
+	}
 	for _, name := range slices.Sorted(maps.Keys(query)) {
 		switch values := query[name]; {
 		case fields[name] == nil:
-			return f, badInput(fmt.Sprintf("the query parameter %.64q is unknown", name), "state, prefix, reason, pattern, limit or after, with %26 for an & in a value")
+			return f, badInput(fmt.Sprintf("the query parameter %.64q is unknown", name), "state, prefix, reason, pattern, until, limit or after, with %26 for an & in a value")
 		case len(values) > 1:
 			return f, badInput(fmt.Sprintf("the query parameter %s appears %d times", name, len(values)), "each parameter once")
 		case strings.TrimSpace(values[0]) == "" && name != "after": // probably a variable that is not set
@@ -44,6 +48,11 @@ func parseFilter(r *http.Request) (job.Filter, *reply) {
 	}
 	if f.Reason != "" || f.Pattern != "" { // as in /v1/reasons, so that a pattern selects what was counted
 		f.State = cmp.Or(f.State, Dead)
+	}
+	if until != "" {
+		if f.Until, err = time.Parse(time.RFC3339, until); err != nil || f.Until.IsZero() {
+			return f, badInput(fmt.Sprintf("until is %.64q", until), "a time such as 2026-01-31T09:00:00Z, with %2B for a +")
+		}
 	}
 	if limit != "" {
 		if f.Limit, err = strconv.Atoi(limit); err != nil || f.Limit < 1 {
