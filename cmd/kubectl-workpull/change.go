@@ -126,7 +126,7 @@ func describeRefusal(r *client.Refusal) string { return display.Cell(r.Error(), 
 
 func (f *changeFlags) changeAll(ctx context.Context, p *site.Producer, filter job.Filter) error {
 	if !f.yes {
-		if agreed, err := f.confirm(ctx, p, filter); !agreed {
+		if agreed, err := f.confirm(ctx, p, &filter); !agreed {
 			return err
 		}
 	}
@@ -155,25 +155,40 @@ func (f *changeFlags) nothingSelected(filter job.Filter) error {
 	return nil
 }
 
+// count returns the number of selected jobs, or a number that they exceed. It narrows a filter of dead
+// jobs to those that it has counted, so that a job that dies during the question stays.
+func (f *changeFlags) count(ctx context.Context, p *site.Producer, filter *job.Filter) (count int, more bool, _ error) {
+	progress := func(n int) { f.progress(n, 0, "jobs counted") }
+	if filter.State == job.Dead {
+		all, err := p.Reasons(ctx, *filter, 0, progress)
+		filter.Until = all.Began
+		return all.Total(), false, err
+	}
+	large := *filter
+	large.Limit = job.MaxLimit
+	for page, err := range p.Pages(ctx, large) {
+		if count += len(page.Jobs); err != nil || count >= mostCounted {
+			return count, page.Next != "", err
+		}
+		progress(count)
+	}
+	return count, false, nil
+}
+
 // confirm names the number of selected jobs, and asks the user.
-func (f *changeFlags) confirm(ctx context.Context, p *site.Producer, filter job.Filter) (agreed bool, err error) {
-	count, more := 0, ""
-	filter.Limit = job.MaxLimit
-	for page, err := range p.Pages(ctx, filter) {
-		if err != nil {
-			return false, err
-		}
-		if count += len(page.Jobs); count >= mostCounted && page.Next != "" {
-			more = "at least "
-			break
-		}
-		f.progress(count, 0, "jobs counted")
+func (f *changeFlags) confirm(ctx context.Context, p *site.Producer, filter *job.Filter) (agreed bool, err error) {
+	count, more, err := f.count(ctx, p, filter)
+	if err != nil {
+		return false, err
 	}
 	if count == 0 {
 		f.object(job.Changes{})
-		return false, f.nothingSelected(filter)
+		return false, f.nothingSelected(*filter)
 	}
-	jobs := fmt.Sprintf("%s%s of %s %s", more, display.Counted(count, strings.TrimSpace(string(filter.State)+" job")), p.Name, f.site)
+	jobs := fmt.Sprintf("%s of %s %s", display.Counted(count, strings.TrimSpace(string(filter.State)+" job")), p.Name, f.site)
+	if more {
+		jobs = "at least " + jobs
+	}
 	in := f.cobra.InOrStdin()
 	if !isTerminal(in) {
 		return false, fmt.Errorf("this would cancel %s: add --yes to do it", jobs)

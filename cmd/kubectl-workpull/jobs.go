@@ -115,13 +115,9 @@ func columnsOf(state job.State) []string {
 }
 
 func cellsOf(j *job.Info, columns []string) []string {
-	var failed time.Time
-	if n := len(j.Failures); n > 0 {
-		failed = j.Failures[n-1].Time
-	}
 	all := map[string]string{
 		"ID": display.Cell(j.ID, idWidth), "STATE": display.Cell(string(j.State), idWidth), "AGE": display.Since(j.Accepted), "FOR": display.Since(j.Started),
-		"DUE": "in " + display.Span(time.Until(j.Due)), "FAILED": display.Ago(failed), "ATTEMPT": strconv.Itoa(j.Attempt),
+		"DUE": "in " + display.Span(time.Until(j.Due)), "FAILED": display.Ago(j.LastFailure()), "ATTEMPT": strconv.Itoa(j.Attempt),
 		"POD": display.Cell(j.Pod, idWidth), "REASON": display.Cell(j.Reason, reasonWidth),
 	}
 	cells := make([]string, len(columns))

@@ -45,6 +45,13 @@ func (p *plugin) submitDying(prefix string, jobs int, reason string) {
 	p.do("submit jobs -f dying.jsonl --id n --id-prefix " + prefix)
 }
 
+// dieAgain redrives a job, and waits until it has run again and is dead.
+func (p *plugin) dieAgain(id string) {
+	p.t.Helper()
+	p.do("redrive jobs " + id)
+	await.True(p.t, id+" is dead again", func() bool { return strings.Contains(p.do("explain jobs "+id), " is dead ") })
+}
+
 // tabTo presses Tab until the focus is on an element of a selector.
 func tabTo(t *testing.T, b *browser.Browser, selector string) {
 	t.Helper()
@@ -73,7 +80,9 @@ func TestPageInABrowser(t *testing.T) {
 	b.Await(".tile", `^mailers-0 busy (held-\d \w+ ){2}pid \d+\nmailers-1 busy (held-\d \w+ ){2}pid \d+$`)
 	b.Await("a.count", "^waiting 1\nrunning 4\ndelayed 0\ndead 0$")
 	b.Await(".pool header, .decision", "^mailers wants 2 workers limited by MaxReplicas 2 busy\n.*maxReplicas is 2")
-	require.Contains(t, b.Value(`document.querySelectorAll(".plot svg")[1].ariaLabel`), "2 registered. 2 busy. 2 wanted.")
+	await.True(t, "the plot has risen", func() bool {
+		return strings.HasSuffix(b.Value(`document.querySelectorAll(".plot svg")[1].ariaLabel`).(string), "2 registered. 2 busy. 2 wanted.")
+	})
 	require.Equal(t, true, b.Value(`document.activeElement.matches("a.count.dead")`), "updates keep the focus")
 	p.do("retire jobs mailers-1")
 	b.Await(".tile", `\nmailers-1 retiring held-`)
@@ -104,7 +113,7 @@ func TestPageInABrowser(t *testing.T) {
 	b.Click(".pages a")
 	b.Await(".list .id", `^bad-50\n(?s:.*)\nbad-59$`)
 
-	t.Log("the keyboard searches and drops, and a drop reaches no more jobs than it has named")
+	t.Log("the keyboard searches and drops, and a drop reaches only jobs that it has counted")
 	p.paste(0, "rm repaired")
 	tabTo(t, b, "[name=prefix]")
 	b.Press("bad-1" + browser.Enter)
@@ -112,10 +121,17 @@ func TestPageInABrowser(t *testing.T) {
 	tabTo(t, b, ".reasons .final")
 	b.Press(browser.Enter)
 	b.Await("h1, :focus", "^Drop 11 dead jobs of jobs\\?\nBack$")
-	p.submitDying("bad-1-late-", 2, "smtp: dial 10.0.0.%d: refused for good")
-	p.awaitJobs(dev.Jobs{Dead: 62, Done: 1100})
+	p.submitDying("bad-1-late-", 1, "smtp: dial 10.0.0.%d: refused for good")
+	p.dieAgain("bad-1") // the first by acceptance
+	p.awaitJobs(dev.Jobs{Dead: 61, Done: 1100})
 	b.Press(browser.Tab + browser.Enter)
-	b.Await(".good, .list .id", "^11 jobs dropped.\nbad-1-late-0\nbad-1-late-1$")
+	b.Await(".good, .list .id", "^10 jobs dropped.\nbad-1\nbad-1-late-0$")
+	b.Value(`getSelection().selectAllChildren(document.querySelectorAll(".list .id")[1])`)
+	p.do("cancel jobs bad-1")
+	b.Await(".list .id", "^bad-1-late-0$")
+	require.Equal(t, "bad-1-late-0", strings.TrimSpace(b.Value("getSelection().toString()").(string)), "updates keep a selected text")
+	b.Open(address + "confirm?producer=jobs&id=bad-1&state=dead&change=cancel")
+	b.Await("h1", "^The job is no longer dead$")
 	b.Open(address + "jobs?producer=jobs&state=dead&prefix=mail-999")
 	b.Await(".note, .empty", "^The job mail-999 is confirmed.\nNo dead job matches.")
 
@@ -144,15 +160,15 @@ func TestPageInABrowser(t *testing.T) {
 
 	t.Log("the page follows a producer that freezes, and says when its own server is gone")
 	b.Open(p.status.Load().Page)
-	b.Await("a.count.dead", "51")
+	b.Await("a.count.dead", "50")
 	frozen := p.awaitProducer(0).PID
 	require.NoError(t, syscall.Kill(frozen, syscall.SIGSTOP))
 	b.Await(".producer [role=alert], a.count.dead", "^The producer does not answer. No answer within 5s.*\ndead –$")
 	kill(t, frozen)
-	b.Await(".producer [role=alert], a.count.dead", "^dead 51$")
+	b.Await(".producer [role=alert], a.count.dead", "^dead 50$")
 	b.Await(".plot .legend", "no answer")
 	b.Open(address)
-	b.Await("a.count.dead", "51")
+	b.Await("a.count.dead", "50")
 	stop()
 	b.Await("#lost", "has lost its server")
 }
@@ -182,19 +198,19 @@ func TestBadRequestsToThePageNameTheCauseAndChangeNothing(t *testing.T) {
 	p.awaitJobs(dev.Jobs{Dead: 1, Running: 1})
 	address, stop := p.ui()
 	defer stop()
-	const drop = "change?producer=jobs&change=cancel&count=9"
+	const drop = "change?producer=jobs&change=cancel&count=9&until=2999-01-01T00:00:00Z"
 	for query, cause := range map[string]string{
-		drop:                                                     "names no change",
-		drop + "&state=running":                                  "names no change",
-		drop + "&state=failed":                                   "wanted waiting, running, delayed or dead",
-		drop + "&state=dead&reasons=x":                           "unknown parameter &#34;reasons&#34;",
-		drop + "&state=dead&prefix=&prefix=x":                    "more than once",
-		drop + "&state=dead&prefix=%zz":                          "address is damaged",
-		drop + "&state=dead&id=held":                             "running", // it was dead when the user saw it
-		drop + "&id=other":                                       "not found",
-		"change?change=cancel&state=dead":                        "names no Producer",
-		"change?producer=jobs&change=cancel&state=dead":          "has no count",
-		"change?producer=mails&change=cancel&state=dead&count=1": "it has jobs",
+		drop:                                                      "names no change",
+		drop + "&state=running":                                   "names no change",
+		drop + "&state=failed":                                    "wanted waiting, running, delayed or dead",
+		drop + "&state=dead&reasons=x":                            "unknown parameter &#34;reasons&#34;",
+		drop + "&state=dead&prefix=&prefix=x":                     "more than once",
+		drop + "&state=dead&prefix=%zz":                           "address is damaged",
+		drop + "&state=dead&id=held":                              "running", // it was dead when the user saw it
+		drop + "&id=other":                                        "does not know this job",
+		"change?change=cancel&state=dead":                         "names no Producer",
+		"change?producer=jobs&change=cancel&state=dead":           "has no count",
+		strings.Replace(drop, "jobs", "mails", 1) + "&state=dead": "it has jobs",
 	} {
 		status, _, body := fetch(t, http.MethodPost, address+query)
 		require.GreaterOrEqual(t, status, http.StatusBadRequest, query)

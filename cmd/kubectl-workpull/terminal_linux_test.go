@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bufio"
 	"fmt"
 	"io"
 	"os"
@@ -13,7 +14,8 @@ import (
 )
 
 // onTerminal runs a command line on a terminal, types a text, and returns what the terminal has received.
-func (p *plugin) onTerminal(status int, line, typed string) string {
+// Each of meanwhile runs after the command has asked a question, and before the text is typed.
+func (p *plugin) onTerminal(status int, line, typed string, meanwhile ...func()) string {
 	p.t.Helper()
 	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
 	require.NoError(p.t, err)
@@ -27,9 +29,15 @@ func (p *plugin) onTerminal(status int, line, typed string) string {
 	command.Stdin, command.Stdout, command.Stderr = terminal, terminal, terminal
 	require.NoError(p.t, command.Start())
 	require.NoError(p.t, terminal.Close())
+	screen := bufio.NewReader(keyboard)
+	for _, do := range meanwhile {
+		_, err := screen.ReadString('?')
+		require.NoError(p.t, err)
+		do()
+	}
 	_, err = keyboard.WriteString(typed)
 	require.NoError(p.t, err)
-	shown, _ := io.ReadAll(keyboard) // it fails when the command has ended
+	shown, _ := io.ReadAll(screen) // it fails when the command has ended
 	err = command.Wait()
 	require.Equal(p.t, status, command.ProcessState.ExitCode(), "%v: %s", err, shown)
 	return string(shown)
@@ -48,4 +56,14 @@ func TestCancelAsksOnATerminalAndABodyStaysText(t *testing.T) {
 	}
 	require.Contains(t, p.onTerminal(0, cancel, "y\n"), "1 job canceled")
 	p.awaitJobs(dev.Jobs{})
+}
+
+func TestCancelKeepsAJobThatDiesDuringTheQuestion(t *testing.T) {
+	t.Parallel()
+	p := startMailers(t, "", "replicas: 1")
+	p.submitDying("mail-", 2, "smtp %d")
+	p.awaitJobs(dev.Jobs{Dead: 2})
+	shown := p.onTerminal(0, "kubectl workpull cancel jobs --state dead --url $URL", "y\n", func() { p.dieAgain("mail-0") })
+	require.Contains(t, shown, "1 job canceled")
+	require.Regexp(t, "^ID .*\nmail-0 .*\n$", p.do("jobs jobs"))
 }

@@ -152,8 +152,8 @@ func tables(readings []reading, details bool, poolsErr error) string {
 		switch {
 		case r.Status == nil:
 			fmt.Fprintf(&b, "%s: %s\n", r.Producer, display.Cell(r.Error, 300))
-		case r.Status.Accepting != "yes":
-			fmt.Fprintf(&b, "%s accepts no jobs: %s\n", r.Producer, display.Cell(strings.TrimPrefix(r.Status.Accepting, "no: "), 300))
+		case site.Refusal(r.Status) != "":
+			fmt.Fprintf(&b, "%s accepts no jobs: %s\n", r.Producer, display.Cell(site.Refusal(r.Status), 300))
 		}
 		if !details {
 			continue
@@ -182,7 +182,7 @@ func (r *reading) cells() []string {
 		oldest = display.Span(time.Duration(s.OldestSeconds * float64(time.Second)))
 	}
 	return []string{
-		r.Producer, strconv.Itoa(s.Waiting + s.InFlight - s.Running), strconv.Itoa(s.Running), strconv.Itoa(s.Delayed), strconv.Itoa(s.Dead),
+		r.Producer, strconv.Itoa(site.Waiting(s)), strconv.Itoa(s.Running), strconv.Itoa(s.Delayed), strconv.Itoa(s.Dead),
 		oldest, rate(s.AcceptedPerSecond), rate(s.ConfirmedPerSecond), r.workers(),
 	}
 }

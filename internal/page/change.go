@@ -37,10 +37,20 @@ func (q *query) Named(n int) string { return counted(n, strings.TrimSpace(string
 
 // confirm counts the jobs of a change.
 func (s *server) confirm(ctx context.Context, q *query) (any, error) {
-	if q.ID != "" {
-		return reasons{query: q, Total: 1}, nil
+	if q.ID == "" {
+		return s.countReasons(ctx, q)
 	}
-	return s.countReasons(ctx, q)
+	p, err := s.answering(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	r := reasons{query: q}
+	j, err := p.Get(ctx, q.ID)
+	// A job that waits can start at any moment, and Cancel means the same then.
+	if err == nil && (j.State == q.State || !q.Failed() && !j.State.Finished()) {
+		r.Total, q.State = 1, j.State
+	}
+	return r, ifUnknown(err)
 }
 
 // change makes a confirmed change, and sends the browser to its outcome.
@@ -49,8 +59,8 @@ func (s *server) change(w http.ResponseWriter, r *http.Request) {
 	if err == nil {
 		err = q.suits("confirm")
 	}
-	if err == nil && q.Count == 0 {
-		err = errors.New("the address has no count; wanted the number of jobs that were confirmed")
+	if err == nil && (q.Count == 0 || q.ID == "" && q.Until.IsZero()) {
+		err = errors.New("the address has no count or no until; wanted the number of jobs and the time of a confirmation")
 	}
 	if err != nil {
 		s.refuse(w, http.StatusBadRequest, q, err)
@@ -69,7 +79,9 @@ func (s *server) change(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusSeeOther)
 }
 
-// apply changes no more jobs than the confirmation has named. It goes on when the browser leaves.
+// apply changes only jobs that the confirmation has counted, so a repeated request does the rest. Until
+// leaves out the jobs that have failed since. Count bounds those without a failure, such as snoozed
+// ones. It goes on when the browser leaves.
 func (s *server) apply(q *query) (changed int, err error) {
 	p, err := s.answering(s.ctx, q)
 	if err != nil {
@@ -85,11 +97,15 @@ func (s *server) apply(q *query) (changed int, err error) {
 	default:
 		_, err = p.Change(s.ctx, q.Change, q.ID)
 	}
-	switch refusal, ok := errors.AsType[*client.Refusal](err); {
+	refusal, refused := errors.AsType[*client.Refusal](err)
+	_, final := errors.AsType[client.Final](err)
+	switch {
 	case err == nil && q.ID != "":
 		return 1, nil
-	case err == nil, changed == 0 && ok && !refusal.Temporary():
-		return changed, err
+	case err == nil, changed == 0 && (final || refused && !refusal.Temporary()):
+		return changed, ifUnknown(err)
+	case q.ID != "":
+		return 0, fmt.Errorf("the job may have been changed or not: %w", err)
 	}
 	return changed, fmt.Errorf("the change was cut after %s, and may have reached more: %w", counted(changed, "job"), err)
 }

@@ -14,8 +14,8 @@ const maxSamples = 400
 // sample has the highest counts of a time that begins with at.
 type sample struct {
 	at time.Time
-	// silent is set if the producer did not answer at some moment. If it never did, the counts are 0.
-	silent           bool
+	// answered is set if a reading had an answer, and silent if one had none.
+	answered, silent bool
 	waiting, running int // jobs
 	// registered, busy and wanted count pods.
 	registered, busy, wanted int
@@ -23,14 +23,14 @@ type sample struct {
 
 // sampleOf takes nil for a producer that does not answer.
 func sampleOf(now time.Time, s *producer.Status, pools []site.Pool) sample {
-	next := sample{at: now.Round(0), silent: s == nil} // the wall clock goes on while a laptop sleeps
+	next := sample{at: now.Round(0), answered: s != nil, silent: s == nil} // the wall clock goes on while a laptop sleeps
 	for _, p := range pools {
 		next.wanted += p.Desired
 	}
 	if s == nil {
 		return next
 	}
-	next.waiting, next.running = waiting(s), s.Running
+	next.waiting, next.running = site.Waiting(s), s.Running
 	for _, slots := range slotsByPod(s) {
 		if next.registered++; slices.ContainsFunc(slots, hasJob) {
 			next.busy++
@@ -39,12 +39,10 @@ func sampleOf(now time.Time, s *producer.Status, pools []site.Pool) sample {
 	return next
 }
 
-// waiting includes the jobs that are buffered at workers.
-func waiting(s *producer.Status) int { return s.Waiting + s.InFlight - s.Running }
-
 func (s sample) merged(later sample) sample {
 	return sample{
-		at: s.at, silent: s.silent || later.silent, waiting: max(s.waiting, later.waiting), running: max(s.running, later.running),
+		at: s.at, answered: s.answered || later.answered, silent: s.silent || later.silent,
+		waiting: max(s.waiting, later.waiting), running: max(s.running, later.running),
 		registered: max(s.registered, later.registered), busy: max(s.busy, later.busy), wanted: max(s.wanted, later.wanted),
 	}
 }

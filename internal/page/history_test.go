@@ -12,9 +12,11 @@ var noon = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 func TestAHistoryOfHoursIsSmallAndKeepsItsPeak(t *testing.T) {
 	var h history
 	for second := range 3 * 3600 {
-		next := sample{at: noon.Add(time.Duration(second) * time.Second), waiting: 1}
+		next := sample{at: noon.Add(time.Duration(second) * time.Second), waiting: 1, answered: true}
 		if second == 7 {
 			next.waiting = 5000
+		} else if second == 8 {
+			next = sample{at: next.at, silent: true}
 		}
 		before := h
 		h = h.with(next)
@@ -28,6 +30,7 @@ func TestAHistoryOfHoursIsSmallAndKeepsItsPeak(t *testing.T) {
 	jobs := h.plots(noon.Add(3*time.Hour), true)[0]
 	require.Equal(t, 5000, jobs.Series[0].Peak)
 	require.Equal(t, 5000, jobs.Top)
+	require.Contains(t, jobs.Series[0].Line, "V0.0H", "the peak is drawn, although a reading beside it has failed")
 	require.Equal(t, []string{"4h ago", "120m ago", "now"}, jobs.Ticks)
 }
 
@@ -37,7 +40,7 @@ func TestAPlotLeavesOutWhatIsUnknown(t *testing.T) {
 		second, waiting int
 		silent          bool
 	}{{0, 0, false}, {1, 4, false}, {2, 0, true}, {8, 2, false}, {39, 1, false}} { // the machine has slept after second 8
-		h = h.with(sample{at: noon.Add(time.Duration(s.second) * time.Second), waiting: s.waiting, silent: s.silent})
+		h = h.with(sample{at: noon.Add(time.Duration(s.second) * time.Second), waiting: s.waiting, answered: !s.silent, silent: s.silent})
 	}
 	jobs := h.plots(noon.Add(40*time.Second), false)[0]
 	require.Equal(t, "M0.0 100.0V100.0H25.0V0.0H50.0"+"M200.0 50.0V50.0H225.0"+"M975.0 75.0V75.0H1000.0", jobs.Series[0].Line)

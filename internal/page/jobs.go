@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"unicode/utf8"
@@ -58,16 +59,24 @@ func (s *server) countReasons(ctx context.Context, q *query) (reasons, error) {
 		return r, err
 	}
 	r.Groups, err = p.Reasons(ctx, q.Filter, listedReasons, func(int) {})
-	r.Total = r.Groups.Others
-	for _, group := range r.Groups.Reasons {
-		r.Total += group.Count
-	}
+	r.Total = r.Groups.Total()
 	return r, err
 }
 
 func (s *server) reasons(ctx context.Context, q *query) (any, error) {
-	r, _ := s.countReasons(ctx, q) // the list has the error, and this part is then empty
+	if _, err := s.answering(ctx, q); err != nil {
+		return reasons{query: q}, nil // the list has the same error
+	}
+	r, err := s.countReasons(ctx, q)
+	if err != nil && !hasNoLists(err) {
+		return nil, fmt.Errorf("the reasons cannot be counted: %w", err)
+	}
 	return r, nil
+}
+
+// hasNoLists reports whether an error comes from an intake, or from a producer of an earlier release.
+func hasNoLists(err error) bool {
+	return errors.Is(err, client.ErrTooOld) || client.Refused(err, http.StatusForbidden)
 }
 
 type list struct {
@@ -91,7 +100,7 @@ func (s *server) list(ctx context.Context, q *query) (any, error) {
 			l.Exact = &j
 		}
 	}
-	if errors.Is(err, client.ErrTooOld) || client.Refused(err, http.StatusForbidden) {
+	if hasNoLists(err) {
 		l.Problem, err = err.Error(), nil
 	}
 	return l, err
@@ -123,7 +132,7 @@ func (s *server) job(ctx context.Context, q *query) (any, error) {
 	}
 	v := jobView{Producer: p.Name}
 	if v.Info, err = p.Get(ctx, q.ID); err != nil {
-		return nil, err
+		return nil, ifUnknown(err)
 	}
 	if p.status != nil {
 		v.MaxAttempts = p.status.Settings[podenv.MaxAttempts]
@@ -145,7 +154,19 @@ func (s *server) payload(ctx context.Context, q *query) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return p.Body(ctx, q.ID)
+	payload, err := p.Body(ctx, q.ID)
+	if client.Refused(err, http.StatusGone) {
+		return nil, errors.New("the job has ended, and its body is not kept")
+	}
+	return payload, ifUnknown(err)
+}
+
+// ifUnknown replaces the producer's answer for an unknown id, which is written for the authors of clients.
+func ifUnknown(err error) error {
+	if client.Refused(err, http.StatusNotFound) {
+		return errors.New("the producer does not know this job. It was never accepted, or it has ended and is no longer remembered")
+	}
+	return err
 }
 
 func (s *server) body(ctx context.Context, q *query) (any, error) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/job"
@@ -84,7 +85,7 @@ func (s *server) overview(ctx context.Context, q *query) (any, error) {
 func (r *reading) summary() summary {
 	s := summary{Name: r.Name, Status: r.status}
 	if r.err != nil {
-		s.Problem = strings.TrimPrefix(r.err.Error(), "the producer is unavailable: ")
+		s.Problem = strings.TrimPrefix(r.err.Error(), client.ErrUnavailable.Error()+": ")
 	}
 	return s
 }
@@ -95,7 +96,7 @@ func (s summary) States() []stateCount {
 	if status == nil {
 		status = new(producer.Status)
 	}
-	return []stateCount{{job.Waiting, waiting(status)}, {job.Running, status.Running}, {job.Delayed, status.Delayed}, {job.Dead, status.Dead}}
+	return []stateCount{{job.Waiting, site.Waiting(status)}, {job.Running, status.Running}, {job.Delayed, status.Delayed}, {job.Dead, status.Dead}}
 }
 
 // Oldest is the age of the oldest waiting job.
@@ -121,10 +122,10 @@ func (s summary) Rates() [2]string {
 
 // Refusal says why a producer that answers accepts no jobs.
 func (s summary) Refusal() string {
-	if s.Status == nil || s.Status.Accepting == "yes" {
+	if s.Status == nil {
 		return ""
 	}
-	return strings.TrimPrefix(s.Status.Accepting, "no: ")
+	return site.Refusal(s.Status)
 }
 
 // poolViews gives each tile to the pool that its name begins with.
@@ -157,7 +158,7 @@ func (v *poolView) countTones() {
 	for i := range v.Tiles {
 		pods[v.Tiles[i].Tone]++
 	}
-	for _, tone := range []string{toneBusy, toneIdle, toneStarting, toneRetiring, toneSick} {
+	for _, tone := range []string{toneBusy, toneIdle, toneReady, toneStarting, toneRetiring, toneSick} {
 		if pods[tone] > 0 {
 			v.Tones = append(v.Tones, toneCount{tone, pods[tone]})
 		}

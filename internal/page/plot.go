@@ -129,7 +129,7 @@ func (d *drawing) paths(y func(*sample) float64) (line, area string) {
 	var left float64 // where the run began
 	for i := range d.samples {
 		s, end := &d.samples[i], d.end(i)
-		if s.silent {
+		if !s.answered {
 			continue
 		}
 		if run.Len() == 0 {
@@ -137,7 +137,7 @@ func (d *drawing) paths(y func(*sample) float64) (line, area string) {
 			fmt.Fprintf(&run, "M%.1f %.1f", left, y(s))
 		}
 		fmt.Fprintf(&run, "V%.1fH%.1f", y(s), d.x(end))
-		if i+1 == len(d.samples) || d.samples[i+1].silent || !d.samples[i+1].at.Equal(end) {
+		if i+1 == len(d.samples) || !d.samples[i+1].answered || !d.samples[i+1].at.Equal(end) {
 			lines.WriteString(run.String())
 			fmt.Fprintf(&areas, "%sV%dH%.1fZ", run.String(), plotHeight, left)
 			run.Reset()

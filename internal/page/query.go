@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/job"
@@ -58,6 +59,10 @@ func (q *query) set(name, value string) (err error) {
 		q.Pattern = value
 	case "after":
 		q.After = value
+	case "until":
+		if q.Until, err = time.Parse(time.RFC3339, value); err != nil {
+			return fmt.Errorf("until is %.64q; wanted a time", value)
+		}
 	case "done":
 		q.Done = true
 	case "change":

@@ -54,13 +54,13 @@ func sentence(text string) string {
 
 // moment returns the time that matters in a job's state, if it is known.
 func moment(j job.Info) string {
-	switch n := len(j.Failures); {
+	switch {
 	case j.State == job.Running:
 		return display.Optional("running for %s", display.Since(j.Started))
 	case j.State == job.Delayed && !j.Due.IsZero():
 		return "due in " + display.Span(time.Until(j.Due))
-	case j.State == job.Dead && n > 0:
-		return "failed " + display.Ago(j.Failures[n-1].Time)
+	case j.State == job.Dead:
+		return display.Optional("failed %s", display.Ago(j.LastFailure()))
 	}
 	return display.Optional("accepted %s", display.Ago(j.Accepted))
 }

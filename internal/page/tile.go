@@ -29,6 +29,7 @@ type tile struct {
 const (
 	toneBusy     = "busy"
 	toneIdle     = "idle"
+	toneReady    = "ready"
 	toneStarting = "starting"
 	toneRetiring = "retiring"
 	toneSick     = "sick"
@@ -88,7 +89,10 @@ func tileOf(pod site.Pod, slots []producer.WorkerStatus) tile {
 		return t
 	case some.Suspended:
 		t.Label, t.Tone = "not answering", toneSick
-	case pod.State == site.PodStopping, some.Retired:
+	case pod.State == site.PodStopping:
+		t.Label, t.Tone = "retiring", toneRetiring
+		return t
+	case some.Retired:
 		t.Label, t.Tone = "retiring", toneRetiring
 	case some.Paused:
 		t.Label, t.Tone, t.Cause = "paused", toneSick, "it fails jobs that other pods finish"
@@ -99,7 +103,7 @@ func tileOf(pod site.Pod, slots []producer.WorkerStatus) tile {
 	case len(slots) > 0:
 		t.Label, t.Tone = "idle", toneIdle
 	default: // it is not registered, or the producer does not answer
-		t.Label, t.Tone = string(pod.State), map[site.PodState]string{site.PodStarting: toneStarting, site.PodNotReady: toneSick, site.PodReady: toneIdle}[pod.State]
+		t.Label, t.Tone = string(pod.State), map[site.PodState]string{site.PodStarting: toneStarting, site.PodNotReady: toneSick, site.PodReady: toneReady}[pod.State]
 		return t
 	}
 	t.Since = time.Time{} // the pod's time is not that of this state

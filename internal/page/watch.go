@@ -121,7 +121,7 @@ func startWatch(ctx context.Context, where site.Site) *watch {
 }
 
 // keep reads a value again and again in the background, until ctx ends. It calls store with the lock of
-// the watch. First waits for the first value.
+// the watch. The WaitGroup is done after the first reading.
 func keep[T any](ctx context.Context, w *watch, first *sync.WaitGroup, pause time.Duration, read func(context.Context) (T, error), store func(T, error)) {
 	once := func() {
 		limited, cancel := context.WithTimeoutCause(ctx, readTimeout, fmt.Errorf("no answer within %s", readTimeout))

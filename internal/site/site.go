@@ -89,6 +89,17 @@ func notAccepting(s *producer.Status) error {
 	return errors.New(strings.TrimPrefix(s.Accepting, "no: "))
 }
 
+// Refusal says why a producer accepts no jobs. It is empty if it does.
+func Refusal(s *producer.Status) string {
+	if s.Accepting == "yes" {
+		return ""
+	}
+	return notAccepting(s).Error()
+}
+
+// Waiting counts the waiting jobs, including those that are buffered at workers.
+func Waiting(s *producer.Status) int { return s.Waiting + s.InFlight - s.Running }
+
 // Pool is the state of a WorkerPool. The numbers count pods.
 type Pool struct {
 	Name      string `json:"name"`

@@ -12,7 +12,8 @@ const restFactor = 5;
 const sleep = (milliseconds) => new Promise((wake) => setTimeout(wake, milliseconds));
 
 /**
- * Returns the children by a name that stays from load to load: data-key, or the kind and its count.
+ * Returns the children by a name that stays from load to load. An element is named by its data-key, or
+ * else by its count. A text is named after the element before it, so that it leaves with that row.
  * @param {Node} parent
  * @returns {Map<string, ChildNode>}
  */
@@ -21,11 +22,13 @@ function childrenOf(parent) {
   const children = new Map();
   /** @type {Map<string, number>} */
   const seen = new Map();
+  let element = "";
   for (const node of parent.childNodes) {
-    const kind = `${node.nodeName} ${(node instanceof Element && node.getAttribute("data-key")) || ""}`;
+    const kind = `${node.nodeName} ${node instanceof Element ? node.getAttribute("data-key") : element}`;
     const count = (seen.get(kind) ?? 0) + 1;
     seen.set(kind, count);
     children.set(`${count} ${kind}`, node);
+    if (node instanceof Element) element = `${count} ${kind}`;
   }
   return children;
 }
