@@ -56,6 +56,9 @@ func TestScreenshots(t *testing.T) {
 			b.Scheme(scheme)
 			b.Screenshot(filepath.Join(*screenshots, name+"-"+scheme+".png"))
 		}
+		b.Resize(380, 1000)
+		b.Screenshot(filepath.Join(*screenshots, name+"-narrow.png"))
+		b.Resize(1280, 800)
 	}
 	next := 4700
 	submit := func(jobs int, fields func(n int) string) {
@@ -95,9 +98,6 @@ func TestScreenshots(t *testing.T) {
 	p.do("retire mails mailers-0")
 	time.Sleep(2 * time.Second)
 	shoot("overview")
-	b.Resize(400, 1000)
-	shoot("narrow")
-	b.Resize(1280, 800)
 	b.Click("a.count.dead")
 	b.Await(".reasons, .list", "refused.*\n.*refused")
 	shoot("jobs")

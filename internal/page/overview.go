@@ -21,6 +21,8 @@ type overview struct {
 	Site      string
 	Problems  []string
 	Producers []producerView
+	// Orphans are the pools whose Producer does not exist.
+	Orphans []site.Pool
 }
 
 // summary has the counts of a Producer. Status is nil until it answers, and while it has a Problem.
@@ -78,6 +80,11 @@ func (s *server) overview(ctx context.Context, q *query) (any, error) {
 			summary: p.summary(), Plots: p.history.plots(time.Now(), !errors.Is(r.poolsErr, site.ErrNoPools)),
 			Pools: poolViews(pools, tilesOf(p.Name, r.pods, p.status), q.Producer != ""), NoPools: r.poolsErr == nil && len(pools) == 0,
 		})
+	}
+	for _, pool := range r.pools {
+		if _, err := r.find(s.site, pool.Producer); err != nil && r.listErr == nil && q.Producer == "" {
+			o.Orphans = append(o.Orphans, pool)
+		}
 	}
 	return o, nil
 }

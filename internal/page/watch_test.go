@@ -46,7 +46,9 @@ func (s *scripted) Producers(context.Context) (all []*site.Producer, _ error) {
 	return all, s.err
 }
 
-func (*scripted) Pools(context.Context) ([]site.Pool, error) { return nil, site.ErrNoPools }
+func (*scripted) Pools(context.Context) ([]site.Pool, error) {
+	return []site.Pool{{Name: "mailers", Producer: "mails"}}, nil
+}
 
 func (*scripted) WatchPods(context.Context) func(context.Context) ([]site.Pod, error) {
 	return func(context.Context) ([]site.Pod, error) { return nil, site.ErrNoPools }
@@ -71,7 +73,7 @@ func TestAWatchFollowsItsSiteWhileABrowserAsks(t *testing.T) {
 			page.ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "http://localhost/part/overview", http.NoBody))
 			return answer.Body.String()
 		}
-		require.Contains(t, after(0), "There is no Producer in namespace shop.")
+		require.Regexp(t, "(?s)mailers.* waits for its Producer.*There is no Producer in namespace shop.", after(0))
 
 		where.set(nil, "frozen", "mails")
 		require.Regexp(t, "(?s)>frozen<.*Connecting.*>mails<.*4,711", after(listInterval))
@@ -80,7 +82,7 @@ func TestAWatchFollowsItsSiteWhileABrowserAsks(t *testing.T) {
 		require.Regexp(t, "(?s)The cluster does not answer.*>mails<.*4,711", after(listInterval))
 
 		where.set(nil, "mails")
-		require.NotContains(t, after(listInterval), "frozen")
+		require.NotRegexp(t, "frozen|waits for its Producer", after(listInterval))
 		before := where.requests.Load()
 		for range 100 {
 			after(readInterval / 10)

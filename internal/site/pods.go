@@ -3,6 +3,7 @@ package site
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -106,7 +107,7 @@ func podOf(pod *corev1.Pod) Pod {
 	case podstate.Ended(pod):
 		p.State, p.Cause = PodFailing, pod.Status.Message
 	case obstacle != nil:
-		p.State, p.Cause = PodFailing, obstacle.Message
+		p.State, p.Cause = PodFailing, strings.ReplaceAll(obstacle.Message, " POD", " "+pod.Name)
 	case podstate.Ready(pod):
 		p.State = PodReady
 	case podstate.Unschedulable(pod):
