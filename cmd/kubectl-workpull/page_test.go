@@ -163,7 +163,7 @@ func TestPageInABrowser(t *testing.T) {
 	b.Await("a.count.dead", "50")
 	frozen := p.awaitProducer(0).PID
 	require.NoError(t, syscall.Kill(frozen, syscall.SIGSTOP))
-	b.Await(".producer [role=alert], a.count.dead", "^The producer does not answer. No answer within 5s.*\ndead –$")
+	b.Await(".producer [role=alert], a.count.dead", "^The producer cannot be reached: no answer within 5s.*\ndead –$")
 	kill(t, frozen)
 	b.Await(".producer [role=alert], a.count.dead", "^dead 50$")
 	b.Await(".plot .legend", "no answer")

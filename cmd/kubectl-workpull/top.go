@@ -156,6 +156,11 @@ func tables(readings []reading, details bool, poolsErr error) string {
 			fmt.Fprintf(&b, "%s accepts no jobs: %s\n", r.Producer, display.Cell(site.Refusal(r.Status), 300))
 		}
 		if !details {
+			for _, pool := range r.Pools {
+				if len(pool.Problems) > 0 { // a pod that has crashed only a few times still counts as starting
+					fmt.Fprintf(&b, "pool/%s: %s\n", pool.Name, display.Cell(pool.Problems[0], 300))
+				}
+			}
 			continue
 		}
 		if len(r.Pools) > 0 {

@@ -15,15 +15,17 @@ import (
 // the cursor or changes a colour.
 func Plain(text string, most int) string {
 	var b strings.Builder
-	n := 0
+	n, before := 0, ' '
 	for _, r := range text {
 		if n++; n > most {
 			b.WriteRune('…')
 			break
 		}
-		if !unicode.IsPrint(r) {
+		// Persian words and some emoji have an invisible joiner after a character of theirs.
+		if joins := unicode.Is(unicode.Join_Control, r) && before > unicode.MaxLatin1; !unicode.IsGraphic(r) && !joins {
 			r = '\uFFFD'
 		}
+		before = r
 		b.WriteRune(r)
 	}
 	return b.String()

@@ -36,13 +36,9 @@ func (q *query) Action() action {
 func (q *query) Named(n int) string { return counted(n, strings.TrimSpace(string(q.State)+" job")) }
 
 // confirm counts the jobs of a change.
-func (s *server) confirm(ctx context.Context, q *query) (any, error) {
+func confirm(ctx context.Context, p *reading, q *query) (any, error) {
 	if q.ID == "" {
-		return s.countReasons(ctx, q)
-	}
-	p, err := s.answering(ctx, q)
-	if err != nil {
-		return nil, err
+		return countReasons(ctx, p, q)
 	}
 	r := reasons{query: q}
 	j, err := p.Get(ctx, q.ID)
@@ -83,7 +79,10 @@ func (s *server) change(w http.ResponseWriter, r *http.Request) {
 // leaves out the jobs that have failed since. Count bounds those without a failure, such as snoozed
 // ones. It goes on when the browser leaves.
 func (s *server) apply(q *query) (changed int, err error) {
-	p, err := s.answering(s.ctx, q)
+	p, err := s.watches.producer(s.ctx, q.Producer)
+	if err == nil {
+		err = p.err
+	}
 	if err != nil {
 		return 0, fmt.Errorf("no job was changed: %w", err)
 	}

@@ -1,15 +1,12 @@
 package page
 
 import (
-	"bytes"
+	"cmp"
 	"context"
-	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
-	"unicode/utf8"
 
 	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
@@ -17,12 +14,8 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
-const (
-	// listedJobs and listedReasons bound the rows of a table.
-	listedJobs, listedReasons = 50, 20
-	// shownText and shownBinary bound the bytes of a body that are shown. The download has all.
-	shownText, shownBinary = 64 << 10, 512
-)
+// listedJobs and listedReasons bound the rows of a table.
+const listedJobs, listedReasons = 50, 20
 
 type tabs struct {
 	*query
@@ -37,13 +30,29 @@ func (s *server) tabs(ctx context.Context, q *query) (any, error) {
 	return tabs{q, p.summary()}, nil
 }
 
-// answering returns a Producer, unless its last reading has failed. A request to it could take a minute to fail.
-func (s *server) answering(ctx context.Context, q *query) (*reading, error) {
-	p, err := s.watches.producer(ctx, q.Producer)
-	if err != nil {
-		return nil, err
+// loader returns the value of a part that asks one producer.
+type loader func(context.Context, *reading, *query) (any, error)
+
+// asking calls load with the Producer of the query. It gives up when a reading of that producer fails,
+// because the request itself would take a minute to, and the page would show old jobs meanwhile.
+func (s *server) asking(load loader) func(context.Context, *query) (any, error) {
+	return func(ctx context.Context, q *query) (any, error) {
+		p, err := s.watches.producer(ctx, q.Producer)
+		if err != nil {
+			return nil, err
+		}
+		if p.err != nil {
+			return nil, p.err
+		}
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		defer context.AfterFunc(p.healthy, cancel)()
+		value, err := load(ctx, p, q)
+		if err != nil {
+			err = cmp.Or(context.Cause(p.healthy), err)
+		}
+		return value, err
 	}
-	return p, p.err
 }
 
 type reasons struct {
@@ -52,22 +61,17 @@ type reasons struct {
 	Total  int
 }
 
-func (s *server) countReasons(ctx context.Context, q *query) (reasons, error) {
-	r := reasons{query: q}
-	p, err := s.answering(ctx, q)
-	if err != nil {
-		return r, err
-	}
-	r.Groups, err = p.Reasons(ctx, q.Filter, listedReasons, func(int) {})
-	r.Total = r.Groups.Total()
-	return r, err
+func countReasons(ctx context.Context, p *reading, q *query) (any, error) {
+	groups, err := p.Reasons(ctx, q.Filter, listedReasons, func(int) {})
+	return reasons{q, groups, groups.Total()}, err
 }
 
+// reasons is empty where the list says why there are none.
 func (s *server) reasons(ctx context.Context, q *query) (any, error) {
-	if _, err := s.answering(ctx, q); err != nil {
-		return reasons{query: q}, nil // the list has the same error
+	if p, err := s.watches.producer(ctx, q.Producer); err != nil || p.err != nil {
+		return reasons{query: q}, nil
 	}
-	r, err := s.countReasons(ctx, q)
+	r, err := s.asking(countReasons)(ctx, q)
 	if err != nil && !hasNoLists(err) {
 		return nil, fmt.Errorf("the reasons cannot be counted: %w", err)
 	}
@@ -88,11 +92,7 @@ type list struct {
 	Problem string
 }
 
-func (s *server) list(ctx context.Context, q *query) (any, error) {
-	p, err := s.answering(ctx, q)
-	if err != nil {
-		return nil, err
-	}
+func loadList(ctx context.Context, p *reading, q *query) (_ any, err error) {
 	l := list{query: q}
 	l.Page, err = fullPage(ctx, &p.Client, q.Filter)
 	if q.Prefix != "" && q.After == "" && !slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.ID == q.Prefix }) {
@@ -125,11 +125,7 @@ type jobView struct {
 	Description, MaxAttempts string
 }
 
-func (s *server) job(ctx context.Context, q *query) (any, error) {
-	p, err := s.answering(ctx, q)
-	if err != nil {
-		return nil, err
-	}
+func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
 	v := jobView{Producer: p.Name}
 	if v.Info, err = p.Get(ctx, q.ID); err != nil {
 		return nil, ifUnknown(err)
@@ -142,66 +138,10 @@ func (s *server) job(ctx context.Context, q *query) (any, error) {
 	return v, nil
 }
 
-type body struct {
-	*query
-	Text, Kind string
-	Bytes      int
-	Cut        bool
-}
-
-func (s *server) payload(ctx context.Context, q *query) ([]byte, error) {
-	p, err := s.answering(ctx, q)
-	if err != nil {
-		return nil, err
-	}
-	payload, err := p.Body(ctx, q.ID)
-	if client.Refused(err, http.StatusGone) {
-		return nil, errors.New("the job has ended, and its body is not kept")
-	}
-	return payload, ifUnknown(err)
-}
-
 // ifUnknown replaces the producer's answer for an unknown id, which is written for the authors of clients.
 func ifUnknown(err error) error {
 	if client.Refused(err, http.StatusNotFound) {
 		return errors.New("the producer does not know this job. It was never accepted, or it has ended and is no longer remembered")
 	}
 	return err
-}
-
-func (s *server) body(ctx context.Context, q *query) (any, error) {
-	payload, err := s.payload(ctx, q)
-	b := bodyOf(payload)
-	b.query = q
-	return b, err
-}
-
-func bodyOf(payload []byte) body {
-	if !utf8.Valid(payload) || bytes.IndexByte(payload, 0) >= 0 {
-		return body{Kind: "Binary", Bytes: len(payload), Text: hex.Dump(payload[:min(len(payload), shownBinary)]), Cut: len(payload) > shownBinary}
-	}
-	b, text := body{Kind: "Text", Bytes: len(payload)}, payload
-	// Indentation grows with the square of the depth, so only small bodies get it.
-	if indented := new(bytes.Buffer); len(payload) <= shownText && bytes.Count(payload, []byte("["))+bytes.Count(payload, []byte("{")) <= 500 &&
-		json.Indent(indented, payload, "", "  ") == nil {
-		b.Kind, text = "JSON", indented.Bytes()
-	}
-	b.Text, b.Cut = string(text[:min(len(text), shownText)]), len(text) > shownText
-	return b
-}
-
-// download serves the exact bytes of a body. A browser saves them, and does not run them.
-func (s *server) download(w http.ResponseWriter, r *http.Request) {
-	q, err := parse(r.URL.RawQuery)
-	var payload []byte
-	if err == nil {
-		payload, err = s.payload(r.Context(), q)
-	}
-	if err != nil {
-		s.refuse(w, http.StatusNotFound, q, err)
-		return
-	}
-	w.Header().Set("Content-Type", "application/octet-stream")
-	w.Header().Set("Content-Disposition", `attachment; filename="body"`)
-	_, _ = w.Write(payload) // the browser is gone, or gets it
 }

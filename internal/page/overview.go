@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/job"
@@ -92,7 +90,7 @@ func (s *server) overview(ctx context.Context, q *query) (any, error) {
 func (r *reading) summary() summary {
 	s := summary{Name: r.Name, Status: r.status}
 	if r.err != nil {
-		s.Problem = strings.TrimPrefix(r.err.Error(), client.ErrUnavailable.Error()+": ")
+		s.Problem = r.err.Error()
 	}
 	return s
 }
@@ -165,7 +163,7 @@ func (v *poolView) countTones() {
 	for i := range v.Tiles {
 		pods[v.Tiles[i].Tone]++
 	}
-	for _, tone := range []string{toneBusy, toneIdle, toneReady, toneStarting, toneRetiring, toneSick} {
+	for _, tone := range []string{toneBusy, toneIdle, toneStarting, toneRetiring, toneUnknown, toneSick} {
 		if pods[tone] > 0 {
 			v.Tones = append(v.Tones, toneCount{tone, pods[tone]})
 		}

@@ -29,7 +29,7 @@ type tile struct {
 const (
 	toneBusy     = "busy"
 	toneIdle     = "idle"
-	toneReady    = "ready"
+	toneUnknown  = "unknown"
 	toneStarting = "starting"
 	toneRetiring = "retiring"
 	toneSick     = "sick"
@@ -102,8 +102,13 @@ func tileOf(pod site.Pod, slots []producer.WorkerStatus) tile {
 		t.Label, t.Tone = "busy", toneBusy
 	case len(slots) > 0:
 		t.Label, t.Tone = "idle", toneIdle
-	default: // it is not registered, or the producer does not answer
-		t.Label, t.Tone = string(pod.State), map[site.PodState]string{site.PodStarting: toneStarting, site.PodNotReady: toneSick, site.PodReady: toneReady}[pod.State]
+	case pod.State == site.PodReady:
+		t.Label, t.Tone, t.Cause = "unknown", toneUnknown, "it is ready, but the producer does not report it"
+	case pod.State == site.PodNotReady:
+		t.Label, t.Tone = string(pod.State), toneSick
+		return t
+	default:
+		t.Label, t.Tone = string(pod.State), toneStarting
 		return t
 	}
 	t.Since = time.Time{} // the pod's time is not that of this state

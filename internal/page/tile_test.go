@@ -21,7 +21,7 @@ func TestLabelOfATile(t *testing.T) {
 	}{
 		{site.PodStarting, nil, "starting"},
 		{site.PodStarting, slots{{InFlight: 1}}, "busy"}, // the kubelet reports later
-		{site.PodReady, nil, "ready"},
+		{site.PodReady, nil, "unknown"},
 		{site.PodReady, slots{{}, {}}, "idle"},
 		{site.PodReady, slots{{}, {InFlight: 1}}, "busy"},
 		{site.PodReady, slots{{InFlight: 1, Retired: true}}, "retiring"},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -55,7 +56,10 @@ type reading struct {
 	status  *producer.Status
 	err     error
 	history history
-	stop    context.CancelFunc
+	stop    context.CancelFunc // ends its readings
+	// healthy ends with the error of the next reading that fails.
+	healthy context.Context
+	fail    context.CancelCauseFunc
 }
 
 // latest returns the readings. It starts a watch if there is none, and waits for its first lists.
@@ -153,6 +157,7 @@ func (w *watch) follow(ctx context.Context, listed []*site.Producer) {
 		if delete(before, p.Key+p.URL); !known {
 			ctx, stop := context.WithCancel(ctx)
 			r = reading{Producer: p, stop: stop}
+			r.healthy, r.fail = context.WithCancelCause(context.Background())
 			keep(ctx, w, new(sync.WaitGroup), readInterval, p.Status, func(s *producer.Status, err error) { w.record(p, s, err) })
 		}
 		w.producers = append(w.producers, r)
@@ -166,10 +171,15 @@ func (w *watch) follow(ctx context.Context, listed []*site.Producer) {
 func (w *watch) record(p *site.Producer, status *producer.Status, err error) {
 	if err != nil {
 		status = nil // it has no counts
+		err = errors.New("the producer cannot be reached: " + strings.TrimPrefix(err.Error(), client.ErrUnavailable.Error()+": "))
 	}
 	if i := slices.IndexFunc(w.producers, func(r reading) bool { return r.Producer == p }); i >= 0 {
 		w.producers = slices.Clone(w.producers)
 		r := &w.producers[i]
+		if err != nil {
+			r.fail(err)
+			r.healthy, r.fail = context.WithCancelCause(context.Background())
+		}
 		r.status, r.err, r.history = status, err, r.history.with(sampleOf(time.Now(), status, w.poolsOf(p.Name)))
 	}
 }

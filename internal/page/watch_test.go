@@ -23,6 +23,7 @@ import (
 type scripted struct {
 	site.Site
 	requests atomic.Int64
+	frozen   atomic.Bool // no Producer answers
 
 	mu    sync.Mutex
 	names []string
@@ -55,7 +56,7 @@ func (*scripted) WatchPods(context.Context) func(context.Context) ([]site.Pod, e
 }
 
 func (s *scripted) RoundTrip(r *http.Request) (*http.Response, error) {
-	if r.Host == "frozen" {
+	if r.Host == "frozen" || s.frozen.Load() {
 		<-r.Context().Done()
 		return nil, context.Cause(r.Context())
 	}
@@ -77,7 +78,7 @@ func TestAWatchFollowsItsSiteWhileABrowserAsks(t *testing.T) {
 
 		where.set(nil, "frozen", "mails")
 		require.Regexp(t, "(?s)>frozen<.*Connecting.*>mails<.*4,711", after(listInterval))
-		require.Regexp(t, "(?s)>frozen<.*No answer within 5s.*>mails<.*4,711", after(readTimeout))
+		require.Regexp(t, "(?s)>frozen<.*no answer within 5s.*>mails<.*4,711", after(readTimeout))
 		where.set(errors.New("the cluster does not answer"))
 		require.Regexp(t, "(?s)The cluster does not answer.*>mails<.*4,711", after(listInterval))
 
@@ -95,6 +96,26 @@ func TestAWatchFollowsItsSiteWhileABrowserAsks(t *testing.T) {
 		require.Equal(t, before, where.requests.Load(), "without a browser nothing is read")
 		after(0)
 		require.Contains(t, after(readInterval), "4,711")
+	})
+}
+
+func TestAListEndsWhenItsProducerFreezes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		where := &scripted{names: []string{"mails"}}
+		page := Handler(t.Context(), where)
+		list := func() string {
+			answer := httptest.NewRecorder()
+			page.ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "http://localhost/part/list?producer=mails", http.NoBody))
+			return answer.Body.String()
+		}
+		require.Contains(t, list(), "There is no unfinished job.")
+		where.frozen.Store(true)
+		began := time.Now()
+		require.Contains(t, list(), "The producer cannot be reached: no answer within 5s")
+		require.LessOrEqual(t, time.Since(began), readInterval+readTimeout)
+		where.frozen.Store(false)
+		sleep(readInterval + readTimeout)
+		require.Contains(t, list(), "There is no unfinished job.")
 	})
 }
 

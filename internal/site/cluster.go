@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"sync/atomic"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -31,6 +32,7 @@ type cluster struct {
 	namespace        string
 	core, streams    *coreclient.CoreV1Client // the second has no time-out
 	producers, pools dynamic.ResourceInterface
+	listed           atomic.Bool // so the user did mean this cluster
 }
 
 // OpenCluster returns the namespace that a kubeconfig selects. It sends no request.
@@ -78,6 +80,9 @@ func (c *cluster) failed(err error) error {
 	if _, answered := errors.AsType[*apierrors.StatusError](err); answered {
 		return err
 	}
+	if c.listed.Load() {
+		return fmt.Errorf("the cluster does not answer: %w", err)
+	}
 	return fmt.Errorf("the cluster does not answer (for local mode, add --url 8080): %w", err)
 }
 
@@ -86,6 +91,7 @@ func (c *cluster) Producers(ctx context.Context) ([]*Producer, error) {
 	if err != nil {
 		return nil, c.listFailed(err)
 	}
+	c.listed.Store(true)
 	all := make([]*Producer, len(list.Items))
 	for i := range list.Items {
 		all[i] = c.connect(&list.Items[i])

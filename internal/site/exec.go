@@ -21,6 +21,9 @@ import (
 // program is the path of workpull in the stock image.
 const program = "/workpull"
 
+// killed is the exit status of a command whose container has ended.
+const killed = 137
+
 // Run runs the command in the active pod. Without one it takes the first pod, because a producer with
 // a corrupt queue is not ready and needs a restore.
 func (c *cluster) Run(ctx context.Context, producer string, arguments []string, in io.Reader, out, report io.Writer) error {
@@ -51,6 +54,8 @@ func (c *cluster) Run(ctx context.Context, producer string, arguments []string, 
 		return nil
 	case exited && exit.Code <= 2: // those of workpull
 		return ErrFailed
+	case exited && exit.Code == killed, strings.Contains(err.Error(), "container not found"):
+		return fmt.Errorf("the producer in pod %s has stopped (%w): try again when it runs", pod, err)
 	case strings.Contains(err.Error(), "no such file"):
 		return fmt.Errorf("the image of pod %s has no %s: copy it there from the stock image", pod, program)
 	}

@@ -73,6 +73,12 @@ func TestPageShowsWhyPodsDoNotWork(t *testing.T) {
 	)
 	cli.run("submit", "jobs", "-d", `{"sleep":"1h"}`, "--id", "long")
 	page.await("overview", `good-0 busy long \w+ node\d .*homeless-0 starting \w+ 0/\d nodes are available.*imageless-0 failing .*localhost/missing:1`)
+	w.eventually("top names the cause too", func() error {
+		if out := cli.run("top"); !regexp.MustCompile(`\npool/imageless: .*localhost/missing:1`).MatchString(out) {
+			return fmt.Errorf("it shows %s", out)
+		}
+		return nil
+	})
 
 	// These are the rights that docs/reference/plugin.md names, without the watch of pods.
 	w.kubectl("create", "role", "lists", "--verb=get,list", "--resource=producers,workerpools")

@@ -100,13 +100,16 @@ function showLost(lost) {
 async function follow(part) {
   const details = part.closest("details");
   if (details && !details.open) await new Promise((opened) => details.addEventListener("toggle", opened, { once: true }));
+  let tookBefore = Infinity;
   for (;;) {
     const began = performance.now();
     const loaded = await load(part).then(() => true, () => false);
     showLost(!loaded);
     const failed = !loaded || part.querySelector(":scope > [role=alert]") !== null;
     if (!failed && "once" in part.dataset) break;
-    const rest = failed ? 0 : restFactor * (performance.now() - began);
+    const took = failed ? 0 : performance.now() - began;
+    const rest = restFactor * Math.min(took, tookBefore); // one slow answer may have been a stall
+    tookBefore = took;
     await sleep(!failed && part.querySelector(".loading") ? shortInterval : Math.max(interval, rest));
   }
   /** @type {HTMLElement | null} */ (part.querySelector("[data-focus]"))?.focus();

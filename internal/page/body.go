@@ -1,0 +1,64 @@
+package page
+
+import (
+	"bytes"
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"unicode/utf8"
+
+	"github.com/workpull/operator/internal/client"
+)
+
+// shownText and shownBinary bound the bytes of a body that are shown. The download has all.
+const shownText, shownBinary = 64 << 10, 512
+
+type body struct {
+	*query
+	payload    []byte
+	Text, Kind string
+	Bytes      int
+	Cut        bool
+}
+
+func loadBody(ctx context.Context, p *reading, q *query) (any, error) {
+	payload, err := p.Body(ctx, q.ID)
+	if client.Refused(err, http.StatusGone) {
+		return nil, errors.New("the job has ended, and its body is not kept")
+	}
+	b := bodyOf(payload)
+	b.query, b.payload = q, payload
+	return b, ifUnknown(err)
+}
+
+func bodyOf(payload []byte) body {
+	if !utf8.Valid(payload) || bytes.IndexByte(payload, 0) >= 0 {
+		return body{Kind: "Binary", Bytes: len(payload), Text: hex.Dump(payload[:min(len(payload), shownBinary)]), Cut: len(payload) > shownBinary}
+	}
+	b, text := body{Kind: "Text", Bytes: len(payload)}, payload
+	// Indentation grows with the square of the depth, so only small bodies get it.
+	if indented := new(bytes.Buffer); len(payload) <= shownText && bytes.Count(payload, []byte("["))+bytes.Count(payload, []byte("{")) <= 500 &&
+		json.Indent(indented, payload, "", "  ") == nil {
+		b.Kind, text = "JSON", indented.Bytes()
+	}
+	b.Text, b.Cut = string(text[:min(len(text), shownText)]), len(text) > shownText
+	return b
+}
+
+// download serves the exact bytes of a body. A browser saves them, and does not run them.
+func (s *server) download(w http.ResponseWriter, r *http.Request) {
+	q, err := parse(r.URL.RawQuery)
+	var value any
+	if err == nil {
+		value, err = s.asking(loadBody)(r.Context(), q)
+	}
+	if err != nil {
+		s.refuse(w, http.StatusNotFound, q, err)
+		return
+	}
+	w.Header().Set("Content-Type", "application/octet-stream")
+	w.Header().Set("Content-Disposition", `attachment; filename="body"`)
+	_, _ = w.Write(value.(body).payload) // the browser is gone, or gets it
+}
