@@ -13,9 +13,10 @@ func TestAHistoryOfHoursIsSmallAndKeepsItsPeak(t *testing.T) {
 	var h history
 	for second := range 3 * 3600 {
 		next := sample{at: noon.Add(time.Duration(second) * time.Second), waiting: 1, answered: true}
-		if second == 7 {
+		switch second {
+		case 7:
 			next.waiting = 5000
-		} else if second == 8 {
+		case 8:
 			next = sample{at: next.at, silent: true}
 		}
 		before := h

@@ -170,7 +170,7 @@ func (v *poolView) countTones() {
 	}
 }
 
-// cut keeps mostTiles tiles. Sick pods come first then, because nobody would find them among hundreds.
+// cut keeps mostTiles tiles. Sick pods come first then, because they are hard to find among hundreds.
 func (v *poolView) cut() {
 	if v.Hidden = max(0, len(v.Tiles)-mostTiles); v.Hidden == 0 {
 		return

@@ -1,7 +1,7 @@
 // Package page serves the page of kubectl workpull ui and of local mode.
 //
-// A document is a frame that needs no producer. Its script loads the parts of the frame, again and
-// again. So a sick producer holds up only its own part. All links are relative, and all documents
+// A document is a frame that needs no producer. Its script loads the parts of the frame
+// repeatedly. So a sick producer holds up only its own part. All links are relative, and all documents
 // are in one folder. See docs/decisions/024-page.md.
 package page
 

@@ -33,7 +33,7 @@ type watches struct {
 	idle    *time.Timer
 }
 
-// watch reads a site again and again. Requests share its readings, so a second tab costs the cluster nothing.
+// watch reads a site repeatedly. Requests share its readings, so a second tab costs the cluster nothing.
 type watch struct {
 	begun chan struct{} // is closed when the Producers, the pools and the pods have been read once
 
@@ -124,7 +124,7 @@ func startWatch(ctx context.Context, where site.Site) *watch {
 	return w
 }
 
-// keep reads a value again and again in the background, until ctx ends. It calls store with the lock of
+// keep reads a value repeatedly in the background, until ctx ends. It calls store with the lock of
 // the watch. The WaitGroup is done after the first reading.
 func keep[T any](ctx context.Context, w *watch, first *sync.WaitGroup, pause time.Duration, read func(context.Context) (T, error), store func(T, error)) {
 	once := func() {

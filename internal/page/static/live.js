@@ -94,7 +94,7 @@ function showLost(lost) {
 }
 
 /**
- * Loads a part again and again. With data-once, it stops after the first answer that is no error.
+ * Loads a part repeatedly. With data-once, it stops after the first answer that is no error.
  * @param {HTMLElement} part
  */
 async function follow(part) {
