@@ -93,8 +93,10 @@ func TestPageShowsWhyPodsDoNotWork(t *testing.T) {
 	})
 	cli.ui("--as=ann").await("overview", `Only registered pods are shown: .*forbidden.* good-0 busy long `)
 
-	w.kubectl("delete", "pod", "jobs-producer-0")
+	frozen := w.pod("jobs-producer-0")
+	w.kill(frozen, "SIGSTOP")
 	page.await("overview", `no answer .*good-0 busy long `)
+	w.kill(frozen, "SIGCONT")
 	w.kubectl("delete", "pod", "good-0", "--wait=false")
 	page.await("overview", `good-0 retiring long `)
 	cli.run("cancel", "jobs", "long")

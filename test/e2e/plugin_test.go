@@ -115,7 +115,7 @@ func TestDeadJobsAreRedrivenByReason(t *testing.T) {
 	require.Equal(t, want, runs)
 	require.Regexp(t, `\njobs +0 +0 +0 +800 .* 0 busy, 1 idle\n`, cli.run("top"))
 	page := cli.ui()
-	page.await("overview", `dead 800 .* workers wants 1 worker 1 idle workers-0 idle node\d`)
+	page.await("overview", `dead 800 .* workers wants 1 worker 1 idle workers-\d idle node\d`)
 	page.await("reasons?producer=jobs&state=dead", `800 dead jobs by reason`)
 
 	w.create(&corev1.Pod{
@@ -153,13 +153,15 @@ func TestPluginOperatesPoolsAndQueues(t *testing.T) {
 	w.kubectl("delete", "pod", "jobs-producer-0")
 	w.awaitRun("saved", 2)
 
+	var worker string
 	w.eventually("the new producer knows the worker's pod", func() error { // the name can come after the registration
-		if status := in.awaitWorkers(1); status.Workers[0].Pod == "" {
+		status := in.awaitWorkers(1)
+		if worker = status.Workers[0].Pod; worker == "" {
 			return fmt.Errorf("the status is %+v", status)
 		}
 		return nil
 	})
-	require.Contains(t, cli.run("retire", "jobs", "workers-0"), "workers-0 is retired")
+	require.Contains(t, cli.run("retire", "jobs", worker), worker+" is retired")
 	cli.refuses(`no worker of pod "other" is registered`, "release", "jobs", "other")
 	cli.refuses("workers is a WorkerPool: want its Producer, jobs", "jobs", "workers")
 
