@@ -98,6 +98,6 @@ func TestPageShowsWhyPodsDoNotWork(t *testing.T) {
 	page.await("overview", `no answer .*good-0 busy long `)
 	w.kill(frozen, "SIGCONT")
 	w.kubectl("delete", "pod", "good-0", "--wait=false")
-	page.await("overview", `good-0 retiring long `)
+	page.await("overview", `good-0 retiring \w+ long `)
 	cli.run("cancel", "jobs", "long")
 }
