@@ -95,9 +95,16 @@ func TestPageShowsWhyPodsDoNotWork(t *testing.T) {
 
 	frozen := w.pod("jobs-producer-0")
 	w.kill(frozen, "SIGSTOP")
-	page.await("overview", `no answer .*good-0 busy long `)
+	page.await("overview", `The producer cannot be reached: .* running – .*good-0 (unknown|not ready) `) // a worker turns unready without its producer
 	w.kill(frozen, "SIGCONT")
+	page.await("overview", ` running 1 .*good-0 busy long `)
 	w.kubectl("delete", "pod", "good-0", "--wait=false")
 	page.await("overview", `good-0 retiring \w+ long `)
 	cli.run("cancel", "jobs", "long")
+
+	// Only the new pod knows this job, so the page needs a new port-forward to show it.
+	w.kubectl("delete", "pod", "jobs-producer-0")
+	cli.run("submit", "jobs", "-d", `{"sleep":"1h"}`, "--id", "later")
+	page.await("overview", `good-\d busy later `)
+	cli.run("cancel", "jobs", "later")
 }
