@@ -159,10 +159,10 @@ func (l queueLane) operateOn(ctx context.Context, o *core.QueueOperation, accept
 	}
 	stores := make([]StoreRequest, len(o.Stores))
 	for i, j := range o.Stores {
-		stores[i] = StoreRequest{j.ID, j.Sequence, ReliablePayload{j.Payload}}
+		stores[i] = StoreRequest{id: j.ID, sequence: j.Sequence, payload: ReliablePayload{j.Payload}}
 	}
 	if batches, ok := l.queue.(BatchWorkQueue); ok {
-		return batches.Commit(ctx, epoch, WorkBatch{stores, accepts, o.Confirms})
+		return batches.Commit(ctx, epoch, WorkBatch{stores: stores, accepts: accepts, confirms: o.Confirms})
 	}
 	switch { // a plain queue gets one at a time (rule 57)
 	case len(stores) > 0:

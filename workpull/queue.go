@@ -105,6 +105,7 @@ type StoreRequest struct {
 	id       string
 	sequence uint64
 	payload  ReliablePayload
+	options  string
 }
 
 // NewStoreRequest returns a request. Sequence is the proposed one, or zero in a
@@ -113,7 +114,7 @@ func NewStoreRequest(messageID string, sequence uint64, payload ReliablePayload)
 	if err := checkStored("StoreRequest", messageID, payload); err != nil {
 		return StoreRequest{}, err
 	}
-	return StoreRequest{messageID, sequence, payload}, nil
+	return StoreRequest{id: messageID, sequence: sequence, payload: payload}, nil
 }
 
 func checkStored(message, id string, payload ReliablePayload) error {
@@ -173,6 +174,7 @@ type UnconfirmedMessage struct {
 	accepted bool
 	paged    bool
 	progress *JobProgress
+	options  string
 }
 
 // NewUnconfirmedMessage returns a job as it is stored. The error is a
@@ -244,12 +246,13 @@ func (s WorkQueueState) state() core.QueueState {
 type WorkBatch struct {
 	stores            []StoreRequest
 	accepts, confirms []string
+	results           map[string]JobResult
 }
 
 // NewWorkBatch returns a batch of stores, then accepts, then confirmations. The
 // slices are copied.
 func NewWorkBatch(stores []StoreRequest, accepts, confirms []string) WorkBatch {
-	return WorkBatch{append([]StoreRequest(nil), stores...), append([]string(nil), accepts...), append([]string(nil), confirms...)}
+	return WorkBatch{stores: append([]StoreRequest(nil), stores...), accepts: append([]string(nil), accepts...), confirms: append([]string(nil), confirms...)}
 }
 
 // Stores is a copy of the requests.

@@ -20,7 +20,8 @@ type BatchWorkQueue interface {
 	// Commit carries out all of the batch or nothing, in the order of its
 	// parts. The requests propose no sequence: the queue gives a new MessageID
 	// the cursor and one, so that one that is known shifts none (rule 68). The
-	// results are those of the stores, in their order.
+	// results are those of the stores, in their order. A batch may accept a job
+	// that it stores.
 	Commit(ctx context.Context, epoch QueueEpoch, batch WorkBatch) ([]StoreResult, error)
 }
 
