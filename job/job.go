@@ -69,6 +69,9 @@ type Info struct {
 	// the last failed attempt. Only the HTTP interface knows pods.
 	Pod string `json:"pod,omitempty"`
 
+	// Options are those with which the job was submitted. The producer's defaults are not among them.
+	Options
+
 	// Received and Accepted are zero for a job that was loaded from a queue.
 	Received time.Time `json:"received,omitzero"`
 	Accepted time.Time `json:"accepted,omitzero"`

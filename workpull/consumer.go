@@ -376,6 +376,7 @@ func (c *consumerController) deliver(now time.Duration, e *core.Effect) {
 	_ = c.self.Tell(context.Background(), c.actor, &Delivery{
 		parties: parties{endpoint: c.actor, controller: c.self},
 		session: e.Session, binding: e.Binding, sequence: d.Sequence, id: d.ID, attempt: d.Attempt, token: d.Token, epoch: d.Epoch, payload: payload,
+		deadline: c.deadline(),
 	})
 }
 

@@ -88,6 +88,7 @@ func (l queueLane) load(ctx context.Context, own uint64) (state core.QueueState,
 			if l.producer.Keeps {
 				l.resume(&loaded, &state)
 			}
+			err = loadOptions(&loaded, &state)
 			if !l.producer.Pages && slices.ContainsFunc(loaded.messages, func(m UnconfirmedMessage) bool { return m.paged }) {
 				err = fmt.Errorf("the queue loaded a job without its payload but does not implement PagingWorkQueue: %w", ErrQueueConflict)
 			}
@@ -158,8 +159,11 @@ func (l queueLane) operateOn(ctx context.Context, o *core.QueueOperation, accept
 		return nil, l.queue.(AttemptWorkQueue).SaveProgress(ctx, epoch, progress)
 	}
 	stores := make([]StoreRequest, len(o.Stores))
-	for i, j := range o.Stores {
-		stores[i] = StoreRequest{id: j.ID, sequence: j.Sequence, payload: ReliablePayload{j.Payload}}
+	for i := range o.Stores {
+		var err error
+		if stores[i], err = storeRequest(&o.Stores[i]); err != nil {
+			return nil, err
+		}
 	}
 	if batches, ok := l.queue.(BatchWorkQueue); ok {
 		return batches.Commit(ctx, epoch, WorkBatch{stores: stores, accepts: accepts, confirms: o.Confirms})

@@ -36,6 +36,7 @@ const (
 // session and token, until it is answered (rule 5).
 type RequestNext struct {
 	parties
+	spec           *spec
 	producer       string
 	session, token uint64
 }
@@ -57,6 +58,8 @@ type Produced struct {
 	id             string
 	payload        core.Payload
 	note           *note
+	options        *job.Options
+	spec           *spec // of the endpoint that asked
 }
 
 // note is what WithReceipt adds to a Produced.
@@ -87,7 +90,7 @@ func NewProduced(request *RequestNext, messageID string, payload proto.Message) 
 	if err != nil {
 		return nil, err
 	}
-	return &Produced{session: request.session, token: request.token, id: messageID, payload: encoded}, nil
+	return &Produced{session: request.session, token: request.token, id: messageID, payload: encoded, spec: request.spec}, nil
 }
 
 // WithReceipt returns the same answer with two values that Lookup and List report for the job: when
@@ -98,12 +101,15 @@ func (m *Produced) WithReceipt(received time.Time, digest uint64) *Produced {
 	return &with
 }
 
-// receipt returns the note on a controller's clock, or nil.
+// receipt returns the options, and the note on a controller's clock. It returns nil if there is neither.
 func (m *Produced) receipt(origin time.Time) *core.Receipt {
-	if m.note == nil {
-		return nil
+	switch {
+	case m.note != nil:
+		return &core.Receipt{Received: m.note.received.Sub(origin), Digest: m.note.digest, Options: m.options}
+	case m.options != nil:
+		return &core.Receipt{Options: m.options}
 	}
-	return &core.Receipt{Received: m.note.received.Sub(origin), Digest: m.note.digest}
+	return nil
 }
 
 // MessageID of the job.
@@ -217,6 +223,7 @@ type Delivery struct {
 	attempt          uint32
 	token, epoch     uint64
 	payload          proto.Message
+	deadline         time.Time // zero is none
 }
 
 // MessageID of the job.

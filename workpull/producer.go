@@ -44,6 +44,8 @@ type producerController struct {
 	commands    []*command // that are not over
 	backlogFull bool       // as the watch was last told
 	full        bool       // the queue had no room for the last job
+
+	timeoutWarned time.Time
 }
 
 // carrier brings messages to the controller of one binding.
@@ -53,6 +55,8 @@ type carrier struct {
 	local    *actor.PID          // of this system
 	consumer *consumerController // the actor of local
 	outbox   *outbox.Outbox      // on another node, once there is something to send
+
+	ignoresTimeouts string // the worker's identity, if it is older than time-outs
 }
 
 var _ actor.Actor = (*producerController)(nil)
@@ -339,7 +343,7 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 	case core.Dispatch:
 		c.dispatch(e)
 	case core.RequestNext:
-		c.tellActor(&RequestNext{parties: c.parties(), producer: c.endpoint.spec.name, session: e.Session, token: e.Token})
+		c.tellActor(&RequestNext{parties: c.parties(), spec: c.endpoint.spec, producer: c.endpoint.spec.name, session: e.Session, token: e.Token})
 	case core.Stored:
 		c.tellActor(&Stored{
 			parties: c.parties(), producer: c.endpoint.spec.name, session: e.Session, token: e.Token,
@@ -428,6 +432,9 @@ func (c *producerController) dispatch(e *core.Effect) {
 		c.hand(to, e)
 		return
 	}
+	if to.ignoresTimeouts != "" && e.Delivery.Timeout > 0 {
+		c.warnOfIgnoredTimeout(to, e.Delivery)
+	}
 	if o := c.outbox(to); o != nil {
 		o.Job(e.Session, e.Binding, codec.EncodeJob(e.Delivery))
 	}
@@ -512,6 +519,9 @@ func (c *producerController) probe(now time.Duration, e *core.Effect) {
 func (c *producerController) bind(now time.Duration, e *core.Effect) {
 	to := &carrier{peer: e.Peer, host: e.Registration.Host}
 	e.Link.Carrier, c.bound[e.Peer] = to, to
+	if e.Registration.IgnoresTimeouts {
+		to.ignoresTimeouts = e.Registration.Identity
+	}
 	if to.host != "" {
 		return
 	}

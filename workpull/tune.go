@@ -21,6 +21,8 @@ type Tuning struct {
 	// that of WithReliableMaxBackoff.
 	MaxAttempts         int
 	Backoff, MaxBackoff time.Duration
+	// JobTimeout is that of WithReliableJobTimeout. A job that a worker has received keeps its time-out.
+	JobTimeout time.Duration
 }
 
 // Tune changes settings of a producer endpoint and returns when they are in force.
@@ -34,13 +36,13 @@ func Tune(ctx context.Context, producer *actor.PID, t Tuning) error {
 	var s spec
 	err := apply(&s, []ProducerOption{
 		WithReliableRetryInterval(t.RetryInterval), WithReliableStoreAhead(t.StoreAhead),
-		WithReliableRetryPolicy(t.MaxAttempts, t.Backoff), WithReliableMaxBackoff(t.MaxBackoff),
+		WithReliableRetryPolicy(t.MaxAttempts, t.Backoff), WithReliableMaxBackoff(t.MaxBackoff), WithReliableJobTimeout(t.JobTimeout),
 	})
 	if err == nil {
 		done := make(chan struct{})
 		_, err = ask(ctx, producer, producerRole, &tune{done: done, Tuning: core.Tuning{
 			RetryInterval: t.RetryInterval, StoreAhead: t.StoreAhead,
-			MaxAttempts: t.MaxAttempts, FirstBackoff: t.Backoff, LastBackoff: t.MaxBackoff,
+			MaxAttempts: t.MaxAttempts, FirstBackoff: t.Backoff, LastBackoff: t.MaxBackoff, JobTimeout: t.JobTimeout,
 		}}, done)
 	}
 	if err != nil {

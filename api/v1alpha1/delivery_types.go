@@ -17,6 +17,14 @@ type Delivery struct {
 	// +kubebuilder:default={}
 	Backoff Backoff `json:"backoff,omitzero"`
 
+	// Time limit of one attempt, such as `30s` or `2h`. A handler that exceeds it is stopped, and the attempt fails. A job
+	// can have its own limit. Defaults to no limit.
+	// +optional
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('168h')",message="jobTimeout must be a duration between 1s and 168h, such as 30s or 2h"
+	JobTimeout *metav1.Duration `json:"jobTimeout,omitempty"`
+
 	// How long the producer remembers a finished job, such as `5m` or `24h`, also across restarts. If a client
 	// submits the same id within this time, the job does not run again. It does not apply to queue.memory, which
 	// remembers the last 10,000 jobs of the last hour.

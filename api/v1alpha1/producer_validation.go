@@ -112,6 +112,9 @@ func (d *Delivery) validate(path *field.Path) field.ErrorList {
 	if d.Backoff.Max.Duration < d.Backoff.Initial.Duration {
 		errs = append(errs, field.Invalid(backoff.Child("max"), d.Backoff.Max.Duration.String(), "must not be less than backoff.initial"))
 	}
+	if d.JobTimeout != nil {
+		errs = append(errs, within(path.Child("jobTimeout"), d.JobTimeout.Duration, time.Second, 168*time.Hour, "1s and 168h")...)
+	}
 	errs = append(errs, within(path.Child("deduplicationWindow"), d.DeduplicationWindow.Duration, 0, 168*time.Hour, "0s and 168h")...)
 	errs = append(errs, within(path.Child("retryInterval"), d.RetryInterval.Duration, 10*time.Millisecond, time.Minute, "10ms and 1m")...)
 	retry := path.Child("queueRetry")

@@ -201,6 +201,11 @@ func (in *ClaimSpec) DeepCopy() *ClaimSpec {
 func (in *Delivery) DeepCopyInto(out *Delivery) {
 	*out = *in
 	out.Backoff = in.Backoff
+	if in.JobTimeout != nil {
+		in, out := &in.JobTimeout, &out.JobTimeout
+		*out = new(v1.Duration)
+		**out = **in
+	}
 	if in.DeduplicationWindow != nil {
 		in, out := &in.DeduplicationWindow, &out.DeduplicationWindow
 		*out = new(v1.Duration)

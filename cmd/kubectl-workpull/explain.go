@@ -12,7 +12,6 @@ import (
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 type explainFlags struct {
@@ -102,7 +101,7 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	if err != nil {
 		return err
 	}
-	f.text("%s %s", display.Cell(j.ID, idWidth), display.Job(&j, status.Settings[podenv.MaxAttempts]))
+	f.text("%s %s", display.Cell(j.ID, idWidth), display.Job(&j, status.Settings))
 	f.table(nil, func(row func(...string)) {
 		for _, failure := range j.Failures {
 			row(fmt.Sprint("  attempt ", failure.Attempt), display.Ago(failure.Time), display.Cell(failure.Pod, idWidth), display.Cell(failure.Reason, reasonWidth))

@@ -34,6 +34,8 @@ type submitFlags struct {
 	files, data           []string
 	options               jobfile.Options
 	prefix, mediaType     string
+	timeout               string
+	jobOptions            job.Options
 	wait, resume, restart bool
 	in                    func() io.Reader
 }
@@ -60,6 +62,7 @@ where it stopped. The exit status is 1 if a job is refused, or with --wait is de
 	flags.StringArrayVarP(&f.data, "data", "d", nil, "`payload` of one job, or @PATH for the bytes of a file, or @- for stdin")
 	flags.StringVar(&f.options.ID, "id", "", "with -f, the `column` or field that has each job's id; with -d, the id")
 	flags.StringVar(&f.prefix, "id-prefix", "", "`text` to put before each id")
+	flags.StringVar(&f.timeout, "job-timeout", "", "`duration` after which an attempt fails, such as 30s, unless a batch line has its own")
 	flags.BoolVar(&f.wait, "wait", false, "wait until each job is done or dead")
 	flags.BoolVar(&f.resume, "continue", false, "continue a run that was cut more than 12 hours ago")
 	flags.BoolVar(&f.restart, "restart", false, "begin at the first job, although an earlier run of these jobs was cut")
@@ -86,6 +89,8 @@ func (f *submitFlags) check() error {
 		return errors.New("--content-type is for -d: the lines of a batch file have their own contentType")
 	case len(f.data) > 0 && f.options != jobfile.Options{ID: f.options.ID}:
 		return errors.New("--format, --encoding, --delimiter and --header-line are for -f: -d submits its bytes as they are")
+	case f.flags.Changed("job-timeout") && !job.TimeoutOption().Set(&f.jobOptions, f.timeout):
+		return fmt.Errorf("--job-timeout is %.64q: want %s", f.timeout, job.TimeoutOption().Wanted)
 	}
 	return nil
 }
@@ -107,13 +112,16 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
+	if _, knows := before.Settings[podenv.JobTimeout]; f.jobOptions.Timeout != 0 && !knows {
+		return errors.New("the producer is v0.2.0 or older, and has no time-outs: upgrade it, or submit without --job-timeout")
+	}
 	record, err := f.openRecord(spool, p, before)
 	if err != nil {
 		return err
 	}
 	ctx = untilSignal(ctx)
 	defer context.AfterFunc(ctx, func() { f.note("Stopping after the current request. Press Ctrl-C again to stop at once.") })()
-	run, began := &submit.Run{Client: &p.Client, Spool: spool, Record: record}, time.Now()
+	run, began := &submit.Run{Client: &p.Client, Spool: spool, Record: record, Options: f.jobOptions}, time.Now()
 	if err = f.send(ctx, run); err == nil && f.wait && run.Totals.Accepted > 0 {
 		err = f.await(ctx, p, run, began)
 	}

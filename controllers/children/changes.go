@@ -150,6 +150,7 @@ var envFields = map[string]string{
 	podenv.MaxAttempts:         "spec.delivery.maxAttempts",
 	podenv.Backoff:             "spec.delivery.backoff.initial",
 	podenv.BackoffMax:          "spec.delivery.backoff.max",
+	podenv.JobTimeout:          "spec.delivery.jobTimeout",
 	podenv.DeduplicationWindow: "spec.delivery.deduplicationWindow",
 	podenv.QueueAttempts:       "spec.delivery.queueRetry.attempts",
 	podenv.QueueBackoff:        "spec.delivery.queueRetry.backoff",

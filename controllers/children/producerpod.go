@@ -182,7 +182,7 @@ func movedPorts(pod *corev1.PodSpec, main *corev1.Container) (env []corev1.EnvVa
 }
 
 func deliveryEnv(d *v1alpha1.Delivery) []corev1.EnvVar {
-	return []corev1.EnvVar{
+	env := []corev1.EnvVar{
 		durationEnv(podenv.RetryInterval, d.RetryInterval.Duration),
 		intEnv(podenv.MaxAttempts, d.MaxAttempts),
 		durationEnv(podenv.Backoff, d.Backoff.Initial.Duration),
@@ -191,6 +191,10 @@ func deliveryEnv(d *v1alpha1.Delivery) []corev1.EnvVar {
 		intEnv(podenv.QueueAttempts, d.QueueRetry.Attempts),
 		durationEnv(podenv.QueueBackoff, d.QueueRetry.Backoff.Duration),
 	}
+	if d.JobTimeout != nil {
+		env = append(env, durationEnv(podenv.JobTimeout, d.JobTimeout.Duration))
+	}
+	return env
 }
 
 // queueEnv tells the program its queue. The database's URL holds a password, so

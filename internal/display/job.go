@@ -1,16 +1,19 @@
 package display
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/podenv"
 )
 
-// Job says what state a job is in. The text follows a subject, such as the id. MaxAttempts is empty if it is unknown.
-func Job(j *job.Info, maxAttempts string) string {
+// Job says what state a job is in. The text follows a subject, such as the id. Settings are
+// those of the producer's status, or nil.
+func Job(j *job.Info, settings map[string]string) string {
 	attempt := fmt.Sprint("attempt ", j.Attempt)
-	if maxAttempts != "" {
+	if maxAttempts := settings[podenv.MaxAttempts]; maxAttempts != "" {
 		attempt += " of " + maxAttempts
 	}
 	var text string
@@ -40,10 +43,23 @@ func Job(j *job.Info, maxAttempts string) string {
 	if j.Canceling {
 		text += " It is canceled, and its handler is told to stop."
 	}
+	switch timeout := timeoutOf(j, settings); {
+	case timeout == 0 || j.State.Finished():
+	case j.State == job.Running && !j.Started.IsZero() && time.Since(j.Started) > time.Duration(timeout):
+		text += " It is past its time-out of " + timeout.String() + ". Its handler has not stopped yet, or its worker is v0.2.0 or older."
+	default:
+		text += " An attempt times out after " + timeout.String() + "."
+	}
 	if j.Interruptions > 0 {
 		text += " It had " + Counted(j.Interruptions, "interruption") + ", which used no attempt."
 	}
 	return text
+}
+
+// timeoutOf returns the time-out of a job's attempts, which is its own or else the producer's, or 0.
+func timeoutOf(j *job.Info, settings map[string]string) job.Duration {
+	fallback, _ := time.ParseDuration(settings[podenv.JobTimeout]) // an earlier release has none
+	return cmp.Or(j.Timeout, job.Duration(fallback))
 }
 
 // Optional formats a value, unless that is unknown.

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/workpull/operator/job"
 )
 
 // values makes a job of each element of a JSON array, or of each value in a series.
@@ -143,7 +145,7 @@ func (v *values) batchLine() (Job, error) {
 	v.out.Reset()
 	for f := range fields(v.value.Bytes()) {
 		// The producer checks batch lines. This checks only that the guess from the first object holds.
-		if v.o.Format == "" && !isBatchField(f.name) {
+		if v.o.Format == "" && !job.IsBatchField(f.name) {
 			return Job{}, &LineError{v.line, fmt.Sprintf("the first object is a batch line, but this one has %.64q; want --format batch, or --format json to submit whole objects", f.name)}
 		}
 		if f.name != "id" {

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"iter"
 	"slices"
+
+	"github.com/workpull/operator/job"
 )
 
 // field is a member of a JSON object.
@@ -52,8 +54,21 @@ func unquote(quoted []byte) string {
 	return s
 }
 
-func isBatchField(name string) bool {
-	return slices.Contains([]string{"id", "json", "text", "base64", "contentType", "header"}, name)
+// WithDefaults returns the members of a batch line with those of a compact JSON object that the line does not set.
+func WithDefaults(members, defaults []byte) []byte {
+	for f := range fields(defaults) {
+		set, others := false, []byte(nil)
+		for own := range fields(slices.Concat([]byte("{"), members, []byte("}"))) {
+			if own.name != f.name {
+				others = append(append(others, own.member...), ',')
+			}
+			set = set || own.name == f.name && string(own.value) != "null"
+		}
+		if !set {
+			members = append(others, f.member...)
+		}
+	}
+	return members
 }
 
 // batchFields returns the name of an object's batch payload, or "", and the names that a batch line cannot have.
@@ -62,7 +77,7 @@ func batchFields(object []byte) (payload string, other []string) {
 		switch {
 		case payload == "" && (f.name == "json" || (f.name == "text" || f.name == "base64") && f.value[0] == '"'):
 			payload = f.name
-		case !isBatchField(f.name):
+		case !job.IsBatchField(f.name):
 			other = append(other, f.name)
 		}
 	}

@@ -130,10 +130,11 @@ func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
 	if v.Info, err = p.Get(ctx, q.ID); err != nil {
 		return nil, ifUnknown(err)
 	}
+	var settings map[string]string
 	if p.status != nil {
-		v.MaxAttempts = p.status.Settings[podenv.MaxAttempts]
+		settings = p.status.Settings
 	}
-	v.Description = display.Job(&v.Info, v.MaxAttempts)
+	v.Description, v.MaxAttempts = display.Job(&v.Info, settings), settings[podenv.MaxAttempts]
 	slices.Reverse(v.Failures)
 	return v, nil
 }

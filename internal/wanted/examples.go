@@ -41,6 +41,7 @@ var examples = map[string]string{
 	"delivery.backoff":                     "{initial: 1s, max: 1m}",
 	"backoff.initial":                      "1s",
 	"backoff.max":                          "1m",
+	"jobTimeout":                           "30s",
 	"deduplicationWindow":                  "5m",
 	"retryInterval":                        "500ms",
 	"queueRetry":                           "{attempts: 3, backoff: 100ms}",

@@ -122,7 +122,7 @@ func (x *exchange) offer(ctx context.Context, job *worker.Job) error {
 			reply <- a
 			return <-a.outcome
 		case <-ctx.Done():
-			return ctx.Err()
+			return fmt.Errorf("%w; %w", ctx.Err(), worker.Snooze(workpull.MinSnooze))
 		case <-x.whenAbsent():
 			return fmt.Errorf("%w; %w", x.errAbsent, worker.Unavailable(workpull.MinSnooze))
 		case <-draining:

@@ -107,7 +107,7 @@ func (api pullAPI) serveAttempt(w http.ResponseWriter, r *http.Request, token, v
 		w.WriteHeader(http.StatusNoContent)
 		return nil
 	}
-	return &problem{http.StatusGone, "the attempt is over: it was answered, was canceled, or had no heartbeat for a minute",
+	return &problem{http.StatusGone, "the attempt is over: it was answered, was canceled, timed out, or had no heartbeat for a minute",
 		"no more work on this job, and a request for the next"}
 }
 

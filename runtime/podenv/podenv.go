@@ -96,6 +96,8 @@ const (
 	// the longest, as Go durations.
 	Backoff    = "WORKPULL_BACKOFF"
 	BackoffMax = "WORKPULL_BACKOFF_MAX"
+	// JobTimeout bounds one attempt of a job, as a Go duration. 0s is no time-out.
+	JobTimeout = "WORKPULL_JOB_TIMEOUT"
 	// DeduplicationWindow is how long a finished job is remembered, as a
 	// Go duration.
 	DeduplicationWindow = "WORKPULL_DEDUPLICATION_WINDOW"

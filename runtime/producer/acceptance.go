@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -38,11 +37,11 @@ type ticket struct {
 }
 
 // newSubmission replaces an empty id by a random one.
-func (i *intake) newSubmission(id string, payload *jobpb.Job) submission {
+func (i *intake) newSubmission(id string, posted posting) submission {
 	if id == "" {
 		id = rand.Text()
 	}
-	return submission{id: id, payload: payload, digest: i.digest(payload.GetBody()), received: time.Now()}
+	return submission{id: id, posting: posted, digest: i.digest(posted.payload.GetBody()), received: time.Now()}
 }
 
 // post gives a job to the inbox, which refuses it if full is closed.
@@ -59,12 +58,12 @@ func (i *intake) post(ctx context.Context, own submission, full <-chan struct{})
 func (t *ticket) noRoom() bool { return isClosed(t.settled) && errors.Is(t.err, errNoRoom) }
 
 // accept returns the answer for a single job, which does not wait for room in the backlog.
-func (i *intake) accept(ctx context.Context, id string, payload *jobpb.Job) *reply {
+func (i *intake) accept(ctx context.Context, id string, posted posting) *reply {
 	if same, all := i.inbox.find(id); same == nil && int64(all) >= i.maxPending.Load() { // the queue may be stalled
 		return i.answerFull(ctx, id)
 	}
 	full, _ := i.inbox.backlog()
-	t := i.post(ctx, i.newSubmission(id, payload), full)
+	t := i.post(ctx, i.newSubmission(id, posted), full)
 	i.wait(ctx, t)
 	return i.outcome(ctx, id, t)
 }
@@ -117,6 +116,8 @@ func (i *intake) answerUnaccepted(id string, err error) *reply {
 	switch {
 	case errors.Is(err, workpull.ErrPayloadTooLarge):
 		return refusal(http.StatusRequestEntityTooLarge, "the job is too large, including its headers", fmt.Sprintf("at most %d bytes", workpull.MaxPayloadBytes))
+	case errors.Is(err, workpull.ErrOptionsUnsupported):
+		return refusal(http.StatusNotImplemented, err.Error(), "a job without options, until the queue is upgraded")
 	case errors.As(err, &invalid):
 		return refusal(http.StatusBadRequest, err.Error(), "a job that can be encoded")
 	case i.accepting() == queueFull:

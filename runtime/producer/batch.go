@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/workpull/operator/runtime/internal/jobpb"
 )
 
 const (
@@ -179,10 +177,10 @@ func (b *batch) whyUnread(err error) *reply {
 // add submits a line. It waits for earlier lines only while the pipeline is full.
 func (b *batch) add(ctx context.Context, text inputLine) {
 	line := batchLine{number: text.number}
-	var job *jobpb.Job
-	if line.id, job, line.reply = b.read(ctx, text); line.reply == nil {
-		line.body = job.GetBody()
-		b.post(ctx, &line, job)
+	var posted posting
+	if line.id, posted, line.reply = b.read(ctx, text); line.reply == nil {
+		line.body = posted.payload.GetBody()
+		b.post(ctx, &line, posted)
 	}
 	if line.reply != nil {
 		b.haltAfter(line.reply)
@@ -197,10 +195,10 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 func (l *batchLine) decided() bool { return l.reply != nil || isClosed(l.ticket.settled) }
 
 // read returns the job of a line, or its answer. It checks in the order of POST /v1/jobs.
-func (b *batch) read(ctx context.Context, text inputLine) (string, *jobpb.Job, *reply) {
+func (b *batch) read(ctx context.Context, text inputLine) (string, posting, *reply) {
 	post, refused := parseLine(text)
 	if refused != nil {
-		return post.id, nil, refused
+		return post.id, posting{}, refused
 	}
 	early := b.intake.screen(post.id)
 	for _, name := range []string{"Traceparent", "Tracestate"} {
@@ -212,19 +210,19 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, *jobpb.Job, *
 	}
 	switch {
 	case refused != nil:
-		return post.id, nil, cmp.Or(early, refused)
+		return post.id, posting{}, cmp.Or(early, refused)
 	case early != nil:
-		return post.id, nil, b.intake.compare(ctx, early, post.body)
+		return post.id, posting{}, b.intake.compare(ctx, early, post.body)
 	}
 	job.Body = post.body
-	return post.id, job, nil
+	return post.id, posting{job, post.options}, nil
 }
 
 // post gives a line to the inbox, or answers it if the batch has halted.
-func (b *batch) post(ctx context.Context, line *batchLine, job *jobpb.Job) {
+func (b *batch) post(ctx context.Context, line *batchLine, posted posting) {
 	switch {
 	case b.halt == nil:
-		line.posted = b.intake.newSubmission(line.id, job)
+		line.posted = b.intake.newSubmission(line.id, posted)
 		line.ticket = b.intake.post(ctx, line.posted, b.full)
 	case b.halt.code == http.StatusTooManyRequests:
 		b.answer(ctx, line, func(ctx context.Context) *reply { return b.intake.answerFull(ctx, line.id) })

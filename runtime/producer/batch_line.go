@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/workpull/operator/job"
 )
 
 const (
@@ -25,9 +27,10 @@ func badInput(problem, wanted string) *reply {
 
 // post is the request to POST /v1/jobs that a line stands for.
 type post struct {
-	id     string // "" means none
-	header http.Header
-	body   []byte
+	id      string // "" means none
+	header  http.Header
+	body    []byte
+	options job.Options
 }
 
 // parseLine translates a line into a request. A refused line has its id too, if that is valid.
@@ -43,6 +46,9 @@ func parseLine(line inputLine) (p post, refused *reply) {
 		return p, misnamed
 	}
 	if refused != nil {
+		return p, refused
+	}
+	if p.options, refused = optionsOfLine(fields); refused != nil {
 		return p, refused
 	}
 	var kind string
@@ -83,17 +89,16 @@ func checkSyntax(line inputLine) *reply {
 // fieldsOfLine returns the known fields of an object, and refuses the first that is unknown or repeated.
 // Decoding into a struct would accept a field twice, and in any case of letters.
 func fieldsOfLine(object []byte) (fields map[string][]byte, refused *reply) {
-	known := []string{"id", "json", "text", "base64", "contentType", "header"} // internal/jobfile detects a batch file by these
 	fields = map[string][]byte{}
 	for name, value := range members(object) {
 		switch _, repeated := fields[name]; {
-		case !repeated && slices.Contains(known, name):
+		case !repeated && job.IsBatchField(name):
 			fields[name] = value
 		case refused != nil:
 		case repeated:
 			refused = badInput(fmt.Sprintf("the field %q appears twice", name), "each field once")
 		default:
-			refused = badInput(fmt.Sprintf("unknown field %.64q", name), `only the fields "id", "contentType" and "header", and `+wantedBody)
+			refused = badInput(fmt.Sprintf("unknown field %.64q", name), `only the fields "id", "contentType", "header" and "timeout", and `+wantedBody)
 		}
 	}
 	return fields, refused

@@ -118,6 +118,9 @@ func (d *dispatcher) stored(ctx *actor.ReceiveContext, m *workpull.Stored) {
 // produce returns the answer to a credit.
 func (s *submission) produce(request *workpull.RequestNext) (*workpull.Produced, error) {
 	produced, err := workpull.NewProduced(request, s.id, s.payload)
+	if err == nil && s.options != (job.Options{}) {
+		produced, err = produced.WithOptions(s.options)
+	}
 	if err != nil {
 		return nil, err
 	}

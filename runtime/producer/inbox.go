@@ -19,10 +19,16 @@ var (
 	errAbandoned = errors.New("another producer took over before the job was accepted")
 )
 
+// posting is a job as its client sent it, without the id.
+type posting struct {
+	payload *jobpb.Job
+	options job.Options
+}
+
 // submission is a job that was posted and is not stored yet.
 type submission struct {
+	posting
 	id       string
-	payload  *jobpb.Job
 	digest   uint64 // of the body
 	received time.Time
 

@@ -141,12 +141,16 @@ func (i *intake) take(w http.ResponseWriter, r *http.Request, id string) *reply 
 	if answered != nil && !answered.Known {
 		return answered
 	}
+	options, refused := optionsOf(r.Header)
+	if refused != nil {
+		return cmp.Or(answered, refused)
+	}
 	payload, refused := i.read(w, r)
 	if refused != nil {
 		return cmp.Or(answered, refused)
 	}
 	if answered == nil {
-		answered = i.accept(r.Context(), id, payload)
+		answered = i.accept(r.Context(), id, posting{payload, options})
 	}
 	return i.compare(r.Context(), answered, payload.GetBody())
 }

@@ -55,6 +55,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableRetryInterval(s.RetryInterval),
 		workpull.WithReliableRetryPolicy(s.MaxAttempts, s.Backoff),
 		workpull.WithReliableMaxBackoff(s.BackoffMax),
+		workpull.WithReliableJobTimeout(s.JobTimeout),
 		workpull.WithReliablePackedDispatch(), // so that surplus pods hold nothing
 	}
 	if p.pods != nil {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/queue/postgres"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
@@ -22,6 +23,7 @@ type Settings struct {
 	MaxAttempts   int           `env:"WORKPULL_MAX_ATTEMPTS" envDefault:"10" min:"1" max:"1000" from:"spec.delivery.maxAttempts" usage:"attempts of a job before it is a dead letter"`
 	Backoff       time.Duration `env:"WORKPULL_BACKOFF" envDefault:"1s" min:"1ms" max:"24h" from:"spec.delivery.backoff.initial" usage:"delay before the first retry of a job; it doubles with each attempt"`
 	BackoffMax    time.Duration `env:"WORKPULL_BACKOFF_MAX" envDefault:"1m" min:"1ms" max:"24h" from:"spec.delivery.backoff.max" usage:"maximum delay before a job is retried"`
+	JobTimeout    time.Duration `env:"WORKPULL_JOB_TIMEOUT" envDefault:"0s" min:"0s" max:"168h" from:"spec.delivery.jobTimeout" usage:"time limit of one attempt of a job without its own; at least 1s, or 0s for none"`
 
 	Queue               string        `env:"WORKPULL_QUEUE" envDefault:"memory" oneof:"memory,embedded,postgres" from:"spec.queue" usage:"kind of queue that stores accepted jobs"`
 	QueueDir            string        `env:"WORKPULL_QUEUE_DIR" folder:"true" want:"a folder on a disk that outlives this process" from:"operator" usage:"folder of the embedded queue; required with that queue"`
@@ -58,6 +60,8 @@ func (s *Settings) Complete() error {
 		return &node.SettingError{Setting: podenv.QueueURL, Want: "postgres://user:password@host:port/database"}
 	case s.Lease != "" && s.Queue != podenv.QueuePostgres:
 		return &node.SettingError{Setting: podenv.Lease, Value: s.Lease, Want: "no Lease unless the queue is postgres, because a standby must be able to read the stored jobs"}
+	case s.JobTimeout > 0 && s.JobTimeout < job.MinTimeout:
+		return &node.SettingError{Setting: podenv.JobTimeout, Value: s.JobTimeout.String(), Want: "at least 1s, or 0s for no time-out"}
 	case s.BackoffMax < s.Backoff:
 		return &node.SettingError{Setting: podenv.BackoffMax, Value: s.BackoffMax.String(), Want: "no less than " + s.Backoff.String() + ", the value of " + podenv.Backoff}
 	}

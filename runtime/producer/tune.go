@@ -21,6 +21,7 @@ func (s *Settings) changeable() map[string]string {
 		podenv.MaxAttempts:   strconv.Itoa(s.MaxAttempts),
 		podenv.Backoff:       s.Backoff.String(),
 		podenv.BackoffMax:    s.BackoffMax.String(),
+		podenv.JobTimeout:    s.JobTimeout.String(),
 	}
 	if s.Queue == podenv.QueueMemory { // these are of a durable queue: nothing goes by them
 		set[podenv.DeduplicationWindow] = s.DeduplicationWindow.String()
@@ -47,6 +48,7 @@ func (s *Settings) changed(values map[string]string) (*Settings, error) {
 	next := *s
 	next.MaxPending, next.MaxJobBytes, next.RetryInterval = parsed.MaxPending, parsed.MaxJobBytes, parsed.RetryInterval
 	next.MaxAttempts, next.Backoff, next.BackoffMax = parsed.MaxAttempts, parsed.Backoff, parsed.BackoffMax
+	next.JobTimeout = parsed.JobTimeout
 	if s.Queue == podenv.QueueMemory {
 		next.DeduplicationWindow, next.QueueAttempts, next.QueueBackoff = parsed.DeduplicationWindow, parsed.QueueAttempts, parsed.QueueBackoff
 	}
@@ -104,7 +106,7 @@ func (p *process) tune(ctx context.Context, s *Settings) {
 	defer cancel()
 	err := workpull.Tune(ctx, p.endpoint, workpull.Tuning{
 		RetryInterval: s.RetryInterval, StoreAhead: s.MaxPending,
-		MaxAttempts: s.MaxAttempts, Backoff: s.Backoff, MaxBackoff: s.BackoffMax,
+		MaxAttempts: s.MaxAttempts, Backoff: s.Backoff, MaxBackoff: s.BackoffMax, JobTimeout: s.JobTimeout,
 	})
 	if err != nil { // the endpoint ends: the next one has them
 		p.logger.Warn("failed to update the dispatcher's settings; they apply when it restarts", "error", err)

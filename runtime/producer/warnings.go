@@ -71,12 +71,12 @@ func (in input) ignored(r *http.Request) (notes warnings) {
 	}
 	for name := range parameters(r.URL) {
 		if name != "id" || in != jobInput {
-			notes.add("the query parameter %.64q was ignored; wanted %s", name, in.wantedParameter())
+			notes.add("the query parameter %.64q was ignored; wanted %s", name, in.wantedParameter(name))
 		}
 	}
 	for name, values := range r.Header {
 		switch {
-		case in == jobInput && (name == IDHeader || name == keyHeader || strings.HasPrefix(name, FieldPrefix)):
+		case in == jobInput && (name == IDHeader || name == keyHeader || isOptionHeader(name) || strings.HasPrefix(name, FieldPrefix)):
 		case meantForWorkpull(name):
 			notes.add("the header %.64q was ignored; wanted %s", name, in.wantedHeader(name))
 		case in == jobInput && name == "Content-Type":
@@ -110,7 +110,10 @@ func meantForWorkpull(name string) bool {
 	return strings.Contains(name, "orkpull") || strings.Contains(name, "ork-Pull") || strings.Contains(name, "dempotency")
 }
 
-func (in input) wantedParameter() string {
+func (in input) wantedParameter(name string) string {
+	if option, ok := nearestOption(name); ok && in == jobInput {
+		return "the header " + option.Header
+	}
 	switch in {
 	case jobInput:
 		return "only id, with %26 for an & in the id"
@@ -128,7 +131,12 @@ var (
 
 // wantedHeader returns the known name that is nearest to that of an ignored header.
 func (in input) wantedHeader(name string) string {
+	option, isOption := nearestOption(name)
 	switch tail := headerTail.FindStringSubmatch(name); {
+	case isOption && in == batchInput:
+		return fmt.Sprintf("the field %q in each line", option.Field)
+	case isOption && in == jobInput:
+		return option.Header
 	case in == batchInput:
 		return `the fields "id" and "header" in each line`
 	case in == noInput:

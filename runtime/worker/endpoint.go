@@ -43,7 +43,9 @@ type task struct {
 	job      delivery
 	begun    time.Time
 	canceled bool
-	returned chan struct{} // of a canceled task; closed when Finished has come
+	deadline time.Time     // zero without a time-out
+	returned chan struct{} // of a task that is canceled or has a deadline; closed when Finished has come
+	watched  sync.Once     // awaitStop runs once
 	err      error         // valid once Finished has come
 
 	// Only the first call of each has an effect. A hung handler gets both before it returns.
@@ -111,7 +113,22 @@ func (e *endpoint) start(ctx *actor.ReceiveContext, d delivery) {
 			}
 		})
 	}
-	go func() { r.finish(e.call(job, d)) }()
+	var timed bool
+	if r.deadline, timed = d.Deadline(); timed {
+		r.returned = make(chan struct{})
+	}
+	go func() { r.finish(e.run(job, r, d)) }()
+}
+
+// run calls the handler. At the task's deadline, it ends the context and waits for the handler to stop.
+func (e *endpoint) run(ctx context.Context, r *task, d delivery) error {
+	if !r.deadline.IsZero() {
+		var release context.CancelFunc
+		ctx, release = context.WithDeadline(ctx, r.deadline)
+		defer release()
+		defer time.AfterFunc(time.Until(r.deadline), func() { e.watchStop(d.MessageID(), "timed out", r) }).Stop()
+	}
+	return e.call(ctx, d)
 }
 
 // cancel ends the context of a running job. A job that waits for another handler is answered at once.
@@ -123,9 +140,11 @@ func (e *endpoint) cancel(ctx *actor.ReceiveContext, id string) {
 			e.next = nil
 		}
 	case e.current != nil && e.current.job.MessageID() == id && !e.current.canceled:
-		e.current.canceled, e.current.returned = true, make(chan struct{})
+		if e.current.canceled = true; e.current.returned == nil {
+			e.current.returned = make(chan struct{})
+		}
 		e.cancelJob(ErrCanceled)
-		go e.awaitStop(id, e.current)
+		e.watchStop(id, "was canceled", e.current)
 	}
 }
 
@@ -161,7 +180,7 @@ func (e *endpoint) finished(ctx *actor.ReceiveContext, number uint64) {
 		return
 	}
 	e.current = nil
-	if r.canceled {
+	if r.returned != nil {
 		close(r.returned)
 	}
 	e.metrics.running.Dec()

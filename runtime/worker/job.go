@@ -32,8 +32,9 @@ type Job struct {
 //
 // The context is canceled when the worker is shutting down and its drain timeout
 // has passed. The job is then requeued for another worker. It is also canceled,
-// with the cause [ErrCanceled], when a client cancels the job. The handler then has
-// 30 s to return: see [ErrHung].
+// with the cause [ErrCanceled], when a client cancels the job. The context of a job with
+// a time-out has a deadline, and also ends when the handler returns. After a cancellation or
+// the deadline, the handler has 30 s to return: see [ErrHung].
 type Handler func(ctx context.Context, job *Job) error
 
 // ErrCanceled is the [context.Cause] of a handler's context when a client has canceled the job.

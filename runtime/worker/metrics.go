@@ -19,11 +19,11 @@ func newMetrics(registry prometheus.Registerer, registered func(context.Context)
 		}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "workpull_worker_handler_duration_seconds",
-			Help:    "Time that the handler took, by outcome: `confirmed`, `rejected`, `snoozed`, `dead`, `canceled`, or `interrupted` (the worker shut down before the job finished).",
+			Help:    "Time that the handler took, by outcome: `confirmed`, `rejected`, `snoozed`, `dead`, `canceled`, `timed_out`, or `interrupted` (the worker shut down before the job finished).",
 			Buckets: prometheus.ExponentialBuckets(0.001, 4, 10),
 		}, []string{"outcome"}),
 	}
-	for _, outcome := range []string{done, failed, snoozed, dead, canceled, interrupted} {
+	for _, outcome := range []string{done, failed, snoozed, dead, canceled, timedOut, interrupted} {
 		m.seconds.WithLabelValues(outcome)
 	}
 	registry.MustRegister(m.running, m.seconds,

@@ -17,6 +17,7 @@ const (
 	dead        = "dead"
 	interrupted = "interrupted"
 	canceled    = "canceled"
+	timedOut    = "timed_out"
 )
 
 // outcomeError is an error with which a handler chooses its outcome. If a handler's error
@@ -107,6 +108,10 @@ func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
 		e.logger.Info("job canceled", "id", job.MessageID(), "attempt", job.Attempt())
 		reply, err := stopped(job)
 		return canceled, reply, err
+	case (!ok || chosen.outcome == failed) && !r.deadline.IsZero() && !time.Now().Before(r.deadline):
+		e.logger.Warn("job timed out", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
+		reply, err := workpull.NewRejected(job, r.err.Error()) // the controller names the time-out as the reason
+		return timedOut, reply, err
 	case e.handlers.Err() != nil:
 		return interrupted, nil, nil
 	case !ok:

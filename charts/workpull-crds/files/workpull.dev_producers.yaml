@@ -157,6 +157,24 @@ spec:
                         168h, such as 5m or 1h
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
                         && duration(self) >= duration('0s') && duration(self) <= duration('168h')
+                  jobTimeout:
+                    anyOf:
+                    - enum:
+                      - a duration with the unit ms, s, m or h, such as 30s
+                    - not:
+                        maxLength: 0
+                        minLength: 1
+                    description: Time limit of one attempt, such as `30s` or `2h`.
+                      A handler that exceeds it is stopped, and the attempt fails.
+                      A job can have its own limit. Defaults to no limit.
+                    maxLength: 20
+                    nullable: true
+                    type: string
+                    x-kubernetes-validations:
+                    - message: jobTimeout must be a duration between 1s and 168h,
+                        such as 30s or 2h
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('168h')
                   maxAttempts:
                     anyOf:
                     - enum:

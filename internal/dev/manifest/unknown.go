@@ -21,6 +21,7 @@ var synonyms = map[string]string{
 	"backofflimit":    "maxAttempts",
 	"maxretries":      "maxAttempts",
 	"retries":         "maxAttempts",
+	"timeout":         "jobTimeout",
 	"size":            "storage",
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 	"github.com/workpull/operator/workpull/internal/wire"
 )
@@ -35,7 +36,7 @@ func DecodeRegister(m *wire.Register) (core.Registration, bool) {
 	r := core.Registration{
 		Producer: m.GetProducer(), Endpoint: m.GetEndpoint(), Identity: m.GetIdentity(),
 		Incarnation: m.GetIncarnation(), Nonce: m.GetNonce(), Draining: m.GetDraining(), Host: m.GetHost(), RetiredBy: m.GetRetiredBy(), Held: decodeHeld(m.GetHeld()), Occupied: m.GetOccupied(),
-		Weight: m.GetWeight(), Done: m.GetDone(), RunningID: m.GetRunningId(),
+		Weight: m.GetWeight(), Done: m.GetDone(), RunningID: m.GetRunningId(), IgnoresTimeouts: !m.GetTimeouts(),
 	}
 	for _, s := range []string{r.Producer, r.Endpoint, r.Identity, r.Incarnation} {
 		if s == "" || len(s) > maxName {
@@ -50,7 +51,7 @@ func EncodeRegister(r *core.Registration) *wire.Register {
 	return &wire.Register{
 		Producer: r.Producer, Endpoint: r.Endpoint, Identity: r.Identity,
 		Incarnation: r.Incarnation, Nonce: r.Nonce, Draining: r.Draining, Host: r.Host, RetiredBy: r.RetiredBy, Held: encodeHeld(r.Held), Occupied: r.Occupied,
-		Weight: r.Weight, Done: r.Done, RunningId: r.RunningID,
+		Weight: r.Weight, Done: r.Done, RunningId: r.RunningID, Timeouts: !r.IgnoresTimeouts,
 	}
 }
 
@@ -195,7 +196,7 @@ func EncodeControl(c *core.Control) *wire.Control {
 func EncodeJob(d *core.Delivery) *wire.Job {
 	return &wire.Job{
 		Sequence: d.Sequence, MessageId: d.ID, Attempt: d.Attempt, Token: d.Token, Skip: d.Skip, Announce: d.Announce, Epoch: d.Epoch, StoreSequence: d.StoreSequence,
-		TypeUrl: d.Payload.TypeURL, Payload: d.Payload.Value,
+		TypeUrl: d.Payload.TypeURL, Payload: d.Payload.Value, TimeoutNanos: int64(d.Timeout),
 	}
 }
 
@@ -212,7 +213,7 @@ func DecodeBatch(m *wire.Batch) ([]*core.Delivery, bool) {
 		}
 		values[i] = core.Delivery{
 			Sequence: j.GetSequence(), ID: j.GetMessageId(), Attempt: j.GetAttempt(), Token: j.GetToken(), Skip: j.GetSkip(), Announce: j.GetAnnounce(),
-			Epoch: j.GetEpoch(), StoreSequence: j.GetStoreSequence(),
+			Epoch: j.GetEpoch(), StoreSequence: j.GetStoreSequence(), Timeout: min(max(0, time.Duration(j.GetTimeoutNanos())), job.MaxTimeout),
 			Payload: core.Payload{TypeURL: j.GetTypeUrl(), Value: j.GetPayload()},
 		}
 		jobs[i] = &values[i]

@@ -88,7 +88,8 @@ type Consumer struct {
 type running struct {
 	session, binding uint64
 	delivery         *Delivery
-	sequence         uint64 // in the present binding
+	sequence         uint64        // in the present binding
+	began            time.Duration // when the worker actor got it first
 	stale            bool
 	disowned         bool   // its queue is no more
 	canceled         bool   // the worker actor was told to stop it
@@ -287,6 +288,12 @@ func (c *Consumer) deliver(now time.Duration) {
 		c.announce()
 		return
 	}
+	c.begin(now)
+}
+
+// begin gives the worker actor its job, and starts the time-out.
+func (c *Consumer) begin(now time.Duration) {
+	c.running.began = now
 	c.tell()
 }
 
@@ -386,6 +393,7 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 	}
 	c.running = nil
 	c.done++
+	r.blameTimeout(now, declined)
 	c.outcomes.note(now, r, declined)
 	if !r.stale {
 		c.advance(r.sequence)
@@ -454,12 +462,15 @@ func (c *Consumer) Flush(time.Duration) {
 
 // HandlerRestarted tells that the worker actor was restarted: the delivery it
 // had is told again. This is the only way that a worker is told twice (B2).
-// A canceled job is given back instead.
+// A canceled job is given back instead, and one that has timed out is rejected.
 func (c *Consumer) HandlerRestarted(now time.Duration) {
 	switch {
 	case c.running == nil || c.running.announced != 0:
 	case c.holds() && c.running.canceled:
 		c.abandon(now)
+	case c.running.timedOut(now):
+		r := c.running
+		c.Rejected(now, c.cfg.Actor, r.session, r.binding, r.delivery.Sequence, r.delivery.ID, "")
 	case !c.running.stale:
 		c.tell()
 	default:

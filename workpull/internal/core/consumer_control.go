@@ -113,7 +113,7 @@ func (c *Consumer) ControlAck(now time.Duration, from Peer, session, binding, co
 	c.exceptions = c.exceptions[n:]
 	if r := c.running; r != nil && r.announced != 0 && control >= r.announced && c.leased(now) {
 		r.announced = 0
-		c.tell()
+		c.begin(now)
 	}
 	if c.draining && c.drainSent > 0 && control >= c.drainSent && c.running == nil {
 		c.finishDrain()

@@ -209,6 +209,8 @@ type Registration struct {
 	Weight uint32
 	// Done counts the jobs that the worker has finished under earlier registrations.
 	Done uint64
+	// IgnoresTimeouts is set for a worker that is older than time-outs.
+	IgnoresTimeouts bool
 }
 
 // ControlKind is the kind of a Control message.
@@ -297,6 +299,8 @@ type Delivery struct {
 	// StoreSequence is that of the job.
 	StoreSequence uint64
 	Payload       Payload
+	// Timeout bounds the attempt; 0 is none.
+	Timeout time.Duration
 	// Skip tells that there is nothing under this sequence (any more).
 	Skip bool
 	// Announce is set if the start must be announced and acknowledged before the worker actor gets the

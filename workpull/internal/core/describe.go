@@ -6,10 +6,18 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// Receipt is what the producer actor noted about a job. The queue does not store it.
+// Receipt is what the producer actor gave with a job, beside its payload. The queue stores only the options.
 type Receipt struct {
-	Received time.Duration
+	Received time.Duration // 0 is unknown
 	Digest   uint64
+	Options  *job.Options // nil is none
+}
+
+func (r *Receipt) options() *job.Options {
+	if r == nil {
+		return nil
+	}
+	return r.Options
 }
 
 // Job returns the job that the controller holds under an id, or nil.
@@ -78,8 +86,11 @@ func (j *Job) describe(origin time.Time) job.Info {
 	if j.stored != 0 {
 		info.Accepted = at(j.stored)
 	}
-	if r := j.receipt; r != nil {
+	if r := j.receipt; r != nil && r.Received != 0 {
 		info.Received, info.Digest = at(r.Received), r.Digest
+	}
+	if o := j.receipt.options(); o != nil {
+		info.Options = *o
 	}
 	if info.State, info.Detail = j.State(); info.State.Finished() {
 		return info

@@ -111,6 +111,9 @@ func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) 
 			j.Payload = &payload
 			p.weigh(j.Payload)
 		}
+		if s.Options != nil {
+			j.receipt = &Receipt{Options: s.Options}
+		}
 		p.hold(j)
 		if s.Progress == nil || !p.resume(now, j, s.Progress) {
 			p.enqueue(now, j)
@@ -161,7 +164,7 @@ func (p *Producer) pumpLane() {
 	o := &QueueOperation{Number: l.last, Epoch: l.epoch}
 	for i, token := range c.stores {
 		h := p.handshakes.find(token)
-		s := StoredJob{ID: h.id, Payload: h.payload}
+		s := StoredJob{ID: h.id, Payload: h.payload, Options: h.receipt.options()}
 		if !p.cfg.Batches {
 			s.Sequence = p.cursor + 1 + uint64(i)
 		}

@@ -51,6 +51,9 @@ type ProducerConfig struct {
 	// charged attempt and at most; it doubles in between. Zero values are one
 	// second and one minute.
 	FirstBackoff, LastBackoff time.Duration
+	// JobTimeout bounds an attempt of a job without a time-out of its own; 0 is none. Zero is left out
+	// when an endpoint moves, as for Announces.
+	JobTimeout time.Duration `json:",omitempty"`
 }
 
 // Local holds the settings that do not move with a relocated endpoint. Set them before Start.
@@ -171,6 +174,8 @@ func NewProducer(cfg ProducerConfig) (*Producer, error) {
 		return nil, fmt.Errorf("page: is %d bytes, wanted more than zero", cfg.PageBytes)
 	case cfg.Window < 0 || cfg.Settle < 0:
 		return nil, fmt.Errorf("deduplication window %v, settling time %v: wanted zero or more", cfg.Window, cfg.Settle)
+	case cfg.JobTimeout < 0:
+		return nil, fmt.Errorf("job time-out: is %v, wanted zero or more", cfg.JobTimeout)
 	case cfg.Lease < 0:
 		return nil, fmt.Errorf("lease: is %v, wanted more than zero", cfg.Lease)
 	}

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/workpull/operator/job"
 )
 
 // Errors of a queue that are never tried again and end the controller
@@ -30,6 +32,8 @@ type StoredJob struct {
 	Paged bool
 	// Progress is what the queue kept of its attempts, if anything (B3).
 	Progress *Progress
+	// Options may be shared between jobs, and nobody changes them. Nil is none.
+	Options *job.Options
 }
 
 // Progress is what a queue keeps of a job's attempts (B3).

@@ -7,12 +7,13 @@ type Tuning struct {
 	RetryInterval             time.Duration
 	StoreAhead, MaxAttempts   int
 	FirstBackoff, LastBackoff time.Duration
+	JobTimeout                time.Duration
 }
 
 // Over returns a configuration with this tuning.
 func (t Tuning) Over(cfg ProducerConfig) ProducerConfig {
 	cfg.RetryInterval, cfg.StoreAhead, cfg.MaxAttempts = t.RetryInterval, t.StoreAhead, t.MaxAttempts
-	cfg.FirstBackoff, cfg.LastBackoff = t.FirstBackoff, t.LastBackoff
+	cfg.FirstBackoff, cfg.LastBackoff, cfg.JobTimeout = t.FirstBackoff, t.LastBackoff, t.JobTimeout
 	return cfg
 }
 

@@ -174,7 +174,9 @@ type Register struct {
 	// How many jobs the worker has finished before.
 	Done uint64 `protobuf:"varint,12,opt,name=done,proto3" json:"done,omitempty"`
 	// The job that occupies the worker, so that it can be canceled.
-	RunningId     string `protobuf:"bytes,13,opt,name=running_id,json=runningId,proto3" json:"running_id,omitempty"`
+	RunningId string `protobuf:"bytes,13,opt,name=running_id,json=runningId,proto3" json:"running_id,omitempty"`
+	// The worker knows Job.timeout_nanos. An older one ignores that field.
+	Timeouts      bool `protobuf:"varint,14,opt,name=timeouts,proto3" json:"timeouts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -298,6 +300,13 @@ func (x *Register) GetRunningId() string {
 		return x.RunningId
 	}
 	return ""
+}
+
+func (x *Register) GetTimeouts() bool {
+	if x != nil {
+		return x.Timeouts
+	}
+	return false
 }
 
 // Held is an attempt that a worker runs.
@@ -867,6 +876,8 @@ type Job struct {
 	// Epoch of the producer's queue, 0 without one (B6).
 	Epoch         uint64 `protobuf:"varint,9,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	StoreSequence uint64 `protobuf:"varint,10,opt,name=store_sequence,json=storeSequence,proto3" json:"store_sequence,omitempty"`
+	// Bounds the attempt, from its start at the worker; 0 is none.
+	TimeoutNanos  int64 `protobuf:"varint,11,opt,name=timeout_nanos,json=timeoutNanos,proto3" json:"timeout_nanos,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -967,6 +978,13 @@ func (x *Job) GetEpoch() uint64 {
 func (x *Job) GetStoreSequence() uint64 {
 	if x != nil {
 		return x.StoreSequence
+	}
+	return 0
+}
+
+func (x *Job) GetTimeoutNanos() int64 {
+	if x != nil {
+		return x.TimeoutNanos
 	}
 	return 0
 }
@@ -1364,7 +1382,7 @@ var File_workpull_internal_wire_wire_proto protoreflect.FileDescriptor
 
 const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\n" +
-	"!workpull/internal/wire/wire.proto\x12\x10workpull.wire.v1\"\xf8\x02\n" +
+	"!workpull/internal/wire/wire.proto\x12\x10workpull.wire.v1\"\x94\x03\n" +
 	"\bRegister\x12\x1a\n" +
 	"\bproducer\x18\x01 \x01(\tR\bproducer\x12\x1a\n" +
 	"\bendpoint\x18\x02 \x01(\tR\bendpoint\x12\x1a\n" +
@@ -1381,7 +1399,8 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\x06weight\x18\v \x01(\rR\x06weight\x12\x12\n" +
 	"\x04done\x18\f \x01(\x04R\x04done\x12\x1d\n" +
 	"\n" +
-	"running_id\x18\r \x01(\tR\trunningId\"x\n" +
+	"running_id\x18\r \x01(\tR\trunningId\x12\x1a\n" +
+	"\btimeouts\x18\x0e \x01(\bR\btimeouts\"x\n" +
 	"\x04Held\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x14\n" +
@@ -1450,7 +1469,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"ControlAck\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x18\n" +
-	"\acontrol\x18\x03 \x01(\x04R\acontrol\"\x92\x02\n" +
+	"\acontrol\x18\x03 \x01(\x04R\acontrol\"\xb7\x02\n" +
 	"\x03Job\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x1d\n" +
 	"\n" +
@@ -1463,7 +1482,8 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\bannounce\x18\b \x01(\bR\bannounce\x12\x14\n" +
 	"\x05epoch\x18\t \x01(\x04R\x05epoch\x12%\n" +
 	"\x0estore_sequence\x18\n" +
-	" \x01(\x04R\rstoreSequence\"f\n" +
+	" \x01(\x04R\rstoreSequence\x12#\n" +
+	"\rtimeout_nanos\x18\v \x01(\x03R\ftimeoutNanos\"f\n" +
 	"\x05Batch\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12)\n" +

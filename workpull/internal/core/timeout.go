@@ -1,0 +1,40 @@
+package core
+
+import (
+	"time"
+
+	"github.com/workpull/operator/job"
+)
+
+// A time-out is counted at the worker, from the moment that the worker actor gets the job. So it needs
+// no producer, and it goes on across restarts and lost bindings. The worker actor is given the deadline
+// and stops the job itself. Its slot stays taken until it answers.
+
+// timeout returns the time-out of a job's next attempt, or 0.
+func (p *Producer) timeout(j *Job) time.Duration {
+	if o := j.receipt.options(); o != nil && o.Timeout > 0 {
+		return time.Duration(o.Timeout)
+	}
+	return p.cfg.JobTimeout
+}
+
+// Deadline returns when the job that the worker actor has times out, if it has a time-out.
+func (c *Consumer) Deadline() (at time.Duration, ok bool) {
+	r := c.running
+	if r == nil || r.delivery.Timeout == 0 {
+		return 0, false
+	}
+	return r.began + r.delivery.Timeout, true
+}
+
+func (r *running) timedOut(now time.Duration) bool {
+	return r.delivery.Timeout > 0 && now-r.began >= r.delivery.Timeout
+}
+
+// blameTimeout makes the time-out the reason of a rejection that comes after the deadline. Any other
+// answer was the handler's choice, and stays.
+func (r *running) blameTimeout(now time.Duration, x *Exception) {
+	if x != nil && x.Kind == Rejected && r.timedOut(now) {
+		x.Reason, x.Unanswered = "timed out after "+job.Duration(r.delivery.Timeout).String(), false
+	}
+}
