@@ -13,8 +13,9 @@
 //			workpull.WithReliableDurableWorkQueue(queue)))
 //
 // The queue supports every optional feature: batches, paging, attempts,
-// deduplication and conditional reload. It keeps the ids of all completed jobs in
-// memory until the next Load, or for the window set with [Queue.KeepCompleted].
+// deduplication, conditional reload, options and results. It keeps the ids and
+// results of all completed jobs in memory until the next Load, or for the window
+// set with [Queue.KeepCompleted].
 // That memory use makes it unsuitable for production.
 package memory
 

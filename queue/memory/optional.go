@@ -14,10 +14,11 @@ var (
 	_ workpull.AttemptWorkQueue       = (*Queue)(nil)
 	_ workpull.DeduplicatingWorkQueue = (*Queue)(nil)
 	_ workpull.ConditionalWorkQueue   = (*Queue)(nil)
+	_ workpull.MetadataWorkQueue      = (*Queue)(nil)
 )
 
 // SetClock sets the wall clock of the store of that name, for tests of the
-// window of KeepCompleted. Now is called with the store locked.
+// window of KeepCompleted and of a result's retention. Now is called with the store locked.
 func SetClock(name string, now func() time.Time) {
 	s := find(name)
 	s.Lock()
@@ -122,6 +123,28 @@ func (q *Queue) Completed(ctx context.Context, messageID string) (workpull.Compl
 	}
 	m, err := workpull.NewCompletedMessage(j.sequence, j.confirmedAt, j.dropped)
 	return m, err == nil, err
+}
+
+// CheckMetadata implements workpull.MetadataWorkQueue. It always returns nil.
+func (q *Queue) CheckMetadata() error { return nil }
+
+// Result implements workpull.MetadataWorkQueue. The next Load frees an expired result.
+func (q *Queue) Result(ctx context.Context, messageID string) ([]byte, bool, error) {
+	s, err := q.lock(ctx)
+	if err != nil {
+		return nil, false, fmt.Errorf("read a result from queue %q: %w", q.name, err)
+	}
+	defer s.Unlock()
+	j := s.known(messageID)
+	if j == nil || j.output.Size() == 0 || s.expired(j) {
+		return nil, false, nil
+	}
+	return j.output.Value(), true, nil
+}
+
+// expired reports whether the retention of the job's result is over.
+func (s *store) expired(j *job) bool {
+	return j.output.Size() > 0 && s.now().Sub(j.confirmedAt) >= j.output.Retention()
 }
 
 // Reload implements workpull.ConditionalWorkQueue.

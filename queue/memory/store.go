@@ -44,6 +44,8 @@ type store struct {
 type job struct {
 	sequence            uint64
 	payload             workpull.ReliablePayload // the zero value once it is compacted
+	options             []byte                   // nil once it is compacted
+	output              workpull.JobResult       // of its first confirmation, or the zero value
 	accepted, confirmed bool
 	progress            *workpull.JobProgress
 	dropped             bool
@@ -97,6 +99,8 @@ func (s *store) load() (workpull.WorkQueueState, workpull.QueueEpoch, error) {
 	for id, j := range s.jobs {
 		if s.forgets(j, s.epoch) {
 			delete(s.jobs, id)
+		} else if s.expired(j) {
+			j.output = workpull.JobResult{}
 		}
 	}
 	return state, epoch, nil
@@ -133,6 +137,9 @@ func (s *store) messages() ([]workpull.UnconfirmedMessage, error) {
 		if err == nil && j.progress != nil {
 			messages[i], err = messages[i].WithProgress(*j.progress)
 		}
+		if err == nil {
+			messages[i], err = messages[i].WithOptions(j.options)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("load job %q: %w", id, err)
 		}
@@ -167,7 +174,7 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 				return nil, fmt.Errorf("request without a MessageID: %w", workpull.ErrQueueConflict)
 			}
 			cursor++
-			j = &job{sequence: cursor, payload: request.Payload()}
+			j = &job{sequence: cursor, payload: request.Payload(), options: request.Options()}
 			added[request.MessageID()] = j
 		}
 		result, err := j.result(request, already)
@@ -190,7 +197,11 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 		s.mark(s.jobs[id], true, false)
 	}
 	for _, id := range confirms {
-		s.mark(s.jobs[id], false, true)
+		j := s.jobs[id]
+		if !j.confirmed && !j.dropped {
+			j.output, _ = batch.Result(id)
+		}
+		s.mark(j, false, true)
 	}
 	return results, nil
 }
@@ -221,7 +232,7 @@ func (s *store) mark(j *job, accepted, confirmed bool) {
 	j.accepted = j.accepted || accepted
 	j.confirmed = j.confirmed || confirmed
 	if j.compacted() {
-		j.payload, j.progress = workpull.ReliablePayload{}, nil
+		j.payload, j.options, j.progress = workpull.ReliablePayload{}, nil, nil
 		j.compactedAt, j.compactedIn = s.now().Round(0), s.epoch
 	}
 }
