@@ -3,6 +3,8 @@ package queuetest
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,7 +25,11 @@ const (
 	keep      kind = "keep completed"
 	completed kind = "completed"
 	reload    kind = "reload"
+	result    kind = "result"
 )
+
+// fenceable reports whether the operation takes an epoch.
+func (k kind) fenceable() bool { return k != load && k != completed && k != result }
 
 // payload of a job. It is comparable.
 type payload struct{ url, value string }
@@ -44,9 +50,20 @@ type call struct {
 	epoch             uint64
 	stores            []job
 	accepts, confirms []string
-	ids               []string // of payloads and of completed, of which there is one
+	ids               []string          // of payloads, or the one of completed and result
+	options           []string          // of the first stores, in their order
+	outputs           map[string]string // results of the confirmations, by MessageID
+	retention         time.Duration     // of those results; zero is longWindow
 	progress          []workpull.JobProgress
 	window            time.Duration
+}
+
+// optionsOf returns the options of the store at that index.
+func (c call) optionsOf(i int) string {
+	if i >= len(c.options) {
+		return ""
+	}
+	return c.options[i]
 }
 
 // String shows the call in a failure.
@@ -58,6 +75,10 @@ func (c call) String() string {
 	})
 	few(&b, c.accepts, func(id string) string { return "accept " + short(id) })
 	few(&b, c.confirms, func(id string) string { return "confirm " + short(id) })
+	few(&b, c.options, func(o string) string { return "options " + short(o) })
+	few(&b, slices.Sorted(maps.Keys(c.outputs)), func(id string) string {
+		return fmt.Sprintf("result %s of %s", short(c.outputs[id]), short(id))
+	})
 	few(&b, c.ids, short)
 	few(&b, c.progress, func(p workpull.JobProgress) string {
 		return fmt.Sprintf("%s of %s", short(canonical(p)), short(p.MessageID()))
@@ -127,6 +148,7 @@ type held struct {
 	job
 	accepted, paged bool
 	progress        string // canonical
+	options         string
 }
 
 // told is what a queue says of a job that may be completed.
@@ -145,6 +167,8 @@ type reply struct {
 	// of completed; the time is not the model's
 	completed told
 	time      time.Time
+	// of result; empty if there is none
+	output string
 	// of a load
 	epoch, cursor uint64
 	jobs          []held
@@ -164,11 +188,14 @@ func (r reply) String() string {
 	if r.completed.found {
 		fmt.Fprintf(&b, ", %d is completed, dropped %t", r.completed.sequence, r.completed.dropped)
 	}
+	if r.output != "" {
+		fmt.Fprintf(&b, ", result %s", short(r.output))
+	}
 	if r.epoch != 0 {
 		fmt.Fprintf(&b, ", epoch %d, cursor %d", r.epoch, r.cursor)
 	}
 	few(&b, r.jobs, func(j held) string {
-		return fmt.Sprintf("%d %s holds %s, accepted %t, paged %t, progress %q", j.sequence, short(j.id), short(j.payload.value), j.accepted, j.paged, j.progress)
+		return fmt.Sprintf("%d %s holds %s, accepted %t, paged %t, progress %q, options %s", j.sequence, short(j.id), short(j.payload.value), j.accepted, j.paged, j.progress, short(j.options))
 	})
 	return b.String()
 }

@@ -130,6 +130,15 @@ var contended = []string{"a", "b", "c", "d", "e"}
 // someCall is any operation on the contended jobs. Writer is the value that it
 // stores.
 func someCall(dice *rand.Rand, has offers, writer string, next uint64) call {
+	c := somePlainCall(dice, has, writer, next)
+	if has.metadata {
+		return withMetadata(dice, c, writer)
+	}
+	return c
+}
+
+// somePlainCall is someCall without options and results.
+func somePlainCall(dice *rand.Rand, has offers, writer string, next uint64) call {
 	some := func() string { return contended[dice.IntN(len(contended))] }
 	n := dice.IntN(30)
 	switch {

@@ -95,6 +95,16 @@ var flaws = map[string]struct {
 	"anybody reloads":                {open: named[grasping], noticed: "B16 nobody"},
 	"a refused reload fences":        {open: named[vengeful], noticed: "B16 nobody"},
 	"reloads from an earlier look":   {open: named[ajar], noticed: "B16 only", rare: true},
+
+	"Store loses options":           {open: named[optionless], noticed: "options of the first"},
+	"paged jobs have no options":    {open: named[bare], noticed: "options are loaded"},
+	"the last result wins":          {open: named[caching], noticed: "results come"},
+	"dropped jobs have results":     {open: named[caching], noticed: "results of dropped"},
+	"results are in one writer":     {open: named[caching], noticed: "results are kept"},
+	"results never expire":          {open: named[caching], noticed: "results expire"},
+	"refused results are written":   {open: named[caching], noticed: "metadata is written"},
+	"results are kept by MessageID": {open: named[caching], noticed: "metadata of a former"},
+	"results end at NUL":            {open: named[textual], noticed: "metadata of any"},
 }
 
 // crossing keeps the answer to a store where another finds it.

@@ -32,7 +32,7 @@ func (h *history) do(c call) reply {
 	if h.model == nil {
 		h.model, h.lines = &model{offers: offersOf(h.queue)}, &[]string{}
 	}
-	if c.kind != load && c.kind != completed {
+	if c.kind.fenceable() {
 		c.epoch = h.epoch
 	}
 	ctx, cancel := bounded()

@@ -121,8 +121,13 @@ func (h *history) calls() []call {
 	if has.reloads {
 		all = append(all, call{kind: reload})
 	}
+	if has.metadata {
+		all = append(all,
+			call{kind: commit, stores: []job{{"new", 0, text("new")}}, options: []string{"options"}, confirms: []string{"a"}, outputs: map[string]string{"a": "result"}},
+			call{kind: result, ids: []string{"a"}})
+	}
 	for i := range all {
-		if all[i].kind != load && all[i].kind != completed {
+		if all[i].kind.fenceable() {
 			all[i].epoch = h.epoch
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 // offers tells which of the optional interfaces a queue has.
 type offers struct {
-	batches, pages, attempts, deduplicates, reloads bool
+	batches, pages, attempts, deduplicates, reloads, metadata bool
 }
 
 func offersOf(q workpull.DurableWorkQueue) offers {
@@ -20,6 +20,7 @@ func offersOf(q workpull.DurableWorkQueue) offers {
 	_, o.attempts = q.(workpull.AttemptWorkQueue)
 	_, o.deduplicates = q.(workpull.DeduplicatingWorkQueue)
 	_, o.reloads = q.(workpull.ConditionalWorkQueue)
+	_, o.metadata = q.(workpull.MetadataWorkQueue)
 	return o
 }
 
@@ -97,6 +98,20 @@ func (m model) completed(c call, r reply) error {
 	}
 	if r.verdict != done || r.completed != wanted.completed {
 		return fmt.Errorf("%s, wanted %s", r, wanted)
+	}
+	return nil
+}
+
+// result returns why the rules do not allow the reply to such a call. A queue may lack the result
+// of a job that it may have forgotten, or that was dropped after its confirmation.
+func (m model) result(c call, r reply) error {
+	e := m.jobs[c.ids[0]]
+	wanted := reply{verdict: done, output: e.output}
+	if r.output == "" && (e.unsure || e.compacted() && (e.loose || e.forgettable)) {
+		wanted.output = ""
+	}
+	if r.verdict != done || r.output != wanted.output {
+		return fmt.Errorf("%s, wanted %s", r, reply{verdict: done, output: e.output})
 	}
 	return nil
 }

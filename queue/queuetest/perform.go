@@ -1,6 +1,7 @@
 package queuetest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -18,7 +19,7 @@ func perform(ctx context.Context, q workpull.DurableWorkQueue, c call) reply {
 	}
 	requests := make([]workpull.StoreRequest, len(c.stores))
 	for i, j := range c.stores {
-		if requests[i], r.err = j.request(); r.err != nil {
+		if requests[i], r.err = j.request(c.optionsOf(i)); r.err != nil {
 			return r.judged()
 		}
 	}
@@ -45,8 +46,10 @@ func (r *reply) offered(ctx context.Context, q workpull.DurableWorkQueue, epoch 
 	switch c.kind {
 	case commit:
 		if q, ok := q.(workpull.BatchWorkQueue); ok {
-			results, err := q.Commit(ctx, epoch, workpull.NewWorkBatch(requests, c.accepts, c.confirms))
-			r.stored(results, err)
+			var batch workpull.WorkBatch
+			if batch, r.err = c.batch(requests); r.err == nil {
+				r.stored(q.Commit(ctx, epoch, batch))
+			}
 		}
 	case payloads:
 		if q, ok := q.(workpull.PagingWorkQueue); ok {
@@ -70,6 +73,14 @@ func (r *reply) offered(ctx context.Context, q workpull.DurableWorkQueue, epoch 
 			m, r.completed.found, r.err = q.Completed(ctx, c.ids[0])
 			r.completed.sequence, r.completed.dropped, r.time = m.Sequence(), m.Dropped(), m.Time()
 		}
+	case result:
+		if q, ok := q.(workpull.MetadataWorkQueue); ok {
+			value, found, err := q.Result(ctx, c.ids[0])
+			if err == nil && found != (len(value) > 0) {
+				err = fmt.Errorf("the result has %d bytes, but ok is %t", len(value), found)
+			}
+			r.output, r.err = string(value), err
+		}
 	case reload:
 		if q, ok := q.(workpull.ConditionalWorkQueue); ok {
 			state, epoch, err := q.Reload(ctx, epoch)
@@ -89,7 +100,7 @@ func (r *reply) loaded(state workpull.WorkQueueState, epoch workpull.QueueEpoch,
 	}
 	r.epoch, r.cursor = epoch.Value(), state.Cursor()
 	for _, m := range state.Messages() {
-		h := held{job: job{m.MessageID(), m.Sequence(), payloadOf(m.Payload())}, accepted: m.Accepted(), paged: m.Paged()}
+		h := held{job: job{m.MessageID(), m.Sequence(), payloadOf(m.Payload())}, accepted: m.Accepted(), paged: m.Paged(), options: string(m.Options())}
 		if p, ok := m.Progress(); ok {
 			h.progress = canonical(p)
 		}
@@ -106,12 +117,28 @@ func (r *reply) stored(results []workpull.StoreResult, err error) {
 	}
 }
 
-func (j job) request() (workpull.StoreRequest, error) {
+func (j job) request(options string) (workpull.StoreRequest, error) {
 	p, err := workpull.NewReliablePayload(j.payload.url, []byte(j.payload.value))
 	if err != nil {
 		return workpull.StoreRequest{}, err
 	}
-	return workpull.NewStoreRequest(j.id, j.sequence, p)
+	request, err := workpull.NewStoreRequest(j.id, j.sequence, p)
+	if err != nil {
+		return request, err
+	}
+	return request.WithOptions([]byte(options))
+}
+
+func (c call) batch(requests []workpull.StoreRequest) (workpull.WorkBatch, error) {
+	batch := workpull.NewWorkBatch(requests, c.accepts, c.confirms)
+	results := map[string]workpull.JobResult{}
+	for id, value := range c.outputs {
+		var err error
+		if results[id], err = workpull.NewJobResult([]byte(value), cmp.Or(c.retention, longWindow)); err != nil {
+			return batch, err
+		}
+	}
+	return batch.WithResults(results)
 }
 
 func payloadOf(p workpull.ReliablePayload) payload {

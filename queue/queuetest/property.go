@@ -82,6 +82,23 @@ func offered(has offers, actions map[string]func(*rapid.T), writer func() *histo
 		}
 		actions["completed"] = func(t *rapid.T) { writer().completed(id.Draw(t, "id")) }
 	}
+	if has.metadata {
+		blob := rapid.Map(rapid.SliceOfN(rapid.Byte(), 0, 8), func(b []byte) string { return string(b) })
+		actions["commit with metadata"] = func(t *rapid.T) {
+			c := call{kind: commit, accepts: some.Draw(t, "accepts"), confirms: some.Draw(t, "confirms"), outputs: map[string]string{}}
+			for _, id := range some.Draw(t, "stores") {
+				c.stores = append(c.stores, job{id, 0, value.Draw(t, "value")})
+				c.options = append(c.options, blob.Draw(t, "options"))
+			}
+			for _, id := range c.confirms {
+				if output := blob.Draw(t, "result"); output != "" {
+					c.outputs[id] = output
+				}
+			}
+			writer().do(c)
+		}
+		actions["result"] = func(t *rapid.T) { writer().result(id.Draw(t, "id")) }
+	}
 	if has.reloads {
 		actions["reload"] = func(*rapid.T) { writer().reload() }
 	}
@@ -106,6 +123,9 @@ func everyPrefix(s *store) {
 			h = h.other(in.open())
 			h.load()
 			for _, id := range contended {
+				if h.model.offers.metadata {
+					h.result(id)
+				}
 				if e, known := h.model.jobs[id]; known && !e.forgettable {
 					if h.model.offers.attempts && !e.compacted() {
 						h.want(done, h.save(attempt(id, 1)))

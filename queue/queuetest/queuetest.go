@@ -39,7 +39,7 @@ import (
 type Open func(t *testing.T) workpull.DurableWorkQueue
 
 // Factory makes a fresh, empty store and returns how to open it. What belongs
-// to the store is released with t.Cleanup; the suite makes some 240.
+// to the store is released with t.Cleanup; the suite makes some 250.
 type Factory func(t *testing.T) Open
 
 // Run holds the queues of the factory to every rule, each in a subtest of its
@@ -83,6 +83,15 @@ func Run(t *testing.T, factory Factory) {
 		{"B16 the owner loads again", ownerReloads},
 		{"B16 nobody else loads again", othersDoNotReload},
 		{"B16 only the latest of racing reloads writes", racingReloads},
+		{"options of the first write are loaded", optionsKept},
+		{"options are loaded with paged jobs", optionsPaged},
+		{"results come with the first confirmation", resultFirst},
+		{"results of dropped jobs are not kept", resultDropped},
+		{"results are kept over loads", resultKept},
+		{"results expire", resultExpires},
+		{"metadata is written with its batch or not at all", metadataAtomic},
+		{"metadata of a former job is not inherited", metadataOfReusedID},
+		{"metadata of any bytes", metadataBytes},
 		{"identifiers of any bytes", identifiers},
 		{"large values", largeValues},
 		{"contexts that are over", contextsOver},

@@ -132,6 +132,9 @@ func left(state workpull.WorkQueueState) (workpull.WorkQueueState, error) {
 		if p, ok := m.Progress(); ok && err == nil {
 			paged, err = paged.WithProgress(p)
 		}
+		if err == nil {
+			paged, err = paged.WithOptions(m.Options())
+		}
 		if err != nil {
 			return state, err
 		}
