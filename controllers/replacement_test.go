@@ -125,7 +125,7 @@ func TestSettingsReachARunningProducer(t *testing.T) {
 	waitForCondition(t, p, "Available", "False PodNotReady")
 	var deployment appsv1.Deployment
 	read(t, ns, "jobs-producer", &deployment)
-	program := startProgram(t, `{"settings":{"WORKPULL_MAX_ATTEMPTS":"10","WORKPULL_BACKOFF":"1s"}}`, func(context.Context) {})
+	program := startProgram(t, `{"settings":{"WORKPULL_MAX_ATTEMPTS":"10","WORKPULL_BACKOFF":"1s","WORKPULL_JOB_TIMEOUT":"0s"}}`, func(context.Context) {})
 	first := program.runs(t, ns, "jobs-producer-x", deployment.Spec.Template)
 	waitForCondition(t, p, "Available", "True Ready")
 	require.Empty(t, program.asked, "it began with the settings")
@@ -158,6 +158,12 @@ func TestSettingsReachARunningProducer(t *testing.T) {
 	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Delivery.MaxAttempts = 10 })
 	goesOnWith(first, podenv.MaxAttempts, "10")
 	goesOnWith(second, podenv.MaxAttempts, "10")
+	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Delivery.JobTimeout = &metav1.Duration{Duration: 30 * time.Second} })
+	goesOnWith(first, podenv.JobTimeout, "30s")
+	goesOnWith(second, podenv.JobTimeout, "30s")
+	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Delivery.JobTimeout = nil })
+	goesOnWith(first, podenv.JobTimeout, "0s")
+	goesOnWith(second, podenv.JobTimeout, "0s")
 	generation := deployment.Generation
 	read(t, ns, "jobs-producer", &deployment)
 	require.Equal(t, generation, deployment.Generation, "the template is as it was")

@@ -24,12 +24,13 @@ type Options struct {
 
 // Option describes one field of Options as a client writes it.
 type Option struct {
-	// Field is the name in a batch line, and Header the name in POST /v1/jobs.
+	// Field is the name in a batch line, and Header the name in a request.
 	Field, Header string
 	// Wanted describes the valid values.
 	Wanted string
 
 	set func(o *Options, text string) bool
+	get func(o Options) fmt.Stringer
 }
 
 // AllOptions lists the options.
@@ -48,6 +49,7 @@ func TimeoutOption() Option {
 		set: func(o *Options, text string) bool {
 			return o.Timeout.UnmarshalText([]byte(text)) == nil && o.validTimeout()
 		},
+		get: func(o Options) fmt.Stringer { return o.Timeout },
 	}
 }
 
@@ -64,6 +66,14 @@ func (p Option) Set(o *Options, text string) bool {
 	}
 	*o = changed
 	return true
+}
+
+// Text returns the text that Set takes, or "" if the option is not set.
+func (p Option) Text(o Options) string {
+	if p.get(o) == p.get(Options{}) {
+		return ""
+	}
+	return p.get(o).String()
 }
 
 // Encode returns the form that a queue stores, or nil for the zero value. It refuses a value that is out of range.

@@ -73,6 +73,7 @@ func TestTuneRefusesWhatTheOptionsRefuse(t *testing.T) {
 		"WithReliableRetryInterval": func(t *workpull.Tuning) { t.RetryInterval = 0 },
 		"WithReliableStoreAhead":    func(t *workpull.Tuning) { t.StoreAhead = -1 },
 		"WithReliableRetryPolicy":   func(t *workpull.Tuning) { t.MaxAttempts = 0 },
+		"WithReliableJobTimeout":    func(t *workpull.Tuning) { t.JobTimeout = -1 },
 		"WithReliableMaxBackoff":    func(t *workpull.Tuning) { t.MaxBackoff = t.Backoff / 2 },
 	} {
 		t.Run(option, func(t *testing.T) {

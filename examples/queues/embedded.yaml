@@ -16,5 +16,6 @@ spec:
         whenDeleted: Retain # the default: a recreated Producer reuses the volume
   delivery:
     maxAttempts: 10
+    jobTimeout: 1h
     backoff: {initial: 1s, max: 5m}
     deduplicationWindow: 1h

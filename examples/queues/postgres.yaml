@@ -18,5 +18,6 @@ spec:
         name: orders-database
         key: url
   delivery:
+    jobTimeout: 1h
     maxAttempts: 10
     backoff: {initial: 1s, max: 5m}

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+
+	"github.com/workpull/operator/job"
 )
 
 // Outcome is the producer's last answer to one line of a batch.
@@ -27,7 +29,8 @@ type Outcome struct {
 // line must have an id, because a request without an answer is repeated.
 //
 // When ctx ends, the request in progress still gets its answer.
-func (c *Client) SubmitBatch(ctx context.Context, lines [][]byte, decided func([]Outcome) error) error {
+// The options apply to each line that does not have them.
+func (c *Client) SubmitBatch(ctx context.Context, lines [][]byte, options job.Options, decided func([]Outcome) error) error {
 	open := make([]int, len(lines))
 	for i := range open {
 		open[i] = i
@@ -38,7 +41,7 @@ func (c *Client) SubmitBatch(ctx context.Context, lines [][]byte, decided func([
 			if ctx.Err() != nil {
 				return Final{context.Cause(ctx)}
 			}
-			outcomes, err := c.sendBatch(context.WithoutCancel(ctx), lines, open)
+			outcomes, err := c.sendBatch(context.WithoutCancel(ctx), lines, open, options)
 			for _, i := range open[len(outcomes):] {
 				inDoubt[i] = true
 			}
@@ -69,12 +72,18 @@ func (c *Client) SubmitBatch(ctx context.Context, lines [][]byte, decided func([
 
 // sendBatch makes one request with the open lines. It returns the outcomes of the lines that the
 // producer has read, and an error unless those are all.
-func (c *Client) sendBatch(ctx context.Context, lines [][]byte, open []int) ([]Outcome, error) {
+func (c *Client) sendBatch(ctx context.Context, lines [][]byte, open []int, options job.Options) ([]Outcome, error) {
 	var body []byte
 	for _, i := range open {
 		body = append(append(body, lines[i]...), '\n')
 	}
-	answer, err := c.Send(ctx, http.MethodPost, "/v1/batch", body)
+	header := http.Header{}
+	for _, option := range job.AllOptions() {
+		if text := option.Text(options); text != "" {
+			header.Set(option.Header, text)
+		}
+	}
+	answer, err := c.send(ctx, http.MethodPost, "/v1/batch", header, body)
 	if err != nil {
 		return nil, err
 	}

@@ -90,6 +90,10 @@ type Answer struct {
 
 // Send makes one request. It returns an error only if there is no answer.
 func (c *Client) Send(ctx context.Context, method, path string, body []byte) (*Answer, error) {
+	return c.send(ctx, method, path, http.Header{}, body)
+}
+
+func (c *Client) send(ctx context.Context, method, path string, header http.Header, body []byte) (*Answer, error) {
 	limit := requestTimeout + time.Duration(len(body)/slowUpload)*time.Second
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("no answer within %s", limit))
 	defer cancel()
@@ -100,6 +104,7 @@ func (c *Client) Send(ctx context.Context, method, path string, body []byte) (*A
 	if err != nil {
 		return nil, Final{err}
 	}
+	request.Header = header
 	// A redirect would turn a POST into a GET.
 	web := http.Client{Transport: c.Transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	response, err := web.Do(request)

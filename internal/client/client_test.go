@@ -73,7 +73,7 @@ func TestBatchSendsOnlyUndecidedLinesAgain(t *testing.T) {
 				{"accepted":3,"refused":0}`},
 		)
 		var got [][2]int
-		require.NoError(t, c.SubmitBatch(t.Context(), [][]byte{{'a'}, {'b'}, {'c'}, {'d'}, {'e'}}, func(outcomes []Outcome) error {
+		require.NoError(t, c.SubmitBatch(t.Context(), [][]byte{{'a'}, {'b'}, {'c'}, {'d'}, {'e'}}, job.Options{}, func(outcomes []Outcome) error {
 			for _, o := range outcomes {
 				require.False(t, o.Known, "an unanswered request has made the job")
 				got = append(got, [2]int{o.Index, o.Status})
@@ -91,7 +91,7 @@ func TestOnlyAFullBacklogOutlastsThePatience(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 			defer cancel()
 			began := time.Now()
-			require.Error(t, c.SubmitBatch(ctx, [][]byte{{'a'}}, nil))
+			require.Error(t, c.SubmitBatch(ctx, [][]byte{{'a'}}, job.Options{}, nil))
 			require.Equal(t, want, time.Since(began))
 		})
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"iter"
-	"slices"
 
 	"github.com/workpull/operator/job"
 )
@@ -52,23 +51,6 @@ func unquote(quoted []byte) string {
 	var s string
 	_ = json.Unmarshal(quoted, &s)
 	return s
-}
-
-// WithDefaults returns the members of a batch line with those of a compact JSON object that the line does not set.
-func WithDefaults(members, defaults []byte) []byte {
-	for f := range fields(defaults) {
-		set, others := false, []byte(nil)
-		for own := range fields(slices.Concat([]byte("{"), members, []byte("}"))) {
-			if own.name != f.name {
-				others = append(append(others, own.member...), ',')
-			}
-			set = set || own.name == f.name && string(own.value) != "null"
-		}
-		if !set {
-			members = append(others, f.member...)
-		}
-	}
-	return members
 }
 
 // batchFields returns the name of an object's batch payload, or "", and the names that a batch line cannot have.

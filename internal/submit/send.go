@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/workpull/operator/internal/client"
-	"github.com/workpull/operator/internal/jobfile"
 	"github.com/workpull/operator/job"
 )
 
@@ -36,7 +35,7 @@ type Run struct {
 	Client *client.Client
 	Spool  *Spool
 	Record *Record
-	// Options apply to each job that does not have them. They are not in the spool, so a run can continue with others.
+	// Options apply to each job that does not have them.
 	Options job.Options
 	// Answered gets the last answer for each job that is sent. Died gets each dead job in Wait.
 	// Progress is called when Totals has changed.
@@ -73,16 +72,12 @@ func (r *Run) Send(ctx context.Context) error {
 }
 
 func (r *Run) sendPart(ctx context.Context, part []spooled) error {
-	options, err := r.Options.Encode()
-	if err != nil {
-		return err
-	}
 	lines := make([][]byte, len(part))
 	for i, j := range part {
 		id, _ := json.Marshal(j.ID) // a string has a JSON form
-		lines[i] = slices.Concat([]byte(`{"id":`), id, []byte(","), jobfile.WithDefaults(j.Members, options), []byte("}"))
+		lines[i] = slices.Concat([]byte(`{"id":`), id, []byte(","), j.Members, []byte("}"))
 	}
-	return r.Client.SubmitBatch(ctx, lines, func(outcomes []client.Outcome) error {
+	return r.Client.SubmitBatch(ctx, lines, r.Options, func(outcomes []client.Outcome) error {
 		for _, o := range outcomes {
 			j := &part[o.Index]
 			if o.Problem != "" {

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/workpull/operator/job"
 )
 
 const (
@@ -50,7 +52,8 @@ func newBatches(lines *prometheus.CounterVec) *batches {
 // submitBatch takes one job a line. It answers when all lines are decided, because most clients
 // do not read while they send, and because the status code depends on every line.
 func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
-	if refused := i.checkBatch(r); refused != nil {
+	options, refused := optionsOf(r.Header)
+	if refused = cmp.Or(refused, i.checkBatch(r)); refused != nil {
 		refused.write(w)
 		return
 	}
@@ -66,9 +69,9 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 	// The lines that have arrived are submitted even if the connection breaks.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), i.batches.upload+i.acceptWithin)
 	defer cancel()
-	b := &batch{intake: i, request: r, answers: newBatchAnswers(i.batches.lines), lookups: batchLookups}
+	b := &batch{intake: i, request: r, options: options, answers: newBatchAnswers(i.batches.lines), lookups: batchLookups}
 	b.full, _ = i.inbox.backlog()
-	refused := b.submitAll(ctx, newLineReader(i.batchBody(w, r), i.maxBytes.Load()))
+	refused = b.submitAll(ctx, newLineReader(i.batchBody(w, r), i.maxBytes.Load()))
 	_ = connection.SetWriteDeadline(time.Now().Add(writeTimeout))
 	if refused != nil {
 		refused.write(w)
@@ -110,6 +113,7 @@ func emptyBatch() *reply { return badInput("the batch is empty", wantedLine) }
 type batch struct {
 	intake  *intake
 	request *http.Request
+	options job.Options // of the request, for lines without their own
 	answers *batchAnswers
 
 	pipeline []batchLine     // the lines whose answers are not noted yet, in order
@@ -196,7 +200,7 @@ func (l *batchLine) decided() bool { return l.reply != nil || isClosed(l.ticket.
 
 // read returns the job of a line, or its answer. It checks in the order of POST /v1/jobs.
 func (b *batch) read(ctx context.Context, text inputLine) (string, posting, *reply) {
-	post, refused := parseLine(text)
+	post, refused := parseLine(text, b.options)
 	if refused != nil {
 		return post.id, posting{}, refused
 	}
@@ -204,7 +208,7 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, posting, *rep
 	for _, name := range []string{"Traceparent", "Tracestate"} {
 		post.header[name] = b.request.Header[name]
 	}
-	job, refused := jobOf(post.header)
+	payload, refused := jobOf(post.header)
 	if maxBytes := b.intake.maxBytes.Load(); refused == nil && int64(len(post.body)) > maxBytes {
 		refused = tooLarge(maxBytes)
 	}
@@ -214,8 +218,8 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, posting, *rep
 	case early != nil:
 		return post.id, posting{}, b.intake.compare(ctx, early, post.body)
 	}
-	job.Body = post.body
-	return post.id, posting{job, post.options}, nil
+	payload.Body = post.body
+	return post.id, posting{payload, post.options}, nil
 }
 
 // post gives a line to the inbox, or answers it if the batch has halted.

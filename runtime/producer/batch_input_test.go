@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/job"
 )
 
 func TestFilesOfBatches(t *testing.T) {
@@ -160,6 +162,6 @@ func FuzzMembers(f *testing.F) {
 			got[name] = value
 		}
 		require.Equal(t, want, got)
-		parseLine(line)
+		parseLine(line, job.Options{})
 	})
 }

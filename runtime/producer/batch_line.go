@@ -34,7 +34,7 @@ type post struct {
 }
 
 // parseLine translates a line into a request. A refused line has its id too, if that is valid.
-func parseLine(line inputLine) (p post, refused *reply) {
+func parseLine(line inputLine, defaults job.Options) (p post, refused *reply) {
 	if refused = checkSyntax(line); refused != nil {
 		return p, refused
 	}
@@ -48,7 +48,7 @@ func parseLine(line inputLine) (p post, refused *reply) {
 	if refused != nil {
 		return p, refused
 	}
-	if p.options, refused = optionsOfLine(fields); refused != nil {
+	if p.options, refused = optionsOfLine(fields, defaults); refused != nil {
 		return p, refused
 	}
 	var kind string

@@ -23,9 +23,8 @@ func optionsOf(header http.Header) (job.Options, *reply) {
 	return options, nil
 }
 
-// optionsOfLine returns the options in the fields of a batch line, or refuses them.
-func optionsOfLine(fields map[string][]byte) (job.Options, *reply) {
-	var options job.Options
+// optionsOfLine returns the options of a batch with those in the fields of a line, or refuses them.
+func optionsOfLine(fields map[string][]byte, options job.Options) (job.Options, *reply) {
 	for _, option := range job.AllOptions() {
 		raw := fields[option.Field]
 		if !present(raw) {

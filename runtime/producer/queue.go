@@ -17,10 +17,9 @@ import (
 
 // durable is a queue that outlives this process, with all that a queue may offer.
 type durable interface {
-	workpull.BatchWorkQueue
+	workpull.MetadataWorkQueue
 	workpull.PagingWorkQueue
 	workpull.AttemptWorkQueue
-	workpull.DeduplicatingWorkQueue
 	workpull.ConditionalWorkQueue
 	io.Closer
 }

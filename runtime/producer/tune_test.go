@@ -4,8 +4,10 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/protobuf/proto"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -14,6 +16,7 @@ import (
 	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/workpull"
 )
 
 // The operator writes other settings on the pod. The producer goes on with them, and
@@ -48,13 +51,15 @@ func TestSettingsChangeWhileItRuns(t *testing.T) {
 	before, _ := r.until(t, "two jobs wait", func(s Status) bool { return s.Waiting == 2 })
 	require.Equal(t, "2", before.Settings[podenv.MaxPending])
 
-	annotate(map[string]string{podenv.MaxPending: "3", podenv.MaxJobBytes: "10", podenv.MaxAttempts: "1", podenv.RetryInterval: "20ms", podenv.DeduplicationWindow: "1m"})
+	annotate(map[string]string{podenv.JobTimeout: "1ns"})
+	r.logged(t, `setting WORKPULL_JOB_TIMEOUT (--job-timeout) is \"1ns\": want at least 1s, or 0s for no time-out`)
+	annotate(map[string]string{podenv.MaxPending: "3", podenv.MaxJobBytes: "10", podenv.MaxAttempts: "1", podenv.RetryInterval: "20ms", podenv.DeduplicationWindow: "1m", podenv.JobTimeout: "2h"})
 	s, _ := r.until(t, "the settings are in force", func(s Status) bool { return s.Settings[podenv.MaxPending] == "3" })
 	require.Equal(t, before.Since, s.Since, "it is the same process")
 	require.Equal(t, 2, s.Waiting, "with the same jobs")
 	require.Equal(t, map[string]string{
 		podenv.MaxPending: "3", podenv.MaxJobBytes: "10", podenv.MaxAttempts: "1", podenv.RetryInterval: "20ms",
-		podenv.Backoff: "1h0m0s", podenv.BackoffMax: "1h0m0s",
+		podenv.Backoff: "1h0m0s", podenv.BackoffMax: "1h0m0s", podenv.JobTimeout: "2h0m0s",
 		podenv.DeduplicationWindow: "1m0s", podenv.QueueAttempts: "3", podenv.QueueBackoff: "100ms",
 	}, s.Settings, "what the annotation does not name is as at the start")
 	r.answers(t, 413, "POST", "/v1/jobs?id=c", strings.Repeat("x", 11))
@@ -66,8 +71,12 @@ func TestSettingsChangeWhileItRuns(t *testing.T) {
 	r.logged(t, `setting WORKPULL_MAX_ATTEMPTS (--max-attempts) is \"none\": want a whole number from 1 to 1000`)
 	require.Equal(t, "3", r.status(t).Settings[podenv.MaxPending])
 
-	spawnHandler(t, p, &handler{reject: true})
+	spawnScripted(t, p, func(d *workpull.Delivery) (proto.Message, error) {
+		deadline, _ := d.Deadline()
+		return workpull.NewRejected(d, time.Until(deadline).Round(time.Hour).String())
+	})
 	for _, id := range []string{"a", "b", "c"} {
 		r.becomes(t, id, Dead)
+		require.Equal(t, "2h0m0s", r.job(t, id).Reason)
 	}
 }

@@ -60,7 +60,7 @@ type input uint8
 const (
 	noInput        input = iota
 	jobInput             // the body, the parameter id, and the headers of a job
-	batchInput           // the body and the trace context
+	batchInput           // the body, the options and the trace context
 	selectionInput       // the parameters of a selection; it refuses all others
 )
 
@@ -76,7 +76,8 @@ func (in input) ignored(r *http.Request) (notes warnings) {
 	}
 	for name, values := range r.Header {
 		switch {
-		case in == jobInput && (name == IDHeader || name == keyHeader || isOptionHeader(name) || strings.HasPrefix(name, FieldPrefix)):
+		case in == jobInput && (name == IDHeader || name == keyHeader || strings.HasPrefix(name, FieldPrefix)):
+		case in != noInput && isOptionHeader(name):
 		case meantForWorkpull(name):
 			notes.add("the header %.64q was ignored; wanted %s", name, in.wantedHeader(name))
 		case in == jobInput && name == "Content-Type":
@@ -111,7 +112,7 @@ func meantForWorkpull(name string) bool {
 }
 
 func (in input) wantedParameter(name string) string {
-	if option, ok := nearestOption(name); ok && in == jobInput {
+	if option, ok := nearestOption(name); ok && in != noInput {
 		return "the header " + option.Header
 	}
 	switch in {
@@ -133,9 +134,7 @@ var (
 func (in input) wantedHeader(name string) string {
 	option, isOption := nearestOption(name)
 	switch tail := headerTail.FindStringSubmatch(name); {
-	case isOption && in == batchInput:
-		return fmt.Sprintf("the field %q in each line", option.Field)
-	case isOption && in == jobInput:
+	case isOption && in != noInput:
 		return option.Header
 	case in == batchInput:
 		return `the fields "id" and "header" in each line`

@@ -7,7 +7,12 @@ import (
 	"net/http"
 	"slices"
 	"testing"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer"
 )
 
@@ -38,4 +43,35 @@ func TestPodOfAHungServerIsReplaced(t *testing.T) {
 	if s := in.now(); s.Rejected != 0 {
 		t.Errorf("want no failed attempt, got %+v", s)
 	}
+}
+
+// The time-out reaches a running producer. It then ends a job whose server never answers, so that a rollout can end.
+func TestTimeoutEndsAHungJobAndItsRollout(t *testing.T) {
+	shareOperator(t)
+	w := newWorld(t, "timeout")
+	in := w.start(w.producer("jobs", func(p *v1alpha1.Producer) { p.Spec.Delivery.MaxAttempts = 1 }), w.pool("workers", "jobs", 1, python(plainServer)))
+	since := in.now().Since
+	update(w, "jobs", &v1alpha1.Producer{}, func(p *v1alpha1.Producer) { p.Spec.Delivery.JobTimeout = &metav1.Duration{Duration: 5 * time.Second} })
+	w.eventually("the time-out in force", func() error {
+		if s := in.now(); s.Settings[podenv.JobTimeout] != "5s" || !s.Since.Equal(since) {
+			return fmt.Errorf("the status is %+v", s)
+		}
+		return nil
+	})
+	hung := w.follow("workers-0")
+	in.submit("hung", greeting{Name: "Ann", Seconds: 86400})
+	hung.await(w, "job hung attempt 1 started")
+	update(w, "workers", &v1alpha1.WorkerPool{}, func(p *v1alpha1.WorkerPool) { workerEnv(p, "E2E_REVISION", "2") })
+
+	w.eventually("the job dead", func() error {
+		job, err := in.job("hung")
+		if err == nil && (job.State != producer.Dead || job.Reason != "timed out after 5s") {
+			return fmt.Errorf("it is %+v", job)
+		}
+		return err
+	})
+	w.awaitGone("workers-0")
+	w.awaitPool("workers")
+	in.submit("next", greeting{Name: "Ann"})
+	in.awaitDone("next")
 }

@@ -257,7 +257,7 @@ func (v *victim) judge(backend crash.Backend) {
 		v.t.Error(b)
 	}
 	v.t.Logf("%d jobs acknowledged, %d runs, %d of them again after a kill, %d jobs told to be confirmed, %d writers fenced, %d backups restored",
-		verdict.Acknowledged, verdict.Runs, verdict.Repeated, verdict.Confirmed, verdict.Fenced, verdict.Restored)
+		verdict.Acknowledged, verdict.Runs, verdict.Repeated, verdict.Confirmed, verdict.Canceled, verdict.Fenced, verdict.Restored)
 	if verdict.Acknowledged == 0 || verdict.Confirmed == 0 || verdict.Fenced == 0 {
 		v.t.Error("too little happened for a verdict")
 	}

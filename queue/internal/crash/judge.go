@@ -8,7 +8,7 @@ import (
 
 // Verdict counts what happened.
 type Verdict struct {
-	Acknowledged, Runs, Repeated, Confirmed, Fenced, Restored int
+	Acknowledged, Runs, Repeated, Confirmed, Canceled, Fenced, Restored int
 	// Breaches are what must not have happened.
 	Breaches []string
 }
@@ -16,13 +16,16 @@ type Verdict struct {
 // job is what the log tells of one.
 type job struct {
 	acknowledged, ran, confirmed bool
+	canceling                    bool
+	canceledIn                   int // the life in which its cancellation was answered, 0 for none
 	lastRun                      int // the life of its last run, 0 for none
 }
 
 // Judge finds what must not happen. The lines are those of all lives, the last of
 // which did all that was left.
 //
-//   - A job that was acknowledged is done, whatever was killed (B1).
+//   - A job that was acknowledged is done, whatever was killed (B1), unless a client canceled it.
+//   - A job whose cancellation was answered does not run in a later life.
 //   - A job runs again only after a kill, which came before its confirmation was
 //     durable: never in the same life, and never after anybody was told that it is
 //     confirmed (B10).
@@ -53,6 +56,8 @@ func Judge(lines []Line) Verdict {
 			switch {
 			case j.confirmed:
 				breach("line %d: %s runs again in life %d, and was confirmed before", n+1, line.Job, line.Life)
+			case j.canceledIn > 0 && j.canceledIn < line.Life:
+				breach("line %d: %s runs in life %d, and was canceled before", n+1, line.Job, line.Life)
 			case j.lastRun == line.Life:
 				breach("line %d: %s runs twice in life %d", n+1, line.Job, line.Life)
 			case j.lastRun > 0:
@@ -72,6 +77,11 @@ func Judge(lines []Line) Verdict {
 				breach("line %d: %s is confirmed, and no worker did it", n+1, line.Job)
 			}
 			j.confirmed = true
+		case Canceling:
+			j.canceling = true
+		case Canceled:
+			v.Canceled++
+			j.canceledIn = line.Life
 		case Fenced:
 			v.Fenced++
 			fenced[line.Job] = true
@@ -84,7 +94,7 @@ func Judge(lines []Line) Verdict {
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(jobs)) {
-		if j := jobs[id]; j.acknowledged && !j.ran {
+		if j := jobs[id]; j.acknowledged && !j.ran && !j.canceling {
 			breach("%s was acknowledged, and never done", id)
 		}
 	}

@@ -23,6 +23,9 @@ func TestJudge(t *testing.T) {
 		"a confirmation of nothing":     {"1 stored a\n1 confirmed a\n1 run a\n1 ran a\n", "a is confirmed, and no worker did it"},
 		"a fenced write that was done":  {whole + "2 unfenced y\n", "y was written by a writer that another had fenced"},
 		"a fenced write that is there":  {whole + "3 run x\n3 ran x\n", "x runs, and its writer was fenced"},
+		"a canceled job":                {whole + "2 stored b\n2 canceling b\n2 canceled b\n2 run b\n", ""},
+		"a cancellation without answer": {whole + "2 stored b\n2 canceling b\n3 run b\n", ""},
+		"a canceled job that is back":   {whole + "2 stored b\n2 canceling b\n2 canceled b\n3 run b\n", "b runs in life 3, and was canceled before"},
 		"a failure":                     {whole + "3 failed it is on fire\n", "life 3 failed: it is on fire"},
 	} {
 		t.Run(name, func(t *testing.T) {

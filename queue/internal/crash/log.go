@@ -24,6 +24,9 @@ const (
 	Ran Event = "ran"
 	// Confirmed: the producer actor was told that a job is confirmed (B10).
 	Confirmed Event = "confirmed"
+	// Canceling and Canceled: a client is about to cancel a job, and was told that it has.
+	Canceling Event = "canceling"
+	Canceled  Event = "canceled"
 	// Fenced and Unfenced: a writer wrote after another had loaded, and was
 	// refused, or was not. The job is what it wrote.
 	Fenced   Event = "fenced"

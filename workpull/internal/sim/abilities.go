@@ -13,6 +13,9 @@ type Abilities struct {
 	Known, Settle time.Duration
 	// History keeps finished jobs for the time Known across sessions. Limited makes the store-ahead a limit.
 	History, Limited bool
+	// Timeouts gives most jobs a time-out of their own. JobTimeout is that of the others, or 0.
+	Timeouts   bool
+	JobTimeout time.Duration
 }
 
 // abilitiesFor are those that belong to a seed. Each is there or not whatever
@@ -23,6 +26,8 @@ func abilitiesFor(seed uint64, mode queueMode, storeAhead int) Abilities {
 	a := Abilities{Page: []int{40, 300, 2000}[d.below(3)], Known: []time.Duration{0, 0, 4, 30}[d.below(4)] * time.Second}
 	local := draw(seed, Key{Place: placeConfig, Number: 3})
 	a.History, a.Limited = local.below(3) == 0 && a.Known > 0, local.below(4) == 0 && storeAhead > 0
+	timed := draw(seed, Key{Place: placeConfig, Number: 4})
+	a.Timeouts, a.JobTimeout = timed.below(3) == 0, []time.Duration{0, 0, 0, 5}[timed.below(4)]*time.Second
 	if mode == inMemory {
 		return a
 	}

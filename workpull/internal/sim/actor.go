@@ -106,7 +106,7 @@ func (w *World) produced(session uint64, number uint32) {
 	if w.tracing {
 		w.say("actor: Produced %s for token %d", j.id, number)
 	}
-	w.core.Produced(w.now, "actor", session, uint64(number), j.id, core.Payload{TypeURL: "job", Value: j.payload}, nil)
+	w.core.Produced(w.now, "actor", session, uint64(number), j.id, core.Payload{TypeURL: "job", Value: j.payload}, &core.Receipt{Options: w.optionsOf(t.job)})
 }
 
 // acknowledge is what the actor does on Stored.

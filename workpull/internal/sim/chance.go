@@ -191,6 +191,7 @@ const (
 	atTick      = 3
 	atStart     = 4
 	atInterrupt = 5
+	atDeadline  = 6
 	perSlot     = 8
 )
 

@@ -13,11 +13,11 @@ import (
 const maxFailures = 32
 
 func (o runOutcome) String() string {
-	return [...]string{runs: "runs", finished: "done", rejected: "rejected", panicked: "panicked", snoozed: "snoozed", hopeless: "declared dead", unanswered: "unanswered"}[o]
+	return [...]string{runs: "runs", finished: "done", rejected: "rejected", panicked: "panicked", snoozed: "snoozed", hopeless: "declared dead", unanswered: "unanswered", timedOut: "timed out"}[o]
 }
 
 func (o runOutcome) declined() bool {
-	return o == rejected || o == snoozed || o == hopeless || o == unanswered
+	return o == rejected || o == snoozed || o == hopeless || o == unanswered || o == timedOut
 }
 
 // exception is what a handler answers when it declines a job. Some snoozes are longer
@@ -42,6 +42,7 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 		w.fail("a worker tells its handler's answer", "%s: %s, and binding %d tells %+v", j.id, en.outcome, b.id, x)
 	}
 	s, _ := w.core.Explain(j.id)
+	w.judgeTimedOut(b, x, &s)
 	if x.Unanswered {
 		w.judgeUnanswered(en, &s)
 	}

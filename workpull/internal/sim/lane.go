@@ -262,7 +262,7 @@ func (w *World) load() (core.QueueState, uint64) {
 		if !w.jobs[jobNumber(s.id)].stored {
 			w.fail("no stored job is lost", "%s is loaded, the books do not have it", s.id)
 		}
-		job := core.StoredJob{ID: s.id, Sequence: s.seq, Payload: core.Payload{TypeURL: "job", Value: s.payload}, Accepted: s.accepted, Progress: s.progress}
+		job := core.StoredJob{ID: s.id, Sequence: s.seq, Payload: core.Payload{TypeURL: "job", Value: s.payload}, Accepted: s.accepted, Progress: s.progress, Options: s.options}
 		if w.opt.Pages && i >= first {
 			job.Payload, job.Paged = core.Payload{}, true
 		}
@@ -300,6 +300,9 @@ func (w *World) carryOut(o *operation) error {
 		first, already, err := q.store(o.Epoch, seq, s.ID, s.Payload.Value)
 		if err != nil {
 			return err
+		}
+		if !already {
+			q.known[s.ID].options = s.Options
 		}
 		again := o.fate == OperationRepeated // the first attempt did all of it
 		outcome := core.StoreOutcome{Sequence: first.seq, Already: already || again, Dropped: already && first.dropped(), Unclear: again}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	described "github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -26,6 +27,7 @@ type stored struct {
 	compacted           bool
 	doneAt              time.Duration // when it was compacted
 	progress            *core.Progress
+	options             *described.Options
 }
 
 // dropped tells that it was given up (B3).

@@ -81,6 +81,8 @@ const (
 	AtLimit
 	Listed
 	ListsContinued
+	TimedOut
+	AdoptedTimedOut
 	sights
 )
 
@@ -122,4 +124,6 @@ var sightTable = [sights]struct {
 
 	RedrivenDelayed: {"redriven while delayed", 700}, KnownFromHistory: {"known from an earlier session", 20}, AtLimit: {"at the limit", 20_000},
 	Listed: {"listed", 100_000}, ListsContinued: {"list continued in another session", 700},
+
+	TimedOut: {"timed out", 500}, AdoptedTimedOut: {"adopted and timed out", 5},
 }

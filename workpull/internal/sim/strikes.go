@@ -188,7 +188,7 @@ func (w *World) endGhost(index int32) { w.kill(w.processes[index]) }
 func (w *World) suspend(v *process) {
 	w.leave(v)
 	if v.run != 0 {
-		w.noteEnd(v, rejected)
+		w.noteEnd(v, w.counted(v, rejected))
 		d := &v.running
 		v.run, v.stuck = 0, false
 		v.consumer.Rejected(w.now, "worker", v.session, v.binding, d.Sequence, d.ID, "suspended")

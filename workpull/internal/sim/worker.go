@@ -47,6 +47,8 @@ type process struct {
 	stuck   bool          // the handler never ends
 	takenUp *binding      // that under which it goes on (B15)
 
+	deadline time.Duration // of the job, if it has a time-out
+
 	manner      manner
 	interrupted bool // the handler was told that its job is canceled
 
@@ -274,9 +276,11 @@ func (w *World) handle(v *process, e *core.Effect) {
 	w.judgeNotStopped(v, e, b)
 	w.judgeRun(v, e.Delivery, b)
 	w.noteGiven(v, e.Delivery)
+	retold := v.session == e.Session && v.binding == e.Binding && v.running.Sequence == e.Sequence
 	w.order++
 	v.run, v.running, v.session, v.binding = w.order, *e.Delivery, e.Session, e.Binding
 	w.judgeAlone(v)
+	w.watchDeadline(v, retold)
 	d, k := w.roll(placeOf(v.slot, atHandler))
 	length := d.upTo(w.opt.Work)
 	fate, ok := w.fate(&d, k, Hang, Rejection, Poison, ServerPoison, Eviction, Breakage, Snooze, Hopeless)
@@ -319,12 +323,12 @@ func (w *World) finish(v *process, run uint64, outcome runOutcome) {
 	if v.run != run {
 		return // the handler panicked meanwhile
 	}
-	v.run = 0
+	v.run, v.stuck = 0, false
 	d := &v.running
 	if w.tracing {
 		w.say("%s ends %s, %s", w.identities[v.identity].name, d.ID, outcome)
 	}
-	w.noteEnd(v, outcome)
+	w.noteEnd(v, w.counted(v, outcome))
 	if outcome.declined() {
 		v.consumer.Declined(w.now, "worker", v.session, v.binding, d.ID, outcome.exception(jobNumber(d.ID), d.Sequence))
 		return
@@ -336,7 +340,11 @@ func (w *World) finish(v *process, run uint64, outcome runOutcome) {
 
 // panics restarts the worker actor: the delivery it had is told again (B2).
 func (w *World) panics(v *process) {
-	w.noteEnd(v, panicked)
+	if v.interrupted {
+		w.noteEnd(v, panicked)
+	} else {
+		w.noteEnd(v, w.counted(v, panicked))
+	}
 	if v.interrupted { // it is given back, and runs again if a restart has lost its cancellation
 		w.Seen[CanceledPanics]++
 		w.jobs[jobNumber(v.running.ID)].last = lastRun{}

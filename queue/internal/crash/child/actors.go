@@ -8,6 +8,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/queue/internal/crash"
 	"github.com/workpull/operator/workpull"
 )
@@ -20,6 +21,8 @@ type dispatcher struct {
 	jobs []string
 	room int // how many of them may be unconfirmed at once
 	book *crash.Log
+	// cancels makes it cancel some jobs as soon as they are accepted.
+	cancels bool
 
 	known    map[credit]bool
 	requests []*workpull.RequestNext // that are not answered yet
@@ -50,6 +53,9 @@ func (d *dispatcher) Receive(ctx *actor.ReceiveContext) {
 			return
 		}
 		ctx.Tell(ctx.Sender(), ack)
+		if d.cancels && diceOf(m.MessageID())%16 == 0 {
+			go d.cancel(ctx.Self(), m.MessageID())
+		}
 	case *workpull.DeliveryConfirmed:
 		d.book.Write(crash.Confirmed, m.MessageID())
 		delete(d.open, m.MessageID())
@@ -57,18 +63,40 @@ func (d *dispatcher) Receive(ctx *actor.ReceiveContext) {
 	}
 }
 
+// cancel cancels a job, which may have ended by now.
+func (d *dispatcher) cancel(self *actor.PID, id string) {
+	d.book.Write(crash.Canceling, id)
+	if _, err := workpull.Cancel(context.Background(), self, id); err == nil {
+		d.book.Write(crash.Canceled, id)
+	}
+}
+
+// optionsOf returns the options of a job. Two of three jobs have a time-out, which no test reaches.
+func optionsOf(id string) job.Options {
+	return job.Options{Timeout: job.Duration(diceOf(id)%3) * job.Duration(24*time.Hour)}
+}
+
+func diceOf(id string) uint32 {
+	hash := fnv.New32a()
+	_, _ = hash.Write([]byte(id))
+	return hash.Sum32()
+}
+
 // offer answers requests while there are jobs, and room for them.
 func (d *dispatcher) offer(ctx *actor.ReceiveContext) {
 	for len(d.requests) > 0 && len(d.jobs) > 0 && len(d.open) < d.room {
-		job := d.jobs[0]
-		produced, err := workpull.NewProduced(d.requests[0], job, wrapperspb.String(job))
+		id := d.jobs[0]
+		produced, err := workpull.NewProduced(d.requests[0], id, wrapperspb.String(id))
+		if err == nil {
+			produced, err = produced.WithOptions(optionsOf(id))
+		}
 		if err != nil {
 			d.book.Write(crash.Failed, err.Error())
 			return
 		}
 		d.jobs, d.requests = d.jobs[1:], d.requests[1:]
-		d.open[job] = true
-		d.book.Write(crash.Offered, job)
+		d.open[id] = true
+		d.book.Write(crash.Offered, id)
 		ctx.Tell(ctx.Sender(), produced)
 	}
 }
@@ -93,6 +121,13 @@ func (w *worker) Receive(ctx *actor.ReceiveContext) {
 	if p, ok := d.Payload().(*wrapperspb.StringValue); !ok || p.GetValue() != d.MessageID() {
 		w.book.Write(crash.Failed, "the payload of "+d.MessageID()+" is another's")
 	}
+	var timeout time.Duration
+	if deadline, ok := d.Deadline(); ok {
+		timeout = time.Until(deadline).Round(time.Hour)
+	}
+	if timeout != time.Duration(optionsOf(d.MessageID()).Timeout) {
+		w.book.Write(crash.Failed, "the options of "+d.MessageID()+" are lost or another's")
+	}
 	confirmed, err := workpull.NewConfirmed(d)
 	if err != nil {
 		w.book.Write(crash.Failed, err.Error())
@@ -115,10 +150,8 @@ func (w *worker) Receive(ctx *actor.ReceiveContext) {
 
 // length is how long a job takes at a worker that outlives its producers. Most are
 // short, so that workers are given several at once, and some hold up the others.
-func length(job string) time.Duration {
-	hash := fnv.New32a()
-	_, _ = hash.Write([]byte(job))
-	dice := hash.Sum32()
+func length(id string) time.Duration {
+	dice := diceOf(id)
 	spread := func(from, to time.Duration) time.Duration { return from + time.Duration(dice/100)%(to-from) }
 	switch kind := dice % 100; {
 	case kind < 70:

@@ -99,7 +99,9 @@ func (l *lifetime) live(ctx context.Context) error {
 	if err := system.Start(ctx); err != nil {
 		return err
 	}
-	producer, err := workpull.Spawn(ctx, system, "dispatcher", newDispatcher(offers, len(offers), l.book), workpull.AsReliableWorkPullingProducer(
+	d := newDispatcher(offers, len(offers), l.book)
+	d.cancels = true
+	producer, err := workpull.Spawn(ctx, system, "dispatcher", d, workpull.AsReliableWorkPullingProducer(
 		workpull.WithReliableDurableWorkQueue(queue), workpull.WithReliableDeliveryConfirmation(), workpull.WithReliableDeduplicationWindow(expiry),
 		workpull.WithReliableCredits(credits), workpull.WithReliableStoreAhead(storeAhead)))
 	if err != nil {

@@ -1,0 +1,41 @@
+package job_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/job"
+)
+
+func TestTimeoutIsReadFromText(t *testing.T) {
+	for text, want := range map[string]string{
+		"1s": "1s", " 30s\t": "30s", "90s": "1m30s", "10m": "10m", "60m": "1h", "1.5h": "1h30m", "1h0m10s": "1h0m10s", "1500ms": "1.5s", "168h": "168h",
+		"": "", "0": "", "0s": "", "30": "", "999ms": "", "-5s": "", "168h1s": "", "7d": "", "30 s": "", "30s, 1m": "", "PT30S": "", "9999999999h": "",
+	} {
+		var o job.Options
+		require.Equal(t, want != "", job.TimeoutOption().Set(&o, text), text)
+		if want == "" {
+			require.Zero(t, o, text)
+		} else {
+			require.Equal(t, want, o.Timeout.String(), text)
+		}
+	}
+}
+
+// Queues hold these bytes, so every later release must read them.
+func TestStoredFormOfOptions(t *testing.T) {
+	for stored, options := range map[string]job.Options{"": {}, `{"timeout":"1m30s"}`: {Timeout: job.Duration(90 * time.Second)}} {
+		encoded, err := options.Encode()
+		require.NoError(t, err)
+		require.Equal(t, stored, string(encoded))
+		decoded, err := job.DecodeOptions([]byte(stored))
+		require.NoError(t, err)
+		require.Equal(t, options, decoded)
+	}
+	_, err := job.Options{Timeout: 30}.Encode()
+	require.ErrorContains(t, err, "the timeout is 30ns, wanted a duration from 1s to 168h")
+	_, err = job.DecodeOptions([]byte(`{"timeout":"1s","invented":1}`))
+	require.ErrorContains(t, err, `may need a later release: json: unknown field "invented"`)
+}
