@@ -256,7 +256,7 @@ func (v *victim) judge(backend crash.Backend) {
 	for _, b := range verdict.Breaches {
 		v.t.Error(b)
 	}
-	v.t.Logf("%d jobs acknowledged, %d runs, %d of them again after a kill, %d jobs told to be confirmed, %d writers fenced, %d backups restored",
+	v.t.Logf("%d jobs acknowledged, %d runs, %d of them again after a kill, %d jobs told to be confirmed, %d canceled, %d writers fenced, %d backups restored",
 		verdict.Acknowledged, verdict.Runs, verdict.Repeated, verdict.Confirmed, verdict.Canceled, verdict.Fenced, verdict.Restored)
 	if verdict.Acknowledged == 0 || verdict.Confirmed == 0 || verdict.Fenced == 0 {
 		v.t.Error("too little happened for a verdict")
