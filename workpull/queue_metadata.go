@@ -20,7 +20,8 @@ const (
 // payload. Each message of a Load has its options, even if it is paged. They are removed with the job.
 //
 // Commit writes a result with the job's first confirmation. A later confirmation changes nothing,
-// even if the first had no result. A job that was dropped gets no result.
+// even if the first had no result. A job that was dropped gets no result. A queue that has no room
+// for a result may confirm the job without it, because confirmations make room.
 type MetadataWorkQueue interface {
 	BatchWorkQueue
 	DeduplicatingWorkQueue
