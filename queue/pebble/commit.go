@@ -29,9 +29,7 @@ type touched struct {
 	// What was noted before this commit, and what it notes.
 	wasAccepted, wasConfirmed bool
 	accept, confirm           bool
-	// dropped and confirmed describe a job that is or becomes confirmed.
-	dropped   bool
-	confirmed uint64
+	finish                    // of a job that is or becomes confirmed
 	// row is that of a completed job; stale tells that its window is over.
 	row   completed
 	stale bool
@@ -45,10 +43,12 @@ func (t *touched) finished() bool {
 // nothing is changed until then.
 type change struct {
 	*store
-	cursor uint64
-	jobs   []touched
-	byID   map[string]int
-	bytes  int // of new payloads
+	cursor  uint64
+	jobs    []touched
+	byID    map[string]int
+	bytes   int // of new payloads and options
+	options []newOptions
+	results []newResult
 }
 
 // commit carries out all of a batch or nothing. Proposed tells that the stores
@@ -84,14 +84,23 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 		if err != nil {
 			return nil, err
 		}
+		if t.knowledge == compacted || t.wasConfirmed || t.confirm {
+			continue
+		}
 		if err := c.confirm(t, now); err != nil {
 			return nil, err
+		}
+		if result, ok := batch.Result(id); ok && !t.dropped {
+			c.results = append(c.results, newResult{c.byID[id], result})
 		}
 	}
 	if c.bytes > 0 {
 		if err := s.room(uint64(c.bytes)); err != nil {
 			return nil, err
 		}
+	}
+	if err := c.fitResults(); err != nil {
+		return nil, err
 	}
 	if err := c.apply(now); err != nil {
 		return nil, err
@@ -132,7 +141,7 @@ func (c *change) look(t *touched) error {
 		return nil
 	}
 	return c.must(numberKey(tagFinish, t.sequence), func(v []byte) (err error) {
-		t.confirmed, t.dropped, err = decodeFinish(v)
+		t.finish, err = decodeFinish(v)
 		return err
 	})
 }
@@ -160,6 +169,10 @@ func (c *change) add(request workpull.StoreRequest, proposed bool) (workpull.Sto
 		c.cursor++
 		c.bytes += len(t.id) + payloadSize(payload)
 		t.knowledge, t.sequence, t.payload = fresh, c.cursor, payload
+		if options := request.Options(); options != nil {
+			c.bytes += len(options)
+			c.options = append(c.options, newOptions{c.byID[t.id], options})
+		}
 	case fresh:
 		payload = t.payload
 	case stored:
@@ -189,11 +202,8 @@ func (c *change) known(id string) (*touched, error) {
 	return t, err
 }
 
-// confirm notes that a job is done, or was given up, as its progress tells.
+// confirm notes a job's first confirmation. It reads from the progress whether the job was dropped.
 func (c *change) confirm(t *touched, now uint64) error {
-	if t.knowledge == compacted || t.wasConfirmed || t.confirm {
-		return nil
-	}
 	t.confirm, t.confirmed = true, now
 	if t.knowledge == fresh || !c.marks(t.sequence).progress.has(t.sequence) {
 		return nil
@@ -214,13 +224,15 @@ func (c *change) apply(now uint64) error {
 	b := c.db.NewBatchWithSize(c.bytes + 64*len(c.jobs) + 1024)
 	defer b.Close()
 	w := writer{batch: b, dirty: map[uint64]*marks{}}
+	c.writeOptions(&w)
+	c.writeResults(&w)
 	finished := 0
 	c.live.mu.Lock()
 	for i := range c.jobs {
 		t := &c.jobs[i]
 		if t.stale && t.knowledge == fresh {
 			w.remove(idKey(tagDone, t.id))
-			w.remove(expiryKey(t.row.at, t.row.sequence))
+			w.remove(timeKey(tagExpiry, t.row.at, t.row.sequence))
 		}
 		switch {
 		case t.knowledge == unknown || t.knowledge == compacted:
@@ -240,12 +252,21 @@ func (c *change) apply(now uint64) error {
 		c.expire(&w, c.byID, 256+2*finished, now)
 	}
 	c.writeMarks(&w)
+	raises := w.metadata && !c.hasMetadata
+	if raises {
+		w.failed(c.setFormat(b, metadataFormat))
+	}
 	if w.err != nil {
 		return c.disk.freeze("build a batch", w.err)
 	}
 	c.done.trim(2 * finished)
 	if err := c.write(b); err != nil {
 		return err
+	}
+	if raises {
+		c.log.Info("Upgraded the queue's store", "directory", c.dir, "format", metadataFormat)
+		c.hasMetadata = true
+		go c.sweep()
 	}
 	c.finished(finished)
 	return nil
@@ -272,7 +293,7 @@ func (c *change) note(w *writer, t *touched) {
 	}
 	if confirm {
 		m.confirmed.set(t.sequence, true)
-		w.set(numberKey(tagFinish, t.sequence), encodeFinish(t.confirmed, t.dropped))
+		w.set(numberKey(tagFinish, t.sequence), t.encode())
 	}
 }
 
@@ -293,6 +314,8 @@ type writer struct {
 	batch *pebble.Batch
 	dirty map[uint64]*marks
 	err   error
+	// metadata reports that the batch has options or a result.
+	metadata bool
 }
 
 func (w *writer) failed(err error) {

@@ -10,7 +10,7 @@ import (
 // complete compacts a job that is both accepted and confirmed, and
 // remembers it for the epoch and for the window.
 func (c *change) complete(w *writer, t *touched, now uint64) {
-	row := completed{sequence: t.sequence, at: now, confirmed: t.confirmed, dropped: t.dropped}
+	row := completed{sequence: t.sequence, at: now, finish: t.finish}
 	if t.knowledge == stored {
 		w.remove(idKey(tagIndex, t.id))
 		w.remove(numberKey(tagPayload, t.sequence))
@@ -20,6 +20,9 @@ func (c *change) complete(w *writer, t *touched, now uint64) {
 		m := c.span(t.sequence)
 		if m.progress.has(t.sequence) { // it may have been written many times
 			w.failed(w.batch.Delete(numberKey(tagProgress, t.sequence), nil))
+		}
+		if m.options != nil && m.options.has(t.sequence) {
+			w.remove(numberKey(tagOptions, t.sequence))
 		}
 		delete(c.live.jobs, t.digest)
 		m.present.set(t.sequence, false)
@@ -36,7 +39,7 @@ func (c *change) complete(w *writer, t *touched, now uint64) {
 // keep writes the rows of a completed job.
 func (s *store) keep(w *writer, id string, row completed) {
 	w.set(idKey(tagDone, id), row.encode())
-	w.set(expiryKey(row.at, row.sequence), []byte(id))
+	w.set(timeKey(tagExpiry, row.at, row.sequence), []byte(id))
 	s.remembers = true
 	s.due = min(s.due, row.at)
 }
@@ -138,8 +141,8 @@ func (s *store) keepCompleted(epoch workpull.QueueEpoch, window time.Duration) e
 
 // found is what is known of a completed job.
 type found struct {
-	message workpull.CompletedMessage
-	ok      bool
+	completed
+	ok bool
 }
 
 // lookUp reports whether a job is confirmed and still known. It has
@@ -154,13 +157,8 @@ func (s *store) lookUp(id string) (found, error) {
 	if err := c.look(&t); err != nil {
 		return found{}, err
 	}
-	row := t.row
-	switch {
-	case t.knowledge == stored && t.wasConfirmed:
-		row = completed{sequence: t.sequence, confirmed: t.confirmed, dropped: t.dropped}
-	case t.knowledge != compacted:
-		return found{}, nil
+	if t.knowledge == stored && t.wasConfirmed {
+		return found{completed{sequence: t.sequence, finish: t.finish}, true}, nil
 	}
-	message, err := row.message()
-	return found{message, err == nil}, err
+	return found{t.row, t.knowledge == compacted}, nil
 }

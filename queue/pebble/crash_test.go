@@ -11,7 +11,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
@@ -96,6 +95,11 @@ func TestACrashAtAnyMoment(t *testing.T) {
 			q := pebble.New(storeDir, append([]pebble.Option{pebble.WithFS(errorfs.Wrap(m.disk, m))}, small...)...)
 			epoch := loadNew(t, q)
 			l := newLedger(100+seed, 5000)
+			if l.window = seed == 1; l.window {
+				if err := q.KeepCompleted(within(t), epoch, forever); err != nil {
+					t.Fatal(err)
+				}
+			}
 			for range 120 {
 				b := l.batch()
 				m.begun.Add(1)
@@ -155,10 +159,6 @@ func stored(t *testing.T, size int) (l *ledger, dir string, epoch uint64) {
 	q := pebble.New(first, append(slices.Clone(small), pebble.WithMemory(64<<20))...)
 	defer closeQueue(t, q)
 	e := loadNew(t, q)
-	// The window is what the last row ends with: it must not be zeroes.
-	if err := q.KeepCompleted(within(t), e, time.Hour); err != nil {
-		t.Fatal(err)
-	}
 	l = newLedger(9, size)
 	for n := range 60 {
 		l.onlyStores = n == 59
@@ -172,8 +172,7 @@ func stored(t *testing.T, size int) (l *ledger, dir string, epoch uint64) {
 	return l, dir, e.Value()
 }
 
-// newestLog is the log that was written last, and its content up to where
-// nothing but zeroes follows.
+// newestLog is the log that was written last, and its content.
 func newestLog(t *testing.T, dir string) (name string, content []byte) {
 	t.Helper()
 	logs, err := filepath.Glob(filepath.Join(dir, "*.log"))
@@ -186,7 +185,7 @@ func newestLog(t *testing.T, dir string) (name string, content []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return name, bytes.TrimRight(content, "\x00")
+	return name, content
 }
 
 // TestATornTailOfTheLog: what a crash wrote half of, or left as garbage at the

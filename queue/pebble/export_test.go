@@ -19,6 +19,9 @@ func WithClock(now func() time.Time) Option { return func(s *settings) { s.now =
 // WithPatience sets how long a Close waits.
 func WithPatience(d time.Duration) Option { return func(s *settings) { s.patience = d } }
 
+// WithSweeps sets how often expired results are removed.
+func WithSweeps(interval time.Duration) Option { return func(s *settings) { s.sweeps = interval } }
+
 // WithPage sets how much of the payloads a Load returns, in bytes.
 func WithPage(bytes int) Option { return func(s *settings) { s.page = bytes } }
 
@@ -37,6 +40,15 @@ func Rows(q *Queue, tag byte) (n int, err error) {
 	err = q.store.each(tag, nil, func([]byte, []byte) (bool, error) {
 		n++
 		return true, nil
+	})
+	return n, err
+}
+
+// Format reads the format number of the queue's open store from its row.
+func Format(q *Queue) (n uint64, err error) {
+	err = q.store.must(keyFormat, func(v []byte) (err error) {
+		n, err = decodeSequence(v)
+		return err
 	})
 	return n, err
 }

@@ -19,8 +19,12 @@ type format struct {
 	steps map[uint64]upgrade
 }
 
-// current is the format of layout.go. It is the first.
+// current is the format of a new store. It is the first.
 var current = format{number: 1}
+
+// metadataFormat is the format of a store that has had options or a result. The commit that writes
+// the first of them raises the number, so that a downgrade is possible until then.
+const metadataFormat = 2
 
 // upgrade takes the store step by step to the current format. A crash between
 // two steps leaves one or the other. A format of the future is refused, for what
@@ -38,10 +42,11 @@ func (s *store) upgrade() error {
 	if !found {
 		return s.begin()
 	}
-	for have != s.format.number {
+	newest := max(s.format.number, metadataFormat)
+	for have < s.format.number || have > newest {
 		step := s.format.steps[have]
-		if have > s.format.number || step == nil {
-			return fmt.Errorf("%w: got %d, wanted %d", ErrFormat, have, s.format.number)
+		if have > newest || step == nil {
+			return fmt.Errorf("%w: got %d, wanted %d to %d", ErrFormat, have, s.format.number, newest)
 		}
 		b := s.db.NewBatch()
 		if err := step(s.db, b); err != nil {
@@ -58,6 +63,7 @@ func (s *store) upgrade() error {
 		hit("after-upgrade")
 		s.log.Info("Upgraded the queue's store", "directory", s.dir, "format", have)
 	}
+	s.hasMetadata = have >= metadataFormat
 	return nil
 }
 
@@ -75,6 +81,7 @@ func (s *store) begin() error {
 	if !empty {
 		return fmt.Errorf("%w: got a store without a format number, wanted %d", ErrFormat, s.format.number)
 	}
+	s.hasMetadata = s.format.number >= metadataFormat
 	b := s.db.NewBatch()
 	defer b.Close()
 	if err := s.setFormat(b, s.format.number); err != nil {

@@ -42,6 +42,7 @@ func (s *store) makeRoom() {
 		return
 	}
 	g.next = now.Add(givesBack)
+	s.expireResults()
 	if g.untold*toldShare > len(s.live.jobs) {
 		if err := s.tellGaps(); err != nil {
 			s.log.Error(err, "Cannot free the disk space of finished jobs", "directory", s.dir)
@@ -60,10 +61,24 @@ func (s *store) makeRoom() {
 		g.unmerged -= g.merging
 	default:
 	}
-	if g.merge == nil && g.unmerged > len(s.live.jobs) {
+	if g.merge == nil && g.unmerged > len(s.live.jobs) && !s.mostlyResults() {
 		g.merging = g.unmerged
 		s.beginMerge()
 	}
+}
+
+// mostlyResults reports whether results take more than half of the tables. A merge would then
+// copy more than it frees, and its copy would take the room of new results.
+func (s *store) mostlyResults() bool {
+	if !s.hasMetadata {
+		return false
+	}
+	results, err := s.db.EstimateDiskUsage([]byte{tagResult}, after(tagResult))
+	if err != nil {
+		return false
+	}
+	all, err := s.db.EstimateDiskUsage([]byte{0}, []byte{0xff})
+	return err == nil && results > all/2
 }
 
 // tellGaps has Pebble write to a table which sequences have no jobs any more.
@@ -73,6 +88,9 @@ func (s *store) tellGaps() error {
 	w := writer{batch: b}
 	for _, gap := range s.largestGaps() {
 		w.failed(b.DeleteRange(numberKey(tagPayload, gap.from), numberKey(tagPayload, gap.to), nil))
+		if s.hasMetadata {
+			w.failed(b.DeleteRange(numberKey(tagOptions, gap.from), numberKey(tagOptions, gap.to), nil))
+		}
 	}
 	if len(s.live.jobs) == 0 {
 		w.failed(b.DeleteRange([]byte{tagIndex}, after(tagIndex), nil))

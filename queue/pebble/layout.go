@@ -8,7 +8,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// Keys of the store, format 1. All rows but those of 'm', 'b' and 'g' are
+// Keys of the store. All rows but those of 'm', 'b' and 'g' are
 // written once and then removed: that is what allows SingleDelete, with which a
 // job that is stored and done within one memtable leaves nothing in a table.
 //
@@ -22,6 +22,11 @@ import (
 //	d + MessageID            sequence and times of a job that is completed
 //	c + time + sequence      its MessageID, in order of expiry
 //
+// Format 2 adds these rows, a set of marks, and a result's expiry at the end of 'f' and 'd':
+//
+//	o + sequence             options of a job that is not compacted
+//	r + expiry + sequence    a result
+//
 // A job that is stored, accepted and confirmed costs four rows and its share of
 // the marks. Sequences and times are big endian in keys, so that they ascend.
 const (
@@ -33,6 +38,8 @@ const (
 	tagProgress = 'g'
 	tagDone     = 'd'
 	tagExpiry   = 'c'
+	tagOptions  = 'o'
+	tagResult   = 'r'
 )
 
 var (
@@ -48,8 +55,8 @@ func numberKey(tag byte, n uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(make([]byte, 0, 9), tag), n)
 }
 
-func expiryKey(at, sequence uint64) []byte {
-	k := append(make([]byte, 0, 17), tagExpiry)
+func timeKey(tag byte, at, sequence uint64) []byte {
+	k := append(make([]byte, 0, 17), tag)
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(k, at), sequence)
 }
 
@@ -80,21 +87,19 @@ func decodeHeader(b []byte) (header, error) {
 // completed is the row of a job that is both accepted and confirmed.
 type completed struct {
 	sequence uint64
-	// at is when it became both, from which its window runs; confirmed is when
-	// it was confirmed.
-	at, confirmed uint64
-	dropped       bool
+	at       uint64 // when it became both, from which its window runs
+	finish
 }
 
 func (c completed) encode() []byte {
 	b := binary.AppendUvarint(nil, c.sequence)
 	b = binary.AppendUvarint(b, c.at)
-	return append(b, encodeFinish(c.confirmed, c.dropped)...)
+	return append(b, c.finish.encode()...)
 }
 
 func decodeCompleted(b []byte) (completed, error) {
 	r := reader{b: b}
-	c := completed{sequence: r.number(), at: r.number(), confirmed: r.number(), dropped: r.number() != 0}
+	c := completed{sequence: r.number(), at: r.number(), finish: r.finish()}
 	return c, r.end("completed job")
 }
 
@@ -102,18 +107,28 @@ func (c completed) message() (workpull.CompletedMessage, error) {
 	return workpull.NewCompletedMessage(c.sequence, time.Unix(0, int64(c.confirmed)).UTC(), c.dropped)
 }
 
-func encodeFinish(at uint64, dropped bool) []byte {
-	b := binary.AppendUvarint(nil, at)
-	if dropped {
-		return append(b, 1)
-	}
-	return append(b, 0)
+// finish describes a job's first confirmation.
+type finish struct {
+	confirmed uint64 // when
+	expires   uint64 // when its result expires; zero without a result
+	dropped   bool
 }
 
-func decodeFinish(b []byte) (at uint64, dropped bool, err error) {
+func (f finish) encode() []byte {
+	b := append(binary.AppendUvarint(nil, f.confirmed), 0)
+	if f.dropped {
+		b[len(b)-1] = 1
+	}
+	if f.expires != 0 {
+		b = binary.AppendUvarint(b, f.expires)
+	}
+	return b
+}
+
+func decodeFinish(b []byte) (finish, error) {
 	r := reader{b: b}
-	at, dropped = r.number(), r.number() != 0
-	return at, dropped, r.end("confirmed job")
+	f := r.finish()
+	return f, r.end("confirmed job")
 }
 
 func decodeSequence(b []byte) (uint64, error) {
@@ -153,6 +168,15 @@ func (r *reader) number() uint64 {
 	}
 	r.b = r.b[used:]
 	return n
+}
+
+// finish reads the rest of the row.
+func (r *reader) finish() finish {
+	f := finish{confirmed: r.number(), dropped: r.number() != 0}
+	if len(r.b) > 0 {
+		f.expires = r.number()
+	}
+	return f
 }
 
 // end says whether the row was whole, and over.

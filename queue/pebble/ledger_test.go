@@ -7,8 +7,11 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/queue/pebble"
@@ -36,6 +39,8 @@ type ledger struct {
 	size   int // of payloads
 	// onlyStores leaves out the marks.
 	onlyStores bool
+	// window reports that the queue keeps completed jobs.
+	window bool
 }
 
 func newLedger(seed uint64, size int) *ledger {
@@ -68,6 +73,9 @@ func (l *ledger) batch() workpull.WorkBatch {
 		if err != nil {
 			panic(err)
 		}
+		if request, err = request.WithOptions(optionsFor(id)); err != nil {
+			panic(err)
+		}
 		stores = append(stores, request)
 		then.cursor++
 		then.jobs[id] = noted{sequence: then.cursor}
@@ -97,7 +105,27 @@ func (l *ledger) batch() workpull.WorkBatch {
 		}
 	}
 	l.states = append(l.states, then)
-	return workpull.NewWorkBatch(stores, accepts, confirms)
+	results := map[string][]byte{}
+	for _, id := range confirms {
+		results[id] = resultFor(id)
+	}
+	return withResults(workpull.NewWorkBatch(stores, accepts, confirms), forever, results)
+}
+
+// optionsFor returns the options of a ledger's job. Two jobs in five have options.
+func optionsFor(id string) []byte {
+	if !strings.ContainsAny(id[len(id)-1:], "4589") {
+		return nil
+	}
+	return []byte("options of " + id)
+}
+
+// resultFor returns the result of a ledger's job. Half of the jobs have one.
+func resultFor(id string) []byte {
+	if id[len(id)-1] < '5' {
+		return nil
+	}
+	return []byte("result of " + id)
 }
 
 // done is how many batches were made.
@@ -117,7 +145,7 @@ func (l *ledger) matches(n int, state workpull.WorkQueueState) bool {
 	}
 	for _, m := range state.Messages() {
 		j, ok := want.jobs[m.MessageID()]
-		if !ok || j.confirmed || j.accepted != m.Accepted() || j.sequence != m.Sequence() {
+		if !ok || j.confirmed || j.accepted != m.Accepted() || j.sequence != m.Sequence() || !slices.Equal(m.Options(), optionsFor(m.MessageID())) {
 			return false
 		}
 	}
@@ -125,7 +153,8 @@ func (l *ledger) matches(n int, state workpull.WorkQueueState) bool {
 }
 
 // check finds which of the states from..to the queue is in, and that it is whole:
-// all payloads are there, and jobs that are confirmed and not accepted are known.
+// all payloads, options and results are there, and jobs that are confirmed and not
+// accepted are known.
 func (l *ledger) check(t *testing.T, q *pebble.Queue, from, to int, afterEpoch uint64) {
 	t.Helper()
 	ctx := within(t)
@@ -156,6 +185,36 @@ func (l *ledger) check(t *testing.T, q *pebble.Queue, from, to int, afterEpoch u
 		if want := payloadFor(id, l.size); result.Payload().TypeURL() != want.TypeURL() || !slices.Equal(result.Payload().Value(), want.Value()) {
 			t.Fatalf("payload of %s is another", id)
 		}
+	}
+	l.checkMetadata(t, q, l.states[n])
+}
+
+// checkMetadata checks that exactly the confirmed jobs have their results, and that a store with
+// options or results has format 2. Without a window, a compacted job's result is only a row.
+func (l *ledger) checkMetadata(t *testing.T, q *pebble.Queue, state held) {
+	t.Helper()
+	options, results := 0, 0
+	for n := range state.cursor {
+		id := fmt.Sprintf("job %d", n+1)
+		j, live := state.jobs[id]
+		var want []byte
+		if !live || j.confirmed {
+			want = resultFor(id)
+		}
+		if want != nil {
+			results++
+		}
+		if live && optionsFor(id) != nil {
+			options++
+		}
+		if live || l.window {
+			requireResult(t, q, id, want)
+		}
+	}
+	require.Equal(t, options, rowsOf(t, q, 'o'), "rows of options")
+	require.Equal(t, results, rowsOf(t, q, 'r'), "rows of results")
+	if options+results > 0 {
+		requireFormat(t, q, 2)
 	}
 }
 
@@ -206,6 +265,7 @@ func refused(t *testing.T, q *pebble.Queue, epoch workpull.QueueEpoch, want erro
 		"payloads": func() error { _, err := q.Payloads(ctx, epoch, []string{"refused"}); return err },
 		"progress": func() error { return q.SaveProgress(ctx, epoch, []workpull.JobProgress{progress}) },
 		"window":   func() error { return q.KeepCompleted(ctx, epoch, time.Hour) },
+		"result":   func() error { _, _, err := q.Result(ctx, "refused"); return err },
 		"look up":  func() error { _, _, err := q.Completed(ctx, "refused"); return err },
 	} {
 		if err := do(); !errors.Is(err, want) {

@@ -44,6 +44,9 @@ func (s *store) load(ctx context.Context, owner *workpull.QueueEpoch) (loaded, e
 	if err := s.addProgress(messages); err != nil {
 		return loaded{}, err
 	}
+	if err := s.addOptions(messages); err != nil {
+		return loaded{}, err
+	}
 	var l loaded
 	if l.state, err = workpull.NewWorkQueueState(s.cursor, messages); err != nil {
 		return loaded{}, err
@@ -160,7 +163,26 @@ func (s *store) messages(jobs []indexed) ([]workpull.UnconfirmedMessage, error) 
 
 // addProgress adds what is kept of the jobs' attempts.
 func (s *store) addProgress(messages []workpull.UnconfirmedMessage) error {
-	return s.each(tagProgress, nil, func(key, value []byte) (bool, error) {
+	return s.attach(tagProgress, messages, func(m workpull.UnconfirmedMessage, value []byte) (workpull.UnconfirmedMessage, error) {
+		progress, err := workpull.DecodeJobProgress(m.MessageID(), value)
+		if err != nil {
+			return m, err
+		}
+		return m.WithProgress(progress)
+	})
+}
+
+// addOptions adds the jobs' options.
+func (s *store) addOptions(messages []workpull.UnconfirmedMessage) error {
+	if !s.hasMetadata {
+		return nil
+	}
+	return s.attach(tagOptions, messages, workpull.UnconfirmedMessage.WithOptions)
+}
+
+// attach adds each row of a tag to the message with its sequence.
+func (s *store) attach(tag byte, messages []workpull.UnconfirmedMessage, with func(workpull.UnconfirmedMessage, []byte) (workpull.UnconfirmedMessage, error)) error {
+	return s.each(tag, nil, func(key, value []byte) (bool, error) {
 		sequence, err := number(key)
 		if err != nil {
 			return false, err
@@ -171,12 +193,10 @@ func (s *store) addProgress(messages []workpull.UnconfirmedMessage) error {
 		if !found {
 			return true, nil // it is confirmed and not accepted
 		}
-		progress, err := workpull.DecodeJobProgress(messages[i].MessageID(), value)
-		if err != nil {
+		if messages[i], err = with(messages[i], value); err != nil {
 			return false, fmt.Errorf("%w: %w", ErrCorrupt, err)
 		}
-		messages[i], err = messages[i].WithProgress(progress)
-		return true, err
+		return true, nil
 	})
 }
 

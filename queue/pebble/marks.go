@@ -30,6 +30,8 @@ func (s *bitset) set(sequence uint64, on bool) {
 // twice.
 type marks struct {
 	accepted, confirmed, progress bitset
+	// options marks the jobs that have options. It is nil until the span has such a job.
+	options *bitset
 	// live is how many jobs of the span are not compacted. It is known only
 	// where all of them were stored, or loaded, since the store was opened.
 	live  int
@@ -38,13 +40,18 @@ type marks struct {
 	present bitset
 }
 
-func (m *marks) sets() [3]*bitset { return [3]*bitset{&m.accepted, &m.confirmed, &m.progress} }
+func (m *marks) sets() [4]*bitset {
+	return [4]*bitset{&m.accepted, &m.confirmed, &m.progress, m.options}
+}
+
+// optionsMask is the bit of the options in the first byte of a row. It is the highest.
+const optionsMask = 1 << 3
 
 // encode leaves out the sets that are empty.
 func (m *marks) encode() []byte {
 	b := make([]byte, 1, 1+3*span/8)
 	for i, set := range m.sets() {
-		if *set == (bitset{}) {
+		if set == nil || *set == (bitset{}) {
 			continue
 		}
 		b[0] |= 1 << i
@@ -57,10 +64,13 @@ func (m *marks) encode() []byte {
 
 func decodeMarks(b []byte) (*marks, error) {
 	m := &marks{}
-	if len(b) == 0 || len(b) != 1+bits.OnesCount8(b[0])*span/8 || b[0] > 7 {
+	if len(b) == 0 || len(b) != 1+bits.OnesCount8(b[0])*span/8 || b[0] >= 2*optionsMask {
 		return nil, fmt.Errorf("row of marks of %d bytes: %w", len(b), ErrCorrupt)
 	}
 	mask, b := b[0], b[1:]
+	if mask&optionsMask != 0 {
+		m.options = new(bitset)
+	}
 	for i, set := range m.sets() {
 		if mask&(1<<i) == 0 {
 			continue

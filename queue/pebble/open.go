@@ -69,6 +69,9 @@ func (s *store) open() (err error) {
 		return err
 	}
 	s.opened.Store(true)
+	if s.hasMetadata {
+		go s.sweep()
+	}
 	return nil
 }
 

@@ -25,6 +25,7 @@ type settings struct {
 	now      func() time.Time
 	format   *format
 	patience time.Duration
+	sweeps   time.Duration
 }
 
 // Defaults of the options.
@@ -84,6 +85,9 @@ func (s settings) complete() settings {
 	}
 	if s.patience == 0 {
 		s.patience = closePatience
+	}
+	if s.sweeps == 0 {
+		s.sweeps = sweepInterval
 	}
 	return s
 }

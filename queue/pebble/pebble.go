@@ -78,6 +78,7 @@ var _ interface {
 	workpull.AttemptWorkQueue
 	workpull.DeduplicatingWorkQueue
 	workpull.ConditionalWorkQueue
+	workpull.MetadataWorkQueue
 } = (*Queue)(nil)
 
 // New returns a writer of the store in that directory, and opens nothing. The

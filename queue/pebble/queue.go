@@ -143,5 +143,31 @@ func (q *Queue) KeepCompleted(ctx context.Context, epoch workpull.QueueEpoch, wi
 // in progress, so its answer is on the disk.
 func (q *Queue) Completed(ctx context.Context, messageID string) (workpull.CompletedMessage, bool, error) {
 	f, err := do(ctx, q, "look up a job in", func(s *store) (found, error) { return s.lookUp(messageID) })
-	return f.message, f.ok, err
+	if err != nil || !f.ok {
+		return workpull.CompletedMessage{}, false, err
+	}
+	message, err := f.message()
+	return message, err == nil, err
+}
+
+// CheckMetadata implements workpull.MetadataWorkQueue. It always returns nil. The first commit
+// that writes options or a result raises the store to format 2, which v0.2.0 and older refuse.
+func (q *Queue) CheckMetadata() error { return nil }
+
+// Result implements workpull.MetadataWorkQueue. It waits for the commit in progress, as Completed
+// does. A job that was confirmed with less than three quarters of the reserve free has no result.
+func (q *Queue) Result(ctx context.Context, messageID string) ([]byte, bool, error) {
+	s, err := q.use(ctx)
+	var f found
+	if err == nil {
+		f, err = inTurn(ctx, s, func() (found, error) { return s.lookUp(messageID) })
+	}
+	var value []byte
+	if err == nil && f.ok && f.expires > nanos(s.now()) {
+		value, err = read(ctx, s, func() ([]byte, error) { return s.result(f.completed) })
+	}
+	if err != nil {
+		return nil, false, fmt.Errorf("read a result from queue in %s: %w", q.dir, err)
+	}
+	return value, value != nil, nil
 }

@@ -52,8 +52,11 @@ type store struct {
 	// the first of them expires at the earliest.
 	remembers bool
 	due       uint64
-	free      free
-	giveBack  giveBack
+	// hasMetadata reports that the store has metadataFormat.
+	hasMetadata bool
+	free        free
+	giveBack    giveBack
+	lost        lostResults
 }
 
 func newStore(at place, with settings) *store {

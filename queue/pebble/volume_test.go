@@ -104,6 +104,7 @@ func (f *onVolume) Preallocate(offset, length int64) error {
 // it is full new jobs are refused, those that are stored are confirmed, and that makes
 // room, though some jobs stay.
 func TestAVolumeThatFillsUp(t *testing.T) {
+	t.Parallel() // it may wait for mergePause
 	const jobBytes = 20_000
 	disk := newVolume(64 << 20)
 	q := pebble.New(storeDir, pebble.WithFS(disk))
