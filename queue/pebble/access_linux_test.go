@@ -69,7 +69,7 @@ func TestChildOfAnotherUser(t *testing.T) {
 	umask, err := strconv.Atoi(order[1])
 	require.NoError(t, err)
 	syscall.Umask(umask)
-	q := pebble.New(dir, append(small, sampleDay)...)
+	q := pebble.New(dir, append(small, firstSample().clock())...)
 	defer closeQueue(t, q)
 	if _, err = pebble.FinishRestore(dir); err == nil { // as a producer starts
 		_, _, err = q.Load(within(t))
@@ -109,7 +109,7 @@ func requireShared(t *testing.T, dir string) {
 // ofFirstRelease puts a queue in dir with the owner and the modes that the first release gave it.
 func ofFirstRelease(t *testing.T, dir string) {
 	t.Helper()
-	require.NoError(t, os.CopyFS(dir, os.DirFS(firstRelease(t))))
+	require.NoError(t, os.CopyFS(dir, os.DirFS(firstSample().unpack(t))))
 	require.NoError(t, filepath.Walk(dir, func(path string, info fs.FileInfo, err error) error {
 		mode := fs.FileMode(0o644)
 		if info.IsDir() {
@@ -139,9 +139,9 @@ func TestAnotherUserOfTheGroupTakesOver(t *testing.T) {
 		as(t, firstUser, 0o022, "open", dir)
 		requireShared(t, dir)
 		as(t, secondUser, 0o022, "open", dir)
-		q := pebble.New(dir, sampleDay)
+		q := pebble.New(dir, firstSample().clock())
 		defer closeQueue(t, q)
-		requireSample(t, q, 4)
+		firstSample().load(t, q, 4)
 	})
 }
 

@@ -12,94 +12,164 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/queue/pebble"
+	"github.com/workpull/operator/workpull"
 )
 
-// sampleDay is a time at which the sample of the first release still knows its finished jobs.
-var sampleDay = pebble.WithClock(func() time.Time { return time.Date(2026, 12, 19, 0, 0, 0, 0, time.UTC) })
+// sample is a queue that a release wrote. Do not write its file again.
+type sample struct {
+	file string
+	// day is a time at which the queue still knows its ended jobs.
+	day    time.Time
+	cursor uint64
+	// jobs are the unfinished jobs, as describe prints them.
+	jobs []string
+	// done and dropped have the sequences of the ended jobs, by MessageID.
+	done, dropped map[string]uint64
+}
 
-// firstRelease unpacks a queue that the first release wrote. It has ten waiting jobs, two dead
-// letters, and five finished jobs that are known for a week.
-func firstRelease(t *testing.T) string {
+var doneInSamples = map[string]uint64{"done-1": 1, "done-2": 2, "done-3": 3, "done-4": 4, "done-5": 5}
+
+// tenant is the encoded header of the samples' jobs.
+const tenant = "\x1a\x0c\n\x06tenant\x12\x02é"
+
+// firstSample has ten waiting jobs, two dead jobs and five done jobs.
+func firstSample() *sample {
+	s := &sample{file: "format-1.tar.gz", day: time.Date(2026, 12, 19, 0, 0, 0, 0, time.UTC), cursor: 17, done: doneInSamples}
+	const refused = "the mail server refused it"
+	for i := range 2 {
+		s.add(6+i, fmt.Sprint("dead-", 1+i), "fail", "\x12!application/x-www-form-urlencoded", fmt.Sprintf("dead, attempt 3, %q", []string{refused, refused}))
+	}
+	for i := range 10 {
+		s.add(8+i, fmt.Sprint("waiting-", 1+i), fmt.Sprint("body of ", 1+i), "\x12\ntext/plain"+tenant, "")
+	}
+	return s
+}
+
+// secondSample also has a snoozed job, a canceled job and a dropped job.
+func secondSample() *sample {
+	s := &sample{
+		file: "pebble-e271c26.tar.gz", day: time.Date(2026, 12, 27, 0, 0, 0, 0, time.UTC), cursor: 20,
+		done: doneInSamples, dropped: map[string]uint64{"dead-3": 8, "waiting-11": 20},
+	}
+	const (
+		refused = "exit code 1: the mail server refused it"
+		rest    = "\x12\ntext/plain" + tenant + "\x22\x3700-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
+	)
+	for i := range 2 {
+		s.add(6+i, fmt.Sprint("dead-", 1+i), "fail", rest, fmt.Sprintf("dead, attempt 3, %q", []string{refused, refused}))
+	}
+	s.add(9, "snoozed-1", "snooze", rest, "snoozed until 2026-12-27T15:21:34Z, attempt 1, []")
+	for i := range 10 {
+		s.add(10+i, fmt.Sprint("waiting-", 1+i), fmt.Sprint("body of ", 1+i), rest, "")
+	}
+	return s
+}
+
+// add adds an accepted job without options. Rest is the encoded job after its body.
+func (s *sample) add(sequence int, id, body, rest, progress string) {
+	value := fmt.Sprintf("\n%c%s%s", len(body), body, rest)
+	s.jobs = append(s.jobs, fmt.Sprintf(`%d %s true type.googleapis.com/workpull.job.v1.Job %q "" %s`, sequence, id, value, progress))
+}
+
+func describe(m workpull.UnconfirmedMessage) string {
+	text := fmt.Sprintf("%d %s %t %s %q %q ", m.Sequence(), m.MessageID(), m.Accepted(), m.Payload().TypeURL(), m.Payload().Value(), m.Options())
+	p, ok := m.Progress()
+	if !ok {
+		return text
+	}
+	if p.Snoozed() {
+		text += "snoozed until " + p.RetryAt().Format(time.RFC3339)
+	}
+	var reasons []string
+	for _, f := range p.Failures() {
+		reasons = append(reasons, f.Reason)
+	}
+	return fmt.Sprintf("%s%s, attempt %d, %q", text, p.Fate(), p.Counts().Attempt, reasons)
+}
+
+func (s *sample) clock() pebble.Option { return pebble.WithClock(func() time.Time { return s.day }) }
+
+// unpack returns the directory of a new copy.
+func (s *sample) unpack(t *testing.T) string {
 	t.Helper()
 	parent := t.TempDir()
-	out, err := exec.CommandContext(t.Context(), "tar", "-xzf", "testdata/format-1.tar.gz", "-C", parent).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), "tar", "-xzf", filepath.Join("testdata", s.file), "-C", parent).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	return filepath.Join(parent, "queue")
 }
 
-func requireSample(t *testing.T, q *pebble.Queue, wantEpoch int) {
+// load checks that the queue has the whole sample, and returns the new epoch.
+func (s *sample) load(t *testing.T, q *pebble.Queue, wantEpoch int) workpull.QueueEpoch {
 	t.Helper()
 	state, epoch, err := q.Load(within(t))
 	require.NoError(t, err)
 	require.EqualValues(t, wantEpoch, epoch.Value())
-	require.EqualValues(t, 17, state.Cursor())
-
-	var got, want []string
+	require.Equal(t, s.cursor, state.Cursor())
+	var jobs []string
 	for _, m := range state.Messages() {
-		p, _ := m.Progress()
-		var reasons []string
-		for _, f := range p.Failures() {
-			reasons = append(reasons, f.Reason)
+		jobs = append(jobs, describe(m))
+	}
+	require.Equal(t, s.jobs, jobs)
+	for dropped, ended := range map[bool]map[string]uint64{false: s.done, true: s.dropped} {
+		for id, sequence := range ended {
+			m, known, err := q.Completed(within(t), id)
+			require.NoError(t, err)
+			require.True(t, known, id)
+			require.Equal(t, sequence, m.Sequence(), id)
+			require.Equal(t, dropped, m.Dropped(), id)
+			requireResult(t, q, id, nil)
 		}
-		got = append(got, fmt.Sprintf("%d %s %t %q %s%q", m.Sequence(), m.MessageID(), m.Accepted(), m.Payload().Value(), p.Fate(), reasons))
 	}
-	const refused = "the mail server refused it"
-	for i := range 2 {
-		const value = "\n\x04fail\x12!application/x-www-form-urlencoded"
-		want = append(want, fmt.Sprintf("%d dead-%d true %q dead%q", 6+i, 1+i, value, []string{refused, refused}))
-	}
-	for i := range 10 {
-		body := fmt.Sprint("body of ", 1+i)
-		value := fmt.Sprintf("\n%c%s\x12\ntext/plain\x1a\x0c\n\x06tenant\x12\x02é", len(body), body)
-		want = append(want, fmt.Sprintf("%d waiting-%d true %q []", 8+i, 1+i, value))
-	}
-	require.Equal(t, want, got)
+	return epoch
+}
 
-	for i := range 5 {
-		id := fmt.Sprint("done-", 1+i)
-		m, known, err := q.Completed(within(t), id)
-		require.NoError(t, err)
-		require.True(t, known, id)
-		require.EqualValues(t, 1+i, m.Sequence(), id)
-		require.False(t, m.Dropped(), id)
+func TestStoresOfReleases(t *testing.T) {
+	for release, s := range map[string]*sample{"v0.1.0": firstSample(), "v0.2.0": secondSample()} {
+		t.Run(release, func(t *testing.T) {
+			dir := s.unpack(t)
+			q := pebble.New(dir, s.clock())
+			defer func() { closeQueue(t, q) }()
+			epoch := s.load(t, q, 2)
+			requireFormat(t, q, 1)
+
+			var archive bytes.Buffer
+			_, err := maintain(t, dir).Backup(&archive, "default/sample", checkpointOf(t, q))
+			require.NoError(t, err)
+			s.restore(t, archive.Bytes())
+
+			commit(t, q, epoch, storing(t, "ends", "options"), confirming("ends", []byte("result"), time.Hour), storing(t, "waits", "options"))
+			closeQueue(t, q)
+			q = pebble.New(dir, s.clock())
+			s.cursor += 2
+			s.jobs = append(s.jobs, fmt.Sprintf(`%d waits true type.test/waits %q "options" `, s.cursor, payloadFor("waits", 10).Value()))
+			s.load(t, q, 3)
+			requireResult(t, q, "ends", []byte("result"))
+			requireFormat(t, q, 2)
+		})
 	}
 }
 
-func TestStoreOfTheFirstRelease(t *testing.T) {
-	q := pebble.New(firstRelease(t), sampleDay)
-	defer closeQueue(t, q)
-	requireSample(t, q, 2)
-
-	t.Run("survives a backup and a restore", func(t *testing.T) {
-		dir := firstRelease(t)
-		original := pebble.New(dir, sampleDay)
-		defer closeQueue(t, original)
-		_, _, err := original.Load(within(t))
-		require.NoError(t, err)
-		var archive bytes.Buffer
-		_, err = maintain(t, dir).Backup(&archive, "default/sample", checkpointOf(t, original))
-		require.NoError(t, err)
-
-		dir = filepath.Join(t.TempDir(), "queue")
-		require.Equal(t, 12, stage(t, dir, archive.Bytes(), sampleDay).Jobs)
-		require.True(t, finish(t, dir))
-		restored := pebble.New(dir, sampleDay)
-		defer closeQueue(t, restored)
-		requireSample(t, restored, 1)
-	})
+// restore checks that an archive restores to the whole sample, in format 1.
+func (s *sample) restore(t *testing.T, archive []byte) pebble.BackupInfo {
+	t.Helper()
+	dir := filepath.Join(t.TempDir(), "queue")
+	info := stage(t, dir, archive, s.clock())
+	require.Len(t, s.jobs, info.Jobs)
+	require.True(t, finish(t, dir))
+	restored := pebble.New(dir, s.clock())
+	defer closeQueue(t, restored)
+	s.load(t, restored, 1)
+	requireFormat(t, restored, 1)
+	return info
 }
 
-// Users keep backups across upgrades. The file is a backup of the sample above, in version 1 of the
+// Users keep backups across upgrades. The file is a backup of the first sample, in version 1 of the
 // archive. Do not write it again: add a file for each new version.
 func TestBackupArchiveOfVersion1(t *testing.T) {
 	archive, err := os.ReadFile("testdata/backup-1.tar.gz")
 	require.NoError(t, err)
-	dir := filepath.Join(t.TempDir(), "queue")
-	info := stage(t, dir, archive, sampleDay)
+	s := firstSample()
+	info := s.restore(t, archive)
 	require.Equal(t, "default/sample", info.Source)
 	require.Equal(t, "2026-12-19T00:00:00Z", info.Created.Format(time.RFC3339))
-	require.True(t, finish(t, dir))
-	restored := pebble.New(dir, sampleDay)
-	defer closeQueue(t, restored)
-	requireSample(t, restored, 1)
 }
