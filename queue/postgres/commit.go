@@ -22,11 +22,6 @@ const (
 	stateCompleted       = stateAccepted | stateConfirmed
 )
 
-// statementBytes is how many bytes of jobs go into one statement: the server
-// holds several copies of it, and takes no more than a GiB. What is more goes in
-// several, all in one transaction.
-const statementBytes = 32 << 20
-
 // keyOf is what a job is found by: its MessageID, where that is short, else the
 // SHA-512 of it, which no MessageID that is its own key is as long as. That two
 // long MessageIDs have the same one is taken for impossible.
@@ -36,81 +31,6 @@ func keyOf(messageID string) (key, id []byte) {
 	}
 	digest := sha512.Sum512([]byte(messageID))
 	return digest[:], []byte(messageID)
-}
-
-// statement is what one call of commit_1 does.
-type statement struct {
-	keys, ids, types, payloads [][]byte
-	marked                     [][]byte
-	bits                       []int16
-	named                      []string // the MessageIDs of keys, then those of marked
-}
-
-// newStatement has no nil in it, which would be NULL.
-func newStatement() *statement {
-	return &statement{keys: [][]byte{}, ids: [][]byte{}, types: [][]byte{}, payloads: [][]byte{}, marked: [][]byte{}, bits: []int16{}}
-}
-
-// planned is a batch as statements, and how to tell its results.
-type planned struct {
-	statements []*statement
-	stores     []workpull.StoreRequest
-	// place is where each store is among the distinct ones, and first which
-	// store that is.
-	place []int
-	first []int
-}
-
-// plan lays a batch out: no MessageID comes twice in a part of it.
-func plan(batch workpull.WorkBatch) (*planned, error) {
-	p := &planned{stores: batch.Stores()}
-	s := newStatement()
-	p.statements = []*statement{s}
-	size := 0
-	places := make(map[string]int, len(p.stores))
-	p.place = make([]int, len(p.stores))
-	for i, r := range p.stores {
-		id, payload := r.MessageID(), r.Payload()
-		if id == "" || payload.TypeURL() == "" { // the zero request
-			return nil, fmt.Errorf("request without a MessageID or payload: %w", workpull.ErrQueueConflict)
-		}
-		place, twice := places[id]
-		if !twice {
-			place = len(p.first)
-			places[id] = place
-			p.first = append(p.first, i)
-			if size += len(id) + len(payload.TypeURL()) + payload.Size(); size > statementBytes && len(s.keys) > 0 {
-				s = newStatement()
-				p.statements = append(p.statements, s)
-				size = len(id) + payload.Size()
-			}
-			s.store(id, payload)
-		}
-		p.place[i] = place
-	}
-	marks := map[string]int{}
-	mark := func(ids []string, bit int16) {
-		for _, id := range ids {
-			at, twice := marks[id]
-			if !twice {
-				at = len(s.marked)
-				marks[id] = at
-				key, _ := keyOf(id)
-				s.marked, s.bits, s.named = append(s.marked, key), append(s.bits, 0), append(s.named, id)
-			}
-			s.bits[at] |= bit
-		}
-	}
-	mark(batch.Accepts(), stateAccepted)
-	mark(batch.Confirms(), stateConfirmed)
-	return p, nil
-}
-
-func (s *statement) store(id string, payload workpull.ReliablePayload) {
-	key, long := keyOf(id)
-	s.keys, s.ids = append(s.keys, key), append(s.ids, long)
-	s.types, s.payloads = append(s.types, []byte(payload.TypeURL())), append(s.payloads, payload.Value())
-	s.named = append(s.named, id)
 }
 
 // written is what the server tells of a distinct store.
@@ -133,21 +53,29 @@ func number(epoch workpull.QueueEpoch) int64 {
 // commit carries out all of a batch or nothing. Proposed is the sequence of the
 // only store, nil where the queue gives it (rule 68).
 func (q *Queue) commit(ctx context.Context, epoch workpull.QueueEpoch, batch workpull.WorkBatch, proposed *int64) ([]workpull.StoreResult, error) {
-	p, err := plan(batch)
-	if err != nil {
-		return nil, err
-	}
+	var p *planned
 	var all []written
-	err = q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
+	err := q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
+		found, err := q.supported(ctx, conn)
+		if err != nil {
+			return err
+		}
+		current := found.missing == nil
+		if p, err = plan(batch, current); err != nil {
+			return err
+		}
+		if p.metadata && !current {
+			return fmt.Errorf("%w: %w", found.missing, workpull.ErrQueueConflict)
+		}
 		all = all[:0]
 		failpoint.Hit("postgres-before-commit")
 		defer failpoint.Hit("postgres-after-commit")
 		if len(p.statements) == 1 {
-			return q.execute(ctx, alone{conn}, epoch, p.statements[0], proposed, &all)
+			return q.execute(ctx, alone{conn}, current, epoch, p.statements[0], proposed, &all)
 		}
 		return transact(ctx, conn, "", func(tx pgx.Tx) error {
 			for _, s := range p.statements {
-				if err := q.execute(ctx, tx, epoch, s, proposed, &all); err != nil {
+				if err := q.execute(ctx, tx, current, epoch, s, proposed, &all); err != nil {
 					return err
 				}
 				failpoint.Hit("postgres-between-statements")
@@ -166,18 +94,24 @@ type querier interface {
 	QueryRow(context.Context, string, ...any) pgx.Row
 }
 
-const commitSQL = "SELECT before, known, sequences, states, types, payloads FROM workpull.commit_1($1, $2, $3, $4, $5, $6, $7, $8, $9)"
+const (
+	commit1SQL = "SELECT before, known, sequences, states, types, payloads FROM workpull.commit_1($1, $2, $3, $4, $5, $6, $7, $8, $9)"
+	commit2SQL = "SELECT before, known, sequences, states, types, payloads FROM workpull.commit_2($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)"
+)
 
-// execute does one statement, and appends what became of its stores.
-func (q *Queue) execute(ctx context.Context, conn querier, epoch workpull.QueueEpoch, s *statement, proposed *int64, all *[]written) error {
+// execute does one statement, and appends what became of its stores. It calls commit_2 if current
+// is set, and otherwise commit_1, which every schema has.
+func (q *Queue) execute(ctx context.Context, conn querier, current bool, epoch workpull.QueueEpoch, s *statement, proposed *int64, all *[]written) error {
+	sql, args := commit1SQL, []any{q.address.flow, number(epoch), proposed, s.keys, s.ids, s.types, s.payloads, s.marked, s.bits}
+	if current {
+		sql, args = commit2SQL, append(args, s.accepted, s.options, s.results, s.retentions)
+	}
 	var before int64
 	var known []int32
 	var sequences []int64
 	var states []int16
 	var types, payloads [][]byte
-	err := conn.QueryRow(ctx, commitSQL,
-		q.address.flow, number(epoch), proposed, s.keys, s.ids, s.types, s.payloads, s.marked, s.bits,
-	).Scan(&before, &known, &sequences, &states, &types, &payloads)
+	err := conn.QueryRow(ctx, sql, args...).Scan(&before, &known, &sequences, &states, &types, &payloads)
 	if err != nil {
 		return naming(err, s.named)
 	}

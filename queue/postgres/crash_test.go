@@ -146,7 +146,7 @@ func TestS33Crash(t *testing.T) {
 		"postgres-before-commit:1", "postgres-before-commit:3", "postgres-after-commit:1", "postgres-after-commit:4",
 		"postgres-between-statements:1", "postgres-between-statements:2",
 		"postgres-load-forgot", "postgres-load-locked", "postgres-load-before-commit", "postgres-load-after-commit",
-		"postgres-migration-before-commit:1", "postgres-migration-before-commit:2", "postgres-migration-after-commit:1",
+		"postgres-migration-before-commit:1", "postgres-migration-before-commit:2", "postgres-migration-before-commit:4", "postgres-migration-after-commit:1",
 	} {
 		t.Run(point, func(t *testing.T) {
 			url := pgtest.Shared(t).Database(t)

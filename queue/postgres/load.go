@@ -27,7 +27,7 @@ const (
 	// some tenths of a second, for which an older writer waits.
 	forgetJobs = 10_000
 	// remembered is how many of the latest completed jobs stay known until an epoch
-	// begins: as many as commit_1 leaves.
+	// begins: as many as a commit leaves.
 	remembered = 8192
 )
 
@@ -119,7 +119,9 @@ func (q *Queue) read(ctx context.Context, tx pgx.Tx, writer *int64) (state workp
 	if deadline, ok := ctx.Deadline(); ok {
 		patience = min(patience, max(time.Until(deadline), time.Second))
 	}
-	if _, err := tx.Exec(ctx, "SELECT set_config('statement_timeout', $1, true)", fmt.Sprint(patience.Milliseconds())); err != nil {
+	// Without workpull.reads_options, load_1 refuses a flow whose unfinished jobs have options.
+	const settings = "SELECT set_config('statement_timeout', $1, true), set_config('workpull.reads_options', 'on', true)"
+	if _, err := tx.Exec(ctx, settings, fmt.Sprint(patience.Milliseconds())); err != nil {
 		return state, epoch, err
 	}
 	var flow int32
@@ -128,7 +130,12 @@ func (q *Queue) read(ctx context.Context, tx pgx.Tx, writer *int64) (state workp
 		return state, epoch, err
 	}
 	failpoint.Hit("postgres-load-locked")
-	jobs, err := index(ctx, tx, flow)
+	found, err := findSupport(ctx, tx) // no migration runs while the flow is locked
+	if err != nil {
+		return state, epoch, err
+	}
+	q.support.Store(found)
+	jobs, err := index(ctx, tx, flow, found.columns)
 	if err != nil {
 		return state, epoch, fmt.Errorf("read the index: %w", err)
 	}
@@ -148,15 +155,20 @@ type indexed struct {
 	sequence int64
 	id       string
 	progress []byte
+	options  []byte
 	size     int64 // of the payload, in bytes
 	accepted bool
 }
 
 // index reads what is not confirmed, in order. The server does not sort it,
 // which could take room on its disk that a load must do without (S34).
-func index(ctx context.Context, tx pgx.Tx, flow int32) ([]indexed, error) {
+func index(ctx context.Context, tx pgx.Tx, flow int32, withOptions bool) ([]indexed, error) {
+	options := "NULL::bytea"
+	if withOptions {
+		options = "options"
+	}
 	rows, err := tx.Query(ctx, `
-		SELECT sequence, state, key, message_id, progress, octet_length(payload)::bigint
+		SELECT sequence, state, key, message_id, progress, octet_length(payload)::bigint, `+options+`
 		FROM workpull.jobs WHERE flow = $1 AND state & 2 = 0`, flow)
 	if err != nil {
 		return nil, err
@@ -165,7 +177,7 @@ func index(ctx context.Context, tx pgx.Tx, flow int32) ([]indexed, error) {
 	var j indexed
 	var state int16
 	var key, long, progress pgtype.DriverBytes // not copied
-	_, err = pgx.ForEachRow(rows, []any{&j.sequence, &state, &key, &long, &progress, &j.size}, func() error {
+	_, err = pgx.ForEachRow(rows, []any{&j.sequence, &state, &key, &long, &progress, &j.size, &j.options}, func() error {
 		j.id = string(long)
 		if len(long) == 0 {
 			j.id = string(key)
@@ -220,18 +232,25 @@ func (q *Queue) fill(ctx context.Context, tx pgx.Tx, flow int32, jobs []indexed)
 		messages = append(messages, m)
 	}
 	for i, j := range jobs {
-		if j.progress == nil {
-			continue
-		}
-		p, err := workpull.DecodeJobProgress(j.id, j.progress)
-		if err == nil {
-			messages[i], err = messages[i].WithProgress(p)
-		}
-		if err != nil {
+		var err error
+		if messages[i], err = j.describe(messages[i]); err != nil {
 			return nil, fmt.Errorf("job %q: %w: %w", j.id, workpull.ErrQueueConflict, err)
 		}
 	}
 	return messages, nil
+}
+
+// describe adds the job's options and progress to its message.
+func (j indexed) describe(m workpull.UnconfirmedMessage) (workpull.UnconfirmedMessage, error) {
+	m, err := m.WithOptions(j.options)
+	if err != nil || j.progress == nil {
+		return m, err
+	}
+	p, err := workpull.DecodeJobProgress(j.id, j.progress)
+	if err != nil {
+		return m, err
+	}
+	return m.WithProgress(p)
 }
 
 // collect reads a page of n payloads. One that is missing is the zero value.

@@ -30,14 +30,15 @@ func migrations() fs.FS {
 // uses.
 const lock = 0x776f726b70756c6c // "workpull"
 
-// oldestUsable is the oldest version of the schema that a queue works with. Those
-// after it made the same functions faster.
+// oldestUsable is the oldest version of the schema that a queue works with. Version 3 made the
+// same functions faster, and version 4 added options and results.
 const oldestUsable = 2
 
-// compatible are the versions with which programs of the version before go on, because they
-// change functions only, and these do the same. Their numbers are stored as negative ones,
-// which older programs do not count. So an older program can start beside a newer one.
-var compatible = map[int]bool{3: true}
+// compatible are the versions that older programs can use, because their statements keep their
+// meaning. These numbers are stored as negative ones, which older programs do not count. So an
+// older program can start beside a newer one. Version 4 refuses it only a flow whose unfinished
+// jobs have options.
+var compatible = map[int]bool{3: true, 4: true}
 
 // errNotGranted: the server took a GRANT and did not grant all of it.
 var errNotGranted = errors.New("the server granted only some of the privileges")

@@ -79,51 +79,6 @@ func TestUpgrade(t *testing.T) {
 	}
 }
 
-// What the first release stored opens whole: testdata/schema-2.sql is a dump of its
-// database, with ten jobs that wait, two dead letters and five jobs that are done and
-// known for a week.
-func TestStoreOfTheFirstRelease(t *testing.T) {
-	server := pgtest.Shared(t)
-	url := server.Restore(t, "testdata/schema-2.sql")
-	conn := connect(t, url)
-	if _, err := conn.Exec(t.Context(), "UPDATE workpull.completed SET at = now()"); err != nil { // the week goes on
-		t.Fatal(err)
-	}
-	q := New(url, "default/sample")
-	defer q.Close()
-	state, epoch, err := q.Load(t.Context())
-	if err != nil || epoch.Value() != 2 || state.Cursor() != 17 {
-		t.Fatalf("epoch %d, cursor %d: %v", epoch.Value(), state.Cursor(), err)
-	}
-	var got, want []string
-	for _, m := range state.Messages() {
-		p, _ := m.Progress()
-		reasons := ""
-		for _, f := range p.Failures() {
-			reasons += f.Reason + "; "
-		}
-		got = append(got, fmt.Sprintf("%d %s %t %q %s%s", m.Sequence(), m.MessageID(), m.Accepted(), m.Payload().Value(), p.Fate(), reasons))
-	}
-	const refused = "the mail server refused it; "
-	for i := range 2 {
-		want = append(want, fmt.Sprintf("%d dead-%d true %q dead%s", 6+i, 1+i, "\n\x04fail\x12!application/x-www-form-urlencoded", refused+refused))
-	}
-	for i := range 10 {
-		body := fmt.Sprint("body of ", 1+i)
-		value := fmt.Sprintf("\n%c%s\x12\ntext/plain\x1a\x0c\n\x06tenant\x12\x02é", len(body), body)
-		want = append(want, fmt.Sprintf("%d waiting-%d true %q ", 8+i, 1+i, value))
-	}
-	if !slices.Equal(got, want) {
-		t.Errorf("loaded\n%s\nwanted\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
-	}
-	for i := range 5 {
-		m, known, err := q.Completed(t.Context(), fmt.Sprint("done-", 1+i))
-		if err != nil || !known || m.Sequence() != uint64(1+i) || m.Dropped() || m.Time().UTC().Format(time.DateOnly) != "2026-12-18" {
-			t.Errorf("done-%d: known %t, sequence %d, dropped %t, at %s: %v", 1+i, known, m.Sequence(), m.Dropped(), m.Time(), err)
-		}
-	}
-}
-
 // A program that is connected while a newer one migrates goes on, with what it was
 // doing as well, and the newer one finds all that it did.
 func TestConnectedProgramOutlivesMigration(t *testing.T) {
@@ -147,10 +102,13 @@ func TestConnectedProgramOutlivesMigration(t *testing.T) {
 	must(err)
 	underway := make(chan error, 1)
 	go func() { underway <- old.commit(t, []string{"e"}, []string{"b"}) }()
-	server.Until(t, "postgres", fmt.Sprintf(
-		"SELECT count(*) = 1 FROM pg_stat_activity WHERE datname = '%s' AND wait_event_type = 'Lock'", old.Config().Database))
-	must(Migrate(t.Context(), url))
+	const waiting = "SELECT count(*) = %d FROM pg_stat_activity WHERE datname = '%s' AND wait_event_type = 'Lock'"
+	server.Until(t, "postgres", fmt.Sprintf(waiting, 1, old.Config().Database))
+	migrated := make(chan error, 1)
+	go func() { migrated <- Migrate(t.Context(), url) }()
+	server.Until(t, "postgres", fmt.Sprintf(waiting, 2, old.Config().Database)) // version 4 waits for the tables
 	must(holder.Commit(t.Context()))
+	must(await.Value(t, "the migration", migrated))
 	must(await.Value(t, "the commit that was under way", underway))
 	must(old.commit(t, []string{"f", "d"}, []string{"c"}))
 
@@ -239,7 +197,7 @@ func TestFailedMigration(t *testing.T) {
 func TestNewerSchema(t *testing.T) {
 	url := pgtest.Shared(t).Database(t)
 	conn := connect(t, url)
-	if err := migrate(t.Context(), conn, first(t, 3, "0004_new.sql", "ALTER TABLE workpull.flows ADD news text")); err != nil {
+	if err := migrate(t.Context(), conn, first(t, 4, "0005_new.sql", "ALTER TABLE workpull.flows ADD news text")); err != nil {
 		t.Fatal(err)
 	}
 	q := New(url, "f")

@@ -5,62 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/workpull"
 )
-
-// program is one that is connected and has loaded a flow. It calls what a
-// program of version 2 of the schema calls.
-type program struct {
-	*pgx.Conn
-	q     *Queue // for its flow; it opens no connection
-	epoch workpull.QueueEpoch
-}
-
-func load(t *testing.T, url, flow string) *program {
-	t.Helper()
-	s := &program{Conn: connect(t, url), q: New(url, flow)}
-	var begun uint64
-	if err := s.QueryRow(t.Context(), "SELECT begun FROM workpull.load_1($1, NULL)", flow).Scan(&begun); err != nil {
-		t.Fatal(err)
-	}
-	var err error
-	if s.epoch, err = workpull.NewQueueEpoch(begun); err != nil {
-		t.Fatal(err)
-	}
-	return s
-}
-
-// commit stores jobs, and accepts and confirms others.
-func (s *program) commit(t *testing.T, stores, done []string) error {
-	t.Helper()
-	payload, err := workpull.NewReliablePayload("t", []byte("x"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var requests []workpull.StoreRequest
-	for _, id := range stores {
-		r, err := workpull.NewStoreRequest(id, 0, payload)
-		if err != nil {
-			t.Fatal(err)
-		}
-		requests = append(requests, r)
-	}
-	p, err := plan(workpull.NewWorkBatch(requests, done, done))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s.q.execute(t.Context(), s.Conn, s.epoch, p.statements[0], nil, new([]written))
-}
-
-func (s *program) must(t *testing.T, statement string, arguments ...any) {
-	t.Helper()
-	if _, err := s.Exec(t.Context(), statement, arguments...); err != nil {
-		t.Fatalf("%s: %v", statement, err)
-	}
-}
 
 // What an operation reads does not grow with the flow, although its plans were made
 // while the tables were empty and the server never gathered statistics. The jobs that
@@ -73,48 +22,46 @@ func TestOperationsReadOnlyTheirJobs(t *testing.T) {
 	s := load(t, url, "planned")
 	s.must(t, "ALTER TABLE workpull.jobs SET (autovacuum_enabled = off)")
 	s.must(t, "ALTER TABLE workpull.completed SET (autovacuum_enabled = off)")
-	s.must(t, "SELECT workpull.keep_1('planned', $1, $2)", number(s.epoch), time.Hour.Microseconds())
+	s.must(t, "SELECT workpull.keep_1('planned', $1, $2)", s.epoch, time.Hour.Microseconds())
 	ids := func(from, to int) (all []string) {
 		for i := max(0, from); i < to; i++ {
 			all = append(all, fmt.Sprint("job ", i))
 		}
 		return all
 	}
-	keys := func(ids []string) [][]byte {
-		all := [][]byte{}
-		for _, id := range ids {
-			all = append(all, []byte(id))
-		}
-		return all
-	}
 	// Each does something with the jobs from n on, or with those before n, which it
 	// stores, or completes, if they are not.
 	const width = 10
-	commit := func(n int) {
+	q := New(url, "planned") // it opens no connection
+	epoch, err := workpull.NewQueueEpoch(uint64(s.epoch))
+	require.NoError(t, err)
+	// Its results have expired at the next commit, which deletes them.
+	commit := func(stores, done []string) {
 		t.Helper()
-		if err := s.commit(t, ids(n, n+width), ids(n-width, n)); err != nil {
-			t.Fatal(err)
-		}
+		p, err := plan(withResults(t, batchOf(t, "options", stores, stores, done), "result", 1), true)
+		require.NoError(t, err)
+		require.NoError(t, q.execute(t.Context(), s.Conn, true, epoch, p.statements[0], nil, new([]written)))
 	}
 	operations := []struct {
 		name string
 		do   func(n int)
 	}{
-		{"commit", commit},
-		{"store again", func(n int) {
-			if err := s.commit(t, ids(n, n+width), nil); err != nil {
-				t.Fatal(err)
-			}
+		{"commit", func(n int) { commit(ids(n, n+width), ids(n-width, n)) }},
+		{"store again", func(n int) { commit(ids(n, n+width), nil) }},
+		{"result", func(n int) {
+			s.must(t, "SELECT workpull.result_1('planned', $1)", fmt.Append(nil, "job ", n-1))
 		}},
 		{"payloads", func(n int) {
-			s.must(t, "SELECT workpull.payloads_1('planned', $1, $2)", number(s.epoch), keys(ids(n, n+width)))
+			s.must(t, "SELECT workpull.payloads_1('planned', $1, $2)", s.epoch, keysOf(ids(n, n+width)))
 		}},
 		{"progress", func(n int) {
-			s.must(t, "SELECT workpull.progress_1('planned', $1, $2, $3, $4)", number(s.epoch), keys(ids(n, n+width)), keys(ids(n, n+width)), make([]bool, width))
+			s.must(t, "SELECT workpull.progress_1('planned', $1, $2, $3, $4)", s.epoch, keysOf(ids(n, n+width)), keysOf(ids(n, n+width)), make([]bool, width))
 		}},
 		{"completed", func(n int) {
 			s.must(t, "SELECT workpull.completed_1('planned', $1)", fmt.Append(nil, "job ", n-1))
 		}},
+		{"older commit", func(n int) { require.NoError(t, s.commit(t, ids(n+width, n+2*width), ids(n, n+width))) }},
+		{"older store again", func(n int) { require.NoError(t, s.commit(t, ids(n, n+width), nil)) }},
 		{"forget", func(n int) {
 			s.must(t, "SELECT workpull.forget_1(1, 0, $1, now(), 1)", n)
 		}},
@@ -124,7 +71,7 @@ func TestOperationsReadOnlyTheirJobs(t *testing.T) {
 	}
 	const many = 12_000 // more than a commit leaves known without a window
 	for n := width; n < many; n += width {
-		commit(n)
+		commit(ids(n, n+width), ids(n-width, n))
 	}
 	read := func() (rows int) {
 		t.Helper()

@@ -29,6 +29,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/workpull/operator/workpull"
 )
@@ -59,7 +60,8 @@ const DefaultLoadBudget = 16 << 20
 // of them closes.
 type Queue struct {
 	address address
-	budget  int64 // bytes
+	budget  int64                   // bytes
+	support atomic.Pointer[support] // nil until the database was asked
 
 	mu     sync.Mutex
 	pool   *pool // once it was used
@@ -72,6 +74,7 @@ var (
 	_ workpull.AttemptWorkQueue       = (*Queue)(nil)
 	_ workpull.DeduplicatingWorkQueue = (*Queue)(nil)
 	_ workpull.ConditionalWorkQueue   = (*Queue)(nil)
+	_ workpull.MetadataWorkQueue      = (*Queue)(nil)
 )
 
 // Option of a Queue.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
@@ -28,8 +29,15 @@ func exercise(t *testing.T, q *postgres.Queue) {
 	must("payloads", err)
 	must("progress", q.SaveProgress(ctx, epoch, attempt(t, "a", 2)))
 	must("window", q.KeepCompleted(ctx, epoch, 1))
-	_, err = q.Commit(ctx, epoch, workpull.NewWorkBatch(nil, ids, ids))
+	result, err := workpull.NewJobResult([]byte("result"), time.Hour)
+	must("make a result", err)
+	batch, err := workpull.NewWorkBatch(nil, ids, ids).WithResults(map[string]workpull.JobResult{"a": result})
+	must("add the result", err)
+	_, err = q.Commit(ctx, epoch, batch)
 	must("confirm", err)
+	if value, _, err := q.Result(ctx, "a"); err != nil || string(value) != "result" {
+		t.Fatalf("result %q: %v", value, err)
+	}
 	if _, known, err := q.Completed(ctx, "a"); err != nil || !known {
 		t.Fatalf("completed %t: %v", known, err)
 	}

@@ -1,0 +1,169 @@
+package postgres
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/workpull"
+)
+
+// writer is a queue that has loaded its flow.
+type writer struct {
+	*Queue
+	t     *testing.T
+	epoch workpull.QueueEpoch
+}
+
+func newWriter(t *testing.T, url, flow string) *writer {
+	t.Helper()
+	w := &writer{Queue: New(url, flow), t: t}
+	t.Cleanup(func() { _ = w.Close() })
+	w.load()
+	return w
+}
+
+func (w *writer) load() []workpull.UnconfirmedMessage {
+	w.t.Helper()
+	state, epoch, err := w.Load(w.t.Context())
+	require.NoError(w.t, err)
+	w.epoch = epoch
+	return state.Messages()
+}
+
+func (w *writer) must(batch workpull.WorkBatch) {
+	w.t.Helper()
+	_, err := w.Commit(w.t.Context(), w.epoch, batch)
+	require.NoError(w.t, err)
+}
+
+// result returns a job's result, or "".
+func (w *writer) result(id string) string {
+	w.t.Helper()
+	value, ok, err := w.Result(w.t.Context(), id)
+	require.NoError(w.t, err)
+	require.Equal(w.t, len(value) > 0, ok)
+	return string(value)
+}
+
+// batchOf returns a batch whose new jobs have the options.
+func batchOf(t *testing.T, options string, stores, accepts, confirms []string) workpull.WorkBatch {
+	t.Helper()
+	payload, err := workpull.NewReliablePayload("t", []byte("x"))
+	require.NoError(t, err)
+	requests := make([]workpull.StoreRequest, len(stores))
+	for i, id := range stores {
+		r, err := workpull.NewStoreRequest(id, 0, payload)
+		require.NoError(t, err)
+		requests[i], err = r.WithOptions([]byte(options))
+		require.NoError(t, err)
+	}
+	return workpull.NewWorkBatch(requests, accepts, confirms)
+}
+
+// withResults gives each confirmation of the batch a result.
+func withResults(t *testing.T, batch workpull.WorkBatch, value string, retention time.Duration) workpull.WorkBatch {
+	t.Helper()
+	result, err := workpull.NewJobResult([]byte(value), retention)
+	require.NoError(t, err)
+	results := map[string]workpull.JobResult{}
+	for _, id := range batch.Confirms() {
+		results[id] = result
+	}
+	batch, err = batch.WithResults(results)
+	require.NoError(t, err)
+	return batch
+}
+
+func count(t *testing.T, conn *pgx.Conn, from string) (n int) {
+	t.Helper()
+	require.NoError(t, conn.QueryRow(t.Context(), "SELECT count(*) FROM "+from).Scan(&n))
+	return n
+}
+
+// advance has the effect of advancing the server's clock. It moves all stored times back.
+func advance(t *testing.T, conn *pgx.Conn, d time.Duration) {
+	t.Helper()
+	_, err := conn.Exec(t.Context(), `
+		WITH moved AS (UPDATE workpull.completed SET at = at - $1::interval, results_until = results_until - $1::interval)
+		UPDATE workpull.jobs SET confirmed_at = confirmed_at - $1::interval, result_until = result_until - $1::interval`, d)
+	require.NoError(t, err)
+}
+
+func TestCommitsDeleteExpiredResultsInSteps(t *testing.T) {
+	url := pgtest.Shared(t).Database(t)
+	w, conn := newWriter(t, url, "f"), connect(t, url)
+	require.NoError(t, w.KeepCompleted(t.Context(), w.epoch, 168*time.Hour))
+	finish := func(ids string, retention time.Duration) {
+		for id := range strings.FieldsSeq(ids) {
+			one := []string{id}
+			batch := batchOf(t, "options", one, one, one)
+			if retention > 0 {
+				batch = withResults(t, batch, "result", retention)
+			}
+			w.must(batch)
+		}
+	}
+	afterACommit := func() int {
+		w.must(workpull.WorkBatch{})
+		return count(t, conn, "workpull.jobs WHERE result IS NOT NULL")
+	}
+	finish("1 2 3 4 5", 0) // these delay no deletion
+	finish("a b c d e f", 2*time.Hour)
+	finish("long", 5*time.Hour)
+	require.Zero(t, count(t, conn, "workpull.jobs WHERE options IS NOT NULL"))
+
+	advance(t, conn, time.Hour)
+	require.Equal(t, 7, afterACommit())
+	require.Equal(t, "result", w.result("a"))
+
+	advance(t, conn, time.Hour)
+	require.Empty(t, w.result("a"), "it has expired, and is not deleted yet")
+	require.Equal(t, []int{3, 1, 1}, []int{afterACommit(), afterACommit(), afterACommit()})
+	require.Equal(t, "result", w.result("long"))
+
+	advance(t, conn, 3*time.Hour)
+	require.Zero(t, afterACommit())
+	require.Equal(t, 12, count(t, conn, "workpull.jobs"), "the jobs stay known")
+}
+
+func TestAJobThatIsStoredAndAcceptedIsWrittenOnce(t *testing.T) {
+	url := pgtest.Shared(t).Database(t)
+	w := newWriter(t, url, "f")
+	w.must(batchOf(t, "", []string{"known"}, nil, nil))
+	_, err := connect(t, url).Exec(t.Context(), `
+		CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'a new job is updated'; END $$;
+		CREATE TRIGGER refuse BEFORE UPDATE ON workpull.jobs FOR EACH ROW WHEN (OLD.key <> 'known') EXECUTE FUNCTION refuse()`)
+	require.NoError(t, err)
+	w.must(batchOf(t, "", []string{"a", "not accepted", "b"}, []string{"b", "a"}, nil))
+	w.must(batchOf(t, "", []string{"known", "c"}, []string{"known", "c"}, nil))
+	accepted := map[string]bool{}
+	for _, m := range w.load() {
+		accepted[m.MessageID()] = m.Accepted()
+	}
+	require.Equal(t, map[string]bool{"known": true, "a": true, "not accepted": false, "b": true, "c": true}, accepted)
+}
+
+func TestLargeResultsAreCommittedInSeveralStatements(t *testing.T) {
+	w := newWriter(t, pgtest.Shared(t).Database(t), "f")
+	ids, value := []string{"a", "b", "c"}, strings.Repeat("x", 11<<20)
+	batch := withResults(t, batchOf(t, "", ids, ids, ids), value, time.Hour)
+	p, err := plan(batch, true)
+	require.NoError(t, err)
+	require.Len(t, p.statements, 2)
+	w.must(batch)
+	for _, id := range ids {
+		require.True(t, w.result(id) == value, id)
+	}
+}
+
+func TestMigrationReadsNoTable(t *testing.T) {
+	conn := connect(t, pgtest.Shared(t).Restore(t, "testdata/schema-3.sql"))
+	_, err := conn.Exec(t.Context(), "BEGIN;"+string(first(t, 4)["0004_metadata.sql"].Data))
+	require.NoError(t, err)
+	require.Zero(t, count(t, conn, "pg_stat_xact_user_tables WHERE seq_scan + idx_scan > 0"))
+}

@@ -1,0 +1,161 @@
+package postgres
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/workpull"
+)
+
+// program is a connected program of v0.1.0 or v0.2.0. It sends the statements of those releases.
+type program struct {
+	*pgx.Conn
+	flow  string
+	epoch int64
+}
+
+// load returns a program that has loaded the flow.
+func load(t *testing.T, url, flow string) *program {
+	t.Helper()
+	s := &program{Conn: connect(t, url), flow: flow}
+	_, err := s.load(t)
+	require.NoError(t, err)
+	return s
+}
+
+// load returns the sorted keys of the unconfirmed jobs.
+func (s *program) load(t *testing.T) (keys []string, err error) {
+	err = pgx.BeginFunc(t.Context(), s.Conn, func(tx pgx.Tx) error {
+		var which int32
+		if err := tx.QueryRow(t.Context(), "SELECT which, begun, at_cursor FROM workpull.load_1($1, $2)", s.flow, nil).Scan(&which, &s.epoch, nil); err != nil {
+			return err
+		}
+		rows, _ := tx.Query(t.Context(), `
+			SELECT sequence, state, key, message_id, progress, octet_length(payload)::bigint
+			FROM workpull.jobs WHERE flow = $1 AND state & 2 = 0`, which)
+		var key []byte
+		_, err := pgx.ForEachRow(rows, []any{nil, nil, &key, nil, nil, nil}, func() error {
+			keys = append(keys, string(key))
+			return nil
+		})
+		return err
+	})
+	slices.Sort(keys)
+	return keys, err
+}
+
+// commit stores jobs, and accepts and confirms others.
+func (s *program) commit(t *testing.T, stores, done []string) error {
+	each := func(value string) [][]byte { return keysOf(slices.Repeat([]string{value}, len(stores))) }
+	_, err := s.Exec(t.Context(), "SELECT before, known, sequences, states, types, payloads FROM workpull.commit_1($1, $2, $3, $4, $5, $6, $7, $8, $9)",
+		s.flow, s.epoch, nil, keysOf(stores), each(""), each("t"), each("x"), keysOf(done), slices.Repeat([]int16{3}, len(done)))
+	return err
+}
+
+func (s *program) must(t *testing.T, statement string, arguments ...any) {
+	t.Helper()
+	if _, err := s.Exec(t.Context(), statement, arguments...); err != nil {
+		t.Fatalf("%s: %v", statement, err)
+	}
+}
+
+func keysOf(ids []string) [][]byte {
+	keys := [][]byte{}
+	for _, id := range ids {
+		keys = append(keys, []byte(id))
+	}
+	return keys
+}
+
+// restricted makes a role with the privileges of a queue, and returns its URL and name.
+// Only roles with a grant may call the functions, also those that are created later.
+func restricted(t *testing.T, url string, version int) (as, role string) {
+	t.Helper()
+	conn := connect(t, url)
+	role = "Writer-" + conn.Config().Database
+	_, err := conn.Exec(t.Context(), "CREATE ROLE "+identifier(role)+" LOGIN PASSWORD 'w'; ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC")
+	require.NoError(t, err)
+	require.NoError(t, migrate(t.Context(), conn, first(t, version)))
+	require.NoError(t, grant(t.Context(), conn, []string{role}))
+	_, rest, _ := strings.Cut(url, "@")
+	return "postgres://" + role + ":w@" + rest, role
+}
+
+// The role of both programs got its privileges before the migration.
+func TestReleasedProgramsShareTheDatabase(t *testing.T) {
+	for _, version := range []int{2, 3} {
+		t.Run(fmt.Sprint("schema ", version), func(t *testing.T) {
+			url := pgtest.Shared(t).Database(t)
+			as, _ := restricted(t, url, version)
+			old, beside := load(t, as, "f"), load(t, as, "beside")
+			require.NoError(t, old.commit(t, []string{"a", "b"}, nil))
+			require.NoError(t, Migrate(t.Context(), url))
+			require.NoError(t, old.commit(t, []string{"c"}, []string{"a"}), "it keeps running")
+			require.NoError(t, migrate(t.Context(), old.Conn, first(t, version)), "it starts")
+
+			w := newWriter(t, as, "f")
+			require.NoError(t, w.CheckMetadata())
+			w.must(batchOf(t, "run at", []string{"later", "unaccepted"}, []string{"later"}, nil))
+			_, err := old.load(t)
+			require.ErrorContains(t, err, "unfinished jobs have options, which this version of Workpull would ignore: upgrade the producer")
+			require.False(t, errors.Is(judged(err), workpull.ErrQueueConflict), "the producer retries, and shows the error")
+			_, err = beside.load(t)
+			require.NoError(t, err, "another flow stays open")
+
+			w.must(withResults(t, batchOf(t, "", nil, nil, []string{"later", "unaccepted"}), "result", time.Hour)) // it was not fenced
+			keys, err := old.load(t)
+			require.NoError(t, err)
+			require.Equal(t, []string{"b", "c"}, keys)
+			require.NoError(t, old.commit(t, []string{"unaccepted"}, []string{"unaccepted", "b", "c"}))
+			require.Equal(t, "result", w.result("unaccepted"))
+			_, err = old.load(t)
+			require.NoError(t, err)
+			require.Zero(t, count(t, old.Conn, "workpull.jobs")+count(t, old.Conn, "workpull.completed"), "it deletes results with their jobs")
+		})
+	}
+}
+
+func TestQueueWithoutMetadataNamesTheRemedy(t *testing.T) {
+	for version, remedy := range map[int]string{2: "run 'workpull migrate' with", 3: "run 'workpull migrate' with", 4: "run 'workpull migrate --grant Writer-"} {
+		t.Run(fmt.Sprint("schema ", version), func(t *testing.T) {
+			url := pgtest.Shared(t).Database(t)
+			as, role := restricted(t, url, version)
+			var lacking []string
+			if version == 4 {
+				lacking = []string{role}
+				_, err := connect(t, url).Exec(t.Context(), "REVOKE EXECUTE ON FUNCTION workpull.expire_1 FROM "+identifier(role))
+				require.NoError(t, err)
+			}
+			w := newWriter(t, as, "f")
+			require.ErrorContains(t, w.CheckMetadata(), remedy)
+			require.ErrorContains(t, w.CheckMetadata(), "the database's owner, then restart the producer")
+			w.must(batchOf(t, "", []string{"a", "b"}, []string{"a", "b"}, []string{"b"}))
+			options, results := batchOf(t, "options", []string{"c"}, nil, nil), withResults(t, batchOf(t, "", nil, nil, []string{"a"}), "result", time.Hour)
+			for _, batch := range []workpull.WorkBatch{options, results} {
+				_, err := w.Commit(t.Context(), w.epoch, batch)
+				require.ErrorIs(t, err, workpull.ErrQueueConflict)
+				require.ErrorContains(t, err, remedy)
+			}
+			require.Empty(t, w.result("b"))
+			jobs := w.load()
+			require.Len(t, jobs, 1)
+			require.True(t, jobs[0].Accepted())
+
+			_, err := MigrateAndGrant(t.Context(), url, lacking...)
+			require.NoError(t, err)
+			w.load()
+			require.NoError(t, w.CheckMetadata())
+			w.must(options)
+			w.must(results)
+			require.Equal(t, "result", w.result("a"))
+		})
+	}
+}
