@@ -1,0 +1,118 @@
+package postgres
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/workpull"
+)
+
+// sampleJob is an accepted, unconfirmed job of a sample.
+type sampleJob struct {
+	id, payload string
+	sequence    uint64
+	fate        workpull.JobFate
+	reasons     []string
+	snoozed     string // until when
+}
+
+// endedJob is a completed job of a sample.
+type endedJob struct {
+	sequence uint64
+	dropped  bool
+}
+
+// sample is the dump of a database that a release wrote, with a deduplication window of a week.
+type sample struct {
+	written time.Time // less than a day after its jobs ended
+	cursor  uint64
+	jobs    []sampleJob
+	ended   map[string]endedJob
+}
+
+// samples returns what the dumps hold, by file. v0.1.0 wrote schema 2, and v0.2.0 schema 3.
+func samples() map[string]*sample {
+	const (
+		text   = "\x12\ntext/plain\x1a\x0c\n\x06tenant\x12\x02é"
+		traced = text + "\"700-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
+		reason = "the mail server refused it"
+	)
+	encode := func(body, rest string) string { return fmt.Sprintf("\n%c%s%s", len(body), body, rest) }
+	two := &sample{written: time.Date(2026, 12, 19, 0, 0, 0, 0, time.UTC), cursor: 17, ended: map[string]endedJob{}}
+	three := &sample{written: time.Date(2026, 12, 27, 0, 0, 0, 0, time.UTC), cursor: 20, ended: map[string]endedJob{"dead-3": {8, true}, "waiting-11": {20, true}}}
+	for i := range uint64(5) {
+		id := fmt.Sprint("done-", 1+i)
+		two.ended[id], three.ended[id] = endedJob{sequence: 1 + i}, endedJob{sequence: 1 + i}
+	}
+	for i := range uint64(2) {
+		id := fmt.Sprint("dead-", 1+i)
+		two.jobs = append(two.jobs, sampleJob{id, encode("fail", "\x12!application/x-www-form-urlencoded"), 6 + i, workpull.FateDead, []string{reason, reason}, ""})
+		three.jobs = append(three.jobs, sampleJob{id, encode("fail", traced), 6 + i, workpull.FateDead, []string{"exit code 1: " + reason, "exit code 1: " + reason}, ""})
+	}
+	three.jobs = append(three.jobs, sampleJob{id: "snoozed-1", payload: encode("snooze", traced), sequence: 9, snoozed: "2026-12-27 15:21:46"})
+	for i := range uint64(10) {
+		id, body := fmt.Sprint("waiting-", 1+i), fmt.Sprint("body of ", 1+i)
+		two.jobs = append(two.jobs, sampleJob{id: id, payload: encode(body, text), sequence: 8 + i})
+		three.jobs = append(three.jobs, sampleJob{id: id, payload: encode(body, traced), sequence: 10 + i})
+	}
+	return map[string]*sample{"schema-2.sql": two, "schema-3.sql": three}
+}
+
+func TestStoresOfReleasesOpenWhole(t *testing.T) {
+	for file, want := range samples() {
+		t.Run(file, func(t *testing.T) {
+			url := pgtest.Shared(t).Restore(t, "testdata/"+file)
+			require.NoError(t, Migrate(t.Context(), url))
+			// The stored times move, so that the server's clock is at the day of the dump.
+			conn := connect(t, url)
+			var now time.Time
+			require.NoError(t, conn.QueryRow(t.Context(), "SELECT now()").Scan(&now))
+			advance(t, conn, want.written.Sub(now))
+
+			w := &writer{Queue: New(url, "default/sample"), t: t}
+			defer w.Close()
+			require.Equal(t, want.jobs, sampleJobs(t, w.load()))
+			require.Equal(t, uint64(2), w.epoch.Value())
+			for id, ended := range want.ended {
+				m, known, err := w.Completed(t.Context(), id)
+				require.NoError(t, err)
+				require.True(t, known, id)
+				require.Equal(t, ended, endedJob{m.Sequence(), m.Dropped()}, id)
+				require.WithinRange(t, m.Time(), now.Add(-24*time.Hour), now, id)
+				require.Empty(t, w.result(id))
+			}
+
+			ids := []string{"new"}
+			w.must(batchOf(t, "options", ids, ids, nil))
+			added := w.load()[len(want.jobs)]
+			require.Equal(t, want.cursor+1, added.Sequence())
+			require.Equal(t, "options", string(added.Options()))
+			w.must(withResults(t, batchOf(t, "", nil, nil, ids), "result", time.Hour))
+			require.Equal(t, want.jobs, sampleJobs(t, w.load()))
+			require.Equal(t, "result", w.result("new"))
+		})
+	}
+}
+
+func sampleJobs(t *testing.T, messages []workpull.UnconfirmedMessage) (jobs []sampleJob) {
+	t.Helper()
+	for _, m := range messages {
+		require.True(t, m.Accepted(), m.MessageID())
+		require.Nil(t, m.Options(), m.MessageID())
+		require.Equal(t, "type.googleapis.com/workpull.job.v1.Job", m.Payload().TypeURL())
+		p, _ := m.Progress()
+		j := sampleJob{id: m.MessageID(), payload: string(m.Payload().Value()), sequence: m.Sequence(), fate: p.Fate()}
+		for _, f := range p.Failures() {
+			j.reasons = append(j.reasons, f.Reason)
+		}
+		if p.Snoozed() {
+			j.snoozed = p.RetryAt().Format(time.DateTime)
+		}
+		jobs = append(jobs, j)
+	}
+	return jobs
+}
