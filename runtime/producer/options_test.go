@@ -3,6 +3,8 @@ package producer
 import (
 	"errors"
 	"fmt"
+	"io"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -32,7 +34,7 @@ func TestBadOptionsAreRefused(t *testing.T) {
 		file += `{"text":"x","timeout":` + value + "}\n"
 	}
 	require.Equal(t, []int{400, 400, 400, 400, 400, 400, 202, 202}, r.batch(t, file).statuses())
-	require.Equal(t, 2, r.status(t).Waiting)
+	r.until(t, "two jobs wait", func(s Status) bool { return s.Waiting == 2 })
 
 	warns(t, r.call(t, "POST", "/v1/jobs", "x", "Workpull-Timeout", "1s").body)
 	warns(t, r.call(t, "POST", "/v1/jobs?timeout=1s", "x", "X-Workpull-Time-Out", "1s").body, "wanted Workpull-Timeout", "wanted the header Workpull-Timeout")
@@ -46,8 +48,15 @@ func TestJobKeepsItsTimeoutAcrossARestart(t *testing.T) {
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=header", "x", "Workpull-Timeout", "10h").code)
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=header", "x", "Workpull-Timeout", "1s").code, "the first job stays")
 	require.Equal(t, []int{202, 202}, r.batch(t, `{"id":"line","text":"x","timeout":"100h"}`+"\n"+`{"id":"none","text":"x"}`).statuses())
-	batch := r.call(t, "POST", "/v1/batch", `{"id":"batch","text":"x"}`+"\n"+`{"id":"own","text":"x","timeout":"30h"}`, "Workpull-Timeout", "20h")
-	require.NotContains(t, batch.body, "warnings")
+	request, err := http.NewRequest("POST", r.base+"/v1/batch", strings.NewReader(`{"id":"batch","text":"x"}`+"\n"+`{"id":"own","text":"x","timeout":"30h"}`))
+	require.NoError(t, err)
+	request.Header.Set("Workpull-Timeout", "20h")
+	response, err := http.DefaultClient.Do(request)
+	require.NoError(t, err)
+	defer response.Body.Close()
+	answer, err := io.ReadAll(response.Body)
+	require.NoError(t, err)
+	require.Contains(t, string(answer), `{"accepted":2,"refused":0}`)
 	require.NoError(t, r.stop())
 
 	set[podenv.JobTimeout] = "50h"
@@ -73,7 +82,7 @@ func (unmigrated) CheckMetadata() error { return errors.New("run workpull migrat
 func TestQueueThatCannotStoreOptionsRefusesOnlySuchJobs(t *testing.T) {
 	t.Parallel()
 	p, r := patient(t, embedded(t))
-	p.newQueue = func() durable { return unmigrated{p.openQueue()} }
+	p.newQueue = func() durable { return &unmigrated{p.openQueue()} }
 	func() {
 		startMutex.Lock()
 		defer startMutex.Unlock()
@@ -84,5 +93,5 @@ func TestQueueThatCannotStoreOptionsRefusesOnlySuchJobs(t *testing.T) {
 	require.Equal(t, 501, a.code)
 	require.Equal(t, "the queue cannot store a job's options: run workpull migrate", a.problem(t).Error)
 	require.Equal(t, []int{202, 501, 202}, r.batch(t, `{"text":"a"}`+"\n"+`{"text":"b","timeout":"1m"}`+"\n"+`{"text":"c"}`).statuses())
-	require.Equal(t, 2, r.status(t).Waiting)
+	r.until(t, "two jobs wait", func(s Status) bool { return s.Waiting == 2 })
 }
