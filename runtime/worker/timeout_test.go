@@ -2,6 +2,7 @@ package worker_test
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net/http"
 	"strings"
@@ -34,7 +35,7 @@ func TestAnswersAfterTheDeadline(t *testing.T) {
 		if j.ID == "retried" && j.Attempt == 2 {
 			return nil
 		}
-		if <-ctx.Done(); ctx.Err() != context.DeadlineExceeded { //nolint:errorlint // it must be that very error
+		if <-ctx.Done(); !errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			return worker.Dead(ctx.Err())
 		}
 		return map[string]error{

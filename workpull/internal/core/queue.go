@@ -32,7 +32,7 @@ type StoredJob struct {
 	Paged bool
 	// Progress is what the queue kept of its attempts, if anything (B3).
 	Progress *Progress
-	// Options may be shared between jobs, and nobody changes them. Nil is none.
+	// Options may be shared between jobs, and must not be changed. Nil is none.
 	Options *job.Options
 }
 
