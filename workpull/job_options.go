@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
@@ -19,7 +20,7 @@ func (m *Produced) WithOptions(options job.Options) (*Produced, error) {
 	if with.options = nil; options == (job.Options{}) {
 		return &with, nil
 	}
-	if _, err := options.Encode(); err != nil {
+	if err := joboption.Check(options); err != nil {
 		return nil, &MessageError{Message: "Produced", Field: "options", Reason: "are invalid: " + err.Error()}
 	}
 	if err := m.spec.checkOptions(); err != nil {
@@ -45,7 +46,7 @@ func storeRequest(j *core.StoredJob) (StoreRequest, error) {
 	if j.Options == nil {
 		return request, nil
 	}
-	options, err := j.Options.Encode()
+	options, err := joboption.Encode(*j.Options)
 	if err != nil {
 		return request, err
 	}
@@ -62,7 +63,7 @@ func loadOptions(s *WorkQueueState, state *core.QueueState) error {
 			continue
 		}
 		if m.options != last {
-			options, err := job.DecodeOptions(m.Options())
+			options, err := joboption.Decode(m.Options())
 			if err != nil {
 				return fmt.Errorf("job %q: %w: %w", m.id, err, ErrQueueConflict)
 			}

@@ -45,6 +45,7 @@ func TestOptionsThatWouldBeLostAreRefused(t *testing.T) {
 	require.NoError(t, err)
 	_, err = produced.WithOptions(job.Options{Timeout: 30})
 	require.ErrorAs(t, err, new(*workpull.MessageError))
+	require.ErrorContains(t, err, "timeout is 30ns, wanted a duration from 1s to 168h")
 }
 
 func TestQueueWithOptionsOfALaterReleaseIsNotLoaded(t *testing.T) {

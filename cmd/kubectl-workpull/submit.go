@@ -16,6 +16,7 @@ import (
 	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/jobfile"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/internal/submit"
 	"github.com/workpull/operator/job"
@@ -89,8 +90,12 @@ func (f *submitFlags) check() error {
 		return errors.New("--content-type is for -d: the lines of a batch file have their own contentType")
 	case len(f.data) > 0 && f.options != jobfile.Options{ID: f.options.ID}:
 		return errors.New("--format, --encoding, --delimiter and --header-line are for -f: -d submits its bytes as they are")
-	case f.flags.Changed("job-timeout") && !job.TimeoutOption().Set(&f.jobOptions, f.timeout):
-		return fmt.Errorf("--job-timeout is %.64q: want %s", f.timeout, job.TimeoutOption().Wanted)
+	}
+	if f.flags.Changed("job-timeout") {
+		var ok bool
+		if f.jobOptions, ok = joboption.Timeout().Parse(f.jobOptions, f.timeout); !ok {
+			return fmt.Errorf("--job-timeout is %.64q: want %s", f.timeout, joboption.Timeout().Wanted)
+		}
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 
 func TestTimeoutsOfAManifestAFlagAndALine(t *testing.T) {
 	t.Parallel()
-	p := startMailers(t, "delivery: {jobTimeout: 1s, maxAttempts: 1}", "replicas: 1, worker: {concurrency: 4}")
+	p := startMailers(t, "delivery: {jobTimeout: 1s, maxAttempts: 1}", "replicas: 1, worker: {concurrency: 4}, drain: {timeout: 1ms}")
 	p.write("jobs.jsonl", `{"id":"own","json":{"hold":"x"},"timeout":"2h"}
 {"id":"null","timeout":null,"json":{"hold":"x","timeout":"of the payload"}}
 {"id":"flag","json":{"hold":"x"}}`)

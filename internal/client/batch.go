@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
 
@@ -78,7 +79,7 @@ func (c *Client) sendBatch(ctx context.Context, lines [][]byte, open []int, opti
 		body = append(append(body, lines[i]...), '\n')
 	}
 	header := http.Header{}
-	for _, option := range job.AllOptions() {
+	for _, option := range joboption.All() {
 		if text := option.Text(options); text != "" {
 			header.Set(option.Header, text)
 		}

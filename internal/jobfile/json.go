@@ -9,7 +9,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/internal/joboption"
 )
 
 // values makes a job of each element of a JSON array, or of each value in a series.
@@ -145,7 +145,7 @@ func (v *values) batchLine() (Job, error) {
 	v.out.Reset()
 	for f := range fields(v.value.Bytes()) {
 		// The producer checks batch lines. This checks only that the guess from the first object holds.
-		if v.o.Format == "" && !job.IsBatchField(f.name) {
+		if v.o.Format == "" && !joboption.IsBatchField(f.name) {
 			return Job{}, &LineError{v.line, fmt.Sprintf("the first object is a batch line, but this one has %.64q; want --format batch, or --format json to submit whole objects", f.name)}
 		}
 		if f.name != "id" {

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"iter"
 
-	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/internal/joboption"
 )
 
 // field is a member of a JSON object.
@@ -59,7 +59,7 @@ func batchFields(object []byte) (payload string, other []string) {
 		switch {
 		case payload == "" && (f.name == "json" || (f.name == "text" || f.name == "base64") && f.value[0] == '"'):
 			payload = f.name
-		case !job.IsBatchField(f.name):
+		case !joboption.IsBatchField(f.name):
 			other = append(other, f.name)
 		}
 	}

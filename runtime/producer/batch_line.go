@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
 
@@ -92,13 +93,13 @@ func fieldsOfLine(object []byte) (fields map[string][]byte, refused *reply) {
 	fields = map[string][]byte{}
 	for name, value := range members(object) {
 		switch _, repeated := fields[name]; {
-		case !repeated && job.IsBatchField(name):
+		case !repeated && joboption.IsBatchField(name):
 			fields[name] = value
 		case refused != nil:
 		case repeated:
 			refused = badInput(fmt.Sprintf("the field %q appears twice", name), "each field once")
 		default:
-			refused = badInput(fmt.Sprintf("unknown field %.64q", name), `only the fields "id", "contentType", "header" and "timeout", and `+wantedBody)
+			refused = badInput(fmt.Sprintf("unknown field %.64q", name), `only the fields "id", "contentType", "header"`+optionFields()+`, and `+wantedBody)
 		}
 	}
 	return fields, refused

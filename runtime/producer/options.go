@@ -6,17 +6,22 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
 
 // optionsOf returns the options in the headers of a request, or refuses them.
 func optionsOf(header http.Header) (job.Options, *reply) {
 	var options job.Options
-	for _, option := range job.AllOptions() {
-		switch values := header[option.Header]; {
+	for _, option := range joboption.All() {
+		values, ok := header[option.Header], false
+		switch {
+		case len(values) == 0:
+			continue
 		case len(values) > 1:
 			return options, badInput(fmt.Sprintf("the header %s appears %d times", option.Header, len(values)), "one header with "+option.Wanted)
-		case len(values) == 1 && !option.Set(&options, values[0]):
+		}
+		if options, ok = option.Parse(options, values[0]); !ok {
 			return options, badInput(fmt.Sprintf("the header %s is %.64q", option.Header, values[0]), option.Wanted)
 		}
 	}
@@ -25,7 +30,7 @@ func optionsOf(header http.Header) (job.Options, *reply) {
 
 // optionsOfLine returns the options of a batch with those in the fields of a line, or refuses them.
 func optionsOfLine(fields map[string][]byte, options job.Options) (job.Options, *reply) {
-	for _, option := range job.AllOptions() {
+	for _, option := range joboption.All() {
 		raw := fields[option.Field]
 		if !present(raw) {
 			continue
@@ -34,24 +39,33 @@ func optionsOfLine(fields map[string][]byte, options job.Options) (job.Options, 
 		if raw[0] == '"' {
 			text, refused = stringOf(`"`+option.Field+`"`, raw)
 		}
-		if refused != nil || !option.Set(&options, text) {
+		var ok bool
+		if options, ok = option.Parse(options, text); refused != nil || !ok {
 			return options, badInput(fmt.Sprintf("%q is %.64s", option.Field, raw), option.Wanted)
 		}
 	}
 	return options, nil
 }
 
+// optionFields lists the fields of options for a message, each in quotes and after a comma.
+func optionFields() (list string) {
+	for _, option := range joboption.All() {
+		list += fmt.Sprintf(", %q", option.Field)
+	}
+	return list
+}
+
 func isOptionHeader(name string) bool {
-	return slices.ContainsFunc(job.AllOptions(), func(o job.Option) bool { return o.Header == name })
+	return slices.ContainsFunc(joboption.All(), func(o joboption.Option) bool { return o.Header == name })
 }
 
 // nearestOption returns the option that an unknown header or parameter probably means.
-func nearestOption(name string) (job.Option, bool) {
+func nearestOption(name string) (joboption.Option, bool) {
 	letters := strings.NewReplacer("-", "", "_", "", ".", "").Replace(strings.ToLower(name))
-	for _, option := range job.AllOptions() {
+	for _, option := range joboption.All() {
 		if strings.Contains(letters, strings.ToLower(option.Field)) {
 			return option, true
 		}
 	}
-	return job.Option{}, false
+	return joboption.Option{}, false
 }

@@ -462,15 +462,12 @@ func (c *Consumer) Flush(time.Duration) {
 
 // HandlerRestarted tells that the worker actor was restarted: the delivery it
 // had is told again. This is the only way that a worker is told twice (B2).
-// A canceled job is given back instead, and one that has timed out is rejected.
+// A canceled job is given back instead. Any other job keeps its deadline.
 func (c *Consumer) HandlerRestarted(now time.Duration) {
 	switch {
 	case c.running == nil || c.running.announced != 0:
 	case c.holds() && c.running.canceled:
 		c.abandon(now)
-	case c.running.timedOut(now):
-		r := c.running
-		c.Rejected(now, c.cfg.Actor, r.session, r.binding, r.delivery.Sequence, r.delivery.ID, "")
 	case !c.running.stale:
 		c.tell()
 	default:

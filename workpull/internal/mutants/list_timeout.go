@@ -10,5 +10,5 @@ var timeoutMutants = []mutant{
 	{"time-outs", "a rejection before the deadline is a time-out", "timeout.go", " && r.timedOut(now) {", " && r.delivery.Timeout > 0 {"},
 	{"time-outs", "a snooze after the deadline is a time-out", "timeout.go", " && x.Kind == Rejected", ""},
 	{"time-outs", "a time-out without an answer spends no attempt", "timeout.go", ".String(), false", ".String(), x.Unanswered"},
-	{"time-outs", "a job that has timed out is told again after a panic", "consumer.go", "case c.running.timedOut(now):", "case false:"},
+	{"time-outs", "a panic begins the time-out again", "consumer.go", "case !c.running.stale:\n\t\tc.tell()", "case !c.running.stale:\n\t\tc.begin(now)"},
 }

@@ -38,13 +38,10 @@ func (w *World) watchDeadline(v *process, retold bool) {
 	if at, ok := v.consumer.Deadline(); ok != (timeout > 0) || ok && at != v.deadline {
 		w.fail(keepsTimeout, "%s has the time-out %s, and the deadline %s in place of %s", v.running.ID, timeout, at, v.deadline)
 	}
-	if w.overdue(v) {
-		w.fail(keepsTimeout, "%s starts after its deadline", v.running.ID)
-	}
 	if timeout > 0 && v.manner == obeys && w.faults {
 		dice, _ := w.roll(placeOf(v.slot, atDeadline))
 		outcome := [...]runOutcome{rejected, rejected, rejected, unanswered, finished, snoozed}[dice.below(6)]
-		w.at(v.deadline-w.now+dice.upTo(20*time.Millisecond), finish, v.index, v.run<<outcomeBits|uint64(outcome), nil)
+		w.at(max(0, v.deadline-w.now)+dice.upTo(20*time.Millisecond), finish, v.index, v.run<<outcomeBits|uint64(outcome), nil)
 	}
 }
 
@@ -52,7 +49,7 @@ func (w *World) overdue(v *process) bool { return w.timeoutOf(v.running.ID) > 0 
 
 // counted returns the outcome that the controller must make of a handler's answer.
 func (w *World) counted(v *process, answer runOutcome) runOutcome {
-	if w.overdue(v) && (answer == rejected || answer == unanswered || answer == panicked) {
+	if w.overdue(v) && (answer == rejected || answer == unanswered) {
 		return timedOut
 	}
 	return answer

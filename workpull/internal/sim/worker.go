@@ -340,11 +340,7 @@ func (w *World) finish(v *process, run uint64, outcome runOutcome) {
 
 // panics restarts the worker actor: the delivery it had is told again (B2).
 func (w *World) panics(v *process) {
-	if v.interrupted {
-		w.noteEnd(v, panicked)
-	} else {
-		w.noteEnd(v, w.counted(v, panicked))
-	}
+	w.noteEnd(v, panicked)
 	if v.interrupted { // it is given back, and runs again if a restart has lost its cancellation
 		w.Seen[CanceledPanics]++
 		w.jobs[jobNumber(v.running.ID)].last = lastRun{}
