@@ -12,6 +12,7 @@ import (
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/producer"
 )
 
 type explainFlags struct {
@@ -117,9 +118,25 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		f.note("Try again: %s", f.command("redrive", p.Name, id))
 	case j.State == job.Waiting && j.Detail == "":
 		f.text("%s has %d waiting and %s.", p.Name, status.Waiting, display.Counted(status.Running, "running job"))
+		f.explainDraining(status.Workers)
 		f.explainPools(ctx, p)
 	}
 	return nil
+}
+
+// explainDraining names the jobs for which workers wait that take no others.
+func (f *explainFlags) explainDraining(slots []producer.WorkerStatus) {
+	slots = slices.DeleteFunc(slots, func(s producer.WorkerStatus) bool { return !s.Draining || s.Running == "" })
+	if len(slots) == 0 {
+		return
+	}
+	f.text("Some workers take no jobs, because they are stopping or their handler is unavailable or hung. They still run:")
+	slices.SortFunc(slots, func(a, b producer.WorkerStatus) int { return a.Started.Compare(b.Started) })
+	f.table(nil, func(row func(...string)) {
+		for _, s := range slots[:min(len(slots), mostShown)] {
+			row("  "+display.Cell(s.Running, idWidth), "for "+display.Since(s.Started), display.Cell(s.Pod, idWidth))
+		}
+	})
 }
 
 // explainPools says why a job has no worker. It says nothing if the pools cannot be read.

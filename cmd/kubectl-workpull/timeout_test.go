@@ -1,9 +1,14 @@
 package main
 
 import (
+	"errors"
+	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/dev"
 )
 
 func TestTimeoutsOfAManifestAFlagAndALine(t *testing.T) {
@@ -21,4 +26,22 @@ func TestTimeoutsOfAManifestAFlagAndALine(t *testing.T) {
 
 	_, report := p.paste(1, "kubectl workpull --url $URL submit jobs -d x --job-timeout 30")
 	require.Contains(t, report, `--job-timeout is "30": want a duration from 1s to 168h`)
+}
+
+func TestExplainNamesTheJobsOfAWorkerThatTakesNoOthers(t *testing.T) {
+	t.Parallel()
+	p := startMailers(t, "", "replicas: 1, drain: {timeout: 1h}")
+	_, workers := p.workers(1, dev.Idle)
+	p.submitJSON("long", `{"hold":"x"}`)
+	p.awaitJob("long", "running")
+	require.NoError(t, syscall.Kill(workers[0].PID, syscall.SIGTERM))
+	p.awaitDrain()
+	p.submitJSON("next", "{}")
+	p.await("the explanation", func() error {
+		if out := p.do("explain jobs next"); !strings.Contains(out, "They still run:\n  long  for ") {
+			return errors.New(out)
+		}
+		return nil
+	})
+	p.do("cancel jobs long")
 }

@@ -28,6 +28,7 @@ const (
 
 var (
 	errNoHeartbeat = worker.Unanswered(errors.New("the handler sent no heartbeat and no answer for a minute"))
+	errStopped     = fmt.Errorf("the handler stopped after a heartbeat got 410: %w", context.Canceled)
 	errAskedAgain  = worker.Unanswered(errors.New("the handler asked for the next job without answering this one: it has restarted, or it runs more loops than the concurrency of 1"))
 )
 
@@ -229,14 +230,14 @@ func (x *exchange) end(token string, outcome error) bool {
 	if !open {
 		return false
 	}
-	if a.told { // a loop that stops early must not confirm its job
-		outcome = context.Canceled
-	}
 	x.endLocked(a, outcome)
 	return !a.told
 }
 
 func (x *exchange) endLocked(a *attempt, outcome error) {
+	if a.told { // a loop that stops early must not confirm its job
+		outcome = errStopped
+	}
 	a.expiry.Stop()
 	delete(x.attempts, a.delivery.Token)
 	a.outcome <- outcome

@@ -117,7 +117,7 @@ func (i *intake) answerUnaccepted(id string, err error) *reply {
 	case errors.Is(err, workpull.ErrPayloadTooLarge):
 		return refusal(http.StatusRequestEntityTooLarge, "the job is too large, including its headers", fmt.Sprintf("at most %d bytes", workpull.MaxPayloadBytes))
 	case errors.Is(err, workpull.ErrOptionsUnsupported):
-		return refusal(http.StatusNotImplemented, err.Error(), "a job without options, until the queue is upgraded")
+		return refusal(http.StatusNotImplemented, err.Error(), "a job without options such as a time-out, until the queue is upgraded")
 	case errors.As(err, &invalid):
 		return refusal(http.StatusBadRequest, err.Error(), "a job that can be encoded")
 	case i.accepting() == queueFull:

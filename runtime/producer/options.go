@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/wanted"
 	"github.com/workpull/operator/job"
 )
 
@@ -62,8 +63,9 @@ func isOptionHeader(name string) bool {
 // nearestOption returns the option that an unknown header or parameter probably means.
 func nearestOption(name string) (joboption.Option, bool) {
 	letters := strings.NewReplacer("-", "", "_", "", ".", "").Replace(strings.ToLower(name))
+	_, tail, _ := strings.Cut(letters, "workpull")
 	for _, option := range joboption.All() {
-		if strings.Contains(letters, strings.ToLower(option.Field)) {
+		if field := strings.ToLower(option.Field); strings.Contains(letters, field) || wanted.Similar(field, tail) {
 			return option, true
 		}
 	}

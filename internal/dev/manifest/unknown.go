@@ -33,7 +33,7 @@ func unknownField(root, owner reflect.Type, parent *field.Path, name string) err
 	meant := ""
 	if i := slices.IndexFunc(names, func(known string) bool { return fold(known) == folded }); i >= 0 {
 		meant = parent.Child(names[i]).String()
-	} else if i := slices.IndexFunc(names, func(known string) bool { return similar(fold(known), folded) }); i >= 0 {
+	} else if i := slices.IndexFunc(names, func(known string) bool { return wanted.Similar(fold(known), folded) }); i >= 0 {
 		meant = parent.Child(names[i]).String()
 	} else if meant = find(owner, parent, folded); meant == "" {
 		meant = find(root, nil, folded)
@@ -51,23 +51,6 @@ func unknownField(root, owner reflect.Type, parent *field.Path, name string) err
 var separators = strings.NewReplacer("_", "", "-", "", " ", "")
 
 func fold(name string) string { return separators.Replace(strings.ToLower(name)) }
-
-// similar reports whether a name lacks the usual ending of a known one, or differs in up to two adjacent letters.
-func similar(known, typed string) bool {
-	if known == typed+"seconds" || known+"seconds" == typed || known == typed+"ref" {
-		return true
-	}
-	if min(len(known), len(typed)) < 4 {
-		return false
-	}
-	for known != "" && typed != "" && known[0] == typed[0] {
-		known, typed = known[1:], typed[1:]
-	}
-	for known != "" && typed != "" && known[len(known)-1] == typed[len(typed)-1] {
-		known, typed = known[:len(known)-1], typed[:len(typed)-1]
-	}
-	return len(known)+len(typed) <= 2 || len(known) == 2 && len(typed) == 2 && known[0] == typed[1] && known[1] == typed[0]
-}
 
 // find returns the path of the least nested field below a type that has a folded name, or "". It does not search the
 // parts of a pod template that few manifests have.

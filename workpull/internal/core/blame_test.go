@@ -261,3 +261,29 @@ func TestTheDefaultIdentitiesOfOneSystemAreOnePod(t *testing.T) {
 		}
 	}
 }
+
+// The first pod stops each job at its time-out. The others finish it later than that.
+func TestWorkerThatIgnoresTimeoutsGetsNoPodPaused(t *testing.T) {
+	for _, old := range []bool{false, true} {
+		cfg := stock
+		cfg.JobTimeout = time.Second
+		w := newRig(t, cfg, 4, 1)
+		w.handler = func(pod, _ int) (time.Duration, bool) {
+			if pod == 0 {
+				return time.Second, true
+			}
+			return 3 * time.Second, false
+		}
+		w.every(time.Second, func() {
+			for _, b := range w.p.bindings {
+				b.reg.IgnoresTimeouts = old
+			}
+		})
+		pauses := w.pauses()
+		w.submitMany(120, 0)
+		w.play(10 * time.Minute)
+		if w.want(120, 0); (len(pauses) == 0) != old {
+			t.Errorf("with old workers: %v, the pauses are %v", old, pauses)
+		}
+	}
+}

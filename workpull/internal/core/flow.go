@@ -131,6 +131,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64) {
 		b.held--
 		b.done++
 		j.binding = nil
+		p.excuseMisses(b, j)
 		p.confirmedAt(now, b.pod, j)
 		p.succeed(now, j)
 	}

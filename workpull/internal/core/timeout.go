@@ -18,6 +18,14 @@ func (p *Producer) timeout(j *Job) time.Duration {
 	return p.cfg.JobTimeout
 }
 
+// excuseMisses forgets which pods failed a job, if the worker that has confirmed it ignored its time-out.
+// That success is no evidence against them.
+func (p *Producer) excuseMisses(b *binding, j *Job) {
+	if b.reg.IgnoresTimeouts && j.runs != nil && p.timeout(j) > 0 {
+		j.runs.misses = nil
+	}
+}
+
 // Deadline returns when the job that the worker actor has times out, if it has a time-out.
 func (c *Consumer) Deadline() (at time.Duration, ok bool) {
 	r := c.running
