@@ -2,6 +2,7 @@ package workpull
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,6 +15,10 @@ const (
 	MaxResultBytes  = MaxPayloadBytes
 )
 
+// ErrResultGone means that a job was confirmed with a result which has expired, or for which the
+// queue had no room.
+var ErrResultGone = errors.New("the result has expired, or the queue had no room for it")
+
 // MetadataWorkQueue is a queue that stores a job's options and its result. Both are opaque bytes.
 //
 // Store and Commit write a request's options with the job. The first write counts, as for the
@@ -22,6 +27,9 @@ const (
 // Commit writes a result with the job's first confirmation. A later confirmation changes nothing,
 // even if the first had no result. A job that was dropped gets no result. A queue that has no room
 // for a result may confirm the job without it, because confirmations make room.
+//
+// A result lasts until its retention ends or its MessageID is forgotten, whichever is first. So
+// give KeepCompleted a window of at least the retention.
 type MetadataWorkQueue interface {
 	BatchWorkQueue
 	DeduplicatingWorkQueue
@@ -31,8 +39,9 @@ type MetadataWorkQueue interface {
 	// options or results is ErrQueueConflict.
 	CheckMetadata() error
 
-	// Result returns the result of a job that Completed reports. It reports false if the job has
-	// none, or if the retention is over. It needs no epoch.
+	// Result returns the result of a job that Completed reports. It reports false for any other job,
+	// and for one that was confirmed without a result. The error is or wraps ErrResultGone if the
+	// result has expired or was left out. It needs no epoch.
 	Result(ctx context.Context, messageID string) (value []byte, ok bool, err error)
 }
 
@@ -102,7 +111,7 @@ func (r JobResult) Value() []byte { return bytesOrNil(r.value) }
 // Size of the value in bytes.
 func (r JobResult) Size() int { return len(r.value) }
 
-// Retention is how long the queue keeps the result after the confirmation.
+// Retention is how long the queue keeps the result after the confirmation, at most.
 func (r JobResult) Retention() time.Duration { return r.retention }
 
 // WithResults returns the same batch with results for its confirmations, by MessageID. The map is

@@ -136,7 +136,10 @@ func (q *Queue) Result(ctx context.Context, messageID string) ([]byte, bool, err
 	}
 	defer s.Unlock()
 	j := s.known(messageID)
-	if j == nil || j.output.Size() == 0 || s.expired(j) {
+	switch {
+	case j != nil && (j.outputFreed || s.expired(j)):
+		return nil, false, workpull.ErrResultGone
+	case j == nil || j.output.Size() == 0:
 		return nil, false, nil
 	}
 	return j.output.Value(), true, nil

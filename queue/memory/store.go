@@ -46,6 +46,7 @@ type job struct {
 	payload             workpull.ReliablePayload // the zero value once it is compacted
 	options             []byte                   // nil once it is compacted
 	output              workpull.JobResult       // of its first confirmation, or the zero value
+	outputFreed         bool                     // after it expired
 	accepted, confirmed bool
 	progress            *workpull.JobProgress
 	dropped             bool
@@ -100,7 +101,7 @@ func (s *store) load() (workpull.WorkQueueState, workpull.QueueEpoch, error) {
 		if s.forgets(j, s.epoch) {
 			delete(s.jobs, id)
 		} else if s.expired(j) {
-			j.output = workpull.JobResult{}
+			j.output, j.outputFreed = workpull.JobResult{}, true
 		}
 	}
 	return state, epoch, nil

@@ -91,7 +91,8 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 			return nil, err
 		}
 		if result, ok := batch.Result(id); ok && !t.dropped {
-			c.results = append(c.results, newResult{c.byID[id], result})
+			t.expires = now + uint64(result.Retention())
+			c.results = append(c.results, newResult{job: c.byID[id], JobResult: result})
 		}
 	}
 	if c.bytes > 0 {

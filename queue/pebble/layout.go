@@ -110,7 +110,7 @@ func (c completed) message() (workpull.CompletedMessage, error) {
 // finish describes a job's first confirmation.
 type finish struct {
 	confirmed uint64 // when
-	expires   uint64 // when its result expires; zero without a result
+	expires   uint64 // when its result expires, even an omitted one; zero without a result
 	dropped   bool
 }
 

@@ -2,7 +2,6 @@ package pebble
 
 import (
 	"bytes"
-	"slices"
 	"time"
 
 	"github.com/workpull/operator/workpull"
@@ -40,6 +39,7 @@ func (c *change) writeOptions(w *writer) {
 type newResult struct {
 	job int // index in change.jobs
 	workpull.JobResult
+	omitted bool // for lack of room
 }
 
 // fitResults leaves out the results for which the volume has no room. Their jobs are still
@@ -55,15 +55,16 @@ func (c *change) fitResults() error {
 	if err := c.store.look(); err != nil {
 		return err
 	}
-	all, needed := len(c.results), c.free.reserve-c.free.reserve/4+uint64(c.bytes)
-	c.results = slices.DeleteFunc(c.results, func(r newResult) bool {
+	lost, needed := 0, c.free.reserve-c.free.reserve/4+uint64(c.bytes)
+	for i, r := range c.results {
 		if needed+uint64(r.Size()) > c.free.left {
-			return true
+			c.results[i].omitted = true
+			lost++
+			continue
 		}
 		needed += uint64(r.Size())
-		return false
-	})
-	if lost := all - len(c.results); lost > 0 {
+	}
+	if lost > 0 {
 		c.reportLost(lost)
 	}
 	return nil
@@ -85,18 +86,18 @@ type lostResults struct {
 	reported time.Time
 }
 
-// writeResults writes the results, and sets their expiry in their jobs. So it comes before the
-// rows of those jobs.
+// writeResults writes the results. An omitted one needs format 2 as well, because its job's row
+// has the expiry.
 func (c *change) writeResults(w *writer) {
 	for _, r := range c.results {
-		t := &c.jobs[r.job]
-		t.expires = t.confirmed + uint64(r.Retention())
-		w.set(timeKey(tagResult, t.expires, t.sequence), r.Value())
+		if t := &c.jobs[r.job]; !r.omitted {
+			w.set(timeKey(tagResult, t.expires, t.sequence), r.Value())
+		}
 		w.metadata = true
 	}
 }
 
-// result reads a job's result, or returns nil if it has been removed. It needs no turn.
+// result reads a job's result, or returns nil if it was omitted or removed. It needs no turn.
 func (s *store) result(job completed) (value []byte, err error) {
 	_, err = s.get(timeKey(tagResult, job.expires, job.sequence), func(v []byte) error {
 		value = bytes.Clone(v)

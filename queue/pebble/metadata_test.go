@@ -70,6 +70,12 @@ func requireResult(t *testing.T, q *pebble.Queue, id string, want []byte) {
 	require.Equal(t, want != nil, ok, "%s has a result", id)
 }
 
+func requireGone(t *testing.T, q *pebble.Queue, id string) {
+	t.Helper()
+	_, _, err := q.Result(within(t), id)
+	require.ErrorIs(t, err, workpull.ErrResultGone, "result of %s", id)
+}
+
 func requireFormat(t *testing.T, q *pebble.Queue, want uint64) {
 	t.Helper()
 	got, err := pebble.Format(q)
@@ -112,6 +118,21 @@ func TestTheFirstOptionsOrResultRaiseTheFormat(t *testing.T) {
 	}
 }
 
+func TestAnOmittedResultIsGoneAndRaisesTheFormat(t *testing.T) {
+	disk := newVolume(16 << 20)
+	q := pebble.New(storeDir, pebble.WithFS(disk))
+	defer func() { closeQueue(t, q) }()
+	epoch := loadNew(t, q)
+	require.NoError(t, q.KeepCompleted(within(t), epoch, forever))
+	commit(t, q, epoch, storing(t, "a", ""), confirming("a", make([]byte, 15<<20), forever))
+	requireGone(t, q, "a")
+
+	closeQueue(t, q)
+	q = pebble.New(storeDir, pebble.WithFS(disk))
+	requireGone(t, q, "a")
+	requireFormat(t, q, 2)
+}
+
 func TestAnIdleQueueRemovesExpiredResults(t *testing.T) {
 	var passed atomic.Int64
 	options := slices.Concat(small, []pebble.Option{
@@ -130,10 +151,10 @@ func TestAnIdleQueueRemovesExpiredResults(t *testing.T) {
 	passed.Store(int64(time.Hour - 1))
 	requireResult(t, q, "short", []byte("short"))
 	passed.Store(int64(time.Hour))
-	requireResult(t, q, "short", nil)
+	requireGone(t, q, "short")
 	await.True(t, "one result is left", func() bool { return rowsOf(t, q, 'r') == 1 })
 	passed.Store(0) // a clock that jumps back
-	requireResult(t, q, "short", nil)
+	requireGone(t, q, "short")
 
 	closeQueue(t, q)
 	q = pebble.New(dir, options...)

@@ -151,11 +151,11 @@ func (q *Queue) Completed(ctx context.Context, messageID string) (workpull.Compl
 }
 
 // CheckMetadata implements workpull.MetadataWorkQueue. It always returns nil. The first commit
-// that writes options or a result raises the store to format 2, which v0.2.0 and older refuse.
+// with options or a result raises the store to format 2, which v0.2.0 and older refuse.
 func (q *Queue) CheckMetadata() error { return nil }
 
 // Result implements workpull.MetadataWorkQueue. It waits for the commit in progress, as Completed
-// does. A job that was confirmed with less than three quarters of the reserve free has no result.
+// does. A result is left out if less than three quarters of the reserve are free.
 func (q *Queue) Result(ctx context.Context, messageID string) ([]byte, bool, error) {
 	s, err := q.use(ctx)
 	var f found
@@ -168,6 +168,9 @@ func (q *Queue) Result(ctx context.Context, messageID string) ([]byte, bool, err
 	}
 	if err != nil {
 		return nil, false, fmt.Errorf("read a result from queue in %s: %w", q.dir, err)
+	}
+	if f.ok && f.expires != 0 && value == nil {
+		return nil, false, workpull.ErrResultGone
 	}
 	return value, value != nil, nil
 }

@@ -1,11 +1,14 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/workpull/operator/workpull"
 )
 
 // support is what a database offers its role for options and results.
@@ -65,12 +68,17 @@ func (q *Queue) Result(ctx context.Context, messageID string) (value []byte, ok 
 	err = q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 		s, err := q.supported(ctx, conn)
 		if err != nil || s.missing != nil {
-			return err
+			return cmp.Or(err, pgx.ErrNoRows)
 		}
 		return alone{conn}.QueryRow(ctx, "SELECT result FROM workpull.result_1($1, $2)", q.address.flow, key).Scan(&value)
 	})
-	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
+	switch {
+	case errors.Is(err, pgx.ErrNoRows):
+		return nil, false, nil
+	case err != nil:
 		return nil, false, q.failed("read a result of", err)
+	case value == nil:
+		return nil, false, workpull.ErrResultGone
 	}
-	return value, value != nil, nil
+	return value, true, nil
 }

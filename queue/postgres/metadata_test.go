@@ -122,13 +122,16 @@ func TestCommitsDeleteExpiredResultsInSteps(t *testing.T) {
 	require.Equal(t, "result", w.result("a"))
 
 	advance(t, conn, time.Hour)
-	require.Empty(t, w.result("a"), "it has expired, and is not deleted yet")
+	_, _, err := w.Result(t.Context(), "a")
+	require.ErrorIs(t, err, workpull.ErrResultGone, "it has expired, and is not deleted yet")
 	require.Equal(t, []int{3, 1, 1}, []int{afterACommit(), afterACommit(), afterACommit()})
 	require.Equal(t, "result", w.result("long"))
 
 	advance(t, conn, 3*time.Hour)
 	require.Zero(t, afterACommit())
 	require.Equal(t, 12, count(t, conn, "workpull.jobs"), "the jobs stay known")
+	_, _, err = w.Result(t.Context(), "a")
+	require.ErrorIs(t, err, workpull.ErrResultGone, "it is deleted")
 }
 
 func TestAJobThatIsStoredAndAcceptedIsWrittenOnce(t *testing.T) {

@@ -169,6 +169,7 @@ type reply struct {
 	time      time.Time
 	// of result; empty if there is none
 	output string
+	gone   bool // the error was ErrResultGone
 	// of a load
 	epoch, cursor uint64
 	jobs          []held
@@ -190,6 +191,9 @@ func (r reply) String() string {
 	}
 	if r.output != "" {
 		fmt.Fprintf(&b, ", result %s", short(r.output))
+	}
+	if r.gone {
+		b.WriteString(", the result is gone")
 	}
 	if r.epoch != 0 {
 		fmt.Fprintf(&b, ", epoch %d, cursor %d", r.epoch, r.cursor)

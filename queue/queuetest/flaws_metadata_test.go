@@ -3,6 +3,7 @@ package queuetest_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"sync"
 
 	"github.com/workpull/operator/workpull"
@@ -65,4 +66,15 @@ func (q *textual) Result(ctx context.Context, id string) ([]byte, bool, error) {
 	value, _, err := q.whole.Result(ctx, id)
 	value, _, _ = bytes.Cut(value, []byte{0})
 	return value, len(value) > 0, err
+}
+
+// silent reports a result that is gone as none.
+type silent struct{ whole }
+
+func (q *silent) Result(ctx context.Context, id string) ([]byte, bool, error) {
+	value, ok, err := q.whole.Result(ctx, id)
+	if errors.Is(err, workpull.ErrResultGone) {
+		err = nil
+	}
+	return value, ok, err
 }

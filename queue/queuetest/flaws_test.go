@@ -102,6 +102,7 @@ var flaws = map[string]struct {
 	"dropped jobs have results":     {open: named[caching], noticed: "results of dropped"},
 	"results are in one writer":     {open: named[caching], noticed: "results are kept"},
 	"results never expire":          {open: named[caching], noticed: "results expire"},
+	"expired results are none":      {open: named[silent], noticed: "results expire"},
 	"refused results are written":   {open: named[caching], noticed: "metadata is written"},
 	"results are kept by MessageID": {open: named[caching], noticed: "metadata of a former"},
 	"results end at NUL":            {open: named[textual], noticed: "metadata of any"},

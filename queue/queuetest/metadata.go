@@ -199,7 +199,8 @@ func resultKept(s *store) {
 	}
 }
 
-// resultExpires: a result ends with its own retention. Its job stays known, and gets no other.
+// resultExpires: a result is gone after its own retention. Its job stays known, and gets no other.
+// A job that is forgotten has no result, not even one that is gone.
 func resultExpires(s *store) {
 	h := s.metadata()
 	h.next("long", "short", "unaccepted")
@@ -214,13 +215,25 @@ func resultExpires(s *store) {
 			return r.verdict == done && r.output == ""
 		}, "the result of "+id+" has expired")
 		e := h.model.jobs[id] // the model has no clock
-		e.output = ""
+		e.output, e.gone = "", true
 		h.model.jobs[id] = e
 		h.want(done, h.confirmWith(id, "second"))
 		h.wantResult(id, "")
 		h.completed(id)
 	}
+	h = s.restart(h)
 	h.wantResult("long", "stays")
+	for _, id := range ids {
+		h.result(id) // the model knows that it is gone
+	}
+	h.want(done, h.keep(0))
+	h.load()
+	for _, id := range []string{"long", "short"} {
+		known := h.do(call{kind: completed, ids: []string{id}}).completed.found
+		if r := h.result(id); known != (r.gone || r.output != "") {
+			h.Fatalf("result of %s: %s, but Completed reports %t", id, r, known)
+		}
+	}
 }
 
 // metadataAtomic: a batch that is refused or fenced writes neither options nor results.

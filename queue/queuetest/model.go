@@ -26,6 +26,8 @@ type entry struct {
 	// options are those of the first write, and output is the result of the first
 	// confirmation. Each is empty if there is none.
 	options, output string
+	// gone is a result that has expired.
+	gone bool
 	// progress is the canonical form of what was saved of it, and dropped its
 	// fate, which Store tells of once it is confirmed (B3).
 	progress string

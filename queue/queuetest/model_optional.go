@@ -106,12 +106,9 @@ func (m model) completed(c call, r reply) error {
 // of a job that it may have forgotten, or that was dropped after its confirmation.
 func (m model) result(c call, r reply) error {
 	e := m.jobs[c.ids[0]]
-	wanted := reply{verdict: done, output: e.output}
-	if r.output == "" && (e.unsure || e.compacted() && (e.loose || e.forgettable)) {
-		wanted.output = ""
-	}
-	if r.verdict != done || r.output != wanted.output {
-		return fmt.Errorf("%s, wanted %s", r, reply{verdict: done, output: e.output})
+	lacks := r.output == "" && !r.gone && (e.unsure || e.compacted() && (e.loose || e.forgettable))
+	if r.verdict != done || !lacks && (r.output != e.output || r.gone != e.gone) {
+		return fmt.Errorf("%s, wanted %s", r, reply{verdict: done, output: e.output, gone: e.gone})
 	}
 	return nil
 }

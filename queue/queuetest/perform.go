@@ -3,6 +3,7 @@ package queuetest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/workpull/operator/workpull"
@@ -76,6 +77,9 @@ func (r *reply) offered(ctx context.Context, q workpull.DurableWorkQueue, epoch 
 	case result:
 		if q, ok := q.(workpull.MetadataWorkQueue); ok {
 			value, found, err := q.Result(ctx, c.ids[0])
+			if r.gone = errors.Is(err, workpull.ErrResultGone); r.gone {
+				err = nil
+			}
 			if err == nil && found != (len(value) > 0) {
 				err = fmt.Errorf("the result has %d bytes, but ok is %t", len(value), found)
 			}

@@ -8,6 +8,7 @@
 ALTER TABLE workpull.flows ADD expired bigint NOT NULL DEFAULT 0, ADD last_result bigint NOT NULL DEFAULT 0;
 
 -- Null is none. The options are null once the job is accepted and confirmed.
+-- result_until stays when the result is deleted, to show that there was one.
 ALTER TABLE workpull.jobs ADD options bytea, ADD result bytea, ADD result_until timestamptz,
     ALTER result SET STORAGE EXTERNAL;
 
@@ -32,7 +33,7 @@ BEGIN
     LOOP
         EXIT WHEN due.results_until > moment;
         IF due.results_until IS NOT NULL THEN
-            UPDATE workpull.jobs j SET result = NULL, result_until = NULL WHERE j.ctid = ANY (ARRAY(
+            UPDATE workpull.jobs j SET result = NULL WHERE j.ctid = ANY (ARRAY(
                 SELECT s.place FROM unnest(due.keys) AS k (key)
                 CROSS JOIN LATERAL (
                     SELECT j.ctid AS place FROM workpull.jobs j WHERE j.flow = which AND j.key = k.key AND j.result IS NOT NULL OFFSET 0) s));
@@ -167,16 +168,17 @@ BEGIN
     END IF;
 END $$;
 
--- result_1 returns a job's result until its retention is over.
+-- result_1 returns a job's result, or null once its retention is over. It returns no row
+-- for a job that never had one.
 CREATE FUNCTION workpull.result_1(flow_name text, of_key bytea)
 RETURNS TABLE (result bytea) LANGUAGE sql STABLE
 SET search_path = pg_catalog, pg_temp
 SET enable_seqscan = off
 AS $$
-    SELECT j.result
+    SELECT CASE WHEN j.result_until > statement_timestamp() THEN j.result END
     FROM workpull.flows w
     CROSS JOIN LATERAL (SELECT * FROM workpull.jobs j WHERE j.flow = w.number AND j.key = of_key OFFSET 0) j
-    WHERE w.flow = flow_name AND j.result_until > statement_timestamp()
+    WHERE w.flow = flow_name AND j.result_until IS NOT NULL
 $$;
 
 -- load_1 now refuses a program that would ignore the options of unfinished jobs. A program that
