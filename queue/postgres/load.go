@@ -119,8 +119,8 @@ func (q *Queue) read(ctx context.Context, tx pgx.Tx, writer *int64) (state workp
 	if deadline, ok := ctx.Deadline(); ok {
 		patience = min(patience, max(time.Until(deadline), time.Second))
 	}
-	// Without workpull.reads_options, load_1 refuses a flow whose unfinished jobs have options.
-	const settings = "SELECT set_config('statement_timeout', $1, true), set_config('workpull.reads_options', 'on', true)"
+	// Below level 1 of workpull.reads_options, load_1 refuses a flow whose unfinished jobs have options.
+	const settings = "SELECT set_config('statement_timeout', $1, true), set_config('workpull.reads_options', '1', true)"
 	if _, err := tx.Exec(ctx, settings, fmt.Sprint(patience.Milliseconds())); err != nil {
 		return state, epoch, err
 	}

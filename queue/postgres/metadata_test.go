@@ -170,3 +170,15 @@ func TestMigrationReadsNoTable(t *testing.T) {
 	require.NoError(t, err)
 	require.Zero(t, count(t, conn, "pg_stat_xact_user_tables WHERE seq_scan + idx_scan > 0"))
 }
+
+func TestOptionsAreLoadedFromLevelOne(t *testing.T) {
+	url := pgtest.Shared(t).Database(t)
+	newWriter(t, url, "f").must(batchOf(t, "options", []string{"a"}, nil, nil))
+	p := &program{Conn: connect(t, url), flow: "f"}
+	// A session has the empty level after a transaction that set one.
+	for level, refusal := range map[string]string{"": "WP003", "0": "WP003", "1": "", "10": ""} {
+		p.must(t, "SELECT set_config('workpull.reads_options', $1, false)", level)
+		_, err := p.load(t)
+		require.Equal(t, refusal, code(err), "level %q: %v", level, err)
+	}
+}

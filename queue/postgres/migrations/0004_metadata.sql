@@ -182,7 +182,8 @@ AS $$
 $$;
 
 -- load_1 now refuses a program that would ignore the options of unfinished jobs. A program that
--- reads options sets workpull.reads_options in its transaction. A refused load fences nobody.
+-- reads options sets workpull.reads_options to its level in its transaction, so that a later
+-- migration can require a higher one. A refused load fences nobody.
 CREATE OR REPLACE FUNCTION workpull.load_1(flow_name text, writer bigint, OUT which integer, OUT begun bigint, OUT at_cursor bigint)
 LANGUAGE plpgsql
 SET search_path = pg_catalog, pg_temp
@@ -198,7 +199,7 @@ BEGIN
     IF f.epoch IS DISTINCT FROM coalesce(writer, f.epoch) THEN
         RAISE EXCEPTION USING ERRCODE = 'WP001', MESSAGE = format('epoch %s, the queue''s is %s', writer, coalesce(f.epoch, 0));
     END IF;
-    IF current_setting('workpull.reads_options', true) IS DISTINCT FROM 'on' THEN
+    IF coalesce(nullif(current_setting('workpull.reads_options', true), '')::integer, 0) < 1 THEN
         IF EXISTS (SELECT FROM workpull.jobs j WHERE j.flow = f.number AND j.state & 2 = 0 AND j.options IS NOT NULL) THEN
             RAISE EXCEPTION USING ERRCODE = 'WP003',
                 MESSAGE = 'unfinished jobs have options, which this version of Workpull would ignore: upgrade the producer, or finish or cancel those jobs with a newer one';
