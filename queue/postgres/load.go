@@ -47,6 +47,9 @@ func (q *Queue) Reload(ctx context.Context, epoch workpull.QueueEpoch) (workpull
 
 // load begins an epoch, for the writer only if there is one.
 func (q *Queue) load(ctx context.Context, writer *int64) (state workpull.WorkQueueState, epoch workpull.QueueEpoch, err error) {
+	if p, err := q.connections(); err == nil && p.postponed.Load() {
+		_ = p.prepare(ctx, true) // the load needs no migration, and CheckMetadata reports that it is missing
+	}
 	patience := longestLoad
 	if writer == nil {
 		patience = 0 // the error shows why a producer does not start, and the controller retries

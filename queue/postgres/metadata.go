@@ -19,7 +19,7 @@ type support struct {
 	missing error
 }
 
-// findSupport asks the database. A role that may not migrate can find an older schema.
+// findSupport asks the database. A producer that could not migrate finds an older schema.
 func findSupport(ctx context.Context, conn querier) (*support, error) {
 	const query = `
 		SELECT current_user, bool_and(has_function_privilege(oid, 'EXECUTE')) FROM pg_proc
@@ -33,7 +33,7 @@ func findSupport(ctx context.Context, conn querier) (*support, error) {
 	s := &support{columns: permitted != nil}
 	switch {
 	case !s.columns:
-		s.missing = fmt.Errorf("the schema workpull is too old for options and results, and role %q may not migrate it: run 'workpull migrate' %s", role, remedy)
+		s.missing = fmt.Errorf("the schema workpull is too old for options and results, because its tables were in use or role %q may not migrate it: run 'workpull migrate' %s", role, remedy)
 	case !*permitted:
 		s.missing = fmt.Errorf("role %q lacks the privileges for options and results: run 'workpull migrate --grant %s' %s", role, role, remedy)
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -40,6 +41,9 @@ const oldestUsable = 2
 // jobs have options.
 var compatible = map[int]bool{3: true, 4: true}
 
+// migrationPause is how long producers work undisturbed between two tries of Migrate.
+const migrationPause = time.Second
+
 // errNotGranted: the server took a GRANT and did not grant all of it.
 var errNotGranted = errors.New("the server granted only some of the privileges")
 
@@ -55,7 +59,8 @@ type Migration struct {
 // package, so that queues need not be allowed to. It is what a queue does when
 // it is first used; docs/operate/postgresql.md lists the privileges. The error is
 // ErrNewerSchema for a database that is ahead, and ErrAddress for a URL that
-// cannot be used.
+// cannot be used. While other sessions keep the tables locked, it tries again
+// until lock_timeout has passed. The error then names them.
 func Migrate(ctx context.Context, url string) error {
 	_, err := MigrateAndGrant(ctx, url)
 	return err
@@ -82,6 +87,9 @@ func MigrateAndGrant(ctx context.Context, url string, roles ...string) (Migratio
 		const advice = "role %q lacks the privileges to migrate or grant: run 'workpull migrate' with the URL of a role that owns the database and the schema workpull"
 		return Migration{}, explained{fmt.Sprintf(advice, c.ConnConfig.User), err}
 	}
+	if code(err) == codeLocked {
+		return Migration{}, explained{"the tables of the schema workpull are in use by " + holders(ctx, conn) + ": try again later, or end the session that keeps its lock", err}
+	}
 	if err = replicated(conn, err); err != nil {
 		return Migration{}, explainRunning(err, conn)
 	}
@@ -98,13 +106,49 @@ func migrateAndGrant(ctx context.Context, conn *pgx.Conn, roles []string) (m Mig
 	if m.From, err = currentVersion(ctx, conn); err != nil {
 		return m, err
 	}
-	if err := migrate(ctx, conn, migrations()); err != nil {
+	if err := migratePatiently(ctx, conn); err != nil {
 		return m, err
 	}
 	if m.To, err = currentVersion(ctx, conn); err != nil {
 		return m, err
 	}
 	return m, grant(ctx, conn, roles)
+}
+
+// migratePatiently repeats a migration that did not get its locks, until the session's
+// lock_timeout has passed. Zero is no limit.
+func migratePatiently(ctx context.Context, conn *pgx.Conn) error {
+	var patience time.Duration
+	if err := (alone{conn}).QueryRow(ctx, "SELECT setting::bigint * 1000000 FROM pg_settings WHERE name = 'lock_timeout'").Scan((*int64)(&patience)); err != nil {
+		return err
+	}
+	for began := time.Now(); ; {
+		err := migrate(ctx, conn, migrations())
+		if code(err) != codeLocked || patience > 0 && time.Since(began) >= patience {
+			return err
+		}
+		select {
+		case <-time.After(migrationPause):
+		case <-ctx.Done():
+			return err
+		}
+	}
+}
+
+// holders names up to three sessions that have a lock in the schema. Other programs come before
+// producers, and old transactions before new ones.
+func holders(ctx context.Context, conn *pgx.Conn) string {
+	const query = `
+		SELECT string_agg(format('process %s (role %L, application %L)', pid, usename, application_name), ', ') FROM (
+			SELECT * FROM pg_stat_activity WHERE datname = current_database() AND pid IN (
+				SELECT l.pid FROM pg_locks l JOIN pg_class c ON c.oid = l.relation
+				WHERE l.granted AND c.relnamespace = 'workpull'::regnamespace)
+			ORDER BY application_name = 'workpull', xact_start LIMIT 3) a`
+	var names string
+	if err := (alone{conn}).QueryRow(ctx, query).Scan(&names); err != nil { // also if they have ended
+		return "another session"
+	}
+	return names
 }
 
 // migrate carries out what the database has not seen, each file in a
@@ -205,8 +249,8 @@ func step(ctx context.Context, conn *pgx.Conn, files fs.FS, names []string) (rea
 }
 
 // exclude waits until no other process migrates, and lifts statement_timeout for the transaction.
-// A migration of a large table takes any time. lock_timeout holds again after the wait, because a
-// statement that waits for a table's lock blocks every producer behind it.
+// A migration of a large table takes any time. lock_timeout holds again after the wait. A migration
+// that locks a table must shorten it, as version 4 does, because every producer waits behind it.
 func exclude(ctx context.Context, tx pgx.Tx) error {
 	var limit string
 	if err := tx.QueryRow(ctx, "SELECT current_setting('lock_timeout')").Scan(&limit); err != nil {

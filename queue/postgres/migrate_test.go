@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
@@ -302,4 +303,42 @@ func TestMigrationHasNoTimeLimit(t *testing.T) {
 	if err := await.Value(t, "the migration", back); err != nil {
 		t.Error(err)
 	}
+}
+
+// A reader holds the lock that pg_dump takes, for as long as the test wants.
+func TestMigrationYieldsToALongReader(t *testing.T) {
+	url := pgtest.Shared(t).Database(t)
+	dump := &program{Conn: connect(t, url+"&application_name=pg_dump")}
+	require.NoError(t, migrate(t.Context(), dump.Conn, first(t, 3)))
+	dump.must(t, "BEGIN; LOCK workpull.jobs IN ACCESS SHARE MODE")
+
+	w := &writer{Queue: New(url+"&lock_timeout=1h", "f"), t: t}
+	t.Cleanup(func() { _ = w.Close() })
+	loaded := make(chan error, 1)
+	go func() {
+		_, _, err := w.Load(t.Context())
+		loaded <- err
+	}()
+	require.NoError(t, await.Value(t, "the load", loaded))
+	w.load()
+	require.ErrorContains(t, w.CheckMetadata(), "its tables were in use")
+	w.must(batchOf(t, "", []string{"a"}, []string{"a"}, nil))
+
+	err := Migrate(t.Context(), url+"&lock_timeout=100ms")
+	require.ErrorContains(t, err, fmt.Sprintf("in use by process %d (role '%s', application 'pg_dump')", dump.PgConn().PID(), dump.Config().User))
+
+	// Migrate tries again. It runs in another database, to leave this migration to the producer.
+	other := pgtest.Shared(t).Database(t)
+	reader := &program{Conn: connect(t, other)}
+	require.NoError(t, migrate(t.Context(), reader.Conn, first(t, 3)))
+	reader.must(t, "BEGIN; LOCK workpull.jobs IN ACCESS SHARE MODE")
+	migrated := make(chan error, 1)
+	go func() { migrated <- Migrate(t.Context(), other+"&lock_timeout=1h") }()
+	pgtest.Shared(t).Until(t, "postgres", fmt.Sprintf("SELECT count(*) > 0 FROM pg_stat_activity WHERE datname = '%s' AND query ILIKE 'rollback'", reader.Config().Database))
+	reader.must(t, "COMMIT")
+	require.NoError(t, await.Value(t, "the migration", migrated))
+
+	dump.must(t, "COMMIT")
+	require.Len(t, w.load(), 1)
+	require.NoError(t, w.CheckMetadata())
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -24,10 +25,10 @@ type pool struct {
 	url   string
 	users int // guarded by pools
 
-	// migrating is held by whoever looks at the schema; ready tells that it was
-	// found to be this version's.
-	migrating chan struct{}
-	ready     bool
+	// migrating is held by whoever looks at the schema. ready reports that the schema is usable,
+	// and postponed that its migration did not get its locks.
+	migrating        chan struct{}
+	ready, postponed atomic.Bool
 }
 
 // use returns the pool of the URL, which is opened if need be. It connects to
@@ -66,28 +67,39 @@ func (p *pool) release() {
 	}
 }
 
-// prepare migrates the schema, once.
-func (p *pool) prepare(ctx context.Context) error {
+// prepare migrates the schema, once. If again is set, it repeats a postponed migration, and the
+// pool's other queues do not wait for that.
+func (p *pool) prepare(ctx context.Context, again bool) error {
+	settled := func() bool { return p.ready.Load() && (!again || !p.postponed.Load()) }
+	if settled() {
+		return nil
+	}
 	select {
 	case p.migrating <- struct{}{}:
 		defer func() { <-p.migrating }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	if p.ready {
+	if settled() {
 		return nil
 	}
 	err := p.with(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 		err := migrate(ctx, conn, migrations())
-		if code(err) == codeNoRight {
-			// Whoever may not migrate can use what is there, if that is enough.
+		if err == nil {
+			p.postponed.Store(false)
+		}
+		if c := code(err); c == codeNoRight || c == codeLocked {
+			p.postponed.Store(c == codeLocked)
+			// Whoever cannot migrate can use what is there, if that is enough.
 			if there, failed := currentVersion(ctx, conn); failed == nil && there >= oldestUsable {
 				return nil
 			}
 		}
 		return err
 	})
-	p.ready = err == nil
+	if err == nil {
+		p.ready.Store(true)
+	}
 	return err
 }
 

@@ -1,7 +1,15 @@
 -- A job's options and its result. Both are columns of the job, so they need no new
 -- privilege on a table, and every program deletes them with the job.
 --
--- No table is read or rewritten. flows is altered first, because every writer locks it first.
+-- No table is read or rewritten.
+
+-- This lock holds up no producer. It stops autovacuum, which yields only after a second's wait.
+SET LOCAL lock_timeout = '1500ms';
+LOCK workpull.flows, workpull.jobs, workpull.completed IN SHARE UPDATE EXCLUSIVE MODE;
+
+-- Every producer waits behind the next three statements, so together they wait less than a second.
+-- flows is altered first, because every writer locks it first.
+SET LOCAL lock_timeout = '300ms';
 
 -- Both are counts of completed jobs. expire_1 has passed the jobs up to expired, and has
 -- nothing to do after last_result.
