@@ -47,6 +47,9 @@ func (q *Queue) Reload(ctx context.Context, epoch workpull.QueueEpoch) (workpull
 
 // load begins an epoch, for the writer only if there is one.
 func (q *Queue) load(ctx context.Context, writer *int64) (state workpull.WorkQueueState, epoch workpull.QueueEpoch, err error) {
+	if p, err := q.connections(); err == nil && p.postponed.Load() {
+		_ = p.prepare(ctx, true) // the load needs no migration, and CheckMetadata reports that it is missing
+	}
 	patience := longestLoad
 	if writer == nil {
 		patience = 0 // the error shows why a producer does not start, and the controller retries
@@ -119,8 +122,8 @@ func (q *Queue) read(ctx context.Context, tx pgx.Tx, writer *int64) (state workp
 	if deadline, ok := ctx.Deadline(); ok {
 		patience = min(patience, max(time.Until(deadline), time.Second))
 	}
-	// Without workpull.reads_options, load_1 refuses a flow whose unfinished jobs have options.
-	const settings = "SELECT set_config('statement_timeout', $1, true), set_config('workpull.reads_options', 'on', true)"
+	// Below level 1 of workpull.reads_options, load_1 refuses a flow whose unfinished jobs have options.
+	const settings = "SELECT set_config('statement_timeout', $1, true), set_config('workpull.reads_options', '1', true)"
 	if _, err := tx.Exec(ctx, settings, fmt.Sprint(patience.Milliseconds())); err != nil {
 		return state, epoch, err
 	}

@@ -1,11 +1,14 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/workpull/operator/workpull"
 )
 
 // support is what a database offers its role for options and results.
@@ -16,7 +19,7 @@ type support struct {
 	missing error
 }
 
-// findSupport asks the database. A role that may not migrate can find an older schema.
+// findSupport asks the database. A producer that could not migrate finds an older schema.
 func findSupport(ctx context.Context, conn querier) (*support, error) {
 	const query = `
 		SELECT current_user, bool_and(has_function_privilege(oid, 'EXECUTE')) FROM pg_proc
@@ -30,7 +33,7 @@ func findSupport(ctx context.Context, conn querier) (*support, error) {
 	s := &support{columns: permitted != nil}
 	switch {
 	case !s.columns:
-		s.missing = fmt.Errorf("the schema workpull is too old for options and results, and role %q may not migrate it: run 'workpull migrate' %s", role, remedy)
+		s.missing = fmt.Errorf("the schema workpull is too old for options and results, because its tables were in use or role %q may not migrate it: run 'workpull migrate' %s", role, remedy)
 	case !*permitted:
 		s.missing = fmt.Errorf("role %q lacks the privileges for options and results: run 'workpull migrate --grant %s' %s", role, role, remedy)
 	}
@@ -65,12 +68,17 @@ func (q *Queue) Result(ctx context.Context, messageID string) (value []byte, ok 
 	err = q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 		s, err := q.supported(ctx, conn)
 		if err != nil || s.missing != nil {
-			return err
+			return cmp.Or(err, pgx.ErrNoRows)
 		}
 		return alone{conn}.QueryRow(ctx, "SELECT result FROM workpull.result_1($1, $2)", q.address.flow, key).Scan(&value)
 	})
-	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
+	switch {
+	case errors.Is(err, pgx.ErrNoRows):
+		return nil, false, nil
+	case err != nil:
 		return nil, false, q.failed("read a result of", err)
+	case value == nil:
+		return nil, false, workpull.ErrResultGone
 	}
-	return value, value != nil, nil
+	return value, true, nil
 }

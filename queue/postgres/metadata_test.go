@@ -122,13 +122,16 @@ func TestCommitsDeleteExpiredResultsInSteps(t *testing.T) {
 	require.Equal(t, "result", w.result("a"))
 
 	advance(t, conn, time.Hour)
-	require.Empty(t, w.result("a"), "it has expired, and is not deleted yet")
+	_, _, err := w.Result(t.Context(), "a")
+	require.ErrorIs(t, err, workpull.ErrResultGone, "it has expired, and is not deleted yet")
 	require.Equal(t, []int{3, 1, 1}, []int{afterACommit(), afterACommit(), afterACommit()})
 	require.Equal(t, "result", w.result("long"))
 
 	advance(t, conn, 3*time.Hour)
 	require.Zero(t, afterACommit())
 	require.Equal(t, 12, count(t, conn, "workpull.jobs"), "the jobs stay known")
+	_, _, err = w.Result(t.Context(), "a")
+	require.ErrorIs(t, err, workpull.ErrResultGone, "it is deleted")
 }
 
 func TestAJobThatIsStoredAndAcceptedIsWrittenOnce(t *testing.T) {
@@ -166,4 +169,16 @@ func TestMigrationReadsNoTable(t *testing.T) {
 	_, err := conn.Exec(t.Context(), "BEGIN;"+string(first(t, 4)["0004_metadata.sql"].Data))
 	require.NoError(t, err)
 	require.Zero(t, count(t, conn, "pg_stat_xact_user_tables WHERE seq_scan + idx_scan > 0"))
+}
+
+func TestOptionsAreLoadedFromLevelOne(t *testing.T) {
+	url := pgtest.Shared(t).Database(t)
+	newWriter(t, url, "f").must(batchOf(t, "options", []string{"a"}, nil, nil))
+	p := &program{Conn: connect(t, url), flow: "f"}
+	// A session has the empty level after a transaction that set one.
+	for level, refusal := range map[string]string{"": "WP003", "0": "WP003", "1": "", "10": ""} {
+		p.must(t, "SELECT set_config('workpull.reads_options', $1, false)", level)
+		_, err := p.load(t)
+		require.Equal(t, refusal, code(err), "level %q: %v", level, err)
+	}
 }

@@ -1,13 +1,22 @@
 -- A job's options and its result. Both are columns of the job, so they need no new
 -- privilege on a table, and every program deletes them with the job.
 --
--- No table is read or rewritten. flows is altered first, because every writer locks it first.
+-- No table is read or rewritten.
+
+-- This lock holds up no producer. It stops autovacuum, which yields only after a second's wait.
+SET LOCAL lock_timeout = '1500ms';
+LOCK workpull.flows, workpull.jobs, workpull.completed IN SHARE UPDATE EXCLUSIVE MODE;
+
+-- Every producer waits behind the next three statements, so together they wait less than a second.
+-- flows is altered first, because every writer locks it first.
+SET LOCAL lock_timeout = '300ms';
 
 -- Both are counts of completed jobs. expire_1 has passed the jobs up to expired, and has
 -- nothing to do after last_result.
 ALTER TABLE workpull.flows ADD expired bigint NOT NULL DEFAULT 0, ADD last_result bigint NOT NULL DEFAULT 0;
 
 -- Null is none. The options are null once the job is accepted and confirmed.
+-- result_until stays when the result is deleted, to show that there was one.
 ALTER TABLE workpull.jobs ADD options bytea, ADD result bytea, ADD result_until timestamptz,
     ALTER result SET STORAGE EXTERNAL;
 
@@ -32,7 +41,7 @@ BEGIN
     LOOP
         EXIT WHEN due.results_until > moment;
         IF due.results_until IS NOT NULL THEN
-            UPDATE workpull.jobs j SET result = NULL, result_until = NULL WHERE j.ctid = ANY (ARRAY(
+            UPDATE workpull.jobs j SET result = NULL WHERE j.ctid = ANY (ARRAY(
                 SELECT s.place FROM unnest(due.keys) AS k (key)
                 CROSS JOIN LATERAL (
                     SELECT j.ctid AS place FROM workpull.jobs j WHERE j.flow = which AND j.key = k.key AND j.result IS NOT NULL OFFSET 0) s));
@@ -167,20 +176,22 @@ BEGIN
     END IF;
 END $$;
 
--- result_1 returns a job's result until its retention is over.
+-- result_1 returns a job's result, or null once its retention is over. It returns no row
+-- for a job that never had one.
 CREATE FUNCTION workpull.result_1(flow_name text, of_key bytea)
 RETURNS TABLE (result bytea) LANGUAGE sql STABLE
 SET search_path = pg_catalog, pg_temp
 SET enable_seqscan = off
 AS $$
-    SELECT j.result
+    SELECT CASE WHEN j.result_until > statement_timestamp() THEN j.result END
     FROM workpull.flows w
     CROSS JOIN LATERAL (SELECT * FROM workpull.jobs j WHERE j.flow = w.number AND j.key = of_key OFFSET 0) j
-    WHERE w.flow = flow_name AND j.result_until > statement_timestamp()
+    WHERE w.flow = flow_name AND j.result_until IS NOT NULL
 $$;
 
 -- load_1 now refuses a program that would ignore the options of unfinished jobs. A program that
--- reads options sets workpull.reads_options in its transaction. A refused load fences nobody.
+-- reads options sets workpull.reads_options to its level in its transaction, so that a later
+-- migration can require a higher one. A refused load fences nobody.
 CREATE OR REPLACE FUNCTION workpull.load_1(flow_name text, writer bigint, OUT which integer, OUT begun bigint, OUT at_cursor bigint)
 LANGUAGE plpgsql
 SET search_path = pg_catalog, pg_temp
@@ -196,7 +207,7 @@ BEGIN
     IF f.epoch IS DISTINCT FROM coalesce(writer, f.epoch) THEN
         RAISE EXCEPTION USING ERRCODE = 'WP001', MESSAGE = format('epoch %s, the queue''s is %s', writer, coalesce(f.epoch, 0));
     END IF;
-    IF current_setting('workpull.reads_options', true) IS DISTINCT FROM 'on' THEN
+    IF coalesce(nullif(current_setting('workpull.reads_options', true), '')::integer, 0) < 1 THEN
         IF EXISTS (SELECT FROM workpull.jobs j WHERE j.flow = f.number AND j.state & 2 = 0 AND j.options IS NOT NULL) THEN
             RAISE EXCEPTION USING ERRCODE = 'WP003',
                 MESSAGE = 'unfinished jobs have options, which this version of Workpull would ignore: upgrade the producer, or finish or cancel those jobs with a newer one';
