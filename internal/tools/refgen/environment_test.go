@@ -3,9 +3,11 @@ package main
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
@@ -19,6 +21,7 @@ func TestSetByMatchesTheOperatorsPods(t *testing.T) {
 		{Queue: v1alpha1.Queue{Postgres: &v1alpha1.PostgresQueue{}}, Replicas: new(int32(2))},
 	} {
 		producer := &v1alpha1.Producer{Spec: spec}
+		producer.Spec.Delivery.JobTimeout = &metav1.Duration{Duration: time.Minute}
 		producer.SetDefaults()
 		pods = append(pods, children.ProducerTemplate(producer, children.StockImage{}).Spec)
 	}
