@@ -40,8 +40,9 @@ type MetadataWorkQueue interface {
 	CheckMetadata() error
 
 	// Result returns the result of a job that Completed reports. It reports false for any other job,
-	// and for one that was confirmed without a result. The error is or wraps ErrResultGone if the
-	// result has expired or was left out. It needs no epoch.
+	// and for one that was confirmed without a result. It returns ErrResultGone, possibly wrapped, if the
+	// result has expired or the queue had no room for it.
+	// It needs no epoch.
 	Result(ctx context.Context, messageID string) (value []byte, ok bool, err error)
 }
 

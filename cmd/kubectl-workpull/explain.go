@@ -124,7 +124,7 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	return nil
 }
 
-// explainDraining names the jobs for which workers wait that take no others.
+// explainDraining lists the oldest jobs of workers that take no new ones.
 func (f *explainFlags) explainDraining(slots []producer.WorkerStatus) {
 	slots = slices.DeleteFunc(slots, func(s producer.WorkerStatus) bool { return !s.Draining || s.Running == "" })
 	if len(slots) == 0 {

@@ -25,8 +25,8 @@ type pool struct {
 	url   string
 	users int // guarded by pools
 
-	// migrating is held by whoever looks at the schema. ready reports that the schema is usable,
-	// and postponed that its migration did not get its locks.
+	// migrating lets one goroutine at a time check or migrate the schema. ready is set when the
+	// schema is usable. postponed is set when a migration did not get its locks.
 	migrating        chan struct{}
 	ready, postponed atomic.Bool
 }
@@ -90,7 +90,7 @@ func (p *pool) prepare(ctx context.Context, again bool) error {
 		}
 		if c := code(err); c == codeNoRight || c == codeLocked {
 			p.postponed.Store(c == codeLocked)
-			// Whoever cannot migrate can use what is there, if that is enough.
+			// A producer that cannot migrate uses the present schema, unless that is too old.
 			if there, failed := currentVersion(ctx, conn); failed == nil && there >= oldestUsable {
 				return nil
 			}

@@ -22,7 +22,7 @@ func (s *store) metadata() *history {
 	return h
 }
 
-// restart closes all writers, and returns a new one that has loaded.
+// restart closes all queues of the store, opens a new one and calls its Load.
 func (s *store) restart(h *history) *history {
 	s.Helper()
 	s.closeAll()
@@ -200,7 +200,7 @@ func resultKept(s *store) {
 }
 
 // resultExpires: a result is gone after its own retention. Its job stays known, and gets no other.
-// A job that is forgotten has no result, not even one that is gone.
+// For a forgotten id, Result reports false without ErrResultGone.
 func resultExpires(s *store) {
 	h := s.metadata()
 	h.next("long", "short", "unaccepted")

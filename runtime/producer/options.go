@@ -62,7 +62,7 @@ func isOptionHeader(name string) bool {
 
 // nearestOption returns the option that an unknown header or parameter probably means.
 func nearestOption(name string) (joboption.Option, bool) {
-	letters := strings.NewReplacer("-", "", "_", "", ".", "").Replace(strings.ToLower(name))
+	letters := strings.Join(strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return r == '-' || r == '_' || r == '.' }), "")
 	_, tail, _ := strings.Cut(letters, "workpull")
 	for _, option := range joboption.All() {
 		if field := strings.ToLower(option.Field); strings.Contains(letters, field) || wanted.Similar(field, tail) {

@@ -120,7 +120,7 @@ func (e *endpoint) start(ctx *actor.ReceiveContext, d delivery) {
 	go func() { r.finish(e.run(job, r, d)) }()
 }
 
-// run calls the handler. At the task's deadline, it ends the context and waits for the handler to stop.
+// run calls the handler. At the task's deadline, the context ends and watchStop begins.
 func (e *endpoint) run(ctx context.Context, r *task, d delivery) error {
 	if !r.deadline.IsZero() {
 		var release context.CancelFunc
@@ -140,7 +140,8 @@ func (e *endpoint) cancel(ctx *actor.ReceiveContext, id string) {
 			e.next = nil
 		}
 	case e.current != nil && e.current.job.MessageID() == id && !e.current.canceled:
-		if e.current.canceled = true; e.current.returned == nil {
+		e.current.canceled = true
+		if e.current.returned == nil {
 			e.current.returned = make(chan struct{})
 		}
 		e.cancelJob(ErrCanceled)

@@ -14,7 +14,7 @@ const stopGrace = 30 * time.Second
 // timed out. That handler still runs, so the caller must end the process.
 var ErrHung = errors.New("the handler did not stop within " + stopGrace.String())
 
-// watchStop starts awaitStop, unless the task has one. what says what has happened to the job.
+// watchStop starts awaitStop once for a task. what is "was canceled" or "timed out", for messages.
 func (p *process) watchStop(id, what string, r *task) {
 	r.watched.Do(func() { go p.awaitStop(id, what, r) })
 }
