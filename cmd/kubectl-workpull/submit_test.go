@@ -98,6 +98,8 @@ func TestSubmitThroughAnIntake(t *testing.T) {
 	restartAtBatch.Store(1)
 	_, report = p.paste(1, "kubectl workpull submit jobs -d x --wait --url "+intake.URL)
 	require.Contains(t, report, "jobs that count as done may be lost")
+	_, report = p.paste(1, "kubectl workpull submit jobs -d x --job-timeout 1m --url "+intake.URL)
+	require.Contains(t, report, "has no time-outs: upgrade it", "the status lacks the setting, as in v0.2.0")
 	_, report = p.paste(1, "kubectl workpull pause jobs --url "+intake.URL)
 	require.Contains(t, report, "leave --url out")
 }

@@ -239,3 +239,12 @@ func TestHandlerThatDoesNotAskHoldsNoJob(t *testing.T) {
 		require.Empty(t, l.outages)
 	})
 }
+
+func TestJobThatTimesOutBeforeALoopTakesItIsSnoozed(t *testing.T) {
+	withLoop(t, 1, func(t *testing.T, l loop) {
+		require.Nil(t, l.exchange.next(t.Context(), 0)) // the handler is present from now on
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		require.EqualError(t, l.exchange.offer(ctx, &worker.Job{ID: "a"}), "context deadline exceeded; snoozed for 1s")
+	})
+}

@@ -28,6 +28,8 @@ func TestTheWireKeepsEverything(t *testing.T) {
 	decoded, ok := DecodeRegister(carry(t, EncodeRegister(&r)))
 	require.True(t, ok)
 	require.Empty(t, cmp.Diff(r, decoded))
+	released, _ := DecodeRegister(carry(t, &wire.Register{Producer: "p", Endpoint: "e", Identity: "i", Incarnation: "n", Nonce: 7}))
+	require.True(t, released.IgnoresTimeouts, "a worker of v0.2.0 does not send the field")
 
 	for _, c := range []*core.Control{
 		{Session: math.MaxUint64, Binding: 2, Nonce: 3, Number: 4, Kind: core.Request, Confirmed: 5, RequestedUpTo: 6, ViaTimeout: true,
@@ -45,7 +47,7 @@ func TestTheWireKeepsEverything(t *testing.T) {
 	}
 
 	for _, d := range []core.Delivery{
-		{Sequence: 3, ID: "a", Attempt: 2, Token: 9, Epoch: 4, StoreSequence: 5, Payload: core.Payload{TypeURL: "x", Value: []byte("y")}},
+		{Sequence: 3, ID: "a", Attempt: 2, Token: 9, Epoch: 4, StoreSequence: 5, Timeout: time.Minute, Payload: core.Payload{TypeURL: "x", Value: []byte("y")}},
 		{Sequence: 4, Skip: true},
 	} {
 		jobs, ok := DecodeBatch(carry(t, &wire.Batch{Jobs: []*wire.Job{EncodeJob(&d)}}))
