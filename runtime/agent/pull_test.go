@@ -242,9 +242,9 @@ func TestHandlerThatDoesNotAskHoldsNoJob(t *testing.T) {
 
 func TestJobThatTimesOutBeforeALoopTakesItIsSnoozed(t *testing.T) {
 	withLoop(t, 1, func(t *testing.T, l loop) {
-		require.Nil(t, l.exchange.next(t.Context(), 0)) // the handler is present from now on
+		require.Nil(t, l.next(t.Context(), 0)) // the handler is present from now on
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		require.EqualError(t, l.exchange.offer(ctx, &worker.Job{ID: "a"}), "context deadline exceeded; snoozed for 1s")
+		require.EqualError(t, l.offer(ctx, &worker.Job{ID: "a"}), "context deadline exceeded; snoozed for 1s")
 	})
 }
