@@ -27,6 +27,9 @@ const (
 // Finished reports whether the state is final.
 func (s State) Finished() bool { return s == Confirmed || s == Dropped }
 
+// Ended reports whether the job will not run again unless it is redriven: it is finished or dead.
+func (s State) Ended() bool { return s.Finished() || s == Dead }
+
 // Detail says more about a state.
 type Detail string
 

@@ -63,6 +63,7 @@ type spec struct {
 	retry        queueRetry
 	history      *core.History   // nil is none
 	backlogWatch func(full bool) // nil without a limit
+	endWatch     func(messageID string)
 
 	// of a worker
 	follows  string

@@ -68,7 +68,7 @@ func newProducerController(e *endpoint, self *actor.PID) (*producerController, e
 	if err != nil {
 		return nil, err
 	}
-	machine.Local = core.Local{Origin: e.node.origin, History: e.spec.history, Limited: e.spec.backlogWatch != nil}
+	machine.Local = core.Local{Origin: e.node.origin, History: e.spec.history, Limited: e.spec.backlogWatch != nil, Watched: e.spec.endWatch != nil}
 	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, core: machine}
 	c.mailbox.ours, c.mailbox.at, c.mailbox.handle = c.frequent, c.fromActor, c.here
 	return c, nil
@@ -217,6 +217,7 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 		c.core.Terminated(now, core.Peer(m.GetAddress()))
 	case *loaded:
 		c.core.Loaded(now, m.session, m.number, m.state, m.epoch, m.err)
+		c.reportEnd(AnyJob)
 	case *fetched:
 		if m.err != nil {
 			ctx.Logger().Errorf("%s: %v", c.endpoint.spec.name, m.err)
@@ -253,6 +254,7 @@ func (c *producerController) start(ctx *actor.ReceiveContext, now time.Duration)
 	c.node.enter(companion{pid: c.self, endpoint: c.endpoint})
 	c.core.Start(now, randomID(), c.endpoint.takeQueue())
 	c.reportBacklog(true)
+	c.reportEnd(AnyJob)
 	c.arm()
 }
 
@@ -395,6 +397,9 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 		c.arm()
 	case core.DeadLettered:
 		c.node.reportDead(c.endpoint, e.Job)
+		c.reportEnd(e.Job.ID)
+	case core.Finished:
+		c.reportEnd(e.Job.ID)
 	case core.Failed:
 		c.failed.Store(true)
 		c.node.publish(c.endpoint, ReliableDeliveryStage(e.Stage), e.Err)

@@ -27,6 +27,13 @@ func (c *Client) Get(ctx context.Context, id string) (j job.Info, err error) {
 	return j, err
 }
 
+// Await is like Get, but the producer first waits up to the given time for the job's end. An older
+// producer answers at once. The time must be well below a minute, which bounds a request.
+func (c *Client) Await(ctx context.Context, id string, wait time.Duration) (j job.Info, err error) {
+	err = c.Call(ctx, http.MethodGet, jobPath(id)+"?wait="+url.QueryEscape(wait.String()), &j)
+	return j, err
+}
+
 // Body returns the payload of an unfinished job.
 func (c *Client) Body(ctx context.Context, id string) (body []byte, err error) {
 	err = c.Retry(ctx, func() error {

@@ -15,7 +15,8 @@ import (
 const (
 	// askOneByOne is the number of jobs up to which asking for each is cheaper than a list of all.
 	askOneByOne = 1000
-	// listInterval is the pause between two lists. askInterval is the longest between two requests for one job.
+	// listInterval is the pause between two lists. askInterval is the longest time between two requests
+	// for one job. It is also how long the producer holds each, so that the progress line stays current.
 	listInterval = 2 * time.Second
 	askInterval  = time.Second
 )
@@ -44,7 +45,8 @@ func (r *Run) unended() int { return r.Totals.Accepted - r.Totals.Done - r.Total
 func (r *Run) waitFor(ctx context.Context, id string) error {
 	defer r.Progress()
 	for pause := askInterval / 32; ; pause = min(2*pause, askInterval) {
-		switch j, err := r.Client.Get(ctx, id); {
+		asked := time.Now()
+		switch j, err := r.Client.Await(ctx, id, askInterval); {
 		case client.Refused(err, http.StatusNotFound), err == nil && j.State.Finished():
 			r.Totals.Done++
 			return nil
@@ -55,7 +57,7 @@ func (r *Run) waitFor(ctx context.Context, id string) error {
 			r.Died(j)
 			return nil
 		}
-		if err := client.Sleep(ctx, pause); err != nil {
+		if err := client.Sleep(ctx, pause-time.Since(asked)); err != nil { // an older producer answers at once
 			return err
 		}
 		r.Progress()

@@ -34,7 +34,7 @@ func (i *intake) cancel(w http.ResponseWriter, r *http.Request) {
 	case j.State == Done:
 		i.conflict(j, fmt.Sprintf("job %q is already confirmed", id), "a job that has not finished").write(w)
 	default: // it is being accepted, or has just ended
-		denyUnclear(w, id)
+		unclear(id).write(w)
 	}
 }
 

@@ -36,7 +36,7 @@ func (i *intake) changeDead(w http.ResponseWriter, r *http.Request, id string, d
 		return true
 	}
 	if !errors.Is(err, workpull.ErrNoDeadLetter) { // it may still be done
-		denyUnclear(w, id)
+		unclear(id).write(w)
 		return false
 	}
 	switch j, ok := i.find(ctx, w, id); {
@@ -44,7 +44,7 @@ func (i *intake) changeDead(w http.ResponseWriter, r *http.Request, id string, d
 	case j.State == end:
 		return true
 	case j.State == Dead: // it has died since
-		denyUnclear(w, id)
+		unclear(id).write(w)
 	default:
 		i.conflict(j, fmt.Sprintf("job %q is not dead: its state is %s", id, j.State), wanted).write(w)
 	}

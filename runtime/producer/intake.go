@@ -67,6 +67,7 @@ type intake struct {
 	lostJobs    atomic.Uint64                 // by restarts of a memory queue's controller
 	bodies      chan struct{}                 // has a token for each body that is being sent
 	batches     *batches
+	waiters     waiters
 	connections *connections
 	closed      atomic.Pointer[string]          // why it takes no jobs; nil when it does
 	lost        atomic.Pointer[<-chan struct{}] // closed when another pod has the Lease; nil without a Lease
@@ -97,8 +98,11 @@ type endpoint interface {
 	podNames() func(identity string) string
 }
 
-// close makes the intake answer 503 to new jobs, with a reason.
-func (i *intake) close(reason string) { i.closed.Store(&reason) }
+// close makes the intake answer 503 to new jobs, with a reason. It also ends the waits for jobs.
+func (i *intake) close(reason string) {
+	i.closed.Store(&reason)
+	i.waiters.wakeAll()
+}
 
 func (i *intake) open() { i.closed.Store(nil) }
 
@@ -122,14 +126,18 @@ const (
 	queueFull  = "the queue is full"
 )
 
-// submit takes a job and answers 202 once it is accepted.
+// submit takes a job and answers 202 once it is accepted. With the parameter wait, it waits for the job's end.
 func (i *intake) submit(w http.ResponseWriter, r *http.Request) {
 	id, notes, err := jobID(r)
-	var answered *reply
+	wait, answered := waitOf(r.URL)
 	if err != nil {
 		answered = refusal(http.StatusBadRequest, err.Error(), fmt.Sprintf("one id of at most %d printable characters, in the %s header or the id query parameter", maxIDLength, IDHeader))
-	} else {
+	}
+	if answered == nil {
 		answered = i.take(w, r, id)
+	}
+	if wait > 0 && answered.problem == nil {
+		answered = i.awaitAccepted(r.Context(), w, answered, wait)
 	}
 	answered.Warnings = append(answered.Warnings, notes...)
 	answered.write(w)

@@ -56,7 +56,7 @@ func (i *intake) body(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	if err != nil {
-		denyUnclear(w, id)
+		unclear(id).write(w)
 		return
 	}
 	header := w.Header()

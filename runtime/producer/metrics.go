@@ -54,7 +54,7 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 			Help: "Lines of batches, by the status code of the line. The batch itself counts as one request.",
 		}, []string{"code"}),
 		seconds: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "workpull_intake_request_duration_seconds", Help: "Time from an HTTP request to the intake to the end of its response.",
+			Name: "workpull_intake_request_duration_seconds", Help: "Time from an HTTP request to the intake to the end of its response. Requests with `wait` are left out.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 4, 9),
 		}),
 		endpoint: of,
@@ -139,7 +139,9 @@ func (m *metrics) measure(next http.Handler) http.Handler {
 		begin := time.Now()
 		recorder := &codeRecorder{ResponseWriter: w, code: http.StatusOK}
 		next.ServeHTTP(recorder, r)
-		m.seconds.Observe(time.Since(begin).Seconds())
+		if wait, _ := waitOf(r.URL); wait == 0 {
+			m.seconds.Observe(time.Since(begin).Seconds())
+		}
 		m.requests.WithLabelValues(method(r), strconv.Itoa(recorder.code)).Inc()
 	})
 }

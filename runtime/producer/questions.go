@@ -15,36 +15,50 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// job answers what is known of one job.
+// job answers what is known of one job. With the parameter wait, it first waits for the job's end.
 func (i *intake) job(w http.ResponseWriter, r *http.Request) {
-	if j, ok := i.find(r.Context(), w, r.PathValue("id")); ok {
-		namePods(&j, i.endpoint.podNames())
-		answer(w, http.StatusOK, j)
+	var j job.Info
+	wait, refused := waitOf(r.URL)
+	if refused == nil {
+		j, refused = i.awaitEnd(r.Context(), w, r.PathValue("id"), wait)
 	}
+	if refused != nil {
+		refused.write(w)
+		return
+	}
+	namePods(&j, i.endpoint.podNames())
+	answer(w, http.StatusOK, j)
 }
 
 // find returns a job, or answers why it cannot.
 func (i *intake) find(ctx context.Context, w http.ResponseWriter, id string) (job.Info, bool) {
+	j, refused := i.describe(ctx, id)
+	if refused != nil {
+		refused.write(w)
+	}
+	return j, refused == nil
+}
+
+// describe returns a job, or the answer that says why it cannot.
+func (i *intake) describe(ctx context.Context, id string) (job.Info, *reply) {
 	if finished, ok := i.history.Lookup(id); ok { // also while there is no controller
-		return finished, true
+		return finished, nil
 	}
 	posted, _ := i.inbox.find(id) // first, because a job moves from there to the controller
 	switch j, err := i.endpoint.lookup(ctx, id); {
 	case err == nil:
-		return j, true
+		return j, nil
 	case !errors.Is(err, workpull.ErrUnknownJob):
-		denyUnclear(w, id)
+		return job.Info{}, unclear(id)
 	case posted != nil:
-		return job.Info{ID: id, State: Waiting, Received: posted.received.UTC()}, true
-	default:
-		deny(w, http.StatusNotFound, fmt.Sprintf("job %q not found", id), i.remembered())
+		return job.Info{ID: id, State: Waiting, Received: posted.received.UTC()}, nil
 	}
-	return job.Info{}, false
+	return job.Info{}, refusal(http.StatusNotFound, fmt.Sprintf("job %q not found", id), i.remembered())
 }
 
-// denyUnclear answers that the state of a job is not available now.
-func denyUnclear(w http.ResponseWriter, id string) {
-	denyFor(w, http.StatusServiceUnavailable, retryAfter, fmt.Sprintf("the state of job %q is temporarily unavailable", id), tryLater)
+// unclear is the answer if the state of a job is not available now.
+func unclear(id string) *reply {
+	return unavailable(fmt.Sprintf("the state of job %q is temporarily unavailable", id), tryLater)
 }
 
 // remembered says which jobs are known.

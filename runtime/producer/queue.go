@@ -50,6 +50,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableHistory(p.intake.history),
 		workpull.WithReliableStoreAhead(s.MaxPending),
 		workpull.WithReliableBacklogLimit(p.inbox.setFull),
+		workpull.WithReliableEndWatch(p.intake.noteEnd),
 		workpull.WithReliableCredits(credits),
 		workpull.WithReliableRetryInterval(s.RetryInterval),
 		workpull.WithReliableRetryPolicy(s.MaxAttempts, s.Backoff),

@@ -12,6 +12,7 @@ type reply struct {
 	code    int
 	problem *Problem  // nil if the job is accepted
 	job     *job.Info // nil if the answer says nothing about the job
+	whole   bool      // an accepted job's answer has all its fields, not only id and state
 	// wantedOfLine replaces problem.Wanted in the answer to a line of a batch, unless it is empty.
 	wantedOfLine string
 	remarks
@@ -50,6 +51,8 @@ func adviseRetry(w http.ResponseWriter, code int) {
 func (r *reply) write(w http.ResponseWriter) {
 	adviseRetry(w, r.code)
 	switch {
+	case r.whole:
+		answerWith(w, r.code, r.job, r.remarks)
 	case r.problem == nil:
 		answerWith(w, r.code, Submitted{ID: r.job.ID, State: r.job.State}, r.remarks)
 	case r.job == nil:

@@ -59,10 +59,18 @@ type input uint8
 
 const (
 	noInput        input = iota
-	jobInput             // the body, the parameter id, and the headers of a job
+	waitInput            // the parameter wait
+	jobInput             // the body, the parameters id and wait, and the headers of a job
 	batchInput           // the body, the options and the trace context
 	selectionInput       // the parameters of a selection; it refuses all others
 )
+
+// submits reports whether the route takes jobs.
+func (in input) submits() bool { return in == jobInput || in == batchInput }
+
+func (in input) readsParameter(name string) bool {
+	return in == jobInput && name == "id" || (in == jobInput || in == waitInput) && name == waitParameter
+}
 
 // ignored returns a warning for each part of a request that its route does not read.
 func (in input) ignored(r *http.Request) (notes warnings) {
@@ -70,25 +78,25 @@ func (in input) ignored(r *http.Request) (notes warnings) {
 		return nil
 	}
 	for name := range parameters(r.URL) {
-		if name != "id" || in != jobInput {
+		if !in.readsParameter(name) {
 			notes.add("the query parameter %.64q was ignored; wanted %s", name, in.wantedParameter(name))
 		}
 	}
 	for name, values := range r.Header {
 		switch {
 		case in == jobInput && (name == IDHeader || name == keyHeader || strings.HasPrefix(name, FieldPrefix)):
-		case in != noInput && isOptionHeader(name):
+		case in.submits() && isOptionHeader(name):
 		case meantForWorkpull(name):
 			notes.add("the header %.64q was ignored; wanted %s", name, in.wantedHeader(name))
 		case in == jobInput && name == "Content-Type":
 			notes.checkType(values)
-		case in != noInput && (name == "Traceparent" || name == "Tracestate") && values[0] != "":
+		case in.submits() && (name == "Traceparent" || name == "Tracestate") && values[0] != "":
 			if parent, state := traceOf(r.Header); parent == "" || name == "Tracestate" && state == "" {
 				notes.add("the header %q was ignored; wanted one traceparent, and at most %d bytes of printable ASCII in each trace header", name, maxTraceBytes)
 			}
 		}
 	}
-	if in == noInput && r.ContentLength != 0 {
+	if !in.submits() && r.ContentLength != 0 {
 		notes.add("the body was ignored; wanted none on this route")
 	}
 	slices.Sort(notes) // headers have no order
@@ -112,12 +120,14 @@ func meantForWorkpull(name string) bool {
 }
 
 func (in input) wantedParameter(name string) string {
-	if option, ok := nearestOption(name); ok && in != noInput {
+	if option, ok := nearestOption(name); ok && in.submits() {
 		return "the header " + option.Header
 	}
 	switch in {
 	case jobInput:
-		return "only id, with %26 for an & in the id"
+		return "only id and wait, with %26 for an & in the id"
+	case waitInput:
+		return "only wait, and %3F for a ? in an id"
 	case batchInput:
 		return `none, and the field "id" in each line`
 	}
@@ -134,11 +144,11 @@ var (
 func (in input) wantedHeader(name string) string {
 	option, isOption := nearestOption(name)
 	switch tail := headerTail.FindStringSubmatch(name); {
-	case isOption && in != noInput:
+	case isOption && in.submits():
 		return option.Header
 	case in == batchInput:
 		return `the fields "id" and "header" in each line`
-	case in == noInput:
+	case !in.submits():
 		return "no such header on this route"
 	case tail == nil, strings.Contains(name, "dempotency"):
 		return keyHeader + " or " + IDHeader

@@ -91,7 +91,7 @@ func (r *running) warnsOnOtherRoutes(t *testing.T) {
 	warns(t, lines[2], `header "Idempotency-Key" was ignored.*each line`, `parameter "id" was ignored`)
 
 	warns(t, r.call(t, "GET", "/v1/status?verbose", "").body, `"verbose" was ignored`)
-	warns(t, r.call(t, "GET", "/v1/jobs/a?wait=30s", "").body, `"wait" was ignored`)
+	warns(t, r.call(t, "GET", "/v1/jobs/a?Wait=30s", "").body, `"Wait" was ignored; wanted only wait`)
 	warns(t, r.call(t, "GET", "/v1/jobs/a?b", "").body, "%3F")
 	warns(t, r.call(t, "POST", "/v1/jobs/a/redrive", "a corrected body").body, "body was ignored")
 	warns(t, r.call(t, "POST", "/v1/jobs/a/cancel", "", IDHeader, "b").body, `"Workpull-Id" was ignored`)

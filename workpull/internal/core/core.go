@@ -107,6 +107,8 @@ const (
 	Cancel
 	// DeliveryCanceled: tell the producer actor that the canceled Job was dropped.
 	DeliveryCanceled
+	// Finished: report that Job was confirmed or dropped. It needs Local.Watched.
+	Finished
 )
 
 // Effects of the consumer controller.

@@ -162,6 +162,9 @@ func (p *Producer) done(now time.Duration, j *Job) {
 	if p.history != nil {
 		p.history.add(j, p.Origin, now)
 	}
+	if p.Watched {
+		p.emit(Effect{Kind: Finished, Session: p.session, Job: j})
+	}
 	if j.canceled {
 		p.canceled++
 		p.lastCanceled.add(j, p.Origin, now)
