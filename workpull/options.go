@@ -61,9 +61,9 @@ type spec struct {
 	producer     core.ProducerConfig
 	queue        DurableWorkQueue // nil is none
 	retry        queueRetry
-	history      *core.History   // nil is none
-	backlogWatch func(full bool) // nil without a limit
-	endWatch     func(messageID string)
+	history      *core.History          // nil is none
+	backlogWatch func(full bool)        // nil without a limit
+	endWatch     func(messageID string) // nil is none
 
 	// of a worker
 	follows  string

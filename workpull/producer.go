@@ -68,7 +68,7 @@ func newProducerController(e *endpoint, self *actor.PID) (*producerController, e
 	if err != nil {
 		return nil, err
 	}
-	machine.Local = core.Local{Origin: e.node.origin, History: e.spec.history, Limited: e.spec.backlogWatch != nil, Watched: e.spec.endWatch != nil}
+	machine.Local = core.Local{Origin: e.node.origin, History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil}
 	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, core: machine}
 	c.mailbox.ours, c.mailbox.at, c.mailbox.handle = c.frequent, c.fromActor, c.here
 	return c, nil

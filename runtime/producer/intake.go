@@ -137,7 +137,7 @@ func (i *intake) submit(w http.ResponseWriter, r *http.Request) {
 		answered = i.take(w, r, id)
 	}
 	if wait > 0 && answered.problem == nil {
-		answered = i.awaitAccepted(r.Context(), w, answered, wait)
+		answered = i.awaitEndOfAccepted(r.Context(), w, answered, wait)
 	}
 	answered.Warnings = append(answered.Warnings, notes...)
 	answered.write(w)

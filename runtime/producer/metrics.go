@@ -54,7 +54,7 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 			Help: "Lines of batches, by the status code of the line. The batch itself counts as one request.",
 		}, []string{"code"}),
 		seconds: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "workpull_intake_request_duration_seconds", Help: "Time from an HTTP request to the intake to the end of its response. Requests with `wait` are left out.",
+			Name: "workpull_intake_request_duration_seconds", Help: "Time from an HTTP request to the intake to the end of its response. Requests with a `wait` above zero are left out.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 4, 9),
 		}),
 		endpoint: of,

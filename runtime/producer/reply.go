@@ -9,10 +9,10 @@ import (
 
 // reply is the answer to a submitted job, before it is written as a response or as a line of one.
 type reply struct {
-	code    int
-	problem *Problem  // nil if the job is accepted
-	job     *job.Info // nil if the answer says nothing about the job
-	whole   bool      // an accepted job's answer has all its fields, not only id and state
+	code      int
+	problem   *Problem  // nil if the job is accepted
+	job       *job.Info // nil if the answer says nothing about the job
+	allFields bool      // an accepted job's answer has all its fields, not only id and state
 	// wantedOfLine replaces problem.Wanted in the answer to a line of a batch, unless it is empty.
 	wantedOfLine string
 	remarks
@@ -51,7 +51,7 @@ func adviseRetry(w http.ResponseWriter, code int) {
 func (r *reply) write(w http.ResponseWriter) {
 	adviseRetry(w, r.code)
 	switch {
-	case r.whole:
+	case r.allFields:
 		answerWith(w, r.code, r.job, r.remarks)
 	case r.problem == nil:
 		answerWith(w, r.code, Submitted{ID: r.job.ID, State: r.job.State}, r.remarks)

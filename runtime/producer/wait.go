@@ -48,8 +48,9 @@ func (i *intake) noteEnd(id string) {
 	i.waiters.wake(id, i.history.Lookup)
 }
 
-// awaitEnd returns a job when it has ended or the time is over. It begins to listen before it
-// looks the job up, so it misses no end. It looks again only after a notice, and at the end of the time.
+// awaitEnd returns a job when it has ended, the time is over or the client is gone. It begins to listen
+// before it looks the job up, so it misses no end. It looks again after a notice, after a lookup that
+// failed, and at the end of the time. With a refusal, it returns the job if it knows its state.
 func (i *intake) awaitEnd(ctx context.Context, w http.ResponseWriter, id string, wait time.Duration) (job.Info, *reply) {
 	if wait == 0 {
 		return i.describe(ctx, id)
@@ -66,8 +67,12 @@ func (i *intake) awaitEnd(ctx context.Context, w http.ResponseWriter, id string,
 		if finished := waiter.finishedJob(); finished != nil {
 			return *finished, nil
 		}
+		var retry <-chan time.Time
+		if refused != nil && temporary(refused.code) { // for example, the controller loads its queue
+			retry = time.After(retryAfter)
+		}
 		switch closed := i.closed.Load(); {
-		case refused != nil, j.State.Ended(), over:
+		case refused != nil && retry == nil, j.State.Ended(), over:
 			return j, refused
 		case closed != nil:
 			return j, unavailable(fmt.Sprintf("cannot wait for the job: %s", *closed), tryLater)
@@ -76,29 +81,36 @@ func (i *intake) awaitEnd(ctx context.Context, w http.ResponseWriter, id string,
 		}
 		select {
 		case <-waiter.woken:
+		case <-retry:
 		case <-timer.C:
 			over = true
 		case <-ctx.Done():
-			return j, nil
+			return j, refused
 		}
 	}
 }
 
-// awaitAccepted returns the answer to a submission that waits for its job's end. If it cannot wait,
-// the job is accepted all the same. A refusal would make a client without an id submit the job twice.
-func (i *intake) awaitAccepted(ctx context.Context, w http.ResponseWriter, accepted *reply, wait time.Duration) *reply {
+// awaitEndOfAccepted returns the answer to a submission that waits for its job's end. If it cannot wait,
+// the job is accepted all the same. A 503 would make a client without an id submit the job twice.
+// A dead or dropped job gets the 409 that a repeated request would get.
+func (i *intake) awaitEndOfAccepted(ctx context.Context, w http.ResponseWriter, accepted *reply, wait time.Duration) *reply {
 	j, refused := i.awaitEnd(ctx, w, accepted.job.ID, wait)
-	if refused != nil {
-		accepted.Warnings.add("the job is accepted, but the wait has ended early: %s", refused.problem.Error)
-		return accepted
-	}
-	r := &reply{code: http.StatusAccepted, job: &j}
+	r := &reply{code: accepted.code, job: accepted.job}
 	switch {
 	case j.State == Done:
-		r.code, r.whole = http.StatusOK, true
+		r.code, r.job, r.allFields = http.StatusOK, &j, true
 	case j.State.Ended():
 		r = i.answerKnown(j)
+	case j.State != "":
+		r.job = &j
 	}
-	r.remarks = accepted.remarks
+	r.remarks = accepted.remarks // known says whether this request has created the job
+	switch {
+	case refused == nil:
+	case refused.code == http.StatusNotFound:
+		r.Warnings.add("the job was accepted, but the producer no longer knows it; a memory queue may have lost it")
+	default:
+		r.Warnings.add("the job is accepted, but the wait has ended early: %s", refused.problem.Error)
+	}
 	return r
 }

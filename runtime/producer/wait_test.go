@@ -49,10 +49,9 @@ func (a answered) has(t *testing.T, code int, state State) {
 	require.Equal(t, string(state), a.fields(t)["state"], a.body)
 }
 
-// withStubborn runs a producer whose questions to the controller never time out, and a stubborn worker.
+// withStubborn runs a producer and a stubborn worker.
 func withStubborn(t *testing.T, p *process, r *running) *stubborn {
 	t.Helper()
-	p.source.timeout = time.Hour
 	startMutex.Lock()
 	defer startMutex.Unlock()
 	r.runs(t, p)
@@ -105,7 +104,7 @@ func TestAWaitEndsWithItsJobOrItsProducer(t *testing.T) {
 			end = r.waits(t, p, "POST", "/v1/jobs?id=b&wait=5m")
 			require.NoError(t, r.stop())
 			a = end()
-			a.has(t, 202, Waiting)
+			require.Equal(t, 202, a.code, a.body)
 			warns(t, a.body, "the job is accepted, but the wait has ended early")
 		})
 	}
@@ -132,17 +131,29 @@ func TestAWaitEndsIfOnlyTheQueueKnowsOfTheConfirmation(t *testing.T) {
 	set[podenv.QueueAttempts] = "1"
 	p, r := patient(t, set)
 	p.newQueue = func() durable { return &forgetful{durable: p.openQueue()} }
-	questions := &counted{endpoint: p.intake.endpoint}
-	p.intake.endpoint = questions
+	source, looked := p.intake.endpoint, make(chan struct{})
+	first := sync.OnceFunc(func() { close(looked) })
+	p.intake.endpoint = looking{source, func(ctx context.Context, id string) (job.Info, error) {
+		defer first()
+		return source.lookup(ctx, id)
+	}}
 	worker := withStubborn(t, p, r)
 	r.answers(t, 202, "POST", "/v1/jobs?id=a", "")
 	confirm := await.Value(t, "the worker has the job", worker.confirm)
 	end := r.waits(t, p, "GET", "/v1/jobs/a?wait=5m")
-	await.True(t, "the job is looked up", func() bool { return questions.questions.Load() > 0 })
+	await.True(t, "the job is looked up", func() bool { return isClosed(looked) })
 	confirm()
 	end().has(t, 200, Done)
 	require.Zero(t, p.intake.history.Total())
 }
+
+// looking is an endpoint with another lookup.
+type looking struct {
+	endpoint
+	look func(context.Context, string) (job.Info, error)
+}
+
+func (l looking) lookup(ctx context.Context, id string) (job.Info, error) { return l.look(ctx, id) }
 
 // backlogged is an endpoint whose jobs wait for ever.
 type backlogged struct{ endpoint }
@@ -239,6 +250,40 @@ func TestAWaiterGetsAJobThatTheHistoryHasForgottenSince(t *testing.T) {
 		require.Nil(t, refused)
 		require.Equal(t, Done, j.State)
 	})
+}
+
+func TestAWaitGoesOnAfterALookupThatFailed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		i, _ := backloggedIntake()
+		loaded := time.Now().Add(time.Minute)
+		i.endpoint = looking{look: func(_ context.Context, id string) (job.Info, error) {
+			if time.Now().Before(loaded) {
+				return job.Info{}, context.DeadlineExceeded
+			}
+			return job.Info{ID: id, State: Done}, nil
+		}}
+		_, refused := i.awaitEnd(t.Context(), httptest.NewRecorder(), "a", 30*time.Second)
+		require.Equal(t, 503, refused.code)
+		j, refused := i.awaitEnd(t.Context(), httptest.NewRecorder(), "a", maxWait)
+		require.Nil(t, refused)
+		require.Equal(t, Done, j.State)
+		require.WithinDuration(t, loaded, time.Now(), retryAfter)
+	})
+}
+
+func TestASubmissionThatCannotWaitStaysAccepted(t *testing.T) {
+	i, _ := backloggedIntake()
+	i.close(stopping)
+	submit := func(j job.Info, err error) *reply {
+		i.endpoint = looking{look: func(context.Context, string) (job.Info, error) { return j, err }}
+		r := i.awaitEndOfAccepted(t.Context(), httptest.NewRecorder(), &reply{code: 202, job: &job.Info{ID: "a", State: Waiting}}, maxWait)
+		require.Equal(t, 202, r.code)
+		require.Len(t, r.Warnings, 1)
+		return r
+	}
+	require.Equal(t, Running, submit(job.Info{ID: "a", State: Running}, nil).job.State)
+	require.Contains(t, submit(job.Info{}, errStarting).Warnings[0], stopping)
+	require.Contains(t, submit(job.Info{}, workpull.ErrUnknownJob).Warnings[0], "may have lost it")
 }
 
 func TestTheParameterWait(t *testing.T) {

@@ -107,7 +107,7 @@ const (
 	Cancel
 	// DeliveryCanceled: tell the producer actor that the canceled Job was dropped.
 	DeliveryCanceled
-	// Finished: report that Job was confirmed or dropped. It needs Local.Watched.
+	// Finished: report that Job was confirmed or dropped. It needs Local.ReportsFinished.
 	Finished
 )
 

@@ -162,7 +162,7 @@ func (p *Producer) done(now time.Duration, j *Job) {
 	if p.history != nil {
 		p.history.add(j, p.Origin, now)
 	}
-	if p.Watched {
+	if p.ReportsFinished {
 		p.emit(Effect{Kind: Finished, Session: p.session, Job: j})
 	}
 	if j.canceled {

@@ -65,8 +65,8 @@ type Local struct {
 	History *History
 	// Limited makes StoreAhead a limit of the waiting and delayed jobs, whatever the demand is.
 	Limited bool
-	// Watched asks for the effect Finished.
-	Watched bool
+	// ReportsFinished asks for the effect Finished.
+	ReportsFinished bool
 }
 
 // Default backoff of a job after a charged attempt.
