@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -91,7 +92,7 @@ func (i *intake) awaitEnd(ctx context.Context, w http.ResponseWriter, id string,
 }
 
 // awaitEndOfAccepted returns the answer to a submission that waits for its job's end. If it cannot wait,
-// the job is accepted all the same. A 503 would make a client without an id submit the job twice.
+// the job is accepted anyway. A 503 would make a client without an id submit the job twice.
 // A dead or dropped job gets the 409 that a repeated request would get.
 func (i *intake) awaitEndOfAccepted(ctx context.Context, w http.ResponseWriter, accepted *reply, wait time.Duration) *reply {
 	j, refused := i.awaitEnd(ctx, w, accepted.job.ID, wait)
@@ -109,6 +110,8 @@ func (i *intake) awaitEndOfAccepted(ctx context.Context, w http.ResponseWriter, 
 	case refused == nil:
 	case refused.code == http.StatusNotFound:
 		r.Warnings.add("the job was accepted, but the producer no longer knows it; a memory queue may have lost it")
+	case i.queue == podenv.QueueMemory && i.inactive():
+		r.Warnings.add("the job was accepted, but is lost unless it ends now, because the queue is in memory: %s", refused.problem.Error)
 	default:
 		r.Warnings.add("the job is accepted, but the wait has ended early: %s", refused.problem.Error)
 	}

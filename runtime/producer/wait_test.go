@@ -105,7 +105,11 @@ func TestAWaitEndsWithItsJobOrItsProducer(t *testing.T) {
 			require.NoError(t, r.stop())
 			a = end()
 			require.Equal(t, 202, a.code, a.body)
-			warns(t, a.body, "the job is accepted, but the wait has ended early")
+			if name == podenv.QueueMemory {
+				warns(t, a.body, "is lost unless it ends now")
+			} else {
+				warns(t, a.body, "the job is accepted, but the wait has ended early")
+			}
 		})
 	}
 }
