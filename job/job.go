@@ -85,6 +85,9 @@ type Info struct {
 	// Confirmed is when the job was confirmed or dropped.
 	Confirmed time.Time `json:"confirmed,omitzero"`
 
+	// Result is the path at which the HTTP interface serves the result of a confirmed job. It is empty
+	// if the producer keeps no results.
+	Result string `json:"result,omitempty"`
 	// Digest is the value that the producer actor noted with Received, or 0.
 	Digest uint64 `json:"-"`
 }

@@ -211,7 +211,7 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 	case *wire.Recall:
 		c.recall(now, c.remote(ctx), &recall{session: m.GetSession(), binding: m.GetBinding(), sequence: m.GetSequence(), cancel: m.GetCancel()})
 	case *Confirmed:
-		c.core.Confirmed(now, c.local(ctx), m.session, m.binding, m.sequence, m.id)
+		c.core.Confirmed(now, c.local(ctx), m.session, m.binding, m.sequence, m.id, m.result)
 	case *Rejected:
 		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Rejected, Reason: m.reason, Unanswered: m.unanswered})
 	case *Snoozed:
@@ -326,7 +326,7 @@ func (c *consumerController) do(now time.Duration, e *core.Effect) {
 	case core.SendRegister:
 		c.send(e.Peer, &registration{Registration: *e.Registration}, func() protoMessage { return codec.EncodeRegister(e.Registration) })
 	case core.SendLate:
-		c.late.add(c, e.Peer, &late{session: e.Session, HeldAttempt: e.Delivery.Held()})
+		c.late.add(c, e.Peer, &late{session: e.Session, HeldAttempt: e.Delivery.Held(), result: e.Result})
 	case core.Resolve:
 		c.resolve(now)
 	case core.SetFlush:
@@ -376,7 +376,7 @@ func (c *consumerController) deliver(now time.Duration, e *core.Effect) {
 	_ = c.self.Tell(context.Background(), c.actor, &Delivery{
 		parties: parties{endpoint: c.actor, controller: c.self},
 		session: e.Session, binding: e.Binding, sequence: d.Sequence, id: d.ID, attempt: d.Attempt, token: d.Token, epoch: d.Epoch, payload: payload,
-		deadline: c.deadline(),
+		deadline: c.deadline(), resultLimit: d.ResultLimit,
 	})
 }
 

@@ -91,6 +91,7 @@ type (
 		internal
 		session uint64
 		core.HeldAttempt
+		result *core.Result
 	}
 	// recallDue is the producer controller's RecallDelay.
 	recallDue struct{ internal }

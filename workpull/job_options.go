@@ -23,14 +23,15 @@ func (m *Produced) WithOptions(options job.Options) (*Produced, error) {
 	if err := joboption.Check(options); err != nil {
 		return nil, &MessageError{Message: "Produced", Field: "options", Reason: "are invalid: " + err.Error()}
 	}
-	if err := m.spec.checkOptions(); err != nil {
+	if err := m.spec.checkMetadata(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrOptionsUnsupported, err)
 	}
 	with.options = &options
 	return &with, nil
 }
 
-func (s *spec) checkOptions() error {
+// checkMetadata returns why the endpoint's queue would lose options and results, or nil.
+func (s *spec) checkMetadata() error {
 	if s == nil || s.queue == nil {
 		return nil
 	}

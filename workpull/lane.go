@@ -97,7 +97,7 @@ func (l queueLane) load(ctx context.Context, own uint64) (state core.QueueState,
 	})
 	if queue, ok := l.queue.(DeduplicatingWorkQueue); ok && err == nil {
 		err = l.retry.do(ctx, func(ctx context.Context) error {
-			return notFull(queue.KeepCompleted(ctx, QueueEpoch{epoch}, l.producer.Window))
+			return notFull(queue.KeepCompleted(ctx, QueueEpoch{epoch}, l.producer.Remembered()))
 		})
 	}
 	if err != nil {
@@ -166,7 +166,11 @@ func (l queueLane) operateOn(ctx context.Context, o *core.QueueOperation, accept
 		}
 	}
 	if batches, ok := l.queue.(BatchWorkQueue); ok {
-		return batches.Commit(ctx, epoch, WorkBatch{stores: stores, accepts: accepts, confirms: o.Confirms})
+		results, err := l.storedResults(o.Results)
+		if err != nil {
+			return nil, err
+		}
+		return batches.Commit(ctx, epoch, WorkBatch{stores: stores, accepts: accepts, confirms: o.Confirms, results: results})
 	}
 	switch { // a plain queue gets one at a time (rule 57)
 	case len(stores) > 0:

@@ -33,7 +33,7 @@ func (l *lates) add(c *consumerController, to core.Peer, m *late) {
 }
 
 func (m *late) tell(c *consumerController, to core.Peer) {
-	c.send(to, m, func() protoMessage { return codec.EncodeLate(m.session, m.HeldAttempt) })
+	c.send(to, m, func() protoMessage { return codec.EncodeLate(m.session, m.HeldAttempt, m.result) })
 }
 
 // tell tells each once more, and forgets those that were told often enough.

@@ -224,6 +224,7 @@ type Delivery struct {
 	token, epoch     uint64
 	payload          proto.Message
 	deadline         time.Time // zero is none
+	resultLimit      int
 }
 
 // MessageID of the job.
@@ -284,7 +285,11 @@ func (o *outcome) shadow(name, reason string) *wire.DeliveryShadow {
 }
 
 // Confirmed tells that the job of a Delivery is done.
-type Confirmed struct{ outcome }
+type Confirmed struct {
+	outcome
+	resultLimit int
+	result      *core.Result
+}
 
 // NewConfirmed confirms delivery. The error is a *MessageError when delivery
 // was not received from a controller.
@@ -293,7 +298,7 @@ func NewConfirmed(delivery *Delivery) (*Confirmed, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Confirmed{o}, nil
+	return &Confirmed{outcome: o, resultLimit: delivery.resultLimit}, nil
 }
 
 // MessageID of the job.

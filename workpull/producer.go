@@ -45,7 +45,7 @@ type producerController struct {
 	backlogFull bool       // as the watch was last told
 	full        bool       // the queue had no room for the last job
 
-	timeoutWarned time.Time
+	outdatedWarned time.Time
 }
 
 // carrier brings messages to the controller of one binding.
@@ -56,7 +56,7 @@ type carrier struct {
 	consumer *consumerController // the actor of local
 	outbox   *outbox.Outbox      // on another node, once there is something to send
 
-	ignoresTimeouts string // the worker's identity, if it is older than time-outs
+	outdated string // the worker's identity, if it is older than time-outs and results
 }
 
 var _ actor.Actor = (*producerController)(nil)
@@ -198,9 +198,9 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 			c.core.Control(now, c.remote(ctx), decoded)
 		}
 	case *late:
-		c.core.Late(now, c.local(ctx), m.session, m.HeldAttempt)
+		c.core.Late(now, c.local(ctx), m.session, m.HeldAttempt, m.result)
 	case *wire.Late:
-		c.core.Late(now, c.remote(ctx), m.GetSession(), codec.DecodeLate(m))
+		c.core.Late(now, c.remote(ctx), m.GetSession(), codec.DecodeLate(m), codec.DecodeResult(m.GetResult()))
 	case *recallDue:
 		c.core.RecallDue(now)
 	case *command:
@@ -437,8 +437,8 @@ func (c *producerController) dispatch(e *core.Effect) {
 		c.hand(to, e)
 		return
 	}
-	if to.ignoresTimeouts != "" && e.Delivery.Timeout > 0 {
-		c.warnOfIgnoredTimeout(to, e.Delivery)
+	if to.outdated != "" {
+		c.warnOfOutdatedWorker(to, e.Delivery)
 	}
 	if o := c.outbox(to); o != nil {
 		o.Job(e.Session, e.Binding, codec.EncodeJob(e.Delivery))
@@ -525,7 +525,7 @@ func (c *producerController) bind(now time.Duration, e *core.Effect) {
 	to := &carrier{peer: e.Peer, host: e.Registration.Host}
 	e.Link.Carrier, c.bound[e.Peer] = to, to
 	if e.Registration.IgnoresTimeouts {
-		to.ignoresTimeouts = e.Registration.Identity
+		to.outdated = e.Registration.Identity
 	}
 	if to.host != "" {
 		return

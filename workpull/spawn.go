@@ -51,6 +51,7 @@ func Spawn(ctx context.Context, system actor.ActorSystem, name string, a actor.A
 }
 
 func (s *spec) validate(system actor.ActorSystem) error {
+	_, storesMetadata := s.queue.(MetadataWorkQueue)
 	switch {
 	case s.inner == nil:
 		return &OptionError{Option: "actor", Got: "nil", Want: "an actor"}
@@ -62,6 +63,8 @@ func (s *spec) validate(system actor.ActorSystem) error {
 		return &OptionError{Option: "AsReliableWorkPullingWorker", Got: "the endpoint's own name", Want: "the name of a producer endpoint"}
 	case s.history != nil && s.producer.Window > 0 && !s.producer.Remembers:
 		return &OptionError{Option: "WithReliableHistory", Got: "a deduplication window that no queue keeps", Want: "a history or the window, or a DeduplicatingWorkQueue"}
+	case s.producer.Results != core.Results{} && s.queue != nil && !storesMetadata:
+		return &OptionError{Option: "WithReliableResults", Got: fmt.Sprintf("a queue of type %T", s.queue), Want: "a MetadataWorkQueue, or no queue"}
 	case s.backlogWatch != nil && s.producer.StoreAhead == 0:
 		return &OptionError{Option: "WithReliableBacklogLimit", Got: "a limit of 0 jobs", Want: "WithReliableStoreAhead of at least 1"}
 	case s.address != nil && system != nil && system.InCluster():

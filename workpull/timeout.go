@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/workpull/internal/core"
 )
 
 // WithReliableJobTimeout bounds each attempt of a job that has no time-out among its own options. See
@@ -30,17 +29,4 @@ func (c *consumerController) deadline() time.Time {
 		return c.node.origin.Add(at)
 	}
 	return time.Time{}
-}
-
-// timeoutWarningInterval is the least time between two warnings about workers that ignore time-outs.
-const timeoutWarningInterval = time.Minute
-
-// warnOfIgnoredTimeout logs that a job with a time-out goes to a worker which does not know time-outs.
-func (c *producerController) warnOfIgnoredTimeout(to *carrier, d *core.Delivery) {
-	if time.Since(c.timeoutWarned) < timeoutWarningInterval {
-		return
-	}
-	c.timeoutWarned = time.Now()
-	c.node.system.Logger().Warnf("%s: worker %s is v0.2.0 or older, and ignores the time-out of job %.200q; upgrade the worker",
-		c.endpoint.spec.name, to.ignoresTimeouts, d.ID)
 }

@@ -98,6 +98,10 @@ const (
 	BackoffMax = "WORKPULL_BACKOFF_MAX"
 	// JobTimeout bounds one attempt of a job, as a Go duration. 0s is no time-out.
 	JobTimeout = "WORKPULL_JOB_TIMEOUT"
+	// ResultRetention is how long a job's result is kept, as a Go duration. 0s keeps none.
+	// MaxResultBytes bounds a result.
+	ResultRetention = "WORKPULL_RESULT_RETENTION"
+	MaxResultBytes  = "WORKPULL_MAX_RESULT_BYTES"
 	// DeduplicationWindow is how long a finished job is remembered, as a
 	// Go duration.
 	DeduplicationWindow = "WORKPULL_DEDUPLICATION_WINDOW"

@@ -54,9 +54,9 @@ type intake struct {
 	maxBytes, maxPending atomic.Int64
 	settings             atomic.Pointer[map[string]string] // for clients to see
 	producer             string
-	queue                string // its kind
-	localMode            string // the URL of its server, or ""
-	window               time.Duration
+	queue                string        // its kind
+	localMode            string        // the URL of its server, or ""
+	window, historyAge   time.Duration // for how long the queue and the history know a finished job
 	watch                *queueWatch
 	started              time.Time
 	logger               *slog.Logger
@@ -65,7 +65,8 @@ type intake struct {
 
 	rates       atomic.Pointer[control.Rates] // nil until the control service has measured them
 	lostJobs    atomic.Uint64                 // by restarts of a memory queue's controller
-	bodies      chan struct{}                 // has a token for each body that is being sent
+	bodies      downloads
+	results     results
 	batches     *batches
 	waiters     waiters
 	connections *connections
@@ -80,9 +81,10 @@ type endpoint interface {
 	// inspect asks its controller, or returns an answer that is at most
 	// inspectAge old.
 	inspect(ctx context.Context) (workpull.Snapshot, error)
-	// lookup and payload are workpull.Lookup and workpull.Payload.
+	// lookup, payload and result are workpull.Lookup, workpull.Payload and workpull.Result.
 	lookup(ctx context.Context, id string) (job.Info, error)
 	payload(ctx context.Context, id string) (*jobpb.Job, error)
+	result(ctx context.Context, id string) (job.Result, error)
 	// list, reasons and awaitStored are workpull.List, workpull.CountReasons and workpull.AwaitStored.
 	awaitStored(ctx context.Context) error
 	list(ctx context.Context, filter job.Filter) (job.Page, error)

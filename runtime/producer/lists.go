@@ -1,11 +1,9 @@
 package producer
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
-	"strconv"
 
 	"github.com/workpull/operator/workpull"
 )
@@ -33,18 +31,16 @@ func (i *intake) reasons(w http.ResponseWriter, r *http.Request) {
 // maxBodies bounds the bodies that are sent at a time, and so their memory.
 const maxBodies = 4
 
-// body answers with a job as it was posted. Any client may have written it, so a browser must not run it.
+// body answers with a job as it was posted.
 func (i *intake) body(w http.ResponseWriter, r *http.Request) {
 	id := r.PathValue("id")
 	ctx, release := i.orderContext(r)
 	defer release()
-	select {
-	case i.bodies <- struct{}{}:
-		defer func() { <-i.bodies }()
-	case <-ctx.Done():
-		unavailable(fmt.Sprintf("the producer is at its limit of %d downloads at a time", maxBodies), tryLater).write(w)
+	if refused := i.bodies.begin(ctx); refused != nil {
+		refused.write(w)
 		return
 	}
+	defer i.bodies.end()
 	payload, err := i.endpoint.payload(ctx, id)
 	if errors.Is(err, workpull.ErrUnknownJob) {
 		switch j, ok := i.find(ctx, w, id); {
@@ -59,15 +55,8 @@ func (i *intake) body(w http.ResponseWriter, r *http.Request) {
 		unclear(id).write(w)
 		return
 	}
-	header := w.Header()
 	for name, value := range payload.GetHeader() {
-		header.Set(FieldPrefix+name, value)
+		w.Header().Set(FieldPrefix+name, value)
 	}
-	header.Set("Content-Type", cmp.Or(payload.GetContentType(), "application/octet-stream"))
-	header.Set("Content-Length", strconv.Itoa(len(payload.GetBody())))
-	header.Set("Content-Disposition", "attachment")
-	header.Set("Content-Security-Policy", "sandbox; default-src 'none'")
-	header.Set("X-Content-Type-Options", "nosniff")
-	w.WriteHeader(http.StatusOK)
-	_, _ = w.Write(payload.GetBody()) // the client is gone, or gets it
+	download(w, payload.GetContentType(), payload.GetBody())
 }

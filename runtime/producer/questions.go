@@ -27,6 +27,7 @@ func (i *intake) job(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	namePods(&j, i.endpoint.podNames())
+	i.addResultPath(&j)
 	answer(w, http.StatusOK, j)
 }
 
@@ -65,10 +66,10 @@ func unclear(id string) *reply {
 func (i *intake) remembered() string {
 	if i.queue != podenv.QueueMemory {
 		return fmt.Sprintf("the id of a job that is in the %s queue or finished within the last %s; this process also remembers the last %d jobs finished since %s, for %s each",
-			i.queue, i.window, maxFinished, i.started.Format(time.RFC3339), finishedAge)
+			i.queue, i.window, maxFinished, i.started.Format(time.RFC3339), i.historyAge)
 	}
 	return fmt.Sprintf("the id of a job accepted since %s (the queue is in memory); only the last %d finished jobs are remembered, for %s each",
-		i.started.Format(time.RFC3339), maxFinished, finishedAge)
+		i.started.Format(time.RFC3339), maxFinished, i.historyAge)
 }
 
 // namePods adds the names of pods to a job.

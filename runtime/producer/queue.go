@@ -24,12 +24,15 @@ type durable interface {
 	io.Closer
 }
 
-// The history has the last maxFinished jobs, for finishedAge. A client can ask for them, and a
+// The history has the last maxFinished jobs, for at least finishedAge. A client can ask for them, and a
 // job that is posted again does not run twice.
 const (
 	maxFinished = 10_000
 	finishedAge = time.Hour
 )
+
+// historyAge is how long the history has a job.
+func (s *Settings) historyAge() time.Duration { return max(finishedAge, s.ResultRetention) }
 
 // openQueue returns the queue that the settings name, or nil where jobs are in
 // memory. It connects to nothing yet.
@@ -63,6 +66,9 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 	}
 	if s.WorkerLease > 0 {
 		options = append(options, workpull.WithReliableLease(s.WorkerLease))
+	}
+	if s.ResultRetention > 0 {
+		options = append(options, workpull.WithReliableResults(s.ResultRetention, s.MaxResultBytes))
 	}
 	if queue == nil {
 		return options

@@ -23,6 +23,7 @@ func (i *intake) routes() []route {
 		{"POST", []string{"v1", "jobs"}, jobInput, i.submit, false},
 		{"POST", []string{"v1", "batch"}, batchInput, i.submitBatch, false},
 		{"GET", []string{"v1", "jobs", "{id}"}, waitInput, i.job, false},
+		{"GET", []string{"v1", "jobs", "{id}", "result"}, waitInput, i.result, false},
 		{"POST", []string{"v1", "jobs", "{id}", "cancel"}, noInput, i.cancel, false},
 		{"POST", []string{"v1", "jobs", "{id}", "redrive"}, noInput, i.redrive, false},
 		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, i.drop, false},

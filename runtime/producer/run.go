@@ -109,8 +109,9 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	registry := node.NewRegistry()
 	p.watch = newQueueWatch(registry)
 	p.intake = &intake{
-		inbox: p.inbox, history: workpull.NewHistory(maxFinished, finishedAge), seed: maphash.MakeSeed(), endpoint: p.source,
-		producer: s.Producer, queue: s.Queue, localMode: s.LocalMode, window: s.DeduplicationWindow, watch: p.watch, started: time.Now(), logger: logger,
+		inbox: p.inbox, history: workpull.NewHistory(maxFinished, s.historyAge()), seed: maphash.MakeSeed(), endpoint: p.source,
+		producer: s.Producer, queue: s.Queue, localMode: s.LocalMode, watch: p.watch, started: time.Now(), logger: logger,
+		window: max(s.DeduplicationWindow, s.ResultRetention), historyAge: s.historyAge(), results: newResults(s),
 		acceptWithin: acceptTimeout, compareWithin: inspectTimeout, connections: newConnections(), bodies: make(chan struct{}, maxBodies),
 	}
 	p.adopt(s)

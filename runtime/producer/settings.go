@@ -25,6 +25,9 @@ type Settings struct {
 	BackoffMax    time.Duration `env:"WORKPULL_BACKOFF_MAX" envDefault:"1m" min:"1ms" max:"24h" from:"spec.delivery.backoff.max" usage:"maximum delay before a job is retried"`
 	JobTimeout    time.Duration `env:"WORKPULL_JOB_TIMEOUT" envDefault:"0s" min:"0s" max:"168h" from:"spec.delivery.jobTimeout" usage:"time limit of one attempt of a job without its own; at least 1s, or 0s for none"`
 
+	ResultRetention time.Duration `env:"WORKPULL_RESULT_RETENTION" envDefault:"0s" min:"0s" max:"168h" from:"spec.delivery.results.retention" usage:"how long the result of a job is kept; 0s keeps none"`
+	MaxResultBytes  int           `env:"WORKPULL_MAX_RESULT_BYTES" envDefault:"262144" min:"1" max:"8388608" from:"spec.delivery.results.maxBytes" usage:"maximum size of a result in bytes; a larger one is not kept, and its job is still confirmed"`
+
 	Queue               string        `env:"WORKPULL_QUEUE" envDefault:"memory" oneof:"memory,embedded,postgres" from:"spec.queue" usage:"kind of queue that stores accepted jobs"`
 	QueueDir            string        `env:"WORKPULL_QUEUE_DIR" folder:"true" want:"a folder on a disk that outlives this process" from:"operator" usage:"folder of the embedded queue; required with that queue"`
 	QueueURL            string        `env:"WORKPULL_QUEUE_URL" want:"postgres://user:password@host:port/database" from:"spec.queue.postgres.urlSecretKeyRef" usage:"URL of the PostgreSQL database; required with that queue, and never logged"`

@@ -128,6 +128,10 @@ func (s *source) lookup(ctx context.Context, id string) (job.Info, error) {
 	return call(ctx, s, workpull.Lookup, id)
 }
 
+func (s *source) result(ctx context.Context, id string) (job.Result, error) {
+	return call(ctx, s, workpull.Result, id)
+}
+
 func (s *source) payload(ctx context.Context, id string) (*jobpb.Job, error) {
 	encoded, err := call(ctx, s, workpull.Payload, id)
 	if err != nil {

@@ -99,6 +99,7 @@ func (i *intake) awaitEndOfAccepted(ctx context.Context, w http.ResponseWriter, 
 	r := &reply{code: accepted.code, job: accepted.job}
 	switch {
 	case j.State == Done:
+		i.addResultPath(&j)
 		r.code, r.job, r.allFields = http.StatusOK, &j, true
 	case j.State.Ended():
 		r = i.answerKnown(j)

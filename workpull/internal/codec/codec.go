@@ -95,8 +95,8 @@ func DecodeLate(m *wire.Late) core.HeldAttempt {
 }
 
 // EncodeLate is the wire form of a late confirmation.
-func EncodeLate(session uint64, h core.HeldAttempt) *wire.Late {
-	return &wire.Late{Session: session, MessageId: h.ID, Epoch: h.Epoch, Token: h.Token, StoreSequence: h.StoreSequence}
+func EncodeLate(session uint64, h core.HeldAttempt, result *core.Result) *wire.Late {
+	return &wire.Late{Session: session, MessageId: h.ID, Epoch: h.Epoch, Token: h.Token, StoreSequence: h.StoreSequence, Result: EncodeResult(result)}
 }
 
 // DecodeLease takes a lease that makes no sense for the default.
@@ -142,8 +142,8 @@ var wireExceptionKinds = map[core.ExceptionKind]wire.Exception_Kind{
 	core.Dead:     wire.Exception_KIND_DEAD,
 }
 
-// DecodeControl drops a message of an unknown kind, or with ranges that are not
-// ascending.
+// DecodeControl drops a message of an unknown kind, or with ranges or results that
+// are not ascending.
 func DecodeControl(m *wire.Control) (*core.Control, bool) {
 	kind, known := kinds[m.GetKind()]
 	if !known || len(m.GetReceived()) > core.MaxWindow || len(m.GetExceptions()) > core.MaxWindow {
@@ -171,7 +171,8 @@ func DecodeControl(m *wire.Control) (*core.Control, bool) {
 			Sequence: x.GetSequence(), Kind: kind, Reason: Cut(x.GetReason()), After: time.Duration(x.GetAfterNanos()), Unanswered: x.GetUnanswered(),
 		})
 	}
-	return c, true
+	c.Results, known = decodeResults(m.GetResults())
+	return c, known
 }
 
 // EncodeControl is the wire form of a control message.
@@ -180,6 +181,7 @@ func EncodeControl(c *core.Control) *wire.Control {
 		Session: c.Session, Binding: c.Binding, Nonce: c.Nonce, Control: c.Number,
 		Kind: wireKinds[c.Kind], Confirmed: c.Confirmed, RequestedUpTo: c.RequestedUpTo,
 		ViaTimeout: c.ViaTimeout, KeepUpTo: c.KeepUpTo, Started: c.Started, Announce: c.Announce, Occupied: c.Occupied,
+		Results: encodeResults(c.Results),
 	}
 	for _, r := range c.Received {
 		m.Received = append(m.Received, &wire.Range{First: r.First, Last: r.Last})
@@ -196,7 +198,7 @@ func EncodeControl(c *core.Control) *wire.Control {
 func EncodeJob(d *core.Delivery) *wire.Job {
 	return &wire.Job{
 		Sequence: d.Sequence, MessageId: d.ID, Attempt: d.Attempt, Token: d.Token, Skip: d.Skip, Announce: d.Announce, Epoch: d.Epoch, StoreSequence: d.StoreSequence,
-		TypeUrl: d.Payload.TypeURL, Payload: d.Payload.Value, TimeoutNanos: int64(d.Timeout),
+		TypeUrl: d.Payload.TypeURL, Payload: d.Payload.Value, TimeoutNanos: int64(d.Timeout), ResultLimit: uint32(d.ResultLimit),
 	}
 }
 
@@ -214,7 +216,7 @@ func DecodeBatch(m *wire.Batch) ([]*core.Delivery, bool) {
 		values[i] = core.Delivery{
 			Sequence: j.GetSequence(), ID: j.GetMessageId(), Attempt: j.GetAttempt(), Token: j.GetToken(), Skip: j.GetSkip(), Announce: j.GetAnnounce(),
 			Epoch: j.GetEpoch(), StoreSequence: j.GetStoreSequence(), Timeout: min(max(0, time.Duration(j.GetTimeoutNanos())), job.MaxTimeout),
-			Payload: core.Payload{TypeURL: j.GetTypeUrl(), Value: j.GetPayload()},
+			Payload: core.Payload{TypeURL: j.GetTypeUrl(), Value: j.GetPayload()}, ResultLimit: int(min(j.GetResultLimit(), job.MaxResultBytes)),
 		}
 		jobs[i] = &values[i]
 	}

@@ -65,7 +65,7 @@ func TestTheWireKeepsEverything(t *testing.T) {
 		require.Empty(t, cmp.Diff(grant, decoded))
 	}
 	late := core.HeldAttempt{ID: "a", Epoch: 2, Token: 3, StoreSequence: 4}
-	require.Equal(t, late, DecodeLate(carry(t, EncodeLate(7, late))))
+	require.Equal(t, late, DecodeLate(carry(t, EncodeLate(7, late, nil))))
 	for _, nonsense := range []int64{0, -1, math.MinInt64, int64(time.Millisecond)} {
 		require.Equal(t, core.DefaultLease, DecodeLease(&wire.RegisterAck{LeaseNanos: nonsense}))
 	}

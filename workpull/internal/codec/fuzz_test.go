@@ -194,8 +194,8 @@ func FuzzLate(f *testing.F) {
 		require.Equal(t, 1, p.Snapshot(0).InFlight)
 		p.Terminated(0, "peer")
 		require.Equal(t, 1, p.Snapshot(0).Waiting)
-		p.Late(0, "peer", m.GetSession(), DecodeLate(m))
-		p.Late(0, "peer", m.GetSession(), DecodeLate(m))
+		p.Late(0, "peer", m.GetSession(), DecodeLate(m), DecodeResult(m.GetResult()))
+		p.Late(0, "peer", m.GetSession(), DecodeLate(m), DecodeResult(m.GetResult()))
 		want := uint64(0)
 		if m.GetSession() == 1 && m.GetMessageId() == "job" && m.GetToken() == 1 {
 			want = 1

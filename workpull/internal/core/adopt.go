@@ -108,6 +108,7 @@ func (c *Consumer) goOn(h *HeldAttempt) {
 			continue
 		}
 		if o.declined == nil {
+			c.results.add(sequence, o.result)
 			c.advance(sequence)
 			return
 		}

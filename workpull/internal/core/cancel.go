@@ -92,7 +92,10 @@ func (p *Producer) dropReturned(now time.Duration, b *binding, x Exception, j *J
 
 // succeed ends a job that a worker has confirmed. If it was canceled, the queue has it as
 // dropped, which is corrected to done first.
-func (p *Producer) succeed(now time.Duration, j *Job) {
+func (p *Producer) succeed(now time.Duration, j *Job, result *Result) {
+	if result = result.Within(p.cfg.Results.MaxBytes); result != nil {
+		p.results.set(j, result)
+	}
 	if !j.canceled {
 		p.complete(now, j)
 		return

@@ -20,6 +20,9 @@ func (p *Producer) Check() error {
 	if err := p.checkCatalog(); err != nil {
 		return err
 	}
+	if err := p.checkResults(); err != nil {
+		return err
+	}
 	demand := 0
 	for slot, b := range p.slots {
 		if b == nil {
@@ -38,7 +41,7 @@ func (p *Producer) Check() error {
 		return fmt.Errorf("demand is %d, counted %d", p.demand, demand)
 	case len(p.bindings) != len(p.byPeer) || len(p.bindings) != len(p.byIdentity):
 		return fmt.Errorf("%d bindings, %d peers, %d identities", len(p.bindings), len(p.byPeer), len(p.byIdentity))
-	case !p.stopped && p.waiting.length > 0 && !p.eligible.empty() && !p.paged(p.waiting.head): // rules 42, 51
+	case !p.stopped && !p.results.full() && p.waiting.length > 0 && !p.eligible.empty() && !p.paged(p.waiting.head): // rules 42, 51
 		return fmt.Errorf("%d jobs wait and there is demand for %d", p.waiting.length, demand)
 	}
 	if err := p.checkProcesses(); err != nil {
@@ -66,6 +69,20 @@ func (p *Producer) checkCatalog() error {
 	}
 	if finished != c.finished || len(c.jobs)-finished != len(p.jobs) || finished > len(p.jobs) {
 		return fmt.Errorf("catalog: %d jobs, %d of them finished, counted %d; %d are held", len(c.jobs), c.finished, finished, len(p.jobs))
+	}
+	return nil
+}
+
+// checkResults checks that only jobs which are confirmed and not finished have a result here.
+func (p *Producer) checkResults() error {
+	bytes := 0
+	for j, r := range p.results.of {
+		if bytes += r.size(); j.dropped || j.state != jobEnding && j.state != jobConfirming {
+			return fmt.Errorf("job %s has an unstored result in state %d; dropped: %v", j.ID, j.state, j.dropped)
+		}
+	}
+	if bytes != p.results.bytes {
+		return fmt.Errorf("unstored results have %d bytes, counted %d", p.results.bytes, bytes)
 	}
 	return nil
 }

@@ -67,6 +67,7 @@ type Consumer struct {
 	running    *running
 	skips      map[uint64]struct{} // sequences above confirmed with nothing to do
 	exceptions []exception
+	results    unacknowledged
 	flushing   bool
 	lastAsk    time.Duration
 	asked      bool
@@ -164,6 +165,7 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 		c.epoch = g.Epoch
 	}
 	c.hear(now)
+	c.results.release(0, g.Confirmed) // a producer that is older than results acknowledges none
 	c.lease, c.retiredBy, c.snoozes = g.Lease, 0, g.Snoozes
 	if g.Retired {
 		c.retiredBy = session
@@ -183,6 +185,7 @@ func (c *Consumer) forget() {
 	clear(c.buffer)
 	clear(c.skips)
 	c.session, c.binding, c.begun, c.buffered, c.exceptions = 0, 0, 0, 0, nil
+	c.results = unacknowledged{}
 	switch {
 	case c.running == nil:
 	case c.running.announced != 0:
@@ -276,7 +279,7 @@ func (c *Consumer) unbuffer(sequence uint64) *Delivery {
 // registration is open no job starts: it names the job that runs, and the producer might
 // give a later one to another worker.
 func (c *Consumer) deliver(now time.Duration) {
-	if c.running != nil || c.buffered == 0 || !c.answered || !c.leased(now) {
+	if c.running != nil || c.buffered == 0 || !c.answered || !c.leased(now) || c.results.full() {
 		return
 	}
 	d := c.unbuffer(c.confirmed + 1)
@@ -369,9 +372,9 @@ func (c *Consumer) askForGap(now time.Duration) {
 }
 
 // Confirmed is the worker's confirmation. One that does not match the delivery
-// in flight is dropped (rule 81).
-func (c *Consumer) Confirmed(now time.Duration, from Peer, session, binding, sequence uint64, id string) {
-	c.finish(now, from, session, binding, sequence, id, nil)
+// in flight is dropped (rule 81). The result may be nil.
+func (c *Consumer) Confirmed(now time.Duration, from Peer, session, binding, sequence uint64, id string, result *Result) {
+	c.finish(now, from, session, binding, sequence, id, nil, result)
 }
 
 // Rejected tells that the worker did not do the job, or that it could not be
@@ -382,10 +385,10 @@ func (c *Consumer) Rejected(now time.Duration, from Peer, session, binding, sequ
 
 // Declined is the worker's outcome for a job that it did not complete: Rejected, Snoozed or Dead.
 func (c *Consumer) Declined(now time.Duration, from Peer, session, binding uint64, id string, x Exception) {
-	c.finish(now, from, session, binding, x.Sequence, id, &x)
+	c.finish(now, from, session, binding, x.Sequence, id, &x, nil)
 }
 
-func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequence uint64, id string, declined *Exception) {
+func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequence uint64, id string, declined *Exception, result *Result) {
 	r := c.running
 	if from != c.cfg.Actor || r == nil || r.announced != 0 || r.session != session || r.binding != binding ||
 		r.delivery.Sequence != sequence || r.delivery.ID != id {
@@ -394,15 +397,17 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 	c.running = nil
 	c.done++
 	r.blameTimeout(now, declined)
-	c.outcomes.note(now, r, declined)
+	result = result.Within(r.delivery.ResultLimit)
+	c.outcomes.note(now, r, declined, result)
 	if !r.stale {
+		c.results.add(r.sequence, result)
 		c.advance(r.sequence)
 		if declined != nil {
 			declined.Sequence = r.sequence // it differs from that of the delivery after an adoption
 			c.exceptions = append(c.exceptions, exception{Exception: *declined})
 		}
 	} else if declined == nil && !r.disowned && c.producer != "" { // B6
-		c.emit(Effect{Kind: SendLate, Peer: c.producer, Session: r.session, Delivery: r.delivery})
+		c.emit(Effect{Kind: SendLate, Peer: c.producer, Session: r.session, Delivery: r.delivery, Result: result})
 	}
 	if c.draining {
 		c.afterDrainStep()

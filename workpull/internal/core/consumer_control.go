@@ -52,6 +52,7 @@ func (c *Consumer) message(kind ControlKind) *Control {
 		}
 		m.Exceptions = append(m.Exceptions, r.Exception)
 	}
+	c.results.addTo(m)
 	if !c.snoozes {
 		asRejections(m.Exceptions)
 	}
@@ -99,8 +100,8 @@ func (c *Consumer) received() []Range {
 }
 
 // ControlAck tells that the producer has taken in every control message up to
-// a number: its exceptions need not be repeated, and a farewell is complete
-// once nothing runs.
+// a number: its exceptions and results need not be repeated, and a farewell is
+// complete once nothing runs.
 func (c *Consumer) ControlAck(now time.Duration, from Peer, session, binding, control uint64) {
 	if !c.current(from, session, binding) || control > c.control {
 		return
@@ -114,6 +115,11 @@ func (c *Consumer) ControlAck(now time.Duration, from Peer, session, binding, co
 	if r := c.running; r != nil && r.announced != 0 && control >= r.announced && c.leased(now) {
 		r.announced = 0
 		c.begin(now)
+	}
+	if len(c.results.list) > 0 {
+		c.results.release(control, 0)
+		c.deliver(now)
+		c.setFlush()
 	}
 	if c.draining && c.drainSent > 0 && control >= c.drainSent && c.running == nil {
 		c.finishDrain()

@@ -46,6 +46,7 @@ func (c *Consumer) Lost() bool { return c.session == 0 || c.overdue }
 func (c *Consumer) Tick(now time.Duration) {
 	heard, spoke := c.heard, c.spoke
 	c.heard, c.spoke = false, false
+	c.outcomes.trim(c.heardAt)
 	if !heard || c.session == 0 {
 		c.silent = min(c.silent+1, silentTicks)
 	}
@@ -65,7 +66,7 @@ func (c *Consumer) Tick(now time.Duration) {
 		c.announce()
 	case c.gap():
 		c.askForGap(now)
-	case len(c.exceptions) > 0 || !spoke:
+	case len(c.exceptions) > 0 || len(c.results.list) > 0 || !spoke:
 		c.ack()
 	}
 }

@@ -124,7 +124,7 @@ const (
 	// SetFlush: call Flush after FlushDelay.
 	SetFlush
 	// SendLate: tell Peer that a job whose binding ended is done all the same
-	// (Session, and Delivery without its payload).
+	// (Session, Result, and Delivery without its payload).
 	SendLate
 	// Drained: nothing is held any more; the worker may end.
 	Drained
@@ -148,6 +148,7 @@ type Effect struct {
 	// Link is set in everything that is sent on a binding.
 	Link         *Link
 	Delivery     *Delivery
+	Result       *Result
 	Message      *Control
 	Operation    *QueueOperation
 	Registration *Registration
@@ -256,6 +257,8 @@ type Control struct {
 	KeepUpTo uint64
 	// Exceptions that are not acknowledged yet.
 	Exceptions []Exception
+	// Results of confirmed sequences that are not acknowledged yet, in ascending order.
+	Results []SequenceResult
 }
 
 // Range is the closed interval [First, Last] of sequences.
@@ -303,6 +306,8 @@ type Delivery struct {
 	Payload       Payload
 	// Timeout bounds the attempt; 0 is none.
 	Timeout time.Duration
+	// ResultLimit bounds the body of the result, in bytes. With 0, the producer keeps no result.
+	ResultLimit int
 	// Skip tells that there is nothing under this sequence (any more).
 	Skip bool
 	// Announce is set if the start must be announced and acknowledged before the worker actor gets the

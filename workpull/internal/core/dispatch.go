@@ -106,6 +106,9 @@ func (p *Producer) place(now time.Duration, b *binding, j *Job) {
 func (p *Producer) send(b *binding, j *Job) {
 	p.emit(Effect{
 		Kind: Dispatch, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Sequence: j.sequence,
-		Delivery: &Delivery{Sequence: j.sequence, ID: j.ID, Attempt: j.Attempt, Token: j.token, Epoch: p.lane.epoch, StoreSequence: j.StoreSequence, Payload: j.Body(), Announce: j.solo, Timeout: p.timeout(j)},
+		Delivery: &Delivery{
+			Sequence: j.sequence, ID: j.ID, Attempt: j.Attempt, Token: j.token, Epoch: p.lane.epoch, StoreSequence: j.StoreSequence,
+			Payload: j.Body(), Announce: j.solo, Timeout: p.timeout(j), ResultLimit: p.cfg.Results.MaxBytes,
+		},
 	})
 }

@@ -30,7 +30,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	held := b.holds()
 	b.occupied = m.Occupied
 	p.takeExceptions(now, b, m)
-	p.confirm(now, b, m.Confirmed)
+	p.confirm(now, b, m.Confirmed, m.Results)
 	p.started(now, b, min(m.Started, b.dispatched))
 	p.settleRecalls(b, max(m.Started, m.Confirmed))
 	switch m.Kind {
@@ -54,7 +54,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	if m.ViaTimeout {
 		p.resend(b, m.Received)
 	}
-	if m.Kind == Drain || m.Announce || len(m.Exceptions) > 0 {
+	if m.Kind == Drain || m.Announce || len(m.Exceptions) > 0 || len(m.Results) > 0 {
 		p.emit(Effect{Kind: ControlAck, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Control: m.Number})
 	}
 	p.pump(now)
@@ -116,7 +116,7 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 }
 
 // confirm removes the confirmed prefix in order (rules 37, 38).
-func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64) {
+func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results []SequenceResult) {
 	since, held := b.progressed, b.held
 	takenUp := b.adopted != nil && b.confirmed == 0 // it began before this controller did
 	if upTo > b.confirmed {
@@ -133,7 +133,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64) {
 		j.binding = nil
 		p.excuseMisses(b, j)
 		p.confirmedAt(now, b.pod, j)
-		p.succeed(now, j)
+		p.succeed(now, j, resultOf(results, b.confirmed))
 	}
 	if b.held < held && !takenUp { // else the worker rejected what it did
 		b.measure((now - since) / time.Duration(held-b.held))
@@ -159,15 +159,23 @@ func (p *Producer) done(now time.Duration, j *Job) {
 	p.setState(j, jobFinished)
 	j.Payload, j.runs = nil, nil
 	p.release(j)
+	f := finished{job: j, origin: p.Origin, at: now}
+	if r := p.results.of[j]; r != nil {
+		p.results.set(j, nil)
+		f.retention = p.cfg.Results.Retention
+		if !p.lane.durable {
+			f.result = r
+		}
+	}
 	if p.history != nil {
-		p.history.add(j, p.Origin, now)
+		p.history.add(f)
 	}
 	if p.ReportsFinished {
 		p.emit(Effect{Kind: Finished, Session: p.session, Job: j})
 	}
 	if j.canceled {
 		p.canceled++
-		p.lastCanceled.add(j, p.Origin, now)
+		p.lastCanceled.add(f)
 		if p.cfg.Confirmations {
 			p.emit(Effect{Kind: DeliveryCanceled, Session: p.session, Job: j})
 		}

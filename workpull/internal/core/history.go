@@ -7,8 +7,16 @@ import (
 	"github.com/workpull/operator/job"
 )
 
+const (
+	// MaxHistoryBytes bounds the results of a History. Beyond it, the oldest are forgotten.
+	MaxHistoryBytes = 64 << 20
+	// finishedBytes is about what a finished job takes beside its id and its result.
+	finishedBytes = 384
+)
+
 // History remembers the latest finished jobs. One controller at a time writes to it, in the turn
-// that finishes a job. Any goroutine may read it.
+// that finishes a job. Any goroutine may read it. A job stays for as long as its result does, whatever
+// the size and the age are.
 type History struct {
 	size int           // 0 is no limit
 	age  time.Duration // 0 is no limit
@@ -17,6 +25,9 @@ type History struct {
 	byID  map[string]*finished
 	order []*finished // the oldest first
 	total uint64
+
+	withResults []*finished // the oldest first
+	bytes       int         // of these jobs
 }
 
 // finished is a job in a History.
@@ -24,20 +35,33 @@ type finished struct {
 	job    *Job
 	origin time.Time // of the controller that finished it
 	at     time.Duration
+
+	result    *Result       // nil once it is forgotten
+	retention time.Duration // of the result; 0 if the job had none
+	listed    bool          // it is in the history's order
 }
+
+func (f *finished) olderThan(now time.Time, age time.Duration) bool {
+	return now.Sub(f.origin)-f.at >= age
+}
+
+func (f *finished) size() int { return finishedBytes + len(f.job.ID) + f.result.size() }
 
 // NewHistory returns a history that keeps at most size jobs, each for the time age. Zero is no limit.
 func NewHistory(size int, age time.Duration) *History {
 	return &History{size: size, age: age, byID: map[string]*finished{}}
 }
 
-func (h *History) add(j *Job, origin time.Time, now time.Duration) {
+func (h *History) add(entry finished) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	f := &finished{job: j, origin: origin, at: now}
-	h.byID[j.ID], h.order = f, append(h.order, f)
+	f := &entry
+	h.byID[f.job.ID], h.order, f.listed = f, append(h.order, f), true
+	if f.result != nil {
+		h.withResults, h.bytes = append(h.withResults, f), h.bytes+f.size()
+	}
 	h.total++
-	h.trim(origin.Add(now))
+	h.trim(f.origin.Add(f.at))
 }
 
 // find returns the latest job with an id, or nil. It forgets the jobs that are too old.
@@ -56,16 +80,41 @@ func (h *History) expire(now time.Time) {
 }
 
 func (h *History) trim(now time.Time) {
+	for len(h.withResults) > 0 {
+		f := h.withResults[0]
+		if h.bytes <= MaxHistoryBytes && !f.olderThan(now, f.retention) {
+			break
+		}
+		h.bytes -= f.size()
+		f.result, h.withResults[0], h.withResults = nil, nil, h.withResults[1:]
+		h.forget(f)
+	}
 	for len(h.order) > 0 {
 		f := h.order[0]
-		if (h.size == 0 || len(h.order) <= h.size) && (h.age == 0 || now.Sub(f.origin)-f.at < h.age) {
+		if (h.size == 0 || len(h.order) <= h.size) && (h.age == 0 || !f.olderThan(now, h.age)) {
 			return
 		}
-		if h.byID[f.job.ID] == f {
-			delete(h.byID, f.job.ID)
-		}
-		h.order[0], h.order = nil, h.order[1:]
+		f.listed, h.order[0], h.order = false, nil, h.order[1:]
+		h.forget(f)
 	}
+}
+
+// forget removes a job that is in neither list.
+func (h *History) forget(f *finished) {
+	if !f.listed && f.result == nil && h.byID[f.job.ID] == f {
+		delete(h.byID, f.job.ID)
+	}
+}
+
+func (h *History) findResult(now time.Time, id string) (found Finding) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.trim(now)
+	if f := h.byID[id]; f != nil {
+		found.State, _ = f.job.State()
+		found.Result, found.Had = f.result, f.retention > 0
+	}
+	return found
 }
 
 // Lookup describes a job that the history remembers.
@@ -89,8 +138,8 @@ func (h *History) Total() uint64 {
 // sessionHistory returns the history of a new session, or nil if it needs none. Without one from the
 // caller, the controller keeps the deduplication window itself, unless its queue does.
 func (p *Producer) sessionHistory() *History {
-	if p.History == nil && p.cfg.Window > 0 && !p.cfg.Remembers {
-		return NewHistory(0, p.cfg.Window)
+	if p.History == nil && p.cfg.Remembered() > 0 && !p.cfg.Remembers {
+		return NewHistory(0, p.cfg.Remembered())
 	}
 	return p.History
 }

@@ -65,7 +65,7 @@ const ends = 1<<jobEnding | 1<<jobConfirming | 1<<jobFinished
 // transitions has a bit for each state that can follow a state. A late confirmation or a
 // cancellation can end a job wherever it is.
 var transitions = [...]uint8{
-	jobStored:     1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | 1<<jobConfirming | 1<<jobFinished,
+	jobStored:     1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
 	jobWaiting:    1<<jobDispatched | ends,
 	jobDispatched: 1<<jobDispatched | 1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
 	jobDelayed:    1<<jobWaiting | ends,

@@ -104,6 +104,9 @@ func (p *Producer) resume(now time.Duration, j *Job, k *Progress) (elsewhere boo
 	case k.Dropped:
 		j.dropped, j.canceled = true, k.Canceled
 		p.complete(now, j)
+	case k.Done && p.cfg.Results.MaxBytes > 0: // its result is lost, so the cancellation counts
+		j.canceled = true
+		p.drop(now, j)
 	case k.Done:
 		p.complete(now, j)
 	case k.Dead:

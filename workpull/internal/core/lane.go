@@ -154,7 +154,7 @@ func (p *Producer) pumpLane() {
 		c.accepts, l.accepts = split(l.accepts, n)
 	}
 	if p.cfg.Batches || len(c.stores)+len(c.accepts) == 0 { // rule 58
-		c.confirms, l.confirms = split(l.confirms, n)
+		c.confirms, l.confirms = split(l.confirms, p.results.fitting(l.confirms, n))
 	}
 	if uint64(len(c.stores)) > math.MaxUint64-p.cursor { // rule 19
 		p.fail(StageProtocol, ErrExhausted)
@@ -179,6 +179,7 @@ func (p *Producer) pumpLane() {
 	for _, j := range c.confirms {
 		o.Confirms = append(o.Confirms, j.ID)
 	}
+	o.Results = p.results.byID(c.confirms)
 	c.operation = o
 	l.under = c
 	p.emit(Effect{Kind: Commit, Session: p.session, Operation: o})
@@ -239,13 +240,17 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 }
 
 // askAgain retries the commit that a full queue has refused, with half as many new jobs. If a single
-// job was refused, the rest is tried without new jobs, because confirmations make room.
+// job was refused, the rest is tried without new jobs, because confirmations make room. If that is refused
+// too, the bodies of its results are left out.
 func (p *Producer) askAgain() {
 	l := &p.lane
 	c := l.under
 	l.under = commit{}
 	l.few = max(1, len(c.stores)/2)
 	l.full, l.closed = len(c.stores) <= 1, len(c.stores) == 0
+	if l.closed {
+		p.results.omit(c.confirms)
+	}
 	l.stores = append(c.stores, l.stores...)
 	l.accepts = append(c.accepts, l.accepts...)
 	l.confirms = append(c.confirms, l.confirms...)

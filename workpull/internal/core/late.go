@@ -35,7 +35,7 @@ func (p *Producer) lateControl(now time.Duration, from Peer, m *Control) {
 		case h.sequence > m.Confirmed:
 			kept = append(kept, h)
 		default:
-			p.Late(now, from, m.Session, HeldAttempt{ID: h.id, Token: h.token})
+			p.Late(now, from, m.Session, HeldAttempt{ID: h.id, Token: h.token}, resultOf(m.Results, h.sequence))
 		}
 	}
 	e.held = kept
@@ -53,7 +53,7 @@ func (p *Producer) forgetEnded(now time.Duration) {
 // Late confirms an attempt whose binding has ended. The first confirmation wins, in any state of the
 // job (B6). Only the worker that had the attempt can confirm it, and not if its binding ended for a
 // violation (rule 49). An attempt under an earlier controller of the same queue counts too (B15).
-func (p *Producer) Late(now time.Duration, from Peer, session uint64, h HeldAttempt) {
+func (p *Producer) Late(now time.Duration, from Peer, session uint64, h HeldAttempt, result *Result) {
 	j := p.jobs[h.ID]
 	if p.stopped || j == nil || !h.of(j) || j.state == jobConfirming || j.state == jobStored || j.state == jobEnding {
 		return
@@ -70,6 +70,6 @@ func (p *Producer) Late(now time.Duration, from Peer, session uint64, h HeldAtte
 		p.index(b)
 		p.emit(Effect{Kind: Recall, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Sequence: j.sequence})
 	}
-	p.succeed(now, j)
+	p.succeed(now, j, result)
 	p.pump(now)
 }

@@ -13,6 +13,9 @@ const (
 	// CommitTime is how long a controller may take to store a confirmation that it has
 	// received. Older ones are not repeated.
 	CommitTime = 30 * time.Second
+	// maxRepeatable bounds the results of a worker's outcomes beside the latest, in bytes. It is above
+	// maxUnacknowledged, so that only acknowledged results are forgotten.
+	maxRepeatable = 1 << 20
 )
 
 // outcome is what became of an attempt.
@@ -21,6 +24,7 @@ type outcome struct {
 	session  uint64
 	at       time.Duration // when it ended, or was told to a new controller
 	declined *Exception    // nil for a confirmation
+	result   *Result
 }
 
 // Outcomes is how many outcomes a worker with that window remembers. While there is no
@@ -34,16 +38,40 @@ type outcomes struct {
 	most   int
 	list   []outcome
 	oldest int // its place in a full list
+
+	withResults []int // places in the list, the oldest first
+	bytes       int   // of these results
 }
 
-func (o *outcomes) note(now time.Duration, r *running, declined *Exception) {
-	x := outcome{HeldAttempt: r.delivery.Held(), session: r.session, at: now, declined: declined}
-	if len(o.list) < o.most {
-		o.list = append(o.list, x)
-		return
+func (o *outcomes) note(now time.Duration, r *running, declined *Exception, result *Result) {
+	place := len(o.list)
+	if place < o.most {
+		o.list = append(o.list, outcome{})
+	} else {
+		place, o.oldest = o.oldest, (o.oldest+1)%o.most
 	}
-	o.list[o.oldest] = x
-	o.oldest = (o.oldest + 1) % o.most
+	for o.list[place].result != nil || result != nil && o.bytes > maxRepeatable {
+		o.forgetResult()
+	}
+	o.list[place] = outcome{HeldAttempt: r.delivery.Held(), session: r.session, at: now, declined: declined, result: result}
+	if result != nil {
+		o.withResults, o.bytes = append(o.withResults, place), o.bytes+result.size()
+	}
+}
+
+// forgetResult forgets the oldest outcome that has a result. If the producer has lost that confirmation, the
+// job runs again.
+func (o *outcomes) forgetResult() {
+	x := &o.list[o.withResults[0]]
+	o.withResults, o.bytes = o.withResults[1:], o.bytes-x.result.size()
+	*x = outcome{}
+}
+
+// trim frees the results that are too old to be repeated.
+func (o *outcomes) trim(heardAt time.Duration) {
+	for len(o.withResults) > 0 && o.list[o.withResults[0]].at+CommitTime < heardAt {
+		o.forgetResult()
+	}
 }
 
 // lasting reports whether the job is known beyond doubt to another session.
@@ -73,7 +101,7 @@ func (c *Consumer) tellDone(now time.Duration, adopted *HeldAttempt) {
 			continue
 		}
 		o.at = now
-		c.emit(Effect{Kind: SendLate, Peer: c.producer, Session: o.session, Delivery: &Delivery{
+		c.emit(Effect{Kind: SendLate, Peer: c.producer, Session: o.session, Result: o.result, Delivery: &Delivery{
 			ID: o.ID, Epoch: o.Epoch, Token: o.Token, StoreSequence: o.StoreSequence,
 		}})
 	}

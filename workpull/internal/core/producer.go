@@ -3,6 +3,8 @@ package core
 import (
 	"fmt"
 	"time"
+
+	"github.com/workpull/operator/job"
 )
 
 // ProducerConfig is the configuration of a producer controller.
@@ -54,6 +56,8 @@ type ProducerConfig struct {
 	// JobTimeout bounds an attempt of a job without a time-out of its own; 0 is none. Zero is left out
 	// when an endpoint moves, as for Announces.
 	JobTimeout time.Duration `json:",omitempty"`
+	// Results says which results are kept. Zero is left out, as for Announces.
+	Results Results `json:",omitzero"`
 }
 
 // Local holds the settings that do not move with a relocated endpoint. Set them before Start.
@@ -99,6 +103,7 @@ type Producer struct {
 	catalog    catalog
 	history    *History // nil if nothing is remembered
 	paging     paging
+	results    unstored
 	newlyDead  []*Job        // since the last tick
 	solos      pool          // suspects: each goes to a process that holds nothing else (B3)
 	solosSince time.Duration // since when they wait for an empty process
@@ -178,6 +183,8 @@ func NewProducer(cfg ProducerConfig) (*Producer, error) {
 		return nil, fmt.Errorf("deduplication window %v, settling time %v: wanted zero or more", cfg.Window, cfg.Settle)
 	case cfg.JobTimeout < 0:
 		return nil, fmt.Errorf("job time-out: is %v, wanted zero or more", cfg.JobTimeout)
+	case cfg.Results != Results{} && (cfg.Results.Retention <= 0 || cfg.Results.MaxBytes < 1 || cfg.Results.MaxBytes > job.MaxResultBytes):
+		return nil, fmt.Errorf("results: at most %d bytes for %v, wanted 1 to %d bytes for more than zero", cfg.Results.MaxBytes, cfg.Results.Retention, job.MaxResultBytes)
 	case cfg.Lease < 0:
 		return nil, fmt.Errorf("lease: is %v, wanted more than zero", cfg.Lease)
 	}
@@ -223,6 +230,7 @@ func (p *Producer) Start(now time.Duration, session uint64, queue *LoadedQueue) 
 		successors:   map[uint64]successor{},
 		ended:        map[uint64]*endedBinding{},
 		retired:      retired{workers: map[string]bool{}, pods: map[string]bool{}},
+		results:      unstored{of: map[*Job]*Result{}},
 		lastTick:     now,
 		solosSince:   now,
 		patience:     firstPatience,
@@ -324,7 +332,9 @@ func (p *Producer) pump(now time.Duration) {
 	if p.stopped || p.lane.loading {
 		return
 	}
-	p.dispatch(now)
+	if !p.results.full() {
+		p.dispatch(now)
+	}
 	if p.stopped {
 		return
 	}

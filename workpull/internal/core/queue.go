@@ -142,6 +142,8 @@ type QueueOperation struct {
 	// Finished are those among the accepts whose jobs were done before they were
 	// submitted: the queue may have forgotten them since.
 	Finished []string
+	// Results are those of the Confirms, by MessageID.
+	Results map[string]*Result
 	// Saves are the progress of jobs.
 	Saves []SavedProgress
 }

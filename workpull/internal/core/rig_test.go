@@ -197,7 +197,7 @@ func (w *rig) run(i int, e Effect) {
 		if actor := Peer("actor-" + strconv.Itoa(i)); fails {
 			w.c[i].Declined(w.now, actor, e.Session, e.Binding, d.ID, Exception{Sequence: d.Sequence, Kind: Rejected, Unanswered: w.silent})
 		} else {
-			w.c[i].Confirmed(w.now, actor, e.Session, e.Binding, d.Sequence, d.ID)
+			w.c[i].Confirmed(w.now, actor, e.Session, e.Binding, d.Sequence, d.ID, nil)
 		}
 		w.settleWorker(i)
 	})

@@ -66,7 +66,7 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 		sess, bind := a.num("session", s.handedSession), a.num("binding", s.handedBind)
 		switch d.Cmd {
 		case "confirm":
-			s.c.Confirmed(s.now, from, sess, bind, n, id)
+			s.c.Confirmed(s.now, from, sess, bind, n, id, nil)
 		case "snooze":
 			s.c.Declined(s.now, from, sess, bind, id, Exception{Sequence: n, Kind: Snoozed, After: a.duration("for", 0)})
 		case "dead":

@@ -317,7 +317,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "late":
 		s.p.Late(s.now, Peer(a.first()), a.num("session", s.p.session), HeldAttempt{
 			ID: a.str("id", ""), Epoch: a.num("epoch", 0), Token: a.num("token", 0), StoreSequence: a.num("store", 0),
-		})
+		}, nil)
 	case "snapshot":
 		return s.snapshot()
 	case "inspect":

@@ -144,7 +144,7 @@ func (w *World) receive(m *message) {
 		w.noteCanceledEnds()
 		w.noteConfirmed(m, over)
 	case core.SendLate:
-		w.core.Late(w.now, m.from, m.session, core.HeldAttempt{ID: m.id, Epoch: m.epoch, Token: m.number, StoreSequence: m.nonce})
+		w.core.Late(w.now, m.from, m.session, core.HeldAttempt{ID: m.id, Epoch: m.epoch, Token: m.number, StoreSequence: m.nonce}, nil)
 		w.noteCanceledEnds()
 		w.noteHeard(m)
 		w.noteLate(m)

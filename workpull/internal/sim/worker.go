@@ -335,7 +335,7 @@ func (w *World) finish(v *process, run uint64, outcome runOutcome) {
 	}
 	v.finished = true
 	w.podOf(v.identity).failed[jobNumber(d.ID)]--
-	v.consumer.Confirmed(w.now, "worker", v.session, v.binding, d.Sequence, d.ID)
+	v.consumer.Confirmed(w.now, "worker", v.session, v.binding, d.Sequence, d.ID, nil)
 }
 
 // panics restarts the worker actor: the delivery it had is told again (B2).

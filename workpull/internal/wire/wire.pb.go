@@ -141,7 +141,7 @@ func (x Control_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Control_Kind.Descriptor instead.
 func (Control_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{5, 0}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{6, 0}
 }
 
 // Register asks a producer controller for a binding; it is repeated after
@@ -175,7 +175,7 @@ type Register struct {
 	Done uint64 `protobuf:"varint,12,opt,name=done,proto3" json:"done,omitempty"`
 	// The job that occupies the worker, so that it can be canceled.
 	RunningId string `protobuf:"bytes,13,opt,name=running_id,json=runningId,proto3" json:"running_id,omitempty"`
-	// The worker knows Job.timeout_nanos. An older one ignores that field.
+	// The worker knows Job.timeout_nanos and Job.result_limit. An older one ignores these fields.
 	Timeouts      bool `protobuf:"varint,14,opt,name=timeouts,proto3" json:"timeouts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -638,9 +638,90 @@ func (x *Exception) GetUnanswered() bool {
 	return false
 }
 
+// Result is what a handler returned, or why that is missing. Queues store this
+// encoding, without the sequence.
+type Result struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// In a Control: the sequence that has this result.
+	Sequence    uint64 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	Body        []byte `protobuf:"bytes,2,opt,name=body,proto3" json:"body,omitempty"`
+	ContentType string `protobuf:"bytes,3,opt,name=content_type,json=contentType,proto3" json:"content_type,omitempty"`
+	// The limit in bytes that the body was above.
+	Exceeded uint32 `protobuf:"varint,4,opt,name=exceeded,proto3" json:"exceeded,omitempty"`
+	// The queue had no room for the body.
+	NoRoom        bool `protobuf:"varint,5,opt,name=no_room,json=noRoom,proto3" json:"no_room,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Result) Reset() {
+	*x = Result{}
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Result) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Result) ProtoMessage() {}
+
+func (x *Result) ProtoReflect() protoreflect.Message {
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Result.ProtoReflect.Descriptor instead.
+func (*Result) Descriptor() ([]byte, []int) {
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Result) GetSequence() uint64 {
+	if x != nil {
+		return x.Sequence
+	}
+	return 0
+}
+
+func (x *Result) GetBody() []byte {
+	if x != nil {
+		return x.Body
+	}
+	return nil
+}
+
+func (x *Result) GetContentType() string {
+	if x != nil {
+		return x.ContentType
+	}
+	return ""
+}
+
+func (x *Result) GetExceeded() uint32 {
+	if x != nil {
+		return x.Exceeded
+	}
+	return 0
+}
+
+func (x *Result) GetNoRoom() bool {
+	if x != nil {
+		return x.NoRoom
+	}
+	return false
+}
+
 // Request replaces the granted demand; Ack only confirms. Both are Control
-// messages with a number above the last one, and repeat the exceptions that
-// the producer has not acknowledged.
+// messages with a number above the last one, and repeat the exceptions and
+// results that the producer has not acknowledged.
 type Control struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Session uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`
@@ -663,14 +744,16 @@ type Control struct {
 	// those.
 	Announce bool `protobuf:"varint,13,opt,name=announce,proto3" json:"announce,omitempty"`
 	// The worker still runs a job that it was given through another binding.
-	Occupied      bool `protobuf:"varint,14,opt,name=occupied,proto3" json:"occupied,omitempty"`
+	Occupied bool `protobuf:"varint,14,opt,name=occupied,proto3" json:"occupied,omitempty"`
+	// In ascending order of their sequences.
+	Results       []*Result `protobuf:"bytes,15,rep,name=results,proto3" json:"results,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Control) Reset() {
 	*x = Control{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[5]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -682,7 +765,7 @@ func (x *Control) String() string {
 func (*Control) ProtoMessage() {}
 
 func (x *Control) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[5]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -695,7 +778,7 @@ func (x *Control) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Control.ProtoReflect.Descriptor instead.
 func (*Control) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{5}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Control) GetSession() uint64 {
@@ -796,7 +879,14 @@ func (x *Control) GetOccupied() bool {
 	return false
 }
 
-// ControlAck acknowledges exceptions, a drain and an announcement.
+func (x *Control) GetResults() []*Result {
+	if x != nil {
+		return x.Results
+	}
+	return nil
+}
+
+// ControlAck acknowledges exceptions, results, a drain and an announcement.
 type ControlAck struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Session       uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`
@@ -808,7 +898,7 @@ type ControlAck struct {
 
 func (x *ControlAck) Reset() {
 	*x = ControlAck{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[6]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -820,7 +910,7 @@ func (x *ControlAck) String() string {
 func (*ControlAck) ProtoMessage() {}
 
 func (x *ControlAck) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[6]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -833,7 +923,7 @@ func (x *ControlAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ControlAck.ProtoReflect.Descriptor instead.
 func (*ControlAck) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{6}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ControlAck) GetSession() uint64 {
@@ -877,14 +967,16 @@ type Job struct {
 	Epoch         uint64 `protobuf:"varint,9,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	StoreSequence uint64 `protobuf:"varint,10,opt,name=store_sequence,json=storeSequence,proto3" json:"store_sequence,omitempty"`
 	// Bounds the attempt, from its start at the worker; 0 is none.
-	TimeoutNanos  int64 `protobuf:"varint,11,opt,name=timeout_nanos,json=timeoutNanos,proto3" json:"timeout_nanos,omitempty"`
+	TimeoutNanos int64 `protobuf:"varint,11,opt,name=timeout_nanos,json=timeoutNanos,proto3" json:"timeout_nanos,omitempty"`
+	// Bounds the body of the result, in bytes. With 0, the producer keeps no result.
+	ResultLimit   uint32 `protobuf:"varint,12,opt,name=result_limit,json=resultLimit,proto3" json:"result_limit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Job) Reset() {
 	*x = Job{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[7]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -896,7 +988,7 @@ func (x *Job) String() string {
 func (*Job) ProtoMessage() {}
 
 func (x *Job) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[7]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -909,7 +1001,7 @@ func (x *Job) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Job.ProtoReflect.Descriptor instead.
 func (*Job) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{7}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Job) GetSequence() uint64 {
@@ -989,6 +1081,13 @@ func (x *Job) GetTimeoutNanos() int64 {
 	return 0
 }
 
+func (x *Job) GetResultLimit() uint32 {
+	if x != nil {
+		return x.ResultLimit
+	}
+	return 0
+}
+
 // Batch carries jobs of one binding in sequence order.
 type Batch struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1001,7 +1100,7 @@ type Batch struct {
 
 func (x *Batch) Reset() {
 	*x = Batch{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[8]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1013,7 +1112,7 @@ func (x *Batch) String() string {
 func (*Batch) ProtoMessage() {}
 
 func (x *Batch) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[8]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1026,7 +1125,7 @@ func (x *Batch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Batch.ProtoReflect.Descriptor instead.
 func (*Batch) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{8}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Batch) GetSession() uint64 {
@@ -1066,7 +1165,7 @@ type Recall struct {
 
 func (x *Recall) Reset() {
 	*x = Recall{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[9]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1078,7 +1177,7 @@ func (x *Recall) String() string {
 func (*Recall) ProtoMessage() {}
 
 func (x *Recall) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[9]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1091,7 +1190,7 @@ func (x *Recall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recall.ProtoReflect.Descriptor instead.
 func (*Recall) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{9}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Recall) GetSession() uint64 {
@@ -1131,14 +1230,15 @@ type Late struct {
 	// Of the attempt: one of an earlier producer of the same queue counts (B15).
 	Epoch uint64 `protobuf:"varint,4,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// That of the job: its MessageID may have been submitted again since.
-	StoreSequence uint64 `protobuf:"varint,5,opt,name=store_sequence,json=storeSequence,proto3" json:"store_sequence,omitempty"`
+	StoreSequence uint64  `protobuf:"varint,5,opt,name=store_sequence,json=storeSequence,proto3" json:"store_sequence,omitempty"`
+	Result        *Result `protobuf:"bytes,6,opt,name=result,proto3" json:"result,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Late) Reset() {
 	*x = Late{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[10]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1150,7 +1250,7 @@ func (x *Late) String() string {
 func (*Late) ProtoMessage() {}
 
 func (x *Late) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[10]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1163,7 +1263,7 @@ func (x *Late) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Late.ProtoReflect.Descriptor instead.
 func (*Late) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{10}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Late) GetSession() uint64 {
@@ -1201,6 +1301,13 @@ func (x *Late) GetStoreSequence() uint64 {
 	return 0
 }
 
+func (x *Late) GetResult() *Result {
+	if x != nil {
+		return x.Result
+	}
+	return nil
+}
+
 // Lookup asks a system's directory whether a controller lives there.
 type Lookup struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1221,7 +1328,7 @@ type Lookup struct {
 
 func (x *Lookup) Reset() {
 	*x = Lookup{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[11]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1233,7 +1340,7 @@ func (x *Lookup) String() string {
 func (*Lookup) ProtoMessage() {}
 
 func (x *Lookup) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[11]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1246,7 +1353,7 @@ func (x *Lookup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lookup.ProtoReflect.Descriptor instead.
 func (*Lookup) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{11}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Lookup) GetProducer() string {
@@ -1308,7 +1415,7 @@ type LookupReply struct {
 
 func (x *LookupReply) Reset() {
 	*x = LookupReply{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[12]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1320,7 +1427,7 @@ func (x *LookupReply) String() string {
 func (*LookupReply) ProtoMessage() {}
 
 func (x *LookupReply) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[12]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1333,7 +1440,7 @@ func (x *LookupReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LookupReply.ProtoReflect.Descriptor instead.
 func (*LookupReply) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{12}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *LookupReply) GetAlive() bool {
@@ -1437,7 +1544,13 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\rKIND_REJECTED\x10\x01\x12\x11\n" +
 	"\rKIND_RECALLED\x10\x02\x12\x10\n" +
 	"\fKIND_SNOOZED\x10\x03\x12\r\n" +
-	"\tKIND_DEAD\x10\x04\"\xc7\x04\n" +
+	"\tKIND_DEAD\x10\x04\"\x90\x01\n" +
+	"\x06Result\x12\x1a\n" +
+	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x12\n" +
+	"\x04body\x18\x02 \x01(\fR\x04body\x12!\n" +
+	"\fcontent_type\x18\x03 \x01(\tR\vcontentType\x12\x1a\n" +
+	"\bexceeded\x18\x04 \x01(\rR\bexceeded\x12\x17\n" +
+	"\ano_room\x18\x05 \x01(\bR\x06noRoom\"\xfb\x04\n" +
 	"\aControl\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x14\n" +
@@ -1457,7 +1570,8 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"keep_up_to\x18\v \x01(\x04R\bkeepUpTo\x12\x18\n" +
 	"\astarted\x18\f \x01(\x04R\astarted\x12\x1a\n" +
 	"\bannounce\x18\r \x01(\bR\bannounce\x12\x1a\n" +
-	"\boccupied\x18\x0e \x01(\bR\boccupied\"[\n" +
+	"\boccupied\x18\x0e \x01(\bR\boccupied\x122\n" +
+	"\aresults\x18\x0f \x03(\v2\x18.workpull.wire.v1.ResultR\aresults\"[\n" +
 	"\x04Kind\x12\x14\n" +
 	"\x10KIND_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fKIND_REQUEST\x10\x01\x12\f\n" +
@@ -1469,7 +1583,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"ControlAck\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x18\n" +
-	"\acontrol\x18\x03 \x01(\x04R\acontrol\"\xb7\x02\n" +
+	"\acontrol\x18\x03 \x01(\x04R\acontrol\"\xda\x02\n" +
 	"\x03Job\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x1d\n" +
 	"\n" +
@@ -1483,7 +1597,8 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\x05epoch\x18\t \x01(\x04R\x05epoch\x12%\n" +
 	"\x0estore_sequence\x18\n" +
 	" \x01(\x04R\rstoreSequence\x12#\n" +
-	"\rtimeout_nanos\x18\v \x01(\x03R\ftimeoutNanos\"f\n" +
+	"\rtimeout_nanos\x18\v \x01(\x03R\ftimeoutNanos\x12!\n" +
+	"\fresult_limit\x18\f \x01(\rR\vresultLimit\"f\n" +
 	"\x05Batch\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12)\n" +
@@ -1492,14 +1607,15 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x1a\n" +
 	"\bsequence\x18\x03 \x01(\x04R\bsequence\x12\x16\n" +
-	"\x06cancel\x18\x04 \x01(\bR\x06cancel\"\x92\x01\n" +
+	"\x06cancel\x18\x04 \x01(\bR\x06cancel\"\xc4\x01\n" +
 	"\x04Late\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x02 \x01(\tR\tmessageId\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\x04R\x05token\x12\x14\n" +
 	"\x05epoch\x18\x04 \x01(\x04R\x05epoch\x12%\n" +
-	"\x0estore_sequence\x18\x05 \x01(\x04R\rstoreSequence\"\xb6\x01\n" +
+	"\x0estore_sequence\x18\x05 \x01(\x04R\rstoreSequence\x120\n" +
+	"\x06result\x18\x06 \x01(\v2\x18.workpull.wire.v1.ResultR\x06result\"\xb6\x01\n" +
 	"\x06Lookup\x12\x1a\n" +
 	"\bproducer\x18\x01 \x01(\tR\bproducer\x12\x1c\n" +
 	"\tcompanion\x18\x02 \x01(\tR\tcompanion\x12 \n" +
@@ -1530,7 +1646,7 @@ func file_workpull_internal_wire_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_workpull_internal_wire_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_workpull_internal_wire_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_workpull_internal_wire_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_workpull_internal_wire_wire_proto_goTypes = []any{
 	(Exception_Kind)(0), // 0: workpull.wire.v1.Exception.Kind
 	(Control_Kind)(0),   // 1: workpull.wire.v1.Control.Kind
@@ -1539,28 +1655,31 @@ var file_workpull_internal_wire_wire_proto_goTypes = []any{
 	(*RegisterAck)(nil), // 4: workpull.wire.v1.RegisterAck
 	(*Range)(nil),       // 5: workpull.wire.v1.Range
 	(*Exception)(nil),   // 6: workpull.wire.v1.Exception
-	(*Control)(nil),     // 7: workpull.wire.v1.Control
-	(*ControlAck)(nil),  // 8: workpull.wire.v1.ControlAck
-	(*Job)(nil),         // 9: workpull.wire.v1.Job
-	(*Batch)(nil),       // 10: workpull.wire.v1.Batch
-	(*Recall)(nil),      // 11: workpull.wire.v1.Recall
-	(*Late)(nil),        // 12: workpull.wire.v1.Late
-	(*Lookup)(nil),      // 13: workpull.wire.v1.Lookup
-	(*LookupReply)(nil), // 14: workpull.wire.v1.LookupReply
+	(*Result)(nil),      // 7: workpull.wire.v1.Result
+	(*Control)(nil),     // 8: workpull.wire.v1.Control
+	(*ControlAck)(nil),  // 9: workpull.wire.v1.ControlAck
+	(*Job)(nil),         // 10: workpull.wire.v1.Job
+	(*Batch)(nil),       // 11: workpull.wire.v1.Batch
+	(*Recall)(nil),      // 12: workpull.wire.v1.Recall
+	(*Late)(nil),        // 13: workpull.wire.v1.Late
+	(*Lookup)(nil),      // 14: workpull.wire.v1.Lookup
+	(*LookupReply)(nil), // 15: workpull.wire.v1.LookupReply
 }
 var file_workpull_internal_wire_wire_proto_depIdxs = []int32{
-	3, // 0: workpull.wire.v1.Register.held:type_name -> workpull.wire.v1.Held
-	3, // 1: workpull.wire.v1.RegisterAck.adopted:type_name -> workpull.wire.v1.Held
-	0, // 2: workpull.wire.v1.Exception.kind:type_name -> workpull.wire.v1.Exception.Kind
-	6, // 3: workpull.wire.v1.Control.exceptions:type_name -> workpull.wire.v1.Exception
-	1, // 4: workpull.wire.v1.Control.kind:type_name -> workpull.wire.v1.Control.Kind
-	5, // 5: workpull.wire.v1.Control.received:type_name -> workpull.wire.v1.Range
-	9, // 6: workpull.wire.v1.Batch.jobs:type_name -> workpull.wire.v1.Job
-	7, // [7:7] is the sub-list for method output_type
-	7, // [7:7] is the sub-list for method input_type
-	7, // [7:7] is the sub-list for extension type_name
-	7, // [7:7] is the sub-list for extension extendee
-	0, // [0:7] is the sub-list for field type_name
+	3,  // 0: workpull.wire.v1.Register.held:type_name -> workpull.wire.v1.Held
+	3,  // 1: workpull.wire.v1.RegisterAck.adopted:type_name -> workpull.wire.v1.Held
+	0,  // 2: workpull.wire.v1.Exception.kind:type_name -> workpull.wire.v1.Exception.Kind
+	6,  // 3: workpull.wire.v1.Control.exceptions:type_name -> workpull.wire.v1.Exception
+	1,  // 4: workpull.wire.v1.Control.kind:type_name -> workpull.wire.v1.Control.Kind
+	5,  // 5: workpull.wire.v1.Control.received:type_name -> workpull.wire.v1.Range
+	7,  // 6: workpull.wire.v1.Control.results:type_name -> workpull.wire.v1.Result
+	10, // 7: workpull.wire.v1.Batch.jobs:type_name -> workpull.wire.v1.Job
+	7,  // 8: workpull.wire.v1.Late.result:type_name -> workpull.wire.v1.Result
+	9,  // [9:9] is the sub-list for method output_type
+	9,  // [9:9] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_workpull_internal_wire_wire_proto_init() }
@@ -1574,7 +1693,7 @@ func file_workpull_internal_wire_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_workpull_internal_wire_wire_proto_rawDesc), len(file_workpull_internal_wire_wire_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   13,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

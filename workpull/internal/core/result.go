@@ -1,0 +1,191 @@
+package core
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/workpull/operator/job"
+)
+
+// A confirmation never travels without its result. A worker repeats a result in each control message
+// until the producer acknowledges it, and adds it to a late confirmation. The producer gives it to the
+// queue in the commit that confirms the job. Without a queue, the History has it.
+
+// Bounds of the memory that results take, in bytes.
+const (
+	// maxUnacknowledged is how much a worker may have to repeat before it starts no more jobs. So a control
+	// message has at most this much and one more result.
+	maxUnacknowledged = 64 << 10
+	// maxUnstored is how much may wait for the queue before the producer dispatches no more jobs.
+	maxUnstored = 32 << 20
+	// maxCommitted is the size after which a commit takes no more results.
+	maxCommitted = 4 << 20
+	// resultOverhead is what a result counts beside its bytes.
+	resultOverhead = 64
+)
+
+// Results says which results a producer keeps. The zero value keeps none.
+type Results struct {
+	// Retention is how long a result is kept after its confirmation.
+	Retention time.Duration
+	// MaxBytes bounds a result's body.
+	MaxBytes int
+}
+
+// Result is a job's result, or the reason why its body is missing. It must not be changed.
+type Result struct {
+	job.Result
+	// Exceeded is the limit in bytes that the body was above, or 0.
+	Exceeded int
+	// NoRoom is set if the queue had no room for the body.
+	NoRoom bool
+}
+
+// Within returns what is kept of a result under a limit. That is nil for a limit of 0.
+func (r *Result) Within(limit int) *Result {
+	switch {
+	case r == nil || limit == 0:
+		return nil
+	case len(r.Body) > limit:
+		return &Result{Exceeded: limit}
+	}
+	return r
+}
+
+func (r *Result) size() int {
+	if r == nil {
+		return 0
+	}
+	return len(r.Body) + len(r.ContentType) + resultOverhead
+}
+
+// SequenceResult is the result of a sequence that a Control confirms.
+type SequenceResult struct {
+	Sequence uint64
+	*Result
+}
+
+// resultOf returns the result of a sequence, or nil. The list is in ascending order.
+func resultOf(list []SequenceResult, sequence uint64) *Result {
+	if i, ok := slices.BinarySearchFunc(list, sequence, func(r SequenceResult, s uint64) int { return cmp.Compare(r.Sequence, s) }); ok {
+		return list[i].Result
+	}
+	return nil
+}
+
+// unacknowledged are the results that a worker repeats, in ascending order.
+type unacknowledged struct {
+	list  []sentResult
+	bytes int
+}
+
+type sentResult struct {
+	SequenceResult
+	control uint64 // the first control message that carried it, 0 before
+}
+
+func (u *unacknowledged) add(sequence uint64, r *Result) {
+	if r != nil {
+		u.list = append(u.list, sentResult{SequenceResult: SequenceResult{sequence, r}})
+		u.bytes += r.size()
+	}
+}
+
+func (u *unacknowledged) full() bool { return u.bytes > maxUnacknowledged }
+
+// addTo adds all results to a control message.
+func (u *unacknowledged) addTo(m *Control) {
+	for i := range u.list {
+		r := &u.list[i]
+		r.control = cmp.Or(r.control, m.Number)
+		m.Results = append(m.Results, r.SequenceResult)
+	}
+}
+
+// release removes the results that a control message up to that number has carried, and those up to
+// a sequence that the producer has confirmed.
+func (u *unacknowledged) release(control, confirmed uint64) {
+	u.list = slices.DeleteFunc(u.list, func(r sentResult) bool {
+		arrived := r.control != 0 && r.control <= control || r.Sequence <= confirmed
+		if arrived {
+			u.bytes -= r.size()
+		}
+		return arrived
+	})
+}
+
+// unstored are the results of the jobs that are confirmed and not finished. They are not in the Job,
+// which stays small that way.
+type unstored struct {
+	of    map[*Job]*Result
+	bytes int
+}
+
+// set replaces a job's result. Nil removes it.
+func (u *unstored) set(j *Job, r *Result) {
+	u.bytes += r.size() - u.of[j].size()
+	if r == nil {
+		delete(u.of, j)
+		return
+	}
+	u.of[j] = r
+}
+
+func (u *unstored) full() bool { return u.bytes > maxUnstored }
+
+// fitting returns how many of the first jobs go into one commit, at most n.
+func (u *unstored) fitting(jobs []*Job, n int) int {
+	bytes := 0
+	for i := 0; u.bytes > maxCommitted && i < min(n, len(jobs)); i++ {
+		if bytes += u.of[jobs[i]].size(); bytes > maxCommitted {
+			return i + 1
+		}
+	}
+	return n
+}
+
+// byID returns the results of some jobs, or nil if they have none.
+func (u *unstored) byID(jobs []*Job) (results map[string]*Result) {
+	for _, j := range jobs {
+		if r := u.of[j]; r != nil {
+			if results == nil {
+				results = make(map[string]*Result, len(jobs))
+			}
+			results[j.ID] = r
+		}
+	}
+	return results
+}
+
+// omit gives up the bodies of some jobs' results, so that a full queue can still confirm the jobs.
+func (u *unstored) omit(jobs []*Job) {
+	for _, j := range jobs {
+		if r := u.of[j]; r != nil && len(r.Body) > 0 {
+			u.set(j, &Result{NoRoom: true})
+		}
+	}
+}
+
+// Remembered returns how long the MessageID of a finished job stays known.
+func (c *ProducerConfig) Remembered() time.Duration { return max(c.Window, c.Results.Retention) }
+
+// Finding is what a controller knows of a job's result.
+type Finding struct {
+	// State is empty if the controller neither holds nor remembers the job.
+	State job.State
+	// Result is nil unless the History has it.
+	Result *Result
+	// Had reports whether the job was confirmed with a result.
+	Had bool
+}
+
+// FindResult looks for a job's result without the queue.
+func (p *Producer) FindResult(now time.Duration, id string) (found Finding) {
+	if j := p.jobs[id]; j != nil {
+		found.State, _ = j.State()
+	} else if p.history != nil {
+		found = p.history.findResult(p.Origin.Add(now), id)
+	}
+	return found
+}
