@@ -16,6 +16,8 @@ type Abilities struct {
 	// Timeouts gives most jobs a time-out of their own. JobTimeout is that of the others, or 0.
 	Timeouts   bool
 	JobTimeout time.Duration
+	// Results are kept, for the time Known.
+	Results bool
 }
 
 // abilitiesFor are those that belong to a seed. Each is there or not whatever
@@ -28,6 +30,8 @@ func abilitiesFor(seed uint64, mode queueMode, storeAhead int) Abilities {
 	a.History, a.Limited = local.below(3) == 0 && a.Known > 0, local.below(4) == 0 && storeAhead > 0
 	timed := draw(seed, Key{Place: placeConfig, Number: 4})
 	a.Timeouts, a.JobTimeout = timed.below(3) == 0, []time.Duration{0, 0, 0, 5}[timed.below(4)]*time.Second
+	kept := draw(seed, Key{Place: placeConfig, Number: 5})
+	a.Results = kept.below(4) > 0 && a.Known > 0 && mode != inQueue
 	if mode == inMemory {
 		return a
 	}

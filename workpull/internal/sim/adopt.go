@@ -17,6 +17,7 @@ type given struct {
 	outcome       runOutcome
 	done          bool // once: it may have been told again since
 	endedAt       time.Duration
+	resultBytes   int // of its worker by then
 	// toldIn is the session in which the worker last told that it did it, heardIn the
 	// one whose controller heard that.
 	toldIn, heardIn uint64

@@ -253,7 +253,7 @@ func (w *World) judgeNotCanceled(id string, storeSequence uint64) {
 func (w *World) noteLoadedCanceled(n int32, s *core.StoredJob) {
 	j, k := &w.jobs[n], s.Progress
 	switch {
-	case k != nil && k.Dropped && k.Canceled:
+	case k != nil && (k.Dropped && k.Canceled || k.Done && w.opt.Results):
 		w.Seen[ResumedCanceled]++
 		j.cancellation = &cancellation{job: n, storeSequence: s.Sequence, ended: true, dropped: true}
 		w.canceled = append(w.canceled, j.cancellation)

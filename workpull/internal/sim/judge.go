@@ -350,6 +350,7 @@ func (w *World) judgeConfirmed(c *core.Job) {
 	}
 	if w.queue == nil {
 		w.noteDone(j)
+		w.judgeResult(j, w.core.FindResult(w.now, j.id).Result)
 	}
 	if m := w.handling.message; w.queue == nil && w.handling.kind == arriveAtProducer && m.kind == core.SendLate && m.id == c.ID {
 		w.judgeLate(m)
@@ -360,6 +361,9 @@ func (w *World) judgeConfirmed(c *core.Job) {
 
 func (w *World) judgeLate(m *message) {
 	w.Seen[LateConfirmations]++
+	if m.jobResult != nil {
+		w.Seen[LateResults]++
+	}
 	if m.session != w.session {
 		w.Seen[LateOfEarlier]++
 		j := &w.jobs[jobNumber(m.id)]

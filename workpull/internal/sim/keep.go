@@ -16,6 +16,9 @@ func (w *World) noteResumed(n int32, k *core.Progress) {
 		j.state, j.completing = jobDropped, true
 		w.undone--
 		w.completed = append(w.completed, j.id)
+	case k.Done && w.opt.Results: // the queue has to know first that it is dropped
+		j.state, j.completing = jobDropped, true
+		w.undone--
 	case k.Done:
 		w.Seen[ResumedDone]++
 		j.completing = true

@@ -140,6 +140,7 @@ func (w *World) judgeCommit(e *core.Effect) {
 			return
 		}
 		w.completed = slices.Delete(w.completed, at, at+1)
+		w.judgeResult(j, o.Results[id])
 		if !w.everDone(j) && j.state != jobDropped {
 			w.fail("only what was done is confirmed", "%s is confirmed in the queue and no handler finished it", id)
 		}

@@ -144,7 +144,7 @@ func (w *World) receive(m *message) {
 		w.noteCanceledEnds()
 		w.noteConfirmed(m, over)
 	case core.SendLate:
-		w.core.Late(w.now, m.from, m.session, core.HeldAttempt{ID: m.id, Epoch: m.epoch, Token: m.number, StoreSequence: m.nonce}, nil)
+		w.core.Late(w.now, m.from, m.session, core.HeldAttempt{ID: m.id, Epoch: m.epoch, Token: m.number, StoreSequence: m.nonce}, m.jobResult)
 		w.noteCanceledEnds()
 		w.noteHeard(m)
 		w.noteLate(m)
@@ -153,7 +153,9 @@ func (w *World) receive(m *message) {
 
 func describe(m *message) string {
 	if c := m.control; c != nil {
-		return fmt.Sprintf(": %+v", *c)
+		shown := *c
+		shown.Results = nil
+		return fmt.Sprintf(": %+v, %d results", shown, len(c.Results))
 	}
 	return ""
 }

@@ -135,7 +135,7 @@ func (w *World) startProducer() error {
 		Durable: w.opt.Queue != inMemory, Batches: w.opt.Queue == inBatches,
 		Pages: w.opt.Pages, PageBytes: w.opt.Page, Keeps: w.opt.Keeps, Remembers: w.opt.Remembers, Reloads: w.opt.Reloads,
 		Window: w.opt.Known, Settle: w.opt.Settle,
-		MaxAttempts: w.opt.Attempts, FirstBackoff: firstBackoff, LastBackoff: lastBackoff, JobTimeout: w.opt.JobTimeout,
+		MaxAttempts: w.opt.Attempts, FirstBackoff: firstBackoff, LastBackoff: lastBackoff, JobTimeout: w.opt.JobTimeout, Results: w.results(),
 	})
 	if err != nil {
 		return err

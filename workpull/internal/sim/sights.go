@@ -83,6 +83,10 @@ const (
 	ListsContinued
 	TimedOut
 	AdoptedTimedOut
+	ResultsKept
+	ResultsTooLarge
+	ResultsWithoutRoom
+	LateResults
 	sights
 )
 
@@ -126,4 +130,7 @@ var sightTable = [sights]struct {
 	Listed: {"listed", 100_000}, ListsContinued: {"list continued in another session", 700},
 
 	TimedOut: {"timed out", 500}, AdoptedTimedOut: {"adopted and timed out", 5},
+
+	ResultsKept: {"result kept", 20_000}, ResultsTooLarge: {"result too large", 4_000}, ResultsWithoutRoom: {"no room for a result", 3},
+	LateResults: {"late confirmation with a result", 10},
 }

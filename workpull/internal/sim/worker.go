@@ -49,6 +49,8 @@ type process struct {
 
 	deadline time.Duration // of the job, if it has a time-out
 
+	resultBytes int // of all its results
+
 	manner      manner
 	interrupted bool // the handler was told that its job is canceled
 
@@ -192,6 +194,7 @@ func (w *World) consume(v *process, e *core.Effect) {
 		w.transmitToProducer(v, e.Peer, m)
 	case core.SendControl:
 		v.spoken = *e.Message
+		w.judgeSentResults(e.Message)
 		if e.Message.Announce {
 			w.announced(v, e.Message)
 		}
@@ -202,7 +205,7 @@ func (w *World) consume(v *process, e *core.Effect) {
 	case core.SendLate:
 		m := w.mail(e.Kind)
 		m.session, m.id, m.number, m.epoch = e.Session, e.Delivery.ID, e.Delivery.Token, e.Delivery.Epoch
-		m.nonce = e.Delivery.StoreSequence
+		m.nonce, m.jobResult = e.Delivery.StoreSequence, e.Result
 		w.noteTold(v, e.Delivery)
 		w.transmitToProducer(v, e.Peer, m)
 	case core.SetFlush:
@@ -335,7 +338,7 @@ func (w *World) finish(v *process, run uint64, outcome runOutcome) {
 	}
 	v.finished = true
 	w.podOf(v.identity).failed[jobNumber(d.ID)]--
-	v.consumer.Confirmed(w.now, "worker", v.session, v.binding, d.Sequence, d.ID, nil)
+	v.consumer.Confirmed(w.now, "worker", v.session, v.binding, d.Sequence, d.ID, w.returned(v))
 }
 
 // panics restarts the worker actor: the delivery it had is told again (B2).

@@ -1,0 +1,86 @@
+package sim
+
+import (
+	described "github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// In some histories, the producer keeps results. Handlers always return them.
+
+const (
+	hasResult = "a confirmed job has its result"
+
+	resultLimit = 512 << 10
+	// repeatable is how many bytes of later results a worker keeps before it may forget a confirmation.
+	repeatable = 1 << 20
+)
+
+// resultBytes is shared by all results, which differ in their content types.
+var resultBytes = make([]byte, resultLimit+1)
+
+// results are those that the producer keeps. The retention is the window that the books know.
+func (w *World) results() core.Results {
+	if !w.opt.Results {
+		return core.Results{}
+	}
+	return core.Results{Retention: w.opt.Known, MaxBytes: resultLimit}
+}
+
+// resultOf returns what each run of a job returns, or nil. Some results stop the worker until they are acknowledged.
+func resultOf(id string) *core.Result {
+	size := [...]int{0, 1, 100, 40 << 10, 0, resultLimit, 100, resultLimit + 1}[jobNumber(id)%8]
+	if size == 0 {
+		return nil
+	}
+	return &core.Result{Result: described.Result{Body: resultBytes[:size], ContentType: id}}
+}
+
+// returned returns the result of the job that a handler has finished.
+func (w *World) returned(v *process) *core.Result {
+	r := resultOf(v.running.ID)
+	if r != nil && w.opt.Results {
+		v.resultBytes += len(r.Body) + 128
+	}
+	if g := w.givenTo(v.address, &w.jobs[jobNumber(v.running.ID)], v.running.Epoch, v.running.Token); g != nil {
+		g.resultBytes = v.resultBytes
+	}
+	return r
+}
+
+// mayForget reports whether later results have taken the place of an attempt's result.
+func mayForget(v *process, j *job, g *given) bool {
+	return resultOf(j.id) != nil && v.resultBytes-g.resultBytes+resultLimit > repeatable
+}
+
+// judgeResult checks the result with which a job ends.
+func (w *World) judgeResult(j *job, got *core.Result) {
+	var ok bool
+	switch want := resultOf(j.id); {
+	case want == nil || !w.opt.Results || j.state == jobDropped:
+		ok = got == nil
+	case got == nil:
+	case len(want.Body) > resultLimit:
+		w.Seen[ResultsTooLarge]++
+		ok = got.Exceeded == resultLimit && len(got.Body) == 0
+	case got.NoRoom:
+		w.Seen[ResultsWithoutRoom]++
+		ok = w.scarce
+	default:
+		w.Seen[ResultsKept]++
+		ok = len(got.Body) == len(want.Body) && got.ContentType == j.id
+	}
+	if !ok {
+		w.fail(hasResult, "%s ends in state %d, with a result: %v", j.id, j.state, got != nil)
+	}
+}
+
+// judgeSentResults checks that a control message fits a frame.
+func (w *World) judgeSentResults(m *core.Control) {
+	bytes := 0
+	for _, r := range m.Results[:max(0, len(m.Results)-1)] {
+		bytes += len(r.Body)
+	}
+	if bytes > 64<<10 || !w.opt.Results && len(m.Results) > 0 {
+		w.fail("results on the wire are bounded", "a message has %d results, with %d bytes before the last", len(m.Results), bytes)
+	}
+}
