@@ -151,7 +151,7 @@ func (r *running) try(method, path, body string, header ...string) (answered, er
 	}
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)
-	if kind := response.Header.Get("Content-Type"); err == nil && kind != "application/json" {
+	if kind := response.Header.Get("Content-Type"); err == nil && kind != "application/json" && (response.StatusCode > 299 || !strings.Contains(path, "/result")) {
 		err = fmt.Errorf("the answer is of type %q: %s", kind, text)
 	}
 	return answered{response.StatusCode, response.Header, string(text), response.Close}, err

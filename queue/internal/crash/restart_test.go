@@ -17,7 +17,7 @@ import (
 
 // TestRestarts: workers live on while their producer is killed, or stopped in order,
 // and another one begins at once or after a while. No acknowledged job is lost, and
-// each runs once, even if it ends while there is no producer (B15).
+// each runs once, even if it ends while there is no producer (B15). Each has its result in the end.
 //
 // There are a few restarts. With KILLS=n there is one more for every five kills.
 func TestRestarts(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 	"github.com/workpull/operator/workpull/internal/wire"
 )
@@ -31,6 +32,7 @@ func TestTheWireKeepsEverything(t *testing.T) {
 	released, _ := DecodeRegister(carry(t, &wire.Register{Producer: "p", Endpoint: "e", Identity: "i", Incarnation: "n", Nonce: 7}))
 	require.True(t, released.IgnoresTimeouts, "a worker of v0.2.0 does not send the field")
 
+	result := &core.Result{Result: job.Result{Body: []byte{0xff}, ContentType: "a/b"}}
 	for _, c := range []*core.Control{
 		{Session: math.MaxUint64, Binding: 2, Nonce: 3, Number: 4, Kind: core.Request, Confirmed: 5, RequestedUpTo: 6, ViaTimeout: true,
 			Received: []core.Range{{First: 7, Last: 7}, {First: 9, Last: 12}}},
@@ -40,6 +42,7 @@ func TestTheWireKeepsEverything(t *testing.T) {
 		{Session: 1, Binding: 2, Nonce: 3, Number: 4, Kind: core.Drain, Confirmed: 5, KeepUpTo: 6},
 		{Session: 1, Binding: 2, Nonce: 3, Number: 4, Kind: core.Stop, Confirmed: 5},
 		{Session: 1, Binding: 2, Nonce: 3, Number: 4, Kind: core.Ack, Confirmed: 5, Started: 6, Announce: true, Occupied: true},
+		{Session: 1, Binding: 2, Nonce: 3, Number: 4, Kind: core.Ack, Confirmed: 5, Results: []core.SequenceResult{{Sequence: 2, Result: result}, {Sequence: 5, Result: &core.Result{Exceeded: 9}}}},
 	} {
 		decoded, ok := DecodeControl(carry(t, EncodeControl(c)))
 		require.True(t, ok)
@@ -47,7 +50,7 @@ func TestTheWireKeepsEverything(t *testing.T) {
 	}
 
 	for _, d := range []core.Delivery{
-		{Sequence: 3, ID: "a", Attempt: 2, Token: 9, Epoch: 4, StoreSequence: 5, Timeout: time.Minute, Payload: core.Payload{TypeURL: "x", Value: []byte("y")}},
+		{Sequence: 3, ID: "a", Attempt: 2, Token: 9, Epoch: 4, StoreSequence: 5, Timeout: time.Minute, ResultLimit: 7, Payload: core.Payload{TypeURL: "x", Value: []byte("y")}},
 		{Sequence: 4, Skip: true},
 	} {
 		jobs, ok := DecodeBatch(carry(t, &wire.Batch{Jobs: []*wire.Job{EncodeJob(&d)}}))
@@ -66,6 +69,7 @@ func TestTheWireKeepsEverything(t *testing.T) {
 	}
 	late := core.HeldAttempt{ID: "a", Epoch: 2, Token: 3, StoreSequence: 4}
 	require.Equal(t, late, DecodeLate(carry(t, EncodeLate(7, late, nil))))
+	require.Equal(t, result, DecodeResult(carry(t, EncodeLate(7, late, result)).GetResult()))
 	for _, nonsense := range []int64{0, -1, math.MinInt64, int64(time.Millisecond)} {
 		require.Equal(t, core.DefaultLease, DecodeLease(&wire.RegisterAck{LeaseNanos: nonsense}))
 	}
@@ -95,6 +99,8 @@ func TestMalformedMessagesAreDropped(t *testing.T) { // rule 22
 		"a range upside down": {Kind: wire.Control_KIND_REQUEST, Received: []*wire.Range{{First: 5, Last: 4}}},
 		"a range from zero":   {Kind: wire.Control_KIND_REQUEST, Received: []*wire.Range{{First: 0, Last: 4}}},
 		"an endless range":    {Kind: wire.Control_KIND_REQUEST, Received: []*wire.Range{{First: 1, Last: math.MaxUint64}}},
+		"results that fall":   {Kind: wire.Control_KIND_ACK, Results: []*wire.Result{{Sequence: 2, Exceeded: 1}, {Sequence: 1, Exceeded: 1}}},
+		"an empty result":     {Kind: wire.Control_KIND_ACK, Results: []*wire.Result{{Sequence: 2}}},
 		"too many ranges":     {Kind: wire.Control_KIND_REQUEST, Received: make([]*wire.Range, core.MaxWindow+1)},
 	} {
 		_, ok := DecodeControl(c)

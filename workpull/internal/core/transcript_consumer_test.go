@@ -55,7 +55,7 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 			n, _ := strconv.ParseUint(seq, 10, 64)
 			jobs = append(jobs, &Delivery{
 				Sequence: n, ID: id, Attempt: 1, Token: n, Epoch: a.num("epoch", 0), StoreSequence: a.num("store", 0),
-				Skip: id == "skip", Announce: a.has("announce"),
+				Skip: id == "skip", Announce: a.has("announce"), ResultLimit: int(a.num("max-result", 0)),
 			})
 		}
 		s.c.Batch(s.now, producer, a.num("session", s.session), a.num("binding", s.binding), jobs)
@@ -66,7 +66,7 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 		sess, bind := a.num("session", s.handedSession), a.num("binding", s.handedBind)
 		switch d.Cmd {
 		case "confirm":
-			s.c.Confirmed(s.now, from, sess, bind, n, id, nil)
+			s.c.Confirmed(s.now, from, sess, bind, n, id, a.result())
 		case "snooze":
 			s.c.Declined(s.now, from, sess, bind, id, Exception{Sequence: n, Kind: Snoozed, After: a.duration("for", 0)})
 		case "dead":

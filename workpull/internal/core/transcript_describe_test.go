@@ -57,7 +57,7 @@ func describe(e Effect) string {
 		if e.Delivery.StoreSequence != 0 {
 			s += fmt.Sprintf(" epoch=%d store=%d", e.Delivery.Epoch, e.Delivery.StoreSequence)
 		}
-		return s
+		return s + describeResult(e.Result)
 	case ControlAck:
 		return fmt.Sprintf("ControlAck to=%s control=%d", e.Peer, e.Control)
 	case Failed:
@@ -130,7 +130,7 @@ func describeOperation(o *QueueOperation) string {
 		s += " accept=" + id
 	}
 	for _, id := range o.Confirms {
-		s += " confirm=" + id
+		s += " confirm=" + id + describeResult(o.Results[id])
 	}
 	return s
 }
@@ -155,6 +155,9 @@ func describeControl(m *Control) string {
 	for _, r := range m.Received {
 		s += fmt.Sprintf(" received=%d-%d", r.First, r.Last)
 	}
+	for _, r := range m.Results {
+		s += fmt.Sprintf(" result=%d%s", r.Sequence, describeResult(r.Result))
+	}
 	for _, x := range m.Exceptions {
 		s += fmt.Sprintf(" %s=%d", map[ExceptionKind]string{Rejected: "rejected", Recalled: "recalled", Snoozed: "snoozed", Dead: "dead"}[x.Kind], x.Sequence)
 		if x.After != 0 {
@@ -162,4 +165,16 @@ func describeControl(m *Control) string {
 		}
 	}
 	return s
+}
+
+func describeResult(r *Result) string {
+	switch {
+	case r == nil:
+		return ""
+	case r.NoRoom:
+		return "[no room]"
+	case r.Exceeded > 0:
+		return fmt.Sprintf("[above %d]", r.Exceeded)
+	}
+	return fmt.Sprintf("[%d bytes]", len(r.Body))
 }

@@ -102,6 +102,16 @@ func (a args) ranges(name string) []Range {
 	return out
 }
 
+// result returns one whose body has so many bytes, or nil.
+func (a args) result() *Result {
+	if !a.has("bytes") {
+		return nil
+	}
+	r := &Result{}
+	r.Body = make([]byte, a.num("bytes", 0))
+	return r
+}
+
 // worker is what a scripted worker remembers of its registration.
 type worker struct {
 	reg     Registration
@@ -130,6 +140,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 			MaxAttempts: int(a.num("attempts", 0)), Durable: a.has("durable"), Batches: a.has("batches"),
 			Pages: a.has("pages"), PageBytes: int(a.num("page-bytes", 0)), Keeps: a.has("keeps"), Remembers: a.has("remembers"), Reloads: a.has("reloads"),
 			Window: a.duration("window", 0), Settle: a.duration("settle", 0), FirstBackoff: a.duration("first-backoff", 0), LastBackoff: a.duration("last-backoff", 0),
+			Results: Results{Retention: a.duration("retention", 0), MaxBytes: int(a.num("max-result", 0))},
 		})
 		if err != nil {
 			return err.Error()
@@ -317,7 +328,10 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "late":
 		s.p.Late(s.now, Peer(a.first()), a.num("session", s.p.session), HeldAttempt{
 			ID: a.str("id", ""), Epoch: a.num("epoch", 0), Token: a.num("token", 0), StoreSequence: a.num("store", 0),
-		}, nil)
+		}, a.result())
+	case "result":
+		found := s.p.FindResult(s.now, a.first())
+		return fmt.Sprintf("state=%q had=%v%s", found.State, found.Had, describeResult(found.Result))
 	case "snapshot":
 		return s.snapshot()
 	case "inspect":
@@ -408,6 +422,11 @@ func (s *producerScript) control(a args) {
 	}
 	for _, r := range a.ranges("recalled") {
 		m.Exceptions = append(m.Exceptions, Exception{Sequence: r.First, Kind: Recalled})
+	}
+	for _, r := range a.ranges("results") {
+		for sequence := r.First; sequence <= r.Last; sequence++ {
+			m.Results = append(m.Results, SequenceResult{sequence, a.result()})
+		}
 	}
 	s.p.Control(s.now, Peer(a.str("from", a.first())), m)
 }

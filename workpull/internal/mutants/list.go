@@ -37,7 +37,7 @@ var mutants = append([]mutant{
 	{"34", "more is confirmed than was given out", "flow.go", "if m.Confirmed > b.dispatched {", "if m.Confirmed > b.dispatched+1 {"},
 	{"35", "demand goes beyond the limit", "flow.go", "m.RequestedUpTo-m.Confirmed <= MaxWindow", "m.RequestedUpTo-m.Confirmed <= MaxWindow+1"},
 	{"36", "a violation ends every binding", "flow.go", "p.end(now, b, ReasonIllegal)", "for _, o := range p.slots { if o != nil { p.end(now, o, ReasonIllegal) } }"},
-	{"37, B3", "a cumulative confirmation covers a rejection", "flow.go", "\tp.takeExceptions(now, b, m)\n\tp.confirm(now, b, m.Confirmed)", "\tp.confirm(now, b, m.Confirmed)\n\tp.takeExceptions(now, b, m)"},
+	{"37, B3", "a cumulative confirmation covers a rejection", "flow.go", "\tp.takeExceptions(now, b, m)\n\tp.confirm(now, b, m.Confirmed, m.Results)", "\tp.confirm(now, b, m.Confirmed, m.Results)\n\tp.takeExceptions(now, b, m)"},
 	{"39", "a request only raises the demand", "flow.go", "b.requested = m.RequestedUpTo // rule 39", "b.requested = max(b.requested, m.RequestedUpTo)"},
 	{"40", "every request resends", "flow.go", "if m.ViaTimeout {\n\t\tp.resend", "if m.Kind == Request {\n\t\tp.resend"},
 	{"40", "resending skips the first", "flow.go", "for s := b.confirmed + 1; s <= last; s++ {", "for s := b.confirmed + 2; s <= last; s++ {"},
@@ -65,7 +65,7 @@ var mutants = append([]mutant{
 	{"74", "a worker without an answer sends no heartbeat", "contact.go", "\tcase c.session != 0:\n\t\tc.ack()\n", ""},
 	{"75", "a slow answer never counts", "contact.go", "case c.waited >= c.patience:", "case true:"},
 	{"74", "a worker never looks for a successor", "contact.go", " && !c.announces {", " && false {"},
-	{"lease", "a job starts after the lease", "consumer.go", " || !c.leased(now) {", " {"},
+	{"lease", "a job starts after the lease", "consumer.go", " || !c.leased(now) ||", " ||"},
 	{"lease", "an announced job starts after the lease", "consumer_control.go", " && c.leased(now) {", " {"},
 	{"lease", "the lease counts from the answer", "consumer.go", "true, c.nonceAt,", "true, now,"},
 	{"lease", "a busy worker does not renew its lease", "contact.go", "case now-c.renewedAt >= c.lease/heartbeatsPerLease:", "case false:"},
@@ -87,7 +87,7 @@ var mutants = append([]mutant{
 	{"81", "a confirmation of another job counts", "consumer.go", "r.delivery.Sequence != sequence || r.delivery.ID != id {", "r.delivery.Sequence != sequence {"},
 	{"83", "half the window is one more", "consumer.go", "case 2*(c.confirmed-c.topUpAt) >= uint64(c.cfg.Window):", "case 2*(c.confirmed-c.topUpAt) > uint64(c.cfg.Window)+1:"},
 	{"83", "a confirmation waits for ever", "consumer.go", "\t\tc.emit(Effect{Kind: SetFlush})\n", ""},
-	{"84, B5", "a busy worker gives no sign of life", "contact.go", "case len(c.exceptions) > 0 || !spoke:", "case len(c.exceptions) > 0 && !spoke:"},
+	{"84, B5", "a busy worker gives no sign of life", "contact.go", " > 0 || !spoke:", " > 0:"},
 	{"86", "the session outlives the producer", "consumer.go", "\tif peer != c.producer {\n\t\treturn\n\t}\n\tc.forget()", "\tif peer != c.producer {\n\t\treturn\n\t}"},
 
 	// Extensions.
@@ -182,4 +182,4 @@ var mutants = append([]mutant{
 	{"packed", "a process that holds nothing comes first", "unused.go", "case h.held > 0:", "case h.held == 0:"},
 	{"packed", "a worker of the smallest weight comes first", "unused.go", "return cmp.Compare(weight, r.weight)", "return cmp.Compare(r.weight, weight)"},
 	{"packed", "a recalled job wakes an idle process", "requeue.go", "p.cfg.Packed || ", ""},
-}, slices.Concat(queueMutants, cancelMutants, blameMutants, jobMutants, timeoutMutants)...)
+}, slices.Concat(queueMutants, cancelMutants, blameMutants, jobMutants, timeoutMutants, resultMutants)...)

@@ -11,7 +11,7 @@ var cancelMutants = []mutant{
 	{"canceling", "a lost cancellation is not repeated", "producer.go", "\t\tp.repeatCancels(b)\n", ""},
 	{"canceling", "a suspended worker is sent cancellations", "cancel.go", "if !b.suspended {", "if true {"},
 	{"canceling", "a canceled job that completes stays canceled", "cancel.go", "\tj.canceled = false\n", ""},
-	{"canceling", "a late confirmation leaves a job stored as dropped", "late.go", "p.succeed(now, j)", "j.canceled = false\n\tp.complete(now, j)"},
+	{"canceling", "a late confirmation leaves a job stored as dropped", "late.go", "p.succeed(now, j, result)", "j.canceled = false\n\tp.complete(now, j)"},
 	{"canceling", "the cancellation of a running job is not stored", "cancel.go", "\t\tp.unsaved(j)\n\t\tp.sendCancel", "\t\tp.sendCancel"},
 	{"canceling", "a cancellation counts as stored during the write", "keep.go", " && !slices.Contains(p.lane.under.saves, j)", " && !slices.Contains(p.lane.saves, j)"},
 	{"canceling", "a canceled job that completed runs again after a restart", "keep.go", ", Done: j.state == jobEnding && !j.dropped,", ","},

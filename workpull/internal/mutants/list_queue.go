@@ -49,10 +49,10 @@ var queueMutants = []mutant{
 	{"B3, 16", "what the queue knows as given up is told to be done", "lane.go", "dropped || s.Dropped", "dropped"},
 
 	// Deduplication.
-	{"B9", "a MessageID stays known for ever", "history.go", "-f.at < h.age", "-f.at >= 0"},
-	{"B9", "a window ends late", "history.go", "-f.at < h.age", "-f.at <= h.age"},
+	{"B9", "a MessageID stays known for ever", "history.go", "-f.at >= age", "-f.at < 0"},
+	{"B9", "a window ends late", "history.go", "-f.at >= age", "-f.at > age"},
 	{"B9", "what the queue remembers takes memory", "history.go", " && !p.cfg.Remembers", ""},
-	{"B9", "what is done is not remembered", "flow.go", "\t\tp.history.add(j, p.Origin, now)\n", ""},
+	{"B9", "what is done is not remembered", "flow.go", "\t\tp.history.add(f)\n", ""},
 	{"B9", "a resubmission of what is done runs", "handshake.go", "p.known(now, id)", "p.jobs[id]"},
 	{"B9, 53", "a resubmission is not told that it is done", "handshake.go", "\t\tp.repeat(a)\n", ""},
 	{"B9, 53", "a resubmission of what is accepted is not told that it is done", "lane.go", "\t\tp.handshakes.complete(h)\n\t\tp.repeat(a)\n", "\t\tp.handshakes.complete(h)\n"},
@@ -82,7 +82,7 @@ var queueMutants = []mutant{
 	{"B15, B6", "a confirmation of an earlier epoch counts for nothing", "late.go", "if !p.outdated(from, h.Epoch) && (session", "if (session"},
 	{"B15", "a worker does not say what it runs", "contact.go", ", Held: c.held(),", ","},
 	{"B15", "a worker says that it runs what is only announced", "adopt.go", "r == nil || r.announced != 0 || r.disowned", "r == nil || r.disowned"},
-	{"B15", "a worker forgets how an attempt ended", "outcomes.go", "\t\to.list = append(o.list, x)\n", ""},
+	{"B15", "a worker forgets how an attempt ended", "outcomes.go", "at: now, declined: declined,", "at: now - 2*CommitTime, declined: nil,"},
 	{"B15", "a worker does not tell what it did for an earlier session", "consumer.go", "\t\tc.tellDone(now, g.Adopted)\n", ""},
 	{"B15", "a worker tells it to one session only", "outcomes.go", "\t\to.at = now\n", ""},
 	{"B15", "a worker tells all that it ever did", "outcomes.go", ", o.at+CommitTime < c.heardAt", ""},

@@ -153,9 +153,7 @@ func (w *World) receive(m *message) {
 
 func describe(m *message) string {
 	if c := m.control; c != nil {
-		shown := *c
-		shown.Results = nil
-		return fmt.Sprintf(": %+v, %d results", shown, len(c.Results))
+		return fmt.Sprintf(": %+v", *c)
 	}
 	return ""
 }

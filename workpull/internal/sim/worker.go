@@ -47,7 +47,8 @@ type process struct {
 	stuck   bool          // the handler never ends
 	takenUp *binding      // that under which it goes on (B15)
 
-	deadline time.Duration // of the job, if it has a time-out
+	deadline  time.Duration // of the job, if it has a time-out
+	panicking bool          // its worker actor is being restarted
 
 	resultBytes int // of all its results
 
@@ -279,7 +280,7 @@ func (w *World) handle(v *process, e *core.Effect) {
 	w.judgeNotStopped(v, e, b)
 	w.judgeRun(v, e.Delivery, b)
 	w.noteGiven(v, e.Delivery)
-	retold := v.session == e.Session && v.binding == e.Binding && v.running.Sequence == e.Sequence
+	retold := v.panicking && v.session == e.Session && v.binding == e.Binding && v.running.Sequence == e.Sequence
 	w.order++
 	v.run, v.running, v.session, v.binding = w.order, *e.Delivery, e.Session, e.Binding
 	w.judgeAlone(v)
@@ -349,6 +350,8 @@ func (w *World) panics(v *process) {
 		w.jobs[jobNumber(v.running.ID)].last = lastRun{}
 	}
 	v.run, v.stuck = 0, false
+	v.panicking = true
 	v.consumer.HandlerRestarted(w.now)
 	w.settleWorker(v)
+	v.panicking = false
 }

@@ -133,6 +133,7 @@ func (w *worker) Receive(ctx *actor.ReceiveContext) {
 		w.book.Write(crash.Failed, err.Error())
 		return
 	}
+	confirmed = confirmed.WithResult(resultOf(d.MessageID()))
 	if w.name == "" {
 		w.book.WriteAttempt(crash.Ran, d.MessageID(), attempt)
 		ctx.Tell(ctx.Sender(), confirmed)

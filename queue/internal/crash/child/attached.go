@@ -81,7 +81,7 @@ func (l *lifetime) produce(ctx context.Context, port int) error {
 	producer, err := workpull.Spawn(ctx, system, "dispatcher", newDispatcher(offers, room, l.book), workpull.AsReliableWorkPullingProducer(
 		workpull.WithReliableDurableWorkQueue(queue), workpull.WithReliableDeliveryConfirmation(), workpull.WithReliableDeduplicationWindow(remembered),
 		workpull.WithReliableCredits(credits), workpull.WithReliableStoreAhead(len(offers)), workpull.WithReliableLease(lease),
-		workpull.WithReliableAdoption(crash.Settle)))
+		workpull.WithReliableAdoption(crash.Settle), workpull.WithReliableResults(remembered, maxResult)))
 	if err != nil {
 		return fmt.Errorf("spawn the producer: %w", err)
 	}
@@ -91,7 +91,9 @@ func (l *lifetime) produce(ctx context.Context, port int) error {
 	}
 	l.book.WriteAttempt(crash.Loaded, fmt.Sprint(s.Waiting), crash.Attempt{Epoch: s.Epoch})
 	if l.jobs == 0 {
-		err = l.finish(ctx, producer, crash.Processes*crash.Endpoints)
+		if err = l.finish(ctx, producer, crash.Processes*crash.Endpoints); err == nil {
+			err = checkResults(ctx, producer)
+		}
 	} else {
 		err = l.watch(told, producer)
 	}

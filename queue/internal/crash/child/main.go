@@ -103,7 +103,7 @@ func (l *lifetime) live(ctx context.Context) error {
 	d.cancels = true
 	producer, err := workpull.Spawn(ctx, system, "dispatcher", d, workpull.AsReliableWorkPullingProducer(
 		workpull.WithReliableDurableWorkQueue(queue), workpull.WithReliableDeliveryConfirmation(), workpull.WithReliableDeduplicationWindow(expiry),
-		workpull.WithReliableCredits(credits), workpull.WithReliableStoreAhead(storeAhead)))
+		workpull.WithReliableCredits(credits), workpull.WithReliableStoreAhead(storeAhead), workpull.WithReliableResults(expiry, maxResult)))
 	if err != nil {
 		return fmt.Errorf("spawn the producer: %w", err)
 	}

@@ -1,0 +1,21 @@
+package main
+
+// resultMutants are those of results.
+var resultMutants = []mutant{
+	{"results", "a result is not acknowledged", "flow.go", " || len(m.Results) > 0 {", " {"},
+	{"results", "any acknowledgement releases a result", "result.go", "r.control != 0 && r.control <= control ||", "control > 0 ||"},
+	{"results", "a tick does not repeat a result", "contact.go", " || len(c.results.list) > 0 ||", " ||"},
+	{"results", "a worker goes on after a large result", "consumer.go", " || c.results.full() {", " {"},
+	{"results", "an older producer stops the worker", "consumer.go", "c.results.release(0, g.Confirmed)", ""},
+	{"results", "a new binding gets the results of the last", "consumer.go", "\tc.results = unacknowledged{}\n", ""},
+	{"results", "a late confirmation lacks its result", "consumer.go", ", Result: result})", "})"},
+	{"results", "a repeated confirmation lacks its result", "outcomes.go", " Result: o.result,", ""},
+	{"results", "a confirmation outlives its result", "outcomes.go", "*x = outcome{}", "x.result = nil"},
+	{"results", "an adopted job lacks its result", "adopt.go", "c.results.add(sequence, o.result)", ""},
+	{"results", "an ended binding confirms without results", "late.go", "resultOf(m.Results, h.sequence)", "nil"},
+	{"results", "the producer keeps a result above its limit", "cancel.go", "result = result.Within(p.cfg.Results.MaxBytes); ", ""},
+	{"results", "unstored results are not bounded", "producer.go", "if !p.results.full() {", "if true {"},
+	{"results", "a full queue gets the bodies again", "lane.go", "p.results.omit(c.confirms)", ""},
+	{"results", "a canceled job is confirmed without its result after a restart", "keep.go", "k.Done && p.cfg.Results.MaxBytes > 0", "false"},
+	{"results", "the history is not bounded in bytes", "history.go", "h.bytes <= MaxHistoryBytes && ", ""},
+}
