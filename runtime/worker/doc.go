@@ -14,7 +14,7 @@
 // returns nil. If the handler returns an error or panics, the job is retried
 // after a backoff, until it runs out of attempts. If a worker dies, its jobs are
 // requeued for other workers. The errors [Snooze], [Dead] and [Unavailable] choose
-// other outcomes.
+// other outcomes. [SetResult] gives a job a result, which clients can fetch.
 //
 // A job can therefore run more than once, so handlers should be idempotent.
 // [Job.ID] is the same in every run.

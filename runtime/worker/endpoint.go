@@ -47,6 +47,7 @@ type task struct {
 	returned chan struct{} // of a task that is canceled or has a deadline; closed when Finished has come
 	watched  sync.Once     // awaitStop runs once
 	err      error         // valid once Finished has come
+	result   *result       // valid once Finished has come, if err is nil; a hung handler writes it later
 
 	// Only the first call of each has an effect. A hung handler gets both before it returns.
 	uncount func()      // takes the task out of the gate's running jobs
@@ -128,7 +129,7 @@ func (e *endpoint) run(ctx context.Context, r *task, d delivery) error {
 		defer release()
 		defer time.AfterFunc(time.Until(r.deadline), func() { e.watchStop(d.MessageID(), "timed out", r) }).Stop()
 	}
-	return e.call(ctx, d)
+	return e.call(ctx, r, d)
 }
 
 // cancel ends the context of a running job. A job that waits for another handler is answered at once.
@@ -150,7 +151,7 @@ func (e *endpoint) cancel(ctx *actor.ReceiveContext, id string) {
 }
 
 // call runs the handler; a panic becomes an error.
-func (e *endpoint) call(ctx context.Context, d delivery) (err error) {
+func (e *endpoint) call(ctx context.Context, r *task, d delivery) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("the handler panicked: %v", cause)
@@ -161,7 +162,9 @@ func (e *endpoint) call(ctx context.Context, d delivery) (err error) {
 	if !ok {
 		return fmt.Errorf("unexpected payload type %s, wanted %s", name(d.Payload()), name(&jobpb.Job{}))
 	}
-	return e.handler(withDelivery(ctx, d.Delivery, payload), &Job{
+	run := &runContext{Context: ctx, delivery: d.Delivery, job: payload, result: recorder{limit: d.ResultLimit()}}
+	defer func() { r.result = run.result.close() }()
+	return e.handler(run, &Job{
 		ID: d.MessageID(), Attempt: d.Attempt(),
 		Body: payload.GetBody(), ContentType: payload.GetContentType(), Header: payload.GetHeader(),
 	})

@@ -29,6 +29,7 @@ type Job struct {
 // Handler runs one job. It returns nil when the job is done, and an error when
 // the attempt failed. [Snooze], [Dead] and [Unavailable] return errors with other
 // effects. It is called concurrently if the pool's concurrency is above 1.
+// [SetResult] gives the job a result.
 //
 // The context is canceled when the worker is shutting down and its drain timeout
 // has passed. The job is then requeued for another worker. It is also canceled,
@@ -53,20 +54,32 @@ type Delivery struct {
 
 // DeliveryOf returns the Delivery of a handler's context, and the zero value for other contexts.
 func DeliveryOf(ctx context.Context) Delivery {
-	if of, ok := ctx.Value(deliveryKey{}).(func() Delivery); ok {
-		return of()
+	c, ok := ctx.Value(deliveryKey{}).(*runContext)
+	if !ok {
+		return Delivery{}
 	}
-	return Delivery{}
+	return Delivery{
+		Token:       fmt.Sprintf("%020d-%020d", c.delivery.QueueEpoch(), c.delivery.AttemptToken()),
+		TraceParent: c.job.GetTraceParent(), TraceState: c.job.GetTraceState(),
+	}
 }
 
 type deliveryKey struct{}
 
-// withDelivery defers formatting the token, which most handlers do not read.
-func withDelivery(ctx context.Context, d *workpull.Delivery, job *jobpb.Job) context.Context {
-	return context.WithValue(ctx, deliveryKey{}, func() Delivery {
-		return Delivery{
-			Token:       fmt.Sprintf("%020d-%020d", d.QueueEpoch(), d.AttemptToken()),
-			TraceParent: job.GetTraceParent(), TraceState: job.GetTraceState(),
-		}
-	})
+// runContext is the context of one run of a job. It holds all values of the run in one allocation.
+type runContext struct {
+	context.Context
+	delivery *workpull.Delivery
+	job      *jobpb.Job
+	result   recorder
+}
+
+func (c *runContext) Value(key any) any {
+	switch key.(type) {
+	case deliveryKey:
+		return c
+	case resultKey:
+		return &c.result
+	}
+	return c.Context.Value(key)
 }

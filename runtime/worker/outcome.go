@@ -2,6 +2,7 @@ package worker
 
 import (
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -52,16 +53,21 @@ func snooze(word string, asked time.Duration, pause bool) error {
 	return &outcomeError{error: errors.New(word + " for " + d.String()), outcome: snoozed, after: d, asked: asked, pause: pause}
 }
 
-// cutWarningInterval is the least time between two warnings of a process about a time that was cut.
-const cutWarningInterval = time.Minute
+// warningInterval is the least time between two warnings of a process about a fault that every job can have.
+const warningInterval = time.Minute
+
+// lastWarning is the time at which such a warning was last logged.
+type lastWarning struct{ at atomic.Pointer[time.Time] }
+
+// due reports whether the warning may be logged again, and then records the time.
+func (w *lastWarning) due(now time.Time) bool {
+	last := w.at.Load()
+	return (last == nil || now.Sub(*last) >= warningInterval) && w.at.CompareAndSwap(last, &now)
+}
 
 // warnIfCut logs a handler's time that is above the longest snooze. A wrong unit affects every job.
 func (p *process) warnIfCut(id string, chosen *outcomeError, err error) {
-	if chosen.asked <= workpull.MaxSnooze {
-		return
-	}
-	now, last := p.clock.Now(), p.cutWarned.Load()
-	if last != nil && now.Sub(*last) < cutWarningInterval || !p.cutWarned.CompareAndSwap(last, &now) {
+	if chosen.asked <= workpull.MaxSnooze || !p.cutWarned.due(p.clock.Now()) {
 		return
 	}
 	p.logger.Warn("the handler asked to wait for more than 24 h, which counts as 24 h; check that it gives no milliseconds or Unix time in place of seconds",
@@ -99,7 +105,7 @@ func stopped(job *workpull.Delivery) (proto.Message, error) {
 func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
 	job := r.job.Delivery
 	if r.err == nil {
-		reply, err := workpull.NewConfirmed(job)
+		reply, err := e.confirm(job, r.result)
 		return done, reply, err
 	}
 	chosen, ok := errors.AsType[*outcomeError](r.err)

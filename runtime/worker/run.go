@@ -12,7 +12,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -143,7 +142,8 @@ type process struct {
 	leave    context.CancelCauseFunc // begins the drain
 	draining chan struct{}           // closed when the drain begins
 
-	cutWarned atomic.Pointer[time.Time] // when warnIfCut last logged
+	cutWarned, largeWarned lastWarning
+	unkeptWarned           sync.Once
 
 	mu        sync.Mutex
 	endpoints []*actor.PID
