@@ -51,7 +51,7 @@ func TestRetryAfterSetsTheLengthOfTheSnooze(t *testing.T) {
 		http.StatusServiceUnavailable: "503: later; unavailable for 1m30s",
 	} {
 		response := &http.Response{StatusCode: code, Header: http.Header{"Retry-After": {"90"}}, Body: io.NopCloser(strings.NewReader("later"))}
-		require.EqualError(t, outcomeOf(response), want)
+		require.EqualError(t, outcomeOf(t.Context(), response), want)
 	}
 }
 

@@ -14,6 +14,6 @@ func TestRetryAfterThatIsCutIsQuoted(t *testing.T) {
 		"1798367400000": `429: Too Many Requests; Retry-After is "1798367400000"; snoozed for 24h0m0s`,
 	} {
 		response := &http.Response{StatusCode: http.StatusTooManyRequests, Header: http.Header{"Retry-After": {value}}, Body: http.NoBody}
-		require.EqualError(t, outcomeOf(response), want)
+		require.EqualError(t, outcomeOf(t.Context(), response), want)
 	}
 }

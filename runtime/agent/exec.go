@@ -99,7 +99,7 @@ func (r *runner) run(ctx context.Context, job *worker.Job) error {
 	if err != nil {
 		return worker.Dead(err)
 	}
-	p, err := r.start(env)
+	p, err := r.start(env, worker.ResultLimit(ctx))
 	if err != nil {
 		return r.failedToStart(err)
 	}
@@ -107,12 +107,17 @@ func (r *runner) run(ctx context.Context, job *worker.Job) error {
 		defer r.Guard(p.pid)()
 	}
 	status, err := p.run(ctx, job.Body, r.stopGrace)
+	stdout, unread := p.stdout.take()
 	if err != nil {
 		// A killed process can stay, for example in a call to a lost file server. It keeps its slot, but not the agent.
 		unlock()
 		<-p.exited
 		return err
 	}
+	if unread != nil {
+		return fmt.Errorf("read the command's standard output: %w", unread)
+	}
+	worker.SetResult(ctx, stdout, "")
 	return outcomeOfExit(status, p.stderr.tail())
 }
 

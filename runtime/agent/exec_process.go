@@ -22,16 +22,16 @@ type process struct {
 	pid    int
 	exited <-chan syscall.WaitStatus
 	stdin  *os.File
+	stdout *stdoutCopy // nil if the producer keeps no results
 	stderr *stderrCopy
 }
 
-func (r *runner) start(env []string) (*process, error) {
-	// Standard output is reserved for the job's result.
-	discard, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+func (r *runner) start(env []string, resultLimit int) (*process, error) {
+	childOut, stdout, err := openStdout(resultLimit)
 	if err != nil {
 		return nil, err
 	}
-	defer discard.Close()
+	defer childOut.Close()
 	childIn, stdin, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -43,9 +43,9 @@ func (r *runner) start(env []string) (*process, error) {
 		return nil, err
 	}
 	defer childErr.Close()
-	p := &process{stdin: stdin, stderr: copyStderr(r.Stderr, stderr)}
+	p := &process{stdin: stdin, stdout: stdout, stderr: copyStderr(r.Stderr, stderr)}
 	p.pid, p.exited, err = r.reaper.start(r.path, r.Args, &os.ProcAttr{
-		Env: env, Files: []*os.File{childIn, discard, childErr}, Sys: &syscall.SysProcAttr{Setsid: true},
+		Env: env, Files: []*os.File{childIn, childOut, childErr}, Sys: &syscall.SysProcAttr{Setsid: true},
 	})
 	if err != nil {
 		_ = stdin.Close()

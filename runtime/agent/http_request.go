@@ -71,7 +71,7 @@ func roundTrip(ctx context.Context, connection io.ReadWriter, request *http.Requ
 		// The error may quote a whole line of the response.
 		return worker.Unanswered(fmt.Errorf("the handler sent no HTTP response (it may have crashed, have a full listen queue, or expect TLS): %.200s", err.Error()))
 	}
-	return outcomeOf(response)
+	return outcomeOf(ctx, response)
 }
 
 // readResponse returns the final response, and skips informational ones.

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -11,14 +12,16 @@ import (
 	"github.com/workpull/operator/runtime/worker"
 )
 
-// outcomeOf returns what a worker.Handler returns for the response.
-func outcomeOf(response *http.Response) error {
+// outcomeOf returns what a worker.Handler returns for the response. The body of a 2xx becomes the job's result.
+func outcomeOf(ctx context.Context, response *http.Response) error {
 	code := response.StatusCode
 	switch code / 100 {
 	case 2:
-		if _, err := io.Copy(io.Discard, response.Body); err != nil {
+		result, err := readResult(response.Body, response.Header, worker.ResultLimit(ctx))
+		if err != nil {
 			return worker.Unanswered(fmt.Errorf("%d, but the response broke off in its body: %w", code, err))
 		}
+		worker.SetResult(ctx, result.Body, result.ContentType)
 		return nil
 	case 3:
 		if location := response.Header.Get("Location"); location != "" {

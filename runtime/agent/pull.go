@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/worker"
@@ -85,6 +86,9 @@ type attempt struct {
 	outcome  chan error      // gets one value
 	canceled <-chan struct{} // closed when the job's context ends
 	told     bool            // a heartbeat got 410
+
+	resultLimit int
+	result      job.Result // valid once outcome has its value
 }
 
 func newExchange(concurrency int, url string) *exchange {
@@ -121,7 +125,9 @@ func (x *exchange) offer(ctx context.Context, job *worker.Job) error {
 		case reply := <-x.requests:
 			a := x.begin(ctx, job)
 			reply <- a
-			return <-a.outcome
+			outcome := <-a.outcome
+			worker.SetResult(ctx, a.result.Body, a.result.ContentType)
+			return outcome
 		case <-ctx.Done():
 			return fmt.Errorf("%w; %w", ctx.Err(), worker.Snooze(workpull.MinSnooze))
 		case <-x.whenAbsent():
@@ -194,10 +200,10 @@ func (x *exchange) begin(ctx context.Context, job *worker.Job) *attempt {
 	d.Token += "-" + rand.Text()[:tokenSuffixLength]
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	a := &attempt{job: job, delivery: d, outcome: make(chan error, 1), canceled: ctx.Done()}
+	a := &attempt{job: job, delivery: d, outcome: make(chan error, 1), canceled: ctx.Done(), resultLimit: worker.ResultLimit(ctx)}
 	a.expiry = time.AfterFunc(heartbeatTimeout, func() {
 		if !closed(a.canceled) { // silence does not show that a canceled job has stopped
-			x.end(d.Token, errNoHeartbeat)
+			x.end(d.Token, answer{outcome: errNoHeartbeat})
 		}
 	})
 	x.asking--
@@ -222,15 +228,32 @@ func (x *exchange) heartbeat(token string) bool {
 	return true
 }
 
-// end gives an attempt its outcome. It reports whether that outcome counts.
-func (x *exchange) end(token string, outcome error) bool {
+// resultLimit returns the limit of an attempt's result, or 0 if the attempt is over.
+func (x *exchange) resultLimit(token string) int {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if a, open := x.attempts[token]; open {
+		return a.resultLimit
+	}
+	return 0
+}
+
+// answer ends an attempt.
+type answer struct {
+	outcome error      // what a worker.Handler returns
+	result  job.Result // of a confirmation
+}
+
+// end gives an attempt its answer. It reports whether that answer counts.
+func (x *exchange) end(token string, given answer) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	a, open := x.attempts[token]
 	if !open {
 		return false
 	}
-	x.endLocked(a, outcome)
+	a.result = given.result
+	x.endLocked(a, given.outcome)
 	return !a.told
 }
 

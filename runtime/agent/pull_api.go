@@ -24,6 +24,8 @@ const (
 	maxWait = 30 * time.Second
 	// tokenSuffixLength is the number of random characters at the end of a token.
 	tokenSuffixLength = 10
+	// formType is the Content-Type that curl and Python's urllib give to any body that has none.
+	formType = "application/x-www-form-urlencoded"
 )
 
 var (
@@ -99,11 +101,11 @@ func (api pullAPI) serveAttempt(w http.ResponseWriter, r *http.Request, token, v
 	if !tokenFormat.MatchString(token) {
 		return &problem{http.StatusBadRequest, fmt.Sprintf("the token is %.100q", token), "the value of the job's Workpull-Token header"}
 	}
-	p, outcome := readAnswer(r, verb)
+	p, given := api.readAnswer(r, token, verb)
 	if p != nil {
 		return p
 	}
-	if verb == "heartbeat" && api.heartbeat(token) || verb != "heartbeat" && api.end(token, outcome) {
+	if verb == "heartbeat" && api.heartbeat(token) || verb != "heartbeat" && api.end(token, given) {
 		w.WriteHeader(http.StatusNoContent)
 		return nil
 	}
@@ -111,27 +113,41 @@ func (api pullAPI) serveAttempt(w http.ResponseWriter, r *http.Request, token, v
 		"no more work on this job, and a request for the next"}
 }
 
-// readAnswer returns the problem of a request on an attempt, or else what a worker.Handler returns for it.
-func readAnswer(r *http.Request, verb string) (p *problem, outcome error) {
+// readAnswer returns the problem of a request on an attempt, or else its answer. It reads the whole body,
+// because a client may not read the response before it has sent all.
+func (api pullAPI) readAnswer(r *http.Request, token, verb string) (p *problem, given answer) {
 	var parameters []string
 	if verb == "reject" {
 		parameters = []string{"after", "dead"}
 	}
 	query, p := queryOf(r, parameters...)
 	if p != nil {
-		return p, nil
+		return p, answer{}
+	}
+	if verb == "confirm" {
+		result, err := readResult(r.Body, r.Header, api.resultLimit(token))
+		if result.ContentType == formType {
+			result.ContentType = ""
+		}
+		return brokenBody(err), answer{result: result}
 	}
 	start, err := io.ReadAll(io.LimitReader(r.Body, maxReasonBytes))
 	if err == nil {
-		_, err = io.Copy(io.Discard, r.Body) // a client may not read the response before it has sent all
+		_, err = io.Copy(io.Discard, r.Body)
 	}
-	if err != nil {
-		return &problem{http.StatusBadRequest, "the body broke off: " + err.Error(), "the whole body, or none"}, nil
+	if err != nil || verb != "reject" {
+		return brokenBody(err), answer{}
 	}
-	if verb != "reject" {
-		return nil, nil
+	p, given.outcome = rejection(query, errors.New(cmp.Or(oneLine(string(start)), "the handler rejected the job")))
+	return p, given
+}
+
+// brokenBody returns the problem for an error in reading a body, or nil without an error.
+func brokenBody(err error) *problem {
+	if err == nil {
+		return nil
 	}
-	return rejection(query, errors.New(cmp.Or(oneLine(string(start)), "the handler rejected the job")))
+	return &problem{http.StatusBadRequest, "the body broke off: " + err.Error(), "the whole body, or none"}
 }
 
 func rejection(query url.Values, reason error) (p *problem, outcome error) {
