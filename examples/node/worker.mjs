@@ -7,6 +7,7 @@ import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 
 // Runs one job. A return confirms the job, and an exception fails the attempt.
+// The returned value is the job's result, as JSON. undefined is no result.
 async function handle(job) {
   console.log(`job ${job.id} attempt ${job.attempt} started`);
   let body;
@@ -28,6 +29,7 @@ async function handle(job) {
   await sleep(seconds * 1000, null, { signal: job.signal }); // stands in for real work
   console.log(`Hello, ${name}!`);
   console.log(`job ${job.id} attempt ${job.attempt} done`);
+  return { greeting: `Hello, ${name}!` };
 }
 
 // The job can never succeed. It is dead at once.
@@ -53,8 +55,8 @@ async function serve(request, response) {
   const id = headers["workpull-id"] ?? "";
   const attempt = Number(headers["workpull-attempt"] ?? 1);
   try {
-    await handle({ id, attempt, headers, body: await buffer(request), signal: cancel.signal });
-    response.end();
+    const result = await handle({ id, attempt, headers, body: await buffer(request), signal: cancel.signal });
+    response.setHeader("Content-Type", "application/json").end(JSON.stringify(result));
   } catch (error) {
     if (cancel.signal.aborted) {
       console.log(`job ${id} attempt ${attempt} cancelled`);

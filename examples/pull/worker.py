@@ -20,7 +20,10 @@ UNREACHABLE = (OSError, http.client.HTTPException)
 
 
 def handle(job):
-    """Runs one job, on the main thread. A return confirms the job, and an exception fails the attempt."""
+    """Runs one job, on the main thread. A return confirms the job, and an exception fails the attempt.
+
+    The returned value is the job's result, as JSON. None is no result.
+    """
     logging.info("job %s attempt %d started", job.id, job.attempt)
     try:
         body = json.loads(job.body)
@@ -39,6 +42,7 @@ def handle(job):
         return
     logging.info("Hello, %s!", body["name"])
     logging.info("job %s attempt %d done", job.id, job.attempt)
+    return {"greeting": f"Hello, {body['name']}!"}
 
 
 class Invalid(Exception):
@@ -76,12 +80,12 @@ class Job:
             except UNREACHABLE as error:
                 logging.warning("job %s: cannot send a heartbeat: %r", self.id, error)
 
-    def answer(self, route, reason=""):
+    def answer(self, route, text="", content_type="text/plain"):
         if self._over.is_set():
             return  # A handler that has stopped early must not confirm its job.
         self._over.set()
         try:
-            response, body = call("POST", f"{self._path}/{route}", reason.encode(errors="replace")[:1024])
+            response, body = call("POST", f"{self._path}/{route}", text.encode(errors="replace"), content_type)
         except UNREACHABLE as error:
             logging.warning("job %s: cannot answer: %r", self.id, error)
             return
@@ -89,11 +93,11 @@ class Job:
             logging.warning("job %s: the agent refused the answer: %s", self.id, body.decode().strip())
 
 
-def call(method, path, body=None):
+def call(method, path, body=None, content_type=None):
     """Sends a request to the agent. Unlike urllib and requests, http.client ignores http_proxy."""
     connection = http.client.HTTPConnection(AGENT, timeout=40)  # /v1/next waits for up to 30 s.
     try:
-        connection.request(method, path, body)
+        connection.request(method, path, body, {"Content-Type": content_type} if body else {})
         response = connection.getresponse()
         return response, response.read()
     finally:
@@ -122,7 +126,8 @@ def next_job():
 def run(job):
     threading.Thread(target=job.send_heartbeats, daemon=True).start()
     try:
-        handle(job)
+        result = handle(job)
+        text = "" if result is None else json.dumps(result)
     except Invalid as error:
         job.answer("reject?dead=true", str(error))
     except Snooze as snooze:
@@ -134,7 +139,7 @@ def run(job):
         logging.info("job %s attempt %d cancelled", job.id, job.attempt)
         raise
     else:
-        job.answer("confirm")
+        job.answer("confirm", text, "application/json")
 
 
 if __name__ == "__main__":

@@ -15,7 +15,10 @@ from http.server import BaseHTTPRequestHandler
 
 
 def handle(job):
-    """Runs one job, in its own thread. A return confirms the job, and an exception fails the attempt."""
+    """Runs one job, in its own thread. A return confirms the job, and an exception fails the attempt.
+
+    The returned value is the job's result, as JSON. None is no result.
+    """
     logging.info("job %s attempt %d started", job.id, job.attempt)
     try:
         body = json.loads(job.body)
@@ -34,6 +37,7 @@ def handle(job):
         return
     logging.info("Hello, %s!", body["name"])
     logging.info("job %s attempt %d done", job.id, job.attempt)
+    return {"greeting": f"Hello, {body['name']}!"}
 
 
 class Invalid(Exception):
@@ -67,7 +71,8 @@ class Job:
 class Handler(BaseHTTPRequestHandler):
     def do_POST(self):
         try:
-            handle(Job(self))
+            result = handle(Job(self))
+            text = "" if result is None else json.dumps(result)
         except Invalid as error:
             self.answer(422, str(error))
         except Snooze as snooze:
@@ -76,14 +81,15 @@ class Handler(BaseHTTPRequestHandler):
             logging.exception("job %s failed", self.headers["Workpull-Id"])
             self.answer(500, f"{type(error).__name__}: {error}")
         else:
-            self.answer(200)
+            self.answer(200, text, "application/json")
 
-    def answer(self, status, reason="", retry_after=None):
-        body = reason.encode(errors="replace")
+    def answer(self, status, text="", content_type="text/plain", retry_after=None):
+        body = text.encode(errors="replace")
         try:
             self.send_response_only(status)
             if retry_after is not None:
                 self.send_header("Retry-After", retry_after)
+            self.send_header("Content-Type", content_type)
             self.send_header("Content-Length", len(body))
             self.end_headers()
             self.wfile.write(body)

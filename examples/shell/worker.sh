@@ -50,5 +50,6 @@ if [ -n "${GUEST_BOOK:-}" ]; then
   fi
 fi
 
+printf '%s\n' "$greeting" # stdout is the job's result
 log "$greeting"
 log "$job done"
