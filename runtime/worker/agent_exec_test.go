@@ -65,6 +65,7 @@ func (f *farm) execWith(set map[string]string, options []worker.Option, args ...
 // In these tests, the body of a job is the script that its shell runs.
 
 func TestExitCodeDecidesTheOutcome(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, map[string]string{podenv.Backoff: "1h", podenv.BackoffMax: "1h"})
 	f.exec(nil, "sh")
 	for script, want := range map[string]producer.JobStatus{
@@ -90,6 +91,7 @@ func TestExitCodeDecidesTheOutcome(t *testing.T) {
 }
 
 func TestDrainLetsACommandFinish(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, nil)
 	file := filepath.Join(t.TempDir(), "finish")
 	a := f.exec(map[string]string{podenv.DrainTimeout: "1h", "FILE": file}, "sh")
@@ -103,6 +105,7 @@ func TestDrainLetsACommandFinish(t *testing.T) {
 }
 
 func TestDrainTimeoutStopsACommandAndSpendsNoAttempt(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
 	a := f.exec(map[string]string{podenv.DrainTimeout: "0s"}, "sh")
 	// The command exits with 0, and its child outlasts the worker's own wait.
@@ -115,6 +118,7 @@ func TestDrainTimeoutStopsACommandAndSpendsNoAttempt(t *testing.T) {
 }
 
 func TestCommandThatCannotStartEndsTheAgentAndSpendsNoAttempt(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
 	program := filepath.Join(t.TempDir(), "job")
 	require.NoError(t, os.Symlink("/bin/sh", program))

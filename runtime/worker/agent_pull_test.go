@@ -59,6 +59,7 @@ func (l pullLoop) answer(job http.Header, verb, body string) {
 }
 
 func TestPullHandlerChoosesItsOutcome(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, map[string]string{podenv.Backoff: "1h", podenv.BackoffMax: "1h"})
 	l := f.pull("1")
 	notReady(t, l.environment, "the handler does not ask for jobs at "+l.url+"next")
@@ -92,6 +93,7 @@ func TestPullHandlerChoosesItsOutcome(t *testing.T) {
 }
 
 func TestPullHandlerThatStopsAskingIsPaused(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
 	l := f.pull("2")
 	for _, id := range []string{"before", "after"} {
@@ -107,6 +109,7 @@ func TestPullHandlerThatStopsAskingIsPaused(t *testing.T) {
 }
 
 func TestDrainReturnsTheJobsThatAPullHandlerHasNotTaken(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
 	l := f.pull("2")
 	f.post("taken", "")

@@ -63,6 +63,7 @@ func serve(t *testing.T, environment map[string]string, handler http.HandlerFunc
 func confirm(http.ResponseWriter, *http.Request) {}
 
 func TestAgentPostsTheJobAsItWasSubmitted(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, nil)
 	environment, _ := f.agent(map[string]string{podenv.HandlerPath: "/jobs/a%2Fb?x=1"})
 	requests, bodies := make(chan *http.Request, 1), make(chan []byte, 1)
@@ -113,6 +114,7 @@ func TestAgentPostsTheJobAsItWasSubmitted(t *testing.T) {
 }
 
 func TestResponseDecidesTheOutcome(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, map[string]string{podenv.Backoff: "1h", podenv.BackoffMax: "1h", podenv.MaxJobBytes: "2000000"})
 	environment, _ := f.agent(nil)
 	// The job's body is the raw response.
@@ -224,6 +226,7 @@ func TestAbsentHandlerSpendsNoAttempts(t *testing.T) {
 }
 
 func TestHandlerThatAnswers503LeavesItsJobsToOthers(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
 	for i := range 10 {
 		f.post(strconv.Itoa(i), "")
@@ -295,6 +298,7 @@ func TestJobThatCrashesItsServerIsTheOnlyDeadOne(t *testing.T) {
 
 // A dying process may close its connections before its port.
 func TestSlotWaitsAfterABrokenConnection(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
 	f.post("a", "")
 	f.post("b", "")

@@ -33,6 +33,7 @@ func (f *farm) cancel(id string) {
 }
 
 func TestCancelEndsTheContextOfOneJob(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, nil)
 	environment := f.worker(map[string]string{podenv.Concurrency: "2"})
 	causes, release := make(chan error, 2), make(chan struct{})
@@ -64,6 +65,7 @@ func TestCancelEndsTheContextOfOneJob(t *testing.T) {
 
 // The first release let a handler keep its context, for example in a connection.
 func TestTheContextOutlivesItsJob(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, nil)
 	contexts := make(chan context.Context, 1)
 	stop := f.run(func(ctx context.Context, _ *worker.Job) error { contexts <- ctx; return nil }, f.worker(nil))
@@ -76,6 +78,7 @@ func TestTheContextOutlivesItsJob(t *testing.T) {
 }
 
 func TestCancelClosesTheConnectionOfAnHTTPHandler(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, nil)
 	environment, _ := f.agent(nil)
 	events := make(chan string, 2)
@@ -96,6 +99,7 @@ func TestCancelClosesTheConnectionOfAnHTTPHandler(t *testing.T) {
 }
 
 func TestCancelStopsACommand(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, nil)
 	a := f.exec(nil, "sh")
 	f.post("a", `trap 'exit 0' TERM; sh -c 'echo started >&2; exec sleep 100000' & wait`)
@@ -108,6 +112,7 @@ func TestCancelStopsACommand(t *testing.T) {
 }
 
 func TestCancelEndsAPulledJobWhenItsLoopAsksAgain(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, nil)
 	l := f.pull("1")
 	f.post("a", "")

@@ -14,6 +14,7 @@ import (
 )
 
 func TestTimeThatIsCutIsLoggedOnceAMinute(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, nil)
 	logger, log := warnings(t)
 	outcomes := map[string]error{

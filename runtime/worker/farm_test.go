@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/race"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
@@ -29,6 +30,15 @@ import (
 func free(t *testing.T) string {
 	t.Helper()
 	return strconv.Itoa(testport.Free(t, 1)[0])
+}
+
+// parallel runs a test beside others. It does not suit a test that closes a port and then expects it to be
+// free or to refuse: a process that another test forks holds all sockets for a moment.
+func parallel(t *testing.T) {
+	t.Helper()
+	if !race.Enabled { // each actor system of GoAkt writes the same global listener settings when it starts
+		t.Parallel()
+	}
 }
 
 // farm is a producer in this process, and its workers' settings.

@@ -19,6 +19,7 @@ import (
 )
 
 func TestHandlerChoosesItsOutcome(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, map[string]string{podenv.Backoff: "1h", podenv.BackoffMax: "1h"})
 	outcomes := map[string]error{
 		"snoozed":    fmt.Errorf("rate limit: %w", worker.Snooze(time.Hour)),
@@ -55,6 +56,7 @@ func TestDeadKeepsItsCause(t *testing.T) {
 }
 
 func TestSnoozedJobRunsAgainInTheSameAttempt(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
 	var runs ledger
 	tokens := make(chan string, 2)
@@ -108,6 +110,7 @@ func paused(s producer.Status) (n int) {
 }
 
 func TestUnavailableWorkerTakesNoJobsUntilItsTimeIsOver(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
 	var down atomic.Bool
 	var calls atomic.Int32
@@ -152,6 +155,7 @@ func TestUnavailableWorkerTakesNoJobsUntilItsTimeIsOver(t *testing.T) {
 }
 
 func TestPausedWorkerShutsDownWithoutWaiting(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, nil)
 	environment := f.worker(map[string]string{podenv.DrainTimeout: "1h"})
 	stop := f.run(func(context.Context, *worker.Job) error { return worker.Unavailable(time.Hour) }, environment)

@@ -72,6 +72,7 @@ func warnings(t *testing.T) (worker.Option, func() string) {
 }
 
 func TestEachKindOfHandlerReturnsAResult(t *testing.T) {
+	parallel(t)
 	shared := newFarm(t, map[string]string{podenv.ResultRetention: "1h", podenv.MaxResultBytes: "8", podenv.Backoff: "1ms", podenv.MaxAttempts: "2"})
 	for name, test := range map[string]func(*testing.T, *farm){"Go": goResults, "HTTP": httpResults, "exec": execResults, "pull": pullResults} {
 		t.Run(name, func(t *testing.T) {
@@ -177,6 +178,7 @@ func pullResults(t *testing.T, f *farm) {
 }
 
 func TestResultThatTheProducerDoesNotKeepIsLoggedOnce(t *testing.T) {
+	parallel(t)
 	f := newFarm(t, nil)
 	logger, log := warnings(t)
 	limits := make(chan int, 3)
