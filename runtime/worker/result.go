@@ -12,7 +12,7 @@ import (
 
 // SetResult sets the result of the job of a handler's context. The result is kept if the handler returns
 // nil and the Producer has spec.delivery.results. A body above [ResultLimit] is not kept, and the job is
-// confirmed all the same. An empty body is no result. contentType may be empty.
+// confirmed anyway. An empty body is no result. contentType may be empty.
 //
 // SetResult copies the body, and is safe for concurrent use. The last call counts. A call has no effect
 // after the handler has returned, or with another context. Unit tests use [RecordResult].
