@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/iotest"
 	"testing/synctest"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 )
 
 // exchange is one request, as "METHOD URI BODY", and its answer. The status 0 is a broken connection.
+// A body that ends with "…" breaks off there.
 type exchange struct {
 	request string
 	status  int
@@ -49,7 +51,11 @@ func (s *script) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	w.WriteHeader(e.status)
 	_, err = w.WriteString(e.body)
-	return w.Result(), err
+	response := w.Result()
+	if part, cut := strings.CutSuffix(e.body, "…"); cut {
+		response.Body = io.NopCloser(io.MultiReader(strings.NewReader(part), iotest.ErrReader(io.ErrUnexpectedEOF)))
+	}
+	return response, err
 }
 
 func scripted(t *testing.T, exchanges ...exchange) *Client {
@@ -116,6 +122,31 @@ func TestAnswersThatEndARequestAtOnce(t *testing.T) {
 			require.Equal(t, strings.HasPrefix(want, "job"), Refused(err, http.StatusNotFound), "only the producer's 404 says that a job has ended")
 		})
 	}
+}
+
+func TestAwaitResultOutlastsABusyProducerAFailOverAndACut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const plain, waiting = "GET /v1/jobs/a/result", "GET /v1/jobs/a/result?wait=3s"
+		c := scripted(t,
+			exchange{waiting, 202, `{"id":"a","state":"waiting"}`},
+			exchange{waiting, 429, `{"error":"others are waiting","wanted":"later"}`},
+			exchange{plain, 202, `{"id":"a","state":"running"}`},
+			exchange{waiting, 503, `{"error":"stopping","wanted":"later"}`},
+			exchange{waiting, 200, "wh…"},
+			exchange{waiting, 200, "whole"},
+			exchange{plain, 404, `{"error":"path \"/v1/jobs/a/result\" not found","wanted":"/v1/jobs"}`},
+		)
+		var states []job.State
+		result, err := c.AwaitResult(t.Context(), "a", func(j job.Info) { states = append(states, j.State) })
+		require.NoError(t, err)
+		require.Equal(t, "whole", string(result.Body))
+		require.Equal(t, []job.State{job.Waiting, job.Running}, states)
+		_, err = c.Result(t.Context(), "a")
+		require.ErrorIs(t, err, ErrTooOld)
+
+		_, err = scripted(t, exchange{plain, 200, "wh…"}).Result(t.Context(), "a")
+		require.ErrorIs(t, err, io.ErrUnexpectedEOF)
+	})
 }
 
 func TestChangeAllCountsAFailedRequestAndKeepsItsPlace(t *testing.T) {

@@ -30,21 +30,40 @@ func (c *Client) Get(ctx context.Context, id string) (j job.Info, err error) {
 // Await is like Get, but the producer first waits up to the given time for the job's end. An older
 // producer answers at once. The time must be well below a minute, which bounds a request.
 func (c *Client) Await(ctx context.Context, id string, wait time.Duration) (j job.Info, err error) {
-	err = c.Call(ctx, http.MethodGet, jobPath(id)+"?wait="+url.QueryEscape(wait.String()), &j)
+	answer, err := c.get(ctx, jobPath(id), wait)
+	if err == nil {
+		err = answer.Decode(&j)
+	}
 	return j, err
 }
 
-// Body returns the payload of an unfinished job.
-func (c *Client) Body(ctx context.Context, id string) (body []byte, err error) {
+// get repeats a request until it has a whole answer with a status of 2xx. The producer first waits up to
+// the given time for the job's end, unless too many other requests are waiting.
+func (c *Client) get(ctx context.Context, path string, wait time.Duration) (answer *Answer, err error) {
+	waiting := path
+	if wait > 0 {
+		waiting += "?wait=" + url.QueryEscape(wait.String())
+	}
 	err = c.Retry(ctx, func() error {
-		answer, err := c.Send(ctx, http.MethodGet, jobPath(id)+"/body", nil)
+		answer, err = c.Send(ctx, http.MethodGet, waiting, nil)
+		if wait > 0 && err == nil && answer.Status == http.StatusTooManyRequests {
+			answer, err = c.Send(ctx, http.MethodGet, path, nil)
+		}
 		if err != nil {
 			return err
 		}
-		body = answer.Body
 		return answer.Err()
 	})
-	return body, err
+	return answer, err
+}
+
+// Body returns the payload of an unfinished job.
+func (c *Client) Body(ctx context.Context, id string) ([]byte, error) {
+	answer, err := c.get(ctx, jobPath(id)+"/body", 0)
+	if err != nil {
+		return nil, err
+	}
+	return answer.Body, nil
 }
 
 // Change is what can be done to a job. It is the last segment of the route.

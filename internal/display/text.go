@@ -1,13 +1,18 @@
 package display
 
 import (
+	"bytes"
 	"fmt"
 	"math"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"k8s.io/apimachinery/pkg/util/duration"
 )
+
+// IsText reports whether data is UTF-8 without a zero byte.
+func IsText(data []byte) bool { return utf8.Valid(data) && bytes.IndexByte(data, 0) < 0 }
 
 // Lines makes a text safe to print, and keeps its inner line breaks.
 func Lines(text string) string {
