@@ -7,20 +7,22 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"unicode/utf8"
 
 	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/display"
 )
 
 // shownText and shownBinary bound the bytes of a body that are shown. The download has all.
 const shownText, shownBinary = 64 << 10, 512
 
+// body is the payload or the result of a job.
 type body struct {
-	*query
 	payload    []byte
 	Text, Kind string
-	Bytes      int
-	Cut        bool
+	// Download is the address of the exact bytes. Only a result has a ContentType.
+	Download, ContentType string
+	Bytes                 int
+	Cut                   bool
 }
 
 func loadBody(ctx context.Context, p *reading, q *query) (any, error) {
@@ -29,12 +31,19 @@ func loadBody(ctx context.Context, p *reading, q *query) (any, error) {
 		return nil, errors.New("the job has ended, and its body is not kept")
 	}
 	b := bodyOf(payload)
-	b.query, b.payload = q, payload
+	b.Download, b.payload = q.Link("body"), payload
+	return b, ifUnknown(err)
+}
+
+func loadResult(ctx context.Context, p *reading, q *query) (any, error) {
+	result, err := p.Result(ctx, q.ID)
+	b := bodyOf(result.Body)
+	b.Download, b.ContentType, b.payload = q.Link("result"), result.ContentType, result.Body
 	return b, ifUnknown(err)
 }
 
 func bodyOf(payload []byte) body {
-	if !utf8.Valid(payload) || bytes.IndexByte(payload, 0) >= 0 {
+	if !display.IsText(payload) {
 		return body{Kind: "Binary", Bytes: len(payload), Text: hex.Dump(payload[:min(len(payload), shownBinary)]), Cut: len(payload) > shownBinary}
 	}
 	b, text := body{Kind: "Text", Bytes: len(payload)}, payload
@@ -47,18 +56,20 @@ func bodyOf(payload []byte) body {
 	return b
 }
 
-// download serves the exact bytes of a body. A browser saves them, and does not run them.
-func (s *server) download(w http.ResponseWriter, r *http.Request) {
-	q, err := parse(r.URL.RawQuery)
-	var value any
-	if err == nil {
-		value, err = s.asking(loadBody)(r.Context(), q)
+// download serves the exact bytes of a body or a result. A browser saves them, and does not run them.
+func (s *server) download(name string, load loader) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		q, err := parse(r.URL.RawQuery)
+		var value any
+		if err == nil {
+			value, err = s.asking(load)(r.Context(), q)
+		}
+		if err != nil {
+			s.refuse(w, http.StatusNotFound, q, err)
+			return
+		}
+		w.Header().Set("Content-Type", "application/octet-stream")
+		w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
+		_, _ = w.Write(value.(body).payload) // the browser is gone, or gets it
 	}
-	if err != nil {
-		s.refuse(w, http.StatusNotFound, q, err)
-		return
-	}
-	w.Header().Set("Content-Type", "application/octet-stream")
-	w.Header().Set("Content-Disposition", `attachment; filename="body"`)
-	_, _ = w.Write(value.(body).payload) // the browser is gone, or gets it
 }

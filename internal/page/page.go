@@ -49,8 +49,10 @@ func Handler(ctx context.Context, where site.Site) http.Handler {
 	routes.Handle("GET /part/list", s.part("list", s.asking(loadList)))
 	routes.Handle("GET /part/job", s.part("job", s.asking(loadJob)))
 	routes.Handle("GET /part/body", s.part("body", s.asking(loadBody)))
+	routes.Handle("GET /part/result", s.part("result", s.asking(loadResult)))
 	routes.Handle("GET /part/confirm", s.part("confirm", s.asking(confirm)))
-	routes.HandleFunc("GET /body", s.download)
+	routes.Handle("GET /body", s.download("body", loadBody))
+	routes.Handle("GET /result", s.download("result", loadResult))
 	routes.HandleFunc("POST /change", s.change)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		header := w.Header()
