@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -28,6 +29,7 @@ import (
 )
 
 // mail notes each run in the file runs. A job with an error dies of it, until the file repaired exists.
+// The field result has its result, in base64.
 func mail(ctx context.Context, j *worker.Job) error {
 	runs, err := os.OpenFile("runs", os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -35,8 +37,14 @@ func mail(ctx context.Context, j *worker.Job) error {
 	}
 	defer runs.Close()
 	fmt.Fprintln(runs, j.ID)
-	var fields struct{ Error, Hold, Retry string }
+	var fields struct {
+		Error, Hold, Retry string
+		Result             []byte
+	}
 	_ = json.Unmarshal(j.Body, &fields)
+	if fields.Result != nil {
+		worker.SetResult(ctx, fields.Result, "text/html")
+	}
 	switch _, err := os.Stat("repaired"); {
 	case fields.Hold != "":
 		<-ctx.Done()
@@ -52,10 +60,18 @@ func mail(ctx context.Context, j *worker.Job) error {
 
 const runMailer = `--run=mailers=TEST_ROLE=mailer exec "$TEST_PROGRAM"`
 
+// keepResults runs a producer that keeps results of up to 100 bytes.
+const keepResults = `--run=producer/jobs=WORKPULL_RESULT_RETENTION=1h WORKPULL_MAX_RESULT_BYTES=100 exec "$TEST_PROGRAM" ` + producerCommandName
+
+// returning returns the flag of a job that has this result.
+func returning(result string) string {
+	return fmt.Sprintf(`-d '{"result":%q}'`, base64.StdEncoding.EncodeToString([]byte(result)))
+}
+
 // startMailers starts local mode, and waits for its producer.
-func startMailers(t testing.TB, producerFields, poolFields string) *plugin {
+func startMailers(t testing.TB, producerFields, poolFields string, flags ...string) *plugin {
 	t.Helper()
-	p := start(t, projectWith(t, producerFields, poolFields), runMailer, "--env=WORKPULL_LOG_LEVEL=error")
+	p := start(t, projectWith(t, producerFields, poolFields), append(flags, runMailer, "--env=WORKPULL_LOG_LEVEL=error")...)
 	p.awaitProducer(0)
 	return p
 }
@@ -211,6 +227,8 @@ func TestBadCommandsNameTheCauseAndChangeNothing(t *testing.T) {
 		"submit jobs -f cut.json":                "nothing was submitted from cut.json",
 		"submit jobs -f - </dev/null":            "nothing was submitted from stdin",
 		"submit jobs -d x --id dead":             "kubectl workpull redrive for a dead job",
+		"result jobs dead":                       "keeps no results; wanted spec.delivery.results",
+		"result jobs ''":                         "the id is empty",
 		"backup jobs /dev/null":                  "not a regular file",
 		"restore jobs twice.csv":                 "not a Workpull backup",
 	} {

@@ -193,6 +193,14 @@ func (c *connection) command(words ...string) string {
 	return line
 }
 
+// jobCommand returns the command line of a command for one job.
+func (c *connection) jobCommand(name string, p *site.Producer, id string) string {
+	if strings.HasPrefix(id, "-") {
+		return c.command(name, p.Name, "--", id)
+	}
+	return c.command(name, p.Name, id)
+}
+
 // shellWord quotes a word for sh, bash and zsh, if it needs that.
 func shellWord(word string) string {
 	const safe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:@,+"

@@ -112,10 +112,10 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		f.text("The whole reason:\n  %s", strings.ReplaceAll(display.Lines(j.Reason), "\n", "\n  "))
 	}
 	switch {
-	case j.State == job.Dead && strings.HasPrefix(id, "-"):
-		f.note("Try again: %s", f.command("redrive", p.Name, "--", id))
+	case j.State == job.Confirmed:
+		f.adviseResult(p, j)
 	case j.State == job.Dead:
-		f.note("Try again: %s", f.command("redrive", p.Name, id))
+		f.note("Try again: %s", f.jobCommand("redrive", p, id))
 	case j.State == job.Waiting && j.Detail == "":
 		f.text("%s has %d waiting and %s.", p.Name, status.Waiting, display.Counted(status.Running, "running job"))
 		f.explainDraining(status.Workers)

@@ -65,7 +65,7 @@ func rootCommand() *cobra.Command {
 		title    string
 		commands []*cobra.Command
 	}{
-		{"Jobs:", []*cobra.Command{submitCommand(), jobsCommand(), explainCommand(), redriveCommand(), cancelCommand()}},
+		{"Jobs:", []*cobra.Command{submitCommand(), resultCommand(), jobsCommand(), explainCommand(), redriveCommand(), cancelCommand()}},
 		{"Producers and pools:", []*cobra.Command{
 			uiCommand(), topCommand(), pauseCommand(), resumeCommand(), retireCommand(), releaseCommand(), backupCommand(), restoreCommand(),
 		}},

@@ -66,7 +66,7 @@ func tabTo(t *testing.T, b *browser.Browser, selector string) {
 // One browser goes through all parts, because its start takes seconds.
 func TestPageInABrowser(t *testing.T) {
 	t.Parallel()
-	p := startMailers(t, "", "worker: {concurrency: 2}, autoscaling: {maxReplicas: 2, targetDrainSeconds: 1, idleTimeoutSeconds: 3600}")
+	p := startMailers(t, "", "worker: {concurrency: 2}, autoscaling: {maxReplicas: 2, targetDrainSeconds: 1, idleTimeoutSeconds: 3600}", keepResults)
 	address, stop := p.ui()
 	b := browser.Start(t)
 
@@ -156,6 +156,22 @@ func TestPageInABrowser(t *testing.T) {
 		b.Click(".job .final")
 		b.Click(".confirm button")
 		b.Await("h1, .job .badge", "^"+regexp.QuoteMeta(id)+"\ndropped$")
+	}
+
+	t.Log("a confirmed job shows its result as text, or why it has none")
+	b.Await("summary", "^Body$")
+	for id, result := range map[string][2]string{
+		"markup": {markup, `^Text \(text/html\), 35 bytes\. Download ` + regexp.QuoteMeta(markup) + "$"},
+		"large":  {strings.Repeat("x", 101), `^Job "large" is confirmed, but .*more than 100 bytes`},
+	} {
+		p.do("submit jobs --id " + id + " " + returning(result[0]))
+		b.Open(address + "job?producer=jobs&id=" + id)
+		b.Click(".result summary")
+		b.Await(".result > div", result[1])
+		if id == "markup" {
+			_, header, saved := fetch(t, http.MethodGet, b.Value(`document.querySelector(".result a").href`).(string))
+			require.Equal(t, []string{markup, "application/octet-stream"}, []string{saved, header.Get("Content-Type")})
+		}
 	}
 
 	t.Log("the page follows a producer that freezes, and says when its own server is gone")

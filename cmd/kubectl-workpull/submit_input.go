@@ -95,7 +95,7 @@ func (f *submitFlags) readOne(data string) (*submit.Spool, error) {
 
 func mediaTypeOf(payload []byte) string {
 	switch text := strings.TrimSpace(string(payload)); {
-	case !utf8.ValidString(text) || strings.Contains(text, "\x00"):
+	case !display.IsText(payload):
 		return "application/octet-stream"
 	case json.Valid(payload) && strings.IndexAny(text, "{[") == 0:
 		return "application/json"

@@ -1,0 +1,94 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/job"
+)
+
+type resultFlags struct {
+	connection
+	wait bool
+}
+
+func resultCommand() *cobra.Command {
+	f := new(resultFlags)
+	command := &cobra.Command{
+		Use:   "result PRODUCER ID",
+		Short: "Print the result of a job",
+		Long: `Write the exact bytes of a confirmed job's result to stdout. A terminal gets
+only text. The Producer needs spec.delivery.results.
+
+The exit status is 1 if the job is unknown, dead, dropped or has not ended, or if
+its result is not kept. It is 0 for a confirmed job that has returned nothing.`,
+		Example: `  kubectl workpull result mails mail-4712 | jq .
+  kubectl workpull result thumbnails photo-7 --wait > photo-7.png`,
+		Args: takes(2, 2),
+	}
+	command.Flags().BoolVar(&f.wait, "wait", false, "wait until the job has ended")
+	complete := func(ctx context.Context, c *connection, arguments []string, begun string) []string {
+		if len(arguments) > 1 {
+			return nil
+		}
+		return jobIDs("")(ctx, c, arguments, begun)
+	}
+	f.bePatient(command)
+	return f.attach(command, complete, f.run)
+}
+
+func (f *resultFlags) run(ctx context.Context, arguments []string) error {
+	id := arguments[1]
+	if id == "" {
+		return errors.New("the id is empty: want the id of a job")
+	}
+	p, err := f.producer(ctx, arguments[0])
+	if err != nil {
+		return err
+	}
+	result, err := f.fetch(ctx, p, id)
+	if refusal, ok := errors.AsType[*client.Refusal](err); ok {
+		f.object(refusedJob{ID: id, Refusal: refusal})
+	}
+	if early, ok := errors.AsType[*client.NotEndedError](err); ok {
+		f.object(early.Job)
+		return fmt.Errorf("%w: add --wait", err)
+	}
+	switch {
+	case err != nil:
+		return err
+	case len(result.Body) == 0:
+		f.object(map[string]any{"id": id})
+		f.note("%s is confirmed without a result.", display.Cell(id, idWidth))
+	case f.json:
+		f.object(map[string]any{"id": id, "contentType": result.ContentType, "base64": result.Body})
+	case !isTerminal(f.out):
+		f.write(f.out, string(result.Body))
+	case display.IsText(result.Body):
+		f.text("%s", result.Body)
+	default:
+		return fmt.Errorf("the result has %s of binary data (%s), which a terminal cannot show: add > FILE",
+			display.Counted(len(result.Body), "byte"), display.Cell(result.ContentType, idWidth))
+	}
+	return nil
+}
+
+func (f *resultFlags) fetch(ctx context.Context, p *site.Producer, id string) (job.Result, error) {
+	if !f.wait {
+		return p.Result(ctx, id)
+	}
+	return p.AwaitResult(ctx, id, func(j job.Info) { f.waiting("Waiting for the job's end. ", fmt.Sprintf("It is %s.", j.State)) })
+}
+
+// adviseResult prints the command for a job's result, if the producer keeps results.
+func (c *connection) adviseResult(p *site.Producer, j job.Info) {
+	if j.Result != "" {
+		c.note("Get its result: %s", c.jobCommand("result", p, j.ID))
+	}
+}
