@@ -24,7 +24,7 @@ import (
 	"github.com/workpull/operator/runtime/producer"
 )
 
-// mostShown is how many warnings and dead jobs of a run are printed for people.
+// mostShown is how many warnings, and how many dead or dropped jobs, of a run are printed for people.
 const mostShown = 10
 
 // freshRecord is how long the same command continues a run that was cut. Later it may be tomorrow's run of the same file.
@@ -51,7 +51,8 @@ a JSON array, or lines of POST /v1/batch. A row of CSV becomes a JSON object of
 strings. If a line cannot be read, nothing is submitted.
 
 The command waits for room in the backlog. After a cut, run it again: it continues
-where it stopped. The exit status is 1 if a job is refused, or with --wait is dead.`,
+where it stopped. The exit status is 1 if a job is refused, or with --wait is not
+done. With -d and --wait, it prints the command that gets the job's result.`,
 		Example: `  kubectl workpull submit mails -d '{"to":"ann"}' --wait
   kubectl workpull submit mails -f mails.csv --id order --id-prefix mail-
   ls photos | kubectl workpull submit thumbnails -f - --format lines`,
@@ -64,7 +65,7 @@ where it stopped. The exit status is 1 if a job is refused, or with --wait is de
 	flags.StringVar(&f.options.ID, "id", "", "with -f, the `column` or field that has each job's id; with -d, the id")
 	flags.StringVar(&f.prefix, "id-prefix", "", "`text` to put before each id")
 	flags.StringVar(&f.timeout, "job-timeout", "", "`duration` after which an attempt fails, such as 30s, unless a batch line has its own")
-	flags.BoolVar(&f.wait, "wait", false, "wait until each job is done or dead")
+	flags.BoolVar(&f.wait, "wait", false, "wait until each job has ended")
 	flags.BoolVar(&f.resume, "continue", false, "continue a run that was cut more than 12 hours ago")
 	flags.BoolVar(&f.restart, "restart", false, "begin at the first job, although an earlier run of these jobs was cut")
 	flags.StringVar(&f.options.Format, "format", "", "`format` of the file: csv, json, batch or lines (default: detected)")
@@ -128,18 +129,13 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 	defer context.AfterFunc(ctx, func() { f.note("Stopping after the current request. Press Ctrl-C again to stop at once.") })()
 	run, began := &submit.Run{Client: &p.Client, Spool: spool, Record: record, Options: f.jobOptions}, time.Now()
 	if err = f.send(ctx, run); err == nil && f.wait && run.Totals.Accepted > 0 {
-		err = f.await(ctx, p, run, began)
+		err = f.await(ctx, p, run, before, began)
 	}
 	f.object(run.Totals)
 	if err := errors.Join(err, record.Close(err != nil)); err != nil {
 		return err
 	}
-	if f.wait {
-		if after, err := p.Status(ctx); err == nil && queueKey(p, after) != queueKey(p, before) {
-			return errors.New("the producer has restarted and its queue is not durable, so jobs that count as done may be lost")
-		}
-	}
-	if run.Totals.Refused+run.Totals.Dead > 0 {
+	if t := run.Totals; t.Refused > 0 || t.Done < t.Ended() {
 		return errReported
 	}
 	return nil
@@ -240,24 +236,4 @@ func (f *submitFlags) summarize(t *submit.Totals, complete bool) {
 	if complete && t.Refused > 0 && t.Accepted > 0 {
 		f.note("Submit only the refused lines again, because the producer forgets the ids of finished jobs.")
 	}
-}
-
-func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.Run, began time.Time) error {
-	t := &run.Totals
-	run.Progress = func() { f.progress(t.Done+t.Dead, t.Accepted, "ended") }
-	run.Died = func(j job.Info) {
-		if f.object(j); t.Dead <= mostShown {
-			f.text("  %s  dead  %s", display.Cell(j.ID, idWidth), display.Cell(j.Reason, reasonWidth))
-		}
-	}
-	if err := run.Wait(ctx); err != nil {
-		return fmt.Errorf("%w; the jobs are still submitted", err)
-	}
-	if t.Dead == 0 {
-		f.text("%d done in %s", t.Done, display.Since(began))
-		return nil
-	}
-	f.text("%d done in %s, %d dead", t.Done, display.Since(began), t.Dead)
-	f.note("See why: %s", f.command("jobs", p.Name, "--by", "reason"))
-	return nil
 }

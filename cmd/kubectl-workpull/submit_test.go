@@ -71,19 +71,24 @@ func TestSubmitThroughAnIntake(t *testing.T) {
 	target, err := url.Parse(p.status.Load().Producers[0].URL)
 	require.NoError(t, err)
 	producer := httputil.NewSingleHostReverseProxy(target)
-	var since, restartAtBatch atomic.Int64
+	var since, canceled atomic.Int64
 	var loseAnswer atomic.Bool
 	intake := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case r.URL.Path == "/v1/status":
-			fmt.Fprintf(w, `{"producer":"jobs","accepting":"yes","queue":"memory","since":"2026-01-01T00:00:0%dZ"}`, since.Load())
+			fmt.Fprintf(w, `{"producer":"jobs","accepting":"yes","queue":"memory","since":"2026-01-01T00:00:0%dZ","canceled":%d}`, since.Load(), canceled.Load())
 		case r.URL.Path == "/v1/jobs":
 			http.Error(w, `{"error":"no lists","wanted":"the admin port"}`, http.StatusForbidden)
 		case r.URL.Path == "/v1/batch" && loseAnswer.Swap(false):
 			producer.ServeHTTP(httptest.NewRecorder(), r)
 			http.Error(w, "<html>", http.StatusBadGateway)
+		case r.URL.Path == "/v1/jobs/lost":
+			since.Add(1)
+			http.Error(w, `{"error":"job not found","wanted":"an id"}`, http.StatusNotFound)
+		case r.URL.Path == "/v1/jobs/forgotten":
+			canceled.Add(1)
+			http.Error(w, `{"error":"job not found","wanted":"an id"}`, http.StatusNotFound)
 		default:
-			since.Add(restartAtBatch.Swap(0))
 			producer.ServeHTTP(w, r)
 		}
 	}))
@@ -95,13 +100,36 @@ func TestSubmitThroughAnIntake(t *testing.T) {
 	require.NotContains(t, report, "made no new job", "the run itself has made the jobs of the lost answer")
 	require.Len(t, p.runs(), 1100)
 
-	restartAtBatch.Store(1)
-	_, report = p.paste(1, "kubectl workpull submit jobs -d x --wait --url "+intake.URL)
-	require.Contains(t, report, "jobs that count as done may be lost")
+	for id, doubt := range map[string]string{"lost": "jobs may be lost", "forgotten": "jobs were canceled meanwhile"} {
+		out, report = p.paste(1, "kubectl workpull submit jobs -d x --wait --id "+id+" --url "+intake.URL)
+		require.Regexp(t, `\n0 done in \w+, 1 unknown\n$`, out)
+		require.Contains(t, report, doubt)
+	}
 	_, report = p.paste(1, "kubectl workpull submit jobs -d x --job-timeout 1m --url "+intake.URL)
 	require.Contains(t, report, "has no time-outs: upgrade it", "the status lacks the setting, as in v0.2.0")
 	_, report = p.paste(1, "kubectl workpull pause jobs --url "+intake.URL)
 	require.Contains(t, report, "leave --url out")
+}
+
+// More than 1,000 jobs are followed by lists, which do not say how a job has ended.
+func TestWaitCountsCanceledJobsAsDropped(t *testing.T) {
+	t.Parallel()
+	p := startMailers(t, "", "replicas: 0")
+	for _, jobs := range []int{1, 1001} {
+		p.write("jobs.jsonl", strings.Repeat(fmt.Sprintf(`{"of":%d}`+"\n", jobs), jobs))
+		wait := p.shell("kubectl workpull submit jobs -f jobs.jsonl --wait --url $URL")
+		out, err := wait.StdoutPipe()
+		require.NoError(t, err)
+		require.NoError(t, wait.Start())
+		lines := bufio.NewReader(out)
+		_, err = lines.ReadString('\n') // the jobs are accepted
+		require.NoError(t, err)
+		p.do("cancel jobs --state waiting --yes")
+		rest, err := io.ReadAll(lines)
+		require.NoError(t, err)
+		require.Regexp(t, fmt.Sprintf(`^(  \S+  dropped\n){%d}0 done in \w+, %d dropped\n$`, min(jobs, mostShown), jobs), string(rest))
+		require.ErrorContains(t, wait.Wait(), "exit status 1")
+	}
 }
 
 func TestOneJobKeepsItsBytes(t *testing.T) {

@@ -25,10 +25,15 @@ type Totals struct {
 	Known   int `json:"known,omitempty"`
 	Earlier int `json:"earlier,omitempty"`
 	Refused int `json:"refused"`
-	// Done and Dead are counted by Wait. A job that is canceled counts as done.
-	Done int `json:"done,omitempty"`
-	Dead int `json:"dead,omitempty"`
+	// Wait counts the rest. The producer has forgotten an unknown job, which may be done, dropped or lost.
+	Done    int `json:"done,omitempty"`
+	Dead    int `json:"dead,omitempty"`
+	Dropped int `json:"dropped,omitempty"`
+	Unknown int `json:"unknown,omitempty"`
 }
+
+// Ended is the number of jobs that Wait has counted.
+func (t *Totals) Ended() int { return t.Done + t.Dead + t.Dropped + t.Unknown }
 
 // Run is the submission of one spool.
 type Run struct {
@@ -37,11 +42,13 @@ type Run struct {
 	Record *Record
 	// Options apply to each job that does not have them.
 	Options job.Options
-	// Answered gets the last answer for each job that is sent. Died gets each dead job in Wait.
-	// Progress is called when Totals has changed.
+	// Answered gets the last answer for each job that is sent. Ended gets each job whose end
+	// Wait has seen. Progress is called when Totals has changed.
 	Answered func(line int, id string, o client.Outcome)
-	Died     func(job.Info)
+	Ended    func(job.Info)
 	Progress func()
+	// Disruptions returns a text that changes whenever the producer may have dropped or lost a job.
+	Disruptions func(context.Context) (string, error)
 
 	Totals Totals
 }

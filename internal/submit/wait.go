@@ -19,14 +19,15 @@ const (
 	// for one job. It is also how long the producer holds each, so that the progress line stays current.
 	listInterval = 2 * time.Second
 	askInterval  = time.Second
+	// mostAsked bounds the requests after one list. A producer's memory has that many finished jobs.
+	mostAsked = 10_000
 )
 
-// Wait returns when every accepted job is done or dead. It follows Send.
-//
-// A producer keeps every unfinished and dead job, and forgets the others. So a job that it does not know is done.
-func (r *Run) Wait(ctx context.Context) error {
+// Wait returns when every accepted job has ended or is unknown. It follows Send. Before is the value of
+// Disruptions before Send.
+func (r *Run) Wait(ctx context.Context, before string) error {
 	open := slices.Clone(r.Record.marks)
-	if err := r.waitByLists(ctx, open); err != nil && !client.Refused(err, http.StatusForbidden) && !errors.Is(err, client.ErrTooOld) {
+	if err := r.waitByLists(ctx, open, before); err != nil && !client.Refused(err, http.StatusForbidden) && !errors.Is(err, client.ErrTooOld) {
 		return err
 	}
 	for j, err := range r.Spool.all() {
@@ -40,21 +41,33 @@ func (r *Run) Wait(ctx context.Context) error {
 	return nil
 }
 
-func (r *Run) unended() int { return r.Totals.Accepted - r.Totals.Done - r.Totals.Dead }
+func (r *Run) unended() int { return r.Totals.Accepted - r.Totals.Ended() }
+
+// count counts a job that has ended.
+func (r *Run) count(j job.Info) {
+	switch j.State {
+	case job.Dead:
+		r.Totals.Dead++
+	case job.Dropped:
+		r.Totals.Dropped++
+	default:
+		r.Totals.Done++
+	}
+	r.Ended(j)
+}
 
 func (r *Run) waitFor(ctx context.Context, id string) error {
 	defer r.Progress()
 	for pause := askInterval / 32; ; pause = min(2*pause, askInterval) {
 		asked := time.Now()
 		switch j, err := r.Client.Await(ctx, id, askInterval); {
-		case client.Refused(err, http.StatusNotFound), err == nil && j.State.Finished():
-			r.Totals.Done++
+		case client.Refused(err, http.StatusNotFound):
+			r.Totals.Unknown++
 			return nil
 		case err != nil:
 			return err
-		case j.State == job.Dead:
-			r.Totals.Dead++
-			r.Died(j)
+		case j.State.Ended():
+			r.count(j)
 			return nil
 		}
 		if err := client.Sleep(ctx, pause-time.Since(asked)); err != nil { // an older producer answers at once
@@ -71,7 +84,7 @@ type place struct {
 }
 
 // waitByLists clears the marks of jobs that have ended, until few are left. An intake has no lists.
-func (r *Run) waitByLists(ctx context.Context, open []byte) error {
+func (r *Run) waitByLists(ctx context.Context, open []byte, before string) error {
 	if r.unended() <= askOneByOne {
 		return nil
 	}
@@ -83,10 +96,24 @@ func (r *Run) waitByLists(ctx context.Context, open []byte) error {
 		places = append(places, place{r.Spool.hash(j.ID), j.index})
 	}
 	slices.SortFunc(places, func(a, b place) int { return cmp.Compare(a.hash, b.hash) })
+	// A job that a list lacks has ended since the previous list began. The text before is from that time or earlier.
+	next := before
+	if r.Totals.Earlier > 0 {
+		before = "" // a job may have been canceled between the runs
+	}
 	for {
-		if err := r.list(ctx, places, open); err != nil || r.unended() <= askOneByOne {
+		listed, err := r.list(ctx, places, open)
+		if err != nil {
 			return err
 		}
+		now, err := r.Disruptions(ctx)
+		if err != nil {
+			return err
+		}
+		if err := r.countUnlisted(ctx, open, listed, now != before); err != nil || r.unended() <= askOneByOne {
+			return err
+		}
+		before, next = next, now
 		if err := client.Sleep(ctx, listInterval); err != nil {
 			return err
 		}
@@ -94,11 +121,11 @@ func (r *Run) waitByLists(ctx context.Context, open []byte) error {
 }
 
 // list lists all jobs once. It does not select by state, because it would miss a job whose state changes meanwhile.
-func (r *Run) list(ctx context.Context, places []place, open []byte) error {
-	listed := make([]bool, len(open))
+func (r *Run) list(ctx context.Context, places []place, open []byte) (listed []bool, _ error) {
+	listed = make([]bool, len(open))
 	for page, err := range r.Client.Pages(ctx, job.Filter{Limit: job.MaxLimit}) {
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for _, j := range page.Jobs {
 			at, ours := slices.BinarySearchFunc(places, r.Spool.hash(j.ID), func(p place, hash uint64) int { return cmp.Compare(p.hash, hash) })
@@ -108,17 +135,40 @@ func (r *Run) list(ctx context.Context, places []place, open []byte) error {
 			i := places[at].index
 			if listed[i] = true; j.State == job.Dead && open[i] == accepted {
 				open[i] = 0
-				r.Totals.Dead++
-				r.Died(j)
+				r.count(j)
 			}
 		}
 	}
-	for i := range open {
-		if open[i] == accepted && !listed[i] {
-			open[i] = 0
-			r.Totals.Done++
+	return listed, nil
+}
+
+// countUnlisted counts the open jobs that a list lacks. They are done, unless there was a disruption.
+// Then it asks for each.
+func (r *Run) countUnlisted(ctx context.Context, open []byte, listed []bool, disrupted bool) error {
+	defer r.Progress()
+	if !disrupted {
+		for i := range open {
+			if open[i] == accepted && !listed[i] {
+				open[i] = 0
+				r.Totals.Done++
+			}
+		}
+		return nil
+	}
+	asked := 0
+	for j, err := range r.Spool.all() {
+		if err != nil {
+			return err
+		}
+		if open[j.index] != accepted || listed[j.index] {
+			continue
+		}
+		open[j.index] = 0
+		if asked++; asked > mostAsked {
+			r.Totals.Unknown++
+		} else if err := r.waitFor(ctx, j.ID); err != nil {
+			return err
 		}
 	}
-	r.Progress()
 	return nil
 }

@@ -1,0 +1,89 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/submit"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/producer"
+)
+
+// await waits for the accepted jobs, and prints how they have ended. Before is the status before they were sent.
+func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.Run, before *producer.Status, began time.Time) error {
+	t := &run.Totals
+	var confirmed job.Info
+	run.Progress = func() { f.progress(t.Ended(), t.Accepted, "ended") }
+	run.Ended = func(j job.Info) {
+		if j.State == job.Confirmed {
+			confirmed = j
+		} else if f.object(j); t.Dead+t.Dropped <= mostShown {
+			reason := ""
+			if j.State == job.Dead {
+				reason = "  " + display.Cell(j.Reason, reasonWidth)
+			}
+			f.text("  %s  %s%s", display.Cell(j.ID, idWidth), j.State, reason)
+		}
+	}
+	run.Disruptions = func(ctx context.Context) (string, error) {
+		status, err := p.Status(ctx)
+		if err != nil {
+			return "", err
+		}
+		return disruptions(status), nil
+	}
+	err, doubt := run.Wait(ctx, disruptions(before)), ""
+	if err == nil && t.Unknown > 0 {
+		doubt, err = settleUnknown(ctx, p, before, t)
+	}
+	if err != nil {
+		return fmt.Errorf("%w; the jobs are still submitted", err)
+	}
+	f.text("%d done in %s%s%s%s", t.Done, display.Since(began), ifAny(t.Dead, "dead"), ifAny(t.Dropped, "dropped"), ifAny(t.Unknown, "unknown"))
+	if t.Unknown > 0 {
+		f.note("error: the end of %s is unknown: %s", display.Counted(t.Unknown, "job"), doubt)
+	}
+	if t.Dead > 0 {
+		f.note("See why: %s", f.command("jobs", p.Name, "--by", "reason"))
+	}
+	if len(f.data) > 0 {
+		f.adviseResult(p, confirmed)
+	}
+	return nil
+}
+
+func disruptions(s *producer.Status) string {
+	return fmt.Sprint(s.Since.UnixNano(), s.Lost, s.Canceled)
+}
+
+// settleUnknown counts the unknown jobs as done, or returns why they may not be. A producer keeps
+// unfinished and dead jobs, and forgets the others.
+func settleUnknown(ctx context.Context, p *site.Producer, before *producer.Status, t *submit.Totals) (doubt string, _ error) {
+	after, err := p.Status(ctx)
+	if err != nil {
+		return "", err
+	}
+	canceled := after.Canceled
+	if after.Since.Equal(before.Since) && canceled >= before.Canceled { // otherwise the counter has restarted
+		canceled -= before.Canceled
+	}
+	switch {
+	case queueKey(p, after) != queueKey(p, before):
+		return "the producer has restarted and its queue is not durable, so jobs may be lost", nil
+	case canceled > uint64(t.Dropped):
+		return "jobs were canceled meanwhile, and the producer no longer knows which", nil
+	}
+	t.Done, t.Unknown = t.Done+t.Unknown, 0
+	return "", nil
+}
+
+// ifAny returns a further count of a summary, unless it is 0.
+func ifAny(jobs int, state string) string {
+	if jobs == 0 {
+		return ""
+	}
+	return fmt.Sprintf(", %d %s", jobs, state)
+}
