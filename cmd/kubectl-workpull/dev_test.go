@@ -16,6 +16,7 @@ import (
 )
 
 func TestPoolRisesFromZeroAndKeepsItsBusyWorker(t *testing.T) {
+	t.Parallel()
 	p := start(t, project(t, "autoscaling: {maxReplicas: 3, targetJobsPerSlot: 1, idleTimeoutSeconds: 1}, worker: {flowControlWindow: 1}"), runWorker)
 	p.workers(0, "")
 	p.submit("a", "b", "c", "d")
@@ -31,6 +32,7 @@ func TestPoolRisesFromZeroAndKeepsItsBusyWorker(t *testing.T) {
 }
 
 func TestFirstDecisionWaitsForTheProducer(t *testing.T) {
+	t.Parallel()
 	p := start(t, project(t, "autoscaling: {minReplicas: 1, maxReplicas: 1}"), runWorker)
 	p.workers(1, dev.Idle)
 	// On a stalled machine, the first answer can be late enough for a warning.
@@ -38,6 +40,7 @@ func TestFirstDecisionWaitsForTheProducer(t *testing.T) {
 }
 
 func TestCtrlCFinishesTheRunningJobAndKeepsTheOthers(t *testing.T) {
+	t.Parallel()
 	dir := project(t, "drain: {timeout: 1h}, worker: {flowControlWindow: 1}")
 	first := start(t, dir, runWorker)
 	first.submit("a", "b", "c")
@@ -60,6 +63,7 @@ func TestCtrlCFinishesTheRunningJobAndKeepsTheOthers(t *testing.T) {
 }
 
 func TestSecondCtrlCLeavesNoProcessAndLosesNoJob(t *testing.T) {
+	t.Parallel()
 	dir := project(t, "drain: {timeout: 1h}")
 	first := start(t, dir, runWorker)
 	first.submit("a")
@@ -74,6 +78,7 @@ func TestSecondCtrlCLeavesNoProcessAndLosesNoJob(t *testing.T) {
 }
 
 func TestKilledProcessesAreRestarted(t *testing.T) {
+	t.Parallel()
 	p := start(t, project(t, "replicas: 1"), runWorker)
 	p.submit("a")
 	producer, workers := p.workers(1, dev.Busy)
@@ -89,6 +94,7 @@ func TestKilledProcessesAreRestarted(t *testing.T) {
 }
 
 func TestProducerIsRestartedDuringTheDrain(t *testing.T) {
+	t.Parallel()
 	p := start(t, project(t, "drain: {timeout: 1h}"), runWorker)
 	p.submit("a")
 	p.awaitLog("| start a\n")
@@ -103,6 +109,7 @@ func TestProducerIsRestartedDuringTheDrain(t *testing.T) {
 }
 
 func TestIntakeListensOnOneAddressOnly(t *testing.T) {
+	t.Parallel()
 	producer, _ := start(t, project(t, "replicas: 0")).workers(0, "")
 	// Linux refuses this while another socket has the port on all addresses.
 	listener, err := net.Listen("tcp", strings.Replace(producer.URL, "http://127.0.0.1", "127.0.0.2", 1))
@@ -114,6 +121,7 @@ func TestIntakeListensOnOneAddressOnly(t *testing.T) {
 }
 
 func TestMembersJoinTheProducerAndItsSuccessor(t *testing.T) {
+	t.Parallel()
 	p := start(t, project(t, "worker: {membership: Member}"), runWorker, "--env=HOME="+t.TempDir())
 	p.submit("a")
 	p.finish("a")
@@ -131,6 +139,7 @@ func TestMembersJoinTheProducerAndItsSuccessor(t *testing.T) {
 }
 
 func TestOneWorkerTriesABrokenCommandUntilItWorks(t *testing.T) {
+	t.Parallel()
 	p := start(t, project(t, "replicas: 2"), `--run=mailers=[ -e fixed ] || exit 3; TEST_ROLE=worker "$TEST_PROGRAM"`)
 	p.awaitLog("Restarting mailers-0")
 	require.Contains(t, p.log(), "mailers-0 ended (exit status 3)")
@@ -140,18 +149,21 @@ func TestOneWorkerTriesABrokenCommandUntilItWorks(t *testing.T) {
 }
 
 func TestWorkerIsKilledAtItsStartupDeadline(t *testing.T) {
+	t.Parallel()
 	p := start(t, project(t, "startupDeadlineSeconds: 1"), "--run=mailers=sleep 1000")
 	p.awaitLog("not ready within its startup deadline of 1s")
 	p.awaitLog("Restarting mailers-0")
 }
 
 func TestSuspendedPoolSaysWhy(t *testing.T) {
+	t.Parallel()
 	p := start(t, project(t, "suspend: true, replicas: 2"))
 	p.workers(0, "")
 	await.True(t, "the reason", func() bool { return strings.Contains(p.status.Load().Pools[0].Message, "suspended") })
 }
 
 func TestIgnoredPoolExplainsAnUnknownName(t *testing.T) {
+	t.Parallel()
 	dir := project(t, "replicas: 1")
 	text, err := os.ReadFile(dir + "/all.yaml")
 	require.NoError(t, err)
@@ -164,6 +176,7 @@ func TestIgnoredPoolExplainsAnUnknownName(t *testing.T) {
 }
 
 func TestMistakesAreNamed(t *testing.T) {
+	t.Parallel()
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer taken.Close()

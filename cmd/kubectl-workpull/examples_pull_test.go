@@ -19,6 +19,7 @@ import (
 
 // The real agent needs a minute to end an attempt, so a server stands in for it.
 func TestPullExampleStopsAJobWhoseAttemptIsOver(t *testing.T) {
+	t.Parallel()
 	var asked, heartbeats atomic.Int32
 	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.Method + " " + r.RequestURI {

@@ -16,6 +16,7 @@ import (
 )
 
 func TestShellExampleReachesFourStatesByItsExitCode(t *testing.T) {
+	t.Parallel()
 	dir := copyExample(t, "shell", "1h")
 	// An hour's pause keeps the delayed jobs delayed.
 	file := filepath.Join(dir, "workpull.yaml")
@@ -53,6 +54,7 @@ func TestShellExampleReachesFourStatesByItsExitCode(t *testing.T) {
 }
 
 func TestShellExampleTreatsJobsAsText(t *testing.T) {
+	t.Parallel()
 	dir := copyExample(t, "shell", "1h")
 	// The job "twice" has run before.
 	book, entries := filepath.Join(dir, "-guests"), "twice: Hello, Ann!\n"
@@ -74,6 +76,7 @@ func TestShellExampleTreatsJobsAsText(t *testing.T) {
 }
 
 func TestShellExampleFinishesItsJobAfterCtrlC(t *testing.T) {
+	t.Parallel()
 	p := start(t, copyExample(t, "shell", "1h"))
 	p.submitWith("a", "Ann", map[string]string{"Workpull-Header-Seconds": "1"})
 	p.awaitLog("| job a attempt 1 started\n")
@@ -84,6 +87,7 @@ func TestShellExampleFinishesItsJobAfterCtrlC(t *testing.T) {
 
 // Local mode gives a cancelled job only seconds, so this test sends the signal itself.
 func TestShellExampleStopsOnSIGTERM(t *testing.T) {
+	t.Parallel()
 	script := exec.CommandContext(t.Context(), "../../examples/shell/worker.sh")
 	script.Env = append(os.Environ(), "WORKPULL_JOB_ID=a", "WORKPULL_JOB_ATTEMPT=1", "WORKPULL_JOB_HEADER_SECONDS=86400")
 	script.Stdin, script.SysProcAttr = strings.NewReader("Ann"), &syscall.SysProcAttr{Setpgid: true}

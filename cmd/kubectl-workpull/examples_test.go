@@ -20,6 +20,7 @@ import (
 )
 
 func TestExamplesGreet(t *testing.T) {
+	t.Parallel()
 	eachExample(t, func(t *testing.T, p *plugin) {
 		p.submitJSON("grüße", `{"name":"Zoë"}`)
 		p.awaitJob("grüße", "confirmed")
@@ -29,6 +30,7 @@ func TestExamplesGreet(t *testing.T) {
 }
 
 func TestExamplesMakeAnInvalidJobDeadAtOnce(t *testing.T) {
+	t.Parallel()
 	eachExample(t, func(t *testing.T, p *plugin) {
 		for i, c := range []struct{ body, reason string }{
 			{`Ann`, "the body is not JSON"},
@@ -47,6 +49,7 @@ func TestExamplesMakeAnInvalidJobDeadAtOnce(t *testing.T) {
 }
 
 func TestExamplesRunAJobAgainAfterTheirProcessIsKilled(t *testing.T) {
+	t.Parallel()
 	eachExample(t, func(t *testing.T, p *plugin) {
 		// On a stalled machine, a job can end before the kill. Then a longer job follows.
 		for seconds := 1; ; seconds *= 2 {
@@ -63,6 +66,7 @@ func TestExamplesRunAJobAgainAfterTheirProcessIsKilled(t *testing.T) {
 }
 
 func TestExamplesFinishTheirJobAfterCtrlC(t *testing.T) {
+	t.Parallel()
 	eachExample(t, func(t *testing.T, p *plugin) {
 		p.submitJSON("a", `{"name":"Ann","seconds":2}`)
 		p.awaitLog("| job a attempt 1 started\n")
@@ -82,6 +86,7 @@ func eachExample(t *testing.T, check func(*testing.T, *plugin)) {
 		{"pull", "python3", "worker.py"},
 	} {
 		t.Run(example.folder, func(t *testing.T) {
+			t.Parallel()
 			_, err := exec.LookPath(example.interpreter)
 			require.NoError(t, err, "install %s to test examples/%s", example.interpreter, example.folder)
 			// With this timeout, a stalled machine cannot end a drain.

@@ -13,6 +13,7 @@ import (
 
 // A job has a process group of its own, which a kill of its agent's group does not reach.
 func TestJobOfAnExecHandlerEndsWithItsAgent(t *testing.T) {
+	t.Parallel()
 	p := start(t, project(t, "replicas: 1, drain: {timeout: 1h}, worker: {handler: {exec: {command: [/only/in/the/image, --flag]}}}"),
 		`--run=mailers=cat; sleep 100000 & echo "child $! with $# arguments" >&2; wait`)
 	p.submitJSON("a", "")
@@ -23,6 +24,7 @@ func TestJobOfAnExecHandlerEndsWithItsAgent(t *testing.T) {
 }
 
 func TestExecCommandIsExpandedAsInAPod(t *testing.T) {
+	t.Parallel()
 	p := start(t, project(t, `replicas: 1, worker: {handler: {exec: {command: [sh, -c, 'echo "$0 $(cat)" >&2', '$(WORKPULL_POOL)']}}}`))
 	p.submitJSON("a", "body")
 	p.awaitLog("| mailers body\n")
@@ -30,6 +32,7 @@ func TestExecCommandIsExpandedAsInAPod(t *testing.T) {
 
 // Each job has one attempt here. The loop exits after each job, while its agent offers the next.
 func TestExitOfAPullLoopCostsOtherJobsNoAttempt(t *testing.T) {
+	t.Parallel()
 	dir := project(t, "replicas: 1, worker: {handler: {pull: {}}}")
 	manifest, err := os.ReadFile(filepath.Join(dir, "all.yaml"))
 	require.NoError(t, err)
