@@ -1,8 +1,11 @@
 package v1alpha1
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
 
-// Delivery configures how jobs are retried and deduplicated.
+// Delivery configures how jobs are retried and deduplicated, and whether their results are kept.
 type Delivery struct {
 	// Maximum number of attempts of a job. An attempt counts if the worker rejects the job, or dies while it runs
 	// the job. After the last attempt the job is a dead letter: it is kept, and not retried. A job that crashes
@@ -24,6 +27,12 @@ type Delivery struct {
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('168h')",message="jobTimeout must be a duration between 1s and 168h, such as 30s or 2h"
 	JobTimeout *metav1.Duration `json:"jobTimeout,omitempty"`
+
+	// Keeps the result of each confirmed job, for `GET /v1/jobs/{id}/result`. Write `results: {}` for the defaults.
+	// Without this field, no results are kept. A change replaces the producer's pods, so a memory or ephemeral queue
+	// loses its jobs and results. Producers and workers of v0.2.0 and earlier ignore it.
+	// +optional
+	Results *Results `json:"results,omitempty"`
 
 	// How long the producer remembers a finished job, such as `5m` or `24h`, also across restarts. If a client
 	// submits the same id within this time, the job does not run again. It does not apply to queue.memory, which
@@ -48,6 +57,24 @@ type Delivery struct {
 	// +optional
 	// +kubebuilder:default={}
 	QueueRetry QueueRetry `json:"queueRetry,omitzero"`
+}
+
+// Results configures how long the results of jobs are kept, and how large they may be.
+type Results struct {
+	// How long a result is kept after its job is confirmed, such as `1h`. The job's id is remembered at least as
+	// long, so a job with that id does not run again. queue.memory keeps only the latest 64 MiB of results.
+	// +optional
+	// +kubebuilder:default="1h"
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('168h')",message="results.retention must be a duration between 1s and 168h, such as 1h or 24h"
+	Retention metav1.Duration `json:"retention,omitzero"`
+
+	// Maximum size of a result, such as `256Ki` or `1Mi`. A larger result is not kept, and its job is still confirmed.
+	// +optional
+	// +kubebuilder:default="256Ki"
+	// +kubebuilder:validation:XValidation:rule="string(self).matches('^[0-9]+$|[0-9][kKM]i?$') && quantity(string(self)).compareTo(quantity('1')) >= 0 && quantity(string(self)).compareTo(quantity('8Mi')) <= 0",message="results.maxBytes must be between 1 and 8Mi, in bytes or with the unit Ki or Mi, such as 256Ki"
+	MaxBytes *resource.Quantity `json:"maxBytes,omitempty"`
 }
 
 // Backoff is a delay that doubles from Initial up to Max.

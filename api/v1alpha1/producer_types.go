@@ -26,7 +26,7 @@ type ProducerSpec struct {
 	// +kubebuilder:default={}
 	Intake Intake `json:"intake,omitzero"`
 
-	// How jobs are retried and deduplicated.
+	// How jobs are retried and deduplicated, and whether their results are kept.
 	// +optional
 	// +kubebuilder:default={}
 	Delivery Delivery `json:"delivery,omitzero"`

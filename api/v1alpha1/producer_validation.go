@@ -115,11 +115,25 @@ func (d *Delivery) validate(path *field.Path) field.ErrorList {
 	if d.JobTimeout != nil {
 		errs = append(errs, within(path.Child("jobTimeout"), d.JobTimeout.Duration, time.Second, 168*time.Hour, "1s and 168h")...)
 	}
+	if d.Results != nil {
+		errs = append(errs, d.Results.validate(path.Child("results"))...)
+	}
 	errs = append(errs, within(path.Child("deduplicationWindow"), d.DeduplicationWindow.Duration, 0, 168*time.Hour, "0s and 168h")...)
 	errs = append(errs, within(path.Child("retryInterval"), d.RetryInterval.Duration, 10*time.Millisecond, time.Minute, "10ms and 1m")...)
 	retry := path.Child("queueRetry")
 	errs = append(errs, between(retry.Child("attempts"), d.QueueRetry.Attempts, 1, 100)...)
 	return append(errs, within(retry.Child("backoff"), d.QueueRetry.Backoff.Duration, time.Millisecond, time.Minute, "1ms and 1m")...)
+}
+
+func (r *Results) validate(path *field.Path) field.ErrorList {
+	errs := within(path.Child("retention"), r.Retention.Duration, time.Second, 168*time.Hour, "1s and 168h")
+	size := r.MaxBytes
+	// 4096m is 4.096 bytes, and was meant as another unit. 0.1Mi is rounded up.
+	fraction := size.Format != resource.BinarySI && size.CmpInt64(size.Value()) != 0
+	if size.CmpInt64(1) < 0 || size.CmpInt64(8<<20) > 0 || fraction {
+		errs = append(errs, field.Invalid(path.Child("maxBytes"), size.String(), "must be between 1 and 8Mi, in bytes or with the unit Ki or Mi, such as 256Ki"))
+	}
+	return errs
 }
 
 // within refuses a duration outside the bounds. words states them for the message.

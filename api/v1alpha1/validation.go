@@ -8,6 +8,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
@@ -32,6 +33,8 @@ const (
 	DefaultBackoffInitial                = time.Second
 	DefaultBackoffMax                    = time.Minute
 	DefaultDeduplicationWindow           = 5 * time.Minute
+	DefaultResultRetention               = time.Hour
+	DefaultMaxResultBytes                = 256 << 10
 	DefaultQueueAttempts           int32 = 3
 	DefaultQueueBackoff                  = 100 * time.Millisecond
 	DefaultConcurrency             int32 = 1
@@ -68,6 +71,10 @@ func (p *Producer) SetDefaults() {
 	fill(&delivery.RetryInterval.Duration, DefaultRetryInterval)
 	fill(&delivery.QueueRetry.Attempts, DefaultQueueAttempts)
 	fill(&delivery.QueueRetry.Backoff.Duration, DefaultQueueBackoff)
+	if results := delivery.Results; results != nil {
+		fill(&results.Retention.Duration, DefaultResultRetention)
+		fillPointer(&results.MaxBytes, *resource.NewQuantity(DefaultMaxResultBytes, resource.BinarySI))
+	}
 	if embedded := spec.Queue.Embedded; embedded != nil && embedded.PersistentVolumeClaimRetentionPolicy != nil {
 		fill(&embedded.PersistentVolumeClaimRetentionPolicy.WhenDeleted, appsv1.RetainPersistentVolumeClaimRetentionPolicyType)
 	}

@@ -151,6 +151,8 @@ var envFields = map[string]string{
 	podenv.Backoff:             "spec.delivery.backoff.initial",
 	podenv.BackoffMax:          "spec.delivery.backoff.max",
 	podenv.JobTimeout:          "spec.delivery.jobTimeout",
+	podenv.ResultRetention:     "spec.delivery.results.retention",
+	podenv.MaxResultBytes:      "spec.delivery.results.maxBytes",
 	podenv.DeduplicationWindow: "spec.delivery.deduplicationWindow",
 	podenv.QueueAttempts:       "spec.delivery.queueRetry.attempts",
 	podenv.QueueBackoff:        "spec.delivery.queueRetry.backoff",

@@ -21,6 +21,12 @@ func TestChangesThatReplaceThePods(t *testing.T) {
 			edit(p.Spec.Template)
 		}
 	}
+	results := func(size string) func(*v1alpha1.Producer) {
+		return func(p *v1alpha1.Producer) {
+			p.Spec.Delivery.Results = &v1alpha1.Results{MaxBytes: new(resource.MustParse(size))}
+			p.SetDefaults()
+		}
+	}
 	none := func(*v1alpha1.Producer) {}
 	for name, c := range map[string]struct {
 		before, change func(*v1alpha1.Producer)
@@ -41,10 +47,13 @@ func TestChangesThatReplaceThePods(t *testing.T) {
 			"spec.delivery.backoff.initial", "spec.delivery.backoff.max", "spec.delivery.deduplicationWindow", "spec.delivery.maxAttempts",
 			"spec.delivery.queueRetry.attempts", "spec.delivery.queueRetry.backoff", "spec.delivery.retryInterval",
 		}},
-		"a first standby":  {inPostgres(1), inPostgres(2), []string{"spec.replicas"}},
-		"another standby":  {inPostgres(2), inPostgres(3), nil},
-		"no standby":       {inPostgres(2), inPostgres(1), []string{"spec.replicas"}},
-		"another database": {inPostgres(1), func(p *v1alpha1.Producer) { p.Spec.Queue.Postgres.URLSecretKeyRef.Key = "other" }, []string{"spec.queue.postgres.urlSecretKeyRef"}},
+		"no more results": {results("256Ki"), func(p *v1alpha1.Producer) { p.Spec.Delivery.Results = nil },
+			[]string{"spec.delivery.results.maxBytes", "spec.delivery.results.retention"}},
+		"the same size of results": {results("1Mi"), results("1048576"), nil},
+		"a first standby":          {inPostgres(1), inPostgres(2), []string{"spec.replicas"}},
+		"another standby":          {inPostgres(2), inPostgres(3), nil},
+		"no standby":               {inPostgres(2), inPostgres(1), []string{"spec.replicas"}},
+		"another database":         {inPostgres(1), func(p *v1alpha1.Producer) { p.Spec.Queue.Postgres.URLSecretKeyRef.Key = "other" }, []string{"spec.queue.postgres.urlSecretKeyRef"}},
 		"a larger volume": {onVolume(), onVolume(func(c *v1alpha1.VolumeClaimTemplate) {
 			c.Spec.Resources.Requests.Storage = resource.MustParse("20Gi")
 		}), nil},

@@ -194,6 +194,12 @@ func deliveryEnv(d *v1alpha1.Delivery) []corev1.EnvVar {
 	if d.JobTimeout != nil {
 		env = append(env, durationEnv(podenv.JobTimeout, d.JobTimeout.Duration))
 	}
+	if r := d.Results; r != nil {
+		env = append(env,
+			durationEnv(podenv.ResultRetention, r.Retention.Duration),
+			corev1.EnvVar{Name: podenv.MaxResultBytes, Value: strconv.FormatInt(r.MaxBytes.Value(), 10)},
+		)
+	}
 	return env
 }
 

@@ -83,7 +83,8 @@ spec:
                     maxProperties: 0
                     minProperties: 1
                 default: {}
-                description: How jobs are retried and deduplicated.
+                description: How jobs are retried and deduplicated, and whether their
+                  results are kept.
                 properties:
                   backoff:
                     anyOf:
@@ -238,6 +239,70 @@ spec:
                           rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
                             && duration(self) >= duration('1ms') && duration(self)
                             <= duration('1m')
+                    type: object
+                  results:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as results: {retention: 1h, maxBytes: 256Ki}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
+                    description: 'Keeps the result of each confirmed job, for `GET
+                      /v1/jobs/{id}/result`. Write `results: {}` for the defaults.
+                      Without this field, no results are kept. A change replaces the
+                      producer''s pods, so a memory or ephemeral queue loses its jobs
+                      and results. Producers and workers of v0.2.0 and earlier ignore
+                      it.'
+                    nullable: true
+                    properties:
+                      maxBytes:
+                        anyOf:
+                        - type: integer
+                        - type: string
+                        default: 256Ki
+                        description: Maximum size of a result, such as `256Ki` or
+                          `1Mi`. A larger result is not kept, and its job is still
+                          confirmed.
+                        oneOf:
+                        - enum:
+                          - a quantity such as 256Ki
+                        - maxItems: 0
+                          maxProperties: 0
+                          minItems: 1
+                          minProperties: 1
+                          multipleOf: 1
+                          not:
+                            enum:
+                            - true
+                            - false
+                        pattern: (a quantity such as 256Ki){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                        x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                        - message: results.maxBytes must be between 1 and 8Mi, in
+                            bytes or with the unit Ki or Mi, such as 256Ki
+                          rule: string(self).matches('^[0-9]+$|[0-9][kKM]i?$') &&
+                            quantity(string(self)).compareTo(quantity('1')) >= 0 &&
+                            quantity(string(self)).compareTo(quantity('8Mi')) <= 0
+                      retention:
+                        anyOf:
+                        - enum:
+                          - a duration with the unit ms, s, m or h, such as 1h
+                        - not:
+                            maxLength: 0
+                            minLength: 1
+                        default: 1h
+                        description: How long a result is kept after its job is confirmed,
+                          such as `1h`. The job's id is remembered at least as long,
+                          so a job with that id does not run again. queue.memory keeps
+                          only the latest 64 MiB of results.
+                        maxLength: 20
+                        type: string
+                        x-kubernetes-validations:
+                        - message: results.retention must be a duration between 1s
+                            and 168h, such as 1h or 24h
+                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                            && duration(self) >= duration('1s') && duration(self)
+                            <= duration('168h')
                     type: object
                   retryInterval:
                     anyOf:
