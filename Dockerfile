@@ -2,7 +2,7 @@
 #
 #   docker build --target operator -t workpull/operator:dev .
 #
-# Targets: operator, workpull, example-hello, example-thumbnailer, example-sink.
+# Targets: operator, workpull, example-hello, example-thumbnailer.
 # Each is one static binary, CA certificates, /tmp and a user without rights.
 ARG GO_VERSION=1.26
 
@@ -19,8 +19,7 @@ RUN mkdir -p /root-fs/etc /root-fs/tmp /out \
 RUN go build -trimpath -tags grpcnotrace -ldflags "-s -w" -o /out/operator ./cmd/operator \
  && go build -trimpath -tags grpcnotrace -ldflags "-s -w" -o /out/workpull ./cmd/workpull \
  && go build -trimpath -tags grpcnotrace -ldflags "-s -w" -o /out/example-hello ./examples/hello \
- && go build -trimpath -tags grpcnotrace -ldflags "-s -w" -o /out/example-thumbnailer ./examples/thumbnailer \
- && go build -trimpath -tags grpcnotrace -ldflags "-s -w" -o /out/example-sink ./examples/thumbnailer/sink
+ && go build -trimpath -tags grpcnotrace -ldflags "-s -w" -o /out/example-thumbnailer ./examples/thumbnailer
 
 FROM scratch AS base
 COPY --from=build /root-fs/ /
@@ -42,7 +41,3 @@ ENTRYPOINT ["/example-hello"]
 FROM base AS example-thumbnailer
 COPY --from=build /out/example-thumbnailer /example-thumbnailer
 ENTRYPOINT ["/example-thumbnailer"]
-
-FROM base AS example-sink
-COPY --from=build /out/example-sink /example-sink
-ENTRYPOINT ["/example-sink"]

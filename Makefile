@@ -473,7 +473,8 @@ e2e-up: $(HELM) $(KUSTOMIZE) postgres-setup languages-setup e2e-images
 .PHONY: e2e-images
 e2e-images: e2e-python-image e2e-shell-image
 	$(MAKE) images IMAGES='$(filter-out example-%,$(IMAGES)) e2e-worker:./test/e2e/worker'
-	$(MAKE) images IMAGES=e2e-no-registry:./examples/thumbnailer/sink IMAGE_PREFIX=workpull
+	cd tools && go run ./mkimage --ref "workpull/e2e-no-registry:$(IMAGE_TAG)" \
+	  --out "$(CURDIR)/build/images/e2e-no-registry.tar" "$(CURDIR)/build/images/bin/workpull"
 	cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/e2e-root:$(IMAGE_TAG)" --user 0 \
 	  --out "$(CURDIR)/build/images/e2e-root.tar" "$(CURDIR)/build/images/bin/e2e-worker"
 
@@ -518,8 +519,7 @@ IMAGES := \
   operator:./cmd/operator \
   workpull:./cmd/workpull \
   example-hello:./examples/hello \
-  example-thumbnailer:./examples/thumbnailer \
-  example-sink:./examples/thumbnailer/sink
+  example-thumbnailer:./examples/thumbnailer
 
 .PHONY: images
 images: ## Build the images as archives into build/images (no daemon needed)

@@ -4,8 +4,10 @@ metadata:
   name: thumbnails
 spec:
   queue:
-    # In memory only: a restart of the producer loses all unconfirmed jobs.
+    # In memory only: a restart of the producer loses all unconfirmed jobs and all results.
     memory: {}
   intake:
     maxPending: 10000
     maxJobBytes: 4194304
+  delivery:
+    results: {retention: 1h, maxBytes: 256Ki} # clients fetch the thumbnails from the intake

@@ -16,10 +16,6 @@ spec:
       containers:
         - name: worker
           image: workpull/example-thumbnailer:v0.2.0
-          env:
-            # Where results go: examples/thumbnailer/manifests/sink.yaml.
-            - name: SINK_URL
-              value: http://thumbnail-sink
           resources:
             requests:
               cpu: 50m

@@ -2,11 +2,7 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"image"
-	"io"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,52 +15,39 @@ import (
 	"github.com/workpull/operator/runtime/worker"
 )
 
-func TestResultGoesToTheSink(t *testing.T) {
-	var path, attempt string
-	var body []byte
-	sink := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		path, attempt = r.URL.EscapedPath(), r.Header.Get("Attempt")
-		body, _ = io.ReadAll(r.Body)
-		if r.URL.Path == "/results/refused" {
-			w.WriteHeader(http.StatusInsufficientStorage)
-		}
-	}))
-	defer sink.Close()
+func TestTheThumbnailIsTheResult(t *testing.T) {
 	thumbnailer, err := configure(func(name string) string {
-		return map[string]string{"SINK_URL": sink.URL, "MIN_JOB_DURATION": "20ms"}[name]
+		return map[string]string{"MIN_JOB_DURATION": "20ms"}[name]
 	})
 	require.NoError(t, err)
 	file, err := os.ReadFile(filepath.Join(goroot(t), "src/image/testdata/video-001.png"))
 	require.NoError(t, err)
 
 	begun := time.Now()
-	job := &worker.Job{ID: "a/b 1", Attempt: 2, Body: file, Header: map[string]string{"width": "30"}}
-	require.NoError(t, thumbnailer.do(context.Background(), job))
+	ctx, result := worker.RecordResult(t.Context(), 256<<10)
+	job := &worker.Job{Body: file, Header: map[string]string{"width": "30"}}
+	require.NoError(t, thumbnailer.do(ctx, job))
 	require.GreaterOrEqual(t, time.Since(begun), 20*time.Millisecond)
-	require.Equal(t, "/results/a%2Fb%201", path)
-	require.Equal(t, "2", attempt)
-	picture, _, err := image.Decode(bytes.NewReader(body))
+	small := result()
+	require.Equal(t, "image/png", small.ContentType)
+	picture, _, err := image.Decode(bytes.NewReader(small.Body))
 	require.NoError(t, err)
 	require.Equal(t, 30, picture.Bounds().Dx())
 
 	begun, job.Header["min-duration"] = time.Now(), "100ms"
-	require.NoError(t, thumbnailer.do(context.Background(), job))
+	require.NoError(t, thumbnailer.do(t.Context(), job))
 	require.GreaterOrEqual(t, time.Since(begun), 100*time.Millisecond)
 
-	job.ID = "refused"
-	require.ErrorContains(t, thumbnailer.do(context.Background(), job), "the sink returned 507")
 	job.Header["width"] = "0"
-	require.ErrorContains(t, thumbnailer.do(context.Background(), job), `header width is "0"`)
+	require.ErrorContains(t, thumbnailer.do(t.Context(), job), `header width is "0"`)
 	job.Header["min-duration"] = "long"
-	require.ErrorContains(t, thumbnailer.do(context.Background(), job), `header min-duration is "long"`)
+	require.ErrorContains(t, thumbnailer.do(t.Context(), job), `header min-duration is "long"`)
 }
 
 func TestConfigureRefuses(t *testing.T) {
 	for want, set := range map[string]map[string]string{
-		`SINK_URL is "": want a URL`:                              {},
-		`SINK_URL is "ftp://x": want a URL`:                       {"SINK_URL": "ftp://x"},
-		`THUMBNAIL_WIDTH is "5000": want a number`:                {"SINK_URL": "http://x", "THUMBNAIL_WIDTH": "5000"},
-		`MIN_JOB_DURATION is "soon": want a duration such as 200`: {"SINK_URL": "http://x", "MIN_JOB_DURATION": "soon"},
+		`THUMBNAIL_WIDTH is "5000": want a number`:                {"THUMBNAIL_WIDTH": "5000"},
+		`MIN_JOB_DURATION is "soon": want a duration such as 200`: {"MIN_JOB_DURATION": "soon"},
 	} {
 		_, err := configure(func(name string) string { return set[name] })
 		require.ErrorContains(t, err, want)

@@ -87,10 +87,7 @@ func (m *machine) connectTo(config *rest.Config) (*cluster, error) {
 
 // services goes through the API server's proxy, which needs no port of this machine and survives the end of a pod.
 func (c *cluster) services() services {
-	proxy := func(service string) string {
-		return fmt.Sprintf("%s/api/v1/namespaces/%s/services/http:%s:80/proxy", c.server, demoNamespace, service)
-	}
-	return services{client: c.http, producer: proxy(producerName), sink: proxy(sinkName)}
+	return services{client: c.http, producer: fmt.Sprintf("%s/api/v1/namespaces/%s/services/http:%s:80/proxy", c.server, demoNamespace, producerName)}
 }
 
 func (c *cluster) pool(ctx context.Context) (pool, error) {

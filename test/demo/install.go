@@ -32,7 +32,6 @@ const (
 	operatorName    = "workpull-operator"
 	producerName    = "thumbnails"
 	poolName        = "thumbnailer"
-	sinkName        = "thumbnail-sink"
 
 	// demoLabel marks the demo's objects. Others are never changed or deleted.
 	demoLabel = "workpull.dev/demo"
@@ -210,11 +209,10 @@ func unknownKind(err error) bool { return meta.IsNoMatchError(err) || apierrors.
 
 // deployed returns what is still missing, or "".
 func (c *cluster) deployed(ctx context.Context) (string, error) {
-	for _, key := range []client.ObjectKey{{Namespace: systemNamespace, Name: operatorName}, {Namespace: demoNamespace, Name: sinkName}} {
-		var d appsv1.Deployment
-		if err := c.objects.Get(ctx, key, &d); err != nil || !rolledOut(&d) {
-			return fmt.Sprintf("Deployment %s is not ready (can the nodes pull the images in %s?)", key, c.prefix), err
-		}
+	key := client.ObjectKey{Namespace: systemNamespace, Name: operatorName}
+	var operator appsv1.Deployment
+	if err := c.objects.Get(ctx, key, &operator); err != nil || !rolledOut(&operator) {
+		return fmt.Sprintf("Deployment %s is not ready (can the nodes pull the images in %s?)", key, c.prefix), err
 	}
 	var producer v1alpha1.Producer
 	var pool v1alpha1.WorkerPool

@@ -9,7 +9,7 @@ import (
 )
 
 // images are the names of the images that the demo needs in a cluster.
-var images = []string{"operator", "workpull", "example-thumbnailer", "example-sink"}
+var images = []string{"operator", "workpull", "example-thumbnailer"}
 
 // clusterTool is the program of test/cluster, relative to the root of the repository.
 const clusterTool = "build/bin/cluster"

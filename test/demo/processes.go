@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -25,23 +24,23 @@ const (
 	// stopTimeout is longer than the example's drain timeout.
 	stopTimeout = time.Minute
 
-	sinkTitle, pluginTitle = "the sink", "kubectl workpull dev"
+	pluginTitle = "kubectl workpull dev"
 )
 
 // processes runs the example with `kubectl workpull dev`.
 type processes struct {
 	*machine
-	dataDir      string
-	sink, plugin *process.Group // nil before their start
-	status       atomic.Pointer[dev.Status]
+	dataDir string
+	plugin  *process.Group // nil before its start
+	status  atomic.Pointer[dev.Status]
 }
 
 func (m *machine) buildPrograms(ctx context.Context) error {
 	return m.step(ctx, "build the plug-in and the example", m.command(ctx, ".", "go", "build", "-tags=pebblegozstd", "-ldflags=-s -w", "-o", programs,
-		"./cmd/kubectl-workpull", "./examples/thumbnailer", "./examples/thumbnailer/sink"))
+		"./cmd/kubectl-workpull", "./examples/thumbnailer"))
 }
 
-// startProcesses starts the sink and the plug-in, and waits for the producer.
+// startProcesses starts the plug-in, and waits for the producer.
 func (m *machine) startProcesses(ctx context.Context) (_ *demo, err error) {
 	p := &processes{machine: m}
 	if p.dataDir, err = os.MkdirTemp("", "workpull-demo-"); err != nil {
@@ -49,75 +48,48 @@ func (m *machine) startProcesses(ctx context.Context) (_ *demo, err error) {
 	}
 	d := &demo{machine: m, platform: p}
 	d.services.client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: senders}}
-	if d.services.sink, err = p.startSink(ctx); err == nil {
-		d.services.producer, err = p.startPlugin(ctx, d.services.sink)
-	}
-	if err != nil {
+	if d.services.producer, err = p.startPlugin(ctx); err != nil {
 		return nil, errors.Join(err, p.close())
 	}
 	d.page = p.status.Load().Page
 	return d, nil
 }
 
-func (p *processes) startSink(ctx context.Context) (url string, err error) {
-	var line atomic.Pointer[string]
-	p.sink, err = startProgram(ctx, sinkTitle, []string{p.path(programs + "sink"), "-listen", "127.0.0.1:0"},
-		func(text string) { line.Store(&text) },
-		func() (ready bool) {
-			if text := line.Load(); text != nil {
-				_, url, ready = strings.Cut(*text, "listening on ")
-			}
-			return ready
-		})
-	return "http://" + url, err
-}
-
-func (p *processes) startPlugin(ctx context.Context, sink string) (url string, err error) {
+func (p *processes) startPlugin(ctx context.Context) (url string, err error) {
 	p.out.say("start kubectl workpull dev; its log is in %s", logFile)
 	// The shell keeps the log apart from the status lines.
-	p.plugin, err = startProgram(ctx, pluginTitle, []string{
+	p.plugin, err = process.Start(process.Command{Args: []string{
 		"/bin/sh", "-c", `exec "$@" 2>"$0"`, p.path(logFile),
 		p.path(programs + "kubectl-workpull"), "dev", "-f", p.path(exampleManifests), "--port=0", "--output=json", "--data-dir=" + p.dataDir,
 		"--run=" + poolName + `="$THUMBNAILER"`, "--env=THUMBNAILER=" + p.path(programs+"thumbnailer"),
-		"--env=WORKPULL_LOG_LEVEL=info", "--env=SINK_URL=" + sink, "--env=MIN_JOB_DURATION=" + localJobDuration,
-	}, func(line string) {
+		"--env=WORKPULL_LOG_LEVEL=info", "--env=MIN_JOB_DURATION=" + localJobDuration,
+	}}, func(line string) {
 		if status := new(dev.Status); json.Unmarshal([]byte(line), status) == nil {
 			p.status.Store(status)
 		}
-	}, func() bool {
-		status := p.status.Load()
-		return status != nil && status.Producers[0].State == dev.Ready
 	})
+	if err != nil {
+		return "", fmt.Errorf("start %s: %w", pluginTitle, err)
+	}
+	err = poll(ctx, pluginTitle, func(context.Context) (string, error) {
+		_, ended := p.plugin.Ended()
+		if status := p.status.Load(); ended || status != nil && status.Producers[0].State == dev.Ready {
+			return "", nil
+		}
+		return "it is not ready", nil
+	})
+	if exit, ended := p.plugin.Ended(); ended {
+		err = fmt.Errorf("%s ended at its start (%s)", pluginTitle, exit)
+	}
 	if err != nil {
 		return "", fmt.Errorf("%w: see %s", err, logFile)
 	}
 	return p.status.Load().Producers[0].URL, nil
 }
 
-// startProgram starts a program that ends with the demo, and waits until it is ready. It returns a started program also
-// with an error.
-func startProgram(ctx context.Context, name string, arguments []string, output func(line string), ready func() bool) (*process.Group, error) {
-	group, err := process.Start(process.Command{Args: arguments}, output)
-	if err != nil {
-		return nil, fmt.Errorf("start %s: %w", name, err)
-	}
-	err = poll(ctx, name, func(context.Context) (string, error) {
-		if _, ended := group.Ended(); ended || ready() {
-			return "", nil
-		}
-		return "it is not ready", nil
-	})
-	if exit, ended := group.Ended(); ended {
-		err = fmt.Errorf("%s ended at its start (%s)", name, exit)
-	}
-	return group, err
-}
-
 func (p *processes) pool(context.Context) (pool, error) {
-	for name, group := range map[string]*process.Group{sinkTitle: p.sink, pluginTitle: p.plugin} {
-		if exit, ended := group.Ended(); ended {
-			return pool{}, fmt.Errorf("%w: %s ended (%s); see %s", errGone, name, exit, logFile)
-		}
+	if exit, ended := p.plugin.Ended(); ended {
+		return pool{}, fmt.Errorf("%w: %s ended (%s); see %s", errGone, pluginTitle, exit, logFile)
 	}
 	status := p.status.Load().Pools[0]
 	found := pool{desired: status.Desired, limitedBy: status.LimitedBy, decision: status.Message}
@@ -138,13 +110,10 @@ func (p *processes) attacks() [2]attack {
 	return [2]attack{kill, kill}
 }
 
-// close stops the plug-in before the sink, because draining workers still send their results.
 func (p *processes) close() error {
 	p.out.say("stop the example; running jobs finish first")
-	for _, group := range []*process.Group{p.plugin, p.sink} {
-		if group != nil {
-			group.Stop(stopTimeout)
-		}
+	if p.plugin != nil {
+		p.plugin.Stop(stopTimeout)
 	}
 	return os.RemoveAll(p.dataDir)
 }

@@ -22,16 +22,10 @@ const (
 	retryPause  = time.Second
 )
 
-// services calls the producer and the sink.
+// services calls the producer.
 type services struct {
-	client         *http.Client
-	producer, sink string // URLs
-}
-
-// result is an entry of the sink's list.
-type result struct {
-	ID    string `json:"id"`
-	Count int    `json:"count"`
+	client   *http.Client
+	producer string // its URL
 }
 
 // errRefused marks an answer that a repeated request would get too.
@@ -79,13 +73,8 @@ func (s services) state(ctx context.Context, id string) (status producer.JobStat
 	return status, err
 }
 
-func (s services) results(ctx context.Context) (results []result, err error) {
-	err = s.read(ctx, s.sink+"/results", &results)
-	return results, err
-}
-
 func (s services) result(ctx context.Context, id string) ([]byte, error) {
-	return s.call(ctx, http.MethodGet, s.sink+"/results/"+id, nil, nil)
+	return s.call(ctx, http.MethodGet, s.producer+"/v1/jobs/"+id+"/result", nil, nil)
 }
 
 func (s services) read(ctx context.Context, url string, into any) error {
@@ -119,7 +108,7 @@ func (s services) call(ctx context.Context, method, url string, header http.Head
 		return nil, fmt.Errorf("read the answer of %s: %w", url, err)
 	case code/100 == 2:
 		return answer, nil
-	case code == http.StatusBadRequest, code == http.StatusRequestEntityTooLarge:
+	case code == http.StatusBadRequest, code == http.StatusGone, code == http.StatusRequestEntityTooLarge:
 		return nil, fmt.Errorf("%s %s: %w: %s", method, url, errRefused, bytes.TrimSpace(answer))
 	}
 	return nil, fmt.Errorf("%s %s: %s: %s", method, url, response.Status, bytes.TrimSpace(answer))

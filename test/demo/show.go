@@ -154,11 +154,8 @@ func (d *demo) judge(ctx context.Context, jobs []job, faults []*fault, took time
 	}
 	done()
 	var status producer.Status
-	twice := 0
 	err := retry(ctx, readTries, func() (err error) {
-		if status, err = d.services.status(ctx); err == nil {
-			twice, err = d.countTwice(ctx, jobs)
-		}
+		status, err = d.services.status(ctx)
 		return err
 	})
 	if err != nil {
@@ -177,7 +174,7 @@ func (d *demo) judge(ctx context.Context, jobs []job, faults []*fault, took time
 	for _, f := range faults {
 		d.out.say("  %s %s: its job %s %.2f s later", f.what, f.worker, f.how, f.resumed.Seconds())
 	}
-	d.out.say("  %d jobs were requeued; %d results arrived twice", status.Requeued-requeuedBefore, twice)
+	d.out.say("  %d jobs were requeued", status.Requeued-requeuedBefore)
 	if bad > 0 {
 		return fmt.Errorf("%d of %d jobs are not confirmed, or their results are wrong", bad, len(jobs))
 	}
@@ -201,23 +198,4 @@ func (d *demo) verify(ctx context.Context, j *job) error {
 		return fmt.Errorf("%w (its picture is %s)", err, j.of.name)
 	}
 	return nil
-}
-
-// countTwice counts results of these jobs that came more than once.
-func (d *demo) countTwice(ctx context.Context, jobs []job) (int, error) {
-	results, err := d.services.results(ctx)
-	if err != nil {
-		return 0, err
-	}
-	ours := make(map[string]bool, len(jobs))
-	for i := range jobs {
-		ours[jobs[i].id] = true
-	}
-	twice := 0
-	for _, r := range results {
-		if ours[r.ID] && r.Count > 1 {
-			twice++
-		}
-	}
-	return twice, nil
 }

@@ -117,9 +117,8 @@ func TestImageWithoutRegistryIsFound(t *testing.T) {
 	succeed(t.Context(), t, env.cluster, "load-image", filepath.Join(env.root, "build", "images", "e2e-no-registry.tar"))
 	w := newWorld(t, "no-registry")
 	w.eventually("the namespace has its ServiceAccount", func() error { return w.get("default", &corev1.ServiceAccount{}) })
-	w.kubectl("run", "sink", "--image=workpull/e2e-no-registry:"+env.tag, "--image-pull-policy=Never")
-	w.kubectl("wait", "pod/sink", "--for=condition=Ready", patience)
-	w.kubectl("delete", "pod/sink", "--now", patience)
+	w.kubectl("run", "version", "--image=workpull/e2e-no-registry:"+env.tag, "--image-pull-policy=Never", "--restart=Never", "--", "version")
+	w.kubectl("wait", "pod/version", "--for=jsonpath={.status.phase}=Succeeded", patience)
 }
 
 // succeed is run for a command that must not fail.

@@ -4,7 +4,9 @@ metadata:
   name: thumbnails
 spec:
   queue:
-    memory: {} # a restart of the producer loses all unfinished jobs
+    memory: {} # a restart of the producer loses all unfinished jobs and all results
   intake:
     maxPending: 10000
     maxJobBytes: 4194304
+  delivery:
+    results: {retention: 1h, maxBytes: 256Ki} # clients fetch the thumbnails from the intake

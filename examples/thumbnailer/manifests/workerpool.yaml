@@ -21,8 +21,6 @@ spec:
         - name: worker
           image: workpull/example-thumbnailer:v0.2.0
           env:
-            - name: SINK_URL
-              value: http://thumbnail-sink
             - name: MIN_JOB_DURATION
               value: 250ms
           resources:

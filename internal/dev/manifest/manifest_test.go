@@ -27,13 +27,13 @@ func TestExamplesAreRead(t *testing.T) {
 	s, err := Read([]string{"../../../examples/hello", "../../../examples/thumbnailer/manifests"}, nil)
 	require.NoError(t, err)
 	require.Len(t, s.Pools, 2)
-	require.Equal(t, []string{"Deployment thumbnail-sink", "Service thumbnail-sink"}, s.Ignored)
+	require.Empty(t, s.Ignored)
 }
 
-func TestKindOfAnotherOperatorIsIgnored(t *testing.T) {
-	s, err := read(producer + strings.Replace(producer, "workpull.dev", "example.com", 1))
+func TestOtherKindsAreIgnored(t *testing.T) {
+	s, err := read(producer + strings.Replace(producer, "workpull.dev", "example.com", 1) + "\n---\n{apiVersion: v1, kind: Service, metadata: {name: web}}")
 	require.NoError(t, err)
-	require.Equal(t, []string{"Producer jobs of example.com/v1alpha1"}, s.Ignored)
+	require.Equal(t, []string{"Producer jobs of example.com/v1alpha1", "Service web"}, s.Ignored)
 }
 
 func TestWaysToSaveAFile(t *testing.T) {
