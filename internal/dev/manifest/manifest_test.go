@@ -31,7 +31,7 @@ func TestExamplesAreRead(t *testing.T) {
 }
 
 func TestOtherKindsAreIgnored(t *testing.T) {
-	s, err := read(producer + strings.Replace(producer, "workpull.dev", "example.com", 1) + "\n---\n{apiVersion: v1, kind: Service, metadata: {name: web}}")
+	s, err := read(producer + strings.Replace(producer, "workpull.dev", "example.com", 1) + `{"apiVersion": "v1", "kind": "Service", "metadata": {"name": "web"}}`)
 	require.NoError(t, err)
 	require.Equal(t, []string{"Producer jobs of example.com/v1alpha1", "Service web"}, s.Ignored)
 }
