@@ -14,6 +14,7 @@ import (
 
 // spec.replicas is right also after a write has failed: a pool that loses its autoscaling goes by it.
 func TestReplicasAreWrittenAfterAnError(t *testing.T) {
+	t.Parallel()
 	for _, write := range []string{"create pod", "patch scale"} {
 		t.Run(write, func(t *testing.T) {
 			t.Parallel()
