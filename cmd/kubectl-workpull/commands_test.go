@@ -60,8 +60,8 @@ func mail(ctx context.Context, j *worker.Job) error {
 
 const runMailer = `--run=mailers=TEST_ROLE=mailer exec "$TEST_PROGRAM"`
 
-// keepResults runs a producer that keeps results of up to 100 bytes.
-const keepResults = `--run=producer/jobs=WORKPULL_RESULT_RETENTION=1h WORKPULL_MAX_RESULT_BYTES=100 exec "$TEST_PROGRAM" ` + producerCommandName
+// keepResults has a Producer keep results of up to 100 bytes.
+const keepResults = "delivery: {results: {maxBytes: 100}}"
 
 // returning returns the flag of a job that has this result.
 func returning(result string) string {
@@ -69,9 +69,9 @@ func returning(result string) string {
 }
 
 // startMailers starts local mode, and waits for its producer.
-func startMailers(t testing.TB, producerFields, poolFields string, flags ...string) *plugin {
+func startMailers(t testing.TB, producerFields, poolFields string) *plugin {
 	t.Helper()
-	p := start(t, projectWith(t, producerFields, poolFields), append(flags, runMailer, "--env=WORKPULL_LOG_LEVEL=error")...)
+	p := start(t, projectWith(t, producerFields, poolFields), runMailer, "--env=WORKPULL_LOG_LEVEL=error")
 	p.awaitProducer(0)
 	return p
 }

@@ -22,7 +22,7 @@ func TestShellExampleReachesFourStatesByItsExitCode(t *testing.T) {
 	file := filepath.Join(dir, "workpull.yaml")
 	manifest, err := os.ReadFile(file)
 	require.NoError(t, err)
-	patient := strings.Replace(string(manifest), "  queue:", "  delivery: {backoff: {initial: 1h, max: 1h}}\n  queue:", 1)
+	patient := strings.Replace(string(manifest), "delivery: {", "delivery: {backoff: {initial: 1h, max: 1h}, ", 1)
 	require.NoError(t, os.WriteFile(file, []byte(patient), 0o600))
 	p := start(t, dir, "--env=GUEST_BOOK=books/guests")
 

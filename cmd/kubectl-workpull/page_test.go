@@ -66,7 +66,7 @@ func tabTo(t *testing.T, b *browser.Browser, selector string) {
 // One browser goes through all parts, because its start takes seconds.
 func TestPageInABrowser(t *testing.T) {
 	t.Parallel()
-	p := startMailers(t, "", "worker: {concurrency: 2}, autoscaling: {maxReplicas: 2, targetDrainSeconds: 1, idleTimeoutSeconds: 3600}", keepResults)
+	p := startMailers(t, keepResults, "worker: {concurrency: 2}, autoscaling: {maxReplicas: 2, targetDrainSeconds: 1, idleTimeoutSeconds: 3600}")
 	address, stop := p.ui()
 	b := browser.Start(t)
 

@@ -9,7 +9,7 @@ import (
 
 func TestResultKeepsItsBytesOrSaysWhyThereIsNone(t *testing.T) {
 	t.Parallel()
-	p := startMailers(t, "", "replicas: 1", keepResults)
+	p := startMailers(t, keepResults, "replicas: 1")
 	const result, image = "kubectl workpull result jobs --url $URL ", "\xff\x00\r\n"
 	p.write("image", image)
 	_, report := p.paste(0, "kubectl workpull submit jobs --url $URL --wait --id=-a "+returning(image))

@@ -3,6 +3,7 @@ kind: Producer
 metadata: {name: jobs}
 spec:
   queue: {embedded: {ephemeral: true}}
+  delivery: {results: {}}
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool
