@@ -23,7 +23,8 @@ func everyOption(t testing.TB) []*spec {
 		specOf(t, AsReliableWorkPullingProducer()),
 		specOf(t, AsReliableWorkPullingProducer(
 			WithReliableRetryInterval(time.Minute), WithReliableDeliveryConfirmation(), WithReliableStoreAhead(3), WithReliableCredits(4),
-			WithReliableLease(time.Hour), WithReliableRetryPolicy(5, 2*time.Minute), WithReliablePackedDispatch())),
+			WithReliableLease(time.Hour), WithReliableRetryPolicy(5, 2*time.Minute), WithReliablePackedDispatch(),
+			WithReliableJobTimeout(time.Minute), WithReliableResults(time.Hour, 1024))),
 		specOf(t, AsReliableWorkPullingWorker("p")),
 		specOf(t, AsReliableWorkPullingWorker("p",
 			WithReliableFlowControlWindow(17), WithReliableResendInterval(time.Hour), WithReliableIdentity("i"), WithReliableWeight(3))),
@@ -49,18 +50,29 @@ func TestASeedWithDefaultsHasNoNewField(t *testing.T) {
 	data, err := newSeed(specOf(t, AsReliableWorkPullingWorker("p"))).MarshalBinary()
 	require.NoError(t, err)
 	require.NotContains(t, string(data), "Weight")
+
+	data, err = newSeed(specOf(t, AsReliableWorkPullingProducer())).MarshalBinary()
+	require.NoError(t, err)
+	require.NotContains(t, string(data), "JobTimeout")
+	require.NotContains(t, string(data), "Results")
 }
 
 // Every field of a configuration is one that JSON carries: none is hidden, a
 // function or an interface.
 func TestConfigurationsAreValues(t *testing.T) {
-	for _, c := range []reflect.Type{reflect.TypeFor[core.ProducerConfig](), reflect.TypeFor[core.ConsumerConfig]()} {
-		for i := range c.NumField() {
-			f := c.Field(i)
-			require.True(t, f.IsExported(), "%s.%s", c, f.Name)
-			require.Contains(t, []reflect.Kind{reflect.String, reflect.Bool, reflect.Int, reflect.Int64, reflect.Uint32, reflect.Uint64}, f.Type.Kind(), "%s.%s", c, f.Name)
-			require.Contains(t, []string{"", ",omitempty"}, f.Tag.Get("json"), "%s.%s", c, f.Name)
+	requireValues(t, reflect.TypeFor[core.ProducerConfig]())
+	requireValues(t, reflect.TypeFor[core.ConsumerConfig]())
+}
+
+func requireValues(t *testing.T, c reflect.Type) {
+	for f := range c.Fields() {
+		require.True(t, f.IsExported(), "%s.%s", c, f.Name)
+		require.Contains(t, []string{"", ",omitempty", ",omitzero"}, f.Tag.Get("json"), "%s.%s", c, f.Name)
+		if f.Type.Kind() == reflect.Struct {
+			requireValues(t, f.Type)
+			continue
 		}
+		require.Contains(t, []reflect.Kind{reflect.String, reflect.Bool, reflect.Int, reflect.Int64, reflect.Uint32, reflect.Uint64}, f.Type.Kind(), "%s.%s", c, f.Name)
 	}
 }
 

@@ -119,6 +119,7 @@ func TestImageWithoutRegistryIsFound(t *testing.T) {
 	w.eventually("the namespace has its ServiceAccount", func() error { return w.get("default", &corev1.ServiceAccount{}) })
 	w.kubectl("run", "version", "--image=workpull/e2e-no-registry:"+env.tag, "--image-pull-policy=Never", "--restart=Never", "--", "version")
 	w.kubectl("wait", "pod/version", "--for=jsonpath={.status.phase}=Succeeded", patience)
+	w.kubectl("delete", "pod/version", patience) // the cleanup deletes no pod without an owner
 }
 
 // succeed is run for a command that must not fail.
