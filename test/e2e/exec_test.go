@@ -49,6 +49,7 @@ func TestExitCodesDecideAndOrphansAreReaped(t *testing.T) {
 	w := newRestrictedWorld(t, "exec-codes")
 	jobs := w.producer("jobs", func(p *v1alpha1.Producer) { // a delayed job stays delayed
 		p.Spec.Delivery.Backoff.Initial.Duration, p.Spec.Delivery.Backoff.Max.Duration = time.Hour, time.Hour
+		p.Spec.Delivery.Results = &v1alpha1.Results{}
 	})
 	in := w.start(jobs, w.pool("workers", "jobs", 1, execIn("e2e-shell", "sh", "-c", aroundExample), func(p *v1alpha1.WorkerPool) {
 		pod := &p.Spec.Template.Spec
@@ -62,6 +63,9 @@ func TestExitCodesDecideAndOrphansAreReaped(t *testing.T) {
 	in.submit("exit-75", text("Ann"), "Workpull-Header-Not-Before", "9999999999")
 	in.submit("orphan", text("Ann"))
 	in.awaitDone("exit-0", "orphan")
+	if got := w.plugin().run("result", "jobs", "orphan"); strings.TrimSpace(got) != "Hello, Ann!" { // the orphan keeps stdout open
+		t.Errorf("want the greeting as the result, got %q", got)
+	}
 	in.awaitJob(producer.JobStatus{ID: "exit-1", State: producer.Delayed, Attempt: 2, Reason: "cannot write to the guest book"})
 	in.awaitJob(producer.JobStatus{ID: "exit-65", State: producer.Dead, Attempt: 1, Reason: "the job has no name"})
 	in.awaitJob(producer.JobStatus{ID: "exit-75", State: producer.Delayed, Attempt: 1})

@@ -20,6 +20,10 @@ func (c *Consumer) request(now time.Duration, viaTimeout bool) {
 // ack confirms. A worker that leaves says so with whatever it says: the answer
 // to a later message must not stand for a farewell that was lost (B13).
 func (c *Consumer) ack() {
+	if c.results.inTransit() {
+		c.results.postponed = true
+		return
+	}
 	if c.draining {
 		c.sendDrain()
 		return
@@ -36,15 +40,19 @@ func (c *Consumer) announce() {
 	c.send(m)
 }
 
-// message fills in what every control message carries, the exceptions that are
-// not acknowledged among it.
-func (c *Consumer) message(kind ControlKind) *Control {
+// emptyMessage returns the next control message, without any news of jobs.
+func (c *Consumer) emptyMessage(kind ControlKind) *Control {
 	c.control++
-	m := &Control{
-		Session: c.session, Binding: c.binding, Nonce: c.nonce,
-		Number: c.control, Kind: kind, Confirmed: c.confirmed, Started: c.expected() - 1,
+	return &Control{
+		Session: c.session, Binding: c.binding, Nonce: c.nonce, Number: c.control, Kind: kind,
 		Occupied: c.running != nil && c.running.stale,
 	}
+}
+
+// message returns the next control message, with the exceptions and results that are not acknowledged.
+func (c *Consumer) message(kind ControlKind) *Control {
+	m := c.emptyMessage(kind)
+	m.Confirmed, m.Started = c.confirmed, c.expected()-1
 	for i := range c.exceptions {
 		r := &c.exceptions[i]
 		if r.control == 0 {
@@ -119,6 +127,9 @@ func (c *Consumer) ControlAck(now time.Duration, from Peer, session, binding, co
 	if len(c.results.list) > 0 {
 		c.results.release(control, 0)
 		c.deliver(now)
+		if c.results.postponed {
+			c.ack()
+		}
 		c.setFlush()
 	}
 	if c.draining && c.drainSent > 0 && control >= c.drainSent && c.running == nil {

@@ -41,8 +41,8 @@ func (c *Consumer) leased(now time.Duration) bool { return now-c.renewedAt < c.l
 // Lost reports whether the worker has no binding, or has waited a whole tick for an answer.
 func (c *Consumer) Lost() bool { return c.session == 0 || c.overdue }
 
-// Tick does one thing: register after silence or a third of the lease, repeat a farewell that
-// was not acknowledged, ask for a gap, or give a sign of life (rule 84).
+// Tick does one thing: register after silence, a third of the lease or a large result, repeat a farewell
+// that was not acknowledged, ask for a gap, or give a sign of life (rule 84).
 func (c *Consumer) Tick(now time.Duration) {
 	heard, spoke := c.heard, c.spoke
 	c.heard, c.spoke = false, false
@@ -59,6 +59,8 @@ func (c *Consumer) Tick(now time.Duration) {
 			c.Look()
 		}
 	case now-c.renewedAt >= c.lease/heartbeatsPerLease:
+		c.renew(now)
+	case c.results.inTransit():
 		c.renew(now)
 	case c.draining && !c.drained:
 		c.sendDrain()
@@ -78,6 +80,8 @@ func (c *Consumer) insist(now time.Duration, heard bool) {
 	case c.waited >= c.patience:
 		c.patience = min(2*c.waited, maxPatience)
 		c.renew(now)
+	case c.results.inTransit(): // an Ack that confirms nothing needs no result, and gets no ControlAck
+		c.emit(Effect{Kind: SendControl, Peer: c.producer, Message: c.emptyMessage(Ack)})
 	case c.session != 0:
 		c.ack()
 	}

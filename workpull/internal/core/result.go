@@ -76,8 +76,9 @@ func resultOf(list []SequenceResult, sequence uint64) *Result {
 
 // unacknowledged are the results that a worker repeats, in ascending order.
 type unacknowledged struct {
-	list  []sentResult
-	bytes int
+	list      []sentResult
+	bytes     int
+	postponed bool // an Ack waits until they are no longer in transit
 }
 
 type sentResult struct {
@@ -94,8 +95,13 @@ func (u *unacknowledged) add(sequence uint64, r *Result) {
 
 func (u *unacknowledged) full() bool { return u.bytes > maxUnacknowledged }
 
+// inTransit reports whether the results are large and were all sent. Repeating them would slow a slow network
+// further. So the worker registers instead, and the answer shows whether they have arrived.
+func (u *unacknowledged) inTransit() bool { return u.full() && u.list[len(u.list)-1].control != 0 }
+
 // addTo adds all results to a control message.
 func (u *unacknowledged) addTo(m *Control) {
+	u.postponed = false
 	for i := range u.list {
 		r := &u.list[i]
 		r.control = cmp.Or(r.control, m.Number)

@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"slices"
+
 	described "github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
@@ -8,7 +10,8 @@ import (
 // In some histories, the producer keeps results. Handlers always return them.
 
 const (
-	hasResult = "a confirmed job has its result"
+	hasResult      = "a confirmed job has its result"
+	boundedResults = "results on the wire are bounded"
 
 	resultLimit = 512 << 10
 	// repeatable is how many bytes of later results a worker keeps before it may forget a confirmation.
@@ -74,13 +77,17 @@ func (w *World) judgeResult(j *job, got *core.Result) {
 	}
 }
 
-// judgeSentResults checks that a control message fits a frame.
-func (w *World) judgeSentResults(m *core.Control) {
+// judgeSentResults checks that a control message fits a frame, and that an Ack does not repeat the large result
+// of the message before it. The simulated network has no bandwidth, so repetitions would do no harm here.
+func (w *World) judgeSentResults(before, m *core.Control) {
+	if n := len(m.Results); n > 0 && m.Kind == core.Ack && len(m.Results[n-1].Body) == resultLimit && slices.Contains(before.Results, m.Results[n-1]) {
+		w.fail(boundedResults, "control message %d repeats a large result", m.Number)
+	}
 	bytes := 0
 	for _, r := range m.Results[:max(0, len(m.Results)-1)] {
 		bytes += len(r.Body)
 	}
 	if bytes > 64<<10 || !w.opt.Results && len(m.Results) > 0 {
-		w.fail("results on the wire are bounded", "a message has %d results, with %d bytes before the last", len(m.Results), bytes)
+		w.fail(boundedResults, "a message has %d results, with %d bytes before the last", len(m.Results), bytes)
 	}
 }

@@ -194,8 +194,8 @@ func (w *World) consume(v *process, e *core.Effect) {
 		m.reg, m.nonce = *e.Registration, e.Registration.Nonce
 		w.transmitToProducer(v, e.Peer, m)
 	case core.SendControl:
+		w.judgeSentResults(&v.spoken, e.Message)
 		v.spoken = *e.Message
-		w.judgeSentResults(e.Message)
 		if e.Message.Announce {
 			w.announced(v, e.Message)
 		}
