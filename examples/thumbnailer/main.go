@@ -7,11 +7,13 @@
 //
 //	THUMBNAIL_WIDTH    the width for jobs without a width header (64)
 //	MIN_JOB_DURATION   the minimum duration of a job, such as 200ms (0s)
+//	SINK_URL           if set, thumbnails go by PUT to <SINK_URL>/results/<job id> instead
 package main
 
 import (
 	"context"
 	"fmt"
+	"net/url"
 	"os"
 	"strconv"
 	"time"
@@ -35,10 +37,18 @@ func main() {
 type thumbnailer struct {
 	width   int
 	minimum time.Duration
+	sink    *sink // nil if thumbnails are results
 }
 
 func configure(get func(string) string) (*thumbnailer, error) {
 	t := &thumbnailer{width: 64}
+	if text := get("SINK_URL"); text != "" {
+		to, err := url.Parse(text)
+		if err != nil || to.Scheme != "http" || to.Host == "" {
+			return nil, fmt.Errorf("SINK_URL is %q: want a URL such as http://thumbnail-sink", text)
+		}
+		t.sink = &sink{url: to, pod: get("WORKPULL_POD_NAME")}
+	}
 	var err error
 	if text := get("THUMBNAIL_WIDTH"); text != "" {
 		if t.width, err = parseWidth(text); err != nil {
@@ -61,7 +71,7 @@ func parseWidth(text string) (int, error) {
 	return width, nil
 }
 
-// do is the handler. It has no side effect, so a job can safely run again after its worker died.
+// do is the handler. A job can safely run again after its worker died.
 func (t *thumbnailer) do(ctx context.Context, job *worker.Job) error {
 	minimum := t.minimum
 	if text, ok := job.Header["min-duration"]; ok {
@@ -88,6 +98,9 @@ func (t *thumbnailer) do(ctx context.Context, job *worker.Job) error {
 	case <-atLeast.C:
 	case <-ctx.Done():
 		return ctx.Err()
+	}
+	if t.sink != nil {
+		return t.sink.put(ctx, job, small, "image/"+format)
 	}
 	worker.SetResult(ctx, small, "image/"+format)
 	return nil

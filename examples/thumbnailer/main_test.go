@@ -3,6 +3,8 @@ package main
 import (
 	"bytes"
 	"image"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -44,8 +46,25 @@ func TestTheThumbnailIsTheResult(t *testing.T) {
 	require.ErrorContains(t, thumbnailer.do(t.Context(), job), `header min-duration is "long"`)
 }
 
+// The manifests of v0.2.0 name a sink, and keep no results.
+func TestTheThumbnailGoesToASink(t *testing.T) {
+	sink := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if _, _, err := image.Decode(r.Body); err != nil || r.Method != http.MethodPut || r.RequestURI != "/results/a%2Fb" {
+			w.WriteHeader(http.StatusBadRequest)
+		}
+	}))
+	defer sink.Close()
+	thumbnailer, err := configure(func(name string) string { return map[string]string{"SINK_URL": sink.URL}[name] })
+	require.NoError(t, err)
+	file, err := os.ReadFile(filepath.Join(goroot(t), "src/image/testdata/video-001.png"))
+	require.NoError(t, err)
+	require.NoError(t, thumbnailer.do(t.Context(), &worker.Job{ID: "a/b", Body: file}))
+	require.ErrorContains(t, thumbnailer.do(t.Context(), &worker.Job{ID: "other", Body: file}), "the sink returned 400")
+}
+
 func TestConfigureRefuses(t *testing.T) {
 	for want, set := range map[string]map[string]string{
+		`SINK_URL is "sink": want a URL`:                          {"SINK_URL": "sink"},
 		`THUMBNAIL_WIDTH is "5000": want a number`:                {"THUMBNAIL_WIDTH": "5000"},
 		`MIN_JOB_DURATION is "soon": want a duration such as 200`: {"MIN_JOB_DURATION": "soon"},
 	} {
