@@ -19,8 +19,6 @@ const (
 	// for one job. It is also how long the producer holds each, so that the progress line stays current.
 	listInterval = 2 * time.Second
 	askInterval  = time.Second
-	// mostAsked bounds the requests after one list. A producer's memory has that many finished jobs.
-	mostAsked = 10_000
 )
 
 // Wait returns when every accepted job has ended or is unknown. It follows Send. Before is the value of
@@ -96,7 +94,8 @@ func (r *Run) waitByLists(ctx context.Context, open []byte, before string) error
 		places = append(places, place{r.Spool.hash(j.ID), j.index})
 	}
 	slices.SortFunc(places, func(a, b place) int { return cmp.Compare(a.hash, b.hash) })
-	// A job that a list lacks has ended since the previous list began. The text before is from that time or earlier.
+	// A job that a list lacks has ended since the previous list began. So the disruptions after a list are
+	// compared with those from before the previous list.
 	next := before
 	if r.Totals.Earlier > 0 {
 		before = "" // a job may have been canceled between the runs
@@ -155,7 +154,6 @@ func (r *Run) countUnlisted(ctx context.Context, open []byte, listed []bool, dis
 		}
 		return nil
 	}
-	asked := 0
 	for j, err := range r.Spool.all() {
 		if err != nil {
 			return err
@@ -164,9 +162,7 @@ func (r *Run) countUnlisted(ctx context.Context, open []byte, listed []bool, dis
 			continue
 		}
 		open[j.index] = 0
-		if asked++; asked > mostAsked {
-			r.Totals.Unknown++
-		} else if err := r.waitFor(ctx, j.ID); err != nil {
+		if err := r.waitFor(ctx, j.ID); err != nil {
 			return err
 		}
 	}

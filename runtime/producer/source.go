@@ -142,6 +142,7 @@ func (s *source) payload(ctx context.Context, id string) (*jobpb.Job, error) {
 }
 
 func (s *source) list(ctx context.Context, filter job.Filter) (job.Page, error) {
+	defer s.expire() // the next status must count each canceled job that the list lacks
 	return call(ctx, s, workpull.List, filter)
 }
 

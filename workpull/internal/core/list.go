@@ -47,8 +47,15 @@ type Span struct{ After, Last uint64 }
 func (p *Producer) All() Span { return Span{Last: p.cursor} }
 
 // List returns at most limit jobs of a span that have a prefix, and a state unless that is empty.
-// It leaves out jobs that have ended. It also returns the part of the span that it has not examined, which is empty at the end.
+// It also returns the part of the span that it has not examined, which is empty at the end.
+//
+// A selection leaves out the jobs whose end the queue is storing, because nothing can change them. A list of
+// all jobs has them, so that a job which it lacks is finished.
 func (p *Producer) List(in Span, state job.State, prefix string, limit int) (found []*Job, rest Span) {
+	ended := jobEnding
+	if state == "" && prefix == "" {
+		ended = jobFinished
+	}
 	all := p.catalog.jobs
 	first := sort.Search(len(all), func(i int) bool { return all[i].StoreSequence > in.After })
 	for i, j := range all[first:] {
@@ -56,7 +63,7 @@ func (p *Producer) List(in Span, state job.State, prefix string, limit int) (fou
 			break
 		}
 		is, _ := j.State()
-		selected := j.state < jobEnding && (state == "" || is == state) && strings.HasPrefix(j.ID, prefix)
+		selected := j.state < ended && (state == "" || is == state) && strings.HasPrefix(j.ID, prefix)
 		if i == MaxExamined || selected && len(found) == limit {
 			return found, in
 		}

@@ -36,7 +36,11 @@ func (w *World) judgePage() {
 	var want []*core.Job
 	for i := range w.jobs {
 		j := &w.jobs[i]
-		if j.state != jobStored && j.state != jobHeld && j.state != jobDead || j.completing || !strings.HasPrefix(j.id, l.prefix) {
+		listed := j.state == jobStored || j.state == jobHeld || j.state == jobDead
+		if j.completing {
+			listed = l.state == "" && l.prefix == ""
+		}
+		if !listed || !strings.HasPrefix(j.id, l.prefix) {
 			continue
 		}
 		held := w.core.Job(j.id)
