@@ -61,8 +61,8 @@ type Delivery struct {
 
 // Results configures how long the results of jobs are kept, and how large they may be.
 type Results struct {
-	// How long a result is kept after its job is confirmed, such as `1h`. The job's id is remembered at least as
-	// long, so a job with that id does not run again. queue.memory keeps only the latest 64 MiB of results.
+	// How long a result is kept after its job is confirmed, such as `1h`. The job's id is remembered as long as its
+	// result, so a job with that id does not run again. queue.memory keeps only the latest 64 MiB of results.
 	// +optional
 	// +kubebuilder:default="1h"
 	// +kubebuilder:validation:Type=string

@@ -33,7 +33,7 @@ func TestShellExampleReachesFourStatesByItsExitCode(t *testing.T) {
 
 	require.NoError(t, os.Mkdir(filepath.Join(dir, "books"), 0o700))
 	p.submitWith("exit-0", "Ann", map[string]string{"Workpull-Header-Not-Before": "1"})
-	p.awaitJob("exit-0", "confirmed")
+	require.Equal(t, "Hello, Ann!\n", p.do("result jobs exit-0 --wait"))
 	p.awaitLog("| job exit-0 attempt 1 done\n")
 
 	p.submitWith("exit-75", "Ann", map[string]string{"Workpull-Header-Not-Before": "9999999999"})

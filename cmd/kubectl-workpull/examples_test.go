@@ -23,7 +23,7 @@ func TestExamplesGreet(t *testing.T) {
 	t.Parallel()
 	eachExample(t, func(t *testing.T, p *plugin) {
 		p.submitJSON("grüße", `{"name":"Zoë"}`)
-		p.awaitJob("grüße", "confirmed")
+		require.JSONEq(t, `{"greeting":"Hello, Zoë!"}`, p.do("result jobs grüße --wait"))
 		p.awaitLog("| job grüße attempt 1 done\n")
 		require.Regexp(t, `(?s)\| job grüße attempt 1 started\n.*\| Hello, Zoë!\n`, p.log())
 	})

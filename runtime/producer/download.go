@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"time"
 )
 
 // downloads has a token for each body that is being read or sent. Its capacity bounds their memory.
@@ -25,6 +26,8 @@ func (d downloads) end() { <-d }
 
 // download answers with bytes that a client or a handler wrote, so a browser must not run them.
 func download(w http.ResponseWriter, contentType string, body []byte) {
+	// A client that does not read holds a token. It must not have the rest of a long wait for that.
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeTimeout)) // it fails where the client is gone
 	header := w.Header()
 	header.Set("Content-Type", cmp.Or(contentType, "application/octet-stream"))
 	header.Set("Content-Length", strconv.Itoa(len(body)))

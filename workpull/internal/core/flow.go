@@ -22,6 +22,10 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 		p.pump(now)
 		return
 	}
+	if len(m.Results) > 0 && m.Kind != Stop && p.results.bytes > refuseUnstored { // the worker repeats the message
+		b.hear(p.leaseClock(now))
+		return
+	}
 	b.control = m.Number
 	if m.Kind != Ack {
 		b.unreached, b.ignored = false, false

@@ -19,6 +19,9 @@ const (
 	maxUnacknowledged = 64 << 10
 	// maxUnstored is how much may wait for the queue before the producer dispatches no more jobs.
 	maxUnstored = 32 << 20
+	// refuseUnstored is how much may wait before the producer leaves further results with their workers.
+	// Those still have the jobs that they have buffered.
+	refuseUnstored = 2 * maxUnstored
 	// maxCommitted is the size after which a commit takes no more results.
 	maxCommitted = 4 << 20
 	// resultOverhead is what a result counts beside its bytes.
