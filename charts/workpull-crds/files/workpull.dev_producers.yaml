@@ -292,9 +292,9 @@ spec:
                             minLength: 1
                         default: 1h
                         description: How long a result is kept after its job is confirmed,
-                          such as `1h`. The job's id is remembered at least as long,
-                          so a job with that id does not run again. queue.memory keeps
-                          only the latest 64 MiB of results.
+                          such as `1h`. The job's id is remembered as long as its
+                          result, so a job with that id does not run again. queue.memory
+                          keeps only the latest 64 MiB of results.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
