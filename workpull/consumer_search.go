@@ -74,5 +74,5 @@ func (c *consumerController) move(to place) {
 	}
 	c.place = to
 	self := c.self
-	c.outbox = c.node.outbox(self, remote, func([]uint64) { _ = self.Tell(context.Background(), self, &sendFailed{}) })
+	c.outbox = c.node.outbox(self, remote, c.node.uplinks, func([]uint64) { _ = self.Tell(context.Background(), self, &sendFailed{}) })
 }

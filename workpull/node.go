@@ -53,6 +53,8 @@ type node struct {
 	remote []remote.RemotingOption
 	events hub
 
+	uplinks *outbox.Uplinks // of its workers
+
 	lookups chan struct{}
 	asking  singleflight.Group // for a producer's controller
 
@@ -102,6 +104,7 @@ func nodeOf(ctx context.Context, system actor.ActorSystem, options []remote.Remo
 		controllers: map[string]companion{},
 		kinds:       map[string]kind{},
 	}
+	n.uplinks = outbox.NewUplinks(n.warnOfSlowNetwork)
 	if err := system.Register(ctx, new(endpoint)); err != nil { // see endpoint.astray
 		return nil, fmt.Errorf("register the endpoint actor type: %w", err)
 	}
@@ -123,16 +126,24 @@ func (n *node) configure(options []remote.RemotingOption) {
 func (n *node) now() time.Duration { return time.Since(n.origin) }
 
 // outbox returns one toward a controller on another node, with connections of
-// its own that end with it.
-func (n *node) outbox(from *actor.PID, to *address.Address, failed func(bindings []uint64)) *outbox.Outbox {
+// its own that end with it. A producer passes no uplinks, because a send that
+// misses its turn would suspend the worker.
+func (n *node) outbox(from *actor.PID, to *address.Address, uplinks *outbox.Uplinks, failed func(bindings []uint64)) *outbox.Outbox {
 	client, sender := n.client(), from.Address()
 	return outbox.New(outbox.Config{
 		Send: func(ctx context.Context, messages []proto.Message) error {
 			return client.tell(ctx, sender, to, messages...)
 		},
-		Failed: failed,
-		Closed: client.close,
+		Failed:  failed,
+		Closed:  client.close,
+		Uplinks: uplinks,
+		Host:    to.HostPort(),
 	})
+}
+
+func (n *node) warnOfSlowNetwork(host string, bytes int) {
+	n.system.Logger().Warnf("%d bytes of results and outcomes did not reach the producer at %s within %s, and will be sent again; "+
+		"if this repeats, the network is too slow for results of this size", bytes, host, outbox.LargeTimeout)
 }
 
 // isHere tells whether an address is this system's own.

@@ -473,7 +473,7 @@ func (c *producerController) outbox(to *carrier) *outbox.Outbox {
 		return nil
 	}
 	self := c.self
-	to.outbox = c.node.outbox(self, address, func(bindings []uint64) {
+	to.outbox = c.node.outbox(self, address, nil, func(bindings []uint64) {
 		for _, b := range bindings {
 			_ = self.Tell(context.Background(), self, &sendFailed{binding: b})
 		}

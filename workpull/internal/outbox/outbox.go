@@ -43,6 +43,9 @@ type Config struct {
 	// Closed is called once when the outbox is closed and nothing is under
 	// way any more. Optional.
 	Closed func()
+	// Uplinks schedules the large sends to Host, and sets their deadline. Optional.
+	Uplinks *Uplinks
+	Host    string
 	// Zero values are the defaults. A send has the Timeout and a microsecond
 	// for each byte.
 	MaxBytes, MaxJobs int
@@ -163,13 +166,19 @@ func (o *Outbox) run() {
 			}
 			return
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), o.cfg.Timeout+time.Duration(bytes)*perByte)
-		err := o.cfg.Send(ctx, messages)
-		cancel()
-		if err != nil {
+		if o.send(messages, bytes) != nil {
 			o.fail(bindings)
 		}
 	}
+}
+
+func (o *Outbox) send(messages []proto.Message, bytes int) error {
+	if o.cfg.Uplinks != nil && bytes >= largeBytes {
+		return o.cfg.Uplinks.send(o.cfg.Host, bytes, o.cfg.Timeout, func(ctx context.Context) error { return o.cfg.Send(ctx, messages) })
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), o.cfg.Timeout+time.Duration(bytes)*perByte)
+	defer cancel()
+	return o.cfg.Send(ctx, messages)
 }
 
 // next packs what waits into at most one send. Without any the goroutine ends:
