@@ -18,9 +18,9 @@ import (
 
 const (
 	// requestTimeout is longer than the waits of a producer: 20 s for room, and 10 s for its queue.
-	// A request gets another second for each slowUpload bytes of its body.
+	// A request gets another second for each slowTransfer bytes of its body, and so does an answer.
 	requestTimeout = time.Minute
-	slowUpload     = 32 << 10
+	slowTransfer   = 32 << 10
 	// silence is how long a request without a body may be unanswered before the user is told.
 	silence = 5 * time.Second
 	// maxAnswer is more than a page of 1,000 jobs, and more than the largest body of a job.
@@ -94,9 +94,14 @@ func (c *Client) Send(ctx context.Context, method, path string, body []byte) (*A
 }
 
 func (c *Client) send(ctx context.Context, method, path string, header http.Header, body []byte) (*Answer, error) {
-	limit := requestTimeout + time.Duration(len(body)/slowUpload)*time.Second
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("no answer within %s", limit))
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	allow := func(bytes int64) *time.Timer {
+		limit := requestTimeout + time.Duration(bytes/slowTransfer)*time.Second
+		return time.AfterFunc(limit, func() { cancel(fmt.Errorf("no answer within %s", limit)) })
+	}
+	asking := allow(int64(len(body)))
+	defer asking.Stop()
 	if body == nil {
 		defer time.AfterFunc(silence, func() { c.wait(errors.New("no answer yet")) }).Stop()
 	}
@@ -115,6 +120,8 @@ func (c *Client) send(ctx context.Context, method, path string, header http.Head
 		return nil, err
 	}
 	defer response.Body.Close()
+	asking.Stop()
+	defer allow(min(response.ContentLength, maxAnswer)).Stop()
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer+1))
 	if err != nil {
 		return nil, fmt.Errorf("read the answer: %w", err)

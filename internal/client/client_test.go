@@ -181,3 +181,24 @@ func TestReasonsAddsTheParts(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, job.Reasons{Reasons: []job.Reason{{Pattern: "b", Count: 7, ID: "late", Last: time.Date(2026, 1, 2, 0, 0, 0, 0, time.UTC)}}, Others: 6, Began: time.Date(2026, 1, 3, 0, 0, 0, 0, time.UTC)}, got)
 }
+
+// slowAnswer answers at once with a body of 8 MiB, whose end comes after this time.
+type slowAnswer time.Duration
+
+func (d slowAnswer) RoundTrip(r *http.Request) (*http.Response, error) {
+	body, sender := io.Pipe()
+	go func() {
+		_ = Sleep(r.Context(), time.Duration(d))
+		sender.CloseWithError(context.Cause(r.Context()))
+	}()
+	return &http.Response{StatusCode: http.StatusOK, ContentLength: 8 << 20, Body: body}, nil
+}
+
+func TestALargeAnswerGetsMoreTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, err := (&Client{URL: "http://localhost", Transport: slowAnswer(4 * time.Minute)}).Result(t.Context(), "a")
+		require.NoError(t, err)
+		_, err = (&Client{URL: "http://localhost", Transport: slowAnswer(time.Hour)}).Result(t.Context(), "a")
+		require.ErrorContains(t, err, "no answer within 5m16s")
+	})
+}

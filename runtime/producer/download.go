@@ -5,9 +5,14 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 )
+
+// downloadPart is how many bytes a client must take within writeTimeout. So a slow client gets a
+// large body, and one that does not read gives up its token.
+const downloadPart = 256 << 10
 
 // downloads has a token for each body that is being read or sent. Its capacity bounds their memory.
 type downloads chan struct{}
@@ -22,12 +27,20 @@ func (d downloads) begin(ctx context.Context) *reply {
 	}
 }
 
+// tryBegin takes a token if one is free.
+func (d downloads) tryBegin() bool {
+	select {
+	case d <- struct{}{}:
+		return true
+	default:
+		return false
+	}
+}
+
 func (d downloads) end() { <-d }
 
 // download answers with bytes that a client or a handler wrote, so a browser must not run them.
 func download(w http.ResponseWriter, contentType string, body []byte) {
-	// A client that does not read holds a token. It must not have the rest of a long wait for that.
-	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeTimeout)) // it fails where the client is gone
 	header := w.Header()
 	header.Set("Content-Type", cmp.Or(contentType, "application/octet-stream"))
 	header.Set("Content-Length", strconv.Itoa(len(body)))
@@ -35,5 +48,10 @@ func download(w http.ResponseWriter, contentType string, body []byte) {
 	header.Set("Content-Security-Policy", "sandbox; default-src 'none'")
 	header.Set("X-Content-Type-Options", "nosniff")
 	w.WriteHeader(http.StatusOK)
-	_, _ = w.Write(body) // the client is gone, or gets it
+	for part := range slices.Chunk(body, downloadPart) {
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeTimeout)) // if it fails, so does the write
+		if _, err := w.Write(part); err != nil {
+			return
+		}
+	}
 }

@@ -1,10 +1,12 @@
 package producer
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/workpull/operator/job"
@@ -12,27 +14,35 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// The results that are read and sent at a time are bounded in number and in bytes.
+// The results that are read at a time are bounded in number and in bytes, and so are those that are sent.
 const (
 	maxResultDownloads     = 64
 	maxResultDownloadBytes = 64 << 20
+	// smallResult is the size up to which a result is sent without a token. It fits the connection's buffers.
+	smallResult = 32 << 10
 )
 
 // results are the intake's settings for results.
 type results struct {
-	retention time.Duration // 0 if none are kept
-	downloads downloads
+	retention        time.Duration // 0 if none are kept
+	reading, sending downloads
 }
 
 func newResults(s *Settings) results {
-	return results{s.ResultRetention, make(downloads, min(maxResultDownloads, maxResultDownloadBytes/max(1, s.MaxResultBytes)))}
+	most := min(maxResultDownloads, maxResultDownloadBytes/max(1, s.MaxResultBytes))
+	return results{s.ResultRetention, make(downloads, most), make(downloads, most)}
 }
 
 // addResultPath says where the result of a confirmed job is.
 func (i *intake) addResultPath(j *job.Info) {
-	if j.State == Done && i.results.retention > 0 {
-		j.Result = "/v1/jobs/" + url.PathEscape(j.ID) + "/result"
+	if j.State != Done || i.results.retention == 0 {
+		return
 	}
+	id := url.PathEscape(j.ID)
+	if id == "." || id == ".." { // a client would remove this segment
+		id = strings.Repeat("%2E", len(id))
+	}
+	j.Result = "/v1/jobs/" + id + "/result"
 }
 
 // result answers with a job's result. With the parameter wait, it first waits for the job's end.
@@ -67,20 +77,38 @@ func (i *intake) result(w http.ResponseWriter, r *http.Request) {
 func (i *intake) sendResult(w http.ResponseWriter, r *http.Request, j job.Info) *reply {
 	ctx, release := i.orderContext(r)
 	defer release()
-	if refused := i.results.downloads.begin(ctx); refused != nil {
-		return refused
+	result, refused := i.readResult(ctx, j)
+	if sending := i.results.sending; len(result.Body) > smallResult {
+		if !sending.tryBegin() {
+			result.Body = nil // a request that waits must take no memory
+			if refused := sending.begin(ctx); refused != nil {
+				return refused
+			}
+			result, refused = i.readResult(ctx, j)
+		}
+		defer sending.end()
 	}
-	defer i.results.downloads.end()
-	result, err := i.endpoint.result(ctx, j.ID)
 	switch {
-	case err != nil:
-		return i.noResult(j, err)
+	case refused != nil:
+		return refused
 	case len(result.Body) == 0:
 		w.WriteHeader(http.StatusNoContent)
 	default:
 		download(w, result.ContentType, result.Body)
 	}
 	return nil
+}
+
+func (i *intake) readResult(ctx context.Context, j job.Info) (job.Result, *reply) {
+	if refused := i.results.reading.begin(ctx); refused != nil {
+		return job.Result{}, refused
+	}
+	defer i.results.reading.end()
+	result, err := i.endpoint.result(ctx, j.ID)
+	if err != nil {
+		return job.Result{}, i.noResult(j, err)
+	}
+	return result, nil
 }
 
 // noResult returns the answer for an error of workpull.Result.
@@ -95,7 +123,7 @@ func (i *intake) noResult(j job.Info, err error) *reply {
 			room = "newer results have filled the 64 MiB of a memory queue"
 		}
 		return i.gone(j, fmt.Sprintf("job %q is confirmed, but its result has expired, or %s", j.ID, room),
-			fmt.Sprintf("a request within %s of the confirmation", job.Duration(i.results.retention)))
+			fmt.Sprintf("a request within %s of the confirmation, and a queue with room for the results of that time", job.Duration(i.results.retention)))
 	case errors.Is(err, workpull.ErrResultsUnsupported):
 		return refusal(http.StatusNotImplemented, fmt.Sprintf("job %q is confirmed, but %v", j.ID, errors.Unwrap(err)), "a queue that stores results")
 	}
