@@ -77,8 +77,6 @@ func Result(ctx context.Context, producer *actor.PID, messageID string) (job.Res
 		return job.Result{}, nil
 	case r.Exceeded > 0:
 		err = &ResultTooLargeError{Limit: r.Exceeded}
-	case r.NoRoom:
-		err = ErrResultGone
 	default:
 		return r.Result, nil
 	}

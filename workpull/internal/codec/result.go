@@ -21,7 +21,7 @@ func EncodeResult(r *core.Result) *wire.Result {
 	if r == nil {
 		return nil
 	}
-	return &wire.Result{Body: r.Body, ContentType: r.ContentType, Exceeded: uint32(r.Exceeded), NoRoom: r.NoRoom}
+	return &wire.Result{Body: r.Body, ContentType: r.ContentType, Exceeded: uint32(r.Exceeded)}
 }
 
 // DecodeResult returns nil if there is neither a body nor a reason for its absence.
@@ -29,8 +29,8 @@ func DecodeResult(m *wire.Result) *core.Result {
 	switch {
 	case len(m.GetBody()) > 0:
 		return &core.Result{Result: job.Result{Body: m.GetBody(), ContentType: ContentType(m.GetContentType())}}
-	case m.GetExceeded() > 0 || m.GetNoRoom():
-		return &core.Result{Exceeded: int(min(m.GetExceeded(), job.MaxResultBytes)), NoRoom: m.GetNoRoom()}
+	case m.GetExceeded() > 0:
+		return &core.Result{Exceeded: int(min(m.GetExceeded(), job.MaxResultBytes))}
 	}
 	return nil
 }

@@ -240,17 +240,13 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 }
 
 // askAgain retries the commit that a full queue has refused, with half as many new jobs. If a single
-// job was refused, the rest is tried without new jobs, because confirmations make room. If that is refused
-// too, the bodies of its results are left out.
+// job was refused, the rest is tried without new jobs, because confirmations make room.
 func (p *Producer) askAgain() {
 	l := &p.lane
 	c := l.under
 	l.under = commit{}
 	l.few = max(1, len(c.stores)/2)
 	l.full, l.closed = len(c.stores) <= 1, len(c.stores) == 0
-	if l.closed {
-		p.results.omit(c.confirms)
-	}
 	l.stores = append(c.stores, l.stores...)
 	l.accepts = append(c.accepts, l.accepts...)
 	l.confirms = append(c.confirms, l.confirms...)

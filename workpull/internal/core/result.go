@@ -41,8 +41,6 @@ type Result struct {
 	job.Result
 	// Exceeded is the limit in bytes that the body was above, or 0.
 	Exceeded int
-	// NoRoom is set if the queue had no room for the body.
-	NoRoom bool
 }
 
 // Within returns what is kept of a result under a limit. That is nil for a limit of 0.
@@ -165,15 +163,6 @@ func (u *unstored) byID(jobs []*Job) (results map[string]*Result) {
 		}
 	}
 	return results
-}
-
-// omit gives up the bodies of some jobs' results, so that a full queue can still confirm the jobs.
-func (u *unstored) omit(jobs []*Job) {
-	for _, j := range jobs {
-		if r := u.of[j]; r != nil && len(r.Body) > 0 {
-			u.set(j, &Result{NoRoom: true})
-		}
-	}
 }
 
 // Remembered returns how long the MessageID of a finished job stays known.

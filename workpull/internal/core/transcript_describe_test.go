@@ -171,8 +171,6 @@ func describeResult(r *Result) string {
 	switch {
 	case r == nil:
 		return ""
-	case r.NoRoom:
-		return "[no room]"
 	case r.Exceeded > 0:
 		return fmt.Sprintf("[above %d]", r.Exceeded)
 	}

@@ -20,7 +20,6 @@ var resultMutants = []mutant{
 	{"results", "the producer keeps a result above its limit", "cancel.go", "result = result.Within(p.cfg.Results.MaxBytes); ", ""},
 	{"results", "unstored results are not bounded", "producer.go", "if !p.results.full() {", "if true {"},
 	{"results", "the results of buffered jobs are not bounded", "flow.go", "p.results.bytes > refuseUnstored", "false"},
-	{"results", "a full queue gets the bodies again", "lane.go", "p.results.omit(c.confirms)", ""},
 	{"results", "a canceled job is confirmed without its result after a restart", "keep.go", "k.Done && p.cfg.Results.MaxBytes > 0", "false"},
 	{"results", "the history is not bounded in bytes", "history.go", "h.bytes <= MaxHistoryBytes && ", ""},
 }

@@ -65,9 +65,6 @@ func (w *World) judgeResult(j *job, got *core.Result) {
 	case len(want.Body) > resultLimit:
 		w.Seen[ResultsTooLarge]++
 		ok = got.Exceeded == resultLimit && len(got.Body) == 0
-	case got.NoRoom:
-		w.Seen[ResultsWithoutRoom]++
-		ok = w.scarce
 	default:
 		w.Seen[ResultsKept]++
 		ok = len(got.Body) == len(want.Body) && got.ContentType == j.id

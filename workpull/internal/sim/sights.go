@@ -85,7 +85,6 @@ const (
 	AdoptedTimedOut
 	ResultsKept
 	ResultsTooLarge
-	ResultsWithoutRoom
 	LateResults
 	sights
 )
@@ -131,6 +130,6 @@ var sightTable = [sights]struct {
 
 	TimedOut: {"timed out", 500}, AdoptedTimedOut: {"adopted and timed out", 5},
 
-	ResultsKept: {"result kept", 20_000}, ResultsTooLarge: {"result too large", 4_000}, ResultsWithoutRoom: {"no room for a result", 3},
+	ResultsKept: {"result kept", 20_000}, ResultsTooLarge: {"result too large", 4_000},
 	LateResults: {"late confirmation with a result", 10},
 }

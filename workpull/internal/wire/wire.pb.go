@@ -647,9 +647,7 @@ type Result struct {
 	Body        []byte `protobuf:"bytes,2,opt,name=body,proto3" json:"body,omitempty"`
 	ContentType string `protobuf:"bytes,3,opt,name=content_type,json=contentType,proto3" json:"content_type,omitempty"`
 	// The limit in bytes that the body was above.
-	Exceeded uint32 `protobuf:"varint,4,opt,name=exceeded,proto3" json:"exceeded,omitempty"`
-	// The queue had no room for the body.
-	NoRoom        bool `protobuf:"varint,5,opt,name=no_room,json=noRoom,proto3" json:"no_room,omitempty"`
+	Exceeded      uint32 `protobuf:"varint,4,opt,name=exceeded,proto3" json:"exceeded,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -710,13 +708,6 @@ func (x *Result) GetExceeded() uint32 {
 		return x.Exceeded
 	}
 	return 0
-}
-
-func (x *Result) GetNoRoom() bool {
-	if x != nil {
-		return x.NoRoom
-	}
-	return false
 }
 
 // Request replaces the granted demand; Ack only confirms. Both are Control
@@ -1544,13 +1535,12 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\rKIND_REJECTED\x10\x01\x12\x11\n" +
 	"\rKIND_RECALLED\x10\x02\x12\x10\n" +
 	"\fKIND_SNOOZED\x10\x03\x12\r\n" +
-	"\tKIND_DEAD\x10\x04\"\x90\x01\n" +
+	"\tKIND_DEAD\x10\x04\"w\n" +
 	"\x06Result\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x12\n" +
 	"\x04body\x18\x02 \x01(\fR\x04body\x12!\n" +
 	"\fcontent_type\x18\x03 \x01(\tR\vcontentType\x12\x1a\n" +
-	"\bexceeded\x18\x04 \x01(\rR\bexceeded\x12\x17\n" +
-	"\ano_room\x18\x05 \x01(\bR\x06noRoom\"\xfb\x04\n" +
+	"\bexceeded\x18\x04 \x01(\rR\bexceeded\"\xfb\x04\n" +
 	"\aControl\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x14\n" +
