@@ -87,7 +87,7 @@ var mutants = append([]mutant{
 	{"81", "a confirmation of another job counts", "consumer.go", "r.delivery.Sequence != sequence || r.delivery.ID != id {", "r.delivery.Sequence != sequence {"},
 	{"83", "half the window is one more", "consumer.go", "case 2*(c.confirmed-c.topUpAt) >= uint64(c.cfg.Window):", "case 2*(c.confirmed-c.topUpAt) > uint64(c.cfg.Window)+1:"},
 	{"83", "a confirmation waits for ever", "consumer.go", "\t\tc.emit(Effect{Kind: SetFlush})\n", ""},
-	{"84, B5", "a busy worker gives no sign of life", "contact.go", " > 0 || !spoke:", " > 0:"},
+	{"84, B5", "a busy worker gives no sign of life", "contact.go", " > 0 || !spoke:", " > 0 || !spoke && false:"},
 	{"86", "the session outlives the producer", "consumer.go", "\tif peer != c.producer {\n\t\treturn\n\t}\n\tc.forget()", "\tif peer != c.producer {\n\t\treturn\n\t}"},
 
 	// Extensions.
