@@ -15,8 +15,9 @@ const loopback = "127.0.0.1"
 // a port before its process has started.
 const firstPort, portCount = 20_000, 10_000
 
-// ports has the ports that are assigned to a process, whether it listens yet or not.
-type ports map[int]bool
+// ports has the ports that are assigned to a process, whether it listens yet or not. The value is the
+// port's claim, or nil if the user chose the port.
+type ports map[int]net.PacketConn
 
 // portSet has the ports of one process, by environment variable.
 type portSet map[string]int
@@ -25,9 +26,9 @@ type portSet map[string]int
 func (p ports) take(variables ...string) (portSet, error) {
 	set := portSet{}
 	var err error
-	for i, start := 0, rand.IntN(portCount); i < portCount; i++ {
+	for i, start := 0, 2*rand.IntN(portCount/2); i < portCount; i += 2 {
 		port := firstPort + (start+i)%portCount
-		if err = p.reserve(port); err != nil {
+		if err = p.claim(port); err != nil {
 			continue
 		}
 		if set[variables[len(set)]] = port; len(set) == len(variables) {
@@ -38,9 +39,24 @@ func (p ports) take(variables ...string) (portSet, error) {
 	return nil, fmt.Errorf("find a free port from %d to %d: %w", firstPort, firstPort+portCount-1, err)
 }
 
+// claim reserves an even port, and holds the next UDP port. That keeps other runs of local mode away
+// while the process does not listen.
+func (p ports) claim(port int) error {
+	held, err := net.ListenPacket("udp", address(port+1))
+	if err != nil {
+		return err
+	}
+	if err := p.reserve(port); err != nil {
+		_ = held.Close()
+		return err
+	}
+	p[port] = held
+	return nil
+}
+
 // reserve assigns a port if it is free for TCP and UDP.
 func (p ports) reserve(port int) error {
-	if p[port] || answers(port) {
+	if _, assigned := p[port]; assigned || answers(port) {
 		return fmt.Errorf("port %d is in use", port)
 	}
 	stream, err := net.Listen("tcp", address(port))
@@ -52,7 +68,7 @@ func (p ports) reserve(port int) error {
 	if err != nil {
 		return err
 	}
-	p[port] = true
+	p[port] = nil
 	return packets.Close()
 }
 
@@ -68,6 +84,9 @@ func answers(port int) bool {
 
 func (p ports) release(set portSet) {
 	for _, port := range set {
+		if held := p[port]; held != nil {
+			_ = held.Close()
+		}
 		delete(p, port)
 	}
 }

@@ -17,11 +17,11 @@ import (
 	"testing"
 )
 
-// Blocks of ports below the kernel's range, which begins at 32768.
+// Blocks of ports below the range of local mode, which begins at 20000, and so below the kernel's.
 const (
 	first  = 10_000
 	block  = 256
-	blocks = 88
+	blocks = 39
 )
 
 var (
