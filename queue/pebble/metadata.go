@@ -76,7 +76,7 @@ func (s *store) reportLost(results int) {
 	s.lost.results += results
 	if now := s.now(); now.Sub(s.lost.reported).Abs() >= sweepInterval {
 		s.lost.reported = now
-		s.log.Error(ErrDiskFull, "Jobs are confirmed without their results: enlarge the volume; a shorter retention applies only to new results", "directory", s.dir, "results", s.lost.results)
+		s.log.Error(ErrDiskFull, "Jobs are confirmed without their results: enlarge the volume, or shorten both the retention and the deduplication window", "directory", s.dir, "results", s.lost.results)
 	}
 }
 

@@ -98,7 +98,7 @@ func TestResults(t *testing.T) {
 				return
 			}
 			require.NoError(t, r.stop())
-			set[podenv.ResultRetention], set[podenv.MaxResultBytes] = "1ms", "5" // only for new results
+			set[podenv.ResultRetention], set[podenv.MaxResultBytes] = "1ms", "5" // the deduplication window keeps the stored results
 			r = withEcho(t, set)
 			check()
 
