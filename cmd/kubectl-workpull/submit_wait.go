@@ -74,7 +74,7 @@ func settleUnknown(ctx context.Context, p *site.Producer, before *producer.Statu
 	case queueKey(p, after) != queueKey(p, before):
 		return "the producer has restarted and its queue is not durable, so jobs may be lost", nil
 	case canceled > uint64(t.Dropped):
-		return fmt.Sprintf("other jobs were canceled meanwhile (%d), and the producer no longer knows which", canceled-uint64(t.Dropped)), nil
+		return fmt.Sprintf("jobs were canceled meanwhile, and the producer no longer knows which; at most %d of them are from this run", canceled-uint64(t.Dropped)), nil
 	}
 	t.Done, t.Unknown = t.Done+t.Unknown, 0
 	return "", nil

@@ -96,12 +96,12 @@ func (c *Client) Send(ctx context.Context, method, path string, body []byte) (*A
 func (c *Client) send(ctx context.Context, method, path string, header http.Header, body []byte) (*Answer, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	allow := func(bytes int64) *time.Timer {
+	startDeadline := func(bytes int64) *time.Timer {
 		limit := requestTimeout + time.Duration(bytes/slowTransfer)*time.Second
 		return time.AfterFunc(limit, func() { cancel(fmt.Errorf("no answer within %s", limit)) })
 	}
-	asking := allow(int64(len(body)))
-	defer asking.Stop()
+	untilHeader := startDeadline(int64(len(body)))
+	defer untilHeader.Stop()
 	if body == nil {
 		defer time.AfterFunc(silence, func() { c.wait(errors.New("no answer yet")) }).Stop()
 	}
@@ -120,8 +120,9 @@ func (c *Client) send(ctx context.Context, method, path string, header http.Head
 		return nil, err
 	}
 	defer response.Body.Close()
-	asking.Stop()
-	defer allow(min(response.ContentLength, maxAnswer)).Stop()
+	untilHeader.Stop()
+	untilEnd := startDeadline(min(response.ContentLength, maxAnswer))
+	defer untilEnd.Stop()
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer+1))
 	if err != nil {
 		return nil, fmt.Errorf("read the answer: %w", err)

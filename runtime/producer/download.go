@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// downloadPart is how many bytes a client must take within writeTimeout. So a slow client gets a
-// large body, and one that does not read gives up its token.
+// downloadPart is how many bytes a client must take within writeTimeout. A slow client still gets a
+// large body, and a stalled one is disconnected.
 const downloadPart = 256 << 10
 
 // downloads has a token for each body that is being read or sent. Its capacity bounds their memory.

@@ -18,7 +18,7 @@ import (
 const (
 	maxResultDownloads     = 64
 	maxResultDownloadBytes = 64 << 20
-	// smallResult is the size up to which a result is sent without a token. It fits the connection's buffers.
+	// smallResult is the size up to which a result does not wait for other downloads. It fits the connection's buffers.
 	smallResult = 32 << 10
 )
 
@@ -78,15 +78,16 @@ func (i *intake) sendResult(w http.ResponseWriter, r *http.Request, j job.Info) 
 	ctx, release := i.orderContext(r)
 	defer release()
 	result, refused := i.readResult(ctx, j)
-	if sending := i.results.sending; len(result.Body) > smallResult {
-		if !sending.tryBegin() {
-			result.Body = nil // a request that waits must take no memory
-			if refused := sending.begin(ctx); refused != nil {
+	if len(result.Body) > smallResult {
+		if !i.results.sending.tryBegin() {
+			// Any number of requests can wait here. Each frees its body, and reads it again afterwards.
+			result.Body = nil
+			if refused := i.results.sending.begin(ctx); refused != nil {
 				return refused
 			}
 			result, refused = i.readResult(ctx, j)
 		}
-		defer sending.end()
+		defer i.results.sending.end()
 	}
 	switch {
 	case refused != nil:
@@ -123,7 +124,7 @@ func (i *intake) noResult(j job.Info, err error) *reply {
 			room = "newer results have filled the 64 MiB of a memory queue"
 		}
 		return i.gone(j, fmt.Sprintf("job %q is confirmed, but its result has expired, or %s", j.ID, room),
-			fmt.Sprintf("a request within %s of the confirmation, and a queue with room for the results of that time", job.Duration(i.results.retention)))
+			fmt.Sprintf("a request within %s of the confirmation, and a queue with room for the result", job.Duration(i.results.retention)))
 	case errors.Is(err, workpull.ErrResultsUnsupported):
 		return refusal(http.StatusNotImplemented, fmt.Sprintf("job %q is confirmed, but %v", j.ID, errors.Unwrap(err)), "a queue that stores results")
 	}

@@ -40,7 +40,7 @@ func (c *Consumer) announce() {
 	c.send(m)
 }
 
-// emptyMessage returns the next control message, without any news of jobs.
+// emptyMessage returns the next control message, which confirms no job.
 func (c *Consumer) emptyMessage(kind ControlKind) *Control {
 	c.control++
 	return &Control{

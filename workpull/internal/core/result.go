@@ -20,7 +20,7 @@ const (
 	// maxUnstored is how much may wait for the queue before the producer dispatches no more jobs.
 	maxUnstored = 32 << 20
 	// refuseUnstored is how much may wait before the producer leaves further results with their workers.
-	// Those still have the jobs that they have buffered.
+	// Stopping dispatch is not enough, because workers still finish their buffered jobs.
 	refuseUnstored = 2 * maxUnstored
 	// maxCommitted is the size after which a commit takes no more results.
 	maxCommitted = 4 << 20

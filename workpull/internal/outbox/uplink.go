@@ -16,7 +16,7 @@ const (
 	// uplinkBytes is how much the large sends to one host have under way. A larger send goes alone.
 	uplinkBytes = 1 << 20
 	// LargeTimeout bounds a large send from its turn on. The outbox sends no heartbeat meanwhile,
-	// so it is below the default lease.
+	// so this time must be shorter than the default lease.
 	LargeTimeout = 10 * time.Second
 )
 
