@@ -19,7 +19,7 @@ func (e *FilterError) Error() string { return e.Problem + "; wanted " + e.Wanted
 
 // Filter selects unfinished jobs. A job must match every field that is set.
 type Filter struct {
-	// State is Waiting, Running, Delayed or Dead.
+	// State is Scheduled, Waiting, Running, Delayed or Dead.
 	State State
 	// Prefix is the beginning of the id.
 	Prefix string
@@ -38,10 +38,10 @@ type Filter struct {
 
 // Validate returns a *FilterError if no list can have this filter.
 func (f *Filter) Validate() error {
-	const states = "waiting, running, delayed or dead"
+	const states = "scheduled, waiting, running, delayed or dead"
 	switch f.State {
 	case "", Delayed, Dead:
-	case Waiting, Running:
+	case Scheduled, Waiting, Running:
 		if f.Reason != "" || f.Pattern != "" {
 			return &FilterError{fmt.Sprintf("a %s job has no reason", f.State), "the state delayed or dead with a reason or a pattern"}
 		}

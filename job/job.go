@@ -9,6 +9,8 @@ type State string
 
 // The states of a job.
 const (
+	// Scheduled jobs are accepted, and their Options.RunAt has not come.
+	Scheduled State = "scheduled"
 	// Waiting jobs are accepted and have not reached a worker's handler.
 	Waiting State = "waiting"
 	// Running jobs are in a worker's handler.
@@ -20,7 +22,7 @@ const (
 	Dead State = "dead"
 	// Confirmed jobs were completed by a worker.
 	Confirmed State = "confirmed"
-	// Dropped jobs were canceled, or were dead and have been discarded.
+	// Dropped jobs were canceled, have passed their deadline, or were dead and have been discarded.
 	Dropped State = "dropped"
 )
 
@@ -45,6 +47,8 @@ const (
 	Backoff Detail = "backoff"
 	// Snoozed is the detail of a job that its handler has delayed.
 	Snoozed Detail = "snoozed"
+	// Expired is the detail of a job that was dropped because its deadline had passed.
+	Expired Detail = "expired"
 )
 
 // MaxFailures is how many failures an Info has at most.
@@ -55,7 +59,7 @@ type Info struct {
 	ID     string `json:"id"`
 	State  State  `json:"state"`
 	Detail Detail `json:"detail,omitempty"`
-	// Canceling is set for a canceled job that has not ended yet.
+	// Canceling is set for a job that was canceled or has passed its deadline, and has not ended yet.
 	Canceling bool `json:"canceling,omitempty"`
 	// Attempt counts from 1. It is the current attempt of a running job, the last
 	// attempt of a dead job, and otherwise the next attempt. A finished job has none.
@@ -80,7 +84,7 @@ type Info struct {
 	Accepted time.Time `json:"accepted,omitzero"`
 	// Started is when the producer learned that a running job had started.
 	Started time.Time `json:"started,omitzero"`
-	// Due is when a delayed job waits for a worker again.
+	// Due is when a scheduled or delayed job begins to wait for a worker.
 	Due time.Time `json:"due,omitzero"`
 	// Confirmed is when the job was confirmed or dropped.
 	Confirmed time.Time `json:"confirmed,omitzero"`

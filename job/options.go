@@ -11,12 +11,37 @@ const (
 	MaxTimeout = 168 * time.Hour
 )
 
+const (
+	// MaxAhead is how far in the future a run-at time or a deadline can be.
+	MaxAhead = 366 * 24 * time.Hour
+	// MaxAttempts is the highest value of Options.MaxAttempts.
+	MaxAttempts = 1000
+)
+
 // Options change how one job is run. A zero field leaves the choice to the producer. The JSON names
 // are those of a batch line.
 type Options struct {
 	// Timeout bounds one attempt, from the start of the handler.
 	Timeout Duration `json:"timeout,omitzero"`
+	// RunAt is the earliest start, by the producer's clock. The job is Scheduled until then.
+	RunAt time.Time `json:"runAt,omitzero"`
+	// Deadline is when the job is canceled, unless it has ended. It must be after RunAt.
+	Deadline time.Time `json:"deadline,omitzero"`
+	// MaxAttempts is the number of failed attempts after which the job is dead.
+	MaxAttempts int `json:"maxAttempts,omitzero"`
+	// Priority orders the waiting jobs. Empty is Normal.
+	Priority Priority `json:"priority,omitzero"`
 }
+
+// Priority says which waiting jobs are dispatched first. One dispatch in ten takes a job of a lower priority.
+type Priority string
+
+// The priorities of a job.
+const (
+	High   Priority = "high"
+	Normal Priority = "normal"
+	Low    Priority = "low"
+)
 
 // Duration is a time.Duration that is written as text, such as "90s" or "1h30m".
 type Duration time.Duration

@@ -88,7 +88,7 @@ func (c *consumerController) interrupt(e *core.Effect) {
 	})
 }
 
-// DeliveryCanceled tells the producer actor that a canceled job was dropped. Like
+// DeliveryCanceled tells the producer actor that a canceled or expired job was dropped. Like
 // DeliveryConfirmed, it is best effort and needs WithReliableDeliveryConfirmation.
 type DeliveryCanceled struct {
 	parties

@@ -21,6 +21,9 @@ type Snapshot struct {
 	// Waiting jobs have no worker, InFlight jobs are at one, Delayed jobs
 	// wait for their backoff or snooze, Dead jobs are dead letters.
 	Waiting, InFlight, Delayed, Dead int
+	// Scheduled jobs wait for their run-at time. NextDue is the time until the first of them is due, or 0.
+	Scheduled int
+	NextDue   time.Duration
 	// Running jobs are those in flight that their worker says have started, the
 	// others are Buffered.
 	Running, Buffered int
@@ -35,12 +38,14 @@ type Snapshot struct {
 	RunningAge time.Duration
 	// Totals since the controller started, in jobs.
 	Accepted, Confirmed, Requeued, Rejected, Recalled uint64
+	// Arrived counts a scheduled job when it is due, and any other job when it is accepted.
+	Arrived uint64
 	// Adopted attempts outlived an earlier controller (B15).
 	Adopted uint64
 	// Snoozed counts the runs that ended with Snoozed. Rejected includes those that ended with Dead.
 	Snoozed uint64
-	// Canceled counts the canceled jobs that were dropped.
-	Canceled uint64
+	// Canceled counts the canceled jobs that were dropped. Expired counts the jobs that were dropped for their deadline.
+	Canceled, Expired uint64
 	// Timed counts the jobs whose time at their worker is known, and Worked is the sum of
 	// these times. A rejected attempt is not counted, nor one that began under an earlier
 	// controller or was confirmed after its worker had been given up.
@@ -96,6 +101,7 @@ func (c *producerController) snapshot(now time.Duration) Snapshot {
 		Waiting: state.Waiting, InFlight: state.InFlight, Delayed: state.Delayed, Dead: state.Dead,
 		Running: state.Running, Buffered: state.Buffered, OldestAge: state.OldestAge, UnstartedAge: state.UnstartedAge, RunningAge: state.RunningAge,
 		Accepted: state.Accepted, Confirmed: state.Confirmed, Requeued: state.Requeued, Rejected: state.Rejected, Recalled: state.Recalled, Adopted: state.Adopted, Timed: state.Timed, Worked: state.Worked,
+		Scheduled: state.Scheduled, NextDue: state.NextDue, Arrived: state.Arrived, Expired: state.Expired,
 		Snoozed: state.Snoozed, Canceled: state.Canceled, Workers: make([]WorkerSnapshot, len(state.Workers)),
 	}
 	for i := range state.Workers {

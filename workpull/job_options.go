@@ -3,6 +3,7 @@ package workpull
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
@@ -20,7 +21,8 @@ func (m *Produced) WithOptions(options job.Options) (*Produced, error) {
 		with.options = nil
 		return &with, nil
 	}
-	if err := joboption.Check(options); err != nil {
+	options, err := joboption.Normalize(options, time.Now())
+	if err != nil {
 		return nil, &MessageError{Message: "Produced", Field: "options", Reason: "are invalid: " + err.Error()}
 	}
 	if err := m.spec.checkMetadata(); err != nil {

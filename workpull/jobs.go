@@ -102,14 +102,14 @@ func stored(ctx context.Context, queue PagingWorkQueue, epoch QueueEpoch, id str
 
 // JobState is where a job is and why. Lookup has more, and also finds finished jobs.
 type JobState struct {
-	// State is stored, waiting, buffered, running, delayed or dead.
+	// State is stored, scheduled, waiting, buffered, running, delayed or dead.
 	State string
 	// Worker is the identity of the worker that has it.
 	Worker string
 	// Attempt is the attempt under way, or the next one.
 	Attempt, Interruptions int
 	History                []FailedAttempt
-	// Due is when a delayed job is given out again.
+	// Due is when a scheduled or delayed job joins the backlog.
 	Due time.Time
 	// Alone tells that the job goes to a process that holds nothing else in any
 	// of its workers, because several processes died while they held it.

@@ -126,7 +126,7 @@ func TestLookupReportsTheReceipt(t *testing.T) {
 
 func TestTheWatchHearsOfEachChangeOfTheBacklog(t *testing.T) {
 	full := make(chan bool, 10)
-	pid := waitingJobs(t, 2, workpull.WithReliableBacklogLimit(func(is bool) { full <- is }))
+	pid := waitingJobs(t, 2, workpull.WithReliableBacklogLimit(func(is workpull.Full) { full <- is.Backlog }))
 	_, err := workpull.Cancel(t.Context(), pid, "job-0")
 	require.NoError(t, err)
 	require.Len(t, full, 3, "the watch is called before Cancel returns")

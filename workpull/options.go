@@ -62,7 +62,7 @@ type spec struct {
 	queue        DurableWorkQueue // nil is none
 	retry        queueRetry
 	history      *core.History          // nil is none
-	backlogWatch func(full bool)        // nil without a limit
+	backlogWatch func(Full)             // nil without a limit
 	endWatch     func(messageID string) // nil is none
 
 	// of a worker

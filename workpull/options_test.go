@@ -35,7 +35,7 @@ func TestRefusedOptions(t *testing.T) { // rules 1, 73, 89
 		"a history and a window":   {[]workpull.SpawnOption{producer(workpull.WithReliableHistory(workpull.NewHistory(1, 0)), workpull.WithReliableDeduplicationWindow(time.Hour))}, "WithReliableHistory", nil},
 		"no watch":                 {[]workpull.SpawnOption{producer(workpull.WithReliableStoreAhead(1), workpull.WithReliableBacklogLimit(nil))}, "WithReliableBacklogLimit", nil},
 		"no watch of ends":         {[]workpull.SpawnOption{producer(workpull.WithReliableEndWatch(nil))}, "WithReliableEndWatch", nil},
-		"a limit of no jobs":       {[]workpull.SpawnOption{producer(workpull.WithReliableBacklogLimit(func(bool) {}))}, "WithReliableBacklogLimit", nil},
+		"a limit of no jobs":       {[]workpull.SpawnOption{producer(workpull.WithReliableBacklogLimit(func(workpull.Full) {}))}, "WithReliableBacklogLimit", nil},
 		"window zero":              {[]workpull.SpawnOption{worker(workpull.WithReliableFlowControlWindow(0))}, "WithReliableFlowControlWindow", nil},
 		"window 10,001":            {[]workpull.SpawnOption{worker(workpull.WithReliableFlowControlWindow(10_001))}, "WithReliableFlowControlWindow", nil},
 		"negative resend interval": {[]workpull.SpawnOption{worker(workpull.WithReliableResendInterval(-1))}, "WithReliableResendInterval", nil},

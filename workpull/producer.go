@@ -42,7 +42,7 @@ type producerController struct {
 	unbound     []*carrier // in this turn
 	pulse       core.Pulse // after the last turn
 	commands    []*command // that are not over
-	backlogFull bool       // as the watch was last told
+	backlogFull Full       // as the watch was last told
 	full        bool       // the queue had no room for the last job
 
 	outdatedWarned time.Time
@@ -68,7 +68,7 @@ func newProducerController(e *endpoint, self *actor.PID) (*producerController, e
 	if err != nil {
 		return nil, err
 	}
-	machine.Local = core.Local{Origin: e.node.origin, History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil}
+	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil}
 	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, core: machine}
 	c.mailbox.ours, c.mailbox.at, c.mailbox.handle = c.frequent, c.fromActor, c.here
 	return c, nil
@@ -174,6 +174,7 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 			c.start(ctx, now)
 		}
 	case *tick:
+		c.core.SetClock(clock{c.node.origin}.now())
 		c.obey(now) // a job that was held back is canceled before the tick dispatches it
 		c.core.Tick(now, m.generation)
 		if m.generation == c.core.Generation() {
@@ -252,6 +253,7 @@ func (c *producerController) start(ctx *actor.ReceiveContext, now time.Duration)
 	c.self, c.noSender = ctx.Self(), ctx.ActorSystem().NoSender()
 	c.peer = core.Peer(c.self.ID())
 	c.node.enter(companion{pid: c.self, endpoint: c.endpoint})
+	c.core.SetClock(clock{c.node.origin}.now())
 	c.core.Start(now, randomID(), c.endpoint.takeQueue())
 	c.reportBacklog(true)
 	c.reportEnd(AnyJob)

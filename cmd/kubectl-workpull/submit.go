@@ -94,7 +94,7 @@ func (f *submitFlags) check() error {
 	}
 	if f.flags.Changed("job-timeout") {
 		var ok bool
-		if f.jobOptions, ok = joboption.Timeout().Parse(f.jobOptions, f.timeout); !ok {
+		if f.jobOptions, ok = joboption.Timeout().Parse(f.jobOptions, f.timeout, time.Now()); !ok {
 			return fmt.Errorf("--job-timeout is %.64q: want %s", f.timeout, joboption.Timeout().Wanted)
 		}
 	}

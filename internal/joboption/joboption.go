@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/workpull/operator/job"
 )
@@ -18,22 +19,8 @@ type Option struct {
 	// Wanted describes the valid values.
 	Wanted string
 
-	set func(o *job.Options, text string) bool
-	get func(o job.Options) fmt.Stringer
-}
-
-// All lists the options.
-func All() []Option { return []Option{Timeout()} }
-
-// Timeout describes job.Options.Timeout.
-func Timeout() Option {
-	return Option{
-		Field: "timeout", Header: "Workpull-Timeout", Wanted: "a duration from 1s to 168h with its unit, such as 30s, 5m or 1h30m",
-		set: func(o *job.Options, text string) bool {
-			return o.Timeout.UnmarshalText([]byte(text)) == nil && o.Timeout >= job.Duration(job.MinTimeout) && o.Timeout <= job.Duration(job.MaxTimeout)
-		},
-		get: func(o job.Options) fmt.Stringer { return o.Timeout },
-	}
+	set func(o job.Options, text string, now time.Time) (job.Options, bool)
+	get func(o job.Options) string
 }
 
 // IsBatchField reports whether a line of POST /v1/batch may have a field.
@@ -43,30 +30,43 @@ func IsBatchField(name string) bool {
 }
 
 // Parse returns the options with this one set from a text, and reports whether the text is valid.
-// It ignores white space around the text.
-func (p Option) Parse(o job.Options, text string) (job.Options, bool) {
-	ok := p.set(&o, strings.TrimSpace(text))
-	return o, ok
+// It ignores white space around the text. A time that is given as a duration counts from now.
+func (p Option) Parse(o job.Options, text string, now time.Time) (job.Options, bool) {
+	return p.set(o, strings.TrimSpace(text), now)
 }
 
 // Text returns the text that Parse takes, or "" if the option is not set.
-func (p Option) Text(o job.Options) string {
-	if p.get(o) == p.get(job.Options{}) {
-		return ""
+func (p Option) Text(o job.Options) string { return p.get(o) }
+
+// Normalize returns the options as Parse would give them. It refuses a value that is out of range, and a
+// deadline that is not after the run-at time.
+func Normalize(o job.Options, now time.Time) (job.Options, error) {
+	for _, option := range All() {
+		text, ok := option.Text(o), true
+		if text != "" {
+			o, ok = option.Parse(o, text, now)
+		}
+		if !ok {
+			return o, fmt.Errorf("%s is %.64s, wanted %s", option.Field, text, option.Wanted)
+		}
 	}
-	return p.get(o).String()
+	return o, CheckDeadline(o, time.Time{})
 }
 
-// Check refuses a value that is out of range.
-func Check(o job.Options) error {
-	for _, option := range All() {
-		text := option.Text(o)
-		if _, ok := option.Parse(o, text); text != "" && !ok {
-			return fmt.Errorf("%s is %s, wanted %s", option.Field, text, option.Wanted)
-		}
+// CheckDeadline refuses a deadline that leaves the job no time to run.
+func CheckDeadline(o job.Options, now time.Time) error {
+	switch {
+	case o.Deadline.IsZero():
+	case !o.Deadline.After(now):
+		return fmt.Errorf("the deadline %s has passed: it is now %s", formatTime(o.Deadline), formatTime(now))
+	case !o.Deadline.After(o.RunAt):
+		return fmt.Errorf("the deadline %s is not after the run-at time %s", formatTime(o.Deadline), formatTime(o.RunAt))
 	}
 	return nil
 }
+
+// WantedDeadline is the advice for an error of CheckDeadline.
+const WantedDeadline = "a deadline in the future and after the run-at time; a duration counts from now"
 
 // Encode returns the form that a queue stores.
 func Encode(o job.Options) ([]byte, error) { return json.Marshal(o) }

@@ -15,7 +15,7 @@ func TestTimeoutIsReadFromText(t *testing.T) {
 		"1s": "1s", " 30s\t": "30s", "90s": "1m30s", "10m": "10m", "60m": "1h", "1.5h": "1h30m", "1h0m10s": "1h0m10s", "1500ms": "1.5s", "168h": "168h",
 		"": "", "0": "", "0s": "", "30": "", "999ms": "", "-5s": "", "168h1s": "", "7d": "", "30 s": "", "30s, 1m": "", "PT30S": "", "9999999999h": "",
 	} {
-		o, ok := joboption.Timeout().Parse(job.Options{}, text)
+		o, ok := joboption.Timeout().Parse(job.Options{}, text, time.Time{})
 		if require.Equal(t, want != "", ok, text); ok {
 			require.Equal(t, want, joboption.Timeout().Text(o), text)
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -57,13 +58,23 @@ func (i *intake) post(ctx context.Context, own submission, full <-chan struct{})
 
 func (t *ticket) noRoom() bool { return isClosed(t.settled) && errors.Is(t.err, errNoRoom) }
 
+// maxScheduledRequests is how many scheduled jobs may wait to be stored, if maxPending is less.
+const maxScheduledRequests = 1024
+
 // accept returns the answer for a single job, which does not wait for room in the backlog.
 func (i *intake) accept(ctx context.Context, id string, posted posting) *reply {
-	if same, all := i.inbox.find(id); same == nil && int64(all) >= i.maxPending.Load() { // the queue may be stalled
+	if refused := checkDeadline(posted.options); refused != nil {
+		return i.unlessKnown(ctx, id, refused)
+	}
+	own, limit := i.newSubmission(id, posted), i.maxPending.Load()
+	if own.scheduled() {
+		limit = max(limit, maxScheduledRequests)
+	}
+	if same, all := i.inbox.find(id); same == nil && int64(all) >= limit { // the queue may be stalled
 		return i.answerFull(ctx, id)
 	}
 	full, _ := i.inbox.backlog()
-	t := i.post(ctx, i.newSubmission(id, posted), full)
+	t := i.post(ctx, own, full)
 	i.wait(ctx, t)
 	return i.outcome(ctx, id, t)
 }
@@ -90,24 +101,45 @@ func (i *intake) outcome(ctx context.Context, id string, t *ticket) *reply {
 		return i.answerUnaccepted(t.id, nil)
 	case t.noRoom():
 		return i.answerFull(ctx, id)
+	case errors.Is(t.err, errScheduleFull):
+		return i.unlessKnown(ctx, id, i.scheduleFull())
 	case t.err != nil:
 		return i.answerUnaccepted(t.id, t.err)
 	case t.known != nil:
 		return i.answerKnown(i.withEnd(ctx, *t.known))
 	case t.joined:
-		return i.answerKnown(job.Info{ID: t.id, State: Waiting, Digest: t.digest})
+		return i.answerKnown(job.Info{ID: t.id, State: t.state(), Digest: t.digest})
 	}
-	return &reply{code: http.StatusAccepted, job: &job.Info{ID: t.id, State: Waiting}}
+	return &reply{code: http.StatusAccepted, job: &job.Info{ID: t.id, State: t.state()}}
 }
 
-// answerFull returns the answer for a job that finds no room. A known id needs none.
+// answerFull returns the answer for a job that finds no room in the backlog.
 func (i *intake) answerFull(ctx context.Context, id string) *reply {
-	if id != "" {
-		if known, err := i.endpoint.lookup(ctx, id); err == nil {
-			return i.answerKnown(known)
-		}
+	return i.unlessKnown(ctx, id, refusal(http.StatusTooManyRequests, fmt.Sprintf("the backlog is at its limit of %d jobs (maxPending)", i.maxPending.Load()), tryLater))
+}
+
+func (i *intake) scheduleFull() *reply {
+	problem := fmt.Sprintf("the unfinished jobs with a run-at time are at their limit of %d", workpull.MaxScheduled)
+	if i.queue == podenv.QueueMemory {
+		problem += fmt.Sprintf(", or of %d MiB in the memory queue", workpull.MaxScheduledBytes>>20)
 	}
-	return refusal(http.StatusTooManyRequests, fmt.Sprintf("the backlog is at its limit of %d jobs (maxPending)", i.maxPending.Load()), tryLater)
+	return refusal(http.StatusTooManyRequests, problem, "a retry when some have run or are canceled")
+}
+
+// unlessKnown returns a refusal that applies only to a new job, or else the answer for a known id. A final
+// refusal needs certainty, because it tells the client that the job does not run.
+func (i *intake) unlessKnown(ctx context.Context, id string, refused *reply) *reply {
+	if id == "" {
+		return refused
+	}
+	posted, _ := i.inbox.find(id) // first, because a job moves from there to the controller
+	switch known, err := i.endpoint.lookup(ctx, id); {
+	case err == nil:
+		return i.answerKnown(known)
+	case refused.code != http.StatusTooManyRequests && (posted != nil || !errors.Is(err, workpull.ErrUnknownJob)):
+		return unclear(id)
+	}
+	return refused
 }
 
 // answerUnaccepted returns the answer for a job that was refused with an error, or that is not settled.

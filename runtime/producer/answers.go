@@ -74,6 +74,8 @@ type Status struct {
 	// Settings holds the current values of the settings that can change without a
 	// restart, keyed by environment variable.
 	Settings map[string]string `json:"settings"`
+	// Scheduled is the number of jobs whose run-at time has not come.
+	Scheduled int `json:"scheduled"`
 	// Waiting is the number of jobs that have not been dispatched to a worker.
 	Waiting int `json:"waiting"`
 	// InFlight is the number of jobs at workers, running or buffered.
@@ -84,7 +86,7 @@ type Status struct {
 	Dead int `json:"dead"`
 	// Running is the number of in-flight jobs that workers have reported as started.
 	Running int `json:"running"`
-	// Accepted, Confirmed, Requeued, Rejected, Snoozed and Canceled are counters. They
+	// Accepted, Confirmed, Requeued, Rejected, Snoozed, Canceled and Expired are counters. They
 	// restart from 0 when the process restarts or reopens its queue.
 	Accepted  uint64 `json:"accepted"`
 	Confirmed uint64 `json:"confirmed"`
@@ -92,6 +94,7 @@ type Status struct {
 	Rejected  uint64 `json:"rejected"`
 	Snoozed   uint64 `json:"snoozed"`
 	Canceled  uint64 `json:"canceled"`
+	Expired   uint64 `json:"expired"`
 	// Lost counts the jobs that the memory queue lost because the dispatcher
 	// restarted inside this process.
 	Lost uint64 `json:"lost"`

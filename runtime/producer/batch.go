@@ -224,12 +224,14 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, posting, *rep
 
 // post gives a line to the inbox, or answers it if the batch has halted.
 func (b *batch) post(ctx context.Context, line *batchLine, posted posting) {
-	switch {
+	switch late := checkDeadline(posted.options); {
+	case b.halt == nil && late != nil:
+		b.answer(ctx, line, func(ctx context.Context) *reply { return b.intake.unlessKnown(ctx, line.id, late) })
 	case b.halt == nil:
 		line.posted = b.intake.newSubmission(line.id, posted)
 		line.ticket = b.intake.post(ctx, line.posted, b.full)
 	case b.halt.code == http.StatusTooManyRequests:
-		b.answer(ctx, line, func(ctx context.Context) *reply { return b.intake.answerFull(ctx, line.id) })
+		b.answer(ctx, line, func(ctx context.Context) *reply { return b.intake.unlessKnown(ctx, line.id, b.halt) })
 	default:
 		line.reply = b.halt
 	}

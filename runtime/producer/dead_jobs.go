@@ -5,14 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"time"
 
 	"github.com/workpull/operator/workpull"
 )
 
-// redrive gives a dead job all its attempts again, or ends the wait of a delayed job.
+// redrive gives a dead job all its attempts again, or ends the wait of a delayed or scheduled job.
 func (i *intake) redrive(w http.ResponseWriter, r *http.Request) {
 	id := r.PathValue("id")
-	if i.changeDead(w, r, id, i.endpoint.redrive, "", "a dead or delayed job") {
+	if i.changeDead(w, r, id, i.endpoint.redrive, "", "a dead, delayed or scheduled job") {
 		answer(w, http.StatusAccepted, Submitted{ID: id, State: Waiting})
 	}
 }
@@ -43,6 +44,8 @@ func (i *intake) changeDead(w http.ResponseWriter, r *http.Request, id string, d
 	case !ok:
 	case j.State == end:
 		return true
+	case end != Dropped && !j.State.Finished() && !j.Deadline.IsZero() && !j.Deadline.After(time.Now()):
+		i.conflict(j, fmt.Sprintf("job %q cannot run again: its deadline has passed", id), "a new job with a new id").write(w)
 	case j.State == Dead: // it has died since
 		unclear(id).write(w)
 	default:

@@ -10,11 +10,14 @@ import (
 
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
+	"github.com/workpull/operator/workpull"
 )
 
 var (
 	// errNoRoom refuses a job because the backlog is at its limit.
 	errNoRoom = errors.New("the backlog is full")
+	// errScheduleFull refuses a job because those with a run-at time are at their limit.
+	errScheduleFull = errors.New("the schedule is full")
 	// errAbandoned tells a client that its job was not accepted here.
 	errAbandoned = errors.New("another producer took over before the job was accepted")
 )
@@ -42,6 +45,28 @@ type submission struct {
 	known   *job.Info     // the job that had the id before, if there was one
 }
 
+// scheduled reports whether the job's run-at time was in the future when it was posted.
+func (s *submission) scheduled() bool { return s.options.RunAt.After(s.received) }
+
+// state returns the first state of the job.
+func (s *submission) state() State {
+	if s.scheduled() {
+		return job.Scheduled
+	}
+	return Waiting
+}
+
+// refusal returns why there is no room for the job, or nil.
+func (s *submission) refusal(full workpull.Full) error {
+	switch scheduled := s.scheduled(); {
+	case scheduled && full.Schedule:
+		return errScheduleFull
+	case !scheduled && full.Backlog:
+		return errNoRoom
+	}
+	return nil
+}
+
 // inbox holds the submissions. Each is queued until the controller asks for a job, and then
 // offered until the controller has stored it. After that, only the controller knows the job.
 type inbox struct {
@@ -54,7 +79,8 @@ type inbox struct {
 	created  uint64 // jobs that were stored and had no known id
 
 	// One of these is closed: full while the controller's backlog is at its limit, and otherwise room.
-	full, room chan struct{}
+	full, room   chan struct{}
+	scheduleFull bool
 }
 
 func newInbox() *inbox {
@@ -79,26 +105,31 @@ func (b *inbox) backlog() (full, room <-chan struct{}) {
 	return b.full, b.room
 }
 
-// setFull notes the state of the backlog. A full backlog refuses all queued submissions at once.
-func (b *inbox) setFull(full bool) {
+// setFull notes for which jobs the controller has no room, and refuses those that are queued.
+func (b *inbox) setFull(full workpull.Full) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	b.scheduleFull = full.Schedule
 	switch {
-	case full == isClosed(b.full):
-	case full:
+	case full.Backlog == isClosed(b.full):
+	case full.Backlog:
 		close(b.full)
 		b.room = make(chan struct{})
-		for last := b.queue.Back(); last != nil && !last.Value.(*submission).offered; last = b.queue.Back() {
-			b.settle(last.Value.(*submission), errNoRoom)
-		}
 	default:
 		close(b.room)
 		b.full = make(chan struct{})
 	}
+	for e := b.queue.Back(); e != nil; {
+		s := e.Value.(*submission)
+		e = e.Prev()
+		if err := s.refusal(full); err != nil && !s.offered {
+			b.settle(s, err)
+		}
+	}
 }
 
 // submit queues a submission and returns it, or returns the earlier one with its id. It refuses
-// the submission if full is closed, a result of backlog. The lines of a batch pass the same
+// a job for the backlog if full is closed, a result of backlog. The lines of a batch pass the same
 // channel, so that no line is queued after an earlier line was refused.
 func (b *inbox) submit(s *submission, full <-chan struct{}) *submission {
 	b.mu.Lock()
@@ -108,8 +139,9 @@ func (b *inbox) submit(s *submission, full <-chan struct{}) *submission {
 		return earlier
 	}
 	s.waiters, s.settled, s.place = 1, make(chan struct{}), b.queue.PushBack(s)
-	if b.byID[s.id] = s; isClosed(full) {
-		b.settle(s, errNoRoom)
+	b.byID[s.id] = s
+	if err := s.refusal(workpull.Full{Backlog: isClosed(full), Schedule: b.scheduleFull}); err != nil {
+		b.settle(s, err)
 	}
 	return s
 }

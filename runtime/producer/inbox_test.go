@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull"
 )
 
 // inboxOf returns an inbox with queued submissions, in session 1.
@@ -72,14 +73,14 @@ func TestAFullBacklogRefusesWhatWasNeverOffered(t *testing.T) {
 	b.offer(1)
 	b.enter(2)
 	before, _ := b.backlog()
-	b.setFull(true)
+	b.setFull(workpull.Full{Backlog: true})
 	require.False(t, isClosed(jobs[0].settled), "429 would tell its client that it does not run")
 	require.ErrorIs(t, jobs[1].err, errNoRoom)
 	require.ErrorIs(t, jobs[2].err, errNoRoom)
 
 	_, room := b.backlog()
 	require.False(t, isClosed(room))
-	b.setFull(false)
+	b.setFull(workpull.Full{Backlog: false})
 	require.True(t, isClosed(room))
 	require.ErrorIs(t, b.submit(&submission{id: "fourth"}, before).err, errNoRoom, "it would overtake the refused ones")
 	now, _ := b.backlog()

@@ -266,7 +266,7 @@ func (p *process) open(ctx context.Context) error {
 	if s.Queue == podenv.QueueMemory {
 		message = "accepting jobs; the queue is in memory, so a restart loses all unfinished jobs"
 	}
-	p.logger.Info(message, "producer", s.Producer, "queue", s.Queue, "backlog", held.Waiting+held.Delayed+held.Dead,
+	p.logger.Info(message, "producer", s.Producer, "queue", s.Queue, "backlog", held.Scheduled+held.Waiting+held.Delayed+held.Dead,
 		"intake", p.listener.Addr().String(), "maxPending", s.MaxPending, "maxJobBytes", s.MaxJobBytes)
 	return nil
 }

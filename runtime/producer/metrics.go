@@ -18,8 +18,8 @@ type metrics struct {
 	seconds  prometheus.Histogram
 
 	endpoint endpoint
-	waiting, inFlight, delayed, dead, running, workers, processes, active, unstartedAge, runningAge,
-	accepted, confirmed, requeued, rejected, snoozed, canceled scraped
+	scheduled, waiting, inFlight, delayed, dead, running, workers, processes, active, unstartedAge, runningAge,
+	accepted, confirmed, requeued, rejected, snoozed, canceled, expired scraped
 	jobTime *prometheus.Desc
 }
 
@@ -59,7 +59,8 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 		}),
 		endpoint: of,
 
-		waiting:   gauge("workpull_jobs_waiting", "Accepted jobs that are not dispatched to a worker."),
+		scheduled: gauge("workpull_jobs_scheduled", "Jobs whose run-at time has not come."),
+		waiting:   gauge("workpull_jobs_waiting", "Jobs that may run and are not dispatched to a worker."),
 		inFlight:  gauge("workpull_jobs_in_flight", "Jobs that are dispatched to workers, running or buffered."),
 		delayed:   gauge("workpull_jobs_delayed", "Failed or snoozed jobs that wait for their next run."),
 		dead:      gauge("workpull_jobs_dead", "Dead letters: jobs that have used all their attempts, or that a handler declared dead."),
@@ -73,6 +74,7 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 		rejected:  counter("workpull_jobs_rejected_total", "Attempts that a worker rejected, including those that it declared dead."),
 		snoozed:   counter("workpull_jobs_snoozed_total", "Runs that ended with a snooze, also because the handler was unavailable."),
 		canceled:  counter("workpull_jobs_canceled_total", "Jobs that were dropped because a client canceled them."),
+		expired:   counter("workpull_jobs_expired_total", "Jobs that were dropped because their deadline had passed."),
 		unstartedAge: gauge("workpull_oldest_unstarted_job_age_seconds",
 			"How long the oldest waiting or buffered job has waited. 0 if there is none."),
 		runningAge: gauge("workpull_longest_running_job_age_seconds",
@@ -89,7 +91,7 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 
 // Describe implements prometheus.Collector.
 func (m *metrics) Describe(to chan<- *prometheus.Desc) {
-	for _, s := range []scraped{m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled, m.unstartedAge, m.runningAge} {
+	for _, s := range []scraped{m.scheduled, m.expired, m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled, m.unstartedAge, m.runningAge} {
 		to <- s.desc
 	}
 	to <- m.jobTime
@@ -116,6 +118,7 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 			running++
 		}
 	}
+	to <- m.scheduled.sample(float64(s.Scheduled))
 	to <- m.waiting.sample(float64(s.Waiting))
 	to <- m.inFlight.sample(float64(s.InFlight))
 	to <- m.delayed.sample(float64(s.Delayed))
@@ -130,6 +133,7 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 	to <- m.rejected.sample(float64(s.Rejected))
 	to <- m.snoozed.sample(float64(s.Snoozed))
 	to <- m.canceled.sample(float64(s.Canceled))
+	to <- m.expired.sample(float64(s.Expired))
 	to <- prometheus.MustNewConstSummary(m.jobTime, s.Timed, s.Worked.Seconds(), nil)
 }
 

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/wanted"
@@ -14,6 +15,7 @@ import (
 // optionsOf returns the options in the headers of a request, or refuses them.
 func optionsOf(header http.Header) (job.Options, *reply) {
 	var options job.Options
+	now := time.Now()
 	for _, option := range joboption.All() {
 		values, ok := header[option.Header], false
 		switch {
@@ -22,7 +24,7 @@ func optionsOf(header http.Header) (job.Options, *reply) {
 		case len(values) > 1:
 			return options, badInput(fmt.Sprintf("the header %s appears %d times", option.Header, len(values)), "one header with "+option.Wanted)
 		}
-		if options, ok = option.Parse(options, values[0]); !ok {
+		if options, ok = option.Parse(options, values[0], now); !ok {
 			return options, badInput(fmt.Sprintf("the header %s is %.64q", option.Header, values[0]), option.Wanted)
 		}
 	}
@@ -31,6 +33,7 @@ func optionsOf(header http.Header) (job.Options, *reply) {
 
 // optionsOfLine returns the options of a batch with those in the fields of a line, or refuses them.
 func optionsOfLine(fields map[string][]byte, options job.Options) (job.Options, *reply) {
+	now := time.Now()
 	for _, option := range joboption.All() {
 		raw := fields[option.Field]
 		if !present(raw) {
@@ -41,11 +44,20 @@ func optionsOfLine(fields map[string][]byte, options job.Options) (job.Options, 
 			text, refused = stringOf(`"`+option.Field+`"`, raw)
 		}
 		var ok bool
-		if options, ok = option.Parse(options, text); refused != nil || !ok {
+		if options, ok = option.Parse(options, text, now); refused != nil || !ok {
 			return options, badInput(fmt.Sprintf("%q is %.64s", option.Field, raw), option.Wanted)
 		}
 	}
 	return options, nil
+}
+
+// checkDeadline refuses a job that has no time to run. It is apart from the other checks, because a repeated
+// request can fail it although its job was accepted.
+func checkDeadline(options job.Options) *reply {
+	if err := joboption.CheckDeadline(options, time.Now()); err != nil {
+		return badInput(err.Error(), joboption.WantedDeadline)
+	}
+	return nil
 }
 
 // optionFields lists the fields of options for a message, each in quotes and after a comma.

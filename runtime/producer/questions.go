@@ -52,7 +52,7 @@ func (i *intake) describe(ctx context.Context, id string) (job.Info, *reply) {
 	case !errors.Is(err, workpull.ErrUnknownJob):
 		return job.Info{}, unclear(id)
 	case posted != nil:
-		return job.Info{ID: id, State: Waiting, Received: posted.received.UTC()}, nil
+		return job.Info{ID: id, State: posted.state(), Received: posted.received.UTC()}, nil
 	}
 	return job.Info{}, refusal(http.StatusNotFound, fmt.Sprintf("job %q not found", id), i.remembered())
 }
@@ -113,6 +113,7 @@ func ifKnown(rate control.Known[float64]) *float64 {
 
 func (s *Status) fill(from workpull.Snapshot, pods map[string]string) {
 	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting, from.InFlight, from.Delayed, from.Dead
+	s.Scheduled, s.Expired = from.Scheduled, from.Expired
 	s.Accepted, s.Confirmed, s.Requeued, s.Rejected = from.Accepted, from.Confirmed, from.Requeued, from.Rejected
 	s.Running, s.Snoozed, s.Canceled, s.OldestSeconds = from.Running, from.Snoozed, from.Canceled, from.UnstartedAge.Seconds()
 	for _, w := range from.Workers {

@@ -19,7 +19,7 @@ const changesAtOnce = 64
 
 // redriveAll redrives the selected jobs.
 func (i *intake) redriveAll(w http.ResponseWriter, r *http.Request) {
-	if page, ok := askSelected(i, w, r, i.listStored, explicit, failedJobs); ok {
+	if page, ok := askSelected(i, w, r, i.listStored, explicit, redrivable); ok {
 		i.changeAll(w, r, page, "redriven", func(ctx context.Context, j *job.Info) error { return i.endpoint.redrive(ctx, j.ID) })
 	}
 }

@@ -28,6 +28,8 @@ func (i *intake) answerKnown(known job.Info) *reply {
 		path := "/v1/jobs/" + url.PathEscape(known.ID)
 		r = i.conflict(known, fmt.Sprintf("job %q is dead after %d %s: %s", known.ID, known.Attempt, attempts, known.Reason),
 			fmt.Sprintf("POST %s/redrive to retry the job, POST %s/drop to discard it, or a new id to submit a new job", path, path))
+	case known.Detail == job.Expired:
+		r = i.conflict(known, fmt.Sprintf("job %q was dropped at its deadline", known.ID), newID)
 	case known.State == Dropped:
 		r = i.conflict(known, fmt.Sprintf("job %q was dropped", known.ID), newID)
 	case known.State == Done:

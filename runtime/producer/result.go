@@ -62,6 +62,8 @@ func (i *intake) result(w http.ResponseWriter, r *http.Request) {
 		answered = i.sendResult(w, r, j)
 	case j.State == Dead:
 		answered = i.gone(j, fmt.Sprintf("job %q is dead: %s", j.ID, j.Reason), "a confirmed job; a redrive runs this one again")
+	case j.Detail == job.Expired:
+		answered = i.gone(j, fmt.Sprintf("job %q was dropped at its deadline", j.ID), "a confirmed job")
 	case j.State == Dropped:
 		answered = i.gone(j, fmt.Sprintf("job %q was canceled or dropped", j.ID), "a confirmed job")
 	default:

@@ -226,7 +226,7 @@ func (p *process) end() {
 		p.logger.Info("producer stopped; unfinished jobs remain in the queue", "queue", p.settings.Queue)
 	case p.settings.Queue != podenv.QueueMemory:
 		p.logger.Info("producer stopped; unfinished jobs remain in the queue", "queue", p.settings.Queue,
-			"kept", kept.Waiting+kept.InFlight+kept.Delayed+kept.Dead)
+			"kept", kept.Scheduled+kept.Waiting+kept.InFlight+kept.Delayed+kept.Dead)
 	case lost > 0:
 		p.logger.Error("producer stopped; unfinished jobs are lost because the queue is in memory", "queue", p.settings.Queue, "lost", lost)
 	default:

@@ -81,6 +81,14 @@ func failedJobs(f *job.Filter) *reply {
 	return nil
 }
 
+// redrivable is failedJobs with scheduled jobs.
+func redrivable(f *job.Filter) *reply {
+	if f.State == job.Scheduled || failedJobs(f) == nil {
+		return nil
+	}
+	return badInput(fmt.Sprintf("the state is %.64q", f.State), "dead, delayed or scheduled")
+}
+
 // explicit is the demand of a route that changes jobs. It never changes all by accident.
 func explicit(f *job.Filter) *reply {
 	if f.State == "" && f.Prefix == "" {

@@ -44,12 +44,14 @@ func (p *Producer) settle(now time.Duration) {
 		return
 	}
 	p.settled = 0
-	for p.waiting.length > 0 {
-		j := p.waiting.popFront()
-		p.leave(&p.loaded, j)
-		p.loaded.pushBack(j)
+	for i := range p.waiting {
+		for p.waiting[i].length > 0 {
+			j := p.waiting[i].popFront()
+			p.leave(&p.loaded[i], j)
+			p.loaded[i].pushBack(j)
+		}
 	}
-	p.waiting, p.loaded = p.loaded, pool{}
+	p.waiting, p.loaded = p.loaded, lines{}
 }
 
 // takeUp lets the attempt that a worker holds go on under its binding. It has

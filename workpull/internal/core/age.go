@@ -20,10 +20,12 @@ const (
 	maxCohorts = 1 << 15
 )
 
-// ages counts the waiting and buffered jobs by cohort.
+// ages counts the waiting and buffered jobs by cohort, and by priority.
 type ages struct {
 	cohorts []cohort // the oldest first; the first has jobs, unless it is the only one
 	removed uint16   // cohorts before the first, modulo maxCohorts
+
+	byPriority [priorities]int
 }
 
 type cohort struct {
@@ -46,6 +48,7 @@ func (a *ages) add(now time.Duration, j *Job) {
 		c.since = now
 	}
 	c.jobs++
+	a.byPriority[j.priority()]++
 	j.cohort = 1 + (a.removed+uint16(last))%maxCohorts
 }
 
@@ -55,6 +58,7 @@ func (a *ages) remove(j *Job) {
 		return
 	}
 	a.cohorts[a.index(j)].jobs--
+	a.byPriority[j.priority()]--
 	j.cohort = 0
 	for len(a.cohorts) > 1 && a.cohorts[0].jobs == 0 {
 		a.cohorts = a.cohorts[1:]

@@ -63,8 +63,16 @@ func keepLast[T any](list []T) []T {
 	return list
 }
 
+// maxAttempts returns the job's limit of attempts, or 0.
+func (p *Producer) maxAttempts(j *Job) int {
+	if o := j.receipt.options(); o != nil && o.MaxAttempts > 0 {
+		return o.MaxAttempts
+	}
+	return p.cfg.MaxAttempts
+}
+
 func (p *Producer) exhausted(j *Job) bool {
-	return p.cfg.MaxAttempts > 0 && j.charged() >= p.cfg.MaxAttempts
+	return p.maxAttempts(j) > 0 && j.charged() >= p.maxAttempts(j)
 }
 
 // retry delays a charged job for its backoff, or makes it a dead letter if it has no attempt left.
@@ -74,7 +82,7 @@ func (p *Producer) retry(now time.Duration, j *Job) {
 		return
 	}
 	t := j.editRuns()
-	t.due, t.snoozed = now+p.backoff(j.charged()), false
+	t.due, t.snoozed = now+p.jitter(j, p.backoff(j.charged())), false
 	p.delay(j)
 	p.unsaved(j)
 }
@@ -102,6 +110,17 @@ func (p *Producer) delay(j *Job) {
 
 func (p *Producer) backoff(failures int) time.Duration {
 	return min(p.cfg.LastBackoff, p.cfg.FirstBackoff<<min(failures-1, 16))
+}
+
+// jitter lengthens a backoff by up to a quarter, so that jobs which failed together are not retried together.
+// Near the longest backoff it shortens it instead. The result stays between the first and the longest.
+func (p *Producer) jitter(j *Job, backoff time.Duration) time.Duration {
+	if !p.Jitter {
+		return backoff
+	}
+	longest := backoff + min(backoff/4, p.cfg.LastBackoff-backoff)
+	shortest := max(longest-backoff/4, p.cfg.FirstBackoff)
+	return shortest + time.Duration(scramble(p.session+j.token)%uint64(max(0, longest-shortest)+1))
 }
 
 // markDead makes a job a dead letter.

@@ -33,18 +33,30 @@ func (p *Producer) wasCanceled(id string) bool {
 // run it or have finished it. Only a later Cancel can tell how such a job ends.
 func (p *Producer) HeldBack(now time.Duration, id string) bool {
 	j := p.jobs[id]
-	return j != nil && j.state == jobWaiting && j.loaded && now < p.settled
+	return j != nil && p.heldBack(now, j)
+}
+
+func (p *Producer) heldBack(now time.Duration, j *Job) bool {
+	return j.state == jobWaiting && j.loaded && now < p.settled
 }
 
 // Cancel cancels a job and returns it. It returns nil if the controller does not hold the job,
 // or has not accepted it yet. A job that is already ending does not change.
 func (p *Producer) Cancel(now time.Duration, id string) *Job {
 	j := p.jobs[id]
-	switch {
-	case p.stopped || j == nil || j.state == jobStored:
+	if p.stopped || j == nil || j.state == jobStored {
 		return nil
-	case j.canceled || j.state == jobEnding || j.state == jobConfirming:
-		return j
+	}
+	if p.cancel(now, j) {
+		p.pump(now)
+	}
+	return j
+}
+
+// cancel reports whether it has changed the job.
+func (p *Producer) cancel(now time.Duration, j *Job) bool {
+	if j.canceled || j.state >= jobEnding {
+		return false
 	}
 	j.canceled = true
 	if b := j.binding; b != nil {
@@ -55,17 +67,18 @@ func (p *Producer) Cancel(now time.Duration, id string) *Job {
 		p.unlist(j)
 		p.drop(now, j)
 	}
-	p.pump(now)
-	return j
+	return true
 }
 
 // Dropped reports whether the job was dropped. It is final once the controller no longer holds the
 // job.
 func (j *Job) Dropped() bool { return j.dropped }
 
-// unlist removes a waiting, delayed or dead job from its list.
+// unlist removes a scheduled, waiting, delayed or dead job from its list.
 func (p *Producer) unlist(j *Job) {
 	switch j.state {
+	case jobScheduled:
+		p.scheduled.remove(j)
 	case jobWaiting:
 		p.line(j).remove(j)
 	case jobDead:

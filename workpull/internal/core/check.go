@@ -23,6 +23,9 @@ func (p *Producer) Check() error {
 	if err := p.checkResults(); err != nil {
 		return err
 	}
+	if err := p.checkOptions(); err != nil {
+		return err
+	}
 	demand := 0
 	for slot, b := range p.slots {
 		if b == nil {
@@ -41,8 +44,8 @@ func (p *Producer) Check() error {
 		return fmt.Errorf("demand is %d, counted %d", p.demand, demand)
 	case len(p.bindings) != len(p.byPeer) || len(p.bindings) != len(p.byIdentity):
 		return fmt.Errorf("%d bindings, %d peers, %d identities", len(p.bindings), len(p.byPeer), len(p.byIdentity))
-	case !p.stopped && !p.results.full() && p.waiting.length > 0 && !p.eligible.empty() && !p.paged(p.waiting.head): // rules 42, 51
-		return fmt.Errorf("%d jobs wait and there is demand for %d", p.waiting.length, demand)
+	case !p.stopped && !p.results.full() && !p.expiring && p.ready(p.inTurn()) != nil && !p.eligible.empty() && (p.unbuffered == 0 || p.unused.first(nil) != nil): // rules 42, 51
+		return fmt.Errorf("%d jobs wait and there is demand for %d", p.waiting.length(), demand)
 	}
 	if err := p.checkProcesses(); err != nil {
 		return err
@@ -241,12 +244,12 @@ func (p *Producer) checkCredits() error {
 	return nil
 }
 
-// WaitingPayloads counts the waiting and delayed jobs whose payloads are in memory (B11). It takes
+// WaitingPayloads counts the scheduled, waiting and delayed jobs whose payloads are in memory (B11). It takes
 // time in proportion to the jobs, and is for tests.
 func (p *Producer) WaitingPayloads() int {
 	n := 0
 	for _, j := range p.jobs {
-		if (j.state == jobWaiting || j.state == jobDelayed) && j.Payload != nil {
+		if (j.state == jobScheduled || j.state == jobWaiting || j.state == jobDelayed) && j.Payload != nil {
 			n++
 		}
 	}
@@ -264,14 +267,15 @@ func (p *Producer) checkJobs() error {
 			return fmt.Errorf("job %s is canceled and in state %d, but is neither dropped nor being stopped", j.ID, j.state)
 		}
 	}
-	lists := []struct {
+	type list struct {
 		name  string
 		list  *pool
 		state jobState
 		all   int // jobs in the lists of that state
-	}{
-		{"waiting", &p.waiting, jobWaiting, p.backlog()}, {"loaded", &p.loaded, jobWaiting, p.backlog()}, {"retries", &p.retries, jobWaiting, p.backlog()},
-		{"alone", &p.solos, jobWaiting, p.backlog()}, {"dead", &p.dead, jobDead, p.dead.length},
+	}
+	lists := []list{{"dead", &p.dead, jobDead, p.dead.length}}
+	for _, l := range p.allLines() {
+		lists = append(lists, list{"backlog", l, jobWaiting, p.backlog()})
 	}
 	for _, l := range lists {
 		n, covered, beyond := 0, 0, false

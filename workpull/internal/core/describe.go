@@ -6,20 +6,6 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// Receipt is what the producer actor gave with a job, beside its payload. The queue stores only the options.
-type Receipt struct {
-	Received time.Duration // 0 is unknown
-	Digest   uint64
-	Options  *job.Options // nil is none
-}
-
-func (r *Receipt) options() *job.Options {
-	if r == nil {
-		return nil
-	}
-	return r.Options
-}
-
 // Job returns the job that the controller holds under an id, or nil.
 func (p *Producer) Job(id string) *Job { return p.jobs[id] }
 
@@ -40,6 +26,8 @@ func (p *Producer) Describe(j *Job) job.Info { return j.describe(p.Origin) }
 // State returns the state that users see, and its detail.
 func (j *Job) State() (job.State, job.Detail) {
 	switch j.state {
+	case jobScheduled:
+		return job.Scheduled, ""
 	case jobStored:
 		return job.Waiting, job.Stored
 	case jobWaiting:
@@ -83,14 +71,15 @@ func (j *Job) Worker() string {
 func (j *Job) describe(origin time.Time) job.Info {
 	at := func(d time.Duration) time.Time { return origin.Add(d).UTC() }
 	info := job.Info{ID: j.ID}
-	if j.stored != 0 {
-		info.Accepted = at(j.stored)
+	if stored := j.storedAt(); stored != 0 {
+		info.Accepted = at(stored)
 	}
 	if r := j.receipt; r != nil && r.Received != 0 {
 		info.Received, info.Digest = at(r.Received), r.Digest
 	}
 	if o := j.receipt.options(); o != nil {
 		info.Options = *o
+		info.RunAt = j.runAt().time()
 	}
 	if info.State, info.Detail = j.State(); info.State.Finished() {
 		return info
@@ -99,6 +88,8 @@ func (j *Job) describe(origin time.Time) job.Info {
 	failures := j.Failures()
 	info.Failures = DescribeFailures(origin, failures[max(0, len(failures)-job.MaxFailures):])
 	switch j.state {
+	case jobScheduled:
+		info.Due = info.RunAt
 	case jobDelayed:
 		info.Due = at(j.runs.due)
 	case jobDead:

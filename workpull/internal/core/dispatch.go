@@ -9,6 +9,7 @@ import (
 
 // dispatch assigns jobs until none is left, or no worker is free for the next (rules 42-44).
 func (p *Producer) dispatch(now time.Duration) {
+	p.stopBuffering(now)
 	p.dispatchSolos(now)
 	for {
 		j, b := p.match(now)
@@ -20,7 +21,8 @@ func (p *Producer) dispatch(now time.Duration) {
 			return
 		}
 		p.turn = b.slot + 1
-		p.line(j).remove(j)
+		p.takeTurn(j)
+		p.countUnbuffered()
 		p.assign(now, b, j)
 		p.recallOlder(now, j.StoreSequence)
 	}
@@ -31,13 +33,13 @@ func (p *Producer) dispatch(now time.Duration) {
 // otherwise, because it would be recalled for the idle one that it avoids.
 func (p *Producer) match(now time.Duration) (*Job, *binding) {
 	for {
-		retry := p.next(&p.retries)
+		retry := p.ready(p.retries.head)
 		if retry != nil {
 			if b := p.idleFor(now, retry); b != nil {
 				return retry, b
 			}
 		}
-		j := p.next(&p.waiting)
+		j := p.ready(p.inTurn())
 		if j == nil {
 			return nil, nil
 		}
@@ -60,17 +62,20 @@ func (p *Producer) match(now time.Duration) (*Job, *binding) {
 	}
 }
 
-// next returns the head of a list if its payload is there, or nil.
-func (p *Producer) next(l *pool) *Job {
-	if l.head == nil || p.paged(l.head) {
+// ready returns a job if its payload is there, or nil.
+func (p *Producer) ready(j *Job) *Job {
+	if j == nil || p.paged(j) {
 		return nil
 	}
-	return l.head
+	return j
 }
 
 // choose returns the next worker with free demand, in registration order. With packed dispatch, idle
-// workers come first, in the order of unused.
+// workers come first, in the order of unused. While nothing is buffered, it returns only idle workers.
 func (p *Producer) choose() *binding {
+	if p.unbuffered > 0 {
+		return p.unused.first(nil)
+	}
 	if p.cfg.Packed {
 		if b := p.unused.first(nil); b != nil {
 			return b

@@ -26,6 +26,7 @@ type Explanation struct {
 // The results of Phase.
 const (
 	StateStored     = string(job.Stored)
+	StateScheduled  = string(job.Scheduled)
 	StateWaiting    = string(job.Waiting)
 	StateBuffered   = string(job.Buffered)
 	StateRunning    = string(job.Running)

@@ -161,9 +161,10 @@ func (p *Producer) complete(now time.Duration, j *Job) {
 // done finishes a job.
 func (p *Producer) done(now time.Duration, j *Job) {
 	p.setState(j, jobFinished)
+	p.book(j, -1)
 	j.Payload, j.runs = nil, nil
 	p.release(j)
-	f := finished{job: j, origin: p.Origin, at: now}
+	f := finished{job: j, origin: p.Origin, at: now, expired: j.canceled && p.pastDeadline(now, j)}
 	if r := p.results.of[j]; r != nil {
 		p.results.set(j, nil)
 		f.retention = p.cfg.Results.Retention
@@ -178,7 +179,11 @@ func (p *Producer) done(now time.Duration, j *Job) {
 		p.emit(Effect{Kind: Finished, Session: p.session, Job: j})
 	}
 	if j.canceled {
-		p.canceled++
+		if f.expired {
+			p.expired++
+		} else {
+			p.canceled++
+		}
 		p.lastCanceled.add(f)
 		if p.cfg.Confirmations {
 			p.emit(Effect{Kind: DeliveryCanceled, Session: p.session, Job: j})

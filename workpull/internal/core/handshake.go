@@ -27,8 +27,10 @@ func (p *Producer) answer(h *handshake, job *Job, known bool) {
 }
 
 // newJob returns the job that a handshake has stored.
-func (h *handshake) newJob(now time.Duration, sequence uint64) *Job {
-	return &Job{ID: h.id, StoreSequence: sequence, Attempt: 1, Payload: new(h.payload), stored: now, receipt: h.receipt}
+func (p *Producer) newJob(now time.Duration, h *handshake, sequence uint64) *Job {
+	j := &Job{ID: h.id, StoreSequence: sequence, Attempt: 1, Payload: new(h.payload), time: int64(now), receipt: h.receipt}
+	p.setOptions(j, h.receipt.options())
+	return j
 }
 
 func (h *handshake) acceptance() acceptance {
@@ -111,10 +113,13 @@ func (p *Producer) openCredits() {
 	for p.handshakes.open < p.cfg.Credits && p.backlog()-p.retries.length+p.handshakes.open < wanted {
 		p.retell(p.handshakes.grant())
 	}
+	if p.Limited && p.handshakes.open == 0 { // for a scheduled job
+		p.retell(p.handshakes.grant())
+	}
 }
 
 // Full reports whether the waiting and delayed jobs have used up the store-ahead. A limited
-// controller that is not full has a credit open, unless it loads its queue.
+// controller has a credit open all the same, unless it loads its queue.
 func (p *Producer) Full() bool { return p.backlog()+len(p.delayed) >= p.cfg.StoreAhead }
 
 // retell sends the message of a handshake that the producer actor has not answered (rules 5, 14, 17).
@@ -159,7 +164,7 @@ func (p *Producer) Produced(now time.Duration, from Peer, session, token uint64,
 		p.fail(StageProtocol, ErrExhausted)
 	default:
 		p.cursor++
-		job = h.newJob(now, p.cursor)
+		job = p.newJob(now, h, p.cursor)
 		p.hold(job)
 		p.answer(h, job, false)
 	}

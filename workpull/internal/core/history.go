@@ -39,6 +39,7 @@ type finished struct {
 	result    *Result       // nil once it is forgotten
 	retention time.Duration // of the result; 0 if the job had none
 	listed    bool          // it is in the history's order
+	expired   bool
 }
 
 func (f *finished) olderThan(now time.Time, age time.Duration) bool {
@@ -125,6 +126,9 @@ func (h *History) Lookup(now time.Time, id string) (job.Info, bool) {
 	}
 	info := f.job.describe(f.origin)
 	info.Confirmed = f.origin.Add(f.at).UTC()
+	if f.expired {
+		info.Detail = job.Expired
+	}
 	return info, true
 }
 

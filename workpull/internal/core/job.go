@@ -17,24 +17,24 @@ type Job struct {
 	// Attempt is the number of the current or next attempt. It is one more than the charged attempts.
 	Attempt uint32
 
-	state      jobState      // only setState changes it
-	accepted   bool          // durably
-	accepting  bool          // its accept waits or is under way
-	dropped    bool          // ends without DeliveryConfirmed
-	canceled   bool          // is never dispatched again
-	solo       bool          // goes to a worker that holds nothing else
-	loaded     bool          // came from the queue when this session began
-	covered    bool          // is counted in pool.covered
-	fetching   bool          // its payload is being fetched
-	unsaved    bool          // its progress waits to be kept
-	cohort     uint16        // number of its cohort from 1, while it is waiting or buffered; else 0
-	binding    *binding      // while dispatched
-	sequence   uint64        // while dispatched
-	token      uint64        // of the last attempt
-	stored     time.Duration // when it was stored; 0 if it was loaded
+	state      jobState // only setState changes it
+	accepted   bool     // durably
+	accepting  bool     // its accept waits or is under way
+	dropped    bool     // ends without DeliveryConfirmed
+	canceled   bool     // is never dispatched again
+	solo       bool     // goes to a worker that holds nothing else
+	loaded     bool     // came from the queue when this session began
+	covered    bool     // is counted in pool.covered
+	fetching   bool     // its payload is being fetched
+	unsaved    bool     // its progress waits to be kept
+	cohort     uint16   // number of its cohort from 1, while it is waiting or buffered; else 0
+	binding    *binding // while dispatched
+	sequence   uint64   // while dispatched
+	token      uint64   // of the last attempt
+	time       int64    // storedAt, or runAt for a loaded job, which has no receipt of its own
 	receipt    *Receipt
 	runs       *runHistory
-	prev, next *Job // while waiting or dead
+	prev, next *Job // while scheduled, waiting or dead
 }
 
 type jobState uint8
@@ -43,6 +43,8 @@ const (
 	// jobStored is the first state. The producer actor was told Stored and has not answered, or
 	// the job is being loaded.
 	jobStored jobState = iota
+	// jobScheduled waits for its run-at time.
+	jobScheduled
 	// jobWaiting is in the backlog, in the list that line returns.
 	jobWaiting
 	// jobDispatched is at a worker, buffered or running.
@@ -64,8 +66,9 @@ const ends = 1<<jobEnding | 1<<jobConfirming | 1<<jobFinished
 
 // transitions has a bit for each state that can follow a state. A late confirmation or a
 // cancellation can end a job wherever it is.
-var transitions = [...]uint8{
-	jobStored:     1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
+var transitions = [...]uint16{
+	jobStored:     1<<jobScheduled | 1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
+	jobScheduled:  1<<jobWaiting | ends,
 	jobWaiting:    1<<jobDispatched | ends,
 	jobDispatched: 1<<jobDispatched | 1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
 	jobDelayed:    1<<jobWaiting | ends,

@@ -111,10 +111,12 @@ func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) 
 			j.Payload = &payload
 			p.weigh(j.Payload)
 		}
-		if s.Options != nil {
-			j.receipt = &Receipt{Options: s.Options}
-		}
+		p.setOptions(j, s.Options)
 		p.hold(j)
+		p.deadlines.watch(j)
+		if s.Progress == nil && p.schedule(now, j) {
+			continue
+		}
 		if s.Progress == nil || !p.resume(now, j, s.Progress) {
 			p.enqueue(now, j)
 		}
@@ -282,7 +284,7 @@ func (p *Producer) stored(now time.Duration, h *handshake, s *StoreOutcome) {
 		if s.Payload.TypeURL != "" {
 			h.payload = s.Payload
 		}
-		job = h.newJob(now, s.Sequence)
+		job = p.newJob(now, h, s.Sequence)
 		p.hold(job)
 		p.weigh(job.Payload)
 		p.answer(h, job, false)
@@ -326,11 +328,15 @@ func (p *Producer) repeat(a acceptance) {
 	}
 }
 
-// admit adds an accepted job to the backlog, once (rule 16).
+// admit adds an accepted job to the backlog or the schedule, once (rule 16).
 func (p *Producer) admit(now time.Duration, j *Job) {
 	if j.state == jobStored && p.jobs[j.ID] == j {
 		p.accepted++
-		p.enqueue(now, j)
+		p.deadlines.watch(j)
+		if !p.schedule(now, j) {
+			p.arrived++
+			p.enqueue(now, j)
+		}
 	}
 }
 

@@ -21,6 +21,7 @@ type catalog struct {
 // hold adds a new job, whose store sequence is above all others.
 func (p *Producer) hold(j *Job) {
 	p.jobs[j.ID] = j
+	p.book(j, 1)
 	p.catalog.jobs = append(p.catalog.jobs, j)
 }
 

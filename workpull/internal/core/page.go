@@ -11,7 +11,7 @@ import (
 // payloads of the first jobs are fetched ahead, so that dispatch does not wait for the queue.
 
 const (
-	// pageBytes is about how much is fetched at once. The payloads of waiting jobs take up to twice that
+	// pageBytes is about how much is fetched at once. The payloads of each line take up to twice that
 	// in memory, and so do those of delayed jobs.
 	pageBytes = 4 << 20
 	// maxPage bounds the payloads that are asked for at once.
@@ -66,7 +66,7 @@ func (p *Producer) page() {
 		return
 	}
 	n := p.pageSize()
-	for _, l := range [...]*pool{&p.solos, &p.retries, &p.waiting} {
+	for _, l := range [...]*pool{&p.solos, &p.retries, &p.waiting[highLine], &p.waiting[normalLine], &p.waiting[lowLine]} {
 		if l.covered > n {
 			continue
 		}

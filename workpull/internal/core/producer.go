@@ -71,6 +71,10 @@ type Local struct {
 	Limited bool
 	// ReportsFinished asks for the effect Finished.
 	ReportsFinished bool
+	// Jitter varies backoffs.
+	Jitter bool
+
+	wallAtZero wallTime // as SetClock said last
 }
 
 // Default backoff of a job after a charged attempt.
@@ -96,9 +100,9 @@ type Producer struct {
 	cursor     uint64 // last store sequence
 
 	jobs       map[string]*Job // every job held, by MessageID
-	waiting    pool
-	retries    pool // reached the head of waiting when only pods that had failed them were free
-	loaded     pool // loaded jobs, until the time settled (B15)
+	waiting    lines
+	retries    pool  // reached the head of waiting when only pods that had failed them were free
+	loaded     lines // loaded jobs, until the time settled (B15)
 	settled    time.Duration
 	catalog    catalog
 	history    *History // nil if nothing is remembered
@@ -110,6 +114,15 @@ type Producer struct {
 	patience   time.Duration // how long a process may take to run empty for them
 	delayed    delayed
 	dead       pool
+
+	shared      *Receipt // has the options of the last job that had any
+	scheduled   timetable
+	booked      booked
+	deadlines   deadlines
+	behindClock bool // some jobs are due or expired, and were left for a later turn
+	expiring    bool // some of these are expired, so none is dispatched
+	preferred   int  // jobs of a higher line that were dispatched since the lower lines had a turn
+	unbuffered  int  // dispatches that are left until workers buffer jobs again
 
 	lastCanceled *History
 
@@ -142,7 +155,8 @@ type Producer struct {
 	paused   time.Duration // time for which ticks came late: leases stood still
 
 	accepted, confirmed, requeued, rejected, snoozed, recalled, adopted uint64
-	canceled                                                            uint64        // canceled jobs that were dropped
+	arrived                                                             uint64
+	canceled, expired                                                   uint64        // canceled jobs that were dropped
 	timed                                                               uint64        // jobs whose time at their worker is known
 	worked                                                              time.Duration // the sum of these times
 }
@@ -313,7 +327,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		p.expireRecalls(now, b)
 		p.repeatCancels(b)
 		p.expireBlame(now, b.pod)
-		if b.retired || b.pod.paused() {
+		if b.retired || b.pod.paused() || p.unbuffered > 0 {
 			p.takeBack(now, b)
 		}
 		p.acquit(now, b)
@@ -332,7 +346,8 @@ func (p *Producer) pump(now time.Duration) {
 	if p.stopped || p.lane.loading {
 		return
 	}
-	if !p.results.full() {
+	p.followClock(now)
+	if !p.results.full() && !p.expiring {
 		p.dispatch(now)
 	}
 	if p.stopped {

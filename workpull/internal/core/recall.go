@@ -19,17 +19,16 @@ const recallTimeout = time.Second
 // considerRecall recalls jobs for idle workers. While a worker is idle or jobs wait, it asks for
 // RecallDue if a worker with buffered jobs may become stuck.
 func (p *Producer) considerRecall(now time.Duration) {
-	if p.suspectNext(now) || p.waiting.length == 0 && p.idle.empty() {
+	if p.suspectNext(now) || p.waiting.length() == 0 && p.idle.empty() {
 		return
 	}
 	if !p.recallSet && !p.fresh.empty() && len(p.bindings) > 1 {
 		p.findStuck(now)
 		if !p.fresh.empty() {
-			p.recallSet = true
-			p.emit(Effect{Kind: SetRecall})
+			p.setRecall()
 		}
 	}
-	if p.waiting.length > 0 {
+	if p.waiting.length() > 0 {
 		return
 	}
 	for looked, slot := 0, 0; looked < recallsPerTurn && !p.stuck.empty(); looked++ {
@@ -41,10 +40,19 @@ func (p *Producer) considerRecall(now time.Duration) {
 	}
 }
 
-// RecallDue looks once more for workers that are stuck.
+func (p *Producer) setRecall() {
+	if !p.recallSet {
+		p.recallSet = true
+		p.emit(Effect{Kind: SetRecall})
+	}
+}
+
+// RecallDue looks once more for workers that are stuck. It also continues what followClock has left.
 func (p *Producer) RecallDue(now time.Duration) {
 	p.recallSet = false
-	if !p.stopped {
+	if p.behindClock {
+		p.pump(now)
+	} else if !p.stopped {
 		p.considerRecall(now)
 	}
 }
@@ -114,8 +122,8 @@ func (p *Producer) suspectNext(now time.Duration) bool {
 }
 
 // takeBack recalls the jobs that a worker has not started, because it is retired or paused,
-// or its process runs empty. The last one is recalled first, so that the worker starts no job
-// out of order.
+// its process runs empty, or priorities differ. The last one is recalled first, so that the worker starts
+// no job out of order.
 func (p *Producer) takeBack(now time.Duration, b *binding) {
 	first := len(b.recalls)
 	for len(b.recalls)-first < recallsPerTurn && b.loaded() {

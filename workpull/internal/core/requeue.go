@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// This file has every way into the backlog.
+// This file has the ways into the backlog.
 
 // line returns the list in which a job waits.
 func (p *Producer) line(j *Job) *pool {
@@ -16,14 +16,23 @@ func (p *Producer) line(j *Job) *pool {
 	case j.runs != nil && j.runs.aside:
 		return &p.retries
 	case j.loaded && p.settles():
-		return &p.loaded
+		return &p.loaded[j.priority()]
 	}
-	return &p.waiting
+	return &p.waiting[j.priority()]
+}
+
+// allLines returns every list that line can return.
+func (p *Producer) allLines() []*pool {
+	all := []*pool{&p.retries, &p.solos}
+	for i := range priorities {
+		all = append(all, &p.waiting[i], &p.loaded[i])
+	}
+	return all
 }
 
 // backlog counts the jobs in all lines.
 func (p *Producer) backlog() int {
-	return p.waiting.length + p.retries.length + p.loaded.length + p.solos.length
+	return p.waiting.length() + p.retries.length + p.loaded.length() + p.solos.length
 }
 
 // wait marks a job as waiting.
@@ -150,13 +159,13 @@ func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint6
 		p.expect(target, false)
 	}
 	switch {
-	case target == nil || p.cfg.Packed || target.held > 0 || target.free() == 0:
+	case target == nil || p.cfg.Packed || target.held > 0 || target.free() == 0 || p.pastDeadline(now, j):
 		p.requeue(now, j)
 	case !p.avoids(now, j, target):
 		p.assign(now, target, j)
 	default:
 		p.requeue(now, j)
-		if p.line(j) == &p.waiting { // from there it would return to a busy worker
+		if p.line(j) == &p.waiting[j.priority()] { // from there it would return to a busy worker
 			p.setAside(now, j)
 		}
 	}
@@ -173,11 +182,11 @@ func (p *Producer) requeueDue(now time.Duration) {
 	}
 }
 
-// Redrive puts a dead or delayed job at the end of the backlog, and reports whether there was one.
-// A dead job gets all its attempts again.
+// Redrive puts a dead, delayed or scheduled job at the end of the backlog, and reports whether there was
+// one. A dead job gets all its attempts again. A job whose deadline has passed does not change.
 func (p *Producer) Redrive(now time.Duration, id string) bool {
 	j := p.jobs[id]
-	if p.stopped || j == nil || j.state != jobDead && j.state != jobDelayed {
+	if p.stopped || j == nil || j.state != jobDead && j.state != jobDelayed && j.state != jobScheduled || p.pastDeadline(now, j) {
 		return false
 	}
 	p.unlist(j)
@@ -186,6 +195,7 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 		j.Attempt, j.solo = 1, false
 		t := j.editRuns()
 		t.failures, t.misses, t.deaths = nil, nil, 0
+		p.deadlines.watch(j) // the clock may have been set back since its entry was removed
 	}
 	p.enqueue(now, j)
 	p.pump(now)

@@ -67,7 +67,7 @@ func (p *Producer) idleFor(now time.Duration, j *Job) *binding {
 }
 
 func (p *Producer) lastAttempt(j *Job) bool {
-	return p.cfg.MaxAttempts > 0 && int(j.Attempt) >= p.cfg.MaxAttempts
+	return p.maxAttempts(j) > 0 && int(j.Attempt) >= p.maxAttempts(j)
 }
 
 // failing reports whether a pod fails everything. That is forgotten after the longest backoff,
@@ -88,7 +88,7 @@ func (p *Producer) awaitOtherPod(now time.Duration, j *Job) {
 
 // setAside moves a job from the backlog to the list of retries.
 func (p *Producer) setAside(now time.Duration, j *Job) {
-	p.waiting.remove(j)
+	p.takeTurn(j)
 	p.awaitOtherPod(now, j)
 	j.runs.aside = true
 	p.leave(&p.retries, j)

@@ -10,6 +10,9 @@ type Snapshot struct {
 	// Waiting jobs have no worker, InFlight jobs are at one, Delayed jobs
 	// wait for their backoff, Dead jobs are out of attempts.
 	Waiting, InFlight, Delayed, Dead int
+	// Scheduled jobs wait for their run-at time. NextDue is the time until the first of them is due, or 0.
+	Scheduled int
+	NextDue   time.Duration
 	// Running jobs are those in flight that are known to have started, the
 	// others are Buffered. A worker says within FlushDelay what has started.
 	Running, Buffered int
@@ -20,7 +23,9 @@ type Snapshot struct {
 	// A job of an earlier binding counts from the start of the present one.
 	RunningAge time.Duration
 	// Totals of this incarnation, in jobs.
-	Accepted, Confirmed, Requeued, Rejected, Recalled, Adopted, Snoozed, Canceled uint64
+	Accepted, Confirmed, Requeued, Rejected, Recalled, Adopted, Snoozed, Canceled, Expired uint64
+	// Arrived counts a scheduled job when it is due, and any other job when it is accepted.
+	Arrived uint64
 	// Timed counts the jobs whose time at their worker is known, and Worked is the sum of
 	// these times. A rejected attempt is not counted, nor one that began under an earlier
 	// controller or was confirmed after its binding had ended.
@@ -72,16 +77,17 @@ type WorkerSnapshot struct {
 type Totals struct {
 	Session                                                    uint64
 	Accepted, Confirmed, Requeued, Rejected, Recalled, Adopted uint64
-	// Timed and Worked are as in a Snapshot.
-	Timed  uint64
-	Worked time.Duration
+	// Timed, Worked and Arrived are as in a Snapshot.
+	Timed   uint64
+	Worked  time.Duration
+	Arrived uint64
 }
 
 // Totals returns the totals in constant time.
 func (p *Producer) Totals() Totals {
 	return Totals{
 		Session: p.session, Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued,
-		Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked,
+		Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked, Arrived: p.arrived,
 	}
 }
 
@@ -102,9 +108,10 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 	s := Snapshot{
 		Session: p.session, Epoch: p.lane.epoch, Waiting: p.backlog(), Delayed: len(p.delayed), Dead: p.dead.length,
 		Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued, Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked,
+		Scheduled: p.scheduled.length, NextDue: p.nextDue(now), Arrived: p.arrived, Expired: p.expired,
 		Snoozed: p.snoozed, Canceled: p.canceled, UnstartedAge: p.ages.highest(now), Workers: make([]WorkerSnapshot, 0, len(p.bindings)),
 	}
-	for _, l := range [...]*pool{&p.waiting, &p.retries, &p.loaded, &p.solos} {
+	for _, l := range p.allLines() {
 		if l.head != nil {
 			s.OldestAge = max(s.OldestAge, p.ages.of(now, l.head))
 		}

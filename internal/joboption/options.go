@@ -1,0 +1,113 @@
+package joboption
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/job"
+)
+
+var all = []Option{Timeout(), RunAt(), Deadline(), MaxAttempts(), Priority()}
+
+// All lists the options. The caller must not change the list.
+func All() []Option { return all }
+
+// Timeout describes job.Options.Timeout.
+func Timeout() Option {
+	return Option{
+		Field: "timeout", Header: "Workpull-Timeout", Wanted: "a duration from 1s to 168h with its unit, such as 30s, 5m or 1h30m",
+		set: func(o job.Options, text string, _ time.Time) (job.Options, bool) {
+			d, err := time.ParseDuration(text)
+			o.Timeout = job.Duration(d)
+			return o, err == nil && d >= job.MinTimeout && d <= job.MaxTimeout
+		},
+		get: func(o job.Options) string { return unlessZero(o.Timeout, job.Duration.String) },
+	}
+}
+
+const wantedTime = "a time with its zone, such as 2027-03-01T09:00:00Z, or a duration from now in s, m or h, such as 90s or 48h; at most 366 days ahead"
+
+// RunAt describes job.Options.RunAt.
+func RunAt() Option {
+	return Option{
+		Field: "runAt", Header: "Workpull-Run-At", Wanted: wantedTime,
+		set: func(o job.Options, text string, now time.Time) (_ job.Options, ok bool) {
+			o.RunAt, ok = parseTime(text, now)
+			return o, ok
+		},
+		get: func(o job.Options) string { return formatTime(o.RunAt) },
+	}
+}
+
+// Deadline describes job.Options.Deadline.
+func Deadline() Option {
+	return Option{
+		Field: "deadline", Header: "Workpull-Deadline", Wanted: wantedTime,
+		set: func(o job.Options, text string, now time.Time) (_ job.Options, ok bool) {
+			o.Deadline, ok = parseTime(text, now)
+			return o, ok && !o.Deadline.IsZero()
+		},
+		get: func(o job.Options) string { return formatTime(o.Deadline) },
+	}
+}
+
+// MaxAttempts describes job.Options.MaxAttempts.
+func MaxAttempts() Option {
+	return Option{
+		Field: "maxAttempts", Header: "Workpull-Max-Attempts", Wanted: "a whole number from 1 to 1000",
+		set: func(o job.Options, text string, _ time.Time) (job.Options, bool) {
+			n, err := strconv.Atoi(text)
+			o.MaxAttempts = n
+			return o, err == nil && n >= 1 && n <= job.MaxAttempts
+		},
+		get: func(o job.Options) string { return unlessZero(o.MaxAttempts, strconv.Itoa) },
+	}
+}
+
+// Priority describes job.Options.Priority.
+func Priority() Option {
+	return Option{
+		Field: "priority", Header: "Workpull-Priority", Wanted: "high, normal or low",
+		set: func(o job.Options, text string, _ time.Time) (job.Options, bool) {
+			for _, known := range [...]job.Priority{job.High, job.Normal, job.Low} {
+				if strings.EqualFold(text, string(known)) {
+					o.Priority = known
+					return o, true
+				}
+			}
+			return o, false
+		},
+		get: func(o job.Options) string { return string(o.Priority) },
+	}
+}
+
+func unlessZero[T ~int | ~int64](value T, format func(T) string) string {
+	if value == 0 {
+		return ""
+	}
+	return format(value)
+}
+
+// parseTime takes a duration from now, or RFC 3339. It also takes a space before the hour, and a zone
+// such as +0100 or +01, as Python, date and PostgreSQL write them. It returns the time in UTC.
+func parseTime(text string, now time.Time) (time.Time, bool) {
+	if d, err := time.ParseDuration(text); err == nil {
+		return now.Add(d).UTC(), d <= job.MaxAhead
+	}
+	text = strings.Replace(strings.ToUpper(text), " ", "T", 1)
+	for _, layout := range [...]string{time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04:05Z07"} {
+		if at, err := time.Parse(layout, text); err == nil {
+			at = at.UTC()
+			return at, at.Year() >= 0 && at.Sub(now) <= job.MaxAhead // JSON has no form for an earlier year
+		}
+	}
+	return time.Time{}, false
+}
+
+func formatTime(at time.Time) string {
+	if at.IsZero() {
+		return ""
+	}
+	return at.UTC().Format(time.RFC3339Nano)
+}

@@ -1,0 +1,61 @@
+package core
+
+import (
+	"time"
+
+	"github.com/workpull/operator/job"
+)
+
+// A million jobs can have the same options but for their run-at times. So a job keeps that time apart, and
+// shares the other options with its neighbours.
+
+// Receipt is what the producer actor gave with a job, beside its payload. The queue stores only the options.
+type Receipt struct {
+	Received time.Duration // 0 is unknown
+	Digest   uint64
+	Options  *job.Options // nil is none; it lacks RunAt once the job is stored
+	runAt    wallTime
+}
+
+func (r *Receipt) options() *job.Options {
+	if r == nil {
+		return nil
+	}
+	return r.Options
+}
+
+// setOptions gives a new or loaded job its options, which may be nil.
+func (p *Producer) setOptions(j *Job, options *job.Options) {
+	if options == nil {
+		return
+	}
+	rest := *options
+	rest.RunAt = time.Time{}
+	if p.shared == nil || rest != *p.shared.Options {
+		p.shared = &Receipt{Options: new(rest)}
+	}
+	if j.loaded {
+		j.receipt, j.time = p.shared, int64(wallTimeOf(options.RunAt))
+		return
+	}
+	j.receipt = &Receipt{Received: j.receipt.Received, Digest: j.receipt.Digest, Options: p.shared.Options, runAt: wallTimeOf(options.RunAt)}
+}
+
+// runAt returns the job's run-at time, or 0.
+func (j *Job) runAt() wallTime {
+	switch {
+	case j.loaded:
+		return wallTime(j.time)
+	case j.receipt != nil:
+		return j.receipt.runAt
+	}
+	return 0
+}
+
+// storedAt returns when the job was stored, or 0 if it was loaded.
+func (j *Job) storedAt() time.Duration {
+	if j.loaded {
+		return 0
+	}
+	return time.Duration(j.time)
+}

@@ -1,0 +1,108 @@
+package core
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/workpull/operator/job"
+)
+
+// Each priority has its own line. Jobs come from the highest line that has any, but one in ten is the oldest
+// job of the lower lines.
+//
+// A worker runs its buffered jobs in order, so a buffered job would start before a later one of a higher
+// priority. Therefore workers buffer nothing while unstarted jobs differ in priority.
+
+const (
+	highLine = iota
+	normalLine
+	lowLine
+	priorities
+)
+
+// lowerTurn is after how many jobs of a higher line the lower lines have a turn.
+const lowerTurn = 9
+
+// unbufferedRounds is how many jobs are dispatched without buffering, at least, for each worker and each job
+// that it held. It bounds the recalls that rare urgent jobs cause to a share of the dispatches.
+const unbufferedRounds = 4
+
+// lines are the waiting jobs, by priority.
+type lines [priorities]pool
+
+func (l *lines) length() int { return l[highLine].length + l[normalLine].length + l[lowLine].length }
+
+// priority returns the number of the job's line.
+func (j *Job) priority() int {
+	switch o := j.receipt.options(); {
+	case o == nil:
+	case o.Priority == job.High:
+		return highLine
+	case o.Priority == job.Low:
+		return lowLine
+	}
+	return normalLine
+}
+
+// heads returns the first job of the highest line that has any, and the oldest first job of the lower lines.
+func (p *Producer) heads() (highest, lower *Job) {
+	for i := range p.waiting {
+		switch j := p.waiting[i].head; {
+		case j == nil:
+		case highest == nil:
+			highest = j
+		case lower == nil || cmp.Or(cmp.Compare(p.ages.index(j), p.ages.index(lower)), cmp.Compare(j.StoreSequence, lower.StoreSequence)) < 0:
+			lower = j
+		}
+	}
+	return highest, lower
+}
+
+// inTurn returns the job of the lines that is dispatched next, or nil.
+func (p *Producer) inTurn() *Job {
+	highest, lower := p.heads()
+	if lower != nil && p.preferred >= lowerTurn {
+		return lower
+	}
+	return highest
+}
+
+// takeTurn removes a job from its list, and counts its turn.
+func (p *Producer) takeTurn(j *Job) {
+	switch highest, lower := p.heads(); {
+	case lower == nil || j == lower:
+		p.preferred = 0
+	case j == highest:
+		p.preferred++
+	}
+	p.line(j).remove(j)
+}
+
+// mixed reports whether the waiting and buffered jobs differ in priority.
+func (p *Producer) mixed() bool {
+	n := &p.ages.byPriority
+	return max(n[highLine], n[normalLine], n[lowLine]) < n[highLine]+n[normalLine]+n[lowLine]
+}
+
+// stopBuffering recalls all buffered jobs when the unstarted jobs begin to differ in priority.
+func (p *Producer) stopBuffering(now time.Duration) {
+	if p.unbuffered > 0 || !p.mixed() {
+		return
+	}
+	p.unbuffered = 1
+	for _, b := range p.slots {
+		if b != nil {
+			p.unbuffered += unbufferedRounds * (1 + b.held)
+			for b.loaded() {
+				p.takeBack(now, b)
+			}
+		}
+	}
+}
+
+// countUnbuffered counts a dispatch. Buffering begins again when the count is used up and one priority is left.
+func (p *Producer) countUnbuffered() {
+	if p.unbuffered > 1 || p.unbuffered == 1 && !p.mixed() {
+		p.unbuffered--
+	}
+}

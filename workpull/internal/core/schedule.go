@@ -1,0 +1,68 @@
+package core
+
+import "time"
+
+// A job with a run-at time is scheduled until then. It is in no line, so it is no demand and uses no
+// store-ahead. Its run-at time counts only until the queue has its progress: by then it has run, or was redriven.
+
+// Limits of the held jobs that have a run-at time. These jobs still count when they are due. Otherwise a
+// run-at time one second ahead would pass the limit of the backlog.
+const (
+	MaxScheduled = 1_000_000
+	// MaxScheduledBytes bounds their payloads, unless the queue returns payloads.
+	MaxScheduledBytes = 256 << 20
+)
+
+// booked counts the held jobs that have a run-at time, and their payloads in memory.
+type booked struct{ jobs, bytes int }
+
+// book adds a job to the counts if n is 1, and removes it if n is -1.
+func (p *Producer) book(j *Job, n int) {
+	if j.runAt() == 0 {
+		return
+	}
+	p.booked.jobs += n
+	if !p.cfg.Pages {
+		p.booked.bytes += n * len(j.Body().Value)
+	}
+}
+
+// ScheduleFull reports whether the jobs with a run-at time have reached a limit.
+func (p *Producer) ScheduleFull() bool {
+	return p.booked.jobs >= MaxScheduled || p.booked.bytes >= MaxScheduledBytes
+}
+
+// schedule lets a new or loaded job wait for its run-at time, and reports whether it has to.
+func (p *Producer) schedule(now time.Duration, j *Job) bool {
+	if at := j.runAt(); at == 0 || at <= p.wall(now) {
+		return false
+	}
+	p.setState(j, jobScheduled)
+	if p.cfg.Pages {
+		j.Payload = nil
+	}
+	p.scheduled.add(j)
+	return true
+}
+
+// enqueueScheduled moves scheduled jobs that are due to the backlog. It reports whether it has left some for a later turn.
+func (p *Producer) enqueueScheduled(now time.Duration) (more bool) {
+	for range timedPerTurn {
+		j := p.scheduled.first
+		if j == nil || j.runAt() > p.wall(now) {
+			return false
+		}
+		p.scheduled.remove(j)
+		p.arrived++
+		p.enqueue(now, j)
+	}
+	return true
+}
+
+// nextDue returns the time until the first scheduled job is due, or 0.
+func (p *Producer) nextDue(now time.Duration) time.Duration {
+	if p.scheduled.first == nil {
+		return 0
+	}
+	return max(0, time.Duration(p.scheduled.first.runAt()-p.wall(now)))
+}
