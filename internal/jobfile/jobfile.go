@@ -43,6 +43,8 @@ type Job struct {
 	// Members are the members of the job's batch line other than "id", on one line and without braces.
 	// They are valid until the next call of Next.
 	Members []byte
+	// HasDeadline is set for a batch line with that field.
+	HasDeadline bool
 }
 
 // LineError is a problem of one job. The jobs after it can still be read.

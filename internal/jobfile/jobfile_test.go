@@ -172,6 +172,11 @@ var files = []struct {
 	{"batch array", "[\n{\n\"id\": \"a\",\n\"json\": [{}]\n}\n]", Options{}, []string{"JSON array" + batchLines, `2 <a> "json":[{}]`}},
 	{"batch by flag", `{"json":1,"new":2}`, Options{Format: "batch"}, []string{"JSON values" + batchLines, `1 <> "json":1,"new":2`}},
 	{"text as data by flag", `{"id":1,"text":"a"}`, Options{Format: "json", ID: "id"}, []string{plain, `1 <1> "json":{"id":1,"text":"a"}`}},
+	{"option by flag", `{"text":"a","priority":"high"}`, Options{Format: "batch"}, []string{"JSON values" + batchLines, `1 <> "text":"a","priority":"high"`}},
+	{"option as data by flag", `{"text":"a","priority":"high"}`, Options{Format: "json"}, []string{plain, `1 <> "json":{"text":"a","priority":"high"}`}},
+	{"option as data by id", `{"k":1,"text":"a","priority":1}`, Options{ID: "k"}, []string{plain, `1 <1> "json":{"k":1,"text":"a","priority":1}`}},
+	{"option without a payload", `{"to":1,"priority":"high"}`, Options{}, []string{plain, `1 <> "json":{"to":1,"priority":"high"}`}},
+	{"options after json", `{"json":1,"runAt":"1h"}{"text":"a","runAt":"1h"}`, Options{}, []string{"JSON values" + batchLines, `1 <> "json":1,"runAt":"1h"`, `1 <> "text":"a","runAt":"1h"`}},
 	{"text among data", `{"to":1,"text":"a"}`, Options{}, []string{plain, `1 <> "json":{"to":1,"text":"a"}`}},
 }
 
@@ -239,6 +244,20 @@ func TestRefusedFiles(t *testing.T) {
 }
 
 // A read error after the part that detection sees must not pass for the end of the file, or for a short last job.
+func TestAFieldThatCanBeAnOptionOrDataNeedsAFormat(t *testing.T) {
+	for file, want := range map[string]string{
+		`{"text":"hi","priority":"high"}`:                     `line 1: "priority" beside "text"`,
+		`[{"id":1,"base64":"","deadline":"Friday"}]`:          `line 1: "deadline" beside "base64"`,
+		`{"text":"hi","run_at":"1h"}`:                         `line 1: "run_at" beside "text"`,
+		`{"text":"hi","runAt":"1h","priorty":"low"}`:          `line 1: "runAt" beside "text"`,
+		`{"text":"a"}` + "\n" + `{"text":"b","timeout":"1h"}`: `line 2: "timeout" beside "text"`,
+		`{"jsno":1}` + "\n" + `{"json":2,"runAt":"1h"}`:       `line 2: "runAt" beside "json"`,
+	} {
+		got := transcript(strings.NewReader(file), Options{})
+		require.Contains(t, got[len(got)-1], want+" can be an option of the job or data"+choose)
+	}
+}
+
 func TestLateReadErrorIsFinal(t *testing.T) {
 	row := `"` + strings.Repeat("x", headBytes/2) + "\"\n"
 	for format, start := range map[string]string{"csv": "a\n", "json": "1\n", "lines": "a\n"} {

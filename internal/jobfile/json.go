@@ -19,6 +19,7 @@ type values struct {
 	o       Options
 	array   bool
 	batch   bool
+	unsure  bool // batch is a guess, which is too weak to tell options from data
 	raw     json.RawMessage
 	pending bool         // detection has read the current value, but next has not
 	line    int          // of the current value
@@ -66,16 +67,31 @@ func isSeries(start []byte) bool {
 func (v *values) detect() error {
 	payload, other := batchFields(v.value.Bytes())
 	v.batch = payload != "" && other == nil
+	v.unsure = payload != "json" && (v.o.ID == "" || v.o.ID == "id")
 	switch {
 	case payload != "" && payload != "text" && other != nil:
 		return fmt.Errorf("line %d: the object has %q like a batch line, but also %.64q; want --format batch, or --format json to submit whole objects", v.line, payload, other[0])
 	case v.batch && v.o.ID != "" && (v.o.ID != "id" || payload == "text"):
 		return fmt.Errorf("line %d: the object looks like a batch line, which needs no --id; want --format batch, or --format json to submit whole objects", v.line)
 	case v.batch || v.array || v.in.More():
-		return nil
+		return v.checkOptions()
 	}
 	if name, ok := wrapped(v.value.Bytes(), 3); ok {
 		return fmt.Errorf("line %d: the file is one object with a list in %.64q; want only the list for a job an element (jq can extract it), or --format json to submit the file as one job", v.line, name)
+	}
+	return nil
+}
+
+// checkOptions refuses an object with a field that can be an option or data. The error is final,
+// because one flag decides for all lines.
+func (v *values) checkOptions() error {
+	if !v.unsure {
+		return nil
+	}
+	if option := optionField(v.value.Bytes()); option != "" {
+		if payload, _ := batchFields(v.value.Bytes()); payload != "" && (payload != "json" || !v.batch) {
+			return fmt.Errorf("line %d: %.64q beside %q can be an option of the job or data; want --format batch, or --format json to submit whole objects", v.line, option, payload)
+		}
 	}
 	return nil
 }
@@ -122,6 +138,9 @@ func (v *values) next() (Job, error) {
 		}
 	}
 	v.pending = false
+	if err := v.checkOptions(); err != nil {
+		return Job{}, err
+	}
 	if v.batch {
 		return v.batchLine()
 	}
@@ -143,11 +162,13 @@ func (v *values) batchLine() (Job, error) {
 		return Job{}, err
 	}
 	v.out.Reset()
+	deadline := false
 	for f := range fields(v.value.Bytes()) {
 		// The producer checks batch lines. This checks only that the guess from the first object holds.
 		if v.o.Format == "" && !joboption.IsBatchField(f.name) {
 			return Job{}, &LineError{v.line, fmt.Sprintf("the first object is a batch line, but this one has %.64q; want --format batch, or --format json to submit whole objects", f.name)}
 		}
+		deadline = deadline || f.name == joboption.Deadline().Field
 		if f.name != "id" {
 			v.out.Write(f.member)
 			v.out.WriteByte(',')
@@ -156,7 +177,7 @@ func (v *values) batchLine() (Job, error) {
 	if v.out.Len() == 0 {
 		return Job{}, &LineError{v.line, `the object has no payload; want "json", "text" or "base64"`}
 	}
-	return Job{Line: v.line, ID: id, Members: v.out.Bytes()[:v.out.Len()-1]}, nil
+	return Job{Line: v.line, ID: id, Members: v.out.Bytes()[:v.out.Len()-1], HasDeadline: deadline}, nil
 }
 
 // id returns the id in a field of the current value, which must be an object.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"iter"
+	"strings"
 
 	"github.com/workpull/operator/internal/joboption"
 )
@@ -64,6 +65,19 @@ func batchFields(object []byte) (payload string, other []string) {
 		}
 	}
 	return payload, other
+}
+
+// optionField returns the name of an object's first field that may mean an option, such as runAt or run_at, or "".
+func optionField(object []byte) string {
+	for f := range fields(object) {
+		letters := strings.ReplaceAll(strings.ReplaceAll(f.name, "_", ""), "-", "")
+		for _, option := range joboption.All() {
+			if strings.EqualFold(letters, option.Field) {
+				return f.name
+			}
+		}
+	}
+	return ""
 }
 
 // wrapped finds what could be a list of jobs, down to a depth: an array of objects or arrays, or an object's only field if that is an array.
