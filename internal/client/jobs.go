@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"iter"
 	"maps"
 	"net/http"
@@ -151,6 +152,28 @@ func (c *Client) Reasons(ctx context.Context, f job.Filter, most int, progress f
 	all.Reasons = all.Reasons[:min(most, len(all.Reasons))]
 	all.Others = counted - all.Total()
 	return all, nil
+}
+
+// PastDeadline reports whether a job's deadline has passed, by this machine's clock.
+func PastDeadline(j *job.Info) bool { return !j.Deadline.IsZero() && time.Until(j.Deadline) <= 0 }
+
+// Skipped counts the dead jobs that ChangeAll has not redriven, because their deadline has passed.
+func (c *Client) Skipped(ctx context.Context, change Change, f job.Filter) (skipped int, _ error) {
+	if change != Redrive || f.State != job.Dead {
+		return 0, nil
+	}
+	f.Limit = job.MaxLimit
+	for page, err := range c.Pages(ctx, f) {
+		if err != nil {
+			return 0, fmt.Errorf("count the dead jobs that are past their deadline: %w", err)
+		}
+		for i := range page.Jobs {
+			if PastDeadline(&page.Jobs[i]) {
+				skipped++
+			}
+		}
+	}
+	return skipped, nil
 }
 
 // ChangeAll changes the selected jobs, and only the oldest f.Limit if that is set. It returns how many

@@ -3,6 +3,7 @@ package display
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 	"time"
 
 	"github.com/workpull/operator/job"
@@ -12,12 +13,11 @@ import (
 // Job says what state a job is in. The text follows a subject, such as the id. Settings are
 // those of the producer's status, or nil.
 func Job(j *job.Info, settings map[string]string) string {
-	attempt := fmt.Sprint("attempt ", j.Attempt)
-	if maxAttempts := settings[podenv.MaxAttempts]; maxAttempts != "" {
-		attempt += " of " + maxAttempts
-	}
+	attempt := "attempt " + Attempt(j, settings)
 	var text string
 	switch due := Span(time.Until(j.Due)); {
+	case j.State == job.Scheduled:
+		text = "is scheduled" + Optional(" for %s", Exact(j.Due)) + Optional(", %s", In(j.Due))
 	case j.State == job.Waiting && j.Detail == job.Buffered:
 		text = "is buffered at a worker, and waits for " + attempt
 	case j.State == job.Waiting:
@@ -34,12 +34,17 @@ func Job(j *job.Info, settings map[string]string) string {
 		text = "is dead after " + attempt
 	case j.State == job.Confirmed:
 		text = "was done" + Optional(" %s", Ago(j.Confirmed))
+	case j.Detail == job.Expired:
+		text = "has expired: it was dropped at its deadline" + Optional(", %s", Ago(j.Deadline))
 	case j.State == job.Dropped:
 		text = "was canceled or dropped" + Optional(" %s", Ago(j.Confirmed))
 	default: // a later release
 		text = "is " + string(j.State)
 	}
 	text = text + "." + Optional(" It was accepted %s.", Ago(j.Accepted))
+	if !j.State.Finished() {
+		text += Optional(" Its priority is %s.", string(j.Priority)) + deadline(j)
+	}
 	if j.Canceling {
 		text += " It is canceled, and its handler is told to stop."
 	}
@@ -54,6 +59,36 @@ func Job(j *job.Info, settings map[string]string) string {
 		text += " It had " + Counted(j.Interruptions, "interruption") + ", which used no attempt."
 	}
 	return text
+}
+
+// State returns a job's state in one word, which tells an expired job from other dropped ones.
+func State(j job.Info) string {
+	if j.Detail == job.Expired {
+		return string(job.Expired)
+	}
+	return Cell(string(j.State), IDWidth)
+}
+
+// Attempt returns a job's attempt with its own limit or else the producer's, as in "2 of 10".
+func Attempt(j *job.Info, settings map[string]string) string {
+	limit := settings[podenv.MaxAttempts]
+	if j.MaxAttempts > 0 {
+		limit = strconv.Itoa(j.MaxAttempts)
+	}
+	return strconv.Itoa(j.Attempt) + Optional(" of %s", limit)
+}
+
+// deadline returns a sentence on the deadline of an unfinished job, if it has one.
+func deadline(j *job.Info) string {
+	switch {
+	case j.Deadline.IsZero():
+		return ""
+	case time.Until(j.Deadline) <= 0:
+		return " Its deadline passed " + Ago(j.Deadline) + ", so it cannot run again."
+	case j.Due.After(j.Deadline):
+		return " Its deadline is " + In(j.Deadline) + ", so it expires before it is due."
+	}
+	return " Its deadline is " + In(j.Deadline) + "."
 }
 
 // timeoutOf returns the time-out of a job's attempts, which is its own or else the producer's, or 0.

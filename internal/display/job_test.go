@@ -20,3 +20,19 @@ func TestJobNamesItsTimeout(t *testing.T) {
 	j.State = job.Confirmed
 	require.Equal(t, "was done.", Job(j, settings))
 }
+
+func TestJobNamesItsOptions(t *testing.T) {
+	in := func(hours time.Duration) time.Time { return time.Now().Add(hours*time.Hour + 30*time.Minute) }
+	for want, j := range map[string]job.Info{
+		"is scheduled.": {State: job.Scheduled},
+		"was done.":     {State: job.Confirmed, Options: job.Options{Deadline: in(-10), Priority: job.Low}},
+		"runs attempt 2 of 3. Its priority is low. Its deadline is in 9h.": {
+			State: job.Running, Attempt: 2, Options: job.Options{MaxAttempts: 3, Priority: job.Low, Deadline: in(9)},
+		},
+		"waits for attempt 2 of 10, due in 10h. Its deadline is in 9h, so it expires before it is due.": {
+			State: job.Delayed, Attempt: 2, Due: in(10), Options: job.Options{Deadline: in(9)},
+		},
+	} {
+		require.Equal(t, want, Job(&j, map[string]string{podenv.MaxAttempts: "10"}))
+	}
+}

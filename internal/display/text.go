@@ -50,6 +50,22 @@ func Ago(moment time.Time) string {
 	return Since(moment) + " ago"
 }
 
+// In returns the time until a moment, as in "in 5m", or a dash if the moment is unknown.
+func In(moment time.Time) string {
+	if moment.IsZero() {
+		return "-"
+	}
+	return "in " + Span(time.Until(moment))
+}
+
+// Exact returns a moment in the local zone, or a dash if it is unknown.
+func Exact(moment time.Time) string {
+	if moment.IsZero() {
+		return "-"
+	}
+	return moment.Local().Format("2006-01-02 15:04:05 MST")
+}
+
 // Span is never negative, although clocks differ.
 func Span(d time.Duration) string { return duration.HumanDuration(max(d, 0)) }
 
