@@ -78,7 +78,7 @@ func TestPageInABrowser(t *testing.T) {
 		p.do(fmt.Sprintf(`submit jobs -d '{"hold":"yes"}' --id held-%d`, n))
 	}
 	b.Await(".tile", `^mailers-0 busy (held-\d \w+ ){2}pid \d+\nmailers-1 busy (held-\d \w+ ){2}pid \d+$`)
-	b.Await("a.count", "^waiting 1\nrunning 4\ndelayed 0\ndead 0$")
+	b.Await("a.count", "^scheduled 0\nwaiting 1\nrunning 4\ndelayed 0\ndead 0$")
 	b.Await(".pool header, .decision", "^mailers wants 2 workers limited by MaxReplicas 2 busy\n.*maxReplicas is 2")
 	await.True(t, "the plot has risen", func() bool {
 		return strings.HasSuffix(b.Value(`document.querySelectorAll(".plot svg")[1].ariaLabel`).(string), "2 registered. 2 busy. 2 wanted.")
@@ -174,6 +174,18 @@ func TestPageInABrowser(t *testing.T) {
 		}
 	}
 
+	t.Log("scheduled jobs show their options, and are run now or canceled")
+	for button, outcome := range map[string]string{"main": "^1 job will run now.\nconfirmed$", "final": "^1 job canceled.\ndropped$"} {
+		p.do("submit jobs -d x --run-at 24h --deadline 48h --priority high --max-attempts 3 --id " + button)
+		b.Open(address + "job?producer=jobs&id=" + button)
+		b.Await(".job .actions, .job dl", "^Run now Cancel\nAttempt 1 of 3 Priority high Accepted .* Due .* Deadline ")
+		b.Open(address + "jobs?producer=jobs&state=scheduled")
+		b.Await(".tabs .scheduled, .list tbody tr", "^Scheduled 1\n"+button+" scheduled high priority 1 due in 23h ")
+		b.Click(".list ." + button)
+		b.Click(".confirm button")
+		b.Await(".good, .job .badge", outcome)
+	}
+
 	t.Log("the page follows a producer that freezes, and says when its own server is gone")
 	b.Open(p.status.Load().Page)
 	b.Await("a.count.dead", "50")
@@ -218,7 +230,7 @@ func TestBadRequestsToThePageNameTheCauseAndChangeNothing(t *testing.T) {
 	for query, cause := range map[string]string{
 		drop:                                                      "names no change",
 		drop + "&state=running":                                   "names no change",
-		drop + "&state=failed":                                    "wanted waiting, running, delayed or dead",
+		drop + "&state=failed":                                    "wanted scheduled, waiting, running, delayed or dead",
 		drop + "&state=dead&reasons=x":                            "unknown parameter &#34;reasons&#34;",
 		drop + "&state=dead&prefix=&prefix=x":                     "more than once",
 		drop + "&state=dead&prefix=%zz":                           "address is damaged",

@@ -23,6 +23,8 @@ func (q *query) Action() action {
 	switch {
 	case q.Change == client.Redrive && q.State == job.Delayed:
 		return action{"Run", "will run now", "The wait ends now. Attempts that are used stay used.", false}
+	case q.Change == client.Redrive && q.State == job.Scheduled:
+		return action{"Run", "will run now", "The job runs now, and not at its run-at time.", false}
 	case q.Change == client.Redrive:
 		return action{"Redrive", "redriven", "A redriven job waits for a worker again, with all its attempts.", false}
 	case q.State == job.Dead:
@@ -43,7 +45,7 @@ func confirm(ctx context.Context, p *reading, q *query) (any, error) {
 	r := reasons{query: q}
 	j, err := p.Get(ctx, q.ID)
 	// A job that waits can start at any moment, and Cancel means the same then.
-	if err == nil && (j.State == q.State || !q.Failed() && !j.State.Finished()) {
+	if err == nil && (j.State == q.State || q.Change == client.Cancel && !q.Failed() && !j.State.Finished()) {
 		r.Total, q.State = 1, j.State
 	}
 	return r, ifUnknown(err)
@@ -69,7 +71,7 @@ func (s *server) change(w http.ResponseWriter, r *http.Request) {
 	}
 	outcome := q.Link("job", "change", q.Change, "count", changed, "done", 1)
 	if q.ID == "" {
-		outcome = q.Link("jobs", "change", q.Change, "count", changed, "done", 1, "pattern", "")
+		outcome = q.Link("jobs", "change", q.Change, "count", changed, "done", 1, "pattern", "", "skipped", q.Skipped)
 	}
 	w.Header().Set("Location", outcome) // http.Redirect would make it absolute, without the secret
 	w.WriteHeader(http.StatusSeeOther)
@@ -90,7 +92,9 @@ func (s *server) apply(q *query) (changed int, err error) {
 	case q.ID == "":
 		f := q.Filter
 		f.Limit = q.Count
-		changed, err = p.ChangeAll(s.ctx, q.Change, f, func(int) {})
+		if changed, err = p.ChangeAll(s.ctx, q.Change, f, func(int) {}); err == nil && changed < q.Count {
+			q.Skipped, _ = p.Skipped(s.ctx, q.Change, f) // the change is made, and the list shows what is left
+		}
 	case q.Change == client.Cancel && q.State == job.Dead: // not if it has been redriven since
 		_, err = p.Change(s.ctx, client.Drop, q.ID)
 	default:

@@ -11,7 +11,6 @@ import (
 	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/runtime/podenv"
 )
 
 // listedJobs and listedReasons bound the rows of a table.
@@ -122,7 +121,8 @@ func fullPage(ctx context.Context, c *client.Client, f job.Filter) (all job.Page
 type jobView struct {
 	Producer string
 	job.Info
-	Description, MaxAttempts string
+	Description, Attempts string
+	PastDeadline          bool
 }
 
 func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
@@ -134,7 +134,7 @@ func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
 	if p.status != nil {
 		settings = p.status.Settings
 	}
-	v.Description, v.MaxAttempts = display.Job(&v.Info, settings), settings[podenv.MaxAttempts]
+	v.Description, v.Attempts, v.PastDeadline = display.Job(&v.Info, settings), display.Attempt(&v.Info, settings), client.PastDeadline(&v.Info)
 	slices.Reverse(v.Failures)
 	return v, nil
 }

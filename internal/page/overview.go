@@ -101,7 +101,17 @@ func (s summary) States() []stateCount {
 	if status == nil {
 		status = new(producer.Status)
 	}
-	return []stateCount{{job.Waiting, site.Waiting(status)}, {job.Running, status.Running}, {job.Delayed, status.Delayed}, {job.Dead, status.Dead}}
+	return []stateCount{
+		{job.Scheduled, status.Scheduled}, {job.Waiting, site.Waiting(status)}, {job.Running, status.Running}, {job.Delayed, status.Delayed}, {job.Dead, status.Dead},
+	}
+}
+
+// Expired counts the jobs that have expired since the producer started.
+func (s summary) Expired() int {
+	if s.Status == nil {
+		return 0
+	}
+	return int(s.Status.Expired)
 }
 
 // Oldest is the age of the oldest waiting job.

@@ -22,6 +22,8 @@ type query struct {
 	// Count is the number of jobs that a change may reach. After a change, Done is set, and Count is the number that it has reached.
 	Count int
 	Done  bool
+	// Skipped counts the dead jobs that a redrive has left out for their deadline.
+	Skipped int
 }
 
 // parse returns a query also with an error.
@@ -72,6 +74,10 @@ func (q *query) set(name, value string) (err error) {
 	case "count":
 		if q.Count, err = strconv.Atoi(value); err != nil || q.Count < 0 {
 			return fmt.Errorf("the count is %.64q; wanted a number of jobs", value)
+		}
+	case "skipped":
+		if q.Skipped, err = strconv.Atoi(value); err != nil || q.Skipped < 0 {
+			return fmt.Errorf("skipped is %.64q; wanted a number of jobs", value)
 		}
 	default:
 		return fmt.Errorf("the address has the unknown parameter %.64q; wanted producer, state, prefix, reason, pattern or id", name)

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
-	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -27,7 +26,8 @@ var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"since":    display.Since,
 	"ago":      display.Ago,
 	"moment":   moment,
-	"exact":    func(t time.Time) string { return t.Local().Format("2006-01-02 15:04:05 MST") },
+	"exact":    display.Exact,
+	"state":    display.State,
 	"link":     link,
 }).ParseFS(files, "templates/*.html"))
 
@@ -57,8 +57,8 @@ func moment(j job.Info) string {
 	switch {
 	case j.State == job.Running:
 		return display.Optional("running for %s", display.Since(j.Started))
-	case j.State == job.Delayed && !j.Due.IsZero():
-		return "due in " + display.Span(time.Until(j.Due))
+	case !j.Due.IsZero():
+		return "due " + display.In(j.Due)
 	case j.State == job.Dead:
 		return display.Optional("failed %s", display.Ago(j.LastFailure()))
 	}
