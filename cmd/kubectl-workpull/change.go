@@ -25,26 +25,29 @@ type changeFlags struct {
 	connection
 	selection selection
 	change    client.Change
-	done      string // the past participle of change
+	done      string      // the past participle of change
+	only      []job.State // the states that can be changed, or nil for all
 	yes       bool
 	cobra     *cobra.Command
 }
 
 func redriveCommand() *cobra.Command {
-	f := &changeFlags{change: client.Redrive, done: "redriven", yes: true}
+	f := &changeFlags{change: client.Redrive, done: "redriven", yes: true, only: []job.State{job.Dead, job.Delayed, job.Scheduled}}
 	f.cobra = &cobra.Command{
 		Use:   "redrive PRODUCER [ID...]",
-		Short: "Run dead jobs again, or delayed jobs now",
-		Long: `Run dead jobs again, each with all its attempts. With --state delayed, end the
-wait of delayed jobs. Name the jobs, or select them as in kubectl workpull jobs.`,
+		Short: "Run dead jobs again, or delayed and scheduled jobs now",
+		Long: `Run dead jobs again, each with all its attempts. A job that is past its deadline
+stays dead. With --state delayed or scheduled, end the wait of those jobs. Name
+the jobs, or select them as in kubectl workpull jobs.`,
 		Example: `  kubectl workpull redrive mails --reason smtp
   kubectl workpull redrive mails --state dead
+  kubectl workpull redrive mails --state scheduled --prefix offer-
   kubectl workpull redrive mails mail-7 mail-8`,
 		Args: takes(1, -1),
 	}
-	f.selection.bind(f.cobra, "dead", "delayed")
+	f.selection.bind(f.cobra, "dead", "delayed", "scheduled")
 	f.bePatient(f.cobra)
-	return f.attach(f.cobra, jobIDs(job.Dead), f.run)
+	return f.attach(f.cobra, jobIDs(f.only...), f.run)
 }
 
 func cancelCommand() *cobra.Command {
@@ -52,7 +55,7 @@ func cancelCommand() *cobra.Command {
 	f.cobra = &cobra.Command{
 		Use:   "cancel PRODUCER [ID...]",
 		Short: "Drop jobs, and stop those that run",
-		Long: `Drop waiting, delayed or dead jobs, and tell the handlers of running jobs to stop.
+		Long: `Drop jobs that do not run, and tell the handlers of running jobs to stop.
 This cannot be undone. Name the jobs, or select them as in kubectl workpull jobs.
 For a selection, the command shows the number of jobs and asks.`,
 		Example: `  kubectl workpull cancel mails mail-7
@@ -60,7 +63,7 @@ For a selection, the command shows the number of jobs and asks.`,
   kubectl workpull cancel mails --prefix newsletter- --yes`,
 		Args: takes(1, -1),
 	}
-	f.selection.bind(f.cobra, "waiting", "running", "delayed", "dead")
+	f.selection.bind(f.cobra, "scheduled", "waiting", "running", "delayed", "dead")
 	f.cobra.Flags().BoolVarP(&f.yes, "yes", "y", false, "cancel the selected jobs without asking")
 	f.bePatient(f.cobra)
 	return f.attach(f.cobra, jobIDs(""), f.run)
@@ -68,7 +71,7 @@ For a selection, the command shows the number of jobs and asks.`,
 
 func (f *changeFlags) run(ctx context.Context, arguments []string) error {
 	ids := arguments[1:]
-	filter, err := f.selection.filter(f.change == client.Redrive)
+	filter, err := f.selection.filter(f.only)
 	switch {
 	case err != nil:
 		return err
@@ -130,9 +133,17 @@ func (f *changeFlags) changeAll(ctx context.Context, p *site.Producer, filter jo
 			return err
 		}
 	}
-	changed, err := p.ChangeAll(untilSignal(ctx), f.change, filter, func(n int) { f.progress(n, 0, "jobs "+f.done) })
+	ctx = untilSignal(ctx)
+	changed, err := p.ChangeAll(ctx, f.change, filter, func(n int) { f.progress(n, 0, "jobs "+f.done) })
+	skipped, uncounted := 0, error(nil)
+	if err == nil {
+		skipped, uncounted = p.Skipped(ctx, f.change, filter)
+	}
 	if changed > 0 || err == nil {
-		f.object(job.Changes{Changed: changed})
+		f.object(struct {
+			job.Changes
+			Skipped int `json:"skipped,omitempty"`
+		}{job.Changes{Changed: changed}, skipped})
 	}
 	if changed > 0 {
 		f.text("%s %s", display.Counted(changed, "job"), f.done)
@@ -140,6 +151,10 @@ func (f *changeFlags) changeAll(ctx context.Context, p *site.Producer, filter jo
 	switch {
 	case errors.Is(err, errInterrupted), err != nil && changed > 0:
 		return fmt.Errorf("%w; more jobs may be %s, and the same command does the rest", err, f.done)
+	case uncounted != nil:
+		return uncounted
+	case skipped > 0:
+		return fmt.Errorf("skipped %s whose deadline has passed: such a job cannot run again, and kubectl workpull cancel drops it", display.Counted(skipped, "dead job"))
 	case err == nil && changed == 0:
 		return f.nothingSelected(filter)
 	}

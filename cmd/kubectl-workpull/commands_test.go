@@ -210,27 +210,33 @@ func TestBadCommandsNameTheCauseAndChangeNothing(t *testing.T) {
 		"redrive mailers --state dead":             "mailers is a WorkerPool: want its Producer, jobs",
 		"cancel jobs ''":                           "an id is empty",
 		"cancel jobs --prefix ' ' --state dead -y": "--prefix is empty",
-		"cancel jobs --state failed -y":            "wanted waiting, running, delayed or dead",
+		"cancel jobs --state failed -y":            "wanted scheduled, waiting, running, delayed or dead",
 		"cancel jobs --state dead -y -n shop":      "--url and --namespace exclude each other",
 		"cancel jobs --state dead -y --url ''":     "want the URL of a producer",
 		"cancel jobs dead --url " + stranger.URL:   "no producer answers at " + stranger.URL,
 		"top --url http://ann:secret@127.0.0.1/?x": `--url is "http://127.0.0.1/?x"`,
-		"jobs":                                   "want kubectl workpull jobs PRODUCER",
-		"jobs mails":                             `there is no Producer "mails" in local mode; it has jobs`,
-		"jobs jobs -o yaml":                      "want table or json",
-		"pause pool/other":                       "it has mailers",
-		"submit jobs":                            "there is nothing to submit",
-		"submit jobs -f ragged.csv -f twice.csv": "more than one -f",
-		"submit jobs -f ragged.csv":              "\n  line 4: ",
-		"submit jobs -f twice.csv --id order":    `line 4: job 3 has the id "1", as job 1 in line 2 has`,
-		"submit jobs -f twice.csv --id number":   `"number"`,
-		"submit jobs -f cut.json":                "nothing was submitted from cut.json",
-		"submit jobs -f - </dev/null":            "nothing was submitted from stdin",
-		"submit jobs -d x --id dead":             "kubectl workpull redrive for a dead job",
-		"result jobs dead":                       "keeps no results; wanted spec.delivery.results",
-		"result jobs ''":                         "the id is empty",
-		"backup jobs /dev/null":                  "not a regular file",
-		"restore jobs twice.csv":                 "not a Workpull backup",
+		"jobs":                                    "want kubectl workpull jobs PRODUCER",
+		"jobs mails":                              `there is no Producer "mails" in local mode; it has jobs`,
+		"jobs jobs -o yaml":                       "want table or json",
+		"pause pool/other":                        "it has mailers",
+		"submit jobs":                             "there is nothing to submit",
+		"submit jobs -f ragged.csv -f twice.csv":  "more than one -f",
+		"submit jobs -f ragged.csv":               "\n  line 4: ",
+		"submit jobs -f twice.csv --id order":     `line 4: job 3 has the id "1", as job 1 in line 2 has`,
+		"submit jobs -f twice.csv --id number":    `"number"`,
+		"submit jobs -f cut.json":                 "nothing was submitted from cut.json",
+		"submit jobs -f - </dev/null":             "nothing was submitted from stdin",
+		"submit jobs -d x --id dead":              "kubectl workpull redrive for a dead job",
+		"submit jobs -d x --run-at tomorrow":      `--run-at is "tomorrow": want a time with its zone`,
+		"submit jobs -d x --run-at ''":            `--run-at is ""`,
+		"submit jobs -d x --priority 1":           "want high, normal or low",
+		"submit jobs -d x --max-attempts 0":       "from 1 to 1000",
+		"submit jobs -f twice.csv --deadline -1s": "error: the deadline ",
+		"jobs jobs --state scheduled --by reason": "want dead or delayed\n",
+		"result jobs dead":                        "keeps no results; wanted spec.delivery.results",
+		"result jobs ''":                          "the id is empty",
+		"backup jobs /dev/null":                   "not a regular file",
+		"restore jobs twice.csv":                  "not a Workpull backup",
 	} {
 		out, report := p.paste(1, "kubectl workpull --url $URL "+arguments)
 		require.Contains(t, out+report, cause, arguments)
@@ -301,7 +307,7 @@ func TestCommandsShowAndChangeAPool(t *testing.T) {
 	p.do(`submit jobs -d '{"hold":"yes"}' --id held`)
 	p.awaitJobs(dev.Jobs{Delayed: 1, Running: 1})
 	require.Regexp(t, `^ID +FOR +ATTEMPT +POD\nheld +\w+ +1 +mailers-0\n$`, p.do("jobs jobs --state running"))
-	require.Regexp(t, `\njobs +0 +1 +1 +0 +- .* 1 busy, 0 idle\n\nmailers has 1 ready worker and wants 1\.\n\nPOD .*\nmailers-0 +busy +\d\w+ +1 +held\n$`, p.do("top jobs"))
+	require.Regexp(t, `\njobs +0 +1 +1 +0 +0 +- .* 1 busy, 0 idle\n\nmailers has 1 ready worker and wants 1\.\n\nPOD .*\nmailers-0 +busy +\d\w+ +1 +held\n$`, p.do("top jobs"))
 	p.await("the rates", func() error {
 		if out := p.do("top -o json"); !strings.Contains(out, `"acceptedPerSecond":`) {
 			return errors.New(out)
@@ -311,7 +317,7 @@ func TestCommandsShowAndChangeAPool(t *testing.T) {
 	require.Contains(t, p.do("retire jobs mailers-0"), "mailers-0 is retired and holds 1 job")
 	require.Regexp(t, `\nmailers-0 +retired `, p.do("top jobs"))
 	require.Equal(t, "mailers-0 receives jobs again\n", p.do("release jobs mailers-0"))
-	for words, want := range map[string]string{"pause ''": "jobs\npool/mailers\n", "cancel jobs h": "held\n", "jobs jobs --state ''": "waiting\nrunning\ndelayed\ndead\n"} {
+	for words, want := range map[string]string{"pause ''": "jobs\npool/mailers\n", "cancel jobs h": "held\n", "jobs jobs --state ''": "scheduled\nwaiting\nrunning\ndelayed\ndead\n"} {
 		command, rest, _ := strings.Cut(words, " ")
 		out, _ := p.paste(0, "kubectl workpull __complete "+command+" --url $URL "+rest)
 		require.Equal(t, want+":4\n", out)

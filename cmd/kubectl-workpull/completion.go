@@ -60,11 +60,13 @@ func poolNames(ctx context.Context, c *connection, arguments []string, _ string)
 }
 
 // jobIDs offers the ids of jobs after a Producer. The empty state stands for all.
-func jobIDs(state job.State) completer {
+func jobIDs(states ...job.State) completer {
 	return afterProducer(func(ctx context.Context, p *site.Producer, begun string) (words []string) {
-		page, _ := p.List(ctx, job.Filter{State: state, Prefix: begun})
-		for _, j := range page.Jobs {
-			words = append(words, j.ID)
+		for _, state := range states {
+			page, _ := p.List(ctx, job.Filter{State: state, Prefix: begun})
+			for _, j := range page.Jobs {
+				words = append(words, j.ID)
+			}
 		}
 		return words
 	})

@@ -108,9 +108,12 @@ func (c *connection) producer(ctx context.Context, argument string) (*site.Produ
 	}
 	p.Patience = c.retryFor
 	p.Waiting = func(cause error) {
-		if client.Refused(cause, http.StatusTooManyRequests) {
+		switch full := client.Refused(cause, http.StatusTooManyRequests); {
+		case full && strings.Contains(cause.Error(), "run-at"): // a higher maxPending would not help
+			c.waiting("Waiting for room in "+name+": ", cause.Error())
+		case full:
 			c.waiting("Waiting for room in the backlog of "+name+".", "")
-		} else {
+		default:
 			c.unanswered.Store(true)
 			c.waiting("Waiting for Producer "+name+": ", cause.Error())
 		}

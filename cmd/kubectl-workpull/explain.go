@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/job"
@@ -114,6 +115,10 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	switch {
 	case j.State == job.Confirmed:
 		f.adviseResult(p, j)
+	case j.State == job.Scheduled:
+		f.note("Run it now: %s", f.jobCommand("redrive", p, id))
+	case j.State == job.Dead && client.PastDeadline(&j):
+		f.note("Drop it: %s", f.jobCommand("cancel", p, id))
 	case j.State == job.Dead:
 		f.note("Try again: %s", f.jobCommand("redrive", p, id))
 	case j.State == job.Waiting && j.Detail == "":

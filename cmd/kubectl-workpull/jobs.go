@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -32,7 +32,7 @@ func jobsCommand() *cobra.Command {
   kubectl workpull jobs mails --reason smtp --limit 0 -o json | jq -r .id`,
 		Args: takes(1, 1),
 	}
-	f.selection.bind(command, "waiting", "running", "delayed", "dead")
+	f.selection.bind(command, "scheduled", "waiting", "running", "delayed", "dead")
 	command.Flags().StringVar(&f.by, "by", "", "count dead or delayed jobs by `reason`")
 	command.Flags().IntVar(&f.limit, "limit", job.DefaultLimit, "highest number of lines; 0 for all")
 	offer(command, "by", "reason")
@@ -49,7 +49,11 @@ func (f *jobsFlags) run(ctx context.Context, arguments []string) error {
 	case f.limit == 0:
 		f.limit = math.MaxInt
 	}
-	filter, err := f.selection.filter(f.by != "")
+	var only []job.State
+	if f.by != "" {
+		only = []job.State{job.Dead, job.Delayed}
+	}
+	filter, err := f.selection.filter(only)
 	if err != nil {
 		return err
 	}
@@ -74,6 +78,10 @@ func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filte
 		jobs := page.Jobs[:min(len(page.Jobs), f.limit-shown)]
 		var headings []string
 		if shown == 0 && len(jobs) > 0 {
+			headings = columns
+		}
+		if !slices.Contains(columns, "PRIORITY") && slices.ContainsFunc(jobs, func(j job.Info) bool { return j.Priority != "" }) {
+			columns = slices.Insert(columns, 1, "PRIORITY")
 			headings = columns
 		}
 		f.table(headings, func(row func(...string)) {
@@ -101,6 +109,8 @@ func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filte
 
 func columnsOf(state job.State) []string {
 	switch state {
+	case job.Scheduled:
+		return []string{"ID", "DUE", "AT"}
 	case job.Waiting:
 		return []string{"ID", "AGE", "ATTEMPT"}
 	case job.Running:
@@ -117,8 +127,8 @@ func columnsOf(state job.State) []string {
 func cellsOf(j *job.Info, columns []string) []string {
 	all := map[string]string{
 		"ID": display.Cell(j.ID, idWidth), "STATE": display.Cell(string(j.State), idWidth), "AGE": display.Since(j.Accepted), "FOR": display.Since(j.Started),
-		"DUE": "in " + display.Span(time.Until(j.Due)), "FAILED": display.Ago(j.LastFailure()), "ATTEMPT": strconv.Itoa(j.Attempt),
-		"POD": display.Cell(j.Pod, idWidth), "REASON": display.Cell(j.Reason, reasonWidth),
+		"DUE": display.In(j.Due), "AT": display.Exact(j.Due), "FAILED": display.Ago(j.LastFailure()), "ATTEMPT": strconv.Itoa(j.Attempt),
+		"POD": display.Cell(j.Pod, idWidth), "REASON": display.Cell(j.Reason, reasonWidth), "PRIORITY": display.Cell(string(j.Priority), idWidth),
 	}
 	cells := make([]string, len(columns))
 	for i, name := range columns {

@@ -26,8 +26,9 @@ func resultCommand() *cobra.Command {
 		Long: `Write the exact bytes of a confirmed job's result to stdout. A terminal gets
 only text. The Producer needs spec.delivery.results.
 
-The exit status is 1 if the job is unknown, dead, dropped or has not ended, or if
-its result is not kept. It is 0 for a confirmed job that has returned nothing.`,
+The exit status is 1 if the job is unknown, dead, dropped, expired or has not
+ended, or if its result is not kept. It is 0 for a confirmed job that has
+returned nothing.`,
 		Example: `  kubectl workpull result mails mail-4712 | jq .
   kubectl workpull result thumbnails photo-7 --wait > photo-7.png`,
 		Args: takes(2, 2),
@@ -58,7 +59,7 @@ func (f *resultFlags) run(ctx context.Context, arguments []string) error {
 	}
 	if early, ok := errors.AsType[*client.NotEndedError](err); ok {
 		f.object(early.Job)
-		return fmt.Errorf("%w: add --wait", err)
+		return fmt.Errorf("%w: add --wait%s", err, display.Optional("; it is due %s", display.In(early.Job.Due)))
 	}
 	switch {
 	case err != nil:
@@ -83,7 +84,9 @@ func (f *resultFlags) fetch(ctx context.Context, p *site.Producer, id string) (j
 	if !f.wait {
 		return p.Result(ctx, id)
 	}
-	return p.AwaitResult(ctx, id, func(j job.Info) { f.waiting("Waiting for the job's end. ", fmt.Sprintf("It is %s.", j.State)) })
+	return p.AwaitResult(ctx, id, func(j job.Info) {
+		f.waiting("Waiting for the job's end. ", fmt.Sprintf("It is %s%s.", j.State, display.Optional(" until %s", display.Exact(j.Due))))
+	})
 }
 
 // adviseResult prints the command for a job's result, if the producer keeps results.

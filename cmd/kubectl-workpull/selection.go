@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -26,22 +27,26 @@ func (s *selection) bind(command *cobra.Command, states ...string) {
 	offer(command, "state", states...)
 }
 
-// filter returns the selection. With failed, only dead or delayed jobs can be selected, and dead is the default.
-func (s *selection) filter(failed bool) (job.Filter, error) {
+// filter returns the selection. If only has states, it must have one of them, and dead is the default.
+func (s *selection) filter(only []job.State) (job.Filter, error) {
 	for _, name := range []string{"state", "prefix", "reason", "pattern"} {
 		if f := s.flags.Lookup(name); f.Changed && strings.TrimSpace(f.Value.String()) == "" { // probably a variable that is not set
 			return job.Filter{}, fmt.Errorf("--%s is empty: want a value, or no such flag", name)
 		}
 	}
 	f := job.Filter{State: job.State(strings.ToLower(s.state)), Prefix: s.prefix, Reason: s.reason, Pattern: s.pattern}
-	if failed || f.Reason != "" || f.Pattern != "" {
+	if only != nil || f.Reason != "" || f.Pattern != "" {
 		f.State = cmp.Or(f.State, job.Dead)
 	}
 	if err := f.Validate(); err != nil {
 		return f, err
 	}
-	if failed && f.State != job.Dead && f.State != job.Delayed {
-		return f, fmt.Errorf("--state is %s: want dead or delayed", f.State)
+	if only != nil && !slices.Contains(only, f.State) {
+		wanted := string(only[0])
+		for _, state := range only[1:] {
+			wanted += " or " + string(state)
+		}
+		return f, fmt.Errorf("--state is %s: want %s", f.State, wanted)
 	}
 	return f, nil
 }
@@ -64,7 +69,7 @@ func (s *selection) noMatch(f job.Filter) string {
 		text += " --pattern wants a whole line of jobs --by reason, and --reason takes a part."
 	}
 	if s.state == "" && f.State == job.Dead {
-		text += " Jobs that wait for a retry need --state delayed."
+		text += " Jobs that wait for a retry need --state delayed, and those with a run-at time --state scheduled."
 	}
 	return text
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/jobfile"
-	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/internal/submit"
 	"github.com/workpull/operator/job"
@@ -24,7 +23,7 @@ import (
 	"github.com/workpull/operator/runtime/producer"
 )
 
-// mostShown is how many warnings, and how many dead or dropped jobs, of a run are printed for people.
+// mostShown is how many warnings, and how many jobs that are not done, of a run are printed for people.
 const mostShown = 10
 
 // freshRecord is how long the same command continues a run that was cut. Later it may be tomorrow's run of the same file.
@@ -35,7 +34,6 @@ type submitFlags struct {
 	files, data           []string
 	options               jobfile.Options
 	prefix, mediaType     string
-	timeout               string
 	jobOptions            job.Options
 	wait, resume, restart bool
 	in                    func() io.Reader
@@ -48,13 +46,15 @@ func submitCommand() *cobra.Command {
 		Short: "Submit one job, or the jobs of a file",
 		Long: `Submit one job, or the jobs of a file of any size: CSV with a header, JSON lines,
 a JSON array, or lines of POST /v1/batch. A row of CSV becomes a JSON object of
-strings. If a line cannot be read, nothing is submitted.
+strings. If a line cannot be read, nothing is submitted. The options of a batch
+line win over flags such as --priority.
 
 The command waits for room in the backlog. After a cut, run it again: it continues
 where it stopped. The exit status is 1 if a job is refused, or with --wait is not
 done. With -d and --wait, it prints the command that gets the job's result.`,
 		Example: `  kubectl workpull submit mails -d '{"to":"ann"}' --wait
   kubectl workpull submit mails -f mails.csv --id order --id-prefix mail-
+  kubectl workpull submit mails -f offers.csv --run-at 8h --deadline 12h --priority low
   ls photos | kubectl workpull submit thumbnails -f - --format lines`,
 		Args: takes(1, 1),
 	}
@@ -64,7 +64,9 @@ done. With -d and --wait, it prints the command that gets the job's result.`,
 	flags.StringArrayVarP(&f.data, "data", "d", nil, "`payload` of one job, or @PATH for the bytes of a file, or @- for stdin")
 	flags.StringVar(&f.options.ID, "id", "", "with -f, the `column` or field that has each job's id; with -d, the id")
 	flags.StringVar(&f.prefix, "id-prefix", "", "`text` to put before each id")
-	flags.StringVar(&f.timeout, "job-timeout", "", "`duration` after which an attempt fails, such as 30s, unless a batch line has its own")
+	for _, option := range optionFlags {
+		flags.String(option.name, "", option.usage)
+	}
 	flags.BoolVar(&f.wait, "wait", false, "wait until each job has ended")
 	flags.BoolVar(&f.resume, "continue", false, "continue a run that was cut more than 12 hours ago")
 	flags.BoolVar(&f.restart, "restart", false, "begin at the first job, although an earlier run of these jobs was cut")
@@ -73,6 +75,7 @@ done. With -d and --wait, it prints the command that gets the job's result.`,
 	flags.StringVar(&f.options.Delimiter, "delimiter", "", "`character` between the cells of CSV, or tab (default: detected)")
 	flags.IntVar(&f.options.HeaderLine, "header-line", 0, "`number` of the line that has the header of CSV (default: detected)")
 	flags.StringVar(&f.mediaType, "content-type", "", "media `type` of the payload of -d (default: JSON or text, if it is that)")
+	offer(command, "priority", "high", "normal", "low")
 	offer(command, "format", "csv", "json", "batch", "lines")
 	command.MarkFlagsMutuallyExclusive("continue", "restart")
 	f.bePatient(command)
@@ -92,13 +95,7 @@ func (f *submitFlags) check() error {
 	case len(f.data) > 0 && f.options != jobfile.Options{ID: f.options.ID}:
 		return errors.New("--format, --encoding, --delimiter and --header-line are for -f: -d submits its bytes as they are")
 	}
-	if f.flags.Changed("job-timeout") {
-		var ok bool
-		if f.jobOptions, ok = joboption.Timeout().Parse(f.jobOptions, f.timeout, time.Now()); !ok {
-			return fmt.Errorf("--job-timeout is %.64q: want %s", f.timeout, joboption.Timeout().Wanted)
-		}
-	}
-	return nil
+	return f.parseOptions(time.Now())
 }
 
 func (f *submitFlags) run(ctx context.Context, arguments []string) error {
@@ -118,10 +115,13 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
-	if _, knows := before.Settings[podenv.JobTimeout]; f.jobOptions.Timeout != 0 && !knows {
-		return errors.New("the producer is v0.2.0 or older, and has no time-outs: upgrade it, or submit without --job-timeout")
+	if err := f.checkRelease(ctx, p); err != nil {
+		return err
 	}
 	record, err := f.openRecord(spool, p, before)
+	if err == nil {
+		err = f.checkLate(record)
+	}
 	if err != nil {
 		return err
 	}
@@ -207,6 +207,9 @@ func (f *submitFlags) send(ctx context.Context, run *submit.Run) error {
 	}
 	if len(f.files) > 0 {
 		f.summarize(t, err == nil)
+	}
+	if at := f.jobOptions.RunAt; time.Until(at) > 0 && t.Accepted > t.Known+t.Earlier {
+		f.note("--run-at is %s.", display.Exact(at))
 	}
 	switch _, final := errors.AsType[client.Final](err); {
 	case err == nil, final && t.Accepted == 0:

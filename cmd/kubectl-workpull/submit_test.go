@@ -71,12 +71,13 @@ func TestSubmitThroughAnIntake(t *testing.T) {
 	target, err := url.Parse(p.status.Load().Producers[0].URL)
 	require.NoError(t, err)
 	producer := httputil.NewSingleHostReverseProxy(target)
-	var since, canceled atomic.Int64
+	var since, canceled, expired atomic.Int64
 	var loseAnswer atomic.Bool
 	intake := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case r.URL.Path == "/v1/status":
-			fmt.Fprintf(w, `{"producer":"jobs","accepting":"yes","queue":"memory","since":"2026-01-01T00:00:0%dZ","canceled":%d}`, since.Load(), canceled.Load())
+			fmt.Fprintf(w, `{"producer":"jobs","accepting":"yes","queue":"memory","since":"2026-01-01T00:00:0%dZ","canceled":%d,"expired":%d}`,
+				since.Load(), canceled.Load(), expired.Add(1))
 		case r.URL.Path == "/v1/jobs":
 			http.Error(w, `{"error":"no lists","wanted":"the admin port"}`, http.StatusForbidden)
 		case r.URL.Path == "/v1/batch" && loseAnswer.Swap(false):
@@ -87,6 +88,8 @@ func TestSubmitThroughAnIntake(t *testing.T) {
 			http.Error(w, `{"error":"job not found","wanted":"an id"}`, http.StatusNotFound)
 		case r.URL.Path == "/v1/jobs/forgotten":
 			canceled.Add(1)
+			http.Error(w, `{"error":"job not found","wanted":"an id"}`, http.StatusNotFound)
+		case r.URL.Path == "/v1/jobs/plain", r.URL.Path == "/v1/jobs/late":
 			http.Error(w, `{"error":"job not found","wanted":"an id"}`, http.StatusNotFound)
 		default:
 			producer.ServeHTTP(w, r)
@@ -100,13 +103,18 @@ func TestSubmitThroughAnIntake(t *testing.T) {
 	require.NotContains(t, report, "made no new job", "the run itself has made the jobs of the lost answer")
 	require.Len(t, p.runs(), 1100)
 
-	for id, doubt := range map[string]string{"lost": "jobs may be lost", "forgotten": "jobs were canceled meanwhile"} {
+	for id, doubt := range map[string]string{"lost": "jobs may be lost", "forgotten": "jobs were canceled or have expired meanwhile"} {
 		out, report = p.paste(1, "kubectl workpull submit jobs -d x --wait --id "+id+" --url "+intake.URL)
 		require.Regexp(t, `\n0 done in \w+, 1 unknown\n$`, out)
 		require.Contains(t, report, doubt)
 	}
-	_, report = p.paste(1, "kubectl workpull submit jobs -d x --job-timeout 1m --url "+intake.URL)
-	require.Contains(t, report, "has no time-outs: upgrade it", "the status lacks the setting, as in v0.2.0")
+	p.paste(0, "kubectl workpull submit jobs -d x --wait --id plain --url "+intake.URL) // only a job with a deadline can be among the expired
+	out, _ = p.paste(1, `echo '{"id":"late","json":1,"deadline":"1h"}' | kubectl workpull submit jobs -f - --wait --url `+intake.URL)
+	require.Regexp(t, `\n0 done in \w+, 1 unknown\n$`, out)
+
+	_, report = p.paste(1, "kubectl workpull submit jobs -d x --id early --job-timeout 1m --run-at 24h --url "+intake.URL)
+	require.Contains(t, report, "would ignore --job-timeout and --run-at: upgrade it", "the status has no scheduled jobs, as in v0.2.0")
+	p.paste(1, "kubectl workpull explain jobs early --url $URL")
 	_, report = p.paste(1, "kubectl workpull pause jobs --url "+intake.URL)
 	require.Contains(t, report, "leave --url out")
 }
@@ -117,18 +125,9 @@ func TestWaitCountsCanceledJobsAsDropped(t *testing.T) {
 	p := startMailers(t, "", "replicas: 0")
 	for _, jobs := range []int{1, 1001} {
 		p.write("jobs.jsonl", strings.Repeat(fmt.Sprintf(`{"of":%d}`+"\n", jobs), jobs))
-		wait := p.shell("kubectl workpull submit jobs -f jobs.jsonl --wait --url $URL")
-		out, err := wait.StdoutPipe()
-		require.NoError(t, err)
-		require.NoError(t, wait.Start())
-		lines := bufio.NewReader(out)
-		_, err = lines.ReadString('\n') // the jobs are accepted
-		require.NoError(t, err)
+		_, _, end := p.begin("-f jobs.jsonl")
 		p.do("cancel jobs --state waiting --yes")
-		rest, err := io.ReadAll(lines)
-		require.NoError(t, err)
-		require.Regexp(t, fmt.Sprintf(`^(  \S+  dropped\n){%d}0 done in \w+, %d dropped\n$`, min(jobs, mostShown), jobs), string(rest))
-		require.ErrorContains(t, wait.Wait(), "exit status 1")
+		require.Regexp(t, fmt.Sprintf(`^(  \S+  dropped\n){%d}0 done in \w+, %d dropped\n$`, min(jobs, mostShown), jobs), end(1))
 	}
 }
 

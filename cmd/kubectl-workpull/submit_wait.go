@@ -20,12 +20,12 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 	run.Ended = func(j job.Info) {
 		if j.State == job.Confirmed {
 			confirmed = j
-		} else if f.object(j); t.Dead+t.Dropped <= mostShown {
+		} else if f.object(j); t.Dead+t.Dropped+t.Expired <= mostShown {
 			reason := ""
 			if j.State == job.Dead {
 				reason = "  " + display.Cell(j.Reason, reasonWidth)
 			}
-			f.text("  %s  %s%s", display.Cell(j.ID, idWidth), j.State, reason)
+			f.text("  %s  %s%s", display.Cell(j.ID, idWidth), display.State(j), reason)
 		}
 	}
 	run.Disruptions = func(ctx context.Context) (string, error) {
@@ -33,16 +33,17 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 		if err != nil {
 			return "", err
 		}
-		return disruptions(status), nil
+		return disruptions(run, status), nil
 	}
-	err, doubt := run.Wait(ctx, disruptions(before)), ""
+	err, doubt := run.Wait(ctx, disruptions(run, before)), ""
 	if err == nil && t.Unknown > 0 {
-		doubt, err = settleUnknown(ctx, p, before, t)
+		doubt, err = settleUnknown(ctx, p, before, run)
 	}
 	if err != nil {
 		return fmt.Errorf("%w; the jobs are still submitted", err)
 	}
-	f.text("%d done in %s%s%s%s", t.Done, display.Since(began), ifAny(t.Dead, "dead"), ifAny(t.Dropped, "dropped"), ifAny(t.Unknown, "unknown"))
+	f.text("%d done in %s%s%s%s%s", t.Done, display.Since(began),
+		ifAny(t.Dead, "dead"), ifAny(t.Dropped, "dropped"), ifAny(t.Expired, "expired"), ifAny(t.Unknown, "unknown"))
 	if t.Unknown > 0 {
 		f.note("error: the end of %s is unknown: %s", display.Counted(t.Unknown, "job"), doubt)
 	}
@@ -55,26 +56,39 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 	return nil
 }
 
-func disruptions(s *producer.Status) string {
-	return fmt.Sprint(s.Since.UnixNano(), s.Lost, s.Canceled)
+func disruptions(run *submit.Run, s *producer.Status) string {
+	return fmt.Sprint(s.Since.UnixNano(), s.Lost, drops(run, s))
+}
+
+// drops counts the jobs that a producer has dropped, and that may be from this run. The jobs of other
+// clients can expire all day. A job that was accepted before the run has unknown options.
+func drops(run *submit.Run, s *producer.Status) uint64 {
+	if run.HasDeadlines() || run.Totals.Known+run.Totals.Earlier > 0 {
+		return s.Canceled + s.Expired
+	}
+	return s.Canceled
 }
 
 // settleUnknown counts the unknown jobs as done, or returns why they may not be. A producer keeps
 // unfinished and dead jobs, and forgets the others.
-func settleUnknown(ctx context.Context, p *site.Producer, before *producer.Status, t *submit.Totals) (doubt string, _ error) {
+func settleUnknown(ctx context.Context, p *site.Producer, before *producer.Status, run *submit.Run) (doubt string, _ error) {
 	after, err := p.Status(ctx)
 	if err != nil {
 		return "", err
 	}
-	canceled := after.Canceled
-	if after.Since.Equal(before.Since) && canceled >= before.Canceled { // otherwise the counter has restarted
-		canceled -= before.Canceled
+	t := &run.Totals
+	dropped, seen := drops(run, after), uint64(t.Dropped+t.Expired)
+	restarted := !after.Since.Equal(before.Since) || after.Accepted < before.Accepted || dropped < drops(run, before)
+	if !restarted {
+		dropped -= drops(run, before)
 	}
 	switch {
 	case queueKey(p, after) != queueKey(p, before):
 		return "the producer has restarted and its queue is not durable, so jobs may be lost", nil
-	case canceled > uint64(t.Dropped):
-		return fmt.Sprintf("jobs were canceled meanwhile, and the producer no longer knows which; at most %d of them are from this run", canceled-uint64(t.Dropped)), nil
+	case run.HasDeadlines() && (restarted || t.Earlier > 0):
+		return "jobs may have expired before this command or the producer started, and the producer no longer knows them", nil
+	case dropped > seen:
+		return fmt.Sprintf("jobs were canceled or have expired meanwhile, and the producer no longer knows which; at most %d of them are from this run", dropped-seen), nil
 	}
 	t.Done, t.Unknown = t.Done+t.Unknown, 0
 	return "", nil

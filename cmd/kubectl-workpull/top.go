@@ -140,7 +140,7 @@ func (f *topFlags) readAll(ctx context.Context, producers []*site.Producer) (_ [
 // tables shows the readings. With details, it also shows their pools and slots.
 func tables(readings []reading, details bool, poolsErr error) string {
 	var b strings.Builder
-	display.Table(&b, []string{"PRODUCER", "WAITING", "RUNNING", "DELAYED", "DEAD", "OLDEST", "IN/S", "OUT/S", "WORKERS"}, func(row func(...string)) {
+	display.Table(&b, []string{"PRODUCER", "WAITING", "RUNNING", "DELAYED", "DEAD", "SCHEDULED", "OLDEST", "IN/S", "OUT/S", "WORKERS"}, func(row func(...string)) {
 		for i := range readings {
 			row(readings[i].cells()...)
 		}
@@ -154,6 +154,9 @@ func tables(readings []reading, details bool, poolsErr error) string {
 			fmt.Fprintf(&b, "%s: %s\n", r.Producer, display.Cell(r.Error, 300))
 		case site.Refusal(r.Status) != "":
 			fmt.Fprintf(&b, "%s accepts no jobs: %s\n", r.Producer, display.Cell(site.Refusal(r.Status), 300))
+		}
+		if s := r.Status; s != nil && s.Expired > 0 {
+			fmt.Fprintf(&b, "%s: %s expired in the last %s\n", r.Producer, display.Counted(int(s.Expired), "job"), display.Since(s.Since))
 		}
 		if !details {
 			for _, pool := range r.Pools {
@@ -180,7 +183,7 @@ func tables(readings []reading, details bool, poolsErr error) string {
 func (r *reading) cells() []string {
 	s := r.Status
 	if s == nil {
-		return append([]string{r.Producer}, slices.Repeat([]string{"?"}, 8)...)
+		return append([]string{r.Producer}, slices.Repeat([]string{"?"}, 9)...)
 	}
 	oldest := "-"
 	if s.OldestSeconds > 0 {
@@ -188,7 +191,7 @@ func (r *reading) cells() []string {
 	}
 	return []string{
 		r.Producer, strconv.Itoa(site.Waiting(s)), strconv.Itoa(s.Running), strconv.Itoa(s.Delayed), strconv.Itoa(s.Dead),
-		oldest, rate(s.AcceptedPerSecond), rate(s.ConfirmedPerSecond), r.workers(),
+		strconv.Itoa(s.Scheduled), oldest, rate(s.AcceptedPerSecond), rate(s.ConfirmedPerSecond), r.workers(),
 	}
 }
 

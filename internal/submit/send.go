@@ -25,15 +25,16 @@ type Totals struct {
 	Known   int `json:"known,omitempty"`
 	Earlier int `json:"earlier,omitempty"`
 	Refused int `json:"refused"`
-	// Wait counts the rest. The producer has forgotten an unknown job, which may be done, dropped or lost.
+	// Wait counts the rest. The producer has forgotten an unknown job, which may be done, dropped, expired or lost.
 	Done    int `json:"done,omitempty"`
 	Dead    int `json:"dead,omitempty"`
 	Dropped int `json:"dropped,omitempty"`
+	Expired int `json:"expired,omitempty"`
 	Unknown int `json:"unknown,omitempty"`
 }
 
 // Ended is the number of jobs that Wait has counted.
-func (t *Totals) Ended() int { return t.Done + t.Dead + t.Dropped + t.Unknown }
+func (t *Totals) Ended() int { return t.Done + t.Dead + t.Dropped + t.Expired + t.Unknown }
 
 // Run is the submission of one spool.
 type Run struct {
@@ -52,6 +53,9 @@ type Run struct {
 
 	Totals Totals
 }
+
+// HasDeadlines reports whether the run gives any job a deadline.
+func (r *Run) HasDeadlines() bool { return r.Spool.deadlines || !r.Options.Deadline.IsZero() }
 
 // Send submits the jobs that the record does not have, in order.
 func (r *Run) Send(ctx context.Context) error {

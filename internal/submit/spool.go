@@ -26,9 +26,10 @@ type Spool struct {
 	// Jobs is their number.
 	Jobs int
 
-	file   *os.File
-	digest hash.Hash // of the ids and payloads
-	seed   maphash.Seed
+	file      *os.File
+	digest    hash.Hash // of the ids and payloads
+	seed      maphash.Seed
+	deadlines bool // a job has its own
 }
 
 // NewSpool reads jobs until io.EOF, and puts a prefix before each id. A job without an id gets one
@@ -77,6 +78,7 @@ func (s *Spool) fill(next func() (jobfile.Job, error), prefix string) error {
 			j.ID = prefix + j.ID
 			chosen = append(chosen, s.hash(j.ID))
 		}
+		s.deadlines = s.deadlines || j.HasDeadline
 		fmt.Fprintf(s.digest, "%s\n%s\n", j.ID, j.Members)
 		if err := encoder.Encode(&j); err != nil {
 			return fmt.Errorf(full, err)

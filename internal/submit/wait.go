@@ -43,10 +43,12 @@ func (r *Run) unended() int { return r.Totals.Accepted - r.Totals.Ended() }
 
 // count counts a job that has ended.
 func (r *Run) count(j job.Info) {
-	switch j.State {
-	case job.Dead:
+	switch {
+	case j.State == job.Dead:
 		r.Totals.Dead++
-	case job.Dropped:
+	case j.Detail == job.Expired:
+		r.Totals.Expired++
+	case j.State == job.Dropped:
 		r.Totals.Dropped++
 	default:
 		r.Totals.Done++
@@ -98,7 +100,7 @@ func (r *Run) waitByLists(ctx context.Context, open []byte, before string) error
 	// compared with those from before the previous list.
 	next := before
 	if r.Totals.Earlier > 0 {
-		before = "" // a job may have been canceled between the runs
+		before = "" // a job may have been dropped between the runs
 	}
 	for {
 		listed, err := r.list(ctx, places, open)

@@ -1,0 +1,79 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/submit"
+)
+
+// optionFlags are the flags of submit that set an option of each job.
+var optionFlags = []struct {
+	joboption.Option
+	name, usage string
+}{
+	{joboption.Timeout(), "job-timeout", "`duration` after which an attempt fails, such as 30s"},
+	{joboption.RunAt(), "run-at", "earliest start: a `time` such as 2027-03-01T09:00:00Z, or a duration from now"},
+	{joboption.Deadline(), "deadline", "`time`, or duration from now, at which a job that has not ended is canceled"},
+	{joboption.MaxAttempts(), "max-attempts", "`number` of failed attempts after which a job is dead"},
+	{joboption.Priority(), "priority", "`priority` among waiting jobs: high, normal or low"},
+}
+
+// parseOptions turns durations into times, so that all requests of a run have the same.
+func (f *submitFlags) parseOptions(now time.Time) error {
+	for _, option := range optionFlags {
+		if flag := f.flags.Lookup(option.name); flag.Changed {
+			var ok bool
+			if f.jobOptions, ok = option.Parse(f.jobOptions, flag.Value.String(), now); !ok {
+				return fmt.Errorf("--%s is %.64q: want %s", option.name, flag.Value, option.Wanted)
+			}
+		}
+	}
+	return f.checkDeadline(time.Time{})
+}
+
+func (f *submitFlags) checkDeadline(now time.Time) error {
+	if err := joboption.CheckDeadline(f.jobOptions, now); err != nil {
+		return fmt.Errorf("%w: want %s", err, joboption.WantedDeadline)
+	}
+	return nil
+}
+
+// checkLate refuses a passed deadline once, and not for each line of a file. It lets a command through
+// that may repeat an earlier one, whose jobs were accepted in time.
+func (f *submitFlags) checkLate(record *submit.Record) error {
+	if earlier, _ := record.Accepted(); earlier > 0 || len(f.data) > 0 && f.flags.Changed("id") {
+		return nil
+	}
+	if err := f.checkDeadline(time.Now()); err != nil {
+		return errors.Join(err, record.Close(false))
+	}
+	return nil
+}
+
+// checkRelease refuses a producer that would ignore the headers of options. Its status has no count of
+// scheduled jobs. Such a producer itself refuses the options in a batch line.
+func (f *submitFlags) checkRelease(ctx context.Context, p *site.Producer) error {
+	var given []string
+	for _, option := range optionFlags {
+		if f.flags.Changed(option.name) {
+			given = append(given, "--"+option.name)
+		}
+	}
+	if given == nil {
+		return nil
+	}
+	var status struct {
+		Scheduled *int `json:"scheduled"`
+	}
+	if err := p.Call(ctx, http.MethodGet, "/v1/status", &status); err != nil || status.Scheduled != nil {
+		return err
+	}
+	return fmt.Errorf("nothing was submitted, because the producer runs an earlier release that would ignore %s: upgrade it", strings.Join(given, " and "))
+}
