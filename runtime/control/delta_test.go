@@ -34,6 +34,7 @@ func drawSnapshot(t *rapid.T) *Snapshot {
 		At: drawKnown(t, "at", moment), Session: drawKnown(t, "session", count), Epoch: drawKnown(t, "epoch", count),
 		Waiting: drawKnown(t, "waiting", number), Buffered: drawKnown(t, "buffered", number), Running: drawKnown(t, "running", number),
 		Delayed: drawKnown(t, "delayed", number), Dead: drawKnown(t, "dead", number),
+		Scheduled: drawKnown(t, "scheduled", number), NextDue: drawKnown(t, "next due", age),
 		ArrivalRate: drawKnown(t, "arrivals", rate), ServiceRate: drawKnown(t, "services", rate),
 		OldestAge: drawKnown(t, "oldest", age), UnstartedAge: drawKnown(t, "unstarted", age),
 		Accepted: drawKnown(t, "accepted", count), Confirmed: drawKnown(t, "confirmed", count), Requeued: drawKnown(t, "requeued", count),

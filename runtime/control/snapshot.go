@@ -27,6 +27,10 @@ type State struct {
 	// in its handler; Delayed ones wait for their backoff; Dead ones are out of
 	// attempts.
 	Waiting, Buffered, Running, Delayed, Dead Known[int]
+	// Scheduled jobs wait for their run-at time. NextDue is the time until the first of them is due, to the
+	// millisecond. It is not known when there is none. An older producer sends neither.
+	Scheduled Known[int]
+	NextDue   Known[time.Duration]
 	// ArrivalRate and ServiceRate are jobs accepted and jobs confirmed, a second,
 	// over RateWindow.
 	ArrivalRate, ServiceRate Known[float64]
@@ -39,7 +43,7 @@ type State struct {
 	// UnstartedAge is the age of the oldest waiting or buffered job, to the millisecond. It is
 	// not known when there is none, or when the producer is of an older release.
 	UnstartedAge Known[time.Duration]
-	// Totals of the session, in jobs.
+	// Totals of the session, in jobs. A scheduled job counts in Accepted and ArrivalRate only when it is due.
 	Accepted, Confirmed, Requeued, Rejected, Recalled Known[uint64]
 	// Timed counts the jobs whose time at their worker is known, and Worked is the sum of
 	// these times; totals of the session. A rejected attempt is not counted, nor one that
@@ -129,7 +133,7 @@ type FailedAttempt struct {
 
 // Job is where a job is and why.
 type Job struct {
-	// State is stored, waiting, buffered, running, delayed, dead or confirming.
+	// State is stored, scheduled, waiting, buffered, running, delayed, dead or confirming.
 	State string
 	// Worker is the identity of the worker that has it.
 	Worker string

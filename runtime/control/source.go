@@ -44,7 +44,7 @@ type Source interface {
 	Drop(ctx context.Context, id string) error
 }
 
-// Counts are totals of a controller's session, in jobs.
+// Counts are totals of a controller's session, in jobs, as in a State.
 type Counts struct {
 	Session             uint64
 	Accepted, Confirmed uint64

@@ -194,7 +194,9 @@ type State struct {
 	ServiceRate *float64 `protobuf:"fixed64,10,opt,name=service_rate,json=serviceRate,proto3,oneof" json:"service_rate,omitempty"`
 	// Age of the oldest waiting job, in milliseconds; absent when none waits.
 	OldestAgeMs *uint64 `protobuf:"varint,11,opt,name=oldest_age_ms,json=oldestAgeMs,proto3,oneof" json:"oldest_age_ms,omitempty"`
-	// Totals of the session, in jobs.
+	// Totals of the session, in jobs. A scheduled job counts in accepted and in
+	// arrival_rate only when it is due, because operators of every release keep
+	// workers for these numbers.
 	Accepted  *uint64 `protobuf:"varint,12,opt,name=accepted,proto3,oneof" json:"accepted,omitempty"`
 	Confirmed *uint64 `protobuf:"varint,13,opt,name=confirmed,proto3,oneof" json:"confirmed,omitempty"`
 	Requeued  *uint64 `protobuf:"varint,14,opt,name=requeued,proto3,oneof" json:"requeued,omitempty"`
@@ -213,8 +215,12 @@ type State struct {
 	// Age of the oldest waiting or buffered job, in milliseconds; absent when there
 	// is none. An older producer sends only oldest_age_ms.
 	UnstartedAgeMs *uint64 `protobuf:"varint,20,opt,name=unstarted_age_ms,json=unstartedAgeMs,proto3,oneof" json:"unstarted_age_ms,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Jobs that wait for their run-at time. Absent from an older producer.
+	Scheduled *uint64 `protobuf:"varint,21,opt,name=scheduled,proto3,oneof" json:"scheduled,omitempty"`
+	// Time until the first of them is due, in milliseconds; absent when there is none.
+	NextDueMs     *uint64 `protobuf:"varint,22,opt,name=next_due_ms,json=nextDueMs,proto3,oneof" json:"next_due_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *State) Reset() {
@@ -383,6 +389,20 @@ func (x *State) GetTimed() uint64 {
 func (x *State) GetUnstartedAgeMs() uint64 {
 	if x != nil && x.UnstartedAgeMs != nil {
 		return *x.UnstartedAgeMs
+	}
+	return 0
+}
+
+func (x *State) GetScheduled() uint64 {
+	if x != nil && x.Scheduled != nil {
+		return *x.Scheduled
+	}
+	return 0
+}
+
+func (x *State) GetNextDueMs() uint64 {
+	if x != nil && x.NextDueMs != nil {
+		return *x.NextDueMs
 	}
 	return 0
 }
@@ -1236,7 +1256,7 @@ func (x *ExplainRequest) GetJobId() string {
 
 type ExplainResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// stored, waiting, buffered, running, delayed, dead or confirming.
+	// stored, scheduled, waiting, buffered, running, delayed, dead or confirming.
 	State string `protobuf:"bytes,1,opt,name=state,proto3" json:"state,omitempty"`
 	// Identity of the worker that has it.
 	Worker *string `protobuf:"bytes,2,opt,name=worker,proto3,oneof" json:"worker,omitempty"`
@@ -1954,7 +1974,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\xbe\a\n" +
+	"\b_trouble\"\xa4\b\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -1978,7 +1998,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\tworked_us\x18\x11 \x01(\x04H\x10R\bworkedUs\x88\x01\x01\x12#\n" +
 	"\vjob_time_us\x18\x12 \x01(\x04H\x11R\tjobTimeUs\x88\x01\x01\x12\x19\n" +
 	"\x05timed\x18\x13 \x01(\x04H\x12R\x05timed\x88\x01\x01\x12-\n" +
-	"\x10unstarted_age_ms\x18\x14 \x01(\x04H\x13R\x0eunstartedAgeMs\x88\x01\x01B\r\n" +
+	"\x10unstarted_age_ms\x18\x14 \x01(\x04H\x13R\x0eunstartedAgeMs\x88\x01\x01\x12!\n" +
+	"\tscheduled\x18\x15 \x01(\x04H\x14R\tscheduled\x88\x01\x01\x12#\n" +
+	"\vnext_due_ms\x18\x16 \x01(\x04H\x15R\tnextDueMs\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2004,7 +2026,10 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"_worked_usB\x0e\n" +
 	"\f_job_time_usB\b\n" +
 	"\x06_timedB\x13\n" +
-	"\x11_unstarted_age_ms\"\x8b\a\n" +
+	"\x11_unstarted_age_msB\f\n" +
+	"\n" +
+	"_scheduledB\x0e\n" +
+	"\f_next_due_ms\"\x8b\a\n" +
 	"\x06Worker\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x15\n" +
 	"\x03pod\x18\x02 \x01(\tH\x00R\x03pod\x88\x01\x01\x12\x17\n" +

@@ -32,6 +32,7 @@ type Producer struct {
 	mu      sync.Mutex
 	session uint64
 	waiting int
+	later   int // scheduled jobs
 	dead    int
 	running map[string]job // by the UID of the worker's pod
 	held    map[string]int // by the UID of the worker's pod
@@ -81,6 +82,9 @@ func Serve(t testing.TB, source control.Source) (port int, stop func()) {
 
 // Wait has so many jobs wait for a worker.
 func (p *Producer) Wait(jobs int) { p.change(func() { p.waiting = jobs }) }
+
+// SetScheduled sets the number of scheduled jobs.
+func (p *Producer) SetScheduled(jobs int) { p.change(func() { p.later = jobs }) }
 
 // SetDead sets the number of dead jobs.
 func (p *Producer) SetDead(jobs int) { p.change(func() { p.dead = jobs }) }
@@ -183,6 +187,7 @@ func (p *Producer) Inspect(context.Context) (*control.Snapshot, error) {
 		running += held
 		s.Workers = append(s.Workers, w)
 	}
+	s.Scheduled = control.Some(p.later)
 	s.Waiting, s.Buffered, s.Running = control.Some(p.waiting), control.Some(0), control.Some(running)
 	s.Dead = control.Some(p.dead)
 	return s, nil

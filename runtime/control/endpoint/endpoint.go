@@ -46,8 +46,8 @@ func (e *Endpoint) Inspect(ctx context.Context) (*control.Snapshot, error) {
 		State: control.State{
 			At: control.Moment(s.At), Session: control.Some(s.Session), Epoch: control.Some(s.Epoch),
 			Waiting: control.Some(s.Waiting), Buffered: control.Some(s.Buffered), Running: control.Some(s.Running),
-			Delayed: control.Some(s.Delayed), Dead: control.Some(s.Dead),
-			Accepted: control.Some(s.Accepted), Confirmed: control.Some(s.Confirmed), Requeued: control.Some(s.Requeued),
+			Delayed: control.Some(s.Delayed), Dead: control.Some(s.Dead), Scheduled: control.Some(s.Scheduled),
+			Accepted: control.Some(s.Arrived), Confirmed: control.Some(s.Confirmed), Requeued: control.Some(s.Requeued),
 			Rejected: control.Some(s.Rejected), Recalled: control.Some(s.Recalled),
 			Timed: control.Some(s.Timed), Worked: control.Some(s.Worked),
 		},
@@ -58,6 +58,9 @@ func (e *Endpoint) Inspect(ctx context.Context) (*control.Snapshot, error) {
 	}
 	if s.Waiting+s.Buffered > 0 {
 		out.UnstartedAge = control.Some(s.UnstartedAge)
+	}
+	if s.Scheduled > 0 {
+		out.NextDue = control.Some(s.NextDue)
 	}
 	pods := e.pods()
 	for i := range s.Workers {
@@ -93,7 +96,7 @@ func process(identity string) string {
 // Count implements control.Source.
 func (e *Endpoint) Count(ctx context.Context) (control.Counts, error) {
 	t, err := workpull.Count(ctx, e.producer)
-	return control.Counts{Session: t.Session, Accepted: t.Accepted, Confirmed: t.Confirmed, Timed: t.Timed, Worked: t.Worked}, err
+	return control.Counts{Session: t.Session, Accepted: t.Arrived, Confirmed: t.Confirmed, Timed: t.Timed, Worked: t.Worked}, err
 }
 
 // Notify implements control.Source.

@@ -24,6 +24,7 @@ import (
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/internal/testing/testport"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/control/endpoint"
 	"github.com/workpull/operator/workpull"
@@ -93,6 +94,9 @@ func (i *intake) Receive(ctx *actor.ReceiveContext) {
 		return
 	}
 	produced, err := workpull.NewProduced(i.open, i.jobs[0], wrapperspb.String(i.jobs[0]))
+	if err == nil && i.jobs[0] == "tomorrow" {
+		produced, err = produced.WithOptions(job.Options{RunAt: time.Now().Add(24 * time.Hour)})
+	}
 	if err != nil {
 		panic(err)
 	}
@@ -449,4 +453,20 @@ func TestTheEndpointEnds(t *testing.T) {
 	})
 	_, err := p.client.Retire(context.Background(), "a")
 	require.Error(t, err)
+}
+
+// Operators of every release take a rise of Accepted for an arrival, and keep a worker for it.
+func TestScheduledJobIsNoArrival(t *testing.T) {
+	p := startProducer(t)
+	s := p.told("no job is scheduled", func(s *control.Snapshot) bool { return s.Scheduled.Is(0) })
+	require.Zero(t, s.NextDue)
+
+	p.submit("tomorrow", "now")
+	s = p.told("both are accepted", func(s *control.Snapshot) bool { return s.Scheduled.Is(1) && s.Waiting.Is(1) })
+	require.Equal(t, control.Some[uint64](1), s.Accepted)
+	due, _ := s.NextDue.Get()
+	require.InDelta(t, 24, due.Hours(), 1)
+	counts, err := endpoint.New(p.pid, nil).Count(t.Context())
+	require.NoError(t, err)
+	require.EqualValues(t, 1, counts.Accepted)
 }
