@@ -3,7 +3,7 @@ kind: Producer
 metadata: {name: jobs}
 spec:
   queue: {embedded: {ephemeral: true}}
-  delivery: {results: {}}
+  delivery: {results: {}, maxAttempts: 25, backoff: {max: 1h}} # retries for about 12 hours
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool

@@ -15,7 +15,7 @@ spec:
       persistentVolumeClaimRetentionPolicy:
         whenDeleted: Retain # the default: a recreated Producer reuses the volume
   delivery:
-    maxAttempts: 10
+    maxAttempts: 25 # retries for about 12 hours
     jobTimeout: 1h
-    backoff: {initial: 1s, max: 5m}
+    backoff: {initial: 1s, max: 1h}
     deduplicationWindow: 1h

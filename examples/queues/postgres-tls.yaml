@@ -17,6 +17,9 @@ spec:
       urlSecretKeyRef:
         name: invoices-database
         key: url
+  delivery:
+    maxAttempts: 25 # retries for about 12 hours
+    backoff: {initial: 1s, max: 1h}
   template:
     spec:
       containers:

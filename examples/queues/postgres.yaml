@@ -19,5 +19,5 @@ spec:
         key: url
   delivery:
     jobTimeout: 1h
-    maxAttempts: 10
-    backoff: {initial: 1s, max: 5m}
+    maxAttempts: 25 # retries for about 12 hours
+    backoff: {initial: 1s, max: 1h}

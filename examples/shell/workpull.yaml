@@ -3,7 +3,7 @@ kind: Producer
 metadata: {name: jobs}
 spec:
   queue: {embedded: {ephemeral: true}}
-  delivery: {results: {}}
+  delivery: {results: {}, maxAttempts: 300} # retries for about 4 hours
 ---
 apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool
