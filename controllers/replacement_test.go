@@ -79,7 +79,7 @@ func TestReplacementOfTheProducerIsAnnounced(t *testing.T) {
 	var deployment appsv1.Deployment
 	read(t, ns, "jobs-producer", &deployment)
 	generations := make(chan int64, 1000) // of the Deployment, when the pod was asked
-	program := startProgram(t, `{"producer":"jobs","queue":"memory","waiting":1,"inFlight":2,"delayed":3,"dead":4,"running":1,"accepted":20,"workers":[]}`, func(ctx context.Context) {
+	program := startProgram(t, `{"producer":"jobs","queue":"memory","waiting":1,"inFlight":2,"delayed":3,"scheduled":5,"dead":4,"running":1,"accepted":20,"workers":[]}`, func(ctx context.Context) {
 		var now appsv1.Deployment
 		if err := api.Get(ctx, client.ObjectKeyFromObject(&deployment), &now); err == nil {
 			generations <- now.Generation
@@ -108,7 +108,7 @@ func TestReplacementOfTheProducerIsAnnounced(t *testing.T) {
 	eventually(t, "the event on the Producer", func(c *complaints) {
 		assert.Equal(c, []string{"Warning: replacing pod jobs-producer-x because of a change to " +
 			"spec.delivery.results.maxBytes, spec.delivery.results.retention, spec.template.spec.containers[producer].env[GOMEMLIMIT]; " +
-			"the queue is in memory, so unfinished jobs will be lost (currently 10)"}, eventsOf(t, c, p, v1alpha1.EventPodsReplaced))
+			"the queue is in memory, so unfinished jobs will be lost (currently 15)"}, eventsOf(t, c, p, v1alpha1.EventPodsReplaced))
 	})
 	require.Equal(t, deployment.Generation, <-generations, "the pod was asked before the Deployment was changed")
 	eventually(t, "the Deployment follows", func(c *complaints) {

@@ -127,6 +127,20 @@ func TestJobsAreLostAlsoIfThePodsStatusLags(t *testing.T) {
 	require.Contains(t, waitForEvent(t, producer, v1alpha1.EventJobsLost), "(3 at the last count)")
 }
 
+func TestScheduledJobsAreCountedAndCanBeLost(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	producer, program := newProducer(ns, "jobs"), controltest.New()
+	program.SetScheduled(3)
+	port, _ := program.Serve(t)
+	create(t, producer)
+	pod := activeProducer(t, ns, "jobs-0", port)
+	o, _ := operator(t, ns)
+	waitForJobs(t, o, producer, &v1alpha1.JobCounts{Scheduled: 3})
+	restartContainer(t, pod)
+	require.Contains(t, waitForEvent(t, producer, v1alpha1.EventJobsLost), "(3 at the last count)")
+}
+
 func evictByAPI(t *testing.T, pod *corev1.Pod) {
 	t.Helper()
 	report(t, pod, func(s *corev1.PodStatus) {

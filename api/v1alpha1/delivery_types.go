@@ -9,13 +9,14 @@ import (
 type Delivery struct {
 	// Maximum number of attempts of a job. An attempt counts if the worker rejects the job, or dies while it runs
 	// the job. After the last attempt the job is a dead letter: it is kept, and not retried. A job that crashes
-	// its worker can run up to two more times.
+	// its worker can run up to two more times. A job can have its own maximum.
 	// +optional
 	// +kubebuilder:default=10
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000",message="maxAttempts must be between 1 and 1000"
 	MaxAttempts int32 `json:"maxAttempts,omitempty"`
 
-	// Delay before a failed job is retried. It doubles with each attempt.
+	// Delay before a failed job is retried. It doubles with each attempt. Jitter makes it up to a quarter longer, or
+	// shorter near backoff.max. It is always between backoff.initial and backoff.max.
 	// +optional
 	// +kubebuilder:default={}
 	Backoff Backoff `json:"backoff,omitzero"`

@@ -40,7 +40,8 @@ type ProducerSpec struct {
 
 // Intake is the HTTP endpoint to which clients submit jobs.
 type Intake struct {
-	// Maximum number of accepted jobs that may wait. Beyond it, the intake answers 429.
+	// Maximum number of accepted jobs that may wait. Beyond it, the intake answers 429. Scheduled jobs do not count
+	// until they are due.
 	// +optional
 	// +kubebuilder:default=10000
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="maxPending must be between 1 and 1000000 jobs"
@@ -104,6 +105,10 @@ type JobCounts struct {
 	// +optional
 	Delayed int64 `json:"delayed"`
 
+	// Jobs that wait for their run-at time. It is absent if there are none.
+	// +optional
+	Scheduled int64 `json:"scheduled,omitempty"`
+
 	// Jobs that have used all their attempts, or that a handler declared dead.
 	// +optional
 	Dead int64 `json:"dead"`
@@ -121,6 +126,7 @@ type JobCounts struct {
 // +kubebuilder:printcolumn:name="Buffered",type=integer,JSONPath=`.status.jobs.buffered`
 // +kubebuilder:printcolumn:name="Running",type=integer,JSONPath=`.status.jobs.running`
 // +kubebuilder:printcolumn:name="Delayed",type=integer,JSONPath=`.status.jobs.delayed`,priority=1
+// +kubebuilder:printcolumn:name="Scheduled",type=integer,JSONPath=`.status.jobs.scheduled`,priority=1
 // +kubebuilder:printcolumn:name="Dead",type=integer,JSONPath=`.status.jobs.dead`
 // +kubebuilder:printcolumn:name="Active Pod",type=string,JSONPath=`.status.activePod`,priority=1
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`

@@ -46,7 +46,7 @@ func countsOf(s *control.Snapshot) *v1alpha1.JobCounts {
 		return int64(v)
 	}
 	return &v1alpha1.JobCounts{Waiting: number(s.Waiting), Buffered: number(s.Buffered), Running: number(s.Running),
-		Delayed: number(s.Delayed), Dead: number(s.Dead)}
+		Delayed: number(s.Delayed), Scheduled: number(s.Scheduled), Dead: number(s.Dead)}
 }
 
 // Jobs is what a producer last said of its jobs.

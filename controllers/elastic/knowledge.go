@@ -44,6 +44,9 @@ func (n *knowledge) jobs() *scaling.Snapshot {
 	if !n.arrival.IsZero() {
 		out.LastArrival = &n.arrival
 	}
+	if wait, known := s.NextDue.Get(); known {
+		out.NextDue = new(n.heard.Add(wait))
+	}
 	if at, timed := s.At.Get(); timed {
 		for i := range s.Workers {
 			if since, runs := s.Workers[i].RunningSince.Get(); runs {

@@ -23,11 +23,13 @@ func TestDecisionsGetEveryNumberOfTheProducer(t *testing.T) {
 	s.Waiting, s.Buffered, s.Running, s.Delayed = control.Some(1), control.Some(2), control.Some(3), control.Some(4)
 	s.ArrivalRate, s.ServiceRate, s.JobTime = control.Some(5.0), control.Some(6.0), control.Some(7*time.Second)
 	s.Workers = []control.Worker{{}, {RunningSince: control.Some(theirs.Add(-8 * time.Second))}}
+	s.NextDue = control.Some(time.Minute)
 	n.rejections, n.arrival = ptr.To(9.0), heard.Add(-time.Minute)
 	require.Equal(t, &scaling.Snapshot{
 		At: heard, Waiting: ptr.To[int64](1), Buffered: ptr.To[int64](2), Running: ptr.To[int64](3), Delayed: ptr.To[int64](4),
 		ArrivalRate: ptr.To(5.0), ServiceRate: ptr.To(6.0), JobTime: ptr.To(7 * time.Second),
 		RunningFor: []time.Duration{8 * time.Second}, RejectionRate: ptr.To(9.0), LastArrival: ptr.To(heard.Add(-time.Minute)),
+		NextDue: new(heard.Add(time.Minute)),
 	}, n.jobs())
 }
 

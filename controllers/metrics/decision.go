@@ -28,7 +28,7 @@ func (s series) demand(n *scaling.Numbers) {
 				"or `delayed` (waiting for a retry).")
 	}
 	gauge(s, "workpull_decision_finishing_jobs", n.OnLeaving, "Running jobs on workers that are leaving. They need no other worker.")
-	optional(s, "workpull_decision_arrivals_per_second", n.ArrivalRate, "Accepted jobs per second, as a moving average over 30 s.")
+	optional(s, "workpull_decision_arrivals_per_second", n.ArrivalRate, "Accepted jobs per second, as a moving average over 30 s. A scheduled job counts when it is due.")
 	optional(s, "workpull_decision_completions_per_second", n.ServiceRate, "Confirmed jobs per second, as a moving average over 30 s.")
 	if n.JobTime > 0 { // targetJobsPerSlot assumes none
 		gauge(s, "workpull_decision_job_time_seconds", n.JobTime.Seconds(), "How long a waiting job is expected to take.")

@@ -90,7 +90,7 @@ func (r *Reconciler) warnOfLostJobs(s *state) {
 		}
 		note := fmt.Sprintf("pod %s %s; the queue is %s, so its unfinished jobs are lost", k.name, how, place)
 		if j := k.jobs; j != nil {
-			note += fmt.Sprintf(" (%d at the last count)", j.Waiting+j.Buffered+j.Running+j.Delayed+j.Dead)
+			note += fmt.Sprintf(" (%d at the last count)", j.Waiting+j.Buffered+j.Running+j.Delayed+j.Scheduled+j.Dead)
 		}
 		if k.jobs == nil || *k.jobs != (v1alpha1.JobCounts{}) {
 			apply.Record(r.Recorder, s.producer, corev1.EventTypeWarning, v1alpha1.EventJobsLost, "Reconcile", "%s", note)

@@ -31,9 +31,9 @@ var statusClient = &http.Client{
 
 // programStatus is what the program of a producer's pod says of itself.
 type programStatus struct {
-	active                           bool
-	Waiting, InFlight, Delayed, Dead int
-	Settings                         map[string]string
+	active                                      bool
+	Waiting, InFlight, Delayed, Scheduled, Dead int
+	Settings                                    map[string]string
 }
 
 // ask returns the status of a pod's program, and nil before there is one.
@@ -73,7 +73,7 @@ func unfinished(ctx context.Context, pod *corev1.Pod) (int, error) {
 	case !s.active:
 		return 0, errors.New("the producer is not responding")
 	}
-	return s.Waiting + s.InFlight + s.Delayed + s.Dead, nil
+	return s.Waiting + s.InFlight + s.Delayed + s.Scheduled + s.Dead, nil
 }
 
 // takes reports whether the program of a pod takes up settings while it runs. Programs

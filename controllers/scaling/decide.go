@@ -27,6 +27,7 @@ func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, Hi
 	}
 	history := History{Pools: make(map[string]PoolHistory, len(pools)), Progress: d.progress(),
 		JobTime: secondsOf(d.demand.jobTime), Residual: secondsOf(d.demand.residual), GoneSince: producer.goneSince(now)}
+	history.Expected = d.expectScheduled()
 	d.hand(history.Progress.most())
 	last := d.keepsLast()
 
@@ -60,6 +61,8 @@ type deciding struct {
 	leaving  int // jobs of workers that leave
 	demand   demand
 	views    []*view
+	dueSoon  bool      // the demand is a scheduled job
+	wakeAt   time.Time // when it will be, or zero
 }
 
 func (d *deciding) progress() Progress {
@@ -93,6 +96,9 @@ func (d *deciding) hand(most float64) {
 	d.trim(slots)
 	for _, v := range d.views {
 		v.explainShare(most < jobs)
+		if d.dueSoon && v.Autoscaling != nil && v.share > 0 && (v.limit == Unlimited || v.limit == Jobs) {
+			v.limit = ScheduledJob
+		}
 	}
 }
 
@@ -310,7 +316,7 @@ func (d *deciding) carryOut(v *view, target int) Decision {
 	}
 	out.LimitedBy = v.limit
 	out.Numbers = d.numbers(v)
-	out.Reason = reason(v, &out, len(d.views) > 1)
+	out.Reason = reason(v, &out, len(d.views) > 1, d.noDemand())
 	return out
 }
 

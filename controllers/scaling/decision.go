@@ -44,6 +44,8 @@ const (
 	IdleTime Limit = "IdleTime"
 	// RecentArrival: a job arrived within the idle timeout, so a free slot and the spare workers are kept.
 	RecentArrival Limit = "RecentArrival"
+	// ScheduledJob: the workers for one job run already, because a scheduled job is due soon.
+	ScheduledJob Limit = "ScheduledJob"
 	// UntriedTemplate: one worker runs although none is needed, because no pod of the template has been ready.
 	UntriedTemplate Limit = "UntriedTemplate"
 )
@@ -70,8 +72,8 @@ type Decision struct {
 	Unconfirmed bool
 	// LimitedBy is the limit that set Desired.
 	LimitedBy Limit
-	// Due is when an idle timeout ends, so that the same state may lead to fewer workers. It is zero if
-	// none limits the pool.
+	// Due is when the same state may lead to another decision: an idle timeout ends, or workers have to start
+	// for a scheduled job. It is zero if there is no such time.
 	Due time.Time
 	// Reason explains the decision to a user.
 	Reason string

@@ -3,9 +3,9 @@ package scaling
 import "time"
 
 // due returns when the next idle timeout of a pool ends: that of an earlier need for more workers, or of the last
-// arrival. It is zero unless such a timeout limits the pool.
+// arrival. It returns wakeAt if that is earlier, or if no such timeout limits the pool.
 func (d *deciding) due(v *view, peaks []Wanted) time.Time {
-	var next time.Time
+	next := d.wakeAt
 	if v.limit != IdleTime && v.limit != RecentArrival {
 		return next
 	}

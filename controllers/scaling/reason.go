@@ -11,8 +11,8 @@ import (
 // WorkerPool, so it does not change while nothing happens: it has no rates and no times that
 // pass. It has no names of pods either.
 //
-// shared is true where the producer has other pools too.
-func reason(v *view, d *Decision, shared bool) string {
+// shared is true where the producer has other pools too. idle is the text for a producer without waiting or running jobs.
+func reason(v *view, d *Decision, shared bool, idle string) string {
 	n := &d.Numbers
 	switch d.LimitedBy {
 	case ProducerUnknown:
@@ -40,15 +40,15 @@ func reason(v *view, d *Decision, shared bool) string {
 		if n.Present > n.Max {
 			return sentences(boundInWords(v, d), removal(d, "surplus worker"))
 		}
-		return sentences(demandInWords(n, "more workers"), boundInWords(v, d))
+		return sentences(demandInWords(n, idle, "more workers"), boundInWords(v, d))
 	case MinReplicas, ScheduleMin:
-		return sentences(demandInWords(n, "fewer workers"), boundInWords(v, d))
+		return sentences(demandInWords(n, idle, "fewer workers"), boundInWords(v, d))
 	case UntriedTemplate:
-		return sentences(noDemand(n), "1 worker tries the template.")
+		return sentences(idle, "1 worker tries the template.")
 	case NoProgress:
-		return sentences(demandInWords(n, "more workers"), "The last scale-up did not increase throughput.")
+		return sentences(demandInWords(n, idle, "more workers"), "The last scale-up did not increase throughput.")
 	default:
-		return sentences(demandInWords(n, v.need(shared)), because(v, d))
+		return sentences(demandInWords(n, idle, v.need(shared)), because(v, d))
 	}
 }
 
@@ -71,6 +71,8 @@ func because(v *view, d *Decision) string {
 		return fmt.Sprintf("%s will be removed if the need stays low for %s.", counted(kept, "surplus worker"), timeout)
 	case SpareReplicas:
 		return sentences(fmt.Sprintf("spareReplicas is %d.", v.spare), removal(d, "surplus worker"))
+	case ScheduledJob:
+		return sentences(fmt.Sprintf("Running %s ahead of it.", counted(d.Desired, "worker")), removal(d, "surplus worker"))
 	case RecentArrival:
 		return fmt.Sprintf("Keeping %s for %s after the last job.", counted(d.Desired, "worker"), inSeconds(v.Autoscaling.IdleTimeout))
 	}
@@ -140,10 +142,10 @@ func (v *view) need(shared bool) string {
 }
 
 // demandInWords says how many jobs there are, and what they need.
-func demandInWords(n *Numbers, need string) string {
+func demandInWords(n *Numbers, idle, need string) string {
 	jobs := n.jobs()
 	if jobs == 0 {
-		return noDemand(n)
+		return idle
 	}
 	verb := "need"
 	if jobs == 1 {
@@ -158,8 +160,13 @@ func demandInWords(n *Numbers, need string) string {
 }
 
 // noDemand says that no job needs a worker now. It does not count the delayed jobs, because the text would change with each retry.
-func noDemand(n *Numbers) string {
-	if orZero(n.Delayed) > 0 {
+func (d *deciding) noDemand() string {
+	switch s := d.producer.Snapshot; {
+	case d.dueSoon:
+		return "A scheduled job is due soon."
+	case s != nil && s.NextDue != nil:
+		return "No jobs are waiting or running. Scheduled jobs need no worker yet."
+	case s != nil && orZero(s.Delayed) > 0:
 		return "Only delayed jobs are left; they need no worker until their next attempt."
 	}
 	return "No jobs are waiting or running."

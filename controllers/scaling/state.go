@@ -71,6 +71,9 @@ type Snapshot struct {
 	RunningFor []time.Duration
 	// LastArrival is when the last job was accepted, by the operator's clock.
 	LastArrival *time.Time
+	// NextDue is when the first scheduled job is due, by the operator's clock. Until then, a scheduled job counts
+	// in no other field.
+	NextDue *time.Time
 }
 
 // Pool is a WorkerPool and its pods.

@@ -208,6 +208,9 @@ func snapshotOf(a args, now time.Time) *Snapshot {
 		a.must(err)
 		s.RunningFor = slices.Repeat([]time.Duration{d}, n)
 	}
+	if a.has("due") {
+		s.NextDue = new(now.Add(a.duration("due", 0)))
+	}
 	if a.has("last") {
 		last := now.Add(-a.duration("last", 0))
 		s.LastArrival = &last
@@ -248,6 +251,9 @@ func (s *script) decide(a args) string {
 		}
 		if d.LimitedBy != Unlimited {
 			fmt.Fprintf(&b, ", limited by %s", d.LimitedBy)
+		}
+		if a.has("next") {
+			fmt.Fprintf(&b, ", next decision in %s", d.Due.Sub(s.now))
 		}
 		if n := d.Numbers; n.Slots > 0 {
 			fmt.Fprintf(&b, " (%.1f slots", n.Slots)

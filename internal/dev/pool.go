@@ -29,6 +29,8 @@ type pool struct {
 	// warm is set once a worker has been ready since the pool was last empty. Until then only the first worker runs, so
 	// that `go run` compiles once and its errors show once.
 	warm bool
+	// startTime is how long that first worker last took to become ready.
+	startTime time.Duration
 }
 
 func newPool(m *machine, object *v1alpha1.WorkerPool, producer *producer) (*pool, error) {
@@ -56,8 +58,12 @@ func (p *pool) step(now time.Time) {
 		return
 	}
 	for i, w := range p.workers {
+		phase, since := w.phase, w.since
 		if p.warm || i == 0 {
 			w.step(now)
+		}
+		if !p.warm && phase == scaling.Starting && w.phase == scaling.Ready {
+			p.startTime = now.Sub(since)
 		}
 		p.warm = p.warm || w.phase == scaling.Ready
 		if w.stopped() {
@@ -80,7 +86,7 @@ func (p *pool) view() elastic.Pool {
 	spec := &p.object.Spec
 	view := elastic.Pool{Producer: p.producer.name, Pool: scaling.Pool{
 		Name: p.object.Name, Weight: spec.Weight, Slots: int(spec.Worker.Concurrency), Replicas: new(int32(p.desired())),
-		Autoscaling: p.autoscaling, Suspend: spec.Suspend,
+		Autoscaling: p.autoscaling, Suspend: spec.Suspend, StartTime: p.startTime,
 	}}
 	for _, w := range p.workers {
 		worker := scaling.Worker{Name: string(w.pod.UID), Phase: w.phase, Since: w.since, Slots: view.Slots}

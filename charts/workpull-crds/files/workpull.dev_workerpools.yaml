@@ -7104,6 +7104,7 @@ spec:
                         - Busy: Fewer workers are needed, and the surplus workers are finishing their jobs.
                         - IdleTime: More workers were needed within the last idleTimeoutSeconds.
                         - RecentArrival: A free slot and the spare workers are kept, because a job arrived within idleTimeoutSeconds.
+                        - ScheduledJob: The workers for one job run already, because a scheduled job is due soon.
                         - UntriedTemplate: One worker runs although none is needed, because of strategy.tryTemplate.
                         - ScaleUpPolicy: behavior.scaleUp allows no more workers yet.
                         - ScaleDownPolicy: behavior.scaleDown allows no fewer workers yet.

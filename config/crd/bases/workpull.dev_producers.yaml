@@ -41,6 +41,10 @@ spec:
       name: Delayed
       priority: 1
       type: integer
+    - jsonPath: .status.jobs.scheduled
+      name: Scheduled
+      priority: 1
+      type: integer
     - jsonPath: .status.jobs.dead
       name: Dead
       type: integer
@@ -95,7 +99,9 @@ spec:
                         minProperties: 1
                     default: {}
                     description: Delay before a failed job is retried. It doubles
-                      with each attempt.
+                      with each attempt. Jitter makes it up to a quarter longer, or
+                      shorter near backoff.max. It is always between backoff.initial
+                      and backoff.max.
                     properties:
                       initial:
                         anyOf:
@@ -189,7 +195,7 @@ spec:
                       counts if the worker rejects the job, or dies while it runs
                       the job. After the last attempt the job is a dead letter: it
                       is kept, and not retried. A job that crashes its worker can
-                      run up to two more times.'
+                      run up to two more times. A job can have its own maximum.'
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -364,7 +370,8 @@ spec:
                         minimum: 1
                     default: 10000
                     description: Maximum number of accepted jobs that may wait. Beyond
-                      it, the intake answers 429.
+                      it, the intake answers 429. Scheduled jobs do not count until
+                      they are due.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -6839,6 +6846,11 @@ spec:
                     type: integer
                   running:
                     description: Jobs that are running in a worker's handler.
+                    format: int64
+                    type: integer
+                  scheduled:
+                    description: Jobs that wait for their run-at time. It is absent
+                      if there are none.
                     format: int64
                     type: integer
                   waiting:

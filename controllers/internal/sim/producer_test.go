@@ -81,6 +81,7 @@ type producer struct {
 	silent  bool // the operator does not reach it
 	session uint64
 	waiting []*job
+	due     []time.Time // of the scheduled jobs, in order
 
 	accepted, done     uint64
 	worked             time.Duration
@@ -260,6 +261,9 @@ func (w *world) push() {
 		At: control.Some(now), Session: control.Some(w.session), Accepted: control.Some(w.accepted),
 		Waiting: control.Some(len(w.waiting)), Buffered: control.Some(0), Running: control.Some(running), Delayed: control.Some(0),
 		ArrivalRate: known(w.arrivals.PerSecond()), ServiceRate: known(w.services.PerSecond()), JobTime: known(w.jobTime.Mean()),
+	}
+	if s.Scheduled = control.Some(len(w.due)); len(w.due) > 0 {
+		s.NextDue = control.Some(w.due[0].Sub(now))
 	}
 	w.watcher.tell(control.View{Snapshot: s, Heard: now})
 }
