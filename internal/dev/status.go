@@ -61,11 +61,12 @@ type ProducerStatus struct {
 
 // Jobs counts the jobs of a producer. Waiting includes those buffered at workers. Done counts from the producer's start.
 type Jobs struct {
-	Waiting int    `json:"waiting"`
-	Running int    `json:"running"`
-	Delayed int    `json:"delayed"`
-	Dead    int    `json:"dead"`
-	Done    uint64 `json:"done"`
+	Waiting   int    `json:"waiting"`
+	Running   int    `json:"running"`
+	Delayed   int    `json:"delayed"`
+	Scheduled int    `json:"scheduled"`
+	Dead      int    `json:"dead"`
+	Done      uint64 `json:"done"`
 }
 
 // PoolStatus is the state of a WorkerPool. A pool without autoscaling has no LimitedBy, and a Message only while it is
@@ -122,7 +123,7 @@ func (p *producer) status() ProducerStatus {
 	status := ProducerStatus{ProcessStatus: p.processStatus(p.name), URL: p.url(), QueueDir: p.queueDir, ControlPort: p.ports[podenv.ControlPort]}
 	if s := p.snapshot(); s != nil {
 		status.Jobs = &Jobs{
-			Waiting: orZero(s.Waiting) + orZero(s.Buffered), Running: orZero(s.Running), Delayed: orZero(s.Delayed),
+			Waiting: orZero(s.Waiting) + orZero(s.Buffered), Running: orZero(s.Running), Delayed: orZero(s.Delayed), Scheduled: orZero(s.Scheduled),
 			Dead: orZero(s.Dead), Done: orZero(s.Confirmed),
 		}
 	}

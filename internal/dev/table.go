@@ -16,11 +16,14 @@ const sentenceWidth = 80
 // table returns the status as rows. The workers come last, because a small terminal cuts off the end.
 func (s *Status) table() []string {
 	var producers, pools, workers [][]any
-	var decisions []string
+	var scheduled, decisions []string
 	for _, p := range s.Producers {
 		row := []any{p.Name, p.State, "-", "-", "-", "-", "-", p.URL}
 		if j := p.Jobs; j != nil {
 			row = []any{p.Name, p.State, j.Waiting, j.Running, j.Delayed, j.Dead, j.Done, p.URL}
+			if j.Scheduled > 0 { // another column would push the URL out of the terminal
+				scheduled = append(scheduled, fmt.Sprintf("%s: %d scheduled", p.Name, j.Scheduled))
+			}
 		}
 		producers = append(producers, row)
 	}
@@ -40,6 +43,7 @@ func (s *Status) table() []string {
 		}
 	}
 	rows := section("PRODUCER\tSTATE\tWAITING\tRUNNING\tDELAYED\tDEAD\tDONE\tURL", producers)
+	rows = append(rows, scheduled...)
 	rows = append(rows, section("POOL\tDESIRED\tBUSY\tIDLE\tLIMITED BY", pools)...)
 	rows = append(rows, decisions...)
 	return append(rows, section("WORKER\tSTATE\tPID\tRESTARTS\tJOBS", workers)...)

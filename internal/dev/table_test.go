@@ -13,7 +13,7 @@ import (
 func TestStatusAsJSON(t *testing.T) {
 	process := ProcessStatus{Name: "n", State: Busy, PID: 7, Restarts: 1, LastExit: "x", Since: time.Unix(0, 0).UTC()}
 	text, err := json.Marshal(Status{
-		Producers: []ProducerStatus{{process, "url", "dir", 9004, &Jobs{Waiting: 1, Running: 2, Delayed: 3, Dead: 4, Done: 5}}},
+		Producers: []ProducerStatus{{process, "url", "dir", 9004, &Jobs{Waiting: 1, Running: 2, Delayed: 3, Scheduled: 6, Dead: 4, Done: 5}}},
 		Pools:     []PoolStatus{{"w", "n", true, 2, "MaxReplicas", "Why.", []WorkerStatus{{process, "u", []string{"a"}}}}},
 		Page:      "p",
 	})
@@ -21,7 +21,7 @@ func TestStatusAsJSON(t *testing.T) {
 	require.JSONEq(t, `{
 		"producers": [{"name": "n", "state": "Busy", "pid": 7, "restarts": 1, "lastExit": "x", "since": "1970-01-01T00:00:00Z",
 			"url": "url", "queueDir": "dir", "controlPort": 9004,
-			"jobs": {"waiting": 1, "running": 2, "delayed": 3, "dead": 4, "done": 5}}],
+			"jobs": {"waiting": 1, "running": 2, "delayed": 3, "scheduled": 6, "dead": 4, "done": 5}}],
 		"pools": [{"name": "w", "producer": "n", "suspended": true, "desired": 2, "limitedBy": "MaxReplicas", "message": "Why.",
 			"workers": [{"name": "n", "state": "Busy", "pid": 7, "restarts": 1, "lastExit": "x", "since": "1970-01-01T00:00:00Z",
 				"uid": "u", "running": ["a"]}]}],
@@ -47,4 +47,9 @@ w: Why.
 WORKER  STATE    PID  RESTARTS  JOBS
 w-0     Busy     7    0         a, b\n
 w-1     Failing  -    3         -`, strings.Join(s.table(), "\n"))
+}
+
+func TestTableShowsScheduledJobs(t *testing.T) {
+	s := Status{Producers: []ProducerStatus{{ProcessStatus: ProcessStatus{Name: "mails"}, Jobs: &Jobs{Scheduled: 6}}}}
+	require.Contains(t, s.table(), "mails: 6 scheduled")
 }

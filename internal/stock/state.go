@@ -33,9 +33,9 @@ func text(v control.View, now time.Time) string {
 	}
 	s := v.Snapshot
 	oldest := age(s.UnstartedAge, age(s.OldestAge, none)) // an older producer knows only its waiting jobs
-	display.Table(&b, []string{"WAITING", "BUFFERED", "RUNNING", "DELAYED", "DEAD", "OLDEST", "IN/S", "OUT/S", "JOB TIME"}, func(row func(...string)) {
+	display.Table(&b, []string{"WAITING", "BUFFERED", "RUNNING", "DELAYED", "DEAD", "OLDEST", "IN/S", "OUT/S", "JOB TIME", "SCHEDULED"}, func(row func(...string)) {
 		row(count(s.Waiting), count(s.Buffered), count(s.Running), count(s.Delayed), count(s.Dead),
-			oldest, perSecond(s.ArrivalRate), perSecond(s.ServiceRate), jobTime(s.JobTime))
+			oldest, perSecond(s.ArrivalRate), perSecond(s.ServiceRate), jobTime(s.JobTime), count(s.Scheduled))
 	})
 	b.WriteString("\n")
 	if len(s.Workers) == 0 {

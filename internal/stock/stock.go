@@ -75,9 +75,11 @@ func producerCommand(environment map[string]string, logs io.Writer) *cobra.Comma
                        header Workpull-Id or parameter id: the job's id, so that a
                        repeated request is deduplicated; random by default
                        headers Workpull-Header-*: passed to the worker
+                       headers Workpull-Run-At, -Deadline, -Timeout, -Priority
+                       and -Max-Attempts: the job's options
   POST /v1/batch       many jobs, one JSON object a line; 200 if all are accepted
-  GET  /v1/jobs/{id}   the job's state: waiting, running, delayed, dead,
-                       confirmed or dropped
+  GET  /v1/jobs/{id}   the job's state: scheduled, waiting, running, delayed,
+                       dead, confirmed or dropped
   POST /v1/jobs/{id}/cancel
                        drop the job, or tell its handler to stop
   GET  /v1/status      waiting jobs, running jobs with their workers, and totals

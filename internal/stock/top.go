@@ -35,7 +35,8 @@ it prints the current state.
   RUNNING    jobs in a worker's handler     DELAYED   failed or snoozed jobs that wait to run again
   DEAD       jobs that failed for good      OLDEST    age of the oldest waiting or buffered job
   IN/S       jobs accepted per second       OUT/S     jobs finished per second
-  JOB TIME   how long a job takes           ?         unknown`,
+  JOB TIME   how long a job takes           SCHEDULED jobs that wait for their run-at time
+  ?          unknown`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
 			screen := terminal(out)

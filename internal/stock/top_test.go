@@ -97,7 +97,7 @@ func TestStateInWords(t *testing.T) {
 	paused.Paused, paused.Failed = yes, control.Some[uint64](17)
 	view := control.View{Heard: now, Snapshot: &control.Snapshot{
 		State: control.State{
-			At: control.Some(now), Waiting: some(12), Buffered: some(3), Running: some(4), Delayed: some(0),
+			At: control.Some(now), Waiting: some(12), Buffered: some(3), Running: some(4), Delayed: some(0), Scheduled: some(7),
 			OldestAge: control.Some(75 * time.Second), ArrivalRate: control.Some(1234.5), ServiceRate: control.Some(0.25),
 			JobTime: control.Some(1234567 * time.Microsecond),
 		},
@@ -106,8 +106,8 @@ func TestStateInWords(t *testing.T) {
 			{Identity: "uid/n/0"},
 		},
 	}}
-	require.Equal(t, `WAITING  BUFFERED  RUNNING  DELAYED  DEAD  OLDEST  IN/S  OUT/S  JOB TIME
-12       3         4        0        ?     75s     1234  0.25   1.23s
+	require.Equal(t, `WAITING  BUFFERED  RUNNING  DELAYED  DEAD  OLDEST  IN/S  OUT/S  JOB TIME  SCHEDULED
+12       3         4        0        ?     75s     1234  0.25   1.23s     7
 
 WORKER      STATE          JOBS  FAILED  ATTEMPT  FOR  RUNS
 uid/n/0     ?              ?     ?       -        -    -
