@@ -70,7 +70,7 @@ func TestChangesAreToldAndSeen(t *testing.T) {
 	require.NoError(t, err)
 	require.Positive(t, totals.Worked)
 	require.LessOrEqual(t, totals.Worked, s.At.Sub(before))
-	require.Equal(t, workpull.Totals{Session: s.Session, Accepted: 2, Confirmed: 2, Timed: 2, Worked: totals.Worked}, totals)
+	require.Equal(t, workpull.Totals{Session: s.Session, Accepted: 2, Arrived: 2, Confirmed: 2, Timed: 2, Worked: totals.Worked}, totals)
 
 	stop()
 	for len(changes) > 0 {

@@ -44,6 +44,7 @@ func experiments(e extent, dir string) []series.Experiment {
 		pebbleFlow(e, dir, flow{name: "Pebble, 1 credit", credits: 1}),
 		postgresFlow(e),
 		memoryFlow(e),
-		pebbleReload(e, dir),
+		pebbleReload(e, dir, "waiting"),
+		pebbleReload(e, dir, "scheduled"),
 	}
 }

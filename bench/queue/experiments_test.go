@@ -13,6 +13,8 @@ func TestBars(t *testing.T) {
 		"PostgreSQL, 256 credits":                                         20_000,
 		"Pebble, reload of a million waiting: to the first dispatch":      3,
 		"Pebble, reload of a million waiting: memory":                     250,
+		"Pebble, reload of a million scheduled: to the first dispatch":    3,
+		"Pebble, reload of a million scheduled: memory":                   250,
 	}
 	for _, e := range experiments(full, "") {
 		for _, m := range e.Measures {

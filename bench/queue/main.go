@@ -42,6 +42,8 @@
 //     job: the controller's, the queue's and Pebble's. Pebble's memtables and
 //     block cache, up to 64 MiB each by default, lie outside of it where Pebble
 //     is built with cgo. A note tells how much all memory of the process grew.
+//   - "Pebble, reload of a million scheduled": the same, but each job has its own
+//     run-at time. One in 4,096 has none, so that there is a first dispatch.
 //
 // The stores lie in -dir. A file system in memory makes the figures worthless.
 package main

@@ -14,14 +14,15 @@ import (
 
 	"github.com/workpull/operator/bench/internal/series"
 	"github.com/workpull/operator/bench/internal/testbed"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/queue/pebble"
 	"github.com/workpull/operator/workpull"
 )
 
 // pebbleReload measures how long a producer takes to take a backlog up, and
 // what the backlog then costs of memory.
-func pebbleReload(e extent, dir string) series.Experiment {
-	name := "Pebble, reload of " + e.name + " waiting"
+func pebbleReload(e extent, dir string, state job.State) series.Experiment {
+	name := "Pebble, reload of " + e.name + " " + string(state)
 	return series.Experiment{
 		Name: name,
 		Measures: []series.Measure{
@@ -35,7 +36,11 @@ func pebbleReload(e extent, dir string) series.Experiment {
 			}
 			defer func() { err = errors.Join(err, remove()) }()
 			queue := pebble.New(path)
-			if err := errors.Join(fill(ctx, queue, e.backlog), queue.Close()); err != nil {
+			var filled workpull.BatchWorkQueue = queue
+			if state == job.Scheduled {
+				filled = scheduling{queue}
+			}
+			if err := errors.Join(fill(ctx, filled, e.backlog), queue.Close()); err != nil {
 				return nil, err
 			}
 			queue = pebble.New(path)
@@ -89,8 +94,8 @@ func reload(ctx context.Context, r *series.Run, backlog int, queue workpull.Dura
 	if err != nil {
 		return nil, err
 	}
-	if s.Waiting+s.InFlight != backlog {
-		return nil, fmt.Errorf("%d jobs wait and %d are with workers, wanted %d in all", s.Waiting, s.InFlight, backlog)
+	if s.Scheduled+s.Waiting+s.InFlight != backlog {
+		return nil, fmt.Errorf("%d jobs wait and %d are with workers, wanted %d in all", s.Scheduled+s.Waiting, s.InFlight, backlog)
 	}
 	after, err := occupied()
 	if err != nil {

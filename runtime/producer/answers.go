@@ -74,7 +74,8 @@ type Status struct {
 	// Settings holds the current values of the settings that can change without a
 	// restart, keyed by environment variable.
 	Settings map[string]string `json:"settings"`
-	// Scheduled is the number of jobs whose run-at time has not come.
+	// Scheduled is the number of jobs whose run-at time has not come. It is never left out, because
+	// the plug-in takes a producer without it for one that ignores options.
 	Scheduled int `json:"scheduled"`
 	// Waiting is the number of jobs that have not been dispatched to a worker.
 	Waiting int `json:"waiting"`
@@ -101,7 +102,7 @@ type Status struct {
 	// OldestSeconds is the age of the oldest waiting or buffered job, and 0 without one.
 	OldestSeconds float64 `json:"oldestSeconds,omitempty"`
 	// AcceptedPerSecond and ConfirmedPerSecond are moving averages over 30 s. They are nil
-	// just after the start, and while the control port is off.
+	// just after the start, and while the control port is off. A scheduled job counts when it is due.
 	AcceptedPerSecond  *float64 `json:"acceptedPerSecond,omitempty"`
 	ConfirmedPerSecond *float64 `json:"confirmedPerSecond,omitempty"`
 	// LocalMode is the URL at which local mode serves its pools to the plug-in. It is empty in a cluster.

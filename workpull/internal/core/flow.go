@@ -56,7 +56,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	}
 	p.index(b)
 	if m.ViaTimeout {
-		p.resend(b, m.Received)
+		p.resend(now, b, m.Received)
 	}
 	if m.Kind == Drain || m.Announce || len(m.Exceptions) > 0 || len(m.Results) > 0 {
 		p.emit(Effect{Kind: ControlAck, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Control: m.Number})
@@ -204,7 +204,7 @@ func (p *Producer) tellConfirmed(j *Job) {
 
 // resend sends the jobs that the worker lacks, in order and within its demand (rules 40, 41). It sends
 // a skip for a sequence without a job. received is in ascending order.
-func (p *Producer) resend(b *binding, received []Range) {
+func (p *Producer) resend(now time.Duration, b *binding, received []Range) {
 	last := min(b.dispatched, b.requested)
 	for s := b.confirmed + 1; s <= last; s++ {
 		for len(received) > 0 && received[0].Last < s {
@@ -221,6 +221,7 @@ func (p *Producer) resend(b *binding, received []Range) {
 			})
 		case j.canceled: // the worker would start it
 			p.sendCancel(b, s)
+		case p.pastDeadline(now, j): // it is about to be canceled
 		default:
 			p.send(b, j)
 		}

@@ -119,7 +119,7 @@ func (p *Producer) openCredits() {
 }
 
 // Full reports whether the waiting and delayed jobs have used up the store-ahead. A limited
-// controller has a credit open all the same, unless it loads its queue.
+// controller has a credit open anyway, unless it loads its queue.
 func (p *Producer) Full() bool { return p.backlog()+len(p.delayed) >= p.cfg.StoreAhead }
 
 // retell sends the message of a handshake that the producer actor has not answered (rules 5, 14, 17).

@@ -27,7 +27,7 @@ func (a args) state() QueueState {
 		if paged || a.has("no-payload") {
 			payload = Payload{}
 		}
-		s.Jobs = append(s.Jobs, StoredJob{ID: id, Sequence: n, Payload: payload, Accepted: !open, Paged: paged, Progress: a.progress(id)})
+		s.Jobs = append(s.Jobs, StoredJob{ID: id, Sequence: n, Payload: payload, Accepted: !open, Paged: paged, Progress: a.progress(id), Options: a.options(id + ".")})
 		s.Cursor = max(s.Cursor, a.num("cursor", n))
 	}
 	return s

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"testing"
 	"time"
+
+	"github.com/workpull/operator/job"
 )
 
 const (
@@ -23,7 +25,8 @@ type rig struct {
 	c       []*Consumer
 	slots   int // of each pod
 	handler handler
-	silent  bool // a job that fails gets no answer
+	silent  bool                      // a job that fails gets no answer
+	options func(job int) job.Options // may be nil
 	backlog []int
 	open    []uint64 // tokens
 	granted uint64
@@ -114,8 +117,12 @@ func (w *rig) every(d time.Duration, do func()) {
 func (w *rig) offer() {
 	for len(w.backlog) > 0 && len(w.open) > 0 {
 		id, token := strconv.Itoa(w.backlog[0]), w.open[0]
+		var receipt *Receipt
+		if w.options != nil {
+			receipt = &Receipt{Options: new(w.options(w.backlog[0]))}
+		}
 		w.backlog, w.open = w.backlog[1:], w.open[1:]
-		w.toProducer(func() { w.p.Produced(w.now, self, session1, token, id, Payload{Value: []byte{1}}, nil) })
+		w.toProducer(func() { w.p.Produced(w.now, self, session1, token, id, Payload{Value: []byte{1}}, receipt) })
 	}
 }
 

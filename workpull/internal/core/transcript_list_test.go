@@ -6,15 +6,31 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
 
 func (a args) receipt() *Receipt {
-	if !a.has("received") {
+	if !a.has("received") && a.options("") == nil {
 		return nil
 	}
-	return &Receipt{Received: a.duration("received", 0)}
+	return &Receipt{Received: a.duration("received", 0), Options: a.options("")}
+}
+
+// options reads those whose names have a prefix. Times count from the start of the wall clock.
+func (a args) options(prefix string) *job.Options {
+	var o job.Options
+	for _, option := range joboption.All() {
+		if text := a.str(prefix+option.Field, ""); text != "" {
+			o, _ = option.Parse(o, text, time.Unix(0, 0))
+		}
+	}
+	if o == (job.Options{}) {
+		return nil
+	}
+	return &o
 }
 
 // lookup shows jobs as JSON, with the minutes and seconds of their times.
@@ -25,7 +41,7 @@ func (s *producerScript) lookup(a args) string {
 		if info, ok := s.p.Lookup(s.now, id); ok {
 			text, _ = json.Marshal(info)
 		}
-		fmt.Fprintln(&b, strings.NewReplacer(`"`, "", ",", " ", "0001-01-01T00:", "", "Z", "").Replace(string(text)))
+		fmt.Fprintln(&b, strings.NewReplacer(`"`, "", ",", " ", "0001-01-01T00:", "", "1970-01-01T00:", "", "Z", "").Replace(string(text)))
 	}
 	return b.String()
 }

@@ -204,8 +204,11 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		s.p.StoredAck(s.now, Peer(a.str("from", string(self))), a.num("session", s.p.session), a.num("token", s.token))
 	case "submit":
 		for _, arg := range d.CmdArgs {
+			if len(arg.Vals) > 0 { // an option
+				continue
+			}
 			token := s.token
-			s.p.Produced(s.now, self, s.p.session, token, arg.Key, Payload{TypeURL: "job"}, nil)
+			s.p.Produced(s.now, self, s.p.session, token, arg.Key, Payload{TypeURL: "job"}, a.receipt())
 			s.note()
 			s.p.StoredAck(s.now, self, s.p.session, token)
 			s.note()
@@ -336,6 +339,12 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		return s.snapshot()
 	case "inspect":
 		return s.inspect()
+	case "set-clock":
+		s.p.SetClock(s.now, time.Unix(0, 0).Add(a.duration("to", 0)))
+	case "times":
+		sn := s.p.Snapshot(s.now)
+		return fmt.Sprintf("scheduled=%d next-due=%v waiting=%d accepted=%d arrived=%d canceled=%d expired=%d",
+			sn.Scheduled, sn.NextDue, sn.Waiting, sn.Accepted, sn.Arrived, sn.Canceled, sn.Expired)
 	case "ages":
 		sn := s.p.Snapshot(s.now)
 		return fmt.Sprintf("waiting=%d buffered=%d unstarted-age=%v running-age=%v", sn.Waiting, sn.Buffered, sn.UnstartedAge, sn.RunningAge)

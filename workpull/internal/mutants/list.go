@@ -97,7 +97,7 @@ var mutants = append([]mutant{
 	{"B3", "a job that never started is charged", "requeue.go", "ran := j.sequence <= b.started", "ran := true"},
 	{"B3", "a lost node is the job's fault", "requeue.go", "died := (vanished ||", "died := (vanished || why == ReasonLease ||"},
 	{"B3", "a rejected job goes to the pool's head", "requeue.go", "p.sample(j) {", "true {"},
-	{"B3", "one attempt too many", "attempts.go", "j.charged() >= p.cfg.MaxAttempts", "j.charged() > p.cfg.MaxAttempts"},
+	{"B3", "one attempt too many", "attempts.go", "j.charged() >= p.maxAttempts(j)", "j.charged() > p.maxAttempts(j)"},
 	{"B3", "a suspect has company", "suspects.go", "\t\tb.alone = true\n", ""},
 	{"B3", "a worker that was emptied for a suspect stays empty", "suspects.go", "\tfor p.reserved > p.solos.length {", "\tfor false {"},
 	{"B3", "what the other slots of a process held is no company", "process.go", "b.othersHold() || ", ""},
@@ -114,7 +114,7 @@ var mutants = append([]mutant{
 	{"B3", "a job that never ends holds up the slots beside it for ever", "room.go", "h.emptying && now >= h.deadline", "false"},
 	{"B3", "a process runs empty again for the job that kept it busy", "room.go", "if p.patience == firstPatience {", "if true {"},
 	{"B3", "a process that runs empty keeps what it has not started", "room.go", "\t\t\tp.takeBack(now, b)\n", "\t\t\t_ = b\n"},
-	{"B4", "a recalled job is forgotten", "requeue.go", "target.free() == 0:\n\t\tp.requeue(now, j)\n", "target.free() == 0:\n"},
+	{"B4", "a recalled job is forgotten", "requeue.go", "p.pastDeadline(now, j):\n\t\tp.requeue(now, j)\n", "p.pastDeadline(now, j):\n"},
 	{"B4", "a running job is given back", "consumer.go", "sequence >= c.expected() && sequence <= c.requested {", "sequence > c.confirmed && sequence <= c.requested {"},
 	{"B4", "a tombstone is dropped", "consumer.go", "\tc.skips[sequence] = struct{}{}\n", ""},
 	{"B4", "a recall that clears the way starts nothing", "consumer.go", "\t\tc.deliver(now) // the one recalled may be all that the next one waited for\n", ""},
@@ -182,4 +182,4 @@ var mutants = append([]mutant{
 	{"packed", "a process that holds nothing comes first", "unused.go", "case h.held > 0:", "case h.held == 0:"},
 	{"packed", "a worker of the smallest weight comes first", "unused.go", "return cmp.Compare(weight, r.weight)", "return cmp.Compare(r.weight, weight)"},
 	{"packed", "a recalled job wakes an idle process", "requeue.go", "p.cfg.Packed || ", ""},
-}, slices.Concat(queueMutants, cancelMutants, blameMutants, jobMutants, timeoutMutants, resultMutants)...)
+}, slices.Concat(queueMutants, cancelMutants, blameMutants, jobMutants, timeoutMutants, resultMutants, optionMutants)...)

@@ -2,8 +2,8 @@ package main
 
 // cancelMutants are those of canceled jobs.
 var cancelMutants = []mutant{
-	{"canceling", "a job that is not accepted is canceled", "cancel.go", " || j.state == jobStored:", ":"},
-	{"canceling", "a confirmed job is canceled", "cancel.go", " || j.state == jobConfirming:", ":"},
+	{"canceling", "a job that is not accepted is canceled", "cancel.go", " || j.state == jobStored {", " {"},
+	{"canceling", "a confirmed job is canceled", "cancel.go", "j.state >= jobEnding", "j.state >= jobEnding && j.state != jobConfirming"},
 	{"canceling", "a canceled job is requeued when its binding ends", "requeue.go", "if j.canceled {", "if j.canceled && b.draining {"},
 	{"canceling", "a canceled job is requeued by a farewell", "requeue.go", "if j.canceled {", "if j.canceled && !b.draining {"},
 	{"canceling", "a canceled job is retried", "flow.go", "if j.canceled {\n\t\t\tp.dropReturned", "if j.canceled && x.Kind == Recalled {\n\t\t\tp.dropReturned"},

@@ -18,6 +18,8 @@ type Abilities struct {
 	JobTimeout time.Duration
 	// Results are kept, for the time Known.
 	Results bool
+	// Times gives some jobs a run-at time or a deadline, OwnAttempts a limit of attempts, and Priorities a priority.
+	Times, OwnAttempts, Priorities bool
 }
 
 // abilitiesFor are those that belong to a seed. Each is there or not whatever
@@ -32,6 +34,8 @@ func abilitiesFor(seed uint64, mode queueMode, storeAhead int) Abilities {
 	a.Timeouts, a.JobTimeout = timed.below(3) == 0, []time.Duration{0, 0, 0, 5}[timed.below(4)]*time.Second
 	kept := draw(seed, Key{Place: placeConfig, Number: 5})
 	a.Results = kept.below(4) > 0 && a.Known > 0 && mode != inQueue
+	options := draw(seed, Key{Place: placeConfig, Number: 6})
+	a.Times, a.OwnAttempts, a.Priorities = options.below(4) == 0, options.below(6) == 0, options.below(5) == 0
 	if mode == inMemory {
 		return a
 	}

@@ -20,6 +20,9 @@ func (w *World) answer(session, number uint64) {
 		return
 	}
 	t := &w.tokens[number-1]
+	if t.job < 0 && w.opt.Limited && w.core.Full() { // it answers when the request is repeated
+		return
+	}
 	if t.job < 0 && !w.choose(t, number) {
 		return
 	}
@@ -53,6 +56,7 @@ func (w *World) choose(t *token, number uint64) bool {
 	case w.submitted < w.opt.Jobs:
 		t.job = w.newJob()
 		t.due = w.opt.Faulty * time.Duration(int(t.job)/w.opt.Burst*w.opt.Burst) / time.Duration(w.opt.Jobs)
+		w.jobs[t.job].options = w.drawOptions(t.job, max(t.due, w.now))
 	default:
 		return false
 	}
@@ -106,11 +110,14 @@ func (w *World) produced(session uint64, number uint32) {
 	if w.tracing {
 		w.say("actor: Produced %s for token %d", j.id, number)
 	}
-	w.core.Produced(w.now, "actor", session, uint64(number), j.id, core.Payload{TypeURL: "job", Value: j.payload}, &core.Receipt{Options: w.optionsOf(t.job)})
+	w.core.Produced(w.now, "actor", session, uint64(number), j.id, core.Payload{TypeURL: "job", Value: j.payload}, j.receipt())
 }
 
 // acknowledge is what the actor does on Stored.
 func (w *World) acknowledge(e *core.Effect) {
+	if w.core.Job(e.Job.ID) == e.Job {
+		w.jobs[jobNumber(e.Job.ID)].asStored = e.Job
+	}
 	if w.queue != nil {
 		w.judgeStored(e)
 	}
@@ -163,7 +170,10 @@ func (w *World) lookAtDead(n int32) {
 	}
 	dead := j.state == jobDead && !j.completing
 	d, _ := w.roll(placeDead)
-	if d.below(4) == 0 {
+	if j.pastDeadline(w.now) && w.core.Redrive(w.now, j.id) {
+		w.fail(expires, "%s is redriven after its deadline", j.id)
+	}
+	if d.below(4) == 0 || j.pastDeadline(w.now) {
 		if w.core.Drop(w.now, j.id) != dead {
 			w.fail("dead letters", "dropping %s: told %v, it is dead: %v", j.id, !dead, dead)
 		}

@@ -73,7 +73,7 @@ func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 	})
 	switch {
 	case other < 0, ran != nil && podName(w.identities[ran.identity].name) != name:
-	case int(d.Attempt) == w.opt.Attempts:
+	case int(d.Attempt) == w.attemptsOf(d.ID):
 		w.fail("no job dies by one pod", "%s has its last attempt at %s again, and %s is healthy", d.ID, name, s.Workers[other].Identity)
 	case w.now-last.At < lastBackoff && w.doneElsewhere(name) < evidence:
 		w.fail("a retry goes to another pod", "%s returns to %s after %s, and %s is healthy", d.ID, name, w.now-last.At, s.Workers[other].Identity)

@@ -72,8 +72,7 @@ func (w *World) cancel(n int32) {
 	case j.completing:
 		w.Seen[CanceledEnding]++
 	default:
-		c := &cancellation{job: n, storeSequence: got.StoreSequence, held: got, attempt: s.Attempt, binding: w.bindingOf(s.Binding), seq: s.Sequence}
-		j.cancellation, j.everCanceled, w.canceled = c, true, append(w.canceled, c)
+		w.noteCanceled(n, got, &s)
 		w.Seen[w.sightOfCancel(j, s.State)]++
 		if after, _ := w.core.Explain(j.id); after.Binding != s.Binding {
 			w.fail("a worker is busy until it answers", "%s was at binding %d, is canceled and is %+v", j.id, s.Binding, after)
@@ -82,8 +81,16 @@ func (w *World) cancel(n int32) {
 	w.settleProducer()
 }
 
+func (w *World) noteCanceled(n int32, held *core.Job, s *core.Explanation) {
+	j := &w.jobs[n]
+	c := &cancellation{job: n, storeSequence: held.StoreSequence, held: held, attempt: held.Attempt, binding: w.bindingOf(s.Binding), seq: s.Sequence}
+	j.cancellation, j.everCanceled, w.canceled = c, true, append(w.canceled, c)
+}
+
 func (w *World) sightOfCancel(j *job, state string) int {
 	switch state {
+	case core.StateScheduled:
+		return CanceledScheduled
 	case core.StateRunning:
 		return CanceledRunning
 	case core.StateBuffered:
@@ -110,6 +117,7 @@ func (w *World) forgetCancellations() {
 // noteCanceledEnds notes the canceled jobs that no worker has any more, before the effects of
 // the event are judged.
 func (w *World) noteCanceledEnds() {
+	w.noteExpired()
 	for _, c := range w.canceled {
 		if c.ended {
 			continue
@@ -187,6 +195,7 @@ func (w *World) judgeCanceledEnd(j *job, c *cancellation) {
 
 // sendCancel carries out the effect Cancel.
 func (w *World) sendCancel(e *core.Effect) {
+	w.noteExpired()
 	b := w.bindingOf(e.Binding)
 	if b == nil || b.suspended {
 		w.fail("a suspended worker gets nothing", "sequence %d of binding %d is canceled, which is suspended or has ended", e.Sequence, e.Binding)

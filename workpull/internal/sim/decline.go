@@ -41,7 +41,10 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 	if want := en.outcome.exception(en.job, x.Sequence); !en.outcome.declined() || x.Kind != want.Kind || x.After != want.After || x.Unanswered != want.Unanswered {
 		w.fail("a worker tells its handler's answer", "%s: %s, and binding %d tells %+v", j.id, en.outcome, b.id, x)
 	}
-	s, _ := w.core.Explain(j.id)
+	s, held := w.core.Explain(j.id)
+	if j.pastDeadline(w.now) && (!held || s.Canceled) { // it has expired in the same turn
+		return
+	}
 	w.judgeTimedOut(b, x, &s)
 	if x.Unanswered {
 		w.judgeUnanswered(en, &s)

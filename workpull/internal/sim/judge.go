@@ -261,6 +261,8 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 		w.fail("one worker has a job", "%s goes to %s while binding %d has it", j.id, name, j.binding.id)
 	}
 	w.judgeHeldBack(j)
+	w.judgeTimes(j)
+	w.judgePriority(b, j)
 	w.judgeDone(j, d)
 	w.judgeRetry(b, d)
 	if j.notBefore > w.now { // B3
@@ -384,7 +386,7 @@ func (w *World) judgeBuried(c *core.Job) {
 	if w.tracing {
 		w.say("dead letter %s after %d attempts", j.id, len(c.Failures()))
 	}
-	want := cmp.Or(j.deadAfter, w.opt.Attempts)
+	want := cmp.Or(j.deadAfter, w.attemptsOf(j.id))
 	j.deadAfter = 0
 	if len(c.Failures()) != want || len(c.Failures()) > j.starts+j.announced {
 		w.fail("only a job that ran is charged", "%s is dead after %d charged attempts of %d, it started %d times", j.id, len(c.Failures()), want, j.starts)

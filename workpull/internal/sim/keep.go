@@ -49,6 +49,9 @@ func (w *World) judgeResumed() {
 		if !held || s.Attempt != max(1, k.Attempt) || s.Interruptions != k.Interruptions || len(s.Failures) != len(k.Failures) {
 			w.fail("what was kept is not forgotten", "%s is loaded with %+v and is %+v", l.ID, *k, s)
 		}
+		if s.Canceled && j.pastDeadline(w.now) {
+			continue
+		}
 		is := map[string]bool{core.StateConfirming: k.Dropped || k.Done, core.StateDead: k.Dead, core.StateDelayed: j.notBefore > w.now}
 		for state, want := range is {
 			if (s.State == state) != want {

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	described "github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -29,6 +30,7 @@ type producer struct {
 	claimant    uint64            // if that comes about
 	claimed     int               // in this step
 	handling    event
+	turns       int // dispatches since a job passed one of a higher priority
 }
 
 // token is a credit and what the producer actor answered it with.
@@ -51,6 +53,8 @@ type token struct {
 type job struct {
 	id           string
 	payload      []byte
+	options      described.Options
+	asStored     *core.Job // as the last Stored had it
 	state        jobState
 	life         uint32    // counts submissions that found it not held
 	starts       int       // handler entries in this life, since it was last redriven
@@ -144,6 +148,8 @@ func (w *World) startProducer() error {
 		p.History = core.NewHistory(0, w.opt.Known)
 	}
 	w.core, w.session, w.address = p, 1<<40, "controller0"
+	p.Jitter = true
+	p.SetClock(0, wall(0))
 	p.Start(0, w.session, w.openQueue())
 	w.settleProducer()
 	w.at(retryInterval, tickProducer, producerParty, p.Generation(), nil)

@@ -53,6 +53,9 @@ func (w *World) recount() {
 		if ok && j.stored && s.State != core.StateStored {
 			w.judgeKept(j, &s)
 		}
+		if ok {
+			w.judgeOptions(j, &s)
+		}
 		switch j.state {
 		case jobStored:
 			ok = ok && s.State == core.StateStored
@@ -75,7 +78,7 @@ func (w *World) recount() {
 	if full := s.Waiting+s.Delayed >= w.opt.StoreAhead; w.core.Full() != full {
 		w.fail(keepsLimit, "%d jobs wait and %d are delayed, and the backlog is full: %v", s.Waiting, s.Delayed, !full)
 	}
-	if sum := s.Waiting + s.InFlight + s.Delayed + s.Dead; sum != held || s.Accepted != w.accepted {
+	if sum := s.Scheduled + s.Waiting + s.InFlight + s.Delayed + s.Dead; sum != held || s.Accepted != w.accepted {
 		w.fail("no accepted job is lost", "%d jobs are held and %d accepted, the controller says %d and %d", held, w.accepted, sum, s.Accepted)
 	}
 }

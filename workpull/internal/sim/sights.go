@@ -86,6 +86,11 @@ const (
 	ResultsKept
 	ResultsTooLarge
 	LateResults
+	ResumedScheduled
+	CanceledScheduled
+	Expired
+	ExpiredRunning
+	LowerTurns
 	sights
 )
 
@@ -132,4 +137,7 @@ var sightTable = [sights]struct {
 
 	ResultsKept: {"result kept", 20_000}, ResultsTooLarge: {"result too large", 4_000},
 	LateResults: {"late confirmation with a result", 10},
+
+	ResumedScheduled: {"scheduled after a load", 500}, CanceledScheduled: {"canceled while scheduled", 10},
+	Expired: {"expired", 1_000}, ExpiredRunning: {"expired while running", 100}, LowerTurns: {"turn of a lower priority", 300},
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -12,20 +13,17 @@ import (
 
 const keepsTimeout = "a job keeps its time-out"
 
-// optionsOf returns the options with which a job is submitted. Some time-outs are shorter than ordinary work.
-func (w *World) optionsOf(n int32) *described.Options {
+// ownTimeout returns the time-out with which a job is submitted, or 0. Some are shorter than ordinary work.
+func (w *World) ownTimeout(n int32) time.Duration {
 	if !w.opt.Timeouts || n%3 == 0 {
-		return nil
+		return 0
 	}
-	return &described.Options{Timeout: described.Duration(w.opt.Work*3/4 + time.Duration(n%3-1)*2*time.Second + 1)}
+	return w.opt.Work*3/4 + time.Duration(n%3-1)*2*time.Second + 1
 }
 
 // timeoutOf returns the time-out that each attempt of a job must have, or 0.
 func (w *World) timeoutOf(id string) time.Duration {
-	if o := w.optionsOf(jobNumber(id)); o != nil {
-		return time.Duration(o.Timeout)
-	}
-	return w.opt.JobTimeout
+	return cmp.Or(w.ownTimeout(jobNumber(id)), w.opt.JobTimeout)
 }
 
 // watchDeadline checks the deadline of the job that a handler has just got, and lets the handler stop then.

@@ -6,9 +6,7 @@ import (
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
-	"google.golang.org/protobuf/types/known/wrapperspb"
 
-	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/queue/internal/crash"
 	"github.com/workpull/operator/workpull"
 )
@@ -21,7 +19,7 @@ type dispatcher struct {
 	jobs []string
 	room int // how many of them may be unconfirmed at once
 	book *crash.Log
-	// cancels makes it cancel some jobs as soon as they are accepted.
+	// cancels makes it cancel some jobs as soon as they are accepted, and schedule others.
 	cancels bool
 
 	known    map[credit]bool
@@ -71,11 +69,6 @@ func (d *dispatcher) cancel(self *actor.PID, id string) {
 	}
 }
 
-// optionsOf returns the options of a job. Two of three jobs have a time-out, which no test reaches.
-func optionsOf(id string) job.Options {
-	return job.Options{Timeout: job.Duration(diceOf(id)%3) * job.Duration(24*time.Hour)}
-}
-
 func diceOf(id string) uint32 {
 	hash := fnv.New32a()
 	_, _ = hash.Write([]byte(id))
@@ -86,10 +79,7 @@ func diceOf(id string) uint32 {
 func (d *dispatcher) offer(ctx *actor.ReceiveContext) {
 	for len(d.requests) > 0 && len(d.jobs) > 0 && len(d.open) < d.room {
 		id := d.jobs[0]
-		produced, err := workpull.NewProduced(d.requests[0], id, wrapperspb.String(id))
-		if err == nil {
-			produced, err = produced.WithOptions(optionsOf(id))
-		}
+		produced, err := d.produce(d.requests[0], id)
 		if err != nil {
 			d.book.Write(crash.Failed, err.Error())
 			return
@@ -106,6 +96,10 @@ func (d *dispatcher) offer(ctx *actor.ReceiveContext) {
 type worker struct {
 	book *crash.Log
 	name string // empty where it ends with its producer
+
+	// These are set where it ends with its producer.
+	producer *actor.PID
+	spawned  time.Time
 }
 
 func (w *worker) PreStart(*actor.Context) error { return nil }
@@ -118,15 +112,8 @@ func (w *worker) Receive(ctx *actor.ReceiveContext) {
 	}
 	attempt := crash.Attempt{Epoch: d.QueueEpoch(), Worker: w.name}
 	w.book.WriteAttempt(crash.Run, d.MessageID(), attempt)
-	if p, ok := d.Payload().(*wrapperspb.StringValue); !ok || p.GetValue() != d.MessageID() {
-		w.book.Write(crash.Failed, "the payload of "+d.MessageID()+" is another's")
-	}
-	var timeout time.Duration
-	if deadline, ok := d.Deadline(); ok {
-		timeout = time.Until(deadline).Round(time.Hour)
-	}
-	if timeout != time.Duration(optionsOf(d.MessageID()).Timeout) {
-		w.book.Write(crash.Failed, "the options of "+d.MessageID()+" are lost or another's")
+	if err := w.check(context.Background(), d); err != nil {
+		w.book.Write(crash.Failed, d.MessageID()+": "+err.Error())
 	}
 	confirmed, err := workpull.NewConfirmed(d)
 	if err != nil {

@@ -54,7 +54,7 @@ func work(ctx context.Context, process, port, producer int) error {
 	}
 	for n := range crash.Endpoints {
 		name := fmt.Sprintf("worker-%d-%d", process, n)
-		if _, err := workpull.Spawn(ctx, system, name, &worker{book, name}, workpull.AsReliableWorkPullingWorker("dispatcher",
+		if _, err := workpull.Spawn(ctx, system, name, &worker{book: book, name: name}, workpull.AsReliableWorkPullingWorker("dispatcher",
 			workpull.WithReliableIdentity(name), workpull.WithReliableRemoteProducer(host, producer),
 			workpull.WithReliableFlowControlWindow(window), workpull.WithReliableResendInterval(resend))); err != nil {
 			return fmt.Errorf("spawn a worker: %w", err)

@@ -108,7 +108,7 @@ func (l *lifetime) live(ctx context.Context) error {
 		return fmt.Errorf("spawn the producer: %w", err)
 	}
 	for n := range workers {
-		if _, err := workpull.Spawn(ctx, system, fmt.Sprintf("worker-%d", n), &worker{book: l.book}, workpull.AsReliableWorkPullingWorker("dispatcher")); err != nil {
+		if _, err := workpull.Spawn(ctx, system, fmt.Sprintf("worker-%d", n), &worker{book: l.book, producer: producer, spawned: time.Now()}, workpull.AsReliableWorkPullingWorker("dispatcher")); err != nil {
 			return fmt.Errorf("spawn a worker: %w", err)
 		}
 	}
@@ -136,7 +136,7 @@ func (l *lifetime) finish(ctx context.Context, producer *actor.PID, workers int)
 			return err
 		}
 		l.note(s.Workers)
-		if s.Waiting+s.InFlight+s.Delayed > 0 || len(s.Workers) < workers {
+		if s.Scheduled+s.Waiting+s.InFlight+s.Delayed > 0 || len(s.Workers) < workers {
 			quiet = -1
 		}
 		select {

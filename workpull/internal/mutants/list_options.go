@@ -1,0 +1,24 @@
+package main
+
+// optionMutants are those of run-at times, deadlines, attempts and priorities.
+var optionMutants = []mutant{
+	{"options", "a loaded job runs early", "lane.go", "s.Progress == nil && p.schedule(now, j)", "false"},
+	{"options", "a load undoes the redrive of a scheduled job", "lane.go", "s.Progress == nil && p.schedule", "p.schedule"},
+	{"options", "all scheduled jobs are due with the first", "schedule.go", "j == nil || j.runAt() > p.wall(now)", "j == nil"},
+	{"options", "a scheduled job keeps its payload", "schedule.go", "j.Payload = nil", ""},
+	{"options", "a canceled job stays scheduled", "cancel.go", "p.scheduled.remove(j)", ""},
+	{"options", "a finished job counts towards the schedule's limit", "flow.go", "p.book(j, -1)", ""},
+	{"options", "a job gets its neighbour's options", "options.go", " || rest != *p.shared.Options", ""},
+	{"options", "a full backlog takes no scheduled job", "handshake.go", "p.Limited && p.handshakes.open == 0", "false"},
+	{"options", "a loaded job never expires", "lane.go", "p.hold(j)\n\t\tp.deadlines.watch(j)", "p.hold(j)"},
+	{"options", "a dead job expires", "deadline.go", "case j.state != jobDead:", "default:"},
+	{"options", "a job expires while it is held back", "deadline.go", "case p.heldBack(now, j):", "case false:"},
+	{"options", "a job is redriven after its deadline", "requeue.go", " || p.pastDeadline(now, j) {", " {"},
+	{"options", "a job is passed on after its deadline", "requeue.go", " || p.pastDeadline(now, j):", ":"},
+	{"options", "a job is sent again after its deadline", "flow.go", "case p.pastDeadline(now, j):", "case false:"},
+	{"options", "a job's own limit of attempts is ignored", "attempts.go", "o != nil && o.MaxAttempts > 0", "false"},
+	{"options", "lower priorities always have their turn", "priority.go", " && p.preferred >= lowerTurn", ""},
+	{"options", "buffered jobs stay before a high one", "priority.go", "for b.loaded() {", "for false {"},
+	{"options", "jobs are buffered while priorities differ", "dispatch.go", "if p.unbuffered > 0 {", "if false {"},
+	{"options", "a lost recall keeps a job before a high one", "producer.go", " || p.unbuffered > 0", ""},
+}
