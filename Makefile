@@ -409,8 +409,9 @@ languages-setup:
 	@missing=; \
 	[ -x /usr/bin/python3 ] || missing+=" python3"; \
 	command -v node > /dev/null || missing+=" nodejs"; \
+	command -v curl > /dev/null || missing+=" curl"; \
 	if [ -n "$$missing" ]; then \
-	  echo "the tests run workers in Python and JavaScript: installing Debian's$$missing"; \
+	  echo "the tests run Python, JavaScript and curl: installing Debian's$$missing"; \
 	  [ "$$(id -u)" = 0 ] || { echo "not root: install$$missing yourself" >&2; exit 1; }; \
 	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends $$missing; \
 	fi

@@ -34,7 +34,9 @@ spec:
                 - "Workpull-Id: $(JOB_NAME)"
                 - --header
                 - "Workpull-Deadline: 50m" # an unfinished job is dropped before the next one comes
-                - --json
+                - --header
+                - "Content-Type: application/json"
+                - --data-binary
                 - '{"name": "Ann"}'
                 - http://jobs/v1/jobs
               env:
