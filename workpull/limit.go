@@ -40,8 +40,8 @@ func (c *producerController) reportBacklog(always bool) {
 	if watch == nil {
 		return
 	}
-	if full := (Full{Backlog: c.core.Full(), Schedule: c.core.ScheduleFull()}); always || full != c.backlogFull {
-		c.backlogFull = full
+	if full := (Full{Backlog: c.core.Full(), Schedule: c.core.ScheduleFull()}); always || full != c.reportedFull {
+		c.reportedFull = full
 		watch(full)
 	}
 }

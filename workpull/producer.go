@@ -29,21 +29,21 @@ type producerController struct {
 	failed   atomic.Bool
 
 	// mu guards the turns against PostStop, which GoAkt runs beside them.
-	mu          sync.Mutex
-	begun       bool
-	stopped     bool
-	core        *core.Producer
-	self        *actor.PID
-	peer        core.Peer // self
-	noSender    *actor.PID
-	timer       *time.Timer
-	recall      *time.Timer
-	bound       map[core.Peer]*carrier
-	unbound     []*carrier // in this turn
-	pulse       core.Pulse // after the last turn
-	commands    []*command // that are not over
-	backlogFull Full       // as the watch was last told
-	full        bool       // the queue had no room for the last job
+	mu           sync.Mutex
+	begun        bool
+	stopped      bool
+	core         *core.Producer
+	self         *actor.PID
+	peer         core.Peer // self
+	noSender     *actor.PID
+	timer        *time.Timer
+	recall       *time.Timer
+	bound        map[core.Peer]*carrier
+	unbound      []*carrier // in this turn
+	pulse        core.Pulse // after the last turn
+	commands     []*command // that are not over
+	reportedFull Full       // as the watch was last told
+	full         bool       // the queue had no room for the last job
 
 	outdatedWarned time.Time
 }

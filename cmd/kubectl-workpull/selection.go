@@ -69,7 +69,10 @@ func (s *selection) noMatch(f job.Filter) string {
 		text += " --pattern wants a whole line of jobs --by reason, and --reason takes a part."
 	}
 	if s.state == "" && f.State == job.Dead {
-		text += " Jobs that wait for a retry need --state delayed, and those with a run-at time --state scheduled."
+		text += " Jobs that wait for a retry need --state delayed."
+		if f.Reason == "" && f.Pattern == "" {
+			text += " Scheduled jobs need --state scheduled."
+		}
 	}
 	return text
 }

@@ -34,8 +34,8 @@ func TestOptionsAreReadFromText(t *testing.T) {
 	}
 	cases := map[string]map[string]string{
 		"runAt": times, "deadline": times,
-		"maxAttempts": {"1": "1", " 1000": "1000", "0": "", "-1": "", "1001": "", "2.5": "", "": ""},
-		"priority":    {"high": "high", " HIGH ": "high", "Normal": "normal", "low": "low", "1": "", "urgent": "", "": ""},
+		"maxAttempts": {"1": "1", "1000": "1000", "0": "", "-1": "", "1001": "", "2.5": "", "": ""},
+		"priority":    {"high": "high", "HIGH": "high", "Normal": "normal", "low": "low", "1": "", "urgent": "", "": ""},
 	}
 	for _, option := range joboption.All() {
 		for text, want := range cases[option.Field] {

@@ -58,19 +58,13 @@ func (i *intake) post(ctx context.Context, own submission, full <-chan struct{})
 
 func (t *ticket) noRoom() bool { return isClosed(t.settled) && errors.Is(t.err, errNoRoom) }
 
-// maxScheduledRequests is how many scheduled jobs may wait to be stored, if maxPending is less.
-const maxScheduledRequests = 1024
-
 // accept returns the answer for a single job, which does not wait for room in the backlog.
 func (i *intake) accept(ctx context.Context, id string, posted posting) *reply {
 	if refused := checkDeadline(posted.options); refused != nil {
 		return i.unlessKnown(ctx, id, refused)
 	}
-	own, limit := i.newSubmission(id, posted), i.maxPending.Load()
-	if own.scheduled() {
-		limit = max(limit, maxScheduledRequests)
-	}
-	if same, all := i.inbox.find(id); same == nil && int64(all) >= limit { // the queue may be stalled
+	own := i.newSubmission(id, posted)
+	if i.inbox.crowded(&own, int(i.maxPending.Load())) {
 		return i.answerFull(ctx, id)
 	}
 	full, _ := i.inbox.backlog()

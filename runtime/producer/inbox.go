@@ -70,13 +70,14 @@ func (s *submission) refusal(full workpull.Full) error {
 // inbox holds the submissions. Each is queued until the controller asks for a job, and then
 // offered until the controller has stored it. After that, only the controller knows the job.
 type inbox struct {
-	mu       sync.Mutex
-	byID     map[string]*submission
-	queue    list.List              // of *submission
-	offers   map[uint64]*submission // by token
-	session  uint64
-	answered uint64 // highest token of the session that got a job
-	created  uint64 // jobs that were stored and had no known id
+	mu        sync.Mutex
+	byID      map[string]*submission
+	queue     list.List              // of *submission
+	offers    map[uint64]*submission // by token
+	session   uint64
+	answered  uint64 // highest token of the session that got a job
+	created   uint64 // jobs that were stored and had no known id
+	scheduled int    // submissions of scheduled jobs
 
 	// One of these is closed: full while the controller's backlog is at its limit, and otherwise room.
 	full, room   chan struct{}
@@ -140,6 +141,9 @@ func (b *inbox) submit(s *submission, full <-chan struct{}) *submission {
 	}
 	s.waiters, s.settled, s.place = 1, make(chan struct{}), b.queue.PushBack(s)
 	b.byID[s.id] = s
+	if s.scheduled() {
+		b.scheduled++
+	}
 	if err := s.refusal(workpull.Full{Backlog: isClosed(full), Schedule: b.scheduleFull}); err != nil {
 		b.settle(s, err)
 	}
@@ -162,6 +166,9 @@ func (b *inbox) settle(s *submission, err error) {
 	}
 	s.place, s.err = nil, err
 	delete(b.byID, s.id)
+	if s.scheduled() {
+		b.scheduled--
+	}
 	close(s.settled)
 }
 
@@ -170,6 +177,20 @@ func (b *inbox) find(id string) (s *submission, all int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.byID[id], len(b.byID)
+}
+
+// crowded reports whether so many submissions wait that a new one must be refused. The queue may be stalled.
+// Scheduled jobs are counted apart from the others.
+func (b *inbox) crowded(s *submission, maxPending int) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	switch {
+	case b.byID[s.id] != nil:
+		return false
+	case s.scheduled():
+		return b.scheduled >= max(maxPending, 2*maxBatches*pipelineLines) // batches alone do not reach it
+	}
+	return len(b.byID)-b.scheduled >= maxPending
 }
 
 // total counts the jobs that submissions have created.

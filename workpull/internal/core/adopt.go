@@ -44,6 +44,7 @@ func (p *Producer) settle(now time.Duration) {
 		return
 	}
 	p.settled = 0
+	p.deadlines.resume()
 	for i := range p.waiting {
 		for p.waiting[i].length > 0 {
 			j := p.waiting[i].popFront()
@@ -70,6 +71,7 @@ func (p *Producer) takeUp(now time.Duration, b *binding) {
 	b.alone, b.adopted, b.occupied = j.solo, h, false
 	p.started(now, b, b.dispatched)
 	p.adopted++
+	p.deadlines.watch(j) // it may be postponed
 }
 
 // outdated tells that the late confirmation of an attempt of an earlier epoch

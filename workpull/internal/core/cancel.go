@@ -33,11 +33,7 @@ func (p *Producer) wasCanceled(id string) bool {
 // run it or have finished it. Only a later Cancel can tell how such a job ends.
 func (p *Producer) HeldBack(now time.Duration, id string) bool {
 	j := p.jobs[id]
-	return j != nil && p.heldBack(now, j)
-}
-
-func (p *Producer) heldBack(now time.Duration, j *Job) bool {
-	return j.state == jobWaiting && j.loaded && now < p.settled
+	return j != nil && j.state == jobWaiting && j.loaded && now < p.settled
 }
 
 // Cancel cancels a job and returns it. It returns nil if the controller does not hold the job,
@@ -57,6 +53,9 @@ func (p *Producer) Cancel(now time.Duration, id string) *Job {
 func (p *Producer) cancel(now time.Duration, j *Job) bool {
 	if j.canceled || j.state >= jobEnding {
 		return false
+	}
+	if j.state == jobDead {
+		j.editRuns().canceledDead = true
 	}
 	j.canceled = true
 	if b := j.binding; b != nil {

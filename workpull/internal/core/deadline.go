@@ -12,8 +12,9 @@ import (
 // deadlines is a heap, the soonest first. The entry of a finished job stays until it is the first, or
 // until the heap has doubled.
 type deadlines struct {
-	entries []deadline
-	tidied  int // the length after finished jobs were last removed
+	entries   []deadline
+	tidied    int    // the length after finished jobs were last removed
+	postponed []*Job // were held back at their deadlines
 }
 
 type deadline struct {
@@ -46,6 +47,14 @@ func (d *deadlines) watch(j *Job) {
 	heap.Push(d, deadline{at, j})
 }
 
+// resume watches the postponed jobs again.
+func (d *deadlines) resume() {
+	for _, j := range d.postponed {
+		d.watch(j)
+	}
+	d.postponed = nil
+}
+
 func (j *Job) deadline() wallTime {
 	if o := j.receipt.options(); o != nil {
 		return wallTimeOf(o.Deadline)
@@ -58,6 +67,11 @@ func (p *Producer) pastDeadline(now time.Duration, j *Job) bool {
 	return at != 0 && at <= p.wall(now)
 }
 
+// hasExpired reports whether the deadline is the cause of a job's end.
+func (p *Producer) hasExpired(now time.Duration, j *Job) bool {
+	return j.canceled && p.pastDeadline(now, j) && !j.readRuns().canceledDead
+}
+
 // expire cancels the jobs whose deadline has passed. It reports whether it has left some for a later turn.
 func (p *Producer) expire(now time.Duration) (more bool) {
 	d := &p.deadlines
@@ -68,8 +82,8 @@ func (p *Producer) expire(now time.Duration) (more bool) {
 		}
 		heap.Pop(d)
 		switch {
-		case p.heldBack(now, j): // a worker may have finished it in time
-			heap.Push(d, deadline{p.wall(p.settled), j})
+		case j.state == jobWaiting && j.loaded && p.settles(): // a worker may have finished it in time
+			d.postponed = append(d.postponed, j)
 		case j.state != jobDead:
 			p.cancel(now, j)
 		}

@@ -21,10 +21,11 @@ func (p *Producer) dispatch(now time.Duration) {
 			return
 		}
 		p.turn = b.slot + 1
+		order := j.order()
 		p.takeTurn(j)
 		p.countUnbuffered()
 		p.assign(now, b, j)
-		p.recallOlder(now, j.StoreSequence)
+		p.recallOlder(now, order)
 	}
 }
 

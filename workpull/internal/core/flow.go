@@ -160,11 +160,11 @@ func (p *Producer) complete(now time.Duration, j *Job) {
 
 // done finishes a job.
 func (p *Producer) done(now time.Duration, j *Job) {
+	f := finished{job: j, origin: p.Origin, at: now, expired: p.hasExpired(now, j)}
 	p.setState(j, jobFinished)
 	p.book(j, -1)
 	j.Payload, j.runs = nil, nil
 	p.release(j)
-	f := finished{job: j, origin: p.Origin, at: now, expired: j.canceled && p.pastDeadline(now, j)}
 	if r := p.results.of[j]; r != nil {
 		p.results.set(j, nil)
 		f.retention = p.cfg.Results.Retention

@@ -17,24 +17,24 @@ type Job struct {
 	// Attempt is the number of the current or next attempt. It is one more than the charged attempts.
 	Attempt uint32
 
-	state      jobState // only setState changes it
-	accepted   bool     // durably
-	accepting  bool     // its accept waits or is under way
-	dropped    bool     // ends without DeliveryConfirmed
-	canceled   bool     // is never dispatched again
-	solo       bool     // goes to a worker that holds nothing else
-	loaded     bool     // came from the queue when this session began
-	covered    bool     // is counted in pool.covered
-	fetching   bool     // its payload is being fetched
-	unsaved    bool     // its progress waits to be kept
-	cohort     uint16   // number of its cohort from 1, while it is waiting or buffered; else 0
-	binding    *binding // while dispatched
-	sequence   uint64   // while dispatched
-	token      uint64   // of the last attempt
-	time       int64    // storedAt, or runAt for a loaded job, which has no receipt of its own
-	receipt    *Receipt
-	runs       *runHistory
-	prev, next *Job // while scheduled, waiting or dead
+	state         jobState // only setState changes it
+	accepted      bool     // durably
+	accepting     bool     // its accept waits or is under way
+	dropped       bool     // ends without DeliveryConfirmed
+	canceled      bool     // is never dispatched again
+	solo          bool     // goes to a worker that holds nothing else
+	loaded        bool     // came from the queue when this session began
+	covered       bool     // is counted in pool.covered
+	fetching      bool     // its payload is being fetched
+	unsaved       bool     // its progress waits to be kept
+	cohort        uint16   // number of its cohort from 1, while it is waiting or buffered; else 0
+	binding       *binding // while dispatched
+	sequence      uint64   // while dispatched
+	token         uint64   // of the last attempt
+	storedOrRunAt int64    // storedAt, or runAt for a loaded job, which has no receipt of its own
+	receipt       *Receipt
+	runs          *runHistory
+	prev, next    *Job // while scheduled, waiting or dead
 }
 
 type jobState uint8
@@ -99,6 +99,7 @@ type runHistory struct {
 	lived         time.Duration // the longest time for which it ran in a process that died
 	due           time.Duration
 	snoozed       bool // due is the end of a snooze, not of a backoff
+	canceledDead  bool // it was dead when it was canceled
 	heapIndex     int
 	misses        []miss        // the last maxHistory
 	waitsUntil    time.Duration // the end of its wait for another pod, 0 before that has begun

@@ -35,7 +35,7 @@ func (p *Producer) setOptions(j *Job, options *job.Options) {
 		p.shared = &Receipt{Options: new(rest)}
 	}
 	if j.loaded {
-		j.receipt, j.time = p.shared, int64(wallTimeOf(options.RunAt))
+		j.receipt, j.storedOrRunAt = p.shared, int64(wallTimeOf(options.RunAt))
 		return
 	}
 	j.receipt = &Receipt{Received: j.receipt.Received, Digest: j.receipt.Digest, Options: p.shared.Options, runAt: wallTimeOf(options.RunAt)}
@@ -45,7 +45,7 @@ func (p *Producer) setOptions(j *Job, options *job.Options) {
 func (j *Job) runAt() wallTime {
 	switch {
 	case j.loaded:
-		return wallTime(j.time)
+		return wallTime(j.storedOrRunAt)
 	case j.receipt != nil:
 		return j.receipt.runAt
 	}
@@ -57,5 +57,5 @@ func (j *Job) storedAt() time.Duration {
 	if j.loaded {
 		return 0
 	}
-	return time.Duration(j.time)
+	return time.Duration(j.storedOrRunAt)
 }

@@ -55,7 +55,7 @@ func (l *pool) pushFront(j *Job) {
 	for range maxPassed {
 		if j.prev != nil && j.prev.StoreSequence > j.StoreSequence {
 			j.prev, j.next = j.prev.prev, j.prev
-		} else if j.next != nil && j.next.covered && j.next.StoreSequence < j.StoreSequence {
+		} else if j.next != nil && j.next.covered && j.next.order() < j.StoreSequence {
 			j.prev, j.next = j.next, j.next.next
 		} else {
 			break

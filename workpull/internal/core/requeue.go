@@ -191,6 +191,9 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 	}
 	p.unlist(j)
 	p.unsaved(j)
+	if j.state == jobScheduled {
+		p.arrived++
+	}
 	if j.state == jobDead {
 		j.Attempt, j.solo = 1, false
 		t := j.editRuns()

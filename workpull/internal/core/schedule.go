@@ -1,6 +1,9 @@
 package core
 
-import "time"
+import (
+	"math"
+	"time"
+)
 
 // A job with a run-at time is scheduled until then. It is in no line, so it is no demand and uses no
 // store-ahead. Its run-at time counts only until the queue has its progress: by then it has run, or was redriven.
@@ -57,6 +60,15 @@ func (p *Producer) enqueueScheduled(now time.Duration) (more bool) {
 		p.enqueue(now, j)
 	}
 	return true
+}
+
+// order is lower for an older job. A scheduled job joins the backlog
+// long after it was stored. So until its first dispatch, it is younger than any job that a worker has had.
+func (j *Job) order() uint64 {
+	if j.token == 0 && j.runAt() != 0 {
+		return math.MaxUint64
+	}
+	return j.StoreSequence
 }
 
 // nextDue returns the time until the first scheduled job is due, or 0.

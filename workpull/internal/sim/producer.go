@@ -270,7 +270,9 @@ func (w *World) tick(generation uint64) {
 	w.full = false
 	w.late += max(0, w.now-w.lastTick-retryInterval)
 	w.lastTick = w.now
+	w.core.Hold(w.now, w.loadedAt+w.opt.Settle-w.now) // the stock producer also extends the hold, and then shortens it
 	w.core.Tick(w.now, generation)
+	w.core.Hold(w.now, time.Hour)
 	w.settleProducer()
 	w.checkLeases()
 	w.judgeReached()
