@@ -95,6 +95,8 @@ type (
 	}
 	// recallDue is the producer controller's RecallDelay.
 	recallDue struct{ internal }
+	// alarmDue is the next run-at time or deadline of a producer controller.
+	alarmDue struct{ internal }
 
 	// verified, probed, resolved and sendFailed are results of work that ran
 	// beside a controller.

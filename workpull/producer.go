@@ -38,6 +38,7 @@ type producerController struct {
 	noSender     *actor.PID
 	timer        *time.Timer
 	recall       *time.Timer
+	alarm        *time.Timer
 	bound        map[core.Peer]*carrier
 	unbound      []*carrier // in this turn
 	pulse        core.Pulse // after the last turn
@@ -120,7 +121,7 @@ func (c *producerController) PostStop(*actor.Context) error {
 	if c.laneStop != nil {
 		c.laneStop()
 	}
-	for _, t := range []*time.Timer{c.timer, c.recall} {
+	for _, t := range []*time.Timer{c.timer, c.recall, c.alarm} {
 		if t != nil {
 			t.Stop() // rule 18
 		}
@@ -204,6 +205,8 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 		c.core.Late(now, c.remote(ctx), m.GetSession(), codec.DecodeLate(m), codec.DecodeResult(m.GetResult()))
 	case *recallDue:
 		c.core.RecallDue(now)
+	case *alarmDue:
+		c.core.AlarmDue(now)
 	case *command:
 		c.commands = append(c.commands, m)
 	case *verified:
@@ -309,6 +312,14 @@ func (c *producerController) setRecall() {
 	c.recall = time.AfterFunc(core.RecallDelay, func() { _ = self.Tell(context.Background(), self, &recallDue{}) })
 }
 
+func (c *producerController) setAlarm(after time.Duration) {
+	if c.alarm != nil {
+		c.alarm.Stop()
+	}
+	self := c.self
+	c.alarm = time.AfterFunc(after, func() { _ = self.Tell(context.Background(), self, &alarmDue{}) })
+}
+
 // lost reports each matching worker address to the core as lost.
 func (c *producerController) lost(now time.Duration, m *peerLost) {
 	hosts := map[string]struct{}{}
@@ -389,6 +400,8 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 		}
 	case core.SetRecall:
 		c.setRecall()
+	case core.SetAlarm:
+		c.setAlarm(c.core.Alarm() - now)
 	case core.Load:
 		c.load(e)
 	case core.Fetch:

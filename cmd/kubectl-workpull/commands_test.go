@@ -227,7 +227,7 @@ func TestBadCommandsNameTheCauseAndChangeNothing(t *testing.T) {
 		"submit jobs -f cut.json":                 "nothing was submitted from cut.json",
 		"submit jobs -f - </dev/null":             "nothing was submitted from stdin",
 		"submit jobs -d x --id dead":              "kubectl workpull redrive for a dead job",
-		"submit jobs -d x --run-at tomorrow":      `--run-at is "tomorrow": want a time with its zone`,
+		"submit jobs -d x --run-at tomorrow":      `--run-at is "tomorrow": want an RFC 3339 time`,
 		"submit jobs -d x --run-at ''":            `--run-at is ""`,
 		"submit jobs -d x --priority 1":           "want high, normal or low",
 		"submit jobs -d x --max-attempts 0":       "from 1 to 1000",

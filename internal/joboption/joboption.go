@@ -18,6 +18,8 @@ type Option struct {
 	Field, Header string
 	// Wanted describes the valid values.
 	Wanted string
+	// Near are parts of the names that other job queues have for it, in lower case.
+	Near []string
 
 	set func(o job.Options, text string, now time.Time) (job.Options, bool)
 	get func(o job.Options) string

@@ -26,12 +26,12 @@ func Timeout() Option {
 	}
 }
 
-const wantedTime = "a time with its zone, such as 2027-03-01T09:00:00Z, or a duration from now in s, m or h, such as 90s or 48h; at most 366 days ahead"
+const wantedTime = "an RFC 3339 time with seconds and zone, such as 2027-03-01T09:00:00Z, or a duration from now in s, m or h, such as 90s or 48h; at most 366 days ahead"
 
 // RunAt describes job.Options.RunAt.
 func RunAt() Option {
 	return Option{
-		Field: "runAt", Header: "Workpull-Run-At", Wanted: wantedTime,
+		Field: "runAt", Header: "Workpull-Run-At", Wanted: wantedTime, Near: []string{"delay", "schedul", "notbefore"},
 		set: func(o job.Options, text string, now time.Time) (_ job.Options, ok bool) {
 			o.RunAt, ok = parseTime(text, now)
 			return o, ok
@@ -43,7 +43,7 @@ func RunAt() Option {
 // Deadline describes job.Options.Deadline.
 func Deadline() Option {
 	return Option{
-		Field: "deadline", Header: "Workpull-Deadline", Wanted: wantedTime,
+		Field: "deadline", Header: "Workpull-Deadline", Wanted: wantedTime, Near: []string{"expir", "ttl"},
 		set: func(o job.Options, text string, now time.Time) (_ job.Options, ok bool) {
 			o.Deadline, ok = parseTime(text, now)
 			return o, ok && !o.Deadline.IsZero()
@@ -55,7 +55,7 @@ func Deadline() Option {
 // MaxAttempts describes job.Options.MaxAttempts.
 func MaxAttempts() Option {
 	return Option{
-		Field: "maxAttempts", Header: "Workpull-Max-Attempts", Wanted: "a whole number from 1 to 1000",
+		Field: "maxAttempts", Header: "Workpull-Max-Attempts", Wanted: "a whole number from 1 to 1000", Near: []string{"attempts", "retries"},
 		set: func(o job.Options, text string, _ time.Time) (job.Options, bool) {
 			n, err := strconv.Atoi(text)
 			o.MaxAttempts = n
@@ -68,7 +68,7 @@ func MaxAttempts() Option {
 // Priority describes job.Options.Priority.
 func Priority() Option {
 	return Option{
-		Field: "priority", Header: "Workpull-Priority", Wanted: "high, normal or low",
+		Field: "priority", Header: "Workpull-Priority", Wanted: "high, normal or low", Near: []string{"prio"},
 		set: func(o job.Options, text string, _ time.Time) (job.Options, bool) {
 			for _, known := range [...]job.Priority{job.High, job.Normal, job.Low} {
 				if strings.EqualFold(text, string(known)) {

@@ -121,7 +121,7 @@ type batch struct {
 	waited   time.Duration   // for room in the backlog
 	lookups  time.Duration   // what is left of batchLookups
 	full     <-chan struct{} // closed if a line may have found no room, and waits to be posted again
-	// halt is the answer for all further new jobs, once a line got 429 or 503. So the lines do not
+	// halt is the answer for all further new jobs, once the backlog is full or a line got 503. So the lines do not
 	// wait for a stalled queue one after the other, and no job that is read later overtakes the refused one.
 	// Lines that are in the pipeline already may still be accepted.
 	halt *reply
@@ -222,16 +222,17 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, posting, *rep
 	return post.id, posting{payload, post.options}, nil
 }
 
-// post gives a line to the inbox, or answers it if the batch has halted.
+// post gives a line to the inbox, or answers it if the batch has halted. A full backlog halts no scheduled job.
 func (b *batch) post(ctx context.Context, line *batchLine, posted posting) {
+	line.posted = b.intake.newSubmission(line.id, posted)
+	open := b.halt == nil || b.halt.code == http.StatusTooManyRequests && line.posted.scheduled()
 	switch late := checkDeadline(posted.options); {
-	case b.halt == nil && late != nil:
+	case open && late != nil:
 		b.answer(ctx, line, func(ctx context.Context) *reply { return b.intake.unlessKnown(ctx, line.id, late) })
-	case b.halt == nil:
-		line.posted = b.intake.newSubmission(line.id, posted)
+	case open:
 		line.ticket = b.intake.post(ctx, line.posted, b.full)
 	case b.halt.code == http.StatusTooManyRequests:
-		b.answer(ctx, line, func(ctx context.Context) *reply { return b.intake.unlessKnown(ctx, line.id, b.halt) })
+		b.answer(ctx, line, func(ctx context.Context) *reply { return b.intake.answerFull(ctx, line.id) })
 	default:
 		line.reply = b.halt
 	}
@@ -280,12 +281,9 @@ func (b *batch) waitForRoom(ctx context.Context, first *batchLine) {
 	}
 }
 
-// haltAfter halts the batch if a line's answer is temporary.
+// haltAfter halts the batch if a line got 503. waitForRoom does so for a full backlog.
 func (b *batch) haltAfter(r *reply) {
-	switch {
-	case r.code == http.StatusTooManyRequests && b.halt == nil:
-		b.halt = r
-	case r.code == http.StatusServiceUnavailable:
+	if r.code == http.StatusServiceUnavailable {
 		b.halt = unavailable("the job was not submitted, because an earlier line got 503", tryLater)
 	}
 }

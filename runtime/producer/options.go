@@ -77,7 +77,8 @@ func nearestOption(name string) (joboption.Option, bool) {
 	letters := strings.Join(strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return r == '-' || r == '_' || r == '.' }), "")
 	_, tail, _ := strings.Cut(letters, "workpull")
 	for _, option := range joboption.All() {
-		if field := strings.ToLower(option.Field); strings.Contains(letters, field) || wanted.Similar(field, tail) {
+		near := slices.ContainsFunc(option.Near, func(part string) bool { return strings.Contains(letters, part) })
+		if field := strings.ToLower(option.Field); near || strings.Contains(letters, field) || wanted.Similar(field, tail) {
 			return option, true
 		}
 	}

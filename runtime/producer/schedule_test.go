@@ -19,14 +19,14 @@ const runAt, deadlineHeader = "Workpull-Run-At", "Workpull-Deadline"
 
 func TestScheduledJobsNeedNoRoomInTheBacklog(t *testing.T) {
 	t.Parallel()
-	p, r := ready(t, map[string]string{podenv.MaxPending: "1"})
+	p, r := ready(t, map[string]string{podenv.MaxPending: "1", podenv.RetryInterval: "1m"})
 	for range 2 {
 		require.NotContains(t, r.batch(t, strings.Repeat(`{"text":"x","runAt":"24h"}`+"\n", 10_000)).statuses(), 429)
 	}
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=now", "x").code)
 	require.Equal(t, 429, r.call(t, "POST", "/v1/jobs", "x", runAt, "2020-01-01T00:00:00Z").code, "a past time is now")
 	require.Equal(t, "scheduled", r.call(t, "POST", "/v1/jobs", "x", runAt, "24h").fields(t)["state"])
-	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=soon", "x", runAt, "1s").code)
+	require.Equal(t, []int{429, 202}, r.batch(t, `{"text":"x"}`+"\n"+`{"id":"soon","text":"x","runAt":"1s"}`).statuses())
 
 	spawnScripted(t, p, func(d *workpull.Delivery) (proto.Message, error) { return workpull.NewConfirmed(d) })
 	r.until(t, "two jobs have run", func(s Status) bool { return s.Confirmed == 2 && s.Scheduled == 20_001 })
@@ -43,9 +43,9 @@ func TestFullScheduleRefusesOnlyNewScheduledJobs(t *testing.T) {
 	a := r.call(t, "POST", "/v1/jobs", "x", runAt, "1h")
 	require.Equal(t, 429, a.code)
 	require.Contains(t, a.problem(t).Error, "limit of 1000000, or of 256 MiB")
-	require.Equal(t, []int{202, 202, 429}, r.batch(t, `{"text":"x"}
+	require.Equal(t, []int{429, 202, 202}, r.batch(t, `{"text":"x","runAt":"1h"}
 		{"id":"known","text":"x","runAt":"1h"}
-		{"text":"x","runAt":"1h"}`).statuses())
+		{"text":"x"}`).statuses())
 }
 
 func TestOptionsAndARedriveOfAScheduledJobOutliveARestart(t *testing.T) {

@@ -39,12 +39,13 @@ func (p *Producer) Check() error {
 		}
 		demand += b.free()
 	}
+	fetches := slices.ContainsFunc(p.waiting[:], func(l pool) bool { return l.head != nil && p.paged(l.head) })
 	switch {
 	case demand != p.demand:
 		return fmt.Errorf("demand is %d, counted %d", p.demand, demand)
 	case len(p.bindings) != len(p.byPeer) || len(p.bindings) != len(p.byIdentity):
 		return fmt.Errorf("%d bindings, %d peers, %d identities", len(p.bindings), len(p.byPeer), len(p.byIdentity))
-	case !p.stopped && !p.results.full() && !p.expiring && p.ready(p.inTurn()) != nil && !p.eligible.empty() && (p.unbuffered == 0 || p.unused.first(nil) != nil): // rules 42, 51
+	case !p.stopped && !p.results.full() && !p.expiring && p.waiting.length() > 0 && !fetches && !p.eligible.empty() && (p.unbuffered == 0 || p.unused.first(nil) != nil): // rules 42, 51
 		return fmt.Errorf("%d jobs wait and there is demand for %d", p.waiting.length(), demand)
 	}
 	if err := p.checkProcesses(); err != nil {

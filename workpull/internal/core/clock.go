@@ -33,10 +33,34 @@ func (p *Producer) wall(now time.Duration) wallTime { return p.wallAtZero + wall
 // timedPerTurn bounds the jobs that become due in one turn, and those that expire. A million can have one time.
 const timedPerTurn = 4096
 
-// followClock handles the run-at times and deadlines that have come. RecallDue continues with those that it leaves.
+// alarmStep is the least time until an alarm. Other events have their turns meanwhile.
+const alarmStep = time.Millisecond
+
+// followClock handles the run-at times and deadlines that have come, and sets the alarm for the next.
 func (p *Producer) followClock(now time.Duration) {
 	p.expiring = p.expire(now)
-	if p.behindClock = p.enqueueScheduled(now) || p.expiring; p.behindClock {
-		p.setRecall()
+	p.enqueueScheduled(now)
+	if p.deadlines.Len() > 0 {
+		p.setAlarm(now, p.deadlines.entries[0].at)
 	}
+	if j := p.scheduled.first; j != nil {
+		p.setAlarm(now, j.runAt())
+	}
+}
+
+// setAlarm moves the alarm to a time, unless it rings before that.
+func (p *Producer) setAlarm(now time.Duration, to wallTime) {
+	if at := now + max(alarmStep, time.Duration(to-p.wall(now))); p.alarm == 0 || at < p.alarm {
+		p.alarm = at
+		p.emit(Effect{Kind: SetAlarm})
+	}
+}
+
+// Alarm returns when the caller has to call AlarmDue.
+func (p *Producer) Alarm() time.Duration { return p.alarm }
+
+// AlarmDue answers SetAlarm. A call at another time does no harm.
+func (p *Producer) AlarmDue(now time.Duration) {
+	p.alarm = 0
+	p.pump(now)
 }

@@ -109,6 +109,8 @@ const (
 	DeliveryCanceled
 	// Finished: report that Job was confirmed or dropped. It needs Local.ReportsFinished.
 	Finished
+	// SetAlarm: call AlarmDue at the time that Alarm returns, in place of any other time.
+	SetAlarm
 )
 
 // Effects of the consumer controller.

@@ -12,7 +12,7 @@ func (p *Producer) dispatch(now time.Duration) {
 	p.stopBuffering(now)
 	p.dispatchSolos(now)
 	for {
-		j, b := p.match(now)
+		j, b := p.next(now)
 		if b == nil {
 			return
 		}
@@ -22,25 +22,25 @@ func (p *Producer) dispatch(now time.Duration) {
 		}
 		p.turn = b.slot + 1
 		order := j.order()
-		p.takeTurn(j)
+		p.line(j).remove(j)
 		p.countUnbuffered()
 		p.assign(now, b, j)
 		p.recallOlder(now, order)
 	}
 }
 
-// match returns the next job and its worker, or no worker. A retry that was set aside goes to an
+// match returns the next job of a priority and its worker, or no worker. A retry that was set aside goes to an
 // idle worker, or takes the place that the head of the backlog would get. It joins no busy worker
 // otherwise, because it would be recalled for the idle one that it avoids.
-func (p *Producer) match(now time.Duration) (*Job, *binding) {
+func (p *Producer) match(now time.Duration, priority int) (*Job, *binding) {
 	for {
-		retry := p.ready(p.retries.head)
+		retry := p.ready(p.retries[priority].head)
 		if retry != nil {
 			if b := p.idleFor(now, retry); b != nil {
 				return retry, b
 			}
 		}
-		j := p.ready(p.inTurn())
+		j := p.ready(p.waiting[priority].head)
 		if j == nil {
 			return nil, nil
 		}

@@ -106,11 +106,11 @@ func (h *handshakes) each(f func(*handshake)) {
 // demand and the store-ahead (rule 4, B7, B8). A limited controller ignores the demand. Delayed jobs
 // and those that wait for another pod use up store-ahead, because they take memory too.
 func (p *Producer) openCredits() {
-	wanted := max(0, p.cfg.StoreAhead-len(p.delayed)-p.retries.length)
+	wanted := max(0, p.cfg.StoreAhead-len(p.delayed)-p.retries.length())
 	if !p.Limited {
 		wanted += p.demand
 	}
-	for p.handshakes.open < p.cfg.Credits && p.backlog()-p.retries.length+p.handshakes.open < wanted {
+	for p.handshakes.open < p.cfg.Credits && p.backlog()-p.retries.length()+p.handshakes.open < wanted {
 		p.retell(p.handshakes.grant())
 	}
 	if p.Limited && p.handshakes.open == 0 { // for a scheduled job

@@ -59,17 +59,19 @@ func TestManyJobsWithOneTimeTakeSeveralTurns(t *testing.T) {
 	for n := range timedPerTurn + 1 {
 		accept(p, strconv.Itoa(n), nil, &job.Options{RunAt: time.Unix(1, 0), Deadline: time.Unix(2, 0)})
 	}
-	p.Tick(time.Second, p.Generation())
+	require.Equal(t, time.Second, p.Alarm())
+	p.AlarmDue(time.Second)
 	require.Equal(t, 1, p.scheduled.length)
-	require.Contains(t, p.Take(), Effect{Kind: SetRecall})
-	p.RecallDue(time.Second)
+	require.Contains(t, p.Take(), Effect{Kind: SetAlarm})
+	p.AlarmDue(time.Second)
 	require.Equal(t, timedPerTurn+1, p.backlog())
+	require.Equal(t, 2*time.Second, p.Alarm())
 
 	p.Verified(time.Second, "w", Registration{Producer: "jobs", Identity: "w"}, true, 1)
 	p.Control(2*time.Second, "w", &Control{Session: session1, Binding: 1, Number: 1, Kind: Request, RequestedUpTo: 1})
 	require.Equal(t, 1, p.demand)
 	require.Equal(t, 1, p.backlog(), "the expired job that is left is not dispatched")
-	p.RecallDue(2 * time.Second)
+	p.AlarmDue(2 * time.Second)
 	require.Empty(t, p.jobs)
 }
 

@@ -66,17 +66,24 @@ func (p *Producer) page() {
 		return
 	}
 	n := p.pageSize()
-	for _, l := range [...]*pool{&p.solos, &p.retries, &p.waiting[highLine], &p.waiting[normalLine], &p.waiting[lowLine]} {
-		if l.covered > n {
-			continue
-		}
-		for l.rest != nil && l.covered < 2*n {
-			if j := l.cover(); p.paged(j) {
-				p.want(j)
-			}
-		}
+	p.cover(&p.solos, n)
+	for i := range priorities {
+		p.cover(&p.retries[i], n)
+		p.cover(&p.waiting[i], n)
 	}
 	p.fetch(n)
+}
+
+// cover asks for the payloads of a list's first two pages of n jobs, unless it has more than one.
+func (p *Producer) cover(l *pool, n int) {
+	if l.covered > n {
+		return
+	}
+	for l.rest != nil && l.covered < 2*n {
+		if j := l.cover(); p.paged(j) {
+			p.want(j)
+		}
+	}
 }
 
 // want asks for a job's payload with the next page.

@@ -7,8 +7,8 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// Each priority has its own line. Jobs come from the highest line that has any, but one in ten is the oldest
-// job of the lower lines.
+// Each priority has its own line, and its own list of retries. Jobs come from the highest priority that has
+// any, but one in ten is the oldest job of the lower ones.
 //
 // A worker runs its buffered jobs in order, so a buffered job would start before a later one of a higher
 // priority. Therefore workers buffer nothing while unstarted jobs differ in priority.
@@ -44,10 +44,10 @@ func (j *Job) priority() int {
 	return normalLine
 }
 
-// heads returns the first job of the highest line that has any, and the oldest first job of the lower lines.
+// heads returns the first job of the highest priority that has any, and the oldest first job of the lower ones.
 func (p *Producer) heads() (highest, lower *Job) {
-	for i := range p.waiting {
-		switch j := p.waiting[i].head; {
+	for i := range priorities {
+		switch j := cmp.Or(p.retries[i].head, p.waiting[i].head); {
 		case j == nil:
 		case highest == nil:
 			highest = j
@@ -58,24 +58,32 @@ func (p *Producer) heads() (highest, lower *Job) {
 	return highest, lower
 }
 
-// inTurn returns the job of the lines that is dispatched next, or nil.
-func (p *Producer) inTurn() *Job {
-	highest, lower := p.heads()
-	if lower != nil && p.preferred >= lowerTurn {
-		return lower
-	}
-	return highest
-}
-
-// takeTurn removes a job from its list, and counts its turn.
-func (p *Producer) takeTurn(j *Job) {
-	switch highest, lower := p.heads(); {
-	case lower == nil || j == lower:
+// next returns the next job and its worker, or no worker, and counts the job's turn. A priority is
+// passed over only if all its jobs wait for another pod.
+func (p *Producer) next(now time.Duration) (*Job, *binding) {
+	first, lower := p.heads()
+	switch {
+	case first == nil:
+		return nil, nil
+	case lower == nil:
 		p.preferred = 0
-	case j == highest:
-		p.preferred++
+		return p.match(now, first.priority())
+	case p.preferred >= lowerTurn:
+		first = lower
 	}
-	p.line(j).remove(j)
+	for _, priority := range [...]int{first.priority(), highLine, normalLine, lowLine} {
+		j, b := p.match(now, priority)
+		switch {
+		case b != nil && priority == lower.priority():
+			p.preferred = 0
+		case b != nil:
+			p.preferred++
+		case p.waiting[priority].length == 0:
+			continue
+		}
+		return j, b
+	}
+	return nil, nil
 }
 
 // mixed reports whether the waiting and buffered jobs differ in priority.

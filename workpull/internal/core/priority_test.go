@@ -70,3 +70,23 @@ func TestFrequentHighJobsCauseFewRecalls(t *testing.T) {
 	w.play(100 * time.Second)
 	require.Less(t, int(w.p.Totals().Recalled), len(*started)/unbufferedRounds)
 }
+
+func TestHighJobGoesBeforeLowOnesThatWaitForAnotherPod(t *testing.T) {
+	w, healthy := newRig(t, ProducerConfig{StoreAhead: 20_000, Credits: 64, Packed: true}, 2, 8), []int{}
+	w.options = func(n int) job.Options { return job.Options{Priority: highIfNegative(n)} }
+	w.handler = func(pod, n int) (time.Duration, bool) {
+		if pod == 0 {
+			return time.Millisecond, true
+		}
+		healthy = append(healthy, n)
+		return time.Second, false
+	}
+	for n := range 300 {
+		w.submit(0, n)
+	}
+	w.play(8 * time.Second)
+	require.Greater(t, w.p.retries.length(), 100)
+	w.submit(0, -1)
+	w.play(3 * time.Second) // one backoff, and the end of a running job
+	require.Contains(t, healthy, -1)
+}

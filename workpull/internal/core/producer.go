@@ -101,7 +101,7 @@ type Producer struct {
 
 	jobs       map[string]*Job // every job held, by MessageID
 	waiting    lines
-	retries    pool  // reached the head of waiting when only pods that had failed them were free
+	retries    lines // reached the head of waiting when only pods that had failed them were free
 	loaded     lines // loaded jobs, until the time settled (B15)
 	settled    time.Duration
 	catalog    catalog
@@ -115,14 +115,14 @@ type Producer struct {
 	delayed    delayed
 	dead       pool
 
-	shared      *Receipt // has the options of the last job that had any
-	scheduled   timetable
-	booked      booked
-	deadlines   deadlines
-	behindClock bool // some jobs are due or expired, and were left for a later turn
-	expiring    bool // some of these are expired, so none is dispatched
-	preferred   int  // jobs of a higher line that were dispatched since the lower lines had a turn
-	unbuffered  int  // dispatches that are left until workers buffer jobs again
+	shared     *Receipt // has the options of the last job that had any
+	scheduled  timetable
+	booked     booked
+	deadlines  deadlines
+	alarm      time.Duration // 0 is none
+	expiring   bool          // expired jobs were left for a later turn, so no job is dispatched
+	preferred  int           // jobs of a higher line that were dispatched since the lower lines had a turn
+	unbuffered int           // dispatches that are left until workers buffer jobs again
 
 	lastCanceled *History
 
@@ -332,7 +332,9 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		}
 		p.acquit(now, b)
 	}
-	p.rotate(now, &p.retries)
+	for i := range p.retries {
+		p.rotate(now, &p.retries[i])
+	}
 	p.rotate(now, &p.solos)
 	p.makeRoom(now)
 	p.pump(now)

@@ -25,7 +25,8 @@ func (p *Producer) considerRecall(now time.Duration) {
 	if !p.recallSet && !p.fresh.empty() && len(p.bindings) > 1 {
 		p.findStuck(now)
 		if !p.fresh.empty() {
-			p.setRecall()
+			p.recallSet = true
+			p.emit(Effect{Kind: SetRecall})
 		}
 	}
 	if p.waiting.length() > 0 {
@@ -40,19 +41,10 @@ func (p *Producer) considerRecall(now time.Duration) {
 	}
 }
 
-func (p *Producer) setRecall() {
-	if !p.recallSet {
-		p.recallSet = true
-		p.emit(Effect{Kind: SetRecall})
-	}
-}
-
-// RecallDue looks once more for workers that are stuck. It also continues what followClock has left.
+// RecallDue looks once more for workers that are stuck.
 func (p *Producer) RecallDue(now time.Duration) {
 	p.recallSet = false
-	if p.behindClock {
-		p.pump(now)
-	} else if !p.stopped {
+	if !p.stopped {
 		p.considerRecall(now)
 	}
 }

@@ -14,7 +14,7 @@ func (p *Producer) line(j *Job) *pool {
 	case j.solo:
 		return &p.solos
 	case j.runs != nil && j.runs.aside:
-		return &p.retries
+		return &p.retries[j.priority()]
 	case j.loaded && p.settles():
 		return &p.loaded[j.priority()]
 	}
@@ -23,16 +23,16 @@ func (p *Producer) line(j *Job) *pool {
 
 // allLines returns every list that line can return.
 func (p *Producer) allLines() []*pool {
-	all := []*pool{&p.retries, &p.solos}
+	all := []*pool{&p.solos}
 	for i := range priorities {
-		all = append(all, &p.waiting[i], &p.loaded[i])
+		all = append(all, &p.retries[i], &p.waiting[i], &p.loaded[i])
 	}
 	return all
 }
 
 // backlog counts the jobs in all lines.
 func (p *Producer) backlog() int {
-	return p.waiting.length() + p.retries.length + p.loaded.length() + p.solos.length
+	return p.waiting.length() + p.retries.length() + p.loaded.length() + p.solos.length
 }
 
 // wait marks a job as waiting.
@@ -148,7 +148,8 @@ func (p *Producer) requeueLost(now time.Duration, b *binding, j *Job, why Reason
 }
 
 // requeueRecalled dispatches a recalled job to the worker for which it was recalled. It requeues
-// the job if that worker is busy by now, or if packed dispatch may find a better one.
+// the job if that worker is busy by now, or if packed dispatch may find a better one. It also does so
+// if another priority may have the turn, or the job has expired.
 func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint64, j *Job) {
 	var target *binding
 	if i := slices.IndexFunc(b.recalls, func(r recall) bool { return r.sequence == sequence }); i >= 0 {
@@ -159,7 +160,7 @@ func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint6
 		p.expect(target, false)
 	}
 	switch {
-	case target == nil || p.cfg.Packed || target.held > 0 || target.free() == 0 || p.pastDeadline(now, j):
+	case target == nil || p.cfg.Packed || p.unbuffered > 0 || target.held > 0 || target.free() == 0 || p.pastDeadline(now, j):
 		p.requeue(now, j)
 	case !p.avoids(now, j, target):
 		p.assign(now, target, j)

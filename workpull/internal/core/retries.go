@@ -42,7 +42,7 @@ func (p *Producer) avoided(now time.Duration, j *Job) []*pod {
 	if len(pods) == 0 || len(pods) == 1 && pods[0].trial && !p.lastAttempt(j) {
 		return nil
 	}
-	patient := p.lastAttempt(j) || !j.runs.overdue(now) && p.retries.length < manyRetries
+	patient := p.lastAttempt(j) || !j.runs.overdue(now) && p.retries.length() < manyRetries
 	rest := p.usable
 	return slices.DeleteFunc(pods, func(o *pod) bool {
 		if o.usable == rest || !patient && !p.failing(now, o) {
@@ -88,11 +88,11 @@ func (p *Producer) awaitOtherPod(now time.Duration, j *Job) {
 
 // setAside moves a job from the backlog to the list of retries.
 func (p *Producer) setAside(now time.Duration, j *Job) {
-	p.takeTurn(j)
+	p.line(j).remove(j)
 	p.awaitOtherPod(now, j)
 	j.runs.aside = true
-	p.leave(&p.retries, j)
-	p.retries.pushBack(j)
+	p.leave(p.line(j), j)
+	p.line(j).pushBack(j)
 }
 
 // rotate moves the head of a list to its end if it is overdue and still avoids a pod. It would

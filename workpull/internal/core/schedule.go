@@ -48,18 +48,17 @@ func (p *Producer) schedule(now time.Duration, j *Job) bool {
 	return true
 }
 
-// enqueueScheduled moves scheduled jobs that are due to the backlog. It reports whether it has left some for a later turn.
-func (p *Producer) enqueueScheduled(now time.Duration) (more bool) {
+// enqueueScheduled moves scheduled jobs that are due to the backlog.
+func (p *Producer) enqueueScheduled(now time.Duration) {
 	for range timedPerTurn {
 		j := p.scheduled.first
 		if j == nil || j.runAt() > p.wall(now) {
-			return false
+			return
 		}
 		p.scheduled.remove(j)
 		p.arrived++
 		p.enqueue(now, j)
 	}
-	return true
 }
 
 // order is lower for an older job. A scheduled job joins the backlog

@@ -50,6 +50,8 @@ func describe(e Effect) string {
 		return fmt.Sprintf("DeadLettered %s after %d attempts", e.Job.ID, len(e.Job.Failures()))
 	case Recall:
 		return fmt.Sprintf("Recall from=%s %d", e.Peer, e.Sequence)
+	case SetAlarm:
+		return "SetAlarm"
 	case SetRecall:
 		return "SetRecall"
 	case SendLate:

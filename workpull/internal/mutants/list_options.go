@@ -19,7 +19,7 @@ var optionMutants = []mutant{
 	{"options", "a job is passed on after its deadline", "requeue.go", " || p.pastDeadline(now, j):", ":"},
 	{"options", "a job is sent again after its deadline", "flow.go", "case p.pastDeadline(now, j):", "case false:"},
 	{"options", "a job's own limit of attempts is ignored", "attempts.go", "o != nil && o.MaxAttempts > 0", "false"},
-	{"options", "lower priorities always have their turn", "priority.go", " && p.preferred >= lowerTurn", ""},
+	{"options", "lower priorities always have their turn", "priority.go", "p.preferred >= lowerTurn", "true"},
 	{"options", "buffered jobs stay before a high one", "priority.go", "for b.loaded() {", "for false {"},
 	{"options", "jobs are buffered while priorities differ", "dispatch.go", "if p.unbuffered > 0 {", "if false {"},
 	{"options", "a lost recall keeps a job before a high one", "producer.go", " || p.unbuffered > 0", ""},

@@ -22,6 +22,7 @@ const (
 	peerLost
 	terminated
 	recallDue
+	alarmDue
 	resolved
 	producerStopped
 	flush

@@ -119,24 +119,16 @@ func (j *job) urgency() int {
 }
 
 // judgePriority checks a job that is dispatched while one of a higher priority waits. Its worker must be idle.
-// If both are dispatched for the first time, nine jobs must have had their turns since that last happened.
+// Unless it has to run alone, nine jobs must have had their turns since that last happened.
 func (w *World) judgePriority(b *binding, j *job) {
 	if w.turns++; !w.opt.Priorities || w.lastTick < w.loadedAt+w.opt.Settle { // loaded jobs are held back until a tick
 		return
 	}
-	passes, retries := false, 0 // a retry may have had its turn, and wait for another pod
+	passes := false
 	for i := range w.jobs {
-		other := &w.jobs[i]
-		if other.state != jobHeld {
-			continue
-		}
-		if held := w.core.Job(other.id); held == nil || held.Phase() != core.StateWaiting {
-			continue
-		}
-		if other.seq == 0 { // it was never dispatched
-			passes = passes || other.urgency() > j.urgency()
-		} else {
-			retries++
+		if other := &w.jobs[i]; other.state == jobHeld && other.seq == 0 && other.urgency() > j.urgency() { // it was never dispatched
+			s, _ := w.core.Explain(other.id)
+			passes = passes || s.State == core.StateWaiting
 		}
 	}
 	if !passes {
@@ -147,10 +139,10 @@ func (w *World) judgePriority(b *binding, j *job) {
 			w.fail(byPriority, "%s is buffered behind %s while a higher job waits", j.id, w.jobs[en.job].id)
 		}
 	}
-	if j.seq != 0 {
+	if s, _ := w.core.Explain(j.id); s.Alone {
 		return
 	}
-	if w.Seen[LowerTurns]++; w.turns+retries < 10 {
+	if w.Seen[LowerTurns]++; w.turns < 10 {
 		w.fail(byPriority, "%s passes a higher job after only %d dispatches", j.id, w.turns)
 	}
 	w.turns = 0

@@ -31,8 +31,8 @@ func (w *World) judgePayloads() {
 	}
 	page := max(1, w.opt.Page/leastSize)
 	most := 6*page + 6 + 2*w.opt.Workers*w.opt.Window
-	if w.opt.Priorities { // two more lines
-		most += 4*page + 4
+	if w.opt.Priorities { // two more lines, and their retries
+		most += 8*page + 8
 	}
 	if held := w.core.WaitingPayloads(); held > most {
 		w.fail("memory is bounded", "the payloads of %d waiting jobs are held, wanted at most %d", held, most)

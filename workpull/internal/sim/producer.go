@@ -257,6 +257,10 @@ func (w *World) atProducer(e *event) {
 		w.answered(int(e.arg))
 	case recallDue:
 		w.core.RecallDue(w.now)
+	case alarmDue:
+		if time.Duration(e.arg) == w.core.Alarm() {
+			w.core.AlarmDue(w.now)
+		}
 	case lookAtDead:
 		w.lookAtDead(int32(e.arg))
 	}
@@ -341,6 +345,8 @@ func (w *World) produce(e *core.Effect) {
 		w.dispatch(e)
 	case core.SetRecall:
 		w.at(core.RecallDelay, recallDue, producerParty, 0, nil)
+	case core.SetAlarm:
+		w.at(max(0, w.core.Alarm()-w.now), alarmDue, producerParty, uint64(w.core.Alarm()), nil)
 	case core.DeadLettered:
 		w.judgeBuried(e.Job)
 		w.lookSoon(jobNumber(e.Job.ID))
