@@ -97,7 +97,7 @@ func TestFilesOfBatches(t *testing.T) {
 			{"jobs.ndjson", `it begins with "jobs.ndjson"`},
 			{`[1]`, "an array, not an object"},
 			{`{"to":"ann"}`, `unknown field "to"; only the fields "id", "contentType", "header", "timeout", "runAt", "deadline", "maxAttempts", "priority", and the payload in`},
-			{`{"text":"a","runAt":"1h"}`, `unknown field "runAt"`},
+			{`{"text":"a","delay":"1h"}`, `unknown field "delay"`},
 			{`{"ID":"a","text":"a"}`, `unknown field "ID"`},
 			{`{"text":"a","text":"b"}`, `"text" appears twice`},
 			{`{"text":"a","base64":""}`, `both "text" and "base64"`},

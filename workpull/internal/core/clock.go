@@ -23,6 +23,12 @@ func (w wallTime) time() time.Time {
 	return time.Unix(0, int64(w)).UTC()
 }
 
+// timed is a job with its run-at time or its deadline.
+type timed struct {
+	at  wallTime
+	job *Job
+}
+
 // SetClock says what the wall clock shows at the time now. Call it before Start and before each Tick.
 func (p *Producer) SetClock(now time.Duration, wall time.Time) {
 	p.wallAtZero = wallTimeOf(wall) - wallTime(now)

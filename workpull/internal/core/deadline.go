@@ -12,20 +12,15 @@ import (
 // deadlines is a heap, the soonest first. The entry of a finished job stays until it is the first, or
 // until the heap has doubled.
 type deadlines struct {
-	entries   []deadline
+	entries   []timed
 	tidied    int    // the length after finished jobs were last removed
 	postponed []*Job // were held back at their deadlines
-}
-
-type deadline struct {
-	at  wallTime
-	job *Job
 }
 
 func (d *deadlines) Len() int           { return len(d.entries) }
 func (d *deadlines) Less(i, j int) bool { return d.entries[i].at < d.entries[j].at }
 func (d *deadlines) Swap(i, j int)      { d.entries[i], d.entries[j] = d.entries[j], d.entries[i] }
-func (d *deadlines) Push(x any)         { d.entries = append(d.entries, x.(deadline)) }
+func (d *deadlines) Push(x any)         { d.entries = append(d.entries, x.(timed)) }
 
 // Pop returns nothing, because callers read the first entry before.
 func (d *deadlines) Pop() any {
@@ -40,11 +35,11 @@ func (d *deadlines) watch(j *Job) {
 		return
 	}
 	if d.tidied = min(d.tidied, d.Len()); d.Len() > 2*d.tidied {
-		d.entries = slices.DeleteFunc(d.entries, func(e deadline) bool { return e.job.state == jobFinished })
+		d.entries = slices.DeleteFunc(d.entries, func(e timed) bool { return e.job.state == jobFinished })
 		d.tidied = d.Len()
 		heap.Init(d)
 	}
-	heap.Push(d, deadline{at, j})
+	heap.Push(d, timed{at, j})
 }
 
 // resume watches the postponed jobs again.

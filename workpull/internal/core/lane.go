@@ -103,6 +103,7 @@ func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) 
 		p.settled = now + p.cfg.Settle
 	}
 	p.jobs, p.catalog.jobs = make(map[string]*Job, len(state.Jobs)), make([]*Job, 0, len(state.Jobs))
+	var scheduled []timed
 	for i := range state.Jobs {
 		s := &state.Jobs[i]
 		j := &Job{ID: s.ID, StoreSequence: s.Sequence, Attempt: 1, accepted: s.Accepted, loaded: true}
@@ -115,12 +116,12 @@ func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) 
 		p.hold(j)
 		p.deadlines.watch(j)
 		if s.Progress == nil && p.schedule(now, j) {
-			continue
-		}
-		if s.Progress == nil || !p.resume(now, j, s.Progress) {
+			scheduled = append(scheduled, timed{j.runAt(), j})
+		} else if s.Progress == nil || !p.resume(now, j, s.Progress) {
 			p.enqueue(now, j)
 		}
 	}
+	p.scheduled.addAll(scheduled)
 }
 
 // pumpLane begins the next operation when none is under way.
@@ -333,7 +334,9 @@ func (p *Producer) admit(now time.Duration, j *Job) {
 	if j.state == jobStored && p.jobs[j.ID] == j {
 		p.accepted++
 		p.deadlines.watch(j)
-		if !p.schedule(now, j) {
+		if p.schedule(now, j) {
+			p.scheduled.add(j)
+		} else {
 			p.arrived++
 			p.enqueue(now, j)
 		}

@@ -35,7 +35,8 @@ func (p *Producer) ScheduleFull() bool {
 	return p.booked.jobs >= MaxScheduled || p.booked.bytes >= MaxScheduledBytes
 }
 
-// schedule lets a new or loaded job wait for its run-at time, and reports whether it has to.
+// schedule marks a new or loaded job as scheduled if its run-at time has not come, and reports that. The
+// caller then adds it to the timetable.
 func (p *Producer) schedule(now time.Duration, j *Job) bool {
 	if at := j.runAt(); at == 0 || at <= p.wall(now) {
 		return false
@@ -44,7 +45,6 @@ func (p *Producer) schedule(now time.Duration, j *Job) bool {
 	if p.cfg.Pages {
 		j.Payload = nil
 	}
-	p.scheduled.add(j)
 	return true
 }
 

@@ -1,5 +1,10 @@
 package core
 
+import (
+	"cmp"
+	"slices"
+)
+
 // timetable orders the scheduled jobs by run-at time, and then by store sequence. It is a treap: a search tree
 // that random weights keep shallow. A job's prev and next are its children, so the tree takes no memory of its own.
 type timetable struct {
@@ -41,6 +46,14 @@ func (t *timetable) add(j *Job) {
 	t.length++
 	if t.first == nil || dueBefore(j, t.first) {
 		t.first = j
+	}
+}
+
+// addAll sorts the jobs first. Each then takes nearly the path of the last, which is in the processor's cache.
+func (t *timetable) addAll(jobs []timed) {
+	slices.SortFunc(jobs, func(a, b timed) int { return cmp.Compare(a.at, b.at) })
+	for _, e := range jobs {
+		t.add(e.job)
 	}
 }
 
