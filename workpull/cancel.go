@@ -92,9 +92,8 @@ func (c *consumerController) interrupt(e *core.Effect) {
 // DeliveryConfirmed, it is best effort and needs WithReliableDeliveryConfirmation.
 type DeliveryCanceled struct {
 	parties
-	producer string
-	session  uint64
-	id       string
+	session uint64
+	id      string
 }
 
 // MessageID of the job.
@@ -102,5 +101,5 @@ func (m *DeliveryCanceled) MessageID() string { return m.id }
 
 // ProtoReflect implements proto.Message.
 func (m *DeliveryCanceled) ProtoReflect() protoreflect.Message {
-	return (&wire.HandshakeShadow{Message: "DeliveryCanceled", Producer: m.producer, Session: m.session, MessageId: m.id}).ProtoReflect()
+	return (&wire.HandshakeShadow{Message: "DeliveryCanceled", Producer: m.endpointName(), Session: m.session, MessageId: m.id}).ProtoReflect()
 }

@@ -37,7 +37,6 @@ const (
 type RequestNext struct {
 	parties
 	spec           *spec
-	producer       string
 	session, token uint64
 }
 
@@ -49,7 +48,7 @@ func (m *RequestNext) Token() uint64 { return m.token }
 
 // ProtoReflect implements proto.Message.
 func (m *RequestNext) ProtoReflect() protoreflect.Message {
-	return (&wire.HandshakeShadow{Message: "RequestNext", Producer: m.producer, Session: m.session, Token: m.token}).ProtoReflect()
+	return (&wire.HandshakeShadow{Message: "RequestNext", Producer: m.endpointName(), Session: m.session, Token: m.token}).ProtoReflect()
 }
 
 // Produced is the producer actor's answer to RequestNext: a job.
@@ -130,7 +129,6 @@ func (m *Produced) ProtoReflect() protoreflect.Message {
 // StoredAck, and comes again until it is (rule 14).
 type Stored struct {
 	parties
-	producer       string
 	session, token uint64
 	id             string
 	sequence       uint64
@@ -161,7 +159,7 @@ func (m *Stored) Token() uint64 { return m.token }
 
 // ProtoReflect implements proto.Message.
 func (m *Stored) ProtoReflect() protoreflect.Message {
-	return (&wire.HandshakeShadow{Message: "Stored", Producer: m.producer, Session: m.session, Token: m.token, MessageId: m.id, StoreSequence: m.sequence}).ProtoReflect()
+	return (&wire.HandshakeShadow{Message: "Stored", Producer: m.endpointName(), Session: m.session, Token: m.token, MessageId: m.id, StoreSequence: m.sequence}).ProtoReflect()
 }
 
 // StoredAck is the producer actor's answer to Stored: the job is accepted and
@@ -192,7 +190,6 @@ func (m *StoredAck) ProtoReflect() protoreflect.Message {
 // is best effort and may repeat (rule 53).
 type DeliveryConfirmed struct {
 	parties
-	producer string
 	session  uint64
 	id       string
 	sequence uint64
@@ -209,7 +206,7 @@ func (m *DeliveryConfirmed) Session() uint64 { return m.session }
 
 // ProtoReflect implements proto.Message.
 func (m *DeliveryConfirmed) ProtoReflect() protoreflect.Message {
-	return (&wire.HandshakeShadow{Message: "DeliveryConfirmed", Producer: m.producer, Session: m.session, MessageId: m.id, StoreSequence: m.sequence}).ProtoReflect()
+	return (&wire.HandshakeShadow{Message: "DeliveryConfirmed", Producer: m.endpointName(), Session: m.session, MessageId: m.id, StoreSequence: m.sequence}).ProtoReflect()
 }
 
 // Delivery hands a job to the worker actor. It is answered with Confirmed once
@@ -223,7 +220,7 @@ type Delivery struct {
 	attempt          uint32
 	token, epoch     uint64
 	payload          proto.Message
-	deadline         time.Time // zero is none
+	deadline         *time.Time // nil is none
 	resultLimit      int
 }
 
@@ -261,7 +258,7 @@ func (m *Delivery) ProtoReflect() protoreflect.Message {
 
 func (m *Delivery) shadow(name, reason string) *wire.DeliveryShadow {
 	return &wire.DeliveryShadow{
-		Message: name, Worker: m.workerName(), Session: m.session, Binding: m.binding,
+		Message: name, Worker: m.endpointName(), Session: m.session, Binding: m.binding,
 		Sequence: m.sequence, MessageId: m.id, Attempt: m.attempt, Reason: reason,
 	}
 }
@@ -361,7 +358,7 @@ func (p *parties) IsAuthorizedFor(self, sender *actor.PID) bool {
 	return p.endpoint != nil && self == p.endpoint && sender != nil && sender == p.controller
 }
 
-func (p *parties) workerName() string {
+func (p *parties) endpointName() string {
 	if p.endpoint == nil {
 		return ""
 	}

@@ -358,19 +358,19 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 	case core.Dispatch:
 		c.dispatch(e)
 	case core.RequestNext:
-		c.tellActor(&RequestNext{parties: c.parties(), spec: c.endpoint.spec, producer: c.endpoint.spec.name, session: e.Session, token: e.Token})
+		c.tellActor(&RequestNext{parties: c.parties(), spec: c.endpoint.spec, session: e.Session, token: e.Token})
 	case core.Stored:
 		c.tellActor(&Stored{
-			parties: c.parties(), producer: c.endpoint.spec.name, session: e.Session, token: e.Token,
+			parties: c.parties(), session: e.Session, token: e.Token,
 			id: e.Job.ID, sequence: e.Job.StoreSequence, known: c.known(now, e),
 		})
 	case core.DeliveryConfirmed:
 		c.tellActor(&DeliveryConfirmed{
-			parties: c.parties(), producer: c.endpoint.spec.name, session: e.Session,
+			parties: c.parties(), session: e.Session,
 			id: e.Job.ID, sequence: e.Job.StoreSequence,
 		})
 	case core.DeliveryCanceled:
-		c.tellActor(&DeliveryCanceled{parties: c.parties(), producer: c.endpoint.spec.name, session: e.Session, id: e.Job.ID})
+		c.tellActor(&DeliveryCanceled{parties: c.parties(), session: e.Session, id: e.Job.ID})
 	case core.Verify:
 		c.verify(now, e.Peer, *e.Registration)
 	case core.Probe:

@@ -21,12 +21,17 @@ func WithReliableJobTimeout(timeout time.Duration) ProducerOption {
 // Deadline returns when the attempt times out, if it has a time-out. The worker actor must then stop the
 // job, and answer with Rejected. A rejection after the deadline gets a reason such as "timed out
 // after 30s". Any other answer counts as usual. The worker gets no job until it has answered.
-func (m *Delivery) Deadline() (deadline time.Time, ok bool) { return m.deadline, !m.deadline.IsZero() }
-
-// deadline returns the deadline of the running job, or the zero time.
-func (c *consumerController) deadline() time.Time {
-	if at, ok := c.core.Deadline(); ok {
-		return c.node.origin.Add(at)
+func (m *Delivery) Deadline() (deadline time.Time, ok bool) {
+	if m.deadline == nil {
+		return time.Time{}, false
 	}
-	return time.Time{}
+	return *m.deadline, true
+}
+
+// deadline returns the deadline of the running job, or nil.
+func (c *consumerController) deadline() *time.Time {
+	if at, ok := c.core.Deadline(); ok {
+		return new(c.node.origin.Add(at))
+	}
+	return nil
 }

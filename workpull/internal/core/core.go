@@ -298,11 +298,9 @@ type Exception struct {
 type Delivery struct {
 	Sequence uint64
 	ID       string
-	// Attempt counts charged attempts, from 1; Token numbers every dispatch of
-	// a session, and Epoch the sessions of a queue, 0 without one (B6).
-	Attempt uint32
-	Token   uint64
-	Epoch   uint64
+	// Token numbers every dispatch of a session, and Epoch the sessions of a queue, 0 without one (B6).
+	Token uint64
+	Epoch uint64
 	// StoreSequence is that of the job.
 	StoreSequence uint64
 	Payload       Payload
@@ -310,6 +308,8 @@ type Delivery struct {
 	Timeout time.Duration
 	// ResultLimit bounds the body of the result, in bytes. With 0, the producer keeps no result.
 	ResultLimit int
+	// Attempt counts charged attempts, from 1. It shares a word of memory with the flags.
+	Attempt uint32
 	// Skip tells that there is nothing under this sequence (any more).
 	Skip bool
 	// Announce is set if the start must be announced and acknowledged before the worker actor gets the
