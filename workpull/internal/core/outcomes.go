@@ -50,7 +50,7 @@ func (o *outcomes) note(now time.Duration, r *running, declined *Exception, resu
 	} else {
 		place, o.oldest = o.oldest, (o.oldest+1)%o.most
 	}
-	for o.list[place].result != nil || result != nil && o.bytes > maxRepeatable {
+	for len(o.withResults) > 0 && (o.list[place].result != nil || result != nil && o.bytes > maxRepeatable) {
 		o.forgetResult()
 	}
 	o.list[place] = outcome{HeldAttempt: r.delivery.Held(), session: r.session, at: now, declined: declined, result: result}

@@ -61,6 +61,10 @@ func (p *Producer) heads() (highest, lower *Job) {
 // next returns the next job and its worker, or no worker, and counts the job's turn. A priority is
 // passed over only if all its jobs wait for another pod.
 func (p *Producer) next(now time.Duration) (*Job, *binding) {
+	if n := &p.ages.byPriority; n[highLine]+n[lowLine] == 0 { // the usual case, kept fast
+		p.preferred = 0
+		return p.match(now, normalLine)
+	}
 	first, lower := p.heads()
 	switch {
 	case first == nil:

@@ -348,7 +348,9 @@ func (p *Producer) pump(now time.Duration) {
 	if p.stopped || p.lane.loading {
 		return
 	}
-	p.followClock(now)
+	if p.scheduled.length+p.deadlines.Len() > 0 || p.expiring {
+		p.followClock(now)
+	}
 	if !p.results.full() && !p.expiring {
 		p.dispatch(now)
 	}
