@@ -54,7 +54,7 @@
 //   - [Lookup] describes one job, and [Payload] returns its payload. A [History]
 //     remembers finished jobs.
 //   - [List] pages through unfinished jobs, and [CountReasons] groups their failures.
-//   - [Redrive] retries a dead or delayed job now.
+//   - [Redrive] runs a dead, delayed or scheduled job now.
 //   - [Cancel] drops a job, or tells its worker to stop it.
 //   - [Drain] lets a worker finish its running job and leave.
 //   - [Pause] stops a worker from taking jobs until [Resume].

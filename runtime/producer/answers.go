@@ -75,7 +75,7 @@ type Status struct {
 	// restart, keyed by environment variable.
 	Settings map[string]string `json:"settings"`
 	// Scheduled is the number of jobs whose run-at time has not come. It is never left out, because
-	// the plug-in takes a producer without it for one that ignores options.
+	// the plug-in uses this field to detect support for options.
 	Scheduled int `json:"scheduled"`
 	// Waiting is the number of jobs that have not been dispatched to a worker.
 	Waiting int `json:"waiting"`

@@ -39,7 +39,7 @@ func (p *Producer) wall(now time.Duration) wallTime { return p.wallAtZero + wall
 // timedPerTurn bounds the jobs that become due in one turn, and those that expire. A million can have one time.
 const timedPerTurn = 4096
 
-// alarmStep is the least time until an alarm. Other events have their turns meanwhile.
+// alarmStep is the least time until an alarm. The controller handles other messages in that time.
 const alarmStep = time.Millisecond
 
 // followClock handles the run-at times and deadlines that have come, and sets the alarm for the next.
