@@ -41,6 +41,10 @@ const (
 	Stored Detail = "stored"
 	// Buffered is the detail of a waiting job that a worker has received.
 	Buffered Detail = "buffered"
+	// GroupFull is the detail of a waiting job whose group is at its limit of running jobs.
+	GroupFull Detail = "groupFull"
+	// RateLimited is the detail of a waiting job while the rate limit allows no start.
+	RateLimited Detail = "rateLimited"
 	// Confirming is the detail of a job that has ended, until the queue has stored that.
 	Confirming Detail = "confirming"
 	// Backoff is the detail of a delayed job whose last attempt failed.

@@ -16,6 +16,8 @@ const (
 	MaxAhead = 366 * 24 * time.Hour
 	// MaxAttempts is the highest value of Options.MaxAttempts.
 	MaxAttempts = 1000
+	// MaxGroupBytes is the greatest length of Options.Group.
+	MaxGroupBytes = 128
 )
 
 // Options change how one job is run. A zero field leaves the choice to the producer. The JSON names
@@ -31,6 +33,8 @@ type Options struct {
 	MaxAttempts int `json:"maxAttempts,omitzero"`
 	// Priority orders the waiting jobs. Empty is Normal.
 	Priority Priority `json:"priority,omitzero"`
+	// Group names a tenant, a customer or a host, in printable UTF-8. Groups take turns within each priority.
+	Group string `json:"group,omitzero"`
 }
 
 // Priority says which waiting jobs are dispatched first. One dispatch in ten takes a job of a lower priority.

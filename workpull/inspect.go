@@ -24,6 +24,13 @@ type Snapshot struct {
 	// Scheduled jobs wait for their run-at time. NextDue is the time until the first of them is due, or 0.
 	Scheduled int
 	NextDue   time.Duration
+	// Groups counts the groups that have waiting, delayed or dispatched jobs. Blocked counts the waiting jobs
+	// that could not start even with enough workers, because of GroupConcurrency. FullGroups are the groups that have such jobs.
+	Groups, FullGroups, Blocked int
+	// GroupConcurrency and RateLimit are the limits in force. RateWait is the time until the rate limit allows a start, or 0.
+	GroupConcurrency int
+	RateLimit        RateLimit
+	RateWait         time.Duration
 	// Running jobs are those in flight that their worker says have started, the
 	// others are Buffered.
 	Running, Buffered int
@@ -39,7 +46,8 @@ type Snapshot struct {
 	// Totals since the controller started, in jobs.
 	Accepted, Confirmed, Requeued, Rejected, Recalled uint64
 	// Arrived counts a scheduled job when it is due, and any other job when it is accepted.
-	Arrived uint64
+	// ArrivedBlocked counts those of them that were blocked then.
+	Arrived, ArrivedBlocked uint64
 	// Adopted attempts outlived an earlier controller (B15).
 	Adopted uint64
 	// Snoozed counts the runs that ended with Snoozed. Rejected includes those that ended with Dead.
@@ -102,6 +110,8 @@ func (c *producerController) snapshot(now time.Duration) Snapshot {
 		Running: state.Running, Buffered: state.Buffered, OldestAge: state.OldestAge, UnstartedAge: state.UnstartedAge, RunningAge: state.RunningAge,
 		Accepted: state.Accepted, Confirmed: state.Confirmed, Requeued: state.Requeued, Rejected: state.Rejected, Recalled: state.Recalled, Adopted: state.Adopted, Timed: state.Timed, Worked: state.Worked,
 		Scheduled: state.Scheduled, NextDue: state.NextDue, Arrived: state.Arrived, Expired: state.Expired,
+		Groups: state.Groups, FullGroups: state.FullGroups, Blocked: state.Blocked, ArrivedBlocked: state.ArrivedBlocked,
+		GroupConcurrency: state.GroupConcurrency, RateLimit: RateLimit(state.RateLimit), RateWait: state.RateWait,
 		Snoozed: state.Snoozed, Canceled: state.Canceled, Workers: make([]WorkerSnapshot, len(state.Workers)),
 	}
 	for i := range state.Workers {

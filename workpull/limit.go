@@ -1,6 +1,10 @@
 package workpull
 
-import "github.com/workpull/operator/workpull/internal/core"
+import (
+	"slices"
+
+	"github.com/workpull/operator/workpull/internal/core"
+)
 
 // MaxScheduled is the limit of unfinished jobs that have a run-at time. MaxScheduledBytes is the limit of their
 // payloads, unless a PagingWorkQueue keeps these.
@@ -9,17 +13,36 @@ const (
 	MaxScheduledBytes = core.MaxScheduledBytes
 )
 
+// MaxGroups is the limit of the groups that have waiting, delayed or running jobs.
+const MaxGroups = core.MaxGroups
+
 // Full says for which jobs a producer endpoint has no room.
 type Full struct {
-	// Backlog is set if there is no room for a job that may run at once.
+	// Backlog is set if there is no room for a job that may run at once, unless Spares is true of its group.
 	Backlog bool
 	// Schedule is set if there is no room for a job whose run-at time is in the future.
 	Schedule bool
+
+	large  []string
+	groups *core.GroupNames // nil below MaxGroups
+}
+
+// Spares reports whether a group has room even in a full backlog. It has room for a tenth of the limit
+// if larger groups are the cause. The jobs without a group are the group "".
+func (f Full) Spares(group string) bool { return len(f.large) > 0 && !slices.Contains(f.large, group) }
+
+// TooManyGroups reports whether a job of a group would exceed MaxGroups.
+func (f Full) TooManyGroups(group string) bool {
+	return f.groups != nil && group != "" && !f.groups.Has(group)
+}
+
+func (f Full) equal(other Full) bool {
+	return f.Backlog == other.Backlog && f.Schedule == other.Schedule && f.groups == other.groups && slices.Equal(f.large, other.large)
 }
 
 // WithReliableBacklogLimit makes the store-ahead a limit of the waiting and delayed jobs. It must be
 // at least 1. The controller then asks for no more jobs than fit, even if workers have demand. With a full
-// backlog it asks for one job at a time, because a scheduled job needs no room there. A program that keeps
+// backlog it asks for one job at a time, for scheduled jobs and spared groups. A program that keeps
 // to the limits answers no RequestNext with a job for which there is no room.
 //
 // The controller calls watch when it starts, and whenever Full changes.
@@ -40,7 +63,8 @@ func (c *producerController) reportBacklog(always bool) {
 	if watch == nil {
 		return
 	}
-	if full := (Full{Backlog: c.core.Full(), Schedule: c.core.ScheduleFull()}); always || full != c.reportedFull {
+	full := Full{Backlog: c.core.Full(), Schedule: c.core.ScheduleFull(), large: c.core.LargeGroups(), groups: c.core.GroupsAtLimit()}
+	if always || !full.equal(c.reportedFull) {
 		c.reportedFull = full
 		watch(full)
 	}

@@ -17,10 +17,10 @@ type Totals struct {
 	// Session of the controller: the counts begin again with each.
 	Session                                                    uint64
 	Accepted, Confirmed, Requeued, Rejected, Recalled, Adopted uint64
-	// Timed, Worked and Arrived are as in a Snapshot.
-	Timed   uint64
-	Worked  time.Duration
-	Arrived uint64
+	// Timed, Worked, Arrived and ArrivedBlocked are as in a Snapshot.
+	Timed                   uint64
+	Worked                  time.Duration
+	Arrived, ArrivedBlocked uint64
 }
 
 // Count tells what a producer endpoint's controller has counted. Unlike Inspect

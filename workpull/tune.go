@@ -23,6 +23,10 @@ type Tuning struct {
 	Backoff, MaxBackoff time.Duration
 	// JobTimeout is that of WithReliableJobTimeout. A job that a worker has received keeps its time-out.
 	JobTimeout time.Duration
+	// RateLimit is that of WithReliableRateLimit, and GroupConcurrency that of WithReliableGroupConcurrency.
+	// A lower limit stops no running job.
+	RateLimit        RateLimit
+	GroupConcurrency int
 }
 
 // Tune changes settings of a producer endpoint and returns when they are in force.
@@ -37,12 +41,14 @@ func Tune(ctx context.Context, producer *actor.PID, t Tuning) error {
 	err := apply(&s, []ProducerOption{
 		WithReliableRetryInterval(t.RetryInterval), WithReliableStoreAhead(t.StoreAhead),
 		WithReliableRetryPolicy(t.MaxAttempts, t.Backoff), WithReliableMaxBackoff(t.MaxBackoff), WithReliableJobTimeout(t.JobTimeout),
+		WithReliableRateLimit(t.RateLimit), WithReliableGroupConcurrency(t.GroupConcurrency),
 	})
 	if err == nil {
 		done := make(chan struct{})
 		_, err = ask(ctx, producer, producerRole, &tune{done: done, Tuning: core.Tuning{
 			RetryInterval: t.RetryInterval, StoreAhead: t.StoreAhead,
 			MaxAttempts: t.MaxAttempts, FirstBackoff: t.Backoff, LastBackoff: t.MaxBackoff, JobTimeout: t.JobTimeout,
+			RateLimit: core.RateLimit(t.RateLimit), GroupConcurrency: t.GroupConcurrency,
 		}}, done)
 	}
 	if err != nil {

@@ -4,11 +4,12 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/workpull/operator/job"
 )
 
-var all = []Option{Timeout(), RunAt(), Deadline(), MaxAttempts(), Priority()}
+var all = []Option{Timeout(), RunAt(), Deadline(), MaxAttempts(), Priority(), Group()}
 
 // All lists the options. The caller must not change the list.
 func All() []Option { return all }
@@ -79,6 +80,19 @@ func Priority() Option {
 			return o, false
 		},
 		get: func(o job.Options) string { return string(o.Priority) },
+	}
+}
+
+// Group describes job.Options.Group.
+func Group() Option {
+	unprintable := func(r rune) bool { return !unicode.IsGraphic(r) || r == unicode.ReplacementChar }
+	return Option{
+		Field: "group", Header: "Workpull-Group", Wanted: "1 to 128 bytes of printable UTF-8 text, such as a tenant's name", Near: []string{"tenant", "fairness", "partition"},
+		set: func(o job.Options, text string, _ time.Time) (job.Options, bool) {
+			o.Group = strings.Clone(text) // the text may be a small part of a large string
+			return o, text != "" && len(text) <= job.MaxGroupBytes && !strings.ContainsFunc(text, unprintable)
+		},
+		get: func(o job.Options) string { return o.Group },
 	}
 }
 

@@ -97,6 +97,9 @@ func (i *intake) outcome(ctx context.Context, id string, t *ticket) *reply {
 		return i.answerFull(ctx, id)
 	case errors.Is(t.err, errScheduleFull):
 		return i.unlessKnown(ctx, id, i.scheduleFull())
+	case errors.Is(t.err, errTooManyGroups):
+		return i.unlessKnown(ctx, id, refusal(http.StatusTooManyRequests,
+			fmt.Sprintf("%d groups have unfinished jobs, which is the limit, and this job's group is not among them", workpull.MaxGroups), tryLater))
 	case t.err != nil:
 		return i.answerUnaccepted(t.id, t.err)
 	case t.known != nil:

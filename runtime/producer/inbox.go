@@ -18,6 +18,8 @@ var (
 	errNoRoom = errors.New("the backlog is full")
 	// errScheduleFull refuses a job because those with a run-at time are at their limit.
 	errScheduleFull = errors.New("the schedule is full")
+	// errTooManyGroups refuses a job of a new group because the groups are at their limit.
+	errTooManyGroups = errors.New("there are too many groups")
 	// errAbandoned tells a client that its job was not accepted here.
 	errAbandoned = errors.New("another producer took over before the job was accepted")
 )
@@ -61,7 +63,10 @@ func (s *submission) refusal(full workpull.Full) error {
 	switch scheduled := s.scheduled(); {
 	case scheduled && full.Schedule:
 		return errScheduleFull
-	case !scheduled && full.Backlog:
+	case scheduled:
+	case full.TooManyGroups(s.options.Group):
+		return errTooManyGroups
+	case full.Backlog && !full.Spares(s.options.Group):
 		return errNoRoom
 	}
 	return nil
@@ -80,8 +85,8 @@ type inbox struct {
 	scheduled int    // submissions of scheduled jobs
 
 	// One of these is closed: full while the controller's backlog is at its limit, and otherwise room.
-	full, room   chan struct{}
-	scheduleFull bool
+	full, room chan struct{}
+	reported   workpull.Full
 }
 
 func newInbox() *inbox {
@@ -110,7 +115,7 @@ func (b *inbox) backlog() (full, room <-chan struct{}) {
 func (b *inbox) setFull(full workpull.Full) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.scheduleFull = full.Schedule
+	b.reported = full
 	switch {
 	case full.Backlog == isClosed(b.full):
 	case full.Backlog:
@@ -144,7 +149,9 @@ func (b *inbox) submit(s *submission, full <-chan struct{}) *submission {
 	if s.scheduled() {
 		b.scheduled++
 	}
-	if err := s.refusal(workpull.Full{Backlog: isClosed(full), Schedule: b.scheduleFull}); err != nil {
+	limits := b.reported
+	limits.Backlog = isClosed(full)
+	if err := s.refusal(limits); err != nil {
 		b.settle(s, err)
 	}
 	return s

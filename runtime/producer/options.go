@@ -44,7 +44,8 @@ func optionsOfLine(fields map[string][]byte, options job.Options) (job.Options, 
 			text, refused = stringOf(`"`+option.Field+`"`, raw)
 		}
 		var ok bool
-		if options, ok = option.Parse(options, text, now); refused != nil || !ok {
+		scalar := strings.IndexByte(`"-0123456789`, raw[0]) >= 0 // a string or a number
+		if options, ok = option.Parse(options, text, now); refused != nil || !ok || !scalar {
 			return options, badInput(fmt.Sprintf("%q is %.64s", option.Field, raw), option.Wanted)
 		}
 	}

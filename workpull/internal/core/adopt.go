@@ -45,14 +45,24 @@ func (p *Producer) settle(now time.Duration) {
 	}
 	p.settled = 0
 	p.deadlines.resume()
-	for i := range p.waiting {
-		for p.waiting[i].length > 0 {
-			j := p.waiting[i].popFront()
-			p.leave(&p.loaded[i], j)
-			p.loaded[i].pushBack(j)
+	for g := p.groups.all.head; g != nil; g = g.beside.below {
+		for _, s := range g.sublists {
+			if s.length > 0 && s.line == &p.loaded[s.head.priority()] {
+				p.prepend(s, p.line(s.head))
+			}
 		}
 	}
-	p.waiting, p.loaded = p.loaded, lines{}
+}
+
+// prepend moves the loaded jobs of a group before its waiting ones.
+func (p *Producer) prepend(loaded, waiting *sublist) {
+	for j := waiting.head; j != nil; j = waiting.head {
+		waiting.remove(j)
+		p.leave(loaded, j)
+		loaded.pushBack(j)
+	}
+	waiting.pool, loaded.pool = loaded.pool, pool{}
+	waiting.group.index()
 }
 
 // takeUp lets the attempt that a worker holds go on under its binding. It has

@@ -53,6 +53,7 @@ type binding struct {
 
 	started   uint64        // highest sequence known to have been given to the worker
 	startedAt time.Duration // when that became known
+	starting  bool          // its job counts against the rate limit, and its start is not reported
 	alone     bool          // runs a suspect: its process takes nothing besides
 	adopted   *HeldAttempt  // went on as the first sequence (B15)
 	retired   bool          // is given nothing until it is released (B13)

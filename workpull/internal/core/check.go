@@ -26,6 +26,9 @@ func (p *Producer) Check() error {
 	if err := p.checkOptions(); err != nil {
 		return err
 	}
+	if err := p.checkGroups(); err != nil {
+		return err
+	}
 	demand := 0
 	for slot, b := range p.slots {
 		if b == nil {
@@ -39,13 +42,13 @@ func (p *Producer) Check() error {
 		}
 		demand += b.free()
 	}
-	fetches := slices.ContainsFunc(p.waiting[:], func(l pool) bool { return l.head != nil && p.paged(l.head) })
+	fetches := slices.ContainsFunc(p.waiting[:], func(l line) bool { return l.open > 0 && p.paged(l.head()) })
 	switch {
 	case demand != p.demand:
 		return fmt.Errorf("demand is %d, counted %d", p.demand, demand)
 	case len(p.bindings) != len(p.byPeer) || len(p.bindings) != len(p.byIdentity):
 		return fmt.Errorf("%d bindings, %d peers, %d identities", len(p.bindings), len(p.byPeer), len(p.byIdentity))
-	case !p.stopped && !p.results.full() && !p.expiring && p.waiting.length() > 0 && !fetches && !p.eligible.empty() && (p.unbuffered == 0 || p.unused.first(nil) != nil): // rules 42, 51
+	case !p.stopped && !p.results.full() && !p.expiring && !p.atRateLimit && p.waiting.open() > 0 && !fetches && !p.eligible.empty() && (p.unbuffered == 0 || p.unused.first(nil) != nil): // rules 42, 51
 		return fmt.Errorf("%d jobs wait and there is demand for %d", p.waiting.length(), demand)
 	}
 	if err := p.checkProcesses(); err != nil {
@@ -275,8 +278,10 @@ func (p *Producer) checkJobs() error {
 		all   int // jobs in the lists of that state
 	}
 	lists := []list{{"dead", &p.dead, jobDead, p.dead.length}}
-	for _, l := range p.allLines() {
-		lists = append(lists, list{"backlog", l, jobWaiting, p.backlog()})
+	for g := p.groups.all.head; g != nil; g = g.beside.below {
+		for _, s := range g.sublists {
+			lists = append(lists, list{"backlog", &s.pool, jobWaiting, p.backlog()})
+		}
 	}
 	for _, l := range lists {
 		n, covered, beyond := 0, 0, false

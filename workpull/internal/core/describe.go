@@ -21,7 +21,17 @@ func (p *Producer) Lookup(now time.Duration, id string) (job.Info, bool) {
 }
 
 // Describe returns the description of a job.
-func (p *Producer) Describe(j *Job) job.Info { return j.describe(p.Origin) }
+func (p *Producer) Describe(j *Job) job.Info {
+	info := j.describe(p.Origin)
+	switch {
+	case j.state != jobWaiting:
+	case p.line(j).closed:
+		info.Detail = job.GroupFull
+	case p.atRateLimit:
+		info.Detail = job.RateLimited
+	}
+	return info
+}
 
 // State returns the state that users see, and its detail.
 func (j *Job) State() (job.State, job.Detail) {

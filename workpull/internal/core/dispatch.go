@@ -11,7 +11,7 @@ import (
 func (p *Producer) dispatch(now time.Duration) {
 	p.stopBuffering(now)
 	p.dispatchSolos(now)
-	for {
+	for p.rateWait(now) == 0 {
 		j, b := p.next(now)
 		if b == nil {
 			return
@@ -22,7 +22,7 @@ func (p *Producer) dispatch(now time.Duration) {
 		}
 		p.turn = b.slot + 1
 		order := j.order()
-		p.line(j).remove(j)
+		p.takeTurn(j)
 		p.countUnbuffered()
 		p.assign(now, b, j)
 		p.recallOlder(now, order)
@@ -34,13 +34,15 @@ func (p *Producer) dispatch(now time.Duration) {
 // otherwise, because it would be recalled for the idle one that it avoids.
 func (p *Producer) match(now time.Duration, priority int) (*Job, *binding) {
 	for {
-		retry := p.ready(p.retries[priority].head)
+		retry, j := p.ready(p.retries[priority].head()), p.ready(p.waiting[priority].head())
+		if retry != nil && j != nil && p.hasTurnBefore(j, retry) {
+			retry = nil
+		}
 		if retry != nil {
 			if b := p.idleFor(now, retry); b != nil {
 				return retry, b
 			}
 		}
-		j := p.ready(p.waiting[priority].head)
 		if j == nil {
 			return nil, nil
 		}
@@ -91,6 +93,7 @@ func (p *Producer) choose() *binding {
 // assign records a job at a binding, and then sends it (rule 44).
 func (p *Producer) assign(now time.Duration, b *binding, j *Job) {
 	p.place(now, b, j)
+	p.expectStart(b)
 	p.index(b)
 	p.send(b, j)
 }

@@ -84,6 +84,7 @@ func (p *Producer) setState(j *Job, to jobState) {
 	if transitions[j.state]&(1<<to) == 0 && p.illegal == nil {
 		p.illegal = fmt.Errorf("job %s went from state %d to %d", j.ID, j.state, to)
 	}
+	p.countInGroup(j, to)
 	j.state = to
 	if to != jobWaiting && to != jobDispatched {
 		p.ages.remove(j)

@@ -99,6 +99,7 @@ func (p *Producer) Loaded(now time.Duration, session, number uint64, state Queue
 // StoredAck accepts them, so that a resubmission still finds its first write (B1).
 func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) {
 	p.lane.epoch, p.cursor = epoch, state.Cursor
+	p.pauseStarts(now)
 	if p.cfg.Settle > 0 && len(state.Jobs) > 0 {
 		p.settled = now + p.cfg.Settle
 	}
@@ -337,8 +338,7 @@ func (p *Producer) admit(now time.Duration, j *Job) {
 		if p.schedule(now, j) {
 			p.scheduled.add(j)
 		} else {
-			p.arrived++
-			p.enqueue(now, j)
+			p.arrive(now, j)
 		}
 	}
 }

@@ -1,13 +1,14 @@
 package core
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/workpull/operator/job"
 )
 
 // A million jobs can have the same options but for their run-at times. So a job keeps that time apart, and
-// shares the other options with its neighbours.
+// shares the other options with its neighbours in its group.
 
 // Receipt is what the producer actor gave with a job, beside its payload. The queue stores only the options.
 type Receipt struct {
@@ -31,14 +32,15 @@ func (p *Producer) setOptions(j *Job, options *job.Options) {
 	}
 	rest := *options
 	rest.RunAt = time.Time{}
-	if p.shared == nil || rest != *p.shared.Options {
-		p.shared = &Receipt{Options: new(rest)}
+	g := cmp.Or(p.groups.byName[rest.Group], &p.groups.none)
+	if g.shared == nil || rest != *g.shared.Options {
+		g.shared = &Receipt{Options: new(rest)}
 	}
 	if j.loaded {
-		j.receipt, j.storedOrRunAt = p.shared, int64(wallTimeOf(options.RunAt))
+		j.receipt, j.storedOrRunAt = g.shared, int64(wallTimeOf(options.RunAt))
 		return
 	}
-	j.receipt = &Receipt{Received: j.receipt.Received, Digest: j.receipt.Digest, Options: p.shared.Options, runAt: wallTimeOf(options.RunAt)}
+	j.receipt = &Receipt{Received: j.receipt.Received, Digest: j.receipt.Digest, Options: g.shared.Options, runAt: wallTimeOf(options.RunAt)}
 }
 
 // runAt returns the job's run-at time, or 0.

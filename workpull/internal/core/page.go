@@ -12,7 +12,8 @@ import (
 
 const (
 	// pageBytes is about how much is fetched at once. The payloads of each line take up to twice that
-	// in memory, and so do those of delayed jobs.
+	// in memory, and so do those of delayed jobs. Groups share that, but keep what they had
+	// when they were fewer, which makes at most nine times as much.
 	pageBytes = 4 << 20
 	// maxPage bounds the payloads that are asked for at once.
 	maxPage = 1024
@@ -43,8 +44,8 @@ func (p *Producer) weigh(payload *Payload) {
 }
 
 // leave frees the payload of a job if enough jobs before it have theirs.
-func (p *Producer) leave(l *pool, j *Job) {
-	if p.cfg.Pages && (l.rest != nil || l.covered >= 2*p.pageSize()) {
+func (p *Producer) leave(l *sublist, j *Job) {
+	if p.cfg.Pages && (l.rest != nil || l.covered >= 2*p.pageSize()/max(1, l.line.sublists)) {
 		j.Payload = nil
 	}
 }
@@ -74,12 +75,29 @@ func (p *Producer) page() {
 	p.fetch(n)
 }
 
-// cover asks for the payloads of a list's first two pages of n jobs, unless it has more than one.
-func (p *Producer) cover(l *pool, n int) {
+// cover asks for the payloads of a line's next two pages of n jobs, unless it has more than one.
+func (p *Producer) cover(l *line, n int) {
+	if l.crowded = l.sublists > 2*n; l.open == 0 {
+		return
+	}
+	each := n / l.sublists
+	p.coverGroup(l.turns.head, each)
+	if l.fetched > n {
+		return
+	}
+	for ; l.rest != nil && l.fetched < 2*n; l.rest = l.rest.beside.below {
+		l.rest.fetched = true
+		l.fetched++
+		p.coverGroup(l.rest, each)
+	}
+}
+
+// coverGroup does the same for a group's part of the pages. That is at least one job.
+func (p *Producer) coverGroup(l *sublist, n int) {
 	if l.covered > n {
 		return
 	}
-	for l.rest != nil && l.covered < 2*n {
+	for l.rest != nil && l.covered < max(1, 2*n) {
 		if j := l.cover(); p.paged(j) {
 			p.want(j)
 		}

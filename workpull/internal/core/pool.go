@@ -76,12 +76,6 @@ func (l *pool) pushFront(j *Job) {
 	l.length++
 }
 
-func (l *pool) popFront() *Job {
-	j := l.head
-	l.remove(j)
-	return j
-}
-
 func (l *pool) remove(j *Job) {
 	if j.prev == nil {
 		l.head = j.next

@@ -17,6 +17,7 @@ func TestReturnedJobsKeepTheirOrder(t *testing.T) {
 		}
 	}
 	for n := range jobs + 1 {
-		require.EqualValues(t, n, l.popFront().StoreSequence)
+		require.EqualValues(t, n, l.head.StoreSequence)
+		l.remove(l.head)
 	}
 }

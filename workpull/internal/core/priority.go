@@ -11,7 +11,8 @@ import (
 // any, but one in ten is the oldest job of the lower ones.
 //
 // A worker runs its buffered jobs in order, so a buffered job would start before a later one of a higher
-// priority. Therefore workers buffer nothing while unstarted jobs differ in priority.
+// priority. Therefore workers buffer nothing while unstarted jobs differ in priority. The same holds while
+// a job of a group waits, and under a rate limit.
 
 const (
 	highLine = iota
@@ -28,9 +29,12 @@ const lowerTurn = 9
 const unbufferedRounds = 4
 
 // lines are the waiting jobs, by priority.
-type lines [priorities]pool
+type lines [priorities]line
 
 func (l *lines) length() int { return l[highLine].length + l[normalLine].length + l[lowLine].length }
+
+// open counts the jobs whose groups are not full.
+func (l *lines) open() int { return l[highLine].open + l[normalLine].open + l[lowLine].open }
 
 // priority returns the number of the job's line.
 func (j *Job) priority() int {
@@ -47,7 +51,7 @@ func (j *Job) priority() int {
 // heads returns the first job of the highest priority that has any, and the oldest first job of the lower ones.
 func (p *Producer) heads() (highest, lower *Job) {
 	for i := range priorities {
-		switch j := cmp.Or(p.retries[i].head, p.waiting[i].head); {
+		switch j := cmp.Or(p.retries[i].head(), p.waiting[i].head()); {
 		case j == nil:
 		case highest == nil:
 			highest = j
@@ -82,7 +86,7 @@ func (p *Producer) next(now time.Duration) (*Job, *binding) {
 			p.preferred = 0
 		case b != nil:
 			p.preferred++
-		case p.waiting[priority].length == 0:
+		case p.waiting[priority].open == 0:
 			continue
 		}
 		return j, b
@@ -90,15 +94,16 @@ func (p *Producer) next(now time.Duration) (*Job, *binding) {
 	return nil, nil
 }
 
-// mixed reports whether the waiting and buffered jobs differ in priority.
-func (p *Producer) mixed() bool {
+// ordered reports whether the producer has to choose each job at the moment of its start.
+func (p *Producer) ordered() bool {
 	n := &p.ages.byPriority
-	return max(n[highLine], n[normalLine], n[lowLine]) < n[highLine]+n[normalLine]+n[lowLine]
+	return max(n[highLine], n[normalLine], n[lowLine]) < n[highLine]+n[normalLine]+n[lowLine] ||
+		p.rateLimited() || len(p.groups.byName) > 0 && p.backlog() > p.groups.none.waiting
 }
 
-// stopBuffering recalls all buffered jobs when the unstarted jobs begin to differ in priority.
+// stopBuffering recalls all buffered jobs when ordered becomes true.
 func (p *Producer) stopBuffering(now time.Duration) {
-	if p.unbuffered > 0 || !p.mixed() {
+	if p.unbuffered > 0 || !p.ordered() {
 		return
 	}
 	p.unbuffered = 1
@@ -112,9 +117,9 @@ func (p *Producer) stopBuffering(now time.Duration) {
 	}
 }
 
-// countUnbuffered counts a dispatch. Buffering begins again when the count is used up and one priority is left.
+// countUnbuffered counts a dispatch. Buffering begins again when the count is used up and ordered is false.
 func (p *Producer) countUnbuffered() {
-	if p.unbuffered > 1 || p.unbuffered == 1 && !p.mixed() {
+	if p.unbuffered > 1 || p.unbuffered == 1 && !p.ordered() {
 		p.unbuffered--
 	}
 }

@@ -58,6 +58,10 @@ type ProducerConfig struct {
 	JobTimeout time.Duration `json:",omitempty"`
 	// Results says which results are kept. Zero is left out, as for Announces.
 	Results Results `json:",omitzero"`
+	// RateLimit bounds the starts, and GroupConcurrency the dispatched jobs of each group. Zero is no
+	// limit, and is left out as for Announces.
+	RateLimit        RateLimit `json:",omitzero"`
+	GroupConcurrency int       `json:",omitempty"`
 }
 
 // Local holds the settings that do not move with a relocated endpoint. Set them before Start.
@@ -109,13 +113,12 @@ type Producer struct {
 	paging     paging
 	results    unstored
 	newlyDead  []*Job        // since the last tick
-	solos      pool          // suspects: each goes to a process that holds nothing else (B3)
+	solos      line          // suspects: each goes to a process that holds nothing else (B3)
 	solosSince time.Duration // since when they wait for an empty process
 	patience   time.Duration // how long a process may take to run empty for them
 	delayed    delayed
 	dead       pool
 
-	shared     *Receipt // has the options of the last job that had any
 	scheduled  timetable
 	booked     booked
 	deadlines  deadlines
@@ -123,6 +126,10 @@ type Producer struct {
 	expiring   bool          // expired jobs were left for a later turn, so no job is dispatched
 	preferred  int           // jobs of a higher line that were dispatched since the lower lines had a turn
 	unbuffered int           // dispatches that are left until workers buffer jobs again
+
+	groups      groups
+	starts      starts
+	atRateLimit bool // at the last pump
 
 	lastCanceled *History
 
@@ -155,7 +162,7 @@ type Producer struct {
 	paused   time.Duration // time for which ticks came late: leases stood still
 
 	accepted, confirmed, requeued, rejected, snoozed, recalled, adopted uint64
-	arrived                                                             uint64
+	arrived, arrivedBlocked                                             uint64
 	canceled, expired                                                   uint64        // canceled jobs that were dropped
 	timed                                                               uint64        // jobs whose time at their worker is known
 	worked                                                              time.Duration // the sum of these times
@@ -199,6 +206,10 @@ func NewProducer(cfg ProducerConfig) (*Producer, error) {
 		return nil, fmt.Errorf("job time-out: is %v, wanted zero or more", cfg.JobTimeout)
 	case cfg.Results != Results{} && (cfg.Results.Retention <= 0 || cfg.Results.MaxBytes < 1 || cfg.Results.MaxBytes > job.MaxResultBytes):
 		return nil, fmt.Errorf("results: at most %d bytes for %v, wanted 1 to %d bytes for more than zero", cfg.Results.MaxBytes, cfg.Results.Retention, job.MaxResultBytes)
+	case cfg.RateLimit != RateLimit{} && (cfg.RateLimit.Jobs < 1 || cfg.RateLimit.Interval <= 0):
+		return nil, fmt.Errorf("rate limit: %d jobs in %v, wanted more than zero of both", cfg.RateLimit.Jobs, cfg.RateLimit.Interval)
+	case cfg.GroupConcurrency < 0:
+		return nil, fmt.Errorf("group concurrency: is %d, wanted zero or more", cfg.GroupConcurrency)
 	case cfg.Lease < 0:
 		return nil, fmt.Errorf("lease: is %v, wanted more than zero", cfg.Lease)
 	}
@@ -250,7 +261,9 @@ func (p *Producer) Start(now time.Duration, session uint64, queue *LoadedQueue) 
 		patience:     firstPatience,
 		history:      p.sessionHistory(),
 		lastCanceled: NewHistory(maxCanceled, 0),
+		starts:       p.starts.forNextSession(),
 	}
+	p.groups.start(&p.cfg)
 	if p.cfg.Durable {
 		p.lane = lane{durable: true, own: own, dropped: map[string]struct{}{}}
 		if queue == nil {
@@ -331,6 +344,9 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 			p.takeBack(now, b)
 		}
 		p.acquit(now, b)
+		if b.starting && now-b.progressed >= StartPatience {
+			p.countStart(b)
+		}
 	}
 	for i := range p.retries {
 		p.rotate(now, &p.retries[i])
@@ -357,6 +373,9 @@ func (p *Producer) pump(now time.Duration) {
 	if p.stopped {
 		return
 	}
+	if p.rateLimited() {
+		p.followRate(now)
+	}
 	p.openCredits()
 	p.page()
 	p.pumpLane()
@@ -380,6 +399,9 @@ type sets struct {
 func (p *Producer) index(b *binding) {
 	if b.held == 0 || b.ended {
 		b.alone = false
+	}
+	if b.starting && (b.held == 0 || b.started >= b.dispatched) {
+		p.countStart(b)
 	}
 	p.countUsable(b)
 	if p.count(b) {

@@ -19,7 +19,7 @@ const recallTimeout = time.Second
 // considerRecall recalls jobs for idle workers. While a worker is idle or jobs wait, it asks for
 // RecallDue if a worker with buffered jobs may become stuck.
 func (p *Producer) considerRecall(now time.Duration) {
-	if p.suspectNext(now) || p.waiting.length() == 0 && p.idle.empty() {
+	if p.suspectNext(now) || p.waiting.open() == 0 && p.idle.empty() {
 		return
 	}
 	if !p.recallSet && !p.fresh.empty() && len(p.bindings) > 1 {
@@ -29,7 +29,7 @@ func (p *Producer) considerRecall(now time.Duration) {
 			p.emit(Effect{Kind: SetRecall})
 		}
 	}
-	if p.waiting.length() > 0 {
+	if p.waiting.open() > 0 {
 		return
 	}
 	for looked, slot := 0, 0; looked < recallsPerTurn && !p.stuck.empty(); looked++ {
@@ -110,11 +110,11 @@ func (p *Producer) sendRecall(b *binding, sequence uint64) {
 // suspectNext reports whether an empty process is free for the next suspect, whose payload
 // is still being fetched. Nothing is recalled for workers meanwhile, since it could go there.
 func (p *Producer) suspectNext(now time.Duration) bool {
-	return p.solos.length > 0 && p.roomFor(now, p.solos.head) != nil
+	return p.solos.open > 0 && p.roomFor(now, p.solos.head()) != nil
 }
 
 // takeBack recalls the jobs that a worker has not started, because it is retired or paused,
-// its process runs empty, or priorities differ. The last one is recalled first, so that the worker starts
+// its process runs empty, or workers must not buffer. The last one is recalled first, so that the worker starts
 // no job out of order.
 func (p *Producer) takeBack(now time.Duration, b *binding) {
 	first := len(b.recalls)

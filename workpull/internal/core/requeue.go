@@ -9,21 +9,22 @@ import (
 // This file has the ways into the backlog.
 
 // line returns the list in which a job waits.
-func (p *Producer) line(j *Job) *pool {
+func (p *Producer) line(j *Job) *sublist {
+	l := &p.waiting[j.priority()]
 	switch {
 	case j.solo:
-		return &p.solos
+		l = &p.solos
 	case j.runs != nil && j.runs.aside:
-		return &p.retries[j.priority()]
+		l = &p.retries[j.priority()]
 	case j.loaded && p.settles():
-		return &p.loaded[j.priority()]
+		l = &p.loaded[j.priority()]
 	}
-	return &p.waiting[j.priority()]
+	return p.sublist(p.groups.of(j), l)
 }
 
-// allLines returns every list that line can return.
-func (p *Producer) allLines() []*pool {
-	all := []*pool{&p.solos}
+// allLines returns the lines of all waiting jobs.
+func (p *Producer) allLines() []*line {
+	all := []*line{&p.solos}
 	for i := range priorities {
 		all = append(all, &p.retries[i], &p.waiting[i], &p.loaded[i])
 	}
@@ -50,6 +51,14 @@ func (p *Producer) enqueue(now time.Duration, j *Job) {
 	l := p.line(j)
 	p.leave(l, j)
 	l.pushBack(j)
+}
+
+// arrive enqueues a job that was accepted or has become due.
+func (p *Producer) arrive(now time.Duration, j *Job) {
+	blocked := p.groups.blocked
+	p.enqueue(now, j)
+	p.arrived++
+	p.arrivedBlocked += uint64(p.groups.blocked - blocked)
 }
 
 // requeue puts a job at the head of the backlog, behind the older jobs there.
@@ -166,7 +175,7 @@ func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint6
 		p.assign(now, target, j)
 	default:
 		p.requeue(now, j)
-		if p.line(j) == &p.waiting[j.priority()] { // from there it would return to a busy worker
+		if p.line(j).line == &p.waiting[j.priority()] { // from there it would return to a busy worker
 			p.setAside(now, j)
 		}
 	}

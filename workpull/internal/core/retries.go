@@ -97,14 +97,16 @@ func (p *Producer) setAside(now time.Duration, j *Job) {
 
 // rotate moves the head of a list to its end if it is overdue and still avoids a pod. It would
 // keep the jobs behind it from that pod.
-func (p *Producer) rotate(now time.Duration, l *pool) {
-	j := l.head
+func (p *Producer) rotate(now time.Duration, l *line) {
+	j := l.head()
 	if j == nil || len(p.avoided(now, j)) == 0 {
 		return
 	}
-	if p.awaitOtherPod(now, j); j.runs.overdue(now) && l.length > 1 {
-		l.remove(j)
-		p.leave(l, j)
-		l.pushBack(j)
+	if p.awaitOtherPod(now, j); j.runs.overdue(now) && l.open > 1 {
+		s := l.turns.head
+		s.remove(j)
+		p.leave(s, j)
+		s.pushBack(j)
+		s.endTurn()
 	}
 }

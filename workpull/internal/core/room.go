@@ -54,7 +54,7 @@ const firstPatience = 10 * time.Second
 // The next process is given twice the patience, so that a suspect finds its place in the
 // end, unless no job ever ends.
 func (p *Producer) makeRoom(now time.Duration) {
-	if p.solos.length == 0 || p.settles() {
+	if p.solos.open == 0 || p.settles() {
 		p.solosSince, p.patience = now, firstPatience
 		return
 	}
@@ -63,7 +63,7 @@ func (p *Producer) makeRoom(now time.Duration) {
 		rest    time.Duration
 	}
 	var open []candidate
-	avoided := p.avoided(now, p.solos.head)
+	avoided := p.avoided(now, p.solos.head())
 	processes, closed, longer := 0, 0, time.Duration(0)
 	for _, b := range p.slots {
 		if b == nil || b.process.bindings[0] != b {
@@ -90,7 +90,7 @@ func (p *Producer) makeRoom(now time.Duration) {
 	}
 	slices.SortStableFunc(open, func(a, b candidate) int { return cmp.Compare(a.rest, b.rest) })
 	for _, c := range open {
-		if p.suspectNext(now) || p.reserved >= p.solos.length || closed >= max(1, processes/2) || c.rest > allowed {
+		if p.suspectNext(now) || p.reserved >= p.solos.open || closed >= max(1, processes/2) || c.rest > allowed {
 			break
 		}
 		p.empty(c.process, true)

@@ -56,8 +56,7 @@ func (p *Producer) enqueueScheduled(now time.Duration) {
 			return
 		}
 		p.scheduled.remove(j)
-		p.arrived++
-		p.enqueue(now, j)
+		p.arrive(now, j)
 	}
 }
 

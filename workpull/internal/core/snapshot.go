@@ -13,6 +13,13 @@ type Snapshot struct {
 	// Scheduled jobs wait for their run-at time. NextDue is the time until the first of them is due, or 0.
 	Scheduled int
 	NextDue   time.Duration
+	// Groups counts the groups that have waiting, delayed or dispatched jobs. Blocked counts the waiting jobs
+	// that could not start even with enough workers, because of GroupConcurrency. FullGroups are the groups that have such jobs.
+	Groups, FullGroups, Blocked int
+	// GroupConcurrency and RateLimit are the limits in force. RateWait is the time until the rate limit allows a start, or 0.
+	GroupConcurrency int
+	RateLimit        RateLimit
+	RateWait         time.Duration
 	// Running jobs are those in flight that are known to have started, the
 	// others are Buffered. A worker says within FlushDelay what has started.
 	Running, Buffered int
@@ -25,7 +32,8 @@ type Snapshot struct {
 	// Totals of this incarnation, in jobs.
 	Accepted, Confirmed, Requeued, Rejected, Recalled, Adopted, Snoozed, Canceled, Expired uint64
 	// Arrived counts a scheduled job when it is due, and any other job when it is accepted.
-	Arrived uint64
+	// ArrivedBlocked counts those of them that were blocked then.
+	Arrived, ArrivedBlocked uint64
 	// Timed counts the jobs whose time at their worker is known, and Worked is the sum of
 	// these times. A rejected attempt is not counted, nor one that began under an earlier
 	// controller or was confirmed after its binding had ended.
@@ -77,30 +85,30 @@ type WorkerSnapshot struct {
 type Totals struct {
 	Session                                                    uint64
 	Accepted, Confirmed, Requeued, Rejected, Recalled, Adopted uint64
-	// Timed, Worked and Arrived are as in a Snapshot.
-	Timed   uint64
-	Worked  time.Duration
-	Arrived uint64
+	// Timed, Worked, Arrived and ArrivedBlocked are as in a Snapshot.
+	Timed                   uint64
+	Worked                  time.Duration
+	Arrived, ArrivedBlocked uint64
 }
 
 // Totals returns the totals in constant time.
 func (p *Producer) Totals() Totals {
 	return Totals{
 		Session: p.session, Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued,
-		Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked, Arrived: p.arrived,
+		Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked, Arrived: p.arrived, ArrivedBlocked: p.arrivedBlocked,
 	}
 }
 
 // Pulse is the state by which a pool wakes up and goes to sleep.
 type Pulse struct {
-	// Waiting: some job has no worker. Idle: some worker holds nothing and asks
+	// Waiting: some job has no worker and is not blocked. Idle: some worker holds nothing and asks
 	// for a job.
 	Waiting, Idle bool
 }
 
 // Pulse returns the pulse in constant time.
 func (p *Producer) Pulse() Pulse {
-	return Pulse{Waiting: p.backlog() > 0, Idle: p.unused.first(nil) != nil}
+	return Pulse{Waiting: p.backlog() > p.groups.blocked, Idle: p.unused.first(nil) != nil}
 }
 
 // Snapshot counts the jobs in each state, and describes each worker.
@@ -109,11 +117,13 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 		Session: p.session, Epoch: p.lane.epoch, Waiting: p.backlog(), Delayed: len(p.delayed), Dead: p.dead.length,
 		Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued, Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked,
 		Scheduled: p.scheduled.length, NextDue: p.nextDue(now), Arrived: p.arrived, Expired: p.expired,
+		Groups: len(p.groups.byName), FullGroups: p.groups.blocking, Blocked: p.groups.blocked, ArrivedBlocked: p.arrivedBlocked,
+		GroupConcurrency: p.cfg.GroupConcurrency, RateLimit: p.cfg.RateLimit, RateWait: p.rateWait(now),
 		Snoozed: p.snoozed, Canceled: p.canceled, UnstartedAge: p.ages.highest(now), Workers: make([]WorkerSnapshot, 0, len(p.bindings)),
 	}
 	for _, l := range p.allLines() {
-		if l.head != nil {
-			s.OldestAge = max(s.OldestAge, p.ages.of(now, l.head))
+		if j := l.head(); j != nil {
+			s.OldestAge = max(s.OldestAge, p.ages.of(now, j))
 		}
 	}
 	for _, b := range p.slots {

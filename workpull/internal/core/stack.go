@@ -1,7 +1,7 @@
 package core
 
-// stack holds workers or processes that could take a job, the last used on top. One that
-// was never used lies at the bottom: a pool that can shrink should not be woken up.
+// stack is a list whose members have the links. Of workers and processes that could take a job, the last used is
+// on top. One that was never used lies at the bottom: a pool that can shrink should not be woken up.
 type stack[T member[T]] struct{ head, tail T }
 
 type member[T any] interface {
@@ -16,13 +16,13 @@ func (s *stack[T]) empty() bool {
 	return s.head == none
 }
 
-// put adds a member.
-func (s *stack[T]) put(m T, used bool) {
+// put adds a member on top, or at the bottom.
+func (s *stack[T]) put(m T, top bool) {
 	var none T
 	switch {
 	case s.head == none:
 		s.head, s.tail = m, m
-	case used:
+	case top:
 		m.neighbours().below, s.head.neighbours().above = s.head, m
 		s.head = m
 	default:

@@ -74,16 +74,17 @@ func (p *Producer) dispatchSolos(now time.Duration) {
 	if p.settles() {
 		return
 	}
-	for p.solos.length > 0 && !p.paged(p.solos.head) {
-		b := p.roomFor(now, p.solos.head)
+	for j := p.solos.head(); j != nil && !p.paged(j) && p.rateWait(now) == 0; j = p.solos.head() {
+		b := p.roomFor(now, j)
 		if b == nil {
 			break
 		}
 		p.turn, p.solosSince, p.patience = b.slot+1, now, firstPatience
 		b.alone = true
-		p.assign(now, b, p.solos.popFront())
+		p.takeTurn(j)
+		p.assign(now, b, j)
 	}
-	for p.reserved > p.solos.length { // another process was empty before
+	for p.reserved > p.solos.open { // another process was empty before
 		slot, ok := p.emptying.seek(0)
 		if !ok {
 			return

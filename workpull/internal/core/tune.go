@@ -8,12 +8,15 @@ type Tuning struct {
 	StoreAhead, MaxAttempts   int
 	FirstBackoff, LastBackoff time.Duration
 	JobTimeout                time.Duration
+	RateLimit                 RateLimit
+	GroupConcurrency          int
 }
 
 // Over returns a configuration with this tuning.
 func (t Tuning) Over(cfg ProducerConfig) ProducerConfig {
 	cfg.RetryInterval, cfg.StoreAhead, cfg.MaxAttempts = t.RetryInterval, t.StoreAhead, t.MaxAttempts
 	cfg.FirstBackoff, cfg.LastBackoff, cfg.JobTimeout = t.FirstBackoff, t.LastBackoff, t.JobTimeout
+	cfg.RateLimit, cfg.GroupConcurrency = t.RateLimit, t.GroupConcurrency
 	return cfg
 }
 
@@ -22,7 +25,8 @@ func (t Tuning) Over(cfg ProducerConfig) ProducerConfig {
 // is a RetryInterval away.
 func (p *Producer) Tune(now time.Duration, t Tuning) {
 	p.cfg = t.Over(p.cfg)
-	p.lastTick = now
+	p.groups.tune(&p.cfg)
+	p.lastTick, p.atRateLimit = now, false
 	p.pump(now)
 }
 

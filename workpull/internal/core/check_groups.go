@@ -1,0 +1,58 @@
+package core
+
+import "fmt"
+
+// checkGroups recounts the groups, their lines, and the starts that are not reported.
+func (p *Producer) checkGroups() error {
+	all, recounts := &p.groups, map[*group]*group{&p.groups.none: {}}
+	for _, j := range p.jobs {
+		if g := all.of(j); 1<<j.state&inGroup != 0 {
+			if recounts[g] == nil {
+				recounts[g] = &group{}
+			}
+			recounts[g].count(j.state, 1)
+		}
+	}
+	var sums groupSums
+	for g := all.all.head; g != nil; g = g.beside.below {
+		if r := recounts[g]; r == nil || r.waiting != g.waiting || r.delayed != g.delayed || r.dispatched != g.dispatched || all.large[g.name] != all.isLarge(g) {
+			return fmt.Errorf("group %+v, counted %+v", *g, r)
+		}
+		sums.add(g, all.share, 1)
+	}
+	if sums != all.groupSums || len(recounts) != len(all.byName)+1 {
+		return fmt.Errorf("%d groups have %+v, counted %d with %+v", len(all.byName), all.groupSums, len(recounts)-1, sums)
+	}
+	for _, l := range p.allLines() {
+		if err := l.check(); err != nil {
+			return err
+		}
+	}
+	starting := 0
+	for _, b := range p.slots {
+		if b != nil && b.starting {
+			starting++
+		}
+	}
+	if starting != p.starts.unreported {
+		return fmt.Errorf("%d starts are not reported, counted %d", p.starts.unreported, starting)
+	}
+	return nil
+}
+
+func (l *line) check() error {
+	open, fetched, beyond := 0, 0, false
+	for s := l.turns.head; s != nil; s = s.beside.below {
+		g := s.group
+		if beyond = beyond || s == l.rest; s.fetched == beyond || s.length == 0 || g.limit > 0 && g.dispatched >= g.limit {
+			return fmt.Errorf("group %q has a turn with %d jobs, while %d are dispatched; fetched: %v", g.name, s.length, g.dispatched, s.fetched)
+		}
+		if open += s.length; s.fetched {
+			fetched++
+		}
+	}
+	if open != l.open || fetched != l.fetched {
+		return fmt.Errorf("a line has %d open jobs and %d fetched groups, counted %d and %d", l.open, l.fetched, open, fetched)
+	}
+	return nil
+}

@@ -1,0 +1,250 @@
+package core
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"sync"
+)
+
+// Groups take turns in each line, and each has GroupConcurrency places for dispatched jobs. The jobs
+// without a group take turns as one more group, which has no limit.
+//
+// Two kinds of waiting jobs take a place too. A loaded job may still run at a worker. A suspect needs an
+// empty process, and the group's other jobs would take each free place before it finds one.
+
+// MaxGroups is the limit of the groups that have waiting, delayed or dispatched jobs.
+const MaxGroups = 100_000
+
+// backlogShares divides the store-ahead to give the number of jobs from which a group is large.
+const backlogShares = 10
+
+// group exists while it has waiting, delayed or dispatched jobs.
+type group struct {
+	name                         string
+	limit                        int // 0 is none
+	waiting, delayed, dispatched int
+	sublists                     []*sublist
+	lastTurn                     [priorities]uint64 // the token of its last dispatch, or the latest when the group began
+	shared                       *Receipt           // has the options of its last job that had any
+	beside                       neighbours[*group]
+}
+
+func (g *group) neighbours() *neighbours[*group] { return &g.beside }
+
+// blocked counts the waiting jobs for which the group has no place.
+func (g *group) blocked() int {
+	if g.limit == 0 {
+		return 0
+	}
+	return max(0, g.waiting-max(0, g.limit-g.dispatched))
+}
+
+// index closes the sublists for whose jobs the group has no place, and opens the others.
+func (g *group) index() {
+	taken := g.dispatched
+	for _, s := range g.sublists {
+		if s.reserves {
+			taken += s.length
+		}
+	}
+	for _, s := range g.sublists {
+		s.closed = g.limit > 0 && (g.dispatched >= g.limit || !s.reserves && taken >= g.limit)
+		s.index()
+	}
+}
+
+// GroupNames are the groups of a session. The controller is the only writer, so it reads without the lock.
+type GroupNames struct {
+	mu     sync.Mutex
+	byName map[string]*group
+}
+
+// Has reports whether a group exists. Any goroutine may call it.
+func (n *GroupNames) Has(name string) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.byName[name] != nil
+}
+
+// groups has all groups, and sums over them.
+type groups struct {
+	*GroupNames
+	none group         // the jobs without a group
+	all  stack[*group] // in the order in which they began
+	groupSums
+	share      int             // waiting and delayed jobs from which a group is large
+	large      map[string]bool // by name
+	largeNames []string        // the sorted keys of large; nil after a change
+}
+
+type groupSums struct {
+	blocked, blocking int // jobs, and the groups that have any
+	withinShare       int // waiting and delayed jobs, but of each group at most its share
+}
+
+// add adds a group to the sums if n is 1, and removes it if n is -1.
+func (s *groupSums) add(g *group, share, n int) {
+	s.withinShare += n * min(share, g.waiting+g.delayed)
+	if blocked := g.blocked(); blocked > 0 {
+		s.blocked += n * blocked
+		s.blocking += n
+	}
+}
+
+// Group returns the name of the job's group, or "".
+func (j *Job) Group() string {
+	if o := j.receipt.options(); o != nil {
+		return o.Group
+	}
+	return ""
+}
+
+// of returns the group of a job, or nil if that does not exist now.
+func (all *groups) of(j *Job) *group {
+	if name := j.Group(); name != "" {
+		return all.byName[name]
+	}
+	return &all.none
+}
+
+// inGroup has a bit for each state that a group counts.
+const inGroup = 1<<jobWaiting | 1<<jobDelayed | 1<<jobDispatched
+
+func (g *group) count(state jobState, n int) {
+	switch state {
+	case jobWaiting:
+		g.waiting += n
+	case jobDelayed:
+		g.delayed += n
+	case jobDispatched:
+		g.dispatched += n
+	}
+}
+
+// countInGroup counts a change of a job's state. The job is in no line.
+func (p *Producer) countInGroup(j *Job, to jobState) {
+	if (1<<j.state|1<<to)&inGroup == 0 {
+		return
+	}
+	all := &p.groups
+	g := all.of(j)
+	if g == nil {
+		g = &group{name: j.Group(), limit: p.cfg.GroupConcurrency, lastTurn: [...]uint64{p.tokens, p.tokens, p.tokens}}
+		all.begin(g)
+	}
+	wasLarge := all.isLarge(g)
+	all.add(g, all.share, -1)
+	g.count(j.state, -1)
+	g.count(to, 1)
+	all.add(g, all.share, 1)
+	if all.isLarge(g) != wasLarge {
+		all.indexLarge(g)
+	}
+	switch {
+	case g.name != "" && g.waiting+g.delayed+g.dispatched == 0:
+		all.end(g)
+	case g.limit > 0:
+		g.index()
+	}
+}
+
+func (all *groups) begin(g *group) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	all.byName[g.name] = g
+	all.all.put(g, false)
+}
+
+func (all *groups) end(g *group) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	delete(all.byName, g.name)
+	all.all.remove(g)
+}
+
+// start discards all groups.
+func (all *groups) start(cfg *ProducerConfig) {
+	*all = groups{GroupNames: &GroupNames{byName: map[string]*group{}}, large: map[string]bool{}}
+	all.all.put(&all.none, false)
+	all.tune(cfg)
+}
+
+// tune applies a configuration to every group.
+func (all *groups) tune(cfg *ProducerConfig) {
+	all.share, all.groupSums = 1+(cmp.Or(cfg.StoreAhead, math.MaxInt)-1)/backlogShares, groupSums{}
+	for g := all.all.head; g != nil; g = g.beside.below {
+		if g.name != "" {
+			g.limit = cfg.GroupConcurrency
+		}
+		all.add(g, all.share, 1)
+		all.indexLarge(g)
+		g.index()
+	}
+}
+
+// sublist returns a group's part of a line.
+func (p *Producer) sublist(g *group, l *line) *sublist {
+	for _, s := range g.sublists {
+		if s.line == l {
+			return s
+		}
+	}
+	s := &sublist{line: l, group: g, reserves: l == &p.solos}
+	for i := range p.loaded {
+		s.reserves = s.reserves || l == &p.loaded[i]
+	}
+	g.sublists = append(g.sublists, s)
+	return s
+}
+
+// takeTurn removes a job from its line for a dispatch. Its group then comes last for that priority.
+func (p *Producer) takeTurn(j *Job) {
+	from, priority := p.line(j), j.priority()
+	from.remove(j)
+	from.group.lastTurn[priority] = p.tokens + 1
+	for _, s := range from.group.sublists {
+		if s == from || s.line == &p.waiting[priority] || s.line == &p.retries[priority] {
+			s.endTurn()
+		}
+	}
+}
+
+// hasTurnBefore reports whether the group of a job has waited longer for a dispatch than that of another.
+func (p *Producer) hasTurnBefore(j, other *Job) bool {
+	return p.groups.of(j).lastTurn[j.priority()] < p.groups.of(other).lastTurn[j.priority()]
+}
+
+// isLarge reports whether a group has used its share of the backlog. Without store-ahead, none is large.
+func (all *groups) isLarge(g *group) bool { return g.waiting+g.delayed >= all.share }
+
+func (all *groups) indexLarge(g *group) {
+	if all.largeNames = nil; all.isLarge(g) {
+		all.large[g.name] = true
+	} else {
+		delete(all.large, g.name)
+	}
+}
+
+// LargeGroups returns the groups that have a tenth of the store-ahead or more. A full backlog has room for the jobs
+// of all others. It returns nil if the backlog is full even when each group counts with at most that tenth.
+// So the backlog can grow to twice the store-ahead. The result is never changed.
+func (p *Producer) LargeGroups() []string {
+	all := &p.groups
+	if len(all.large) == 0 || all.withinShare >= p.cfg.StoreAhead {
+		return nil
+	}
+	if all.largeNames == nil {
+		all.largeNames = slices.Sorted(maps.Keys(all.large))
+	}
+	return all.largeNames
+}
+
+// GroupsAtLimit returns the groups if there is no room for another, or nil.
+func (p *Producer) GroupsAtLimit() *GroupNames {
+	if len(p.groups.byName) < MaxGroups {
+		return nil
+	}
+	return p.groups.GroupNames
+}
