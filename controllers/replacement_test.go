@@ -131,7 +131,8 @@ func TestSettingsReachARunningProducer(t *testing.T) {
 	waitForCondition(t, p, "Available", "False PodNotReady")
 	var deployment appsv1.Deployment
 	read(t, ns, "jobs-producer", &deployment)
-	program := startProgram(t, `{"settings":{"WORKPULL_MAX_ATTEMPTS":"10","WORKPULL_BACKOFF":"1s","WORKPULL_JOB_TIMEOUT":"0s"}}`, func(context.Context) {})
+	program := startProgram(t, `{"settings":{"WORKPULL_MAX_ATTEMPTS":"10","WORKPULL_BACKOFF":"1s","WORKPULL_JOB_TIMEOUT":"0s",
+		"WORKPULL_RATE_LIMIT_JOBS":"0","WORKPULL_GROUP_CONCURRENCY":"0"}}`, func(context.Context) {})
 	first := program.runs(t, ns, "jobs-producer-x", deployment.Spec.Template)
 	waitForCondition(t, p, "Available", "True Ready")
 	require.Empty(t, program.asked, "it began with the settings")
@@ -170,6 +171,14 @@ func TestSettingsReachARunningProducer(t *testing.T) {
 	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Delivery.JobTimeout = nil })
 	goesOnWith(first, podenv.JobTimeout, "0s")
 	goesOnWith(second, podenv.JobTimeout, "0s")
+	change(t, p, func(p *v1alpha1.Producer) {
+		p.Spec.Delivery.RateLimit, p.Spec.Delivery.GroupConcurrency = &v1alpha1.RateLimit{Jobs: 100}, new(int32(5))
+	})
+	goesOnWith(first, podenv.RateLimitJobs, "100")
+	goesOnWith(second, podenv.GroupConcurrency, "5")
+	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Delivery.RateLimit, p.Spec.Delivery.GroupConcurrency = nil, nil })
+	goesOnWith(first, podenv.RateLimitJobs, "0")
+	goesOnWith(second, podenv.GroupConcurrency, "0")
 	generation := deployment.Generation
 	read(t, ns, "jobs-producer", &deployment)
 	require.Equal(t, generation, deployment.Generation, "the template is as it was")

@@ -5,7 +5,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Delivery configures how jobs are retried and deduplicated, and whether their results are kept.
+// Delivery configures how jobs are limited, retried and deduplicated, and whether their results are kept.
 type Delivery struct {
 	// Maximum number of attempts of a job. An attempt counts if the worker rejects the job, or dies while it runs
 	// the job. After the last attempt the job is a dead letter: it is kept, and not retried. A job that crashes
@@ -28,6 +28,17 @@ type Delivery struct {
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('168h')",message="jobTimeout must be a duration between 1s and 168h, such as 30s or 2h"
 	JobTimeout *metav1.Duration `json:"jobTimeout,omitempty"`
+
+	// Limits how many jobs start in an interval, at all workers together. A retry counts as a start. Pools grow only
+	// as far as this rate needs. Defaults to no limit.
+	// +optional
+	RateLimit *RateLimit `json:"rateLimit,omitempty"`
+
+	// Maximum number of jobs of one group that run at once, at all workers together. It does not apply to jobs without
+	// a group. Defaults to no limit.
+	// +optional
+	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="groupConcurrency must be between 1 and 1000000; leave it out for no limit"
+	GroupConcurrency *int32 `json:"groupConcurrency,omitempty"`
 
 	// Keeps the result of each confirmed job, for `GET /v1/jobs/{id}/result`. Write `results: {}` for the defaults.
 	// Without this field, no results are kept. A change replaces the producer's pods, so a memory or ephemeral queue
@@ -58,6 +69,22 @@ type Delivery struct {
 	// +optional
 	// +kubebuilder:default={}
 	QueueRetry QueueRetry `json:"queueRetry,omitzero"`
+}
+
+// RateLimit limits how many jobs start in any interval.
+type RateLimit struct {
+	// Maximum number of jobs that start in any interval. They may all start at once.
+	// +required
+	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="rateLimit.jobs must be between 1 and 1000000; leave out rateLimit for no limit"
+	Jobs int32 `json:"jobs"`
+
+	// Length of the interval, such as `1s` or `1h`.
+	// +optional
+	// +kubebuilder:default="1s"
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('10ms') && duration(self) <= duration('24h')",message="rateLimit.interval must be a duration between 10ms and 24h, such as 1s or 1m"
+	Interval metav1.Duration `json:"interval,omitzero"`
 }
 
 // Results configures how long the results of jobs are kept, and how large they may be.

@@ -93,6 +93,10 @@ type JobCounts struct {
 	// +optional
 	Waiting int64 `json:"waiting"`
 
+	// Those of the waiting jobs that cannot start because of delivery.groupConcurrency. It is absent if there are none.
+	// +optional
+	Blocked int64 `json:"blocked,omitempty"`
+
 	// Jobs that are dispatched to a worker and have not started.
 	// +optional
 	Buffered int64 `json:"buffered"`

@@ -115,6 +115,13 @@ func (d *Delivery) validate(path *field.Path) field.ErrorList {
 	if d.JobTimeout != nil {
 		errs = append(errs, within(path.Child("jobTimeout"), d.JobTimeout.Duration, time.Second, 168*time.Hour, "1s and 168h")...)
 	}
+	if r := d.RateLimit; r != nil {
+		errs = append(errs, between(path.Child("rateLimit", "jobs"), r.Jobs, 1, 1_000_000)...)
+		errs = append(errs, within(path.Child("rateLimit", "interval"), r.Interval.Duration, 10*time.Millisecond, 24*time.Hour, "10ms and 24h")...)
+	}
+	if d.GroupConcurrency != nil {
+		errs = append(errs, between(path.Child("groupConcurrency"), *d.GroupConcurrency, 1, 1_000_000)...)
+	}
 	if d.Results != nil {
 		errs = append(errs, d.Results.validate(path.Child("results"))...)
 	}

@@ -34,6 +34,7 @@ const (
 	DefaultBackoffMax                    = time.Minute
 	DefaultDeduplicationWindow           = 5 * time.Minute
 	DefaultResultRetention               = time.Hour
+	DefaultRateInterval                  = time.Second
 	DefaultMaxResultBytes                = 256 << 10
 	DefaultQueueAttempts           int32 = 3
 	DefaultQueueBackoff                  = 100 * time.Millisecond
@@ -71,6 +72,9 @@ func (p *Producer) SetDefaults() {
 	fill(&delivery.RetryInterval.Duration, DefaultRetryInterval)
 	fill(&delivery.QueueRetry.Attempts, DefaultQueueAttempts)
 	fill(&delivery.QueueRetry.Backoff.Duration, DefaultQueueBackoff)
+	if limit := delivery.RateLimit; limit != nil {
+		fill(&limit.Interval.Duration, DefaultRateInterval)
+	}
 	if results := delivery.Results; results != nil {
 		fill(&results.Retention.Duration, DefaultResultRetention)
 		fillPointer(&results.MaxBytes, *resource.NewQuantity(DefaultMaxResultBytes, resource.BinarySI))

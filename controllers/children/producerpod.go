@@ -194,6 +194,12 @@ func deliveryEnv(d *v1alpha1.Delivery) []corev1.EnvVar {
 	if d.JobTimeout != nil {
 		env = append(env, durationEnv(podenv.JobTimeout, d.JobTimeout.Duration))
 	}
+	if r := d.RateLimit; r != nil {
+		env = append(env, intEnv(podenv.RateLimitJobs, r.Jobs), durationEnv(podenv.RateLimitInterval, r.Interval.Duration))
+	}
+	if d.GroupConcurrency != nil {
+		env = append(env, intEnv(podenv.GroupConcurrency, *d.GroupConcurrency))
+	}
 	if r := d.Results; r != nil {
 		env = append(env,
 			durationEnv(podenv.ResultRetention, r.Retention.Duration),

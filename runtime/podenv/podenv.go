@@ -98,6 +98,11 @@ const (
 	BackoffMax = "WORKPULL_BACKOFF_MAX"
 	// JobTimeout bounds one attempt of a job, as a Go duration. 0s is no time-out.
 	JobTimeout = "WORKPULL_JOB_TIMEOUT"
+	// RateLimitJobs is how many jobs may start in any RateLimitInterval, which is a Go duration. 0 is no limit.
+	RateLimitJobs     = "WORKPULL_RATE_LIMIT_JOBS"
+	RateLimitInterval = "WORKPULL_RATE_LIMIT_INTERVAL"
+	// GroupConcurrency is how many jobs of one group may run at once. 0 is no limit.
+	GroupConcurrency = "WORKPULL_GROUP_CONCURRENCY"
 	// ResultRetention is how long a job's result is kept, as a Go duration. 0s keeps none.
 	// MaxResultBytes bounds a result.
 	ResultRetention = "WORKPULL_RESULT_RETENTION"

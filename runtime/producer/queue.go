@@ -59,6 +59,8 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableRetryPolicy(s.MaxAttempts, s.Backoff),
 		workpull.WithReliableMaxBackoff(s.BackoffMax),
 		workpull.WithReliableJobTimeout(s.JobTimeout),
+		workpull.WithReliableRateLimit(s.rateLimit()),
+		workpull.WithReliableGroupConcurrency(s.GroupConcurrency),
 		workpull.WithReliablePackedDispatch(), // so that surplus pods hold nothing
 	}
 	if p.pods != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/workpull/operator/queue/postgres"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/workpull"
 )
 
 // Settings of a producer's process.
@@ -24,6 +25,10 @@ type Settings struct {
 	Backoff       time.Duration `env:"WORKPULL_BACKOFF" envDefault:"1s" min:"1ms" max:"24h" from:"spec.delivery.backoff.initial" usage:"delay before the first retry of a job; it doubles with each attempt"`
 	BackoffMax    time.Duration `env:"WORKPULL_BACKOFF_MAX" envDefault:"1m" min:"1ms" max:"24h" from:"spec.delivery.backoff.max" usage:"maximum delay before a job is retried"`
 	JobTimeout    time.Duration `env:"WORKPULL_JOB_TIMEOUT" envDefault:"0s" min:"0s" max:"168h" from:"spec.delivery.jobTimeout" usage:"time limit of one attempt of a job without its own; at least 1s, or 0s for none"`
+
+	RateLimitJobs     int           `env:"WORKPULL_RATE_LIMIT_JOBS" envDefault:"0" min:"0" max:"1000000" from:"spec.delivery.rateLimit.jobs" usage:"maximum number of jobs that start in any interval of the rate limit; 0 for no limit"`
+	RateLimitInterval time.Duration `env:"WORKPULL_RATE_LIMIT_INTERVAL" envDefault:"1s" min:"10ms" max:"24h" from:"spec.delivery.rateLimit.interval" usage:"interval of the rate limit"`
+	GroupConcurrency  int           `env:"WORKPULL_GROUP_CONCURRENCY" envDefault:"0" min:"0" max:"1000000" from:"spec.delivery.groupConcurrency" usage:"maximum number of jobs of one group that run at once; 0 for no limit"`
 
 	ResultRetention time.Duration `env:"WORKPULL_RESULT_RETENTION" envDefault:"0s" min:"0s" max:"168h" from:"spec.delivery.results.retention" usage:"how long the result of a job is kept; 0s keeps none"`
 	MaxResultBytes  int           `env:"WORKPULL_MAX_RESULT_BYTES" envDefault:"262144" min:"1" max:"8388608" from:"spec.delivery.results.maxBytes" usage:"maximum size of a result in bytes; a larger one is not kept, and its job is still confirmed"`
@@ -69,6 +74,14 @@ func (s *Settings) Complete() error {
 		return &node.SettingError{Setting: podenv.BackoffMax, Value: s.BackoffMax.String(), Want: "no less than " + s.Backoff.String() + ", the value of " + podenv.Backoff}
 	}
 	return nil
+}
+
+// rateLimit returns the zero value if there is no limit.
+func (s *Settings) rateLimit() workpull.RateLimit {
+	if s.RateLimitJobs == 0 {
+		return workpull.RateLimit{}
+	}
+	return workpull.RateLimit{Jobs: s.RateLimitJobs, Interval: s.RateLimitInterval}
 }
 
 // flow identifies this producer's jobs in a database that several producers share.

@@ -22,6 +22,10 @@ func (s *Settings) changeable() map[string]string {
 		podenv.Backoff:       s.Backoff.String(),
 		podenv.BackoffMax:    s.BackoffMax.String(),
 		podenv.JobTimeout:    s.JobTimeout.String(),
+
+		podenv.RateLimitJobs:     strconv.Itoa(s.RateLimitJobs),
+		podenv.RateLimitInterval: s.RateLimitInterval.String(),
+		podenv.GroupConcurrency:  strconv.Itoa(s.GroupConcurrency),
 	}
 	if s.Queue == podenv.QueueMemory { // these are of a durable queue: nothing goes by them
 		set[podenv.DeduplicationWindow] = s.DeduplicationWindow.String()
@@ -49,6 +53,7 @@ func (s *Settings) changed(values map[string]string) (*Settings, error) {
 	next.MaxPending, next.MaxJobBytes, next.RetryInterval = parsed.MaxPending, parsed.MaxJobBytes, parsed.RetryInterval
 	next.MaxAttempts, next.Backoff, next.BackoffMax = parsed.MaxAttempts, parsed.Backoff, parsed.BackoffMax
 	next.JobTimeout = parsed.JobTimeout
+	next.RateLimitJobs, next.RateLimitInterval, next.GroupConcurrency = parsed.RateLimitJobs, parsed.RateLimitInterval, parsed.GroupConcurrency
 	if s.Queue == podenv.QueueMemory {
 		next.DeduplicationWindow, next.QueueAttempts, next.QueueBackoff = parsed.DeduplicationWindow, parsed.QueueAttempts, parsed.QueueBackoff
 	}
@@ -107,6 +112,7 @@ func (p *process) tune(ctx context.Context, s *Settings) {
 	err := workpull.Tune(ctx, p.endpoint, workpull.Tuning{
 		RetryInterval: s.RetryInterval, StoreAhead: s.MaxPending,
 		MaxAttempts: s.MaxAttempts, Backoff: s.Backoff, MaxBackoff: s.BackoffMax, JobTimeout: s.JobTimeout,
+		RateLimit: s.rateLimit(), GroupConcurrency: s.GroupConcurrency,
 	})
 	if err != nil { // the endpoint ends: the next one has them
 		p.logger.Warn("failed to update the dispatcher's settings; they apply when it restarts", "error", err)

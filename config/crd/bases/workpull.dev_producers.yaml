@@ -164,6 +164,24 @@ spec:
                         168h, such as 5m or 1h
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
                         && duration(self) >= duration('0s') && duration(self) <= duration('168h')
+                  groupConcurrency:
+                    anyOf:
+                    - enum:
+                      - a whole number without a unit or quotes, such as 5
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
+                    description: Maximum number of jobs of one group that run at once,
+                      at all workers together. It does not apply to jobs without a
+                      group. Defaults to no limit.
+                    format: int32
+                    nullable: true
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: groupConcurrency must be between 1 and 1000000; leave
+                        it out for no limit
+                      rule: self >= 1 && self <= 1000000
                   jobTimeout:
                     anyOf:
                     - enum:
@@ -245,6 +263,54 @@ spec:
                           rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
                             && duration(self) >= duration('1ms') && duration(self)
                             <= duration('1m')
+                    type: object
+                  rateLimit:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as rateLimit: {jobs: 100, interval: 1s}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
+                    description: Limits how many jobs start in an interval, at all
+                      workers together. A retry counts as a start. Pools grow only
+                      as far as this rate needs. Defaults to no limit.
+                    nullable: true
+                    properties:
+                      interval:
+                        anyOf:
+                        - enum:
+                          - a duration with the unit ms, s, m or h, such as 1s
+                        - not:
+                            maxLength: 0
+                            minLength: 1
+                        default: 1s
+                        description: Length of the interval, such as `1s` or `1h`.
+                        maxLength: 20
+                        type: string
+                        x-kubernetes-validations:
+                        - message: rateLimit.interval must be a duration between 10ms
+                            and 24h, such as 1s or 1m
+                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$')
+                            && duration(self) >= duration('10ms') && duration(self)
+                            <= duration('24h')
+                      jobs:
+                        anyOf:
+                        - enum:
+                          - a whole number without a unit or quotes, such as 100
+                        - multipleOf: 1
+                          not:
+                            maximum: 0
+                            minimum: 1
+                        description: Maximum number of jobs that start in any interval.
+                          They may all start at once.
+                        format: int32
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: rateLimit.jobs must be between 1 and 1000000; leave
+                            out rateLimit for no limit
+                          rule: self >= 1 && self <= 1000000
+                    required:
+                    - jobs
                     type: object
                   results:
                     anyOf:
@@ -6830,6 +6896,11 @@ spec:
                 description: Numbers of unfinished jobs, updated at most every 5 seconds.
                   Absent while the producer does not report them to the operator.
                 properties:
+                  blocked:
+                    description: Those of the waiting jobs that cannot start because
+                      of delivery.groupConcurrency. It is absent if there are none.
+                    format: int64
+                    type: integer
                   buffered:
                     description: Jobs that are dispatched to a worker and have not
                       started.
