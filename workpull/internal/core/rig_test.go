@@ -3,6 +3,7 @@ package core
 import (
 	"container/heap"
 	"fmt"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -165,6 +166,19 @@ func (w *rig) settleProducer() {
 				w.toWorker(e.Peer, func(c *Consumer) { c.Recall(w.now, controllerPeer, e.Session, e.Binding, e.Sequence) })
 			case Dispatch:
 				w.toWorker(e.Peer, func(c *Consumer) { c.Batch(w.now, controllerPeer, e.Session, e.Binding, []*Delivery{e.Delivery}) })
+			case Fetch:
+				w.after(time.Millisecond, func() {
+					w.p.Fetched(w.now, e.Session, e.Operation.Number, slices.Repeat([]Payload{{Value: []byte{1}}}, len(e.Operation.Fetches)), nil, 0)
+					w.settleProducer()
+				})
+			case SetAlarm:
+				at := w.p.Alarm()
+				w.after(at-w.now, func() {
+					if w.p.Alarm() == at {
+						w.p.AlarmDue(w.now)
+						w.settleProducer()
+					}
+				})
 			case SetRecall:
 				w.after(RecallDelay, func() { w.p.RecallDue(w.now); w.settleProducer() })
 			}

@@ -140,7 +140,8 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 			MaxAttempts: int(a.num("attempts", 0)), Durable: a.has("durable"), Batches: a.has("batches"),
 			Pages: a.has("pages"), PageBytes: int(a.num("page-bytes", 0)), Keeps: a.has("keeps"), Remembers: a.has("remembers"), Reloads: a.has("reloads"),
 			Window: a.duration("window", 0), Settle: a.duration("settle", 0), FirstBackoff: a.duration("first-backoff", 0), LastBackoff: a.duration("last-backoff", 0),
-			Results: Results{Retention: a.duration("retention", 0), MaxBytes: int(a.num("max-result", 0))},
+			Results:   Results{Retention: a.duration("retention", 0), MaxBytes: int(a.num("max-result", 0))},
+			RateLimit: RateLimit{int(a.num("rate", 0)), a.duration("interval", 0)}, GroupConcurrency: int(a.num("group-concurrency", 0)),
 		})
 		if err != nil {
 			return err.Error()
@@ -265,6 +266,8 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		return s.list(a)
 	case "full":
 		return strconv.FormatBool(s.p.Full())
+	case "large-groups":
+		return fmt.Sprintf("%q", s.p.LargeGroups())
 	case "kept":
 		return strconv.FormatBool(s.p.Kept(a.first()))
 	case "reject-many":

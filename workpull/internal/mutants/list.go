@@ -99,7 +99,7 @@ var mutants = append([]mutant{
 	{"B3", "a rejected job goes to the pool's head", "requeue.go", "p.sample(j) {", "true {"},
 	{"B3", "one attempt too many", "attempts.go", "j.charged() >= p.maxAttempts(j)", "j.charged() > p.maxAttempts(j)"},
 	{"B3", "a suspect has company", "suspects.go", "\t\tb.alone = true\n", ""},
-	{"B3", "a worker that was emptied for a suspect stays empty", "suspects.go", "\tfor p.reserved > p.solos.length {", "\tfor false {"},
+	{"B3", "a worker that was emptied for a suspect stays empty", "suspects.go", "\tfor p.reserved > p.solos.open {", "\tfor false {"},
 	{"B3", "what the other slots of a process held is no company", "process.go", "b.othersHold() || ", ""},
 	{"B3", "whose binding ended first is no company", "requeue.go", "if b.holds() > 0 {", "if false {"},
 	{"B3", "a worker that says its end takes its process along", "requeue.go", "(why == ReasonStopped || !b.company(b.first()))", "!b.company(b.first())"},
@@ -178,8 +178,8 @@ var mutants = append([]mutant{
 	{"B13", "a worker that registers with a job counts as idle", "registration.go", ", occupied: r.Occupied,", ","},
 	{"B3", "a suspect runs beside another binding's job", "process.go", "h.held += b.holds() - b.countedHeld\n\tb.countedHeld = b.holds()", "h.held += b.held - b.countedHeld\n\tb.countedHeld = b.held"},
 	{"packed", "packed dispatch is round-robin", "dispatch.go", "\tif p.cfg.Packed {", "\tif false {"},
-	{"packed", "a worker that was never used comes first", "stack.go", "case used:", "case !used:"},
+	{"packed", "a worker that was never used comes first", "stack.go", "case top:", "case !top:"},
 	{"packed", "a process that holds nothing comes first", "unused.go", "case h.held > 0:", "case h.held == 0:"},
 	{"packed", "a worker of the smallest weight comes first", "unused.go", "return cmp.Compare(weight, r.weight)", "return cmp.Compare(r.weight, weight)"},
 	{"packed", "a recalled job wakes an idle process", "requeue.go", "p.cfg.Packed || ", ""},
-}, slices.Concat(queueMutants, cancelMutants, blameMutants, jobMutants, timeoutMutants, resultMutants, optionMutants)...)
+}, slices.Concat(queueMutants, cancelMutants, blameMutants, jobMutants, timeoutMutants, resultMutants, optionMutants, throttleMutants)...)

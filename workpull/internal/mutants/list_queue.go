@@ -3,8 +3,8 @@ package main
 // queueMutants are those of what a queue may offer, and of adoption.
 var queueMutants = []mutant{
 	// Paging.
-	{"B11", "the payloads of a long backlog stay", "page.go", "if p.cfg.Pages && (l.rest != nil || l.covered >= 2*p.pageSize()) {", "if false {"},
-	{"B11", "all payloads are asked for", "page.go", "for l.rest != nil && l.covered < 2*n {", "for l.rest != nil {"},
+	{"B11", "the payloads of a long backlog stay", "page.go", "if p.cfg.Pages && (l.rest != nil || l.covered >= 2*p.pageSize()/max(1, l.line.sublists)) {", "if false {"},
+	{"B11", "all payloads are asked for", "page.go", "for l.rest != nil && l.covered < max(1, 2*n) {", "for l.rest != nil {"},
 	{"B11", "a page is asked for when none is left", "page.go", "if l.covered > n {", "if l.covered > 0 {"},
 	{"B11, 57", "pages are asked for before the last came", "page.go", "if g.number != 0 || len(g.wanted) == 0", "if len(g.wanted) == 0"},
 	{"B11, 57", "the payloads of another operation count", "page.go", "g.number == 0 || number != g.number {", "g.number == 0 {"},
@@ -12,7 +12,7 @@ var queueMutants = []mutant{
 	{"B11, 61", "a page that is fenced is asked for again", "page.go", "if errors.Is(err, ErrQueueFenced) || errors.Is(err, ErrQueueConflict) { // rule 61", "if false && errors.Is(err, ErrQueueFenced) { // rule 61"},
 	{"B11", "so many payloads for so many others are taken", "page.go", "if err == nil && len(payloads) != len(g.asked) {", "if false {"},
 	{"B11", "a job is given out before its payload is there", "dispatch.go", "j == nil || p.paged(j)", "j == nil"},
-	{"B11", "a suspect is given out before its payload is there", "suspects.go", "for p.solos.length > 0 && !p.paged(p.solos.head) {", "for p.solos.length > 0 {"},
+	{"B11", "a suspect is given out before its payload is there", "suspects.go", " && !p.paged(j)", ""},
 	{"B11", "a payload on its way is asked for again", "page.go", "if !j.fetching {", "if true {"},
 	{"B11", "a job is confirmed while its payload is asked for", "flow.go", "if !j.fetching { // else", "if true { // else"},
 	{"B11", "a job that was done while its payload was asked for is never confirmed", "page.go", "\t\t\tp.lane.confirms = append(p.lane.confirms, j)\n", ""},

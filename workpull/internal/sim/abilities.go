@@ -1,6 +1,10 @@
 package sim
 
-import "time"
+import (
+	"time"
+
+	"github.com/workpull/operator/workpull/internal/core"
+)
 
 // Abilities are what the queue can do beside storing jobs, and what of it the
 // controller is set to.
@@ -20,6 +24,9 @@ type Abilities struct {
 	Results bool
 	// Times gives some jobs a run-at time or a deadline, OwnAttempts a limit of attempts, and Priorities a priority.
 	Times, OwnAttempts, Priorities bool
+	// Groups is the number of small groups. With 0, no job has a group.
+	Groups, GroupConcurrency int
+	Rate                     core.RateLimit
 }
 
 // abilitiesFor are those that belong to a seed. Each is there or not whatever
@@ -36,6 +43,13 @@ func abilitiesFor(seed uint64, mode queueMode, storeAhead int) Abilities {
 	a.Results = kept.below(4) > 0 && a.Known > 0 && mode != inQueue
 	options := draw(seed, Key{Place: placeConfig, Number: 6})
 	a.Times, a.OwnAttempts, a.Priorities = options.below(4) == 0, options.below(6) == 0, options.below(5) == 0
+	limits := draw(seed, Key{Place: placeConfig, Number: 7})
+	if limits.below(6) == 0 {
+		a.Groups, a.GroupConcurrency = []int{1, 5, 47}[limits.below(3)], int(limits.below(3))
+	}
+	if limits.below(12) == 0 {
+		a.Rate = []core.RateLimit{{Jobs: 1, Interval: 30 * time.Millisecond}, {Jobs: 4, Interval: 200 * time.Millisecond}, {Jobs: 15, Interval: time.Second}}[limits.below(3)]
+	}
 	if mode == inMemory {
 		return a
 	}

@@ -72,7 +72,7 @@ func (w *World) judgeFirstWindow(b *binding, name string) {
 // judgeOrder: without faults, the backlog is dispatched in the order of acceptance, although
 // jobs are recalled.
 func (w *World) judgeOrder(d *core.Delivery) {
-	if w.opt.Faulty > 0 || w.opt.Times || w.opt.Priorities || !w.opt.Packed { // otherwise a recalled job can go straight to its worker
+	if w.opt.Faulty > 0 || w.opt.Times || w.opt.Priorities || w.opt.Groups > 0 || !w.opt.Packed { // otherwise a recalled job can go straight to its worker
 		return
 	}
 	for i := range w.jobs {

@@ -45,6 +45,7 @@ type entry struct {
 	life    uint32
 	attempt uint32
 	token   uint64
+	sent    time.Duration
 	outcome runOutcome
 	stopped bool // a worker that knows cancellations has answered one for it
 
@@ -263,6 +264,8 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 	w.judgeHeldBack(j)
 	w.judgeTimes(j)
 	w.judgePriority(b, j)
+	w.judgeGroup(j, d.Token)
+	w.judgeRate(&w.dispatchTimes, "dispatches")
 	w.judgeDone(j, d)
 	w.judgeRetry(b, d)
 	if j.notBefore > w.now { // B3
@@ -270,7 +273,7 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 	}
 	w.attempts = append(w.attempts, int32(b.id))
 	b.last = e.Sequence
-	b.entries = append(b.entries, entry{job: n, life: j.life, attempt: d.Attempt, token: d.Token, afterEviction: j.evictedIn == w.session})
+	b.entries = append(b.entries, entry{job: n, life: j.life, attempt: d.Attempt, token: d.Token, sent: w.now, afterEviction: j.evictedIn == w.session})
 	j.binding, j.seq, j.evictedIn = b, e.Sequence, 0
 	w.judgeFirstWindow(b, name)
 	w.judgeOrder(d)

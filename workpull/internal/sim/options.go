@@ -24,6 +24,7 @@ func wall(at time.Duration) time.Time { return time.Unix(1_800_000_000, int64(at
 // drawOptions returns the options of a job that is first submitted at a time.
 func (w *World) drawOptions(n int32, at time.Duration) (o described.Options) {
 	o.Timeout = described.Duration(w.ownTimeout(n))
+	o.Group = w.drawGroup(n)
 	if w.opt.Times && n%5 == 1 {
 		at += time.Duration(n%9-1) * time.Second
 		o.RunAt = wall(at)
@@ -126,9 +127,9 @@ func (w *World) judgePriority(b *binding, j *job) {
 	}
 	passes := false
 	for i := range w.jobs {
-		if other := &w.jobs[i]; other.state == jobHeld && other.seq == 0 && other.urgency() > j.urgency() { // it was never dispatched
-			s, _ := w.core.Explain(other.id)
-			passes = passes || s.State == core.StateWaiting
+		if other := &w.jobs[i]; other.state == jobHeld && other.urgency() > j.urgency() {
+			hasPlace := w.opt.GroupConcurrency == 0 || other.options.Group == "" || other.options.Group == j.options.Group
+			passes = passes || hasPlace && w.waitsNew(other)
 		}
 	}
 	if !passes {

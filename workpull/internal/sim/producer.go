@@ -140,6 +140,7 @@ func (w *World) startProducer() error {
 		Pages: w.opt.Pages, PageBytes: w.opt.Page, Keeps: w.opt.Keeps, Remembers: w.opt.Remembers, Reloads: w.opt.Reloads,
 		Window: w.opt.Known, Settle: w.opt.Settle,
 		MaxAttempts: w.opt.Attempts, FirstBackoff: firstBackoff, LastBackoff: lastBackoff, JobTimeout: w.opt.JobTimeout, Results: w.results(),
+		RateLimit: w.opt.Rate, GroupConcurrency: w.opt.GroupConcurrency,
 	})
 	if err != nil {
 		return err

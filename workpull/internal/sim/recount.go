@@ -74,6 +74,7 @@ func (w *World) recount() {
 	}
 	s := w.core.Snapshot(w.now)
 	w.judgePauses(&s)
+	w.judgeBlocked(&s)
 	w.judgePage()
 	if full := s.Waiting+s.Delayed >= w.opt.StoreAhead; w.core.Full() != full {
 		w.fail(keepsLimit, "%d jobs wait and %d are delayed, and the backlog is full: %v", s.Waiting, s.Delayed, !full)

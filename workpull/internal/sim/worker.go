@@ -276,6 +276,7 @@ func (w *World) handle(v *process, e *core.Effect) {
 	if r := &v.running; r.Epoch != e.Delivery.Epoch || r.Token != e.Delivery.Token {
 		v.takenUp, v.givenAt = nil, w.now
 		w.judgeLease(v, e.Delivery, b)
+		w.judgeStart(b, e.Delivery)
 	}
 	w.judgeNotStopped(v, e, b)
 	w.judgeRun(v, e.Delivery, b)

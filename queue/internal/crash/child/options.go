@@ -25,6 +25,7 @@ func (d *dispatcher) optionsOf(id string) job.Options {
 	}
 	o.RunAt = time.Now().Add(time.Duration(dice/512%600) * time.Millisecond)
 	o.Deadline, o.MaxAttempts, o.Priority = o.RunAt.Add(24*time.Hour), 1+int(dice%7), job.High
+	o.Group = fmt.Sprint("tenant-ü", dice%11)
 	if dice%5 == 0 {
 		o.Deadline, o.Priority = o.RunAt.Add(10*time.Millisecond), job.Low
 		d.book.Write(crash.Canceling, id)

@@ -1,0 +1,193 @@
+package core
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/job"
+)
+
+// throttled is a rig that records the starts of its jobs.
+type throttled struct {
+	*rig
+	started []int
+	times   []time.Duration
+}
+
+func newThrottled(t *testing.T, cfg ProducerConfig, pods, slots int, takes time.Duration) *throttled {
+	cfg.StoreAhead, cfg.Credits, cfg.Packed = 200_000, 64, true
+	w := &throttled{rig: newRig(t, cfg, pods, slots)}
+	w.handler = func(_, n int) (time.Duration, bool) {
+		w.started, w.times = append(w.started, n), append(w.times, w.now)
+		return takes + takes*time.Duration(n%7)/10, false
+	}
+	return w
+}
+
+func (w *rig) submitAll(jobs int) {
+	for n := range jobs {
+		w.backlog = append(w.backlog, n)
+	}
+	w.offer()
+}
+
+func (w *rig) limit(rate RateLimit, groupConcurrency int) {
+	c := &w.p.cfg
+	w.p.Tune(w.now, Tuning{
+		RetryInterval: c.RetryInterval, StoreAhead: c.StoreAhead, FirstBackoff: c.FirstBackoff, LastBackoff: c.LastBackoff,
+		RateLimit: rate, GroupConcurrency: groupConcurrency,
+	})
+	w.settleProducer()
+}
+
+// negativeIn gives the jobs with negative numbers one group, and the others another.
+func negativeIn(group, others string) func(n int) job.Options {
+	return func(n int) job.Options {
+		if n < 0 {
+			return job.Options{Group: group}
+		}
+		return job.Options{Group: others}
+	}
+}
+
+func TestJobOfAnotherGroupStartsWithinTwoDispatches(t *testing.T) {
+	for _, c := range []struct {
+		large, small string
+		jobs         int
+	}{{"a", "b", 100_000}, {"", "b", 1000}, {"a", "", 1000}} {
+		w := newThrottled(t, ProducerConfig{}, 5, 10, time.Second)
+		w.options = negativeIn(c.small, c.large)
+		w.submitAll(c.jobs)
+		w.play(5050 * time.Millisecond)
+		before := len(w.started)
+		w.submit(0, -1)
+		w.play(time.Second)
+		require.Contains(t, w.started[before:before+2], -1, c)
+	}
+}
+
+func TestGroupsTakeTurnsWithinEachPriority(t *testing.T) {
+	const submitted = "xaaaabb--cAAB" // capitals are high
+	w := newThrottled(t, ProducerConfig{}, 1, 1, time.Second)
+	w.options = func(n int) job.Options {
+		letter := strings.Trim(submitted[n:n+1], "-")
+		if group := strings.ToLower(letter); group != letter {
+			return job.Options{Group: group, Priority: job.High}
+		}
+		return job.Options{Group: letter}
+	}
+	w.submitAll(len(submitted))
+	w.play(time.Minute)
+	var order []byte
+	for _, n := range w.started {
+		order = append(order, submitted[n])
+	}
+	require.Equal(t, "x"+"ABA"+"ab-c"+"ab-"+"aa", string(order))
+	require.Zero(t, w.p.Snapshot(w.now).Groups)
+}
+
+func TestGroupHasItsTurnAmongRetriesThatWaitForAnotherPod(t *testing.T) {
+	w, healthy := newThrottled(t, ProducerConfig{}, 2, 8, 0), []int{}
+	w.options = negativeIn("b", "a")
+	w.handler = func(pod, n int) (time.Duration, bool) {
+		if pod == 0 {
+			return time.Millisecond, true
+		}
+		healthy = append(healthy, n)
+		return time.Second, false
+	}
+	w.submitAll(600)
+	for n := -1; n > -9; n-- { // the failing pod is paused for some of them
+		w.play(5 * time.Second)
+		require.Greater(t, w.p.retries.length(), 50)
+		w.submit(0, n)
+		w.play(3 * time.Second) // one backoff, and the end of a running job
+		require.Contains(t, healthy, n)
+	}
+}
+
+func TestGroupConcurrencyChangesWhileJobsRun(t *testing.T) {
+	w := newThrottled(t, ProducerConfig{GroupConcurrency: 3}, 5, 10, time.Second)
+	w.options = func(n int) job.Options { return job.Options{Group: strconv.Itoa(n % 2)} }
+	w.submitAll(1000)
+	w.play(500 * time.Millisecond)
+	s := w.p.Snapshot(w.now)
+	require.Equal(t, []int{6, 994, 2, 994}, []int{s.Running, s.Blocked, s.FullGroups, int(s.ArrivedBlocked)})
+	require.False(t, w.p.Pulse().Waiting)
+	require.Equal(t, job.GroupFull, w.p.Describe(w.p.Job("999")).Detail)
+	for _, c := range []struct{ limit, running int }{{10, 20}, {1, 2}, {0, 50}, {4, 8}} {
+		w.limit(RateLimit{}, c.limit)
+		w.play(2 * time.Second)
+		require.Equal(t, c.running, w.p.Snapshot(w.now).InFlight)
+	}
+}
+
+func TestJobsWithoutAGroupAreBufferedAndHaveNoLimit(t *testing.T) {
+	w := newThrottled(t, ProducerConfig{GroupConcurrency: 1}, 1, 10, time.Second)
+	w.submitAll(100)
+	w.play(500 * time.Millisecond)
+	s := w.p.Snapshot(w.now)
+	require.Equal(t, []int{10, 10, 0}, []int{s.Running, s.Buffered, s.Blocked})
+}
+
+func TestNoIntervalExceedsTheRateLimitOverFiftyWorkers(t *testing.T) {
+	for _, takes := range []time.Duration{0, 20 * time.Millisecond, 350 * time.Millisecond} {
+		w := newThrottled(t, ProducerConfig{RateLimit: RateLimit{100, time.Second}}, 5, 10, takes)
+		w.submitAll(4000)
+		w.play(30 * time.Second)
+		require.InDelta(t, 3000, len(w.times), 30)
+		for i, at := range w.times[100:] {
+			require.GreaterOrEqual(t, at-w.times[i], time.Second)
+		}
+	}
+}
+
+func TestRateLimitKeepsPrioritiesAndTurns(t *testing.T) {
+	w := newThrottled(t, ProducerConfig{RateLimit: RateLimit{1, time.Minute}}, 5, 10, time.Second)
+	w.options = func(n int) job.Options { return map[int]job.Options{-1: {Group: "b"}, -2: {Priority: job.High}}[n] }
+	w.submitAll(100)
+	w.submit(time.Second, -1)
+	w.submit(2*time.Second, -2)
+	w.play(200 * time.Second)
+	require.Equal(t, []int{0, -2, 1, -1}, w.started)
+	require.Equal(t, 40*time.Second, w.p.Snapshot(w.now).RateWait.Round(time.Second))
+	require.Equal(t, job.RateLimited, w.p.Describe(w.p.Job("99")).Detail)
+}
+
+func TestRateLimitChangesWhileJobsRun(t *testing.T) {
+	w := newThrottled(t, ProducerConfig{}, 5, 10, time.Second)
+	w.submitAll(200)
+	w.play(500 * time.Millisecond)
+	for _, c := range []struct {
+		limit  RateLimit
+		starts int
+	}{{RateLimit{10, time.Hour}, 10}, {RateLimit{15, time.Hour}, 5}, {RateLimit{1, time.Hour}, 0}, {RateLimit{}, 135}} {
+		w.started = nil
+		w.limit(c.limit, 0)
+		w.play(time.Minute)
+		require.Len(t, w.started, c.starts, c.limit)
+	}
+}
+
+func TestPayloadsOfManyGroupsAreFetchedInPagesAndBounded(t *testing.T) {
+	const jobs, page = 6000, 16
+	for _, groups := range []int{1, 5, 3000} {
+		w := newThrottled(t, ProducerConfig{GroupConcurrency: 1}, 1, 4, time.Millisecond)
+		w.p.cfg.Pages, w.p.cfg.PageBytes, w.p.paging.mean = true, page, 1
+		w.options = func(n int) job.Options {
+			return job.Options{Group: strconv.Itoa(n % groups), Priority: highIfNegative(n - jobs/2)}
+		}
+		w.submitAll(jobs)
+		for range 40 {
+			w.play(250 * time.Millisecond)
+			require.Less(t, w.p.WaitingPayloads(), 12*page, groups)
+		}
+		require.Len(t, slices.Compact(slices.Sorted(slices.Values(w.started))), jobs)
+		require.Less(t, int(w.p.lane.last), jobs/2, "fetches for %d groups", groups)
+	}
+}

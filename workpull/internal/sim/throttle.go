@@ -1,0 +1,141 @@
+package sim
+
+import (
+	"strconv"
+	"time"
+
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// In some histories, jobs have groups, or the producer has a rate limit.
+
+const (
+	keepsRate       = "no interval exceeds the rate limit"
+	keepsGroupLimit = "a group keeps its limit"
+)
+
+// throttle is what the world knows of turns and starts.
+type throttle struct {
+	dispatchTimes, startTimes []time.Duration
+	lastTurns                 map[turnKey]turn
+}
+
+type turnKey struct {
+	session uint64
+	group   string
+	urgency int
+}
+
+// turn is the last dispatch of a group, and a new job of another group that waited then.
+type turn struct {
+	token  uint64
+	passed *job
+}
+
+func (w *World) turnKey(j *job) turnKey { return turnKey{w.session, j.options.Group, j.urgency()} }
+
+// drawGroup gives half of the jobs to one group, and a sixth to none.
+func (w *World) drawGroup(n int32) string {
+	switch {
+	case w.opt.Groups == 0 || n%6 == 5:
+		return ""
+	case n%6 < 3:
+		return "large"
+	}
+	return strconv.Itoa(int(n) % w.opt.Groups)
+}
+
+// judgeRate adds the present to a list of times, and checks that the last interval has room for it.
+func (w *World) judgeRate(times *[]time.Duration, what string) {
+	limit := w.opt.Rate
+	if limit.Jobs == 0 {
+		return
+	}
+	if n := len(*times) - limit.Jobs; n >= 0 {
+		switch ago := w.now - (*times)[n]; {
+		case ago < limit.Interval:
+			w.fail(keepsRate, "%d %s in %s, wanted at most %+v", limit.Jobs+1, what, ago, limit)
+		case ago < limit.Interval*11/10:
+			w.Seen[AtRateLimit]++
+		}
+	}
+	*times = append(*times, w.now)
+}
+
+// judgeStart checks the rate at the handlers. It leaves out the starts for which the controller no longer waits,
+// and those of suspects, which are reported before they happen.
+func (w *World) judgeStart(b *binding, d *core.Delivery) {
+	if w.opt.Rate.Jobs == 0 || b.ended || d.Announce || w.now-b.entry(d.Sequence).sent >= core.StartPatience {
+		return
+	}
+	if s, _ := w.core.Explain(d.ID); s.Binding == b.id {
+		w.judgeRate(&w.startTimes, "starts")
+	}
+}
+
+// judgeGroup checks a job that is dispatched. Its group must have a place, and the turn.
+func (w *World) judgeGroup(j *job, token uint64) {
+	if w.opt.Groups == 0 {
+		return
+	}
+	taken, heldBack := 0, w.opt.Settle > 0 && w.lastTick < w.loadedAt+w.opt.Settle
+	var passed *job
+	for i := range w.jobs {
+		switch other := &w.jobs[i]; {
+		case other.state != jobHeld:
+		case other.options.Group == j.options.Group:
+			if s, _ := w.core.Explain(other.id); s.Binding != 0 || heldBack && other.loaded && s.State == core.StateWaiting {
+				taken++
+			}
+		case passed == nil && !heldBack && other.urgency() == j.urgency() && w.waitsNew(other):
+			passed = other
+		}
+	}
+	switch limit := w.opt.GroupConcurrency; {
+	case limit == 0:
+		w.judgeTurn(j, turn{token, passed})
+	case j.options.Group == "":
+	case taken > limit:
+		w.fail(keepsGroupLimit, "with %s, %d jobs of %s may run, wanted at most %d", j.id, taken, j.options.Group, limit)
+	case taken == limit:
+		w.Seen[FullGroups]++
+	}
+}
+
+// waitsNew reports whether a job waits for its first dispatch.
+func (w *World) waitsNew(j *job) bool {
+	s, _ := w.core.Explain(j.id)
+	return j.seq == 0 && s.State == core.StateWaiting
+}
+
+// judgeTurn checks that a group with a new job has a turn between two turns of another group.
+func (w *World) judgeTurn(j *job, now turn) {
+	if last := w.lastTurns[w.turnKey(j)]; j.seq == 0 && last.passed != nil && w.waitsNew(last.passed) {
+		if w.Seen[GroupTurns]++; w.lastTurns[w.turnKey(last.passed)].token < last.token {
+			w.fail("groups take turns", "%s is the second job of %q that passes %s", j.id, j.options.Group, last.passed.id)
+		}
+	}
+	if w.lastTurns == nil {
+		w.lastTurns = map[turnKey]turn{}
+	}
+	w.lastTurns[w.turnKey(j)] = now
+}
+
+// judgeBlocked recounts the jobs that are no demand.
+func (w *World) judgeBlocked(s *core.Snapshot) {
+	waiting, dispatched, blocked := map[string]int{}, map[string]int{}, 0
+	for i := 0; w.opt.GroupConcurrency > 0 && i < len(w.jobs); i++ {
+		j := &w.jobs[i]
+		if e, _ := w.core.Explain(j.id); e.Binding != 0 {
+			dispatched[j.options.Group]++
+		} else if e.State == core.StateWaiting && j.options.Group != "" {
+			waiting[j.options.Group]++
+		}
+	}
+	for group, n := range waiting {
+		blocked += min(n, max(0, n+dispatched[group]-w.opt.GroupConcurrency))
+	}
+	if blocked != s.Blocked {
+		w.fail(keepsGroupLimit, "%d jobs are blocked, the controller says %d", blocked, s.Blocked)
+	}
+}
