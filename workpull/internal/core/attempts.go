@@ -30,10 +30,10 @@ func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what strin
 // in its process, it becomes a suspect instead.
 func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 	p.failedAt(now, b.pod, j)
+	if (x.Unanswered || x.timedOut()) && b.othersHold() { // a time-out hides that the job got no answer
+		b.process.ended = p.tokens
+	}
 	if x.Unanswered && b.company(j) {
-		if b.othersHold() {
-			b.process.ended = p.tokens
-		}
 		p.requeued++
 		j.runs.interruptions++
 		p.suspect(now, b, j)

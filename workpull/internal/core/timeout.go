@@ -1,6 +1,7 @@
 package core
 
 import (
+	"strings"
 	"time"
 
 	"github.com/workpull/operator/job"
@@ -39,10 +40,14 @@ func (r *running) timedOut(now time.Duration) bool {
 	return r.delivery.Timeout > 0 && now-r.began >= r.delivery.Timeout
 }
 
+const timeoutReason = "timed out after "
+
+func (x *Exception) timedOut() bool { return strings.HasPrefix(x.Reason, timeoutReason) }
+
 // blameTimeout makes the time-out the reason of a rejection that comes after the deadline. Any other
 // answer was the handler's choice, and stays.
 func (r *running) blameTimeout(now time.Duration, x *Exception) {
 	if x != nil && x.Kind == Rejected && r.timedOut(now) {
-		x.Reason, x.Unanswered = "timed out after "+job.Duration(r.delivery.Timeout).String(), false
+		x.Reason, x.Unanswered = timeoutReason+job.Duration(r.delivery.Timeout).String(), false
 	}
 }

@@ -169,7 +169,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		b := s.p.bindings[s.worker(a).binding]
 		b.dispatched, b.confirmed, b.requested = ^uint64(0), ^uint64(0), ^uint64(0)
 		s.p.index(b)
-		s.p.eligible.add(b.slot) // as if it had demand: there is no number for it
+		s.p.eligible.put(b.slot, true) // as if it had demand: there is no number for it
 	case "register":
 		w := s.worker(a)
 		w.reg.Nonce = a.num("nonce", w.reg.Nonce+1)
@@ -421,7 +421,7 @@ func (s *producerScript) control(a args) {
 		Started: a.num("started", 0), Announce: a.has("announce"), Occupied: a.has("occupied"),
 	}
 	for _, r := range a.ranges("rejected") {
-		m.Exceptions = append(m.Exceptions, Exception{Sequence: r.First, Kind: Rejected, Reason: "bad"})
+		m.Exceptions = append(m.Exceptions, Exception{Sequence: r.First, Kind: Rejected, Reason: a.str("reason", "bad")})
 	}
 	for _, r := range a.ranges("unanswered") {
 		m.Exceptions = append(m.Exceptions, Exception{Sequence: r.First, Kind: Rejected, Reason: "no answer", Unanswered: true})

@@ -35,7 +35,7 @@ var blameMutants = []mutant{
 
 	{"harm", "a job without an answer is charged", "attempts.go", "x.Unanswered && b.company(j)", "false"},
 	{"harm", "a job without an answer is never charged", "attempts.go", "x.Unanswered && b.company(j)", "x.Unanswered"},
-	{"harm", "the last job without an answer is charged", "attempts.go", "if b.othersHold() {", "if false {"},
+	{"harm", "the last job without an answer is charged", "attempts.go", "&& b.othersHold() {", "&& false {"},
 	{"harm", "an eviction is only an interruption", "requeue.go", "killed := vanished && b.draining || ", "killed := "},
 	{"harm", "interruptions have no limit", "requeue.go", " && j.Interruptions() < maxInterruptions", ""},
 	{"harm", "the first eviction is charged", "requeue.go", "case !alone || !j.solo:", "case !alone:"},
