@@ -374,9 +374,9 @@ func (c *consumerController) deliver(now time.Duration, e *core.Effect) {
 	}
 	c.told = outcome{session: e.Session, binding: e.Binding, sequence: d.Sequence, id: d.ID}
 	_ = c.self.Tell(context.Background(), c.actor, &Delivery{
-		parties: parties{endpoint: c.actor, controller: c.self},
-		session: e.Session, binding: e.Binding, sequence: d.Sequence, id: d.ID, attempt: d.Attempt, token: d.Token, epoch: d.Epoch, payload: payload,
-		deadline: c.deadline(), resultLimit: d.ResultLimit,
+		parties:      parties{endpoint: c.actor, controller: c.self},
+		confirmation: confirmation{outcome: c.told, resultLimit: d.ResultLimit},
+		attempt:      d.Attempt, token: d.Token, epoch: d.Epoch, payload: payload, deadline: c.deadline(),
 	})
 }
 

@@ -103,7 +103,7 @@ func (e *endpoint) Receive(ctx *actor.ReceiveContext) {
 			return
 		}
 	case *Delivery:
-		e.entered = outcome{session: m.session, binding: m.binding, sequence: m.sequence, id: m.id}
+		e.entered = m.outcome
 		e.hand(ctx)
 		return
 	}

@@ -129,10 +129,10 @@ func (m *Produced) ProtoReflect() protoreflect.Message {
 // StoredAck, and comes again until it is (rule 14).
 type Stored struct {
 	parties
-	session, token uint64
-	id             string
-	sequence       uint64
-	known          *job.Info
+	storedAck
+	id       string
+	sequence uint64
+	known    *job.Info
 }
 
 // MessageID of the job.
@@ -166,13 +166,16 @@ func (m *Stored) ProtoReflect() protoreflect.Message {
 // may go to a worker.
 type StoredAck struct{ session, token uint64 }
 
+// storedAck is the part of a Stored that serves as its answer, which saves an allocation.
+type storedAck StoredAck
+
 // NewStoredAck answers stored. The error is a *MessageError when stored was
 // not received from a controller.
 func NewStoredAck(stored *Stored) (*StoredAck, error) {
 	if stored == nil || stored.token == 0 {
 		return nil, &MessageError{Message: "StoredAck", Field: "stored", Reason: "is not a Stored that was received"}
 	}
-	return &StoredAck{session: stored.session, token: stored.token}, nil
+	return (*StoredAck)(&stored.storedAck), nil
 }
 
 // Session of the Stored that this answers.
@@ -214,15 +217,15 @@ func (m *DeliveryConfirmed) ProtoReflect() protoreflect.Message {
 // then the worker gets no other job (rule 80).
 type Delivery struct {
 	parties
-	session, binding uint64
-	sequence         uint64
-	id               string
-	attempt          uint32
-	token, epoch     uint64
-	payload          proto.Message
-	deadline         *time.Time // nil is none
-	resultLimit      int
+	confirmation
+	attempt      uint32
+	token, epoch uint64
+	payload      proto.Message
+	deadline     *time.Time // nil is none
 }
+
+// confirmation is the part of a Delivery that serves as its usual answer, which saves an allocation.
+type confirmation Confirmed
 
 // MessageID of the job.
 func (m *Delivery) MessageID() string { return m.id }
@@ -274,7 +277,7 @@ func outcomeOf(name string, d *Delivery) (outcome, error) {
 	if d == nil || d.sequence == 0 {
 		return outcome{}, &MessageError{Message: name, Field: "delivery", Reason: "is not a Delivery that was received"}
 	}
-	return outcome{session: d.session, binding: d.binding, sequence: d.sequence, id: d.id}, nil
+	return d.outcome, nil
 }
 
 func (o *outcome) shadow(name, reason string) *wire.DeliveryShadow {
@@ -291,11 +294,10 @@ type Confirmed struct {
 // NewConfirmed confirms delivery. The error is a *MessageError when delivery
 // was not received from a controller.
 func NewConfirmed(delivery *Delivery) (*Confirmed, error) {
-	o, err := outcomeOf("Confirmed", delivery)
-	if err != nil {
+	if _, err := outcomeOf("Confirmed", delivery); err != nil {
 		return nil, err
 	}
-	return &Confirmed{outcome: o, resultLimit: delivery.resultLimit}, nil
+	return (*Confirmed)(&delivery.confirmation), nil
 }
 
 // MessageID of the job.

@@ -89,7 +89,7 @@ func TestAnswersNeedWhatTheyAnswer(t *testing.T) { // rule 20
 }
 
 func TestAReasonIsCutToWhatTheWireTakes(t *testing.T) {
-	d := &Delivery{sequence: 1, id: "a"}
+	d := &Delivery{confirmation: confirmation{outcome: outcome{sequence: 1, id: "a"}}}
 	r, err := NewRejected(d, strings.Repeat("é", codec.MaxReason))
 	require.NoError(t, err)
 	require.LessOrEqual(t, len(r.Reason()), codec.MaxReason)
@@ -99,7 +99,7 @@ func TestAReasonIsCutToWhatTheWireTakes(t *testing.T) {
 
 // Dead letters and panics marshal what they hold (trap 1).
 func TestEveryMessageCanBeMarshalled(t *testing.T) {
-	d := &Delivery{sequence: 2, id: "a", session: 3, attempt: 1, payload: wrapperspb.String("secret")}
+	d := &Delivery{confirmation: confirmation{outcome: outcome{sequence: 2, id: "a", session: 3}}, attempt: 1, payload: wrapperspb.String("secret")}
 	confirmed, err := NewConfirmed(d)
 	require.NoError(t, err)
 	rejected, err := NewRejected(d, "no")
@@ -107,7 +107,7 @@ func TestEveryMessageCanBeMarshalled(t *testing.T) {
 	produced, err := NewProduced(&RequestNext{session: 1, token: 1}, "a", wrapperspb.String("secret"))
 	require.NoError(t, err)
 	for _, m := range []proto.Message{
-		&RequestNext{session: 1, token: 2}, produced, &Stored{session: 1, token: 2, id: "a"}, &StoredAck{session: 1},
+		&RequestNext{session: 1, token: 2}, produced, &Stored{storedAck: storedAck{1, 2}, id: "a"}, &StoredAck{session: 1},
 		&DeliveryConfirmed{id: "a"}, d, confirmed, rejected,
 		&attach{}, &respawn{}, &begin{}, &tick{}, &flush{}, &registration{}, &control{}, &registered{}, &batch{}, &acknowledged{},
 		&verified{}, &probed{}, &resolved{}, &sendFailed{}, &peerLost{}, &handlerRestarted{}, &drain{}, &inspect{}, &inquire{},

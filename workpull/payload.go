@@ -67,13 +67,13 @@ func encodePayload(payload proto.Message) (core.Payload, error) {
 	}
 	url := typeURL(fullName)
 	size := proto.Size(payload)
-	if size += len(url); size > MaxPayloadBytes {
+	if size := size + len(url); size > MaxPayloadBytes {
 		return core.Payload{}, &MessageError{
 			Message: name, Field: field, Err: ErrPayloadTooLarge,
 			Reason: fmt.Sprintf("has %d bytes when encoded, wanted at most %d", size, MaxPayloadBytes),
 		}
 	}
-	value, err := proto.Marshal(payload)
+	value, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(make([]byte, 0, size), payload)
 	if err != nil {
 		return core.Payload{}, &MessageError{Message: name, Field: field, Reason: "cannot be encoded", Err: err}
 	}

@@ -361,7 +361,7 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 		c.tellActor(&RequestNext{parties: c.parties(), spec: c.endpoint.spec, session: e.Session, token: e.Token})
 	case core.Stored:
 		c.tellActor(&Stored{
-			parties: c.parties(), session: e.Session, token: e.Token,
+			parties: c.parties(), storedAck: storedAck{e.Session, e.Token},
 			id: e.Job.ID, sequence: e.Job.StoreSequence, known: c.known(now, e),
 		})
 	case core.DeliveryConfirmed:

@@ -352,10 +352,6 @@ func (p *Producer) checkBinding(slot int, b *binding) error {
 	return nil
 }
 
-func (e *slotSet) has(slot int) bool {
-	return slot/64 < len(e.words) && e.words[slot/64]&(1<<(slot%64)) != 0
-}
-
 // Check recounts the controller's sums, and reports the first that is wrong. It takes time in
 // proportion to the window, and is for tests.
 func (c *Consumer) Check() error {

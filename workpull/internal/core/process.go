@@ -61,8 +61,8 @@ func (p *Producer) setRank(h *process, weight int64) {
 // part removes a binding that has ended from its process.
 func (p *Producer) part(b *binding) {
 	h := b.process
-	p.quiet.remove(h.slot())
-	p.emptying.remove(h.slot())
+	p.quiet.put(h.slot(), false)
+	p.emptying.put(h.slot(), false)
 	h.bindings = slices.DeleteFunc(h.bindings, func(o *binding) bool { return o == b })
 	if len(h.bindings) > 0 {
 		p.indexProcess(h)

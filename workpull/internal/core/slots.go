@@ -8,6 +8,7 @@ import "math/bits"
 type slotSet struct {
 	words   []uint64 // bit s%64 of word s/64: slot s is in the set
 	summary []uint64 // bit w%64 of summary w/64: words[w] is not zero
+	length  int
 }
 
 func (e *slotSet) grow(slot int) {
@@ -21,20 +22,25 @@ func (e *slotSet) grow(slot int) {
 
 // put adds or removes a slot.
 func (e *slotSet) put(slot int, in bool) {
-	if in {
+	switch {
+	case in == e.has(slot):
+	case in:
 		e.add(slot)
-	} else {
+	default:
 		e.remove(slot)
 	}
 }
 
-func (e *slotSet) empty() bool {
-	_, ok := e.seek(0)
-	return !ok
+func (e *slotSet) has(slot int) bool {
+	return slot>>6 < len(e.words) && e.words[slot>>6]&(1<<(slot&63)) != 0
 }
 
+func (e *slotSet) empty() bool { return e.length == 0 }
+
+// add and remove are for put, which calls them only for a change.
 func (e *slotSet) add(slot int) {
 	e.grow(slot)
+	e.length++
 	w := slot / 64
 	e.words[w] |= 1 << (slot % 64)
 	e.summary[w/64] |= 1 << (w % 64)
@@ -42,9 +48,7 @@ func (e *slotSet) add(slot int) {
 
 func (e *slotSet) remove(slot int) {
 	w := slot / 64
-	if w >= len(e.words) {
-		return
-	}
+	e.length--
 	e.words[w] &^= 1 << (slot % 64)
 	if e.words[w] == 0 {
 		e.summary[w/64] &^= 1 << (w % 64)

@@ -107,11 +107,26 @@ func (o *Outbox) put(i item) {
 	if o.closed {
 		return
 	}
+	if last := len(o.queue) - 1; last >= o.head && supersedes(i.message, o.queue[last].message) {
+		o.queue = o.queue[:last]
+	}
 	o.queue = append(o.queue, i)
 	if !o.sending {
 		o.sending = true
 		go o.run()
 	}
+}
+
+// supersedes reports whether a message says all that an earlier one says. Confirmations are cumulative, and a
+// fast worker makes many during one send.
+func supersedes(message, earlier proto.Message) bool {
+	m, _ := message.(*wire.Control)
+	e, _ := earlier.(*wire.Control)
+	return onlyConfirms(m) && onlyConfirms(e) && m.Session == e.Session && m.Binding == e.Binding && m.Confirmed >= e.Confirmed
+}
+
+func onlyConfirms(m *wire.Control) bool {
+	return m.GetKind() == wire.Control_KIND_ACK && !m.Announce && len(m.Exceptions)+len(m.Results) == 0
 }
 
 // Finish takes nothing more and closes once what waits was sent, or its send

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -238,4 +239,24 @@ func BenchmarkPacking(b *testing.B) {
 	for b.Loop() {
 		o.Job(1, 1, j)
 	}
+}
+
+func TestAConfirmationReplacesOnlyAPlainOneThatWaits(t *testing.T) {
+	g := newGate()
+	o := New(Config{Send: g.send})
+	o.Message(0, &wire.Control{Kind: wire.Control_KIND_ACK})
+	<-g.entered
+	for i, m := range []*wire.Control{
+		{}, {}, {}, {Announce: true}, {}, {Exceptions: []*wire.Exception{{}}}, {}, {Kind: wire.Control_KIND_REQUEST}, {Confirmed: 2}, {}, {Binding: 2},
+	} {
+		m.Kind, m.Control = cmp.Or(m.Kind, wire.Control_KIND_ACK), uint64(i)
+		o.Message(0, m)
+	}
+	close(g.open)
+	wait(t, idle(o))
+	var sent []uint64
+	for _, m := range g.sends[1] {
+		sent = append(sent, m.(*wire.Control).GetControl())
+	}
+	require.Equal(t, []uint64{2, 3, 4, 5, 6, 7, 8, 9, 10}, sent)
 }
