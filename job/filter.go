@@ -23,6 +23,8 @@ type Filter struct {
 	State State
 	// Prefix is the beginning of the id.
 	Prefix string
+	// Group is the whole of Options.Group.
+	Group string
 	// Reason is a part of Info.Reason. Upper and lower case differ.
 	Reason string
 	// Pattern is the whole result of Info.Pattern.
@@ -58,7 +60,7 @@ func (f *Filter) Validate() error {
 
 // Matches reports whether the filter selects a job.
 func (f *Filter) Matches(j *Info) bool {
-	return (f.State == "" || j.State == f.State) && strings.HasPrefix(j.ID, f.Prefix) &&
+	return (f.State == "" || j.State == f.State) && strings.HasPrefix(j.ID, f.Prefix) && (f.Group == "" || j.Group == f.Group) &&
 		strings.Contains(j.Reason, f.Reason) && (f.Pattern == "" || j.Pattern() == f.Pattern) &&
 		(f.Until.IsZero() || !j.LastFailure().After(f.Until))
 }

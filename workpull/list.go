@@ -119,7 +119,7 @@ func scan(ctx context.Context, producer *actor.PID, filter job.Filter, limit, vi
 	return filter.After, nil
 }
 
-// part is the jobs with a filter's state and prefix that one turn has found.
+// part is the jobs with a filter's state, prefix and group that one turn has found.
 type part struct {
 	jobs      []job.Info
 	sequences []uint64
@@ -135,7 +135,7 @@ func examine(p *core.Producer, filter job.Filter, limit int) (part, error) {
 		limit = core.MaxExamined
 	}
 	var found []*core.Job
-	found, at.Span = p.List(at.Span, filter.State, filter.Prefix, limit)
+	found, at.Span = p.List(at.Span, filter.State, filter.Prefix, filter.Group, limit)
 	result := part{jobs: make([]job.Info, len(found)), sequences: make([]uint64, len(found)), rest: at}
 	for i, j := range found {
 		result.jobs[i], result.sequences[i] = p.Describe(j), j.StoreSequence
@@ -163,7 +163,7 @@ func (c cursor) String() string {
 // parseCursor returns the place at which a filter begins.
 func parseCursor(f job.Filter, p *core.Producer) (cursor, error) {
 	hash := fnv.New32a()
-	_, _ = fmt.Fprintf(hash, "%q%q%q%q%s", f.State, f.Prefix, f.Reason, f.Pattern, f.Until.UTC()) // a hash returns no error
+	_, _ = fmt.Fprintf(hash, "%q%q%q%q%q%s", f.State, f.Prefix, f.Group, f.Reason, f.Pattern, f.Until.UTC()) // a hash returns no error
 	first := cursor{Span: p.All(), selection: hash.Sum32()}
 	if p.Epoch() == 0 {
 		first.session = p.Session()
@@ -177,7 +177,7 @@ func parseCursor(f job.Filter, p *core.Producer) (cursor, error) {
 	case err != nil || c.String() != f.After:
 		return c, &job.FilterError{Problem: fmt.Sprintf("after is %.80q", f.After), Wanted: "the field next of the previous answer"}
 	case c.selection != first.selection:
-		return c, &job.FilterError{Problem: "after belongs to another selection", Wanted: "the same state, prefix, reason, pattern and until as in the previous request"}
+		return c, &job.FilterError{Problem: "after belongs to another selection", Wanted: "the same state, prefix, group, reason, pattern and until as in the previous request"}
 	case c.session != first.session || c.Last > first.Last:
 		return c, &job.FilterError{Problem: "after belongs to another producer, or to jobs that were lost in a restart", Wanted: "a request without after"}
 	}

@@ -49,9 +49,9 @@ func TestOptionsAreReadFromText(t *testing.T) {
 
 // Queues hold these bytes, so every later release must read them.
 func TestStoredFormOfOptions(t *testing.T) {
-	const stored = `{"timeout":"1m30s","runAt":"2027-03-01T09:00:00Z","deadline":"2027-03-01T10:00:00Z","maxAttempts":3,"priority":"high"}`
+	const stored = `{"timeout":"1m30s","runAt":"2027-03-01T09:00:00Z","deadline":"2027-03-01T10:00:00Z","maxAttempts":3,"priority":"high","group":"acme"}`
 	at := time.Date(2027, 3, 1, 9, 0, 0, 0, time.UTC)
-	options := job.Options{Timeout: job.Duration(90 * time.Second), RunAt: at, Deadline: at.Add(time.Hour), MaxAttempts: 3, Priority: job.High}
+	options := job.Options{Timeout: job.Duration(90 * time.Second), RunAt: at, Deadline: at.Add(time.Hour), MaxAttempts: 3, Priority: job.High, Group: "acme"}
 	encoded, err := joboption.Encode(options)
 	require.NoError(t, err)
 	require.JSONEq(t, stored, string(encoded))

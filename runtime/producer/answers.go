@@ -87,6 +87,16 @@ type Status struct {
 	Dead int `json:"dead"`
 	// Running is the number of in-flight jobs that workers have reported as started.
 	Running int `json:"running"`
+	// Groups is the number of groups that have waiting, delayed or in-flight jobs. It is never left out,
+	// because the plug-in uses this field to detect support for groups.
+	Groups int `json:"groups"`
+	// Blocked is the number of waiting jobs that GroupConcurrency holds back. FullGroups is the number of their groups.
+	Blocked    int `json:"blocked"`
+	FullGroups int `json:"fullGroups"`
+	// GroupConcurrency is the limit of each group's in-flight jobs, and 0 without one.
+	GroupConcurrency int `json:"groupConcurrency,omitempty"`
+	// RateLimit is zero without a rate limit.
+	RateLimit RateLimitStatus `json:"rateLimit,omitzero"`
 	// Accepted, Confirmed, Requeued, Rejected, Snoozed, Canceled and Expired are counters. They
 	// restart from 0 when the process restarts or reopens its queue.
 	Accepted  uint64 `json:"accepted"`
@@ -109,6 +119,15 @@ type Status struct {
 	LocalMode string `json:"localMode,omitempty"`
 	// Workers lists the registered worker endpoints.
 	Workers []WorkerStatus `json:"workers"`
+}
+
+// RateLimitStatus describes the rate limit.
+type RateLimitStatus struct {
+	// Jobs is the number of attempts that may start in any Interval.
+	Jobs     int          `json:"jobs"`
+	Interval job.Duration `json:"interval"`
+	// WaitSeconds is the least time until the next attempt may start, and 0 if it may start now.
+	WaitSeconds float64 `json:"waitSeconds"`
 }
 
 // WorkerStatus describes one worker endpoint. An endpoint runs one job at a time,

@@ -96,7 +96,7 @@ func TestFilesOfBatches(t *testing.T) {
 			{`{'text':'a'}`, "not JSON: invalid character '\\'' looking for beginning of object key string, at byte 2"},
 			{"jobs.ndjson", `it begins with "jobs.ndjson"`},
 			{`[1]`, "an array, not an object"},
-			{`{"to":"ann"}`, `unknown field "to"; only the fields "id", "contentType", "header", "timeout", "runAt", "deadline", "maxAttempts", "priority", and the payload in`},
+			{`{"to":"ann"}`, `unknown field "to"; only the fields "id", "contentType", "header", "timeout", "runAt", "deadline", "maxAttempts", "priority", "group", and the payload in`},
 			{`{"text":"a","delay":"1h"}`, `unknown field "delay"`},
 			{`{"ID":"a","text":"a"}`, `unknown field "ID"`},
 			{`{"text":"a","text":"b"}`, `"text" appears twice`},

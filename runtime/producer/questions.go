@@ -114,6 +114,8 @@ func ifKnown(rate control.Known[float64]) *float64 {
 func (s *Status) fill(from workpull.Snapshot, pods map[string]string) {
 	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting, from.InFlight, from.Delayed, from.Dead
 	s.Scheduled, s.Expired = from.Scheduled, from.Expired
+	s.Groups, s.Blocked, s.FullGroups, s.GroupConcurrency = from.Groups, from.Blocked, from.FullGroups, from.GroupConcurrency
+	s.RateLimit = RateLimitStatus{Jobs: from.RateLimit.Jobs, Interval: job.Duration(from.RateLimit.Interval), WaitSeconds: from.RateWait.Seconds()}
 	s.Accepted, s.Confirmed, s.Requeued, s.Rejected = from.Accepted, from.Confirmed, from.Requeued, from.Rejected
 	s.Running, s.Snoozed, s.Canceled, s.OldestSeconds = from.Running, from.Snoozed, from.Canceled, from.UnstartedAge.Seconds()
 	for _, w := range from.Workers {

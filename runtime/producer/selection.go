@@ -30,13 +30,13 @@ func parseFilter(r *http.Request) (job.Filter, *reply) {
 	}
 	var limit, until string
 	fields := map[string]*string{
-		"state": (*string)(&f.State), "prefix": &f.Prefix, "reason": &f.Reason, "pattern": &f.Pattern,
+		"state": (*string)(&f.State), "prefix": &f.Prefix, "group": &f.Group, "reason": &f.Reason, "pattern": &f.Pattern,
 		"until": &until, "limit": &limit, "after": &f.After,
 	}
 	for _, name := range slices.Sorted(maps.Keys(query)) {
 		switch values := query[name]; {
 		case fields[name] == nil:
-			return f, badInput(fmt.Sprintf("the query parameter %.64q is unknown", name), "state, prefix, reason, pattern, until, limit or after, with %26 for an & in a value")
+			return f, badInput(fmt.Sprintf("the query parameter %.64q is unknown", name), "state, prefix, group, reason, pattern, until, limit or after, with %26 for an & in a value")
 		case len(values) > 1:
 			return f, badInput(fmt.Sprintf("the query parameter %s appears %d times", name, len(values)), "each parameter once")
 		case strings.TrimSpace(values[0]) == "" && name != "after": // probably a variable that is not set
@@ -64,7 +64,7 @@ func parseFilter(r *http.Request) (job.Filter, *reply) {
 
 // noMatch returns a warning for a request whose texts select no job at all.
 func noMatch(r *http.Request, jobs int, next string) (more remarks) {
-	if q := r.URL.Query(); jobs == 0 && next == "" && q.Get("after") == "" && (q.Has("prefix") || q.Has("reason") || q.Has("pattern")) {
+	if q := r.URL.Query(); jobs == 0 && next == "" && q.Get("after") == "" && (q.Has("prefix") || q.Has("group") || q.Has("reason") || q.Has("pattern")) {
 		more.Warnings.add("no job matches; upper and lower case differ, * is no wildcard, a pattern must be a whole entry of /v1/reasons, and delayed jobs may need state=delayed")
 	}
 	return more
@@ -91,8 +91,8 @@ func redrivable(f *job.Filter) *reply {
 
 // explicit is the demand of a route that changes jobs. It never changes all by accident.
 func explicit(f *job.Filter) *reply {
-	if f.State == "" && f.Prefix == "" {
-		return badInput("the request selects no jobs", "at least one of state, prefix, reason and pattern; ?state=dead selects all dead jobs")
+	if f.State == "" && f.Prefix == "" && f.Group == "" {
+		return badInput("the request selects no jobs", "at least one of state, prefix, group, reason and pattern; ?state=dead selects all dead jobs")
 	}
 	f.Limit = cmp.Or(f.Limit, job.MaxLimit)
 	return nil

@@ -59,7 +59,7 @@ func (r *running) warnsOfASubmission(t *testing.T) {
 		"id that only sounds so":    {"id=annull", nil, "annull", nil},
 		"near Workpull-Id":          {"", list{"X-Workpull-Id", "e", "Workpull_Id", "e", "Workpull-Job-Id", "e"}, generated, list{`"Workpull-Job-Id".*wanted Workpull-Id`, `"Workpull_id".*wanted Workpull-Id`, `"X-Workpull-Id".*wanted Workpull-Id`}},
 		"near the key":              {"", list{"X-Idempotency-Key", "f"}, generated, list{"wanted Idempotency-Key"}},
-		"unknown header":            {"", list{"Workpull-Delay", "1h", "Workpull-Tenant-Id", "7"}, generated, list{`"Workpull-Delay" was ignored; wanted Workpull-Run-At`, "Workpull-Header-Tenant-Id"}},
+		"unknown header":            {"", list{"Workpull-Delay", "1h", "Workpull-Order-Number", "7"}, generated, list{`"Workpull-Delay" was ignored; wanted Workpull-Run-At`, "Workpull-Header-Order-Number"}},
 		"near a header for workers": {"", list{"X-Workpull-Headers-Lang", "en"}, generated, list{"Workpull-Header-Lang"}},
 		"batch file":                {"", list{"Content-Type", "application/X-NDJSON; charset=utf-8"}, generated, list{"one job.*/v1/batch"}},
 		"two types":                 {"", list{"Content-Type", "a/b", "Content-Type", "c/d"}, generated, list{"Content-Type"}},

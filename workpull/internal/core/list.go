@@ -47,14 +47,14 @@ type Span struct{ After, Last uint64 }
 // All returns the span of all jobs that are stored by now.
 func (p *Producer) All() Span { return Span{Last: p.cursor} }
 
-// List returns at most limit jobs of a span that have a prefix, and a state unless that is empty.
+// List returns at most limit jobs of a span that have a state, a prefix and a group. An empty one matches all.
 // It also returns the part of the span that it has not examined, which is empty at the end.
 //
 // A selection leaves out the jobs whose end the queue is storing, because nothing can change them. A list of
 // all jobs has them, so that a job which it lacks is finished.
-func (p *Producer) List(in Span, state job.State, prefix string, limit int) (found []*Job, rest Span) {
+func (p *Producer) List(in Span, state job.State, prefix, group string, limit int) (found []*Job, rest Span) {
 	ended := jobEnding
-	if state == "" && prefix == "" {
+	if state == "" && prefix == "" && group == "" {
 		ended = jobFinished
 	}
 	all := p.catalog.jobs
@@ -64,7 +64,7 @@ func (p *Producer) List(in Span, state job.State, prefix string, limit int) (fou
 			break
 		}
 		is, _ := j.State()
-		selected := j.state < ended && (state == "" || is == state) && strings.HasPrefix(j.ID, prefix)
+		selected := j.state < ended && (state == "" || is == state) && strings.HasPrefix(j.ID, prefix) && (group == "" || j.Group() == group)
 		if i == MaxExamined || selected && len(found) == limit {
 			return found, in
 		}

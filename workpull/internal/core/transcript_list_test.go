@@ -48,7 +48,7 @@ func (s *producerScript) lookup(a args) string {
 
 func (s *producerScript) list(a args) string {
 	in := Span{After: a.num("after", 0), Last: a.num("last", s.p.All().Last)}
-	found, rest := s.p.List(in, job.State(a.str("state", "")), a.str("prefix", ""), int(a.num("limit", 100)))
+	found, rest := s.p.List(in, job.State(a.str("state", "")), a.str("prefix", ""), a.str("group", ""), int(a.num("limit", 100)))
 	var b strings.Builder
 	for _, j := range found {
 		fmt.Fprintf(&b, "%d:%s %s\n", j.StoreSequence, j.ID, j.Phase())
@@ -65,7 +65,7 @@ func TestAListExaminesABoundedNumberOfJobs(t *testing.T) {
 		p.cursor++
 		p.hold(&Job{ID: strconv.FormatUint(p.cursor, 10), StoreSequence: p.cursor})
 	}
-	if found, rest := p.List(p.All(), job.Dead, "", 1); len(found) > 0 || rest != (Span{After: MaxExamined, Last: MaxExamined + 1}) {
+	if found, rest := p.List(p.All(), job.Dead, "", "", 1); len(found) > 0 || rest != (Span{After: MaxExamined, Last: MaxExamined + 1}) {
 		t.Errorf("found %d jobs, and %+v is left", len(found), rest)
 	}
 }

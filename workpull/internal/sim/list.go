@@ -32,7 +32,7 @@ func (w *World) judgePage() {
 	} else if l.session != w.session {
 		w.Seen[ListsContinued]++
 	}
-	found, rest := w.core.List(l.rest, l.state, l.prefix, l.limit)
+	found, rest := w.core.List(l.rest, l.state, l.prefix, "", l.limit)
 	var want []*core.Job
 	for i := range w.jobs {
 		j := &w.jobs[i]
