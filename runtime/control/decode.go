@@ -94,6 +94,8 @@ func decodeState(s *controlpb.State) State {
 		OldestAge: fromDurationMillis(s.OldestAgeMs), UnstartedAge: fromDurationMillis(s.UnstartedAgeMs),
 		Accepted: known(s.Accepted), Confirmed: known(s.Confirmed), Requeued: known(s.Requeued), Rejected: known(s.Rejected), Recalled: known(s.Recalled),
 		Timed: known(s.Timed), Worked: fromMicros(s.WorkedUs), JobTime: fromMicros(s.JobTimeUs),
+		RateLimit: fromRate(s.RateLimit), RateWait: fromDurationMillis(s.RateWaitMs),
+		Blocked: fromNumber(s.Blocked), GroupSlots: fromNumber(s.GroupSlots), AcceptedBlocked: known(s.AcceptedBlocked), BlockedRate: fromRate(s.BlockedRate),
 	}
 }
 

@@ -62,9 +62,9 @@ type hub struct {
 	origin  time.Time
 
 	// Of the goroutine of run.
-	arrivals, services meter.Rate
-	jobTime            meter.JobTime
-	rates              Rates
+	arrivals, blocked, services meter.Rate
+	jobTime                     meter.JobTime
+	rates                       Rates
 
 	mu       sync.Mutex
 	stopped  bool
@@ -135,10 +135,12 @@ func (h *hub) round(ctx context.Context) {
 	confirmed, all := s.Confirmed.Get()
 	timed, _ := s.Timed.Get()
 	worked, _ := s.Worked.Get()
+	blocked, _ := s.AcceptedBlocked.Get()
 	if known && both && all {
-		h.measure(Counts{Session: session, Accepted: accepted, Confirmed: confirmed, Timed: timed, Worked: worked})
+		h.measure(Counts{Session: session, Accepted: accepted, Confirmed: confirmed, Timed: timed, Worked: worked, AcceptedBlocked: blocked})
 	}
 	s.ArrivalRate, s.ServiceRate, s.JobTime = h.rates.Arrival, h.rates.Service, h.rates.JobTime
+	s.BlockedRate = measured(h.blocked.PerSecond())
 	for i := range s.Workers {
 		w := &s.Workers[i]
 		w.Identity, w.Pod, w.Host, w.RunningID = valid(w.Identity), valid(w.Pod), valid(w.Host), Cut(w.RunningID, maxText)
@@ -151,6 +153,7 @@ func (h *hub) round(ctx context.Context) {
 func (h *hub) measure(c Counts) {
 	now := time.Since(h.origin)
 	h.arrivals.Observe(now, c.Session, c.Accepted)
+	h.blocked.Observe(now, c.Session, c.AcceptedBlocked)
 	h.services.Observe(now, c.Session, c.Confirmed)
 	h.jobTime.Observe(now, c.Session, c.Timed, c.Worked)
 	h.rates = Rates{Arrival: measured(h.arrivals.PerSecond()), Service: measured(h.services.PerSecond()), JobTime: measured(h.jobTime.Mean())}

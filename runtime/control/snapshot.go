@@ -50,6 +50,15 @@ type State struct {
 	// began under an earlier controller.
 	Timed  Known[uint64]
 	Worked Known[time.Duration]
+	// RateLimit is the attempts that may start, a second, or 0 without a limit. An older producer has no limits, and sends
+	// none of the fields from here on. RateWait is the time until the next start is allowed; not known when it is now.
+	RateLimit Known[float64]
+	RateWait  Known[time.Duration]
+	// Blocked is the part of Waiting that cannot start because its groups are full. Those groups may run GroupSlots jobs at once.
+	Blocked, GroupSlots Known[int]
+	// AcceptedBlocked and BlockedRate are the parts of Accepted and ArrivalRate that were blocked on arrival.
+	AcceptedBlocked Known[uint64]
+	BlockedRate     Known[float64]
 }
 
 // Worker is one worker endpoint that is bound to the controller.

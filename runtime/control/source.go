@@ -52,4 +52,6 @@ type Counts struct {
 	// these times. Both are zero where the source measures none.
 	Timed  uint64
 	Worked time.Duration
+	// AcceptedBlocked is the part of Accepted that a full group blocked on arrival.
+	AcceptedBlocked uint64
 }

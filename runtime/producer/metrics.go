@@ -19,7 +19,7 @@ type metrics struct {
 
 	endpoint endpoint
 	scheduled, waiting, inFlight, delayed, dead, running, workers, processes, active, unstartedAge, runningAge,
-	accepted, confirmed, requeued, rejected, snoozed, canceled, expired scraped
+	blocked, groups, rateWait, accepted, confirmed, requeued, rejected, snoozed, canceled, expired scraped
 	jobTime *prometheus.Desc
 }
 
@@ -60,7 +60,10 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 		endpoint: of,
 
 		scheduled: gauge("workpull_jobs_scheduled", "Jobs whose run-at time has not come."),
-		waiting:   gauge("workpull_jobs_waiting", "Jobs that may run and are not dispatched to a worker."),
+		waiting:   gauge("workpull_jobs_waiting", "Jobs that are due and not dispatched to a worker, including blocked jobs."),
+		blocked:   gauge("workpull_jobs_blocked", "Waiting jobs that cannot start because of `delivery.groupConcurrency`."),
+		groups:    gauge("workpull_groups", "Groups that have waiting, delayed or dispatched jobs."),
+		rateWait:  gauge("workpull_rate_limit_wait_seconds", "Time until `delivery.rateLimit` allows the next start. 0 if a job may start now."),
 		inFlight:  gauge("workpull_jobs_in_flight", "Jobs that are dispatched to workers, running or buffered."),
 		delayed:   gauge("workpull_jobs_delayed", "Failed or snoozed jobs that wait for their next run."),
 		dead:      gauge("workpull_jobs_dead", "Dead letters: jobs that have used all their attempts, or that a handler declared dead."),
@@ -91,7 +94,8 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 
 // Describe implements prometheus.Collector.
 func (m *metrics) Describe(to chan<- *prometheus.Desc) {
-	for _, s := range []scraped{m.scheduled, m.expired, m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled, m.unstartedAge, m.runningAge} {
+	for _, s := range []scraped{m.scheduled, m.expired, m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes,
+		m.blocked, m.groups, m.rateWait, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled, m.unstartedAge, m.runningAge} {
 		to <- s.desc
 	}
 	to <- m.jobTime
@@ -120,6 +124,9 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 	}
 	to <- m.scheduled.sample(float64(s.Scheduled))
 	to <- m.waiting.sample(float64(s.Waiting))
+	to <- m.blocked.sample(float64(s.Blocked))
+	to <- m.groups.sample(float64(s.Groups))
+	to <- m.rateWait.sample(s.RateWait.Seconds())
 	to <- m.inFlight.sample(float64(s.InFlight))
 	to <- m.delayed.sample(float64(s.Delayed))
 	to <- m.dead.sample(float64(s.Dead))

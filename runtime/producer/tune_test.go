@@ -14,6 +14,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/workpull/operator/internal/testing/apitest"
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
@@ -80,4 +81,33 @@ func TestSettingsChangeWhileItRuns(t *testing.T) {
 		r.becomes(t, id, Dead)
 		require.Equal(t, "2h0m0s", r.job(t, id).Reason)
 	}
+
+	// Limits are set, changed and removed.
+	shows := func(metric string) {
+		t.Helper()
+		await.True(t, metric, func() bool {
+			_, metrics := r.get(t, podenv.MetricsPath)
+			return strings.Contains(metrics, "\n"+metric+"\n")
+		})
+	}
+	limit := func(jobs, ofGroup string) {
+		t.Helper()
+		annotate(map[string]string{podenv.MaxPending: "100", podenv.MaxAttempts: "1",
+			podenv.RateLimitJobs: jobs, podenv.RateLimitInterval: "24h", podenv.GroupConcurrency: ofGroup})
+		r.logged(t, podenv.RateLimitJobs+`":"`+jobs+`"`)
+	}
+	limit("1", "1")
+	for _, id := range []string{"d", "e", "f", "g"} {
+		require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id="+id, "x", "Workpull-Group", "acme").code)
+	}
+	r.becomes(t, "d", Dead)
+	shows("workpull_jobs_blocked 2")
+	shows("workpull_groups 1")
+	limit("2", "2")
+	r.becomes(t, "e", Dead)
+	shows("workpull_jobs_blocked 0")
+	shows("workpull_jobs_waiting 2")
+	limit("0", "0")
+	r.becomes(t, "g", Dead)
+	shows("workpull_rate_limit_wait_seconds 0")
 }

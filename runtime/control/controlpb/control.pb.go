@@ -218,9 +218,21 @@ type State struct {
 	// Jobs that wait for their run-at time. Absent from an older producer.
 	Scheduled *uint64 `protobuf:"varint,21,opt,name=scheduled,proto3,oneof" json:"scheduled,omitempty"`
 	// Time until the first of them is due, in milliseconds; absent when there is none.
-	NextDueMs     *uint64 `protobuf:"varint,22,opt,name=next_due_ms,json=nextDueMs,proto3,oneof" json:"next_due_ms,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	NextDueMs *uint64 `protobuf:"varint,22,opt,name=next_due_ms,json=nextDueMs,proto3,oneof" json:"next_due_ms,omitempty"`
+	// Attempts that the rate limit lets start, a second; 0 without a limit. Absent
+	// from an older producer, which knows neither this limit nor groups.
+	RateLimit *float64 `protobuf:"fixed64,23,opt,name=rate_limit,json=rateLimit,proto3,oneof" json:"rate_limit,omitempty"`
+	// Time until the rate limit allows a start, in milliseconds; absent when it does now.
+	RateWaitMs *uint64 `protobuf:"varint,24,opt,name=rate_wait_ms,json=rateWaitMs,proto3,oneof" json:"rate_wait_ms,omitempty"`
+	// The part of waiting that cannot start because its groups are full.
+	Blocked *uint64 `protobuf:"varint,25,opt,name=blocked,proto3,oneof" json:"blocked,omitempty"`
+	// How many jobs those groups may run at once, together.
+	GroupSlots *uint64 `protobuf:"varint,26,opt,name=group_slots,json=groupSlots,proto3,oneof" json:"group_slots,omitempty"`
+	// The parts of accepted and of arrival_rate that were blocked on arrival.
+	AcceptedBlocked *uint64  `protobuf:"varint,27,opt,name=accepted_blocked,json=acceptedBlocked,proto3,oneof" json:"accepted_blocked,omitempty"`
+	BlockedRate     *float64 `protobuf:"fixed64,28,opt,name=blocked_rate,json=blockedRate,proto3,oneof" json:"blocked_rate,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *State) Reset() {
@@ -403,6 +415,48 @@ func (x *State) GetScheduled() uint64 {
 func (x *State) GetNextDueMs() uint64 {
 	if x != nil && x.NextDueMs != nil {
 		return *x.NextDueMs
+	}
+	return 0
+}
+
+func (x *State) GetRateLimit() float64 {
+	if x != nil && x.RateLimit != nil {
+		return *x.RateLimit
+	}
+	return 0
+}
+
+func (x *State) GetRateWaitMs() uint64 {
+	if x != nil && x.RateWaitMs != nil {
+		return *x.RateWaitMs
+	}
+	return 0
+}
+
+func (x *State) GetBlocked() uint64 {
+	if x != nil && x.Blocked != nil {
+		return *x.Blocked
+	}
+	return 0
+}
+
+func (x *State) GetGroupSlots() uint64 {
+	if x != nil && x.GroupSlots != nil {
+		return *x.GroupSlots
+	}
+	return 0
+}
+
+func (x *State) GetAcceptedBlocked() uint64 {
+	if x != nil && x.AcceptedBlocked != nil {
+		return *x.AcceptedBlocked
+	}
+	return 0
+}
+
+func (x *State) GetBlockedRate() float64 {
+	if x != nil && x.BlockedRate != nil {
+		return *x.BlockedRate
 	}
 	return 0
 }
@@ -1974,7 +2028,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\xa4\b\n" +
+	"\b_trouble\"\xee\n" +
+	"\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2000,7 +2055,16 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x05timed\x18\x13 \x01(\x04H\x12R\x05timed\x88\x01\x01\x12-\n" +
 	"\x10unstarted_age_ms\x18\x14 \x01(\x04H\x13R\x0eunstartedAgeMs\x88\x01\x01\x12!\n" +
 	"\tscheduled\x18\x15 \x01(\x04H\x14R\tscheduled\x88\x01\x01\x12#\n" +
-	"\vnext_due_ms\x18\x16 \x01(\x04H\x15R\tnextDueMs\x88\x01\x01B\r\n" +
+	"\vnext_due_ms\x18\x16 \x01(\x04H\x15R\tnextDueMs\x88\x01\x01\x12\"\n" +
+	"\n" +
+	"rate_limit\x18\x17 \x01(\x01H\x16R\trateLimit\x88\x01\x01\x12%\n" +
+	"\frate_wait_ms\x18\x18 \x01(\x04H\x17R\n" +
+	"rateWaitMs\x88\x01\x01\x12\x1d\n" +
+	"\ablocked\x18\x19 \x01(\x04H\x18R\ablocked\x88\x01\x01\x12$\n" +
+	"\vgroup_slots\x18\x1a \x01(\x04H\x19R\n" +
+	"groupSlots\x88\x01\x01\x12.\n" +
+	"\x10accepted_blocked\x18\x1b \x01(\x04H\x1aR\x0facceptedBlocked\x88\x01\x01\x12&\n" +
+	"\fblocked_rate\x18\x1c \x01(\x01H\x1bR\vblockedRate\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2029,7 +2093,14 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x11_unstarted_age_msB\f\n" +
 	"\n" +
 	"_scheduledB\x0e\n" +
-	"\f_next_due_ms\"\x8b\a\n" +
+	"\f_next_due_msB\r\n" +
+	"\v_rate_limitB\x0f\n" +
+	"\r_rate_wait_msB\n" +
+	"\n" +
+	"\b_blockedB\x0e\n" +
+	"\f_group_slotsB\x13\n" +
+	"\x11_accepted_blockedB\x0f\n" +
+	"\r_blocked_rate\"\x8b\a\n" +
 	"\x06Worker\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x15\n" +
 	"\x03pod\x18\x02 \x01(\tH\x00R\x03pod\x88\x01\x01\x12\x17\n" +

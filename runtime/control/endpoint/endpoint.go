@@ -50,6 +50,8 @@ func (e *Endpoint) Inspect(ctx context.Context) (*control.Snapshot, error) {
 			Accepted: control.Some(s.Arrived), Confirmed: control.Some(s.Confirmed), Requeued: control.Some(s.Requeued),
 			Rejected: control.Some(s.Rejected), Recalled: control.Some(s.Recalled),
 			Timed: control.Some(s.Timed), Worked: control.Some(s.Worked),
+			Blocked: control.Some(s.Blocked), GroupSlots: control.Some(s.FullGroups * s.GroupConcurrency),
+			AcceptedBlocked: control.Some(s.ArrivedBlocked), RateLimit: control.Some(0.0),
 		},
 		Workers: make([]control.Worker, len(s.Workers)),
 	}
@@ -61,6 +63,12 @@ func (e *Endpoint) Inspect(ctx context.Context) (*control.Snapshot, error) {
 	}
 	if s.Scheduled > 0 {
 		out.NextDue = control.Some(s.NextDue)
+	}
+	if limit := s.RateLimit; limit.Jobs > 0 {
+		out.RateLimit = control.Some(float64(limit.Jobs) / limit.Interval.Seconds())
+	}
+	if s.RateWait > 0 {
+		out.RateWait = control.Some(s.RateWait)
 	}
 	pods := e.pods()
 	for i := range s.Workers {
@@ -96,7 +104,7 @@ func process(identity string) string {
 // Count implements control.Source.
 func (e *Endpoint) Count(ctx context.Context) (control.Counts, error) {
 	t, err := workpull.Count(ctx, e.producer)
-	return control.Counts{Session: t.Session, Accepted: t.Arrived, Confirmed: t.Confirmed, Timed: t.Timed, Worked: t.Worked}, err
+	return control.Counts{Session: t.Session, Accepted: t.Arrived, Confirmed: t.Confirmed, Timed: t.Timed, Worked: t.Worked, AcceptedBlocked: t.ArrivedBlocked}, err
 }
 
 // Notify implements control.Source.
