@@ -196,6 +196,8 @@ type ScalingDecision struct {
 	//   - ScheduleMin: The jobs need fewer workers than the minReplicas of an active schedule.
 	//   - Suspended: spec.suspend is true. All workers are removed. Busy workers finish first.
 	//   - Jobs: There is one slot for each job, and for those that may arrive while a pod starts.
+	//   - RateLimit: More workers would be idle, because of the Producer's delivery.rateLimit.
+	//   - GroupConcurrency: More workers would be idle, because of the Producer's delivery.groupConcurrency.
 	//   - SpareReplicas: The pool has autoscaling.spareReplicas workers above the need.
 	//   - Busy: Fewer workers are needed, and the surplus workers are finishing their jobs.
 	//   - IdleTime: More workers were needed within the last idleTimeoutSeconds.

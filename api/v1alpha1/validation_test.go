@@ -120,12 +120,14 @@ func TestInvalidProducersAreNamedWithFieldAndAllowedValues(t *testing.T) {
 			postgres(func(*SecretKeyRef) {})(p)
 			p.Spec.Replicas = ptr.To[int32](11)
 		}, []string{"spec.replicas", "between 1 and 10"}},
-		"attempts":         {func(p *Producer) { p.Spec.Delivery.MaxAttempts = -1 }, []string{"spec.delivery.maxAttempts", "between 1 and 1000"}},
-		"backoff":          {func(p *Producer) { p.Spec.Delivery.Backoff.Initial.Duration = time.Microsecond }, []string{"spec.delivery.backoff.initial", "between 1ms and 24h"}},
-		"backoff max":      {func(p *Producer) { p.Spec.Delivery.Backoff.Max.Duration = 25 * time.Hour }, []string{"spec.delivery.backoff.max", "between 1ms and 24h"}},
-		"backoff shrunk":   {func(p *Producer) { p.Spec.Delivery.Backoff.Max.Duration = time.Millisecond }, []string{"spec.delivery.backoff.max", "not be less than backoff.initial"}},
-		"time-out":         {func(p *Producer) { p.Spec.Delivery.JobTimeout = &metav1.Duration{} }, []string{"spec.delivery.jobTimeout", "between 1s and 168h"}},
-		"no rate":          {func(p *Producer) { p.Spec.Delivery.RateLimit = &RateLimit{} }, []string{"spec.delivery.rateLimit.jobs", "between 1 and 1000000"}},
+		"attempts":       {func(p *Producer) { p.Spec.Delivery.MaxAttempts = -1 }, []string{"spec.delivery.maxAttempts", "between 1 and 1000"}},
+		"backoff":        {func(p *Producer) { p.Spec.Delivery.Backoff.Initial.Duration = time.Microsecond }, []string{"spec.delivery.backoff.initial", "between 1ms and 24h"}},
+		"backoff max":    {func(p *Producer) { p.Spec.Delivery.Backoff.Max.Duration = 25 * time.Hour }, []string{"spec.delivery.backoff.max", "between 1ms and 24h"}},
+		"backoff shrunk": {func(p *Producer) { p.Spec.Delivery.Backoff.Max.Duration = time.Millisecond }, []string{"spec.delivery.backoff.max", "not be less than backoff.initial"}},
+		"time-out":       {func(p *Producer) { p.Spec.Delivery.JobTimeout = &metav1.Duration{} }, []string{"spec.delivery.jobTimeout", "between 1s and 168h"}},
+		"no rate": {func(p *Producer) {
+			p.Spec.Delivery.RateLimit = &RateLimit{0, metav1.Duration{Duration: DefaultRateInterval}}
+		}, []string{"spec.delivery.rateLimit.jobs", "between 1 and 1000000"}},
 		"rate interval":    {func(p *Producer) { p.Spec.Delivery.RateLimit = &RateLimit{1, metav1.Duration{Duration: 1}} }, []string{"rateLimit.interval", "between 10ms and 24h"}},
 		"group limit":      {func(p *Producer) { p.Spec.Delivery.GroupConcurrency = new(int32) }, []string{"spec.delivery.groupConcurrency", "between 1 and 1000000"}},
 		"window":           {func(p *Producer) { p.Spec.Delivery.DeduplicationWindow.Duration = -1 }, []string{"spec.delivery.deduplicationWindow", "between 0s and 168h"}},

@@ -41,12 +41,8 @@ func countsOf(s *control.Snapshot) *v1alpha1.JobCounts {
 	if s == nil {
 		return nil
 	}
-	number := func(n control.Known[int]) int64 {
-		v, _ := n.Get()
-		return int64(v)
-	}
 	return &v1alpha1.JobCounts{Waiting: number(s.Waiting), Buffered: number(s.Buffered), Running: number(s.Running),
-		Delayed: number(s.Delayed), Scheduled: number(s.Scheduled), Dead: number(s.Dead)}
+		Delayed: number(s.Delayed), Scheduled: number(s.Scheduled), Dead: number(s.Dead), Blocked: number(s.Blocked)}
 }
 
 // Jobs is what a producer last said of its jobs.
@@ -55,6 +51,8 @@ type Jobs struct {
 	Counts *v1alpha1.JobCounts
 	// Silent producers have said nothing for control.StaleAfter.
 	Silent bool
+	// IgnoresLimits: the producer is of a release without a rate limit and groups.
+	IgnoresLimits bool
 	// Session tells the producer's processes apart.
 	Session uint64
 	// Before is the last answer of the session before, for keptBefore after its end. The kubelet may report the end of a
@@ -68,6 +66,8 @@ func jobsOf(s *control.Snapshot) Jobs {
 	jobs := Jobs{Counts: countsOf(s)}
 	if s != nil {
 		jobs.Session, _ = s.Session.Get()
+		_, knows := s.RateLimit.Get()
+		jobs.IgnoresLimits = !knows
 	}
 	return jobs
 }

@@ -40,6 +40,7 @@ func (n *knowledge) jobs() *scaling.Snapshot {
 	out := &scaling.Snapshot{
 		At: n.heard, Waiting: count(s.Waiting), Buffered: count(s.Buffered), Running: count(s.Running), Delayed: count(s.Delayed),
 		ArrivalRate: pointer(s.ArrivalRate), ServiceRate: pointer(s.ServiceRate), JobTime: pointer(s.JobTime), RejectionRate: n.rejections,
+		Blocked: number(s.Blocked), GroupSlots: number(s.GroupSlots),
 	}
 	if !n.arrival.IsZero() {
 		out.LastArrival = &n.arrival
@@ -47,6 +48,11 @@ func (n *knowledge) jobs() *scaling.Snapshot {
 	if wait, known := s.NextDue.Get(); known {
 		out.NextDue = new(n.heard.Add(wait))
 	}
+	if wait, known := s.RateWait.Get(); known {
+		out.NextStart = new(n.heard.Add(wait))
+	}
+	out.RateLimit, _ = s.RateLimit.Get()
+	out.BlockedRate, _ = s.BlockedRate.Get()
 	if at, timed := s.At.Get(); timed {
 		for i := range s.Workers {
 			if since, runs := s.Workers[i].RunningSince.Get(); runs {
@@ -55,6 +61,12 @@ func (n *knowledge) jobs() *scaling.Snapshot {
 		}
 	}
 	return out
+}
+
+// number returns 0 if the number is not known.
+func number(n control.Known[int]) int64 {
+	v, _ := n.Get()
+	return int64(v)
 }
 
 func count(n control.Known[int]) *int64 {

@@ -185,7 +185,8 @@ func (l *link) hear(from Control, v control.View) {
 	pause := time.Until(l.reported.Add(reportInterval))
 	if v.Snapshot != nil && v.Heard.After(l.heard) {
 		woken := starved(v.Snapshot) && !starved(l.snapshot)
-		if l.snapshot == nil || *countsOf(l.snapshot) != *countsOf(v.Snapshot) || time.Since(l.heard) >= control.StaleAfter {
+		if l.snapshot == nil || l.snapshot.Session != v.Snapshot.Session ||
+			*countsOf(l.snapshot) != *countsOf(v.Snapshot) || time.Since(l.heard) >= control.StaleAfter {
 			l.announceJobs(time.Now())
 		}
 		l.note(v)

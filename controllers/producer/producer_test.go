@@ -384,3 +384,13 @@ func TestStatusIsStable(t *testing.T) {
 	s.now = s.now.Add(time.Hour)
 	require.Equal(t, s.producer.Status, makeStatus(s, outcome{}))
 }
+
+func TestAvailableSaysThatAnOlderProducerIgnoresItsLimits(t *testing.T) {
+	s := testState(deployed)
+	s.jobs.IgnoresLimits = true
+	require.NotContains(t, available(s).Message, "ignores")
+	s.producer.Spec.Delivery.GroupConcurrency = new(int32(5))
+	require.Contains(t, available(s).Message, "it ignores delivery.rateLimit and delivery.groupConcurrency")
+	s.jobs.IgnoresLimits = false
+	require.NotContains(t, available(s).Message, "ignores")
+}

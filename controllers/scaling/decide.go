@@ -11,7 +11,7 @@ import (
 //
 // Decide does not change its arguments. The same arguments always give the same result.
 func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, History) {
-	d := deciding{now: now, producer: &producer, unknown: producer.unknown(now) && !producer.silent(now)}
+	d := deciding{now: now, producer: &producer, expected: producer.History.Expected, unknown: producer.unknown(now) && !producer.silent(now)}
 	for i := range pools {
 		v := d.survey(&pools[i], len(pools) > 1)
 		if v.growth = math.MaxInt; len(pools) > 1 && v.Autoscaling != nil {
@@ -27,7 +27,9 @@ func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, Hi
 	}
 	history := History{Pools: make(map[string]PoolHistory, len(pools)), Progress: d.progress(),
 		JobTime: secondsOf(d.demand.jobTime), Residual: secondsOf(d.demand.residual), GoneSince: producer.goneSince(now)}
-	history.Expected = d.expectScheduled()
+	d.awaitRate()
+	d.expectScheduled()
+	history.Expected = d.expected
 	d.hand(history.Progress.most())
 	last := d.keepsLast()
 
@@ -55,14 +57,16 @@ func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, Hi
 
 // deciding is the state of one call of Decide.
 type deciding struct {
-	now      time.Time
-	producer *ProducerState
-	unknown  bool
-	leaving  int // jobs of workers that leave
-	demand   demand
-	views    []*view
-	dueSoon  bool      // the demand is a scheduled job
-	wakeAt   time.Time // when it will be, or zero
+	now       time.Time
+	producer  *ProducerState
+	unknown   bool
+	leaving   int // jobs of workers that leave
+	demand    demand
+	views     []*view
+	dueSoon   bool      // the demand is a scheduled job
+	rateSpent bool      // the rate limit allows no start soon
+	wakeAt    time.Time // when pods have to start for a later job, or zero
+	expected  time.Time // History.Expected
 }
 
 func (d *deciding) progress() Progress {
@@ -84,7 +88,7 @@ func (d *deciding) hand(most float64) {
 		if a := v.Autoscaling; a != nil {
 			ahead := d.demand.ahead(v.StartTime)
 			jobs = max(jobs, d.demand.jobs+ahead)
-			if v.whole, v.capped = d.demand.slots(a, ahead); d.demand.jobs > 0 {
+			if v.whole, v.cappedBy = d.allowedSlots(a, ahead); d.demand.jobs > 0 {
 				v.spare = a.SpareReplicas
 			}
 		}
@@ -140,8 +144,8 @@ func (v *view) explainShare(bound bool) {
 		v.limit = SpareReplicas
 	case v.share == v.bounds.min.pods && v.fewerDo(v.share):
 		v.limit = v.bounds.min.by
-	case v.capped:
-		v.limit = Jobs
+	case v.cappedBy != Unlimited:
+		v.limit = v.cappedBy
 	}
 }
 
@@ -203,10 +207,10 @@ func (d *deciding) keepsLast() *view {
 }
 
 // arrivedWithin reports whether a job has arrived within a time. If the time of the last arrival is not known, the arrival
-// rate decides: the next job has to be expected within that time.
+// rate decides: the next job has to be expected within that time. Arrivals do not count while the rate limit is spent.
 func (d *deciding) arrivedWithin(idle time.Duration) bool {
 	s := d.producer.Snapshot
-	if s == nil || d.producer.Gone {
+	if s == nil || d.producer.Gone || d.rateSpent {
 		return false
 	}
 	return s.LastArrival != nil && d.now.Sub(*s.LastArrival) < idle || s.LastArrival == nil && orZero(s.ArrivalRate)*idle.Seconds() >= 1
@@ -249,7 +253,7 @@ func (d *deciding) target(v *view, keepsLast bool) (int, PoolHistory) {
 		limited(max(wanted, min(1+a.SpareReplicas, v.bounds.max.pods)), RecentArrival)
 	} else if d.demand.jobs == 0 && d.arrivedWithin(a.IdleTimeout) {
 		limited(max(wanted, min(a.SpareReplicas, v.bounds.max.pods)), RecentArrival)
-	} else if v.share > 0 && float64(v.slotsOf(v.share)) == v.whole && !v.capped && d.arrivedWithin(a.IdleTimeout) {
+	} else if v.share > 0 && float64(v.slotsOf(v.share)) == v.whole && v.cappedBy == Unlimited && d.arrivedWithin(a.IdleTimeout) {
 		limited(max(wanted, min(v.share+1+v.spare, base, present)), RecentArrival) // running jobs take every slot
 	}
 	if h.Suspended && !v.Suspend {

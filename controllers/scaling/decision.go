@@ -27,6 +27,10 @@ const (
 	ScheduleMin Limit = "ScheduleMin"
 	// Jobs: there is one slot for each job, and for those that may arrive while a pod starts. More would be idle.
 	Jobs Limit = "Jobs"
+	// RateLimit: the producer's rate limit keeps no more slots busy.
+	RateLimit Limit = "RateLimit"
+	// GroupConcurrency: full groups have all the slots that they may use.
+	GroupConcurrency Limit = "GroupConcurrency"
 	// SpareReplicas: the pool has spare workers above the need.
 	SpareReplicas Limit = "SpareReplicas"
 	// Busy: fewer workers would do, but the surplus ones are busy.
@@ -73,7 +77,7 @@ type Decision struct {
 	// LimitedBy is the limit that set Desired.
 	LimitedBy Limit
 	// Due is when the same state may lead to another decision: an idle timeout ends, or workers have to start
-	// for a scheduled job. It is zero if there is no such time.
+	// for a later job. It is zero if there is no such time.
 	Due time.Time
 	// Reason explains the decision to a user.
 	Reason string

@@ -17,7 +17,7 @@ type History struct {
 	// GoneSince is when the producer was first seen to be gone. It is zero while the producer
 	// exists.
 	GoneSince time.Time
-	// Expected is the due time of the last scheduled job for which workers were started or kept.
+	// Expected is the time of the last future start for which workers were started or kept.
 	Expected time.Time
 }
 

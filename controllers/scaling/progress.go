@@ -46,9 +46,9 @@ func (p Progress) advance(s *Snapshot, slots int, now time.Time) Progress {
 	if !s.knows() || s.ServiceRate == nil {
 		return p
 	}
-	queued := orZero(s.Waiting) + orZero(s.Buffered)
-	if queued == 0 || float64(orZero(s.Running)) < 0.9*float64(slots) || slots == 0 {
-		return Progress{} // the number of jobs limits the throughput, not the slots
+	queued := orZero(s.Waiting) + orZero(s.Buffered) - s.Blocked
+	if queued <= 0 || s.NextStart != nil || float64(orZero(s.Running)) < 0.9*float64(slots) || slots == 0 {
+		return Progress{} // the number of jobs that may start limits the throughput, not the slots
 	}
 	attempts := *s.ServiceRate + orZero(s.RejectionRate)
 	if attempts == 0 {

@@ -67,6 +67,14 @@ func drawSnapshot(t *rapid.T, now time.Time) *Snapshot {
 		s.ServiceRate = some(float64(rapid.IntRange(0, 50).Draw(t, "service")) / 10)
 		s.JobTime = some(time.Duration(rapid.IntRange(1, 100).Draw(t, "job time")) * time.Second)
 	}
+	if rapid.IntRange(0, 3).Draw(t, "rate limit") == 3 {
+		s.RateLimit = float64(rapid.IntRange(1, 50).Draw(t, "rate")) / 10
+		s.NextStart = some(now.Add(time.Duration(rapid.IntRange(0, 90).Draw(t, "rate wait")) * time.Second))
+	}
+	if *s.Waiting > 1 && rapid.IntRange(0, 3).Draw(t, "full groups") == 3 {
+		s.Blocked = rapid.Int64Range(1, *s.Waiting-1).Draw(t, "blocked")
+		s.GroupSlots = rapid.Int64Range(1, *s.Waiting-s.Blocked+*s.Buffered).Draw(t, "group slots")
+	}
 	return s
 }
 
@@ -210,12 +218,15 @@ func TestMoreWorkNeverLeadsToFewerWorkers(t *testing.T) {
 	})
 }
 
-func TestNeverMoreSlotsThanJobs(t *testing.T) {
+func TestNeverMoreSlotsThanJobsThatMayRun(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		pools := plain(drawPools(t, Ready, Starting))
 		s := drawSnapshot(t, noon)
 		decisions, _ := Decide(ProducerState{Snapshot: s}, pools, noon)
-		jobs, slots, last := *s.Waiting+*s.Buffered+*s.Running, 0, 0
+		jobs, slots, last := *s.Waiting+*s.Buffered+*s.Running-s.Blocked, 0, 0
+		if s.RateLimit > 0 {
+			jobs = min(jobs, max(1, *s.Running, int64(math.Ceil(s.RateLimit*orZero(s.JobTime).Seconds()))))
+		}
 		for i, d := range decisions {
 			slots += d.Numbers.Wanted * pools[i].Slots
 			if d.Numbers.Wanted > leastOf(d) {

@@ -40,15 +40,15 @@ func reason(v *view, d *Decision, shared bool, idle string) string {
 		if n.Present > n.Max {
 			return sentences(boundInWords(v, d), removal(d, "surplus worker"))
 		}
-		return sentences(demandInWords(n, idle, "more workers"), boundInWords(v, d))
+		return sentences(v.demandInWords(n, idle, "more workers"), boundInWords(v, d))
 	case MinReplicas, ScheduleMin:
-		return sentences(demandInWords(n, idle, "fewer workers"), boundInWords(v, d))
+		return sentences(v.demandInWords(n, idle, "fewer workers"), boundInWords(v, d))
 	case UntriedTemplate:
 		return sentences(idle, "1 worker tries the template.")
 	case NoProgress:
-		return sentences(demandInWords(n, idle, "more workers"), "The last scale-up did not increase throughput.")
+		return sentences(v.demandInWords(n, idle, "more workers"), "The last scale-up did not increase throughput.")
 	default:
-		return sentences(demandInWords(n, idle, v.need(shared)), because(v, d))
+		return sentences(v.demandInWords(n, idle, v.need(shared)), because(v, d))
 	}
 }
 
@@ -142,7 +142,7 @@ func (v *view) need(shared bool) string {
 }
 
 // demandInWords says how many jobs there are, and what they need.
-func demandInWords(n *Numbers, idle, need string) string {
+func (v *view) demandInWords(n *Numbers, idle, need string) string {
 	jobs := n.jobs()
 	if jobs == 0 {
 		return idle
@@ -150,6 +150,12 @@ func demandInWords(n *Numbers, idle, need string) string {
 	verb := "need"
 	if jobs == 1 {
 		verb = "needs"
+	}
+	switch v.cappedBy {
+	case RateLimit:
+		need += " under the producer's rate limit"
+	case GroupConcurrency:
+		need += " under the producer's limit for each group"
 	}
 	finishing := ""
 	if n.OnLeaving > 0 {

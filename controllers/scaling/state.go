@@ -74,6 +74,15 @@ type Snapshot struct {
 	// NextDue is when the first scheduled job is due, by the operator's clock. Until then, a scheduled job counts
 	// in no other field.
 	NextDue *time.Time
+
+	// RateLimit is the number of attempts that may start per second, or zero without a limit. NextStart is when it
+	// allows the next one, by the operator's clock. It is nil if one may start now.
+	RateLimit float64
+	NextStart *time.Time
+	// Blocked is the part of Waiting that cannot start because its groups are full. GroupSlots is the number of jobs
+	// that those groups may run at once. BlockedRate is the part of ArrivalRate that was blocked on arrival.
+	Blocked, GroupSlots int64
+	BlockedRate         float64
 }
 
 // Pool is a WorkerPool and its pods.

@@ -208,6 +208,11 @@ func snapshotOf(a args, now time.Time) *Snapshot {
 		a.must(err)
 		s.RunningFor = slices.Repeat([]time.Duration{d}, n)
 	}
+	s.RateLimit, s.BlockedRate = orZero(a.float("rate")), orZero(a.float("blocked-arrivals"))
+	s.Blocked, s.GroupSlots = orZero(a.int64("blocked")), orZero(a.int64("group-slots"))
+	if a.has("rate-wait") {
+		s.NextStart = new(now.Add(a.duration("rate-wait", 0)))
+	}
 	if a.has("due") {
 		s.NextDue = new(now.Add(a.duration("due", 0)))
 	}

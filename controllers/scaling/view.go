@@ -39,7 +39,7 @@ type view struct {
 
 	floor, cap int     // the least and the greatest capacity, in pods
 	whole      float64 // slots that all jobs of the producer need
-	capped     bool    // whole was reduced to the number of jobs
+	cappedBy   Limit   // what reduced whole: Jobs, RateLimit or GroupConcurrency
 	share      int     // capacity for the pool's share of the jobs, in pods
 	spare      int     // workers to keep beside the share
 	full       int     // the share if no pod were stuck or refused; 0 if none is

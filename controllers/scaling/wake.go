@@ -13,24 +13,32 @@ const (
 )
 
 // expectScheduled counts the first scheduled job as waiting, if there is no other job and a pod has to start now
-// to be ready for it. So bounds, weights and policies apply as for any job. It returns History.Expected.
-func (d *deciding) expectScheduled() time.Time {
-	s, expected, start := d.producer.Snapshot, d.producer.History.Expected, d.firstStart()
-	if s == nil || s.NextDue == nil || d.demand.jobs > 0 || start == 0 {
-		return expected
-	}
-	// A job stays expected when its pod starts fast, and so lowers the start time. The due time varies a little
-	// between snapshots.
-	if s.NextDue.After(expected.Add(time.Second)) {
-		if at := s.NextDue.Add(-start - startMargin); at.After(d.now) {
-			d.wakeAt = at
-			return expected
-		}
-		expected = *s.NextDue
+// to be ready for it. So bounds, weights and policies apply as for any job.
+func (d *deciding) expectScheduled() {
+	s := d.producer.Snapshot
+	if s == nil || s.NextDue == nil || d.demand.jobs > 0 || d.rateSpent || !d.expects(*s.NextDue) {
+		return
 	}
 	d.dueSoon = true
 	d.demand.jobs, d.demand.queued, d.demand.flow = 1, 1, 0
-	return expected
+}
+
+// expects reports whether a pod has to start now for a job that is due at a time. Otherwise it sets wakeAt.
+func (d *deciding) expects(due time.Time) bool {
+	start := d.firstStart()
+	if start == 0 {
+		return false
+	}
+	// A job stays expected when its pod starts fast, and so lowers the start time. The due time varies a little
+	// between snapshots.
+	if due.After(d.expected.Add(time.Second)) {
+		if at := due.Add(-start - startMargin); at.After(d.now) {
+			d.wakeAt = at
+			return false
+		}
+		d.expected = due
+	}
+	return true
 }
 
 // firstStart returns the longest start time of the pools that grow first, or zero if no pool can grow.

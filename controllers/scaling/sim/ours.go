@@ -72,6 +72,7 @@ func (o *ours) snapshot() (scaling.Snapshot, map[int]seen) {
 	}
 	s := o.meter.snapshot(w.now, len(w.jobs)-w.left+w.busy+len(w.queue))
 	s.Waiting, s.Running, s.Buffered, s.RunningFor = &waiting, &running, &none, ages
+	w.reportLimits(&s)
 	if o.last > 0 {
 		last := epoch.Add(o.last)
 		s.LastArrival = &last
@@ -145,19 +146,22 @@ func (o *ours) retire(p *pod) {
 
 // meters measure rates and job times as a producer does.
 type meters struct {
-	arrivals, services meter.Rate
-	jobTime            meter.JobTime
+	arrivals, services, rejections meter.Rate
+	jobTime                        meter.JobTime
 
-	done   uint64        // jobs
-	worked time.Duration // the sum of their times
+	done     uint64        // jobs
+	worked   time.Duration // the sum of their times
+	rejected uint64        // attempts
 }
 
 func (m *meters) snapshot(now time.Duration, arrived int) scaling.Snapshot {
 	const session = 1
 	m.arrivals.Observe(now, session, uint64(arrived))
 	m.services.Observe(now, session, m.done)
+	m.rejections.Observe(now, session, m.rejected)
 	m.jobTime.Observe(now, session, m.done, m.worked)
-	return scaling.Snapshot{ArrivalRate: known(m.arrivals.PerSecond()), ServiceRate: known(m.services.PerSecond()), JobTime: known(m.jobTime.Mean())}
+	return scaling.Snapshot{ArrivalRate: known(m.arrivals.PerSecond()), ServiceRate: known(m.services.PerSecond()),
+		RejectionRate: known(m.rejections.PerSecond()), JobTime: known(m.jobTime.Mean())}
 }
 
 func known[T any](value T, ok bool) *T {

@@ -17,6 +17,7 @@ type world struct {
 	// packed dispatch takes the most recently used worker with a free slot
 	// first, spread dispatch the one that has been free for longest.
 	packed bool
+	limits limits
 
 	jobs  []job
 	begun []time.Duration // of the run that finished, or of the last one
@@ -91,7 +92,7 @@ func (w *world) arrive(i int) {
 
 // dispatch gives waiting jobs to free workers.
 func (w *world) dispatch() {
-	for len(w.queue) > 0 {
+	for len(w.queue) > 0 && w.mayStart() {
 		var best *pod
 		for _, p := range w.pods {
 			if !p.ready || p.closed || len(p.running) == w.slots {
@@ -109,6 +110,7 @@ func (w *world) dispatch() {
 		best.running = append(best.running, i)
 		best.used = w.now
 		w.begun[i] = w.now
+		w.limits.starts = append(w.limits.starts, w.now)
 		w.busy++
 		w.at(w.now+w.jobs[i].length, func() { w.complete(best, i) })
 	}

@@ -1,0 +1,58 @@
+package scaling
+
+import (
+	"math"
+	"slices"
+)
+
+// overdueGrowth is the most slots that one overdue job adds under a rate limit. So a single hung job starts few pods.
+const overdueGrowth = 4
+
+// awaitRate removes the waiting jobs from the demand if a pod could start later and still be ready for the next of them.
+func (d *deciding) awaitRate() {
+	s := d.producer.Snapshot
+	if s == nil || s.NextStart == nil || d.expects(*s.NextStart) {
+		return
+	}
+	d.rateSpent = true
+	m := &d.demand
+	m.queued = min(m.queued, float64(orZero(s.Buffered)))
+	m.jobs, m.blocked, m.arrivals, m.flow = m.queued+m.running, 0, 0, 0
+}
+
+// slotsAtRate is the number of slots that the rate limit keeps busy: the rate times the time of an attempt. It is at
+// least one, and infinite without a limit. The job time covers only confirmed jobs, so running jobs tell the rest.
+func (d *demand) slotsAtRate(s *Snapshot) float64 {
+	if s == nil || s.RateLimit == 0 {
+		return math.Inf(1)
+	}
+	longest := 0.0
+	if len(s.RunningFor) > 0 {
+		longest = slices.Max(s.RunningFor).Seconds()
+	}
+	usual, growth := d.jobTime, float64(overdueGrowth)
+	if attempts := orZero(s.ServiceRate) + orZero(s.RejectionRate); attempts > 0 {
+		// A rejected attempt counts as long as the longest running job, until it is overdue.
+		usual += orZero(s.RejectionRate) / attempts * max(0, min(longest, unusual*d.jobTime)-d.jobTime)
+		growth = min(growth, s.RateLimit/attempts)
+	}
+	// Each overdue job has a slot of its own. At the full rate there would be more of them, in proportion.
+	overdue := d.overdue
+	if d.jobTime == 0 {
+		overdue = d.running
+	}
+	overdue = max(overdue, min(overdue*growth, s.RateLimit*(longest-usual)))
+	// Long jobs that started in one burst keep their slots.
+	lasting := d.running * min(1, d.residual/measuredOver.Seconds())
+	return max(1, lasting, s.RateLimit*usual+overdue)
+}
+
+// allowedSlots is the number of slots that a pool would need for all jobs that may run, and the limit that reduced it.
+func (d *deciding) allowedSlots(a *Autoscaling, ahead float64) (float64, Limit) {
+	s := d.producer.Snapshot
+	slots, by := d.demand.slotsInGroups(a, ahead)
+	if most := d.demand.slotsAtRate(s); slots > most || d.rateSpent && orZero(s.Waiting) > 0 {
+		return min(slots, most), RateLimit
+	}
+	return slots, by
+}
