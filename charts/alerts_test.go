@@ -23,6 +23,7 @@ type alertCase struct {
 const (
 	unstartedAge = "oldest_unstarted_job_age_seconds{JOBS}"
 	runningAge   = "longest_running_job_age_seconds{JOBS}"
+	rateWait     = "rate_limit_wait_seconds{JOBS}"
 )
 
 var alertCases = []alertCase{
@@ -93,6 +94,15 @@ var alertCases = []alertCase{
 	{"old jobs after a schedule has opened the pool", hour{
 		"workers{JOBS}": "0x5 2x55", unstartedAge: "40000x60", "pool_desired_workers{BASE}": "0x5 2x55", "decision_max_workers{BASE}": "0x5 2x55",
 	}, ""},
+	{"at zero while the rate limit is spent", hour{"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", rateWait: "9000-60x60"}, ""},
+	{"no worker when the rate limit allows a start", hour{"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", rateWait: "600-60x10 0x50"}, "JobsWithoutWorkers"},
+	{"idle workers while the rate limit is spent", hour{
+		"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "2x60", "jobs_in_flight{JOBS}": "0x60", "jobs_running{JOBS}": "0x60",
+		"jobs_confirmed_total{JOBS}": "7x60", unstartedAge: "9000x60", rateWait: "9000-60x60",
+	}, ""},
+	{"old jobs at the rate limit", hour{"workers{JOBS}": "2x60", unstartedAge: "9000x60", `decision_limited_by{BASE,limit="RateLimit"}`: "1x60"}, ""},
+	{"old jobs in a full group", hour{"workers{JOBS}": "2x60", unstartedAge: "9000x60", "jobs_blocked{JOBS}": "9x60"}, ""},
+	{"old jobs without a limit", hour{"workers{JOBS}": "2x60", unstartedAge: "9000x60", "jobs_blocked{JOBS}": "0x60", rateWait: "0x60"}, "JobWaitingLong"},
 	{"one job hangs while others finish", hour{"workers{JOBS}": "2x60", "jobs_confirmed_total{JOBS}": "0+9x60", runningAge: "3000+60x60"}, "JobRunningLong"},
 	{"dead letter", hour{"jobs_dead{JOBS}": "0 1x60"}, "DeadJobs"},
 	{"database down", hour{"queue_errors_total{JOBS}": "0+9x60"}, "QueueErrors"},

@@ -129,7 +129,7 @@ groups:
       # Jobs wait on purpose if all pools are suspended, or closed by a schedule. Only the operator knows that.
       - alert: WorkpullJobsWithoutWorkers
         expr: |
-          max by (namespace, producer) (workpull_jobs_waiting > 0 and workpull_workers == 0)
+          max by (namespace, producer) (workpull_jobs_waiting > 0 and workpull_workers == 0 unless workpull_rate_limit_wait_seconds > 0)
           and on () workpull_operator_leader == 1
           unless
           count by (namespace, producer) (workpull_pool_desired_workers) == count by (namespace, producer) (
@@ -151,6 +151,7 @@ groups:
             workpull_jobs_waiting + workpull_jobs_in_flight - workpull_jobs_running > 0
             and workpull_workers > 0
             and rate(workpull_jobs_confirmed_total[5m]) == 0
+            unless workpull_rate_limit_wait_seconds > 300
           )
         for: 45m
         labels:
@@ -159,7 +160,8 @@ groups:
           summary: Jobs are waiting, and the workers are not finishing any.
           description: The handlers of {{ $labels.namespace }}/{{ $labels.producer }} are stuck or unavailable, or their jobs take very long.
 
-      # Jobs grow old on purpose while all pools are suspended, or closed by a schedule. The pools then get an hour to catch up.
+      # Jobs grow old on purpose while all pools are suspended, or closed by a schedule, and behind a rate limit or
+      # in a full group. The pools then get an hour to catch up.
       - alert: WorkpullJobWaitingLong
         expr: |
           max by (namespace, producer) (workpull_oldest_unstarted_job_age_seconds > 3600 and workpull_workers > 0)
@@ -169,6 +171,11 @@ groups:
               or on (namespace, pool) workpull_pool_condition{condition="Available", reason="Suspended"}
             )
           )[1h:1m])
+          unless on (namespace, producer) (
+            max_over_time(workpull_jobs_blocked[1h]) > 0
+            or max_over_time(workpull_rate_limit_wait_seconds[1h]) > 0
+            or max_over_time(workpull_decision_limited_by{limit="RateLimit"}[1h])
+          )
         for: 5m
         labels:
           severity: warning
