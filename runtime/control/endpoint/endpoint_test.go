@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"strconv"
+	"strings"
 	"sync"
 	"syscall"
 	"testing"
@@ -96,6 +97,8 @@ func (i *intake) Receive(ctx *actor.ReceiveContext) {
 	produced, err := workpull.NewProduced(i.open, i.jobs[0], wrapperspb.String(i.jobs[0]))
 	if err == nil && i.jobs[0] == "tomorrow" {
 		produced, err = produced.WithOptions(job.Options{RunAt: time.Now().Add(24 * time.Hour)})
+	} else if err == nil && strings.HasPrefix(i.jobs[0], "acme-") {
+		produced, err = produced.WithOptions(job.Options{Group: "acme"})
 	}
 	if err != nil {
 		panic(err)
@@ -469,4 +472,22 @@ func TestScheduledJobIsNoArrival(t *testing.T) {
 	counts, err := endpoint.New(p.pid, nil).Count(t.Context())
 	require.NoError(t, err)
 	require.EqualValues(t, 1, counts.Accepted)
+}
+
+func TestStateHasTheLimitsAndTheBlockedJobs(t *testing.T) {
+	p := startProducer(t)
+	p.told("there is no limit", func(s *control.Snapshot) bool { return s.RateLimit.Is(0) })
+	require.NoError(t, workpull.Tune(t.Context(), p.pid, workpull.Tuning{
+		RetryInterval: time.Second, StoreAhead: 100, MaxAttempts: 1, Backoff: time.Second, MaxBackoff: time.Second,
+		RateLimit: workpull.RateLimit{Jobs: 30, Interval: time.Minute}, GroupConcurrency: 2,
+	}))
+	p.submit("acme-1", "acme-2", "acme-3", "other")
+	s := p.told("blocked arrivals are measured", func(s *control.Snapshot) bool {
+		rate, _ := s.BlockedRate.Get()
+		return s.Waiting.Is(4) && rate > 0
+	})
+	require.Equal(t, control.Some(0.5), s.RateLimit)
+	require.Equal(t, control.Some(1), s.Blocked)
+	require.Equal(t, control.Some(2), s.GroupSlots)
+	require.Equal(t, control.Some[uint64](1), s.AcceptedBlocked)
 }
