@@ -231,7 +231,9 @@ func NewProducer(cfg ProducerConfig) (*Producer, error) {
 	if cfg.LastBackoff < cfg.FirstBackoff {
 		return nil, fmt.Errorf("backoff: from %v to %v, wanted the last not below the first", cfg.FirstBackoff, cfg.LastBackoff)
 	}
-	return &Producer{cfg: cfg}, nil
+	p := &Producer{cfg: cfg}
+	p.groups.start(&cfg) // callers read them before Start
+	return p, nil
 }
 
 // Start begins an incarnation under a new session. It discards all jobs and bindings, and earlier
