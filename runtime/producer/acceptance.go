@@ -45,9 +45,9 @@ func (i *intake) newSubmission(id string, posted posting) submission {
 	return submission{id: id, posting: posted, digest: i.digest(posted.payload.GetBody()), received: time.Now()}
 }
 
-// post gives a job to the inbox, which refuses it if full is closed.
-func (i *intake) post(ctx context.Context, own submission, full <-chan struct{}) *ticket {
-	t := &ticket{queueFull: i.watch.isFull(), deadline: time.Now().Add(i.acceptWithin), submission: i.inbox.submit(&own, full)}
+// post gives a job to the inbox. Held is nil for a job that is not in a batch.
+func (i *intake) post(ctx context.Context, own submission, held heldGroups) *ticket {
+	t := &ticket{queueFull: i.watch.isFull(), deadline: time.Now().Add(i.acceptWithin), submission: i.inbox.submit(&own, held)}
 	if t.joined = t.submission != &own; !t.joined && !t.noRoom() {
 		if err := i.endpoint.wake(ctx); err != nil {
 			i.logger.Error("failed to notify the dispatcher of a new job", "error", err)
@@ -67,8 +67,7 @@ func (i *intake) accept(ctx context.Context, id string, posted posting) *reply {
 	if i.inbox.crowded(&own, int(i.maxPending.Load())) {
 		return i.answerFull(ctx, id)
 	}
-	full, _ := i.inbox.backlog()
-	t := i.post(ctx, own, full)
+	t := i.post(ctx, own, nil)
 	i.wait(ctx, t)
 	return i.outcome(ctx, id, t)
 }

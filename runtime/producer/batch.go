@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -33,9 +34,12 @@ const (
 
 // batches is what the batches of an intake share. The time limits are fields, so that tests can set them.
 type batches struct {
-	slots chan struct{} // has a token for each batch in progress
-	lines *prometheus.CounterVec
+	slots  chan struct{} // has a token for each batch in progress
+	queued atomic.Int64  // batches that wait for a slot
+	lines  *prometheus.CounterVec
 
+	// slotWait bounds the wait for a slot. It is longer than lineRoom, after which a batch notices those that wait.
+	slotWait time.Duration
 	// upload bounds the time for the whole body, and silence the wait for its next byte.
 	upload, silence time.Duration
 	// A batch waits for room in a full backlog for at most lineRoom a line, and batchRoom in total.
@@ -44,7 +48,7 @@ type batches struct {
 
 func newBatches(lines *prometheus.CounterVec) *batches {
 	return &batches{
-		slots: make(chan struct{}, maxBatches), lines: lines,
+		slots: make(chan struct{}, maxBatches), lines: lines, slotWait: 5 * time.Second,
 		upload: 5 * time.Minute, silence: readTimeout, lineRoom: 2 * time.Second, batchRoom: 20 * time.Second,
 	}
 }
@@ -57,20 +61,17 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 		refused.write(w)
 		return
 	}
-	select {
-	case i.batches.slots <- struct{}{}:
-		defer func() { <-i.batches.slots }()
-	default:
-		unavailable(fmt.Sprintf("the producer is at its limit of %d batches at a time", maxBatches), tryLater).write(w)
+	if !i.takeSlot() {
+		cmp.Or(i.checkAccepting(), unavailable(fmt.Sprintf("the producer is at its limit of %d batches at a time", maxBatches), tryLater)).write(w)
 		return
 	}
+	defer func() { <-i.batches.slots }()
 	connection := http.NewResponseController(w)
 	_ = connection.SetWriteDeadline(time.Time{}) // it fails where the client is gone
 	// The lines that have arrived are submitted even if the connection breaks.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), i.batches.upload+i.acceptWithin)
 	defer cancel()
-	b := &batch{intake: i, request: r, options: options, answers: newBatchAnswers(i.batches.lines), lookups: batchLookups}
-	b.full, _ = i.inbox.backlog()
+	b := &batch{intake: i, request: r, options: options, answers: newBatchAnswers(i.batches.lines), lookups: batchLookups, held: heldGroups{}}
 	refused = b.submitAll(ctx, newLineReader(i.batchBody(w, r), i.maxBytes.Load()))
 	_ = connection.SetWriteDeadline(time.Now().Add(writeTimeout))
 	if refused != nil {
@@ -78,6 +79,25 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	b.answers.write(w)
+}
+
+// takeSlot reports whether a batch may begin. Batches wait in the order of their arrival, so that a
+// client that sends without a pause cannot keep all slots.
+func (i *intake) takeSlot() bool {
+	select {
+	case i.batches.slots <- struct{}{}:
+		return true
+	default:
+	}
+	i.batches.queued.Add(1)
+	defer i.batches.queued.Add(-1)
+	select {
+	case i.batches.slots <- struct{}{}:
+		return true
+	case <-time.After(i.batches.slotWait):
+	case <-i.connections.accepting.Done():
+	}
+	return false
 }
 
 // checkBatch refuses a batch by its headers.
@@ -116,12 +136,13 @@ type batch struct {
 	options job.Options // of the request, for lines without their own
 	answers *batchAnswers
 
-	pipeline []batchLine     // the lines whose answers are not noted yet, in order
-	bytes    int             // of their bodies
-	waited   time.Duration   // for room in the backlog
-	lookups  time.Duration   // what is left of batchLookups
-	full     <-chan struct{} // closed if a line may have found no room, and waits to be posted again
-	// halt is the answer for all further new jobs, once the backlog is full or a line got 503. So the lines do not
+	pipeline []batchLine   // the lines whose answers are not noted yet, in order
+	bytes    int           // of their bodies
+	waited   time.Duration // for room in the backlog
+	lookups  time.Duration // what is left of batchLookups
+	held     heldGroups
+	hurried  bool // it waits for no more room, so the held groups stay refused
+	// halt is the answer for all further new jobs, once a line got 503. So the lines do not
 	// wait for a stalled queue one after the other, and no job that is read later overtakes the refused one.
 	// Lines that are in the pipeline already may still be accepted.
 	halt *reply
@@ -222,19 +243,16 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, posting, *rep
 	return post.id, posting{payload, post.options}, nil
 }
 
-// post gives a line to the inbox, or answers it if the batch has halted. A full backlog halts no scheduled job.
+// post gives a line to the inbox, or answers it if the batch has halted.
 func (b *batch) post(ctx context.Context, line *batchLine, posted posting) {
 	line.posted = b.intake.newSubmission(line.id, posted)
-	open := b.halt == nil || b.halt.code == http.StatusTooManyRequests && line.posted.scheduled()
 	switch late := checkDeadline(posted.options); {
-	case open && late != nil:
-		b.answer(ctx, line, func(ctx context.Context) *reply { return b.intake.unlessKnown(ctx, line.id, late) })
-	case open:
-		line.ticket = b.intake.post(ctx, line.posted, b.full)
-	case b.halt.code == http.StatusTooManyRequests:
-		b.answer(ctx, line, func(ctx context.Context) *reply { return b.intake.answerFull(ctx, line.id) })
-	default:
+	case b.halt != nil:
 		line.reply = b.halt
+	case late != nil:
+		b.answer(ctx, line, func(ctx context.Context) *reply { return b.intake.unlessKnown(ctx, line.id, late) })
+	default:
+		line.ticket = b.intake.post(ctx, line.posted, b.held)
 	}
 }
 
@@ -249,7 +267,7 @@ func (b *batch) answer(ctx context.Context, line *batchLine, reply func(context.
 
 // waitForRoom posts the lines that found no room again, each time that workers have made some, until
 // the first line has its turn. A batch arrives faster than any worker runs, so it would otherwise be
-// refused after maxPending lines. If no room comes in time, the batch halts.
+// refused after maxPending lines. If no room comes in time, the batch waits for no later line either.
 func (b *batch) waitForRoom(ctx context.Context, first *batchLine) {
 	i, began := b.intake, time.Now()
 	defer func() { b.waited += time.Since(began) }()
@@ -257,31 +275,41 @@ func (b *batch) waitForRoom(ctx context.Context, first *batchLine) {
 	if held, err := i.endpoint.inspect(ctx); err == nil && len(held.Workers) == 0 {
 		patience = 0
 	}
-	for first.ticket.noRoom() && b.halt == nil {
-		_, room := i.inbox.backlog()
-		select {
-		case <-room:
-		case <-time.After(patience - time.Since(began)):
-		case <-b.request.Context().Done():
-		case <-i.connections.accepting.Done():
-		}
-		if b.halt = i.checkAccepting(); b.halt == nil && !isClosed(room) {
-			b.halt = i.answerFull(ctx, "")
-		}
-		if b.halt != nil {
+	for first.ticket.noRoom() {
+		b.hurried = !b.roomComes(first.posted.options.Group, began.Add(patience))
+		if b.halt = i.checkAccepting(); b.halt != nil || b.hurried {
 			return
 		}
-		b.full, _ = i.inbox.backlog()
+		i.inbox.release(b.held)
 		for n := range b.pipeline {
 			if line := &b.pipeline[n]; line.ticket != nil && line.ticket.noRoom() {
-				line.ticket = i.post(ctx, line.posted, b.full)
+				line.ticket = i.post(ctx, line.posted, b.held)
 			}
 		}
 		i.wait(ctx, first.ticket)
 	}
 }
 
-// haltAfter halts the batch if a line got 503. waitForRoom does so for a full backlog.
+// roomComes waits until the backlog has room for a job of a group. A group does not wait while
+// another batch needs a slot, because that batch's groups may have room.
+func (b *batch) roomComes(group string, deadline time.Time) bool {
+	for i := b.intake; ; {
+		has, changed := i.inbox.room(group)
+		if has || group != "" && i.batches.queued.Load() > 0 {
+			return has
+		}
+		select {
+		case <-changed:
+			continue
+		case <-time.After(time.Until(deadline)):
+		case <-b.request.Context().Done():
+		case <-i.connections.accepting.Done():
+		}
+		return false
+	}
+}
+
+// haltAfter halts the batch if a line got 503.
 func (b *batch) haltAfter(r *reply) {
 	if r.code == http.StatusServiceUnavailable {
 		b.halt = unavailable("the job was not submitted, because an earlier line got 503", tryLater)
@@ -292,11 +320,11 @@ func (b *batch) haltAfter(r *reply) {
 func (b *batch) answerFirst(ctx context.Context) {
 	line := &b.pipeline[0]
 	if line.ticket != nil {
-		if b.intake.wait(ctx, line.ticket); line.ticket.noRoom() && b.halt == nil {
+		if b.intake.wait(ctx, line.ticket); line.ticket.noRoom() && b.halt == nil && !b.hurried {
 			b.waitForRoom(ctx, line)
 		}
 		b.answer(ctx, line, func(ctx context.Context) *reply {
-			if line.ticket.noRoom() && b.halt != nil && b.halt.code != http.StatusTooManyRequests {
+			if line.ticket.noRoom() && b.halt != nil {
 				return b.halt
 			}
 			return b.intake.outcome(ctx, line.id, line.ticket)

@@ -121,7 +121,7 @@ func patient(t *testing.T, set map[string]string) (*process, *running) {
 	i := p.intake
 	for _, limit := range []*time.Duration{
 		&p.source.timeout, &i.acceptWithin, &i.compareWithin, &i.connections.lingerTime, &i.connections.lingerSilence,
-		&i.batches.silence, &i.batches.lineRoom, &i.batches.batchRoom,
+		&i.batches.silence, &i.batches.lineRoom, &i.batches.batchRoom, &i.batches.slotWait,
 	} {
 		*limit = await.Patience
 	}

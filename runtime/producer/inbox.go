@@ -37,15 +37,20 @@ type submission struct {
 	digest   uint64 // of the body
 	received time.Time
 
-	// The inbox guards these three.
+	// The inbox guards these four.
 	place   *list.Element // while it is queued
 	offered bool          // now or in an earlier session, which may have stored it
 	waiters int           // requests
+	batches []heldGroups  // of the requests that are batches
 
 	settled chan struct{} // closed when it is stored or refused; the fields below are final then
 	err     error         // why it is refused
 	known   *job.Info     // the job that had the id before, if there was one
 }
+
+// heldGroups are the groups of which one batch has a line that found no room. The inbox refuses the batch's
+// further lines of these groups, so that none overtakes that line. The inbox guards the map.
+type heldGroups map[string]bool
 
 // scheduled reports whether the job's run-at time was in the future when it was posted.
 func (s *submission) scheduled() bool { return s.options.RunAt.After(s.received) }
@@ -80,19 +85,17 @@ type inbox struct {
 	queue     list.List              // of *submission
 	offers    map[uint64]*submission // by token
 	session   uint64
-	answered  uint64 // highest token of the session that got a job
-	created   uint64 // jobs that were stored and had no known id
-	scheduled int    // submissions of scheduled jobs
+	answered  uint64         // highest token of the session that got a job
+	created   uint64         // jobs that were stored and had no known id
+	scheduled int            // submissions of scheduled jobs
+	byGroup   map[string]int // the other submissions
 
-	// One of these is closed: full while the controller's backlog is at its limit, and otherwise room.
-	full, room chan struct{}
-	reported   workpull.Full
+	full    workpull.Full
+	changed chan struct{} // closed at the next change of full
 }
 
 func newInbox() *inbox {
-	b := &inbox{byID: map[string]*submission{}, offers: map[uint64]*submission{}, full: make(chan struct{}), room: make(chan struct{})}
-	close(b.room)
-	return b
+	return &inbox{byID: map[string]*submission{}, offers: map[uint64]*submission{}, byGroup: map[string]int{}, changed: make(chan struct{})}
 }
 
 func isClosed(c <-chan struct{}) bool {
@@ -104,27 +107,26 @@ func isClosed(c <-chan struct{}) bool {
 	}
 }
 
-// backlog returns channels that are closed when the backlog is or becomes full, and when it has or gets room.
-func (b *inbox) backlog() (full, room <-chan struct{}) {
+// room reports whether the backlog has room for a job of a group. The channel is closed when that may have changed.
+func (b *inbox) room(group string) (has bool, changed <-chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.full, b.room
+	return !b.full.Backlog || b.full.Spares(group), b.changed
+}
+
+// release lets a batch post its refused lines again.
+func (b *inbox) release(held heldGroups) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	clear(held)
 }
 
 // setFull notes for which jobs the controller has no room, and refuses those that are queued.
 func (b *inbox) setFull(full workpull.Full) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.reported = full
-	switch {
-	case full.Backlog == isClosed(b.full):
-	case full.Backlog:
-		close(b.full)
-		b.room = make(chan struct{})
-	default:
-		close(b.room)
-		b.full = make(chan struct{})
-	}
+	close(b.changed)
+	b.full, b.changed = full, make(chan struct{})
 	for e := b.queue.Back(); e != nil; {
 		s := e.Value.(*submission)
 		e = e.Prev()
@@ -135,26 +137,40 @@ func (b *inbox) setFull(full workpull.Full) {
 }
 
 // submit queues a submission and returns it, or returns the earlier one with its id. It refuses
-// a job for the backlog if full is closed, a result of backlog. The lines of a batch pass the same
-// channel, so that no line is queued after an earlier line was refused.
-func (b *inbox) submit(s *submission, full <-chan struct{}) *submission {
+// a job for which there is no room. Held is nil for a job that is not in a batch.
+func (b *inbox) submit(s *submission, held heldGroups) *submission {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if earlier := b.byID[s.id]; earlier != nil {
-		earlier.waiters++
+		earlier.join(held)
 		return earlier
 	}
-	s.waiters, s.settled, s.place = 1, make(chan struct{}), b.queue.PushBack(s)
+	s.join(held)
+	s.settled, s.place = make(chan struct{}), b.queue.PushBack(s)
 	b.byID[s.id] = s
-	if s.scheduled() {
-		b.scheduled++
-	}
-	limits := b.reported
-	limits.Backlog = isClosed(full)
-	if err := s.refusal(limits); err != nil {
+	b.count(s, 1)
+	if err := s.refusal(b.full); err != nil {
 		b.settle(s, err)
+	} else if held[s.options.Group] && !s.scheduled() {
+		b.settle(s, errNoRoom)
 	}
 	return s
+}
+
+// join adds a request that waits for the submission.
+func (s *submission) join(held heldGroups) {
+	if s.waiters++; held != nil {
+		s.batches = append(s.batches, held)
+	}
+}
+
+// count adds a submission to the counts if n is 1, and removes it if n is -1.
+func (b *inbox) count(s *submission, n int) {
+	if group := s.options.Group; s.scheduled() {
+		b.scheduled += n
+	} else if b.byGroup[group] += n; b.byGroup[group] == 0 {
+		delete(b.byGroup, group)
+	}
 }
 
 // leave ends the wait of one request. A queued submission is removed with its last request.
@@ -173,8 +189,11 @@ func (b *inbox) settle(s *submission, err error) {
 	}
 	s.place, s.err = nil, err
 	delete(b.byID, s.id)
-	if s.scheduled() {
-		b.scheduled--
+	b.count(s, -1)
+	if errors.Is(err, errNoRoom) {
+		for _, held := range s.batches {
+			held[s.options.Group] = true
+		}
 	}
 	close(s.settled)
 }
@@ -187,7 +206,7 @@ func (b *inbox) find(id string) (s *submission, all int) {
 }
 
 // crowded reports whether so many submissions wait that a new one must be refused. The queue may be stalled.
-// Scheduled jobs are counted apart from the others.
+// Scheduled jobs are counted apart from the others. One group cannot reach the limit of all, even with batches.
 func (b *inbox) crowded(s *submission, maxPending int) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -197,7 +216,7 @@ func (b *inbox) crowded(s *submission, maxPending int) bool {
 	case s.scheduled():
 		return b.scheduled >= max(maxPending, 2*maxBatches*pipelineLines) // batches alone do not reach it
 	}
-	return len(b.byID)-b.scheduled >= maxPending
+	return b.byGroup[s.options.Group] >= maxPending || len(b.byID)-b.scheduled >= 2*maxPending+maxBatches*pipelineLines
 }
 
 // total counts the jobs that submissions have created.

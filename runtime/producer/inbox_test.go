@@ -72,19 +72,41 @@ func TestAFullBacklogRefusesWhatWasNeverOffered(t *testing.T) {
 	b, jobs := inboxOf("maybe stored", "second", "third")
 	b.offer(1)
 	b.enter(2)
-	before, _ := b.backlog()
+	held := heldGroups{}
+	b.submit(&submission{id: "third"}, held)
 	b.setFull(workpull.Full{Backlog: true})
 	require.False(t, isClosed(jobs[0].settled), "429 would tell its client that it does not run")
 	require.ErrorIs(t, jobs[1].err, errNoRoom)
 	require.ErrorIs(t, jobs[2].err, errNoRoom)
 
-	_, room := b.backlog()
-	require.False(t, isClosed(room))
+	has, changed := b.room("")
+	require.False(t, has || isClosed(changed))
 	b.setFull(workpull.Full{Backlog: false})
-	require.True(t, isClosed(room))
-	require.ErrorIs(t, b.submit(&submission{id: "fourth"}, before).err, errNoRoom, "it would overtake the refused ones")
-	now, _ := b.backlog()
-	require.NoError(t, b.submit(&submission{id: "second"}, now).err)
+	require.True(t, isClosed(changed))
+	require.ErrorIs(t, b.submit(&submission{id: "fourth"}, held).err, errNoRoom, "it would overtake the third")
+	require.NoError(t, b.submit(ofGroup("other", 1), held).err)
+	b.release(held)
+	require.NoError(t, b.submit(&submission{id: "third"}, held).err)
+}
+
+func ofGroup(group string, n int) *submission {
+	return &submission{id: fmt.Sprint(group, n), posting: posting{options: job.Options{Group: group}}}
+}
+
+func TestOneGroupDoesNotCrowdOutAnother(t *testing.T) {
+	const maxPending = 10
+	b, _ := inboxOf()
+	for n := range maxPending + maxBatches*pipelineLines {
+		b.submit(ofGroup("a", n), nil)
+	}
+	require.True(t, b.crowded(ofGroup("a", -1), maxPending))
+	for n := range maxPending {
+		require.False(t, b.crowded(ofGroup("b", n), maxPending))
+		b.submit(ofGroup("b", n), nil)
+	}
+	require.True(t, b.crowded(ofGroup("c", 0), maxPending), "all groups together have a limit too")
+	b.abandon()
+	require.Empty(t, b.byGroup)
 }
 
 func TestAnAbandonedInboxAnswersWhoWaits(t *testing.T) {
