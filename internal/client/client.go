@@ -47,7 +47,7 @@ type Final struct{ Err error }
 func (f Final) Error() string { return f.Err.Error() }
 func (f Final) Unwrap() error { return f.Err }
 
-// ErrTooOld is the error for a route that the producer does not have.
+// ErrTooOld is the error for a route or a selection that the producer does not have.
 var ErrTooOld = errors.New("the producer runs an earlier release, which cannot do this: upgrade it")
 
 // ErrUnavailable begins the error of a request that has used up the patience.
@@ -141,12 +141,15 @@ func (a *Answer) Err() error {
 	r := new(Refusal)
 	if json.Unmarshal(a.Body, r) != nil || r.Problem == "" || r.Wanted == "" {
 		r.Problem, r.Wanted, r.foreign = a.foreign(), "", true
-	} else if a.Status == http.StatusMethodNotAllowed || a.Status == http.StatusNotFound && isUnknownPath(r.Problem) {
+	} else if a.Status == http.StatusMethodNotAllowed || a.Status == http.StatusNotFound && isUnknownPath(r.Problem) || r.Problem == unknownGroup {
 		return Final{ErrTooOld}
 	}
 	r.Status, r.retryAfter = a.Status, a.retryAfter()
 	return r
 }
+
+// unknownGroup is how a producer without groups refuses a selection by group.
+const unknownGroup = `the query parameter "group" is unknown`
 
 // isUnknownPath knows the words of v0.1.0 and of later releases.
 func isUnknownPath(problem string) bool {

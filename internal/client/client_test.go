@@ -106,6 +106,7 @@ func TestOnlyAFullBacklogOutlastsThePatience(t *testing.T) {
 func TestAnswersThatEndARequestAtOnce(t *testing.T) {
 	for want, e := range map[string]exchange{
 		"earlier release, which cannot":             {status: 404, body: `{"error":"nothing is at \"/v1/jobs/a%2F\"","wanted":"/v1/jobs"}`},
+		"producer runs an earlier release":          {status: 400, body: `{"error":"the query parameter \"group\" is unknown","wanted":"state"}`},
 		"runs an earlier release":                   {status: 405, body: `{"error":"method GET is not allowed","wanted":"POST"}`},
 		`job "a" not found; wanted an id`:           {status: 404, body: `{"error":"job \"a\" not found","wanted":"an id"}`},
 		`no producer answered 404 Not Found: "no"`:  {status: 404, body: "no\n"},

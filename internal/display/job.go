@@ -20,6 +20,10 @@ func Job(j *job.Info, settings map[string]string) string {
 		text = "is scheduled" + Optional(" for %s", Exact(j.Due)) + Optional(", %s", In(j.Due))
 	case j.State == job.Waiting && j.Detail == job.Buffered:
 		text = "is buffered at a worker, and waits for " + attempt
+	case j.Detail == job.GroupFull:
+		text = "waits for " + attempt + ", because its group is at its limit"
+	case j.Detail == job.RateLimited:
+		text = "waits for " + attempt + ", because of the rate limit"
 	case j.State == job.Waiting:
 		text = "waits for a worker, for " + attempt
 	case j.State == job.Running:
@@ -42,6 +46,9 @@ func Job(j *job.Info, settings map[string]string) string {
 		text = "is " + string(j.State)
 	}
 	text = text + "." + Optional(" It was accepted %s.", Ago(j.Accepted))
+	if j.Group != "" {
+		text += fmt.Sprintf(" Its group is %q.", j.Group) // in quotes, because a name can look like a sentence
+	}
 	if !j.State.Finished() {
 		text += Optional(" Its priority is %s.", string(j.Priority)) + deadline(j)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/job"
 )
 
@@ -91,6 +92,11 @@ type list struct {
 	Problem string
 }
 
+// HasGroups reports whether the list needs a column for groups.
+func (l list) HasGroups() bool {
+	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Group != "" })
+}
+
 func loadList(ctx context.Context, p *reading, q *query) (_ any, err error) {
 	l := list{query: q}
 	l.Page, err = fullPage(ctx, &p.Client, q.Filter)
@@ -122,7 +128,9 @@ type jobView struct {
 	Producer string
 	job.Info
 	Description, Attempts string
-	PastDeadline          bool
+	// Limit describes the limit that the job waits for, if any.
+	Limit        string
+	PastDeadline bool
 }
 
 func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
@@ -135,6 +143,7 @@ func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
 		settings = p.status.Settings
 	}
 	v.Description, v.Attempts, v.PastDeadline = display.Job(&v.Info, settings), display.Attempt(&v.Info, settings), client.PastDeadline(&v.Info)
+	v.Limit = site.Limit(p.status, v.Detail)
 	slices.Reverse(v.Failures)
 	return v, nil
 }

@@ -135,6 +135,9 @@ func (s summary) Rates() [2]string {
 	return rates
 }
 
+// Limits describes the limits that hold jobs back.
+func (s summary) Limits() []string { return site.Limits(s.Status) }
+
 // Refusal says why a producer that answers accepts no jobs.
 func (s summary) Refusal() string {
 	if s.Status == nil {

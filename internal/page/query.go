@@ -55,6 +55,8 @@ func (q *query) set(name, value string) (err error) {
 		q.State = job.State(value)
 	case "prefix":
 		q.Prefix = strings.TrimSpace(value)
+	case "group":
+		q.Group = strings.TrimSpace(value)
 	case "reason":
 		q.Reason = strings.TrimSpace(value)
 	case "pattern":
@@ -80,7 +82,7 @@ func (q *query) set(name, value string) (err error) {
 			return fmt.Errorf("skipped is %.64q; wanted a number of jobs", value)
 		}
 	default:
-		return fmt.Errorf("the address has the unknown parameter %.64q; wanted producer, state, prefix, reason, pattern or id", name)
+		return fmt.Errorf("the address has the unknown parameter %.64q; wanted producer, state, prefix, group, reason, pattern or id", name)
 	}
 	return nil
 }
@@ -103,11 +105,11 @@ func (q *query) suits(document string) error {
 func (q *query) Failed() bool { return q.State == job.Dead || q.State == job.Delayed }
 
 // Searches reports whether a text narrows the selection.
-func (q *query) Searches() bool { return q.Prefix+q.Reason+q.Pattern != "" }
+func (q *query) Searches() bool { return q.Prefix+q.Group+q.Reason+q.Pattern != "" }
 
 // Link returns the address of a document or a part for the same jobs. Names and values in pairs change the query.
 func (q *query) Link(path string, pairs ...any) string {
-	same := []any{"producer", q.Producer, "state", q.State, "prefix", q.Prefix, "reason", q.Reason, "pattern", q.Pattern, "id", q.ID}
+	same := []any{"producer", q.Producer, "state", q.State, "prefix", q.Prefix, "group", q.Group, "reason", q.Reason, "pattern", q.Pattern, "id", q.ID}
 	return link(path, append(same, pairs...)...)
 }
 
