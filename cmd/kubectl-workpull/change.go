@@ -60,6 +60,7 @@ This cannot be undone. Name the jobs, or select them as in kubectl workpull jobs
 For a selection, the command shows the number of jobs and asks.`,
 		Example: `  kubectl workpull cancel mails mail-7
   kubectl workpull cancel mails --reason 'no recipient'
+  kubectl workpull cancel mails --group acme
   kubectl workpull cancel mails --prefix newsletter- --yes`,
 		Args: takes(1, -1),
 	}
@@ -78,7 +79,7 @@ func (f *changeFlags) run(ctx context.Context, arguments []string) error {
 	case len(ids) > 0 && f.selection.given():
 		return fmt.Errorf("there is a selection and the id %q: want one of the two, and quotes around a text with spaces", ids[0])
 	case len(ids) == 0 && !f.selection.given():
-		return errors.New("no job is selected: want ids, --reason, --pattern, --prefix or --state; --state dead selects all dead jobs")
+		return errors.New("no job is selected: want ids, --reason, --pattern, --prefix, --group or --state; --state dead selects all dead jobs")
 	case slices.Contains(ids, ""):
 		return errors.New("an id is empty: want the id of a job")
 	}

@@ -109,7 +109,7 @@ func (c *connection) producer(ctx context.Context, argument string) (*site.Produ
 	p.Patience = c.retryFor
 	p.Waiting = func(cause error) {
 		switch full := client.Refused(cause, http.StatusTooManyRequests); {
-		case full && strings.Contains(cause.Error(), "run-at"): // a higher maxPending would not help
+		case full && (strings.Contains(cause.Error(), "run-at") || strings.Contains(cause.Error(), "groups")): // a higher maxPending would not help
 			c.waiting("Waiting for room in "+name+": ", cause.Error())
 		case full:
 			c.waiting("Waiting for room in the backlog of "+name+".", "")
@@ -177,7 +177,7 @@ func (c *connection) pools(ctx context.Context, argument string) (p *site.Produc
 // command returns a command line that the user can paste. It has the flags that chose this site, without secrets.
 func (c *connection) command(words ...string) string {
 	var rest []string
-	if dashes := slices.Index(words, "--"); dashes >= 0 {
+	if dashes := slices.Index(words, "--"); dashes > 0 && !strings.HasPrefix(words[dashes-1], "--") { // else it is a flag's value
 		words, rest = words[:dashes:dashes], words[dashes:]
 	}
 	for _, name := range []string{"url", "kubeconfig", "context", "cluster", "server", "user", "as", "namespace"} {

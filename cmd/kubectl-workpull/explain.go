@@ -57,6 +57,9 @@ func (f *explainFlags) run(ctx context.Context, arguments []string) error {
 		if err == nil && len(pools) == 0 {
 			f.note("%s", noPools(p))
 		}
+		if len(pools) > 0 && !f.json {
+			f.explainLimits(ctx, pools[0].Producer)
+		}
 		return err
 	case arguments[1] == "":
 		return errors.New("the id is empty: want the id of a job")
@@ -69,6 +72,22 @@ func (f *explainFlags) run(ctx context.Context, arguments []string) error {
 		return f.printBody(ctx, p, arguments[1])
 	}
 	return f.explainJob(ctx, p, arguments[1])
+}
+
+// explainLimits says which limits hold a Producer's jobs back. It says nothing if the producer does not answer,
+// because the pools must be explained then too.
+func (f *explainFlags) explainLimits(ctx context.Context, name string) {
+	ctx, cancel := context.WithTimeout(ctx, topTimeout)
+	defer cancel()
+	p, err := f.site.Producer(ctx, name)
+	if err != nil {
+		return
+	}
+	p.Patience, p.Waiting = 0, nil
+	status, _ := p.Status(ctx)
+	for _, limit := range site.Limits(status) {
+		f.text("%s", limit)
+	}
 }
 
 func noPools(p *site.Producer) string {
@@ -104,6 +123,9 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		return err
 	}
 	f.text("%s %s", display.Cell(j.ID, idWidth), display.Job(&j, status.Settings))
+	if limit := site.Limit(status, j.Detail); limit != "" {
+		f.text("%s", limit)
+	}
 	f.table(nil, func(row func(...string)) {
 		for _, failure := range j.Failures {
 			row(fmt.Sprint("  attempt ", failure.Attempt), display.Ago(failure.Time), display.Cell(failure.Pod, idWidth), display.Cell(failure.Reason, reasonWidth))
@@ -121,6 +143,8 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		f.note("Drop it: %s", f.jobCommand("cancel", p, id))
 	case j.State == job.Dead:
 		f.note("Try again: %s", f.jobCommand("redrive", p, id))
+	case j.Detail == job.GroupFull:
+		f.note("See what its group runs: %s", f.command("jobs", p.Name, "--group", j.Group, "--state", "running"))
 	case j.State == job.Waiting && j.Detail == "":
 		f.text("%s has %d waiting and %s.", p.Name, status.Waiting, display.Counted(status.Running, "running job"))
 		f.explainDraining(status.Workers)

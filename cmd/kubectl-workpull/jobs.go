@@ -25,32 +25,33 @@ func jobsCommand() *cobra.Command {
 	f := new(jobsFlags)
 	command := &cobra.Command{
 		Use:   "jobs PRODUCER",
-		Short: "List unfinished and dead jobs, or count them by reason",
-		Long:  "List unfinished and dead jobs, the oldest first, or count them by reason.\nJobs that are done are not kept.",
+		Short: "List unfinished and dead jobs, or count them by reason or group",
+		Long:  "List unfinished and dead jobs, the oldest first, or count them by reason or group.\nJobs that are done are not kept.",
 		Example: `  kubectl workpull jobs mails --state running
   kubectl workpull jobs mails --state dead --by reason
+  kubectl workpull jobs mails --by group
   kubectl workpull jobs mails --reason smtp --limit 0 -o json | jq -r .id`,
 		Args: takes(1, 1),
 	}
 	f.selection.bind(command, "scheduled", "waiting", "running", "delayed", "dead")
-	command.Flags().StringVar(&f.by, "by", "", "count dead or delayed jobs by `reason`")
+	command.Flags().StringVar(&f.by, "by", "", "count jobs by this `field`: group, or reason for dead or delayed jobs")
 	command.Flags().IntVar(&f.limit, "limit", job.DefaultLimit, "highest number of lines; 0 for all")
-	offer(command, "by", "reason")
+	offer(command, "by", "reason", "group")
 	f.bePatient(command)
 	return f.attach(command, nothing, f.run)
 }
 
 func (f *jobsFlags) run(ctx context.Context, arguments []string) error {
 	switch {
-	case f.flags.Changed("by") && f.by != "reason":
-		return fmt.Errorf("--by is %q: want reason", f.by)
+	case f.flags.Changed("by") && f.by != "reason" && f.by != "group":
+		return fmt.Errorf("--by is %q: want reason or group", f.by)
 	case f.limit < 0:
 		return fmt.Errorf("--limit is %d: want a number of lines, or 0 for all", f.limit)
 	case f.limit == 0:
 		f.limit = math.MaxInt
 	}
 	var only []job.State
-	if f.by != "" {
+	if f.by == "reason" {
 		only = []job.State{job.Dead, job.Delayed}
 	}
 	filter, err := f.selection.filter(only)
@@ -61,8 +62,11 @@ func (f *jobsFlags) run(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
-	if f.by != "" {
+	switch f.by {
+	case "reason":
 		return f.countReasons(ctx, p, filter)
+	case "group":
+		return f.countGroups(ctx, p, filter)
 	}
 	return f.list(ctx, p, filter)
 }
@@ -82,6 +86,10 @@ func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filte
 		}
 		if !slices.Contains(columns, "PRIORITY") && slices.ContainsFunc(jobs, func(j job.Info) bool { return j.Priority != "" }) {
 			columns = slices.Insert(columns, 1, "PRIORITY")
+			headings = columns
+		}
+		if !slices.Contains(columns, "GROUP") && slices.ContainsFunc(jobs, func(j job.Info) bool { return j.Group != "" }) {
+			columns = slices.Insert(columns, 1, "GROUP")
 			headings = columns
 		}
 		f.table(headings, func(row func(...string)) {
@@ -129,6 +137,7 @@ func cellsOf(j *job.Info, columns []string) []string {
 		"ID": display.Cell(j.ID, idWidth), "STATE": display.Cell(string(j.State), idWidth), "AGE": display.Since(j.Accepted), "FOR": display.Since(j.Started),
 		"DUE": display.In(j.Due), "AT": display.Exact(j.Due), "FAILED": display.Ago(j.LastFailure()), "ATTEMPT": strconv.Itoa(j.Attempt),
 		"POD": display.Cell(j.Pod, idWidth), "REASON": display.Cell(j.Reason, reasonWidth), "PRIORITY": display.Cell(string(j.Priority), idWidth),
+		"GROUP": display.Cell(j.Group, idWidth),
 	}
 	cells := make([]string, len(columns))
 	for i, name := range columns {
@@ -170,6 +179,9 @@ func redriveWords(producer string, f job.Filter, pattern string) []string {
 	}
 	if f.Prefix != "" {
 		words = append(words, "--prefix", f.Prefix)
+	}
+	if f.Group != "" {
+		words = append(words, "--group", f.Group)
 	}
 	if display.Plain(pattern, 2*reasonWidth) != pattern {
 		return append(words, "--reason", "a part of its reason")

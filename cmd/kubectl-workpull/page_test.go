@@ -202,7 +202,7 @@ func TestPageInABrowser(t *testing.T) {
 }
 
 // fetch makes a request with headers in pairs.
-func fetch(t *testing.T, method, address string, headers ...string) (status int, _ http.Header, body string) {
+func fetch(t testing.TB, method, address string, headers ...string) (status int, _ http.Header, body string) {
 	t.Helper()
 	request, err := http.NewRequestWithContext(await.Context(t), method, address, http.NoBody)
 	require.NoError(t, err)

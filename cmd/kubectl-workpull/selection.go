@@ -14,14 +14,15 @@ import (
 
 // selection has the flags that select jobs. They mean the same in jobs, redrive and cancel.
 type selection struct {
-	state, prefix, reason, pattern string
-	flags                          *pflag.FlagSet
+	state, prefix, group, reason, pattern string
+	flags                                 *pflag.FlagSet
 }
 
 func (s *selection) bind(command *cobra.Command, states ...string) {
 	s.flags = command.Flags()
 	s.flags.StringVar(&s.state, "state", "", "jobs in this `state`: "+strings.Join(states, ", "))
 	s.flags.StringVar(&s.prefix, "prefix", "", "jobs whose id begins with this `text`")
+	s.flags.StringVar(&s.group, "group", "", "jobs of the group with this `name`")
 	s.flags.StringVar(&s.reason, "reason", "", "jobs whose last error contains this `text`; they are dead, unless --state is delayed")
 	s.flags.StringVar(&s.pattern, "pattern", "", "like --reason, but exactly the jobs of one `line` of jobs --by reason")
 	offer(command, "state", states...)
@@ -29,12 +30,12 @@ func (s *selection) bind(command *cobra.Command, states ...string) {
 
 // filter returns the selection. If only has states, it must have one of them, and dead is the default.
 func (s *selection) filter(only []job.State) (job.Filter, error) {
-	for _, name := range []string{"state", "prefix", "reason", "pattern"} {
+	for _, name := range []string{"state", "prefix", "group", "reason", "pattern"} {
 		if f := s.flags.Lookup(name); f.Changed && strings.TrimSpace(f.Value.String()) == "" { // probably a variable that is not set
 			return job.Filter{}, fmt.Errorf("--%s is empty: want a value, or no such flag", name)
 		}
 	}
-	f := job.Filter{State: job.State(strings.ToLower(s.state)), Prefix: s.prefix, Reason: s.reason, Pattern: s.pattern}
+	f := job.Filter{State: job.State(strings.ToLower(s.state)), Prefix: s.prefix, Group: strings.TrimSpace(s.group), Reason: s.reason, Pattern: s.pattern}
 	if only != nil || f.Reason != "" || f.Pattern != "" {
 		f.State = cmp.Or(f.State, job.Dead)
 	}
@@ -53,7 +54,7 @@ func (s *selection) filter(only []job.State) (job.Filter, error) {
 
 func (s *selection) given() bool { return s.state != "" || s.hasText() }
 
-func (s *selection) hasText() bool { return s.prefix+s.reason+s.pattern != "" }
+func (s *selection) hasText() bool { return s.prefix+s.group+s.reason+s.pattern != "" }
 
 // noMatch says that a filter selects no job, and names likely causes.
 func (s *selection) noMatch(f job.Filter) string {
@@ -63,7 +64,7 @@ func (s *selection) noMatch(f job.Filter) string {
 	}
 	text := "No " + subject + " matches. Upper and lower case differ."
 	switch {
-	case strings.Contains(f.Reason+f.Prefix, "*"):
+	case strings.Contains(f.Reason+f.Prefix+f.Group, "*"):
 		text += " * is no wildcard. For a line of jobs --by reason, use --pattern."
 	case f.Pattern != "":
 		text += " --pattern wants a whole line of jobs --by reason, and --reason takes a part."

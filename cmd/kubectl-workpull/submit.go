@@ -55,6 +55,7 @@ done. With -d and --wait, it prints the command that gets the job's result.`,
 		Example: `  kubectl workpull submit mails -d '{"to":"ann"}' --wait
   kubectl workpull submit mails -f mails.csv --id order --id-prefix mail-
   kubectl workpull submit mails -f offers.csv --run-at 8h --deadline 12h --priority low
+  kubectl workpull submit mails -f invoices.csv --group-by tenant
   ls photos | kubectl workpull submit thumbnails -f - --format lines`,
 		Args: takes(1, 1),
 	}
@@ -67,6 +68,7 @@ done. With -d and --wait, it prints the command that gets the job's result.`,
 	for _, option := range optionFlags {
 		flags.String(option.name, "", option.usage)
 	}
+	flags.StringVar(&f.options.GroupBy, "group-by", "", "with -f, the `column` or field that has each job's group")
 	flags.BoolVar(&f.wait, "wait", false, "wait until each job has ended")
 	flags.BoolVar(&f.resume, "continue", false, "continue a run that was cut more than 12 hours ago")
 	flags.BoolVar(&f.restart, "restart", false, "begin at the first job, although an earlier run of these jobs was cut")
@@ -78,6 +80,7 @@ done. With -d and --wait, it prints the command that gets the job's result.`,
 	offer(command, "priority", "high", "normal", "low")
 	offer(command, "format", "csv", "json", "batch", "lines")
 	command.MarkFlagsMutuallyExclusive("continue", "restart")
+	command.MarkFlagsMutuallyExclusive("group", "group-by")
 	f.bePatient(command)
 	return f.attach(command, nothing, f.run)
 }
@@ -90,6 +93,8 @@ func (f *submitFlags) check() error {
 		return errors.New("there is more than one -f or -d: want one for each command")
 	case f.flags.Changed("id") && strings.TrimSpace(f.options.ID) == "":
 		return errors.New("--id is empty: want a value, or no such flag")
+	case f.flags.Changed("group-by") && (strings.TrimSpace(f.options.GroupBy) == "" || len(f.data) > 0):
+		return errors.New("--group-by names no column or field of a file: want one with -f, or --group NAME for all jobs")
 	case len(f.files) > 0 && f.flags.Changed("content-type"):
 		return errors.New("--content-type is for -d: the lines of a batch file have their own contentType")
 	case len(f.data) > 0 && f.options != jobfile.Options{ID: f.options.ID}:
@@ -125,6 +130,7 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
+	f.noteRateLimit(before, spool.Jobs)
 	ctx = untilSignal(ctx)
 	defer context.AfterFunc(ctx, func() { f.note("Stopping after the current request. Press Ctrl-C again to stop at once.") })()
 	run, began := &submit.Run{Client: &p.Client, Spool: spool, Record: record, Options: f.jobOptions}, time.Now()
@@ -139,6 +145,13 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 		return errReported
 	}
 	return nil
+}
+
+// noteRateLimit names the rate limit if some of so many new jobs must wait for it.
+func (f *submitFlags) noteRateLimit(s *producer.Status, jobs int) {
+	if limit := s.RateLimit; limit.Jobs > 0 && (limit.WaitSeconds > 0 || s.Waiting-s.Blocked+jobs > limit.Jobs) {
+		f.note("%s", site.Limit(s, job.RateLimited))
+	}
 }
 
 // queueKey changes when a producer may have lost its jobs.

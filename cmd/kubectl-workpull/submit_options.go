@@ -1,10 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,6 +26,7 @@ var optionFlags = []struct {
 	{joboption.Deadline(), "deadline", "`time`, or duration from now, at which a job that has not ended is canceled"},
 	{joboption.MaxAttempts(), "max-attempts", "`number` of failed attempts after which a job is dead"},
 	{joboption.Priority(), "priority", "`priority` among waiting jobs: high, normal or low"},
+	{joboption.Group(), "group", "`name` of the group, such as a tenant; groups take turns"},
 }
 
 // parseOptions turns durations into times, so that all requests of a run have the same.
@@ -57,23 +61,23 @@ func (f *submitFlags) checkLate(record *submit.Record) error {
 	return nil
 }
 
-// checkRelease refuses a producer that would ignore the headers of options. Its status has no count of
-// scheduled jobs. Such a producer itself refuses the options in a batch line.
+// checkRelease refuses a producer that would ignore the flags of options. Its status lacks the count that
+// came with the option. Such a producer itself refuses the options in a batch line.
 func (f *submitFlags) checkRelease(ctx context.Context, p *site.Producer) error {
-	var given []string
+	counts := map[string]string{"group": "groups", "group-by": "groups"} // by flag
 	for _, option := range optionFlags {
-		if f.flags.Changed(option.name) {
-			given = append(given, "--"+option.name)
-		}
+		counts[option.name] = cmp.Or(counts[option.name], "scheduled")
 	}
-	if given == nil {
+	given := slices.DeleteFunc(slices.Sorted(maps.Keys(counts)), func(flag string) bool { return !f.flags.Changed(flag) })
+	if len(given) == 0 {
 		return nil
 	}
-	var status struct {
-		Scheduled *int `json:"scheduled"`
-	}
-	if err := p.Call(ctx, http.MethodGet, "/v1/status", &status); err != nil || status.Scheduled != nil {
+	var status map[string]any
+	if err := p.Call(ctx, http.MethodGet, "/v1/status", &status); err != nil {
 		return err
 	}
-	return fmt.Errorf("nothing was submitted, because the producer runs an earlier release that would ignore %s: upgrade it", strings.Join(given, " and "))
+	if ignored := slices.DeleteFunc(given, func(flag string) bool { return status[counts[flag]] != nil }); len(ignored) > 0 {
+		return fmt.Errorf("nothing was submitted, because the producer runs an earlier release that would ignore --%s: upgrade it", strings.Join(ignored, " and --"))
+	}
+	return nil
 }

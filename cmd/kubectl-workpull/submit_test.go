@@ -114,6 +114,8 @@ func TestSubmitThroughAnIntake(t *testing.T) {
 
 	_, report = p.paste(1, "kubectl workpull submit jobs -d x --id early --job-timeout 1m --run-at 24h --url "+intake.URL)
 	require.Contains(t, report, "would ignore --job-timeout and --run-at: upgrade it", "the status has no scheduled jobs, as in v0.2.0")
+	_, report = p.paste(1, `echo '{"id":"early"}' | kubectl workpull submit jobs -f - --id id --group-by id --url `+intake.URL)
+	require.Contains(t, report, "would ignore --group-by: upgrade it")
 	p.paste(1, "kubectl workpull explain jobs early --url $URL")
 	_, report = p.paste(1, "kubectl workpull pause jobs --url "+intake.URL)
 	require.Contains(t, report, "leave --url out")

@@ -158,6 +158,9 @@ func tables(readings []reading, details bool, poolsErr error) string {
 		if s := r.Status; s != nil && s.Expired > 0 {
 			fmt.Fprintf(&b, "%s: %s expired in the last %s\n", r.Producer, display.Counted(int(s.Expired), "job"), display.Since(s.Since))
 		}
+		for _, limit := range site.Limits(r.Status) {
+			fmt.Fprintf(&b, "%s: %s\n", r.Producer, limit)
+		}
 		if !details {
 			for _, pool := range r.Pools {
 				if len(pool.Problems) > 0 { // a pod that has crashed only a few times still counts as starting

@@ -18,6 +18,7 @@ type table struct {
 	keys   []string // the names as JSON, with a colon
 	width  int      // how many cells a row may have, with empty ones at the end
 	id     int      // the id's column, or -1
+	group  int      // the group's column, or -1
 	out    members
 }
 
@@ -27,9 +28,9 @@ func (r *Reader) openCSV(delimiter rune, o Options) error {
 		return err
 	}
 	r.text.skipTo(l.line)
-	t := &table{text: r.text, in: newCSVReader(r.text, l.delimiter), header: l.line, id: -1}
+	t := &table{text: r.text, in: newCSVReader(r.text, l.delimiter), header: l.line}
 	t.in.ReuseRecord = true
-	if err := t.readHeader(o.ID); err != nil {
+	if err := t.readHeader(o); err != nil {
 		return err
 	}
 	// Some programs end every row with a delimiter. If only some rows have one, their cells may have shifted.
@@ -42,7 +43,7 @@ func (r *Reader) openCSV(delimiter rune, o Options) error {
 	return nil
 }
 
-func (t *table) readHeader(id string) error {
+func (t *table) readHeader(o Options) error {
 	row, err := t.in.Read()
 	if err != nil {
 		return cmp.Or(t.text.err, fmt.Errorf("line %d: the header has a stray quote; want quotes only around whole names", t.header))
@@ -65,13 +66,21 @@ func (t *table) readHeader(id string) error {
 		t.out.quote(&name)
 		t.names, t.keys = append(t.names, name), append(t.keys, t.out.String()+":")
 	}
-	if id == "" {
-		return nil
+	if t.id, err = t.column("--id", o.ID); err == nil {
+		t.group, err = t.column("--group-by", o.GroupBy)
 	}
-	if t.id = slices.Index(t.names, id); t.id < 0 {
-		return fmt.Errorf("--id is %.64q; want a column of the header in line %d: %s", id, t.header, list(t.names))
+	return err
+}
+
+// column returns the column that a flag names, or -1 if it names none.
+func (t *table) column(flag, name string) (int, error) {
+	if name == "" {
+		return -1, nil
 	}
-	return nil
+	if i := slices.Index(t.names, name); i >= 0 {
+		return i, nil
+	}
+	return -1, fmt.Errorf("%s is %.64q; want a column of the header in line %d: %s", flag, name, t.header, list(t.names))
 }
 
 func (t *table) next() (Job, error) {
@@ -90,7 +99,12 @@ func (t *table) next() (Job, error) {
 	job := Job{Line: line}
 	if t.id >= 0 {
 		job.ID = strings.Clone(strings.TrimSpace(row[t.id])) // Without the copy, a caller that keeps ids keeps whole rows.
-		if err := checkID(line, job.ID); err != nil {
+		if err := checkName(line, "id", job.ID); err != nil {
+			return Job{}, err
+		}
+	}
+	if t.group >= 0 {
+		if job.Group, err = parseGroup(line, row[t.group]); err != nil {
 			return Job{}, err
 		}
 	}

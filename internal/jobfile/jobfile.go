@@ -11,6 +11,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/job"
 )
 
 // MaxJobBytes bounds a row, value or line, both in the file and as JSON.
@@ -25,6 +29,8 @@ type Options struct {
 	Format string
 	// ID names the column, or the top-level field of each JSON object, that has the job's id.
 	ID string
+	// GroupBy names the column or the field that has the job's group.
+	GroupBy string
 	// Encoding is a name such as windows-1252. "" is UTF-8, or UTF-16 or UTF-32 if that is evident.
 	// A byte-order mark wins.
 	Encoding string
@@ -40,6 +46,8 @@ type Job struct {
 	Line int
 	// ID is "" if the job has none.
 	ID string
+	// Group is the value for Options.GroupBy. It is not among the Members.
+	Group string
 	// Members are the members of the job's batch line other than "id", on one line and without braces.
 	// They are valid until the next call of Next.
 	Members []byte
@@ -115,6 +123,8 @@ func (o Options) format() (string, error) {
 		return "", fmt.Errorf("--delimiter and --header-line are for CSV; want neither with --format %s", o.Format)
 	case o.Format == "lines" && o.ID != "", o.Format == "batch" && o.ID != "" && o.ID != "id":
 		return "", fmt.Errorf("--id is for CSV and plain JSON; want no --id with --format %s", o.Format)
+	case o.GroupBy != "" && (o.Format == "lines" || o.Format == "batch"):
+		return "", fmt.Errorf("--group-by is for CSV and plain JSON; want no --group-by with --format %s", o.Format)
 	case forCSV:
 		return "csv", nil
 	}
@@ -127,16 +137,16 @@ func (r *Reader) Next() (Job, error) {
 	if r.err != nil {
 		return Job{}, r.err
 	}
-	job, err := r.next()
+	j, err := r.next()
 	_, oneLine := errors.AsType[*LineError](err)
 	switch {
 	case r.text.err != nil: // It is the cause of whatever the parser found.
 		r.err = r.text.err
-	case len(job.Members)+len(job.ID) > MaxJobBytes:
-		r.err = fmt.Errorf("line %d: the job has 64 MiB or more as JSON; want less", job.Line)
+	case len(j.Members)+len(j.ID) > MaxJobBytes:
+		r.err = fmt.Errorf("line %d: the job has 64 MiB or more as JSON; want less", j.Line)
 	case err == nil || oneLine:
 		r.begun = true
-		return job, err
+		return j, err
 	case errors.Is(err, io.EOF) && !r.begun:
 		r.err = errNoJobs
 	default:
@@ -154,15 +164,25 @@ func (r *Reader) Describe() string {
 // rounded matches a long number as a spreadsheet shows it. The plus sign tells it from a hash such as 12e45.
 var rounded = regexp.MustCompile(`^\d([.,]\d+)?[eE]\+\d+$`)
 
-// checkID refuses ids that would make different jobs look like duplicates.
-func checkID(line int, id string) error {
+// checkName refuses an id or a group that would make different ones look the same. Kind says which it is.
+func checkName(line int, kind, name string) error {
 	switch {
-	case strings.TrimSpace(id) == "":
-		return &LineError{line, "the id is empty; want an id for every job"}
-	case strings.Contains(id, "+") && rounded.MatchString(id):
-		return &LineError{line, fmt.Sprintf("the id %.64q looks rounded by a spreadsheet; want all its digits: export the column as text", id)}
+	case strings.TrimSpace(name) == "":
+		return &LineError{line, fmt.Sprintf("the %s is empty; want one for every job", kind)}
+	case strings.Contains(name, "+") && rounded.MatchString(name):
+		return &LineError{line, fmt.Sprintf("the %s %.64q looks rounded by a spreadsheet; want all its digits: export the column as text", kind, name)}
 	}
 	return nil
+}
+
+// parseGroup returns a group as the producer would read it.
+func parseGroup(line int, text string) (string, error) {
+	option := joboption.Group()
+	o, ok := option.Parse(job.Options{}, text, time.Time{})
+	if !ok {
+		return "", &LineError{line, fmt.Sprintf("the group is %.64q; want %s", text, option.Wanted)}
+	}
+	return o.Group, checkName(line, "group", o.Group)
 }
 
 // list shows up to 20 names. It quotes those that are long or not plain.

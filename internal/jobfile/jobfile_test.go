@@ -31,7 +31,7 @@ func transcript(in io.Reader, o Options) []string {
 		_, oneLine := errors.AsType[*LineError](err)
 		switch {
 		case err == nil:
-			lines = append(lines, fmt.Sprintf("%d <%s> %s", job.Line, job.ID, job.Members))
+			lines = append(lines, fmt.Sprintf("%d <%s> %s", job.Line, strings.TrimSuffix(job.ID+"@"+job.Group, "@"), job.Members))
 		case oneLine:
 			lines = append(lines, err.Error())
 		case errors.Is(err, io.EOF):
@@ -130,7 +130,7 @@ var files = []struct {
 		`7 <> "json":{"a":"1","b":"2"}`,
 		"stop: line 8: a quoted cell is not closed, or has text after its closing quote" + quoting}},
 	{"ids in CSV", "a,b\n,x\n1.23E+11,x\n 12e45,x\n", Options{ID: "a"}, []string{commas + "a, b",
-		"line 2: the id is empty; want an id for every job",
+		"line 2: the id is empty; want one for every job",
 		`line 3: the id "1.23E+11" looks rounded by a spreadsheet; want all its digits: export the column as text`,
 		`4 <12e45> "json":{"a":" 12e45","b":"x"}`}},
 	{"only a header", "a,b\n", Options{}, []string{commas + "a, b", "stop: the file has no jobs; want at least one"}},
@@ -158,7 +158,7 @@ var files = []struct {
 3`, Options{ID: "k"}, []string{plain,
 		`1 <12345678901234567890> "json":{"x":{"k":1},"k":12345678901234567890}`, `2 <a",b> "json":{"\u006b":"a\",b"}`,
 		`line 3: the id is "null"; want a string or an integer`, `line 4: the id is "1.5"; want a string or an integer`,
-		"line 5: the id is empty; want an id for every job",
+		"line 5: the id is empty; want one for every job",
 		`line 6: the object has no "k"; want the field that --id names (it has: K)`,
 		`line 7: the object has "k" twice; want one id`,
 		"line 8: the id \"\ufffd\" has a damaged character; want valid Unicode",
@@ -175,6 +175,21 @@ var files = []struct {
 	{"option by flag", `{"text":"a","priority":"high"}`, Options{Format: "batch"}, []string{"JSON values" + batchLines, `1 <> "text":"a","priority":"high"`}},
 	{"option as data by flag", `{"text":"a","priority":"high"}`, Options{Format: "json"}, []string{plain, `1 <> "json":{"text":"a","priority":"high"}`}},
 	{"option as data by id", `{"k":1,"text":"a","priority":1}`, Options{ID: "k"}, []string{plain, `1 <1> "json":{"k":1,"text":"a","priority":1}`}},
+	{"group as data", `{"to":1,"group":"a"}`, Options{}, []string{plain, `1 <> "json":{"to":1,"group":"a"}`}},
+	{"group as option or data", `{"text":"x","group":"a"}`, Options{}, []string{`stop: line 1: "group" beside "text" can be an option of the job or data` + choose}},
+	{"group by a field", `{"to":1,"text":"x","group":7} {"to":2} {"group":null}`, Options{GroupBy: "group"}, []string{
+		plain, `1 <@7> "json":{"to":1,"text":"x","group":7}`,
+		`line 1: the object has no "group"; want the field that --group-by names (it has: to)`, `line 1: the group is "null"; want a string or an integer`,
+	}},
+	{"group by a field of a batch line", `{"text":"x","group":"a"}`, Options{GroupBy: "group"}, []string{
+		`stop: line 1: the object looks like a batch line, which has its own "group"; want no --group-by, or --format json to submit whole objects`,
+	}},
+	{"group by a column", "n,tenant\n1, müller\n2,\n3,1.2E+11\n", Options{GroupBy: "tenant"}, []string{
+		commas + "n, tenant", `2 <@müller> "json":{"n":"1","tenant":" müller"}`,
+		`line 3: the group is ""; want 1 to 128 bytes of printable UTF-8 text, such as a tenant's name`,
+		`line 4: the group "1.2E+11" looks rounded by a spreadsheet; want all its digits: export the column as text`,
+	}},
+	{"group by an unknown column", clean, Options{GroupBy: "x"}, []string{`stop: --group-by is "x"; want a column of the header in line 1: order, to`}},
 	{"option without a payload", `{"to":1,"priority":"high"}`, Options{}, []string{plain, `1 <> "json":{"to":1,"priority":"high"}`}},
 	{"options after json", `{"json":1,"runAt":"1h"}{"text":"a","runAt":"1h"}`, Options{}, []string{"JSON values" + batchLines, `1 <> "json":1,"runAt":"1h"`, `1 <> "text":"a","runAt":"1h"`}},
 	{"text among data", `{"to":1,"text":"a"}`, Options{}, []string{plain, `1 <> "json":{"to":1,"text":"a"}`}},

@@ -67,10 +67,12 @@ func isSeries(start []byte) bool {
 func (v *values) detect() error {
 	payload, other := batchFields(v.value.Bytes())
 	v.batch = payload != "" && other == nil
-	v.unsure = payload != "json" && (v.o.ID == "" || v.o.ID == "id")
+	v.unsure = payload != "json" && (v.o.ID == "" || v.o.ID == "id") && v.o.GroupBy == ""
 	switch {
 	case payload != "" && payload != "text" && other != nil:
 		return fmt.Errorf("line %d: the object has %q like a batch line, but also %.64q; want --format batch, or --format json to submit whole objects", v.line, payload, other[0])
+	case v.batch && v.o.GroupBy != "":
+		return fmt.Errorf(`line %d: the object looks like a batch line, which has its own "group"; want no --group-by, or --format json to submit whole objects`, v.line)
 	case v.batch && v.o.ID != "" && (v.o.ID != "id" || payload == "text"):
 		return fmt.Errorf("line %d: the object looks like a batch line, which needs no --id; want --format batch, or --format json to submit whole objects", v.line)
 	case v.batch || v.array || v.in.More():
@@ -144,20 +146,32 @@ func (v *values) next() (Job, error) {
 	if v.batch {
 		return v.batchLine()
 	}
+	return v.payload()
+}
+
+// payload returns the job that has the whole current value as its payload.
+func (v *values) payload() (job Job, err error) {
+	if v.o.ID != "" {
+		if job.ID, err = v.name("id", "--id", v.o.ID, true); err != nil {
+			return Job{}, err
+		}
+	}
+	if v.o.GroupBy != "" {
+		if job.Group, err = v.name("group", "--group-by", v.o.GroupBy, true); err == nil {
+			job.Group, err = parseGroup(v.line, job.Group)
+		}
+		if err != nil {
+			return Job{}, err
+		}
+	}
 	v.out.begin(`"json":`)
 	v.out.Write(v.value.Bytes())
-	if v.o.ID == "" {
-		return Job{Line: v.line, Members: v.out.Bytes()}, nil
-	}
-	id, err := v.id(v.o.ID, true)
-	if err != nil {
-		return Job{}, err
-	}
-	return Job{Line: v.line, ID: id, Members: v.out.Bytes()}, nil
+	job.Line, job.Members = v.line, v.out.Bytes()
+	return job, nil
 }
 
 func (v *values) batchLine() (Job, error) {
-	id, err := v.id("id", v.o.ID != "")
+	id, err := v.name("id", "--id", "id", v.o.ID != "")
 	if err != nil {
 		return Job{}, err
 	}
@@ -180,8 +194,8 @@ func (v *values) batchLine() (Job, error) {
 	return Job{Line: v.line, ID: id, Members: v.out.Bytes()[:v.out.Len()-1], HasDeadline: deadline}, nil
 }
 
-// id returns the id in a field of the current value, which must be an object.
-func (v *values) id(name string, required bool) (string, error) {
+// name returns the id or the group in a field of the current value, which must be an object. Kind and flag are for errors.
+func (v *values) name(kind, flag, name string, required bool) (string, error) {
 	object := v.value.Bytes()
 	if object[0] != '{' {
 		return "", &LineError{v.line, fmt.Sprintf("the value is %.64q; want an object", object)}
@@ -190,7 +204,7 @@ func (v *values) id(name string, required bool) (string, error) {
 	var names []string
 	for f := range fields(object) {
 		if f.name == name && value != nil {
-			return "", &LineError{v.line, fmt.Sprintf("the object has %.64q twice; want one id", name)}
+			return "", &LineError{v.line, fmt.Sprintf("the object has %.64q twice; want one %s", name, kind)}
 		}
 		if f.name == name {
 			value = f.value
@@ -199,15 +213,15 @@ func (v *values) id(name string, required bool) (string, error) {
 	}
 	switch {
 	case value == nil && required:
-		return "", &LineError{v.line, fmt.Sprintf("the object has no %.64q; want the field that --id names (it has: %s)", name, list(names))}
+		return "", &LineError{v.line, fmt.Sprintf("the object has no %.64q; want the field that %s names (it has: %s)", name, flag, list(names))}
 	case value == nil, len(bytes.Trim(value, "-0123456789")) == 0:
 		return string(value), nil
 	case value[0] != '"':
-		return "", &LineError{v.line, fmt.Sprintf("the id is %.64q; want a string or an integer", value)}
+		return "", &LineError{v.line, fmt.Sprintf("the %s is %.64q; want a string or an integer", kind, value)}
 	}
-	id := unquote(value)
-	if strings.ContainsRune(id, '\ufffd') { // Half a surrogate pair decodes to it, so different ids would be equal.
-		return "", &LineError{v.line, fmt.Sprintf("the id %.64q has a damaged character; want valid Unicode", id)}
+	text := unquote(value)
+	if strings.ContainsRune(text, '\ufffd') { // Half a surrogate pair decodes to it, so different names would be equal.
+		return "", &LineError{v.line, fmt.Sprintf("the %s %.64q has a damaged character; want valid Unicode", kind, text)}
 	}
-	return id, checkID(v.line, id)
+	return text, checkName(v.line, kind, text)
 }

@@ -71,13 +71,13 @@ func (r *Run) Send(ctx context.Context) error {
 			r.Totals.Earlier++
 			continue
 		}
-		if len(part) == partLines || size+len(j.ID)+len(j.Members) > partBytes {
+		if len(part) == partLines || size+len(j.ID)+len(j.Group)+len(j.Members) > partBytes {
 			if err := r.sendPart(ctx, part); err != nil {
 				return err
 			}
 			part, size = nil, 0
 		}
-		part, size = append(part, j), size+len(j.ID)+len(j.Members)
+		part, size = append(part, j), size+len(j.ID)+len(j.Group)+len(j.Members)
 	}
 	return r.sendPart(ctx, part)
 }
@@ -86,7 +86,12 @@ func (r *Run) sendPart(ctx context.Context, part []spooled) error {
 	lines := make([][]byte, len(part))
 	for i, j := range part {
 		id, _ := json.Marshal(j.ID) // a string has a JSON form
-		lines[i] = slices.Concat([]byte(`{"id":`), id, []byte(","), j.Members, []byte("}"))
+		var group []byte
+		if j.Group != "" {
+			name, _ := json.Marshal(j.Group)
+			group = append([]byte(`,"group":`), name...)
+		}
+		lines[i] = slices.Concat([]byte(`{"id":`), id, group, []byte(","), j.Members, []byte("}"))
 	}
 	return r.Client.SubmitBatch(ctx, lines, r.Options, func(outcomes []client.Outcome) error {
 		for _, o := range outcomes {
