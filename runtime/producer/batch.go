@@ -34,9 +34,10 @@ const (
 
 // batches is what the batches of an intake share. The time limits are fields, so that tests can set them.
 type batches struct {
-	slots  chan struct{} // has a token for each batch in progress
-	queued atomic.Int64  // batches that wait for a slot
-	lines  *prometheus.CounterVec
+	slots   chan struct{} // has a token for each batch in progress
+	queued  atomic.Int64  // batches that wait for a slot
+	grouped atomic.Int64  // batches in progress that have had a line with a group
+	lines   *prometheus.CounterVec
 
 	// slotWait bounds the wait for a slot. It is longer than lineRoom, after which a batch notices those that wait.
 	slotWait time.Duration
@@ -72,6 +73,11 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), i.batches.upload+i.acceptWithin)
 	defer cancel()
 	b := &batch{intake: i, request: r, options: options, answers: newBatchAnswers(i.batches.lines), lookups: batchLookups, held: heldGroups{}}
+	defer func() {
+		if b.grouped {
+			i.batches.grouped.Add(-1)
+		}
+	}()
 	refused = b.submitAll(ctx, newLineReader(i.batchBody(w, r), i.maxBytes.Load()))
 	_ = connection.SetWriteDeadline(time.Now().Add(writeTimeout))
 	if refused != nil {
@@ -81,13 +87,16 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 	b.answers.write(w)
 }
 
-// takeSlot reports whether a batch may begin. Batches wait in the order of their arrival, so that a
-// client that sends without a pause cannot keep all slots.
+// takeSlot reports whether a batch may begin. While groups hold slots, batches wait in the order of their
+// arrival, so that a tenant who sends without a pause cannot keep all slots.
 func (i *intake) takeSlot() bool {
 	select {
 	case i.batches.slots <- struct{}{}:
 		return true
 	default:
+	}
+	if i.batches.grouped.Load() == 0 {
+		return false
 	}
 	i.batches.queued.Add(1)
 	defer i.batches.queued.Add(-1)
@@ -141,6 +150,7 @@ type batch struct {
 	waited   time.Duration // for room in the backlog
 	lookups  time.Duration // what is left of batchLookups
 	held     heldGroups
+	grouped  bool // it counts in batches.grouped
 	hurried  bool // it waits for no more room, so the held groups stay refused
 	// halt is the answer for all further new jobs, once a line got 503. So the lines do not
 	// wait for a stalled queue one after the other, and no job that is read later overtakes the refused one.
@@ -246,6 +256,10 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, posting, *rep
 // post gives a line to the inbox, or answers it if the batch has halted.
 func (b *batch) post(ctx context.Context, line *batchLine, posted posting) {
 	line.posted = b.intake.newSubmission(line.id, posted)
+	if posted.options.Group != "" && !b.grouped {
+		b.grouped = true
+		b.intake.batches.grouped.Add(1)
+	}
 	switch late := checkDeadline(posted.options); {
 	case b.halt != nil:
 		line.reply = b.halt

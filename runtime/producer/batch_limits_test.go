@@ -66,7 +66,7 @@ func TestLimitsOfABatch(t *testing.T) {
 	t.Run("batches beyond the limit are refused until one ends", func(t *testing.T) {
 		await.True(t, "no batch is in progress", func() bool { return len(p.intake.batches.slots) == 0 })
 		line := jobLines(1, 1)
-		p.intake.batches.slotWait = time.Millisecond
+		p.intake.batches.slotWait = time.Hour // batches without groups make none wait
 		var open []net.Conn
 		for range maxBatches {
 			open = append(open, r.beginBatch(t, len(line), ""))
