@@ -7,6 +7,7 @@ import (
 
 	"github.com/tochemey/goakt/v3/actor"
 
+	"github.com/workpull/operator/internal/fullgroups"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -27,6 +28,8 @@ type Snapshot struct {
 	// Groups counts the groups that have waiting, delayed or dispatched jobs. Blocked counts the waiting jobs
 	// that could not start even with enough workers, because of GroupConcurrency. FullGroups are the groups that have such jobs.
 	Groups, FullGroups, Blocked int
+	// FullGroupClasses describes the full groups for scaling.
+	FullGroupClasses fullgroups.Classes
 	// GroupConcurrency and RateLimit are the limits in force. RateWait is the time until the rate limit allows a start, or 0.
 	GroupConcurrency int
 	RateLimit        RateLimit
@@ -34,7 +37,7 @@ type Snapshot struct {
 	// Running jobs are those in flight that their worker says have started, the
 	// others are Buffered.
 	Running, Buffered int
-	// OldestAge is UnstartedAge for the waiting jobs that are dispatched next; 0 when none waits.
+	// OldestAge is UnstartedAge for the waiting jobs that are dispatched next; 0 when none is next.
 	OldestAge time.Duration
 	// UnstartedAge is how long the oldest waiting or buffered job has waited; 0 when there is none.
 	// It counts from when the job was accepted, loaded, due, redriven or interrupted. It may be
@@ -110,7 +113,7 @@ func (c *producerController) snapshot(now time.Duration) Snapshot {
 		Running: state.Running, Buffered: state.Buffered, OldestAge: state.OldestAge, UnstartedAge: state.UnstartedAge, RunningAge: state.RunningAge,
 		Accepted: state.Accepted, Confirmed: state.Confirmed, Requeued: state.Requeued, Rejected: state.Rejected, Recalled: state.Recalled, Adopted: state.Adopted, Timed: state.Timed, Worked: state.Worked,
 		Scheduled: state.Scheduled, NextDue: state.NextDue, Arrived: state.Arrived, Expired: state.Expired,
-		Groups: state.Groups, FullGroups: state.FullGroups, Blocked: state.Blocked, ArrivedBlocked: state.ArrivedBlocked,
+		Groups: state.Groups, FullGroups: state.FullGroups, FullGroupClasses: state.FullGroupClasses, Blocked: state.Blocked, ArrivedBlocked: state.ArrivedBlocked,
 		GroupConcurrency: state.GroupConcurrency, RateLimit: RateLimit(state.RateLimit), RateWait: state.RateWait,
 		Snoozed: state.Snoozed, Canceled: state.Canceled, Workers: make([]WorkerSnapshot, len(state.Workers)),
 	}

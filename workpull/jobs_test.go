@@ -129,6 +129,6 @@ func TestTheWatchHearsOfEachChangeOfTheBacklog(t *testing.T) {
 	pid := waitingJobs(t, 2, workpull.WithReliableBacklogLimit(func(is workpull.Full) { full <- is.Backlog }))
 	_, err := workpull.Cancel(t.Context(), pid, "job-0")
 	require.NoError(t, err)
-	require.Len(t, full, 4, "the watch is called before Cancel returns")
-	require.Equal(t, []bool{false, false, true, false}, []bool{<-full, <-full, <-full, <-full}, "the first job makes its group large")
+	require.Len(t, full, 3, "the watch is called before Cancel returns")
+	require.Equal(t, []bool{false, true, false}, []bool{<-full, <-full, <-full})
 }

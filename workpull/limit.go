@@ -18,7 +18,7 @@ const MaxGroups = core.MaxGroups
 
 // Full says for which jobs a producer endpoint has no room.
 type Full struct {
-	// Backlog is set if there is no room for a job that may run at once, unless Spares is true of its group.
+	// Backlog is set if the backlog is at its limit. See HasRoom.
 	Backlog bool
 	// Schedule is set if there is no room for a job whose run-at time is in the future.
 	Schedule bool
@@ -27,9 +27,11 @@ type Full struct {
 	groups *core.GroupNames // nil below MaxGroups
 }
 
-// Spares reports whether a group has room even in a full backlog. It has room for a tenth of the limit
-// if larger groups are the cause. The jobs without a group are the group "".
-func (f Full) Spares(group string) bool { return len(f.large) > 0 && !slices.Contains(f.large, group) }
+// HasRoom reports whether the backlog takes a job of a group. If larger groups have filled it, a group
+// still has room for a tenth of the limit. The jobs without a group are the group "".
+func (f Full) HasRoom(group string) bool {
+	return !f.Backlog || len(f.large) > 0 && !slices.Contains(f.large, group)
+}
 
 // TooManyGroups reports whether a job of a group would exceed MaxGroups.
 func (f Full) TooManyGroups(group string) bool {
@@ -42,7 +44,7 @@ func (f Full) equal(other Full) bool {
 
 // WithReliableBacklogLimit makes the store-ahead a limit of the waiting and delayed jobs. It must be
 // at least 1. The controller then asks for no more jobs than fit, even if workers have demand. With a full
-// backlog it asks for one job at a time, for scheduled jobs and spared groups. A program that keeps
+// backlog it asks for one job at a time, for scheduled jobs and small groups. A program that keeps
 // to the limits answers no RequestNext with a job for which there is no room.
 //
 // The controller calls watch when it starts, and whenever Full changes.
@@ -63,7 +65,10 @@ func (c *producerController) reportBacklog(always bool) {
 	if watch == nil {
 		return
 	}
-	full := Full{Backlog: c.core.Full(), Schedule: c.core.ScheduleFull(), large: c.core.LargeGroups(), groups: c.core.GroupsAtLimit()}
+	full := Full{Backlog: c.core.Full(), Schedule: c.core.ScheduleFull(), groups: c.core.GroupsAtLimit()}
+	if full.Backlog {
+		full.large = c.core.LargeGroups()
+	}
 	if always || !full.equal(c.reportedFull) {
 		c.reportedFull = full
 		watch(full)

@@ -25,14 +25,14 @@ func TestDecisionsGetEveryNumberOfTheProducer(t *testing.T) {
 	s.Workers = []control.Worker{{}, {RunningSince: control.Some(theirs.Add(-8 * time.Second))}}
 	s.NextDue = control.Some(time.Minute)
 	s.RateLimit, s.RateWait = control.Some(2.5), control.Some(time.Hour)
-	s.Blocked, s.GroupSlots, s.BlockedRate = control.Some(1), control.Some(5), control.Some(0.5)
+	s.Blocked, s.FullGroups[0].Slots, s.BlockedRate = control.Some(1), 5, control.Some(0.5)
 	n.rejections, n.arrival = ptr.To(9.0), heard.Add(-time.Minute)
 	require.Equal(t, &scaling.Snapshot{
 		At: heard, Waiting: ptr.To[int64](1), Buffered: ptr.To[int64](2), Running: ptr.To[int64](3), Delayed: ptr.To[int64](4),
 		ArrivalRate: ptr.To(5.0), ServiceRate: ptr.To(6.0), JobTime: ptr.To(7 * time.Second),
 		RunningFor: []time.Duration{8 * time.Second}, RejectionRate: ptr.To(9.0), LastArrival: ptr.To(heard.Add(-time.Minute)),
 		NextDue:   new(heard.Add(time.Minute)),
-		RateLimit: 2.5, NextStart: new(heard.Add(time.Hour)), Blocked: 1, GroupSlots: 5, BlockedRate: 0.5,
+		RateLimit: 2.5, NextStart: new(heard.Add(time.Hour)), Blocked: 1, FullGroups: s.FullGroups, BlockedRate: 0.5,
 	}, n.jobs())
 }
 

@@ -22,9 +22,7 @@ type demand struct {
 	// overdue is the number of running jobs that have run for more than unusual times jobTime,
 	// and overdueFor the sum of their times in seconds.
 	overdue, overdueFor float64
-	// blocked is the part of queued, and blockedArrivals that of arrivals, for which full groups have no room.
-	// Those groups may use groupSlots.
-	blocked, blockedArrivals, groupSlots float64
+	blocked             float64 // the part of queued for which full groups have no room
 }
 
 // demandOf returns the demand of a snapshot, without the jobs of workers that leave. If the snapshot
@@ -40,7 +38,7 @@ func demandOf(s *Snapshot, leaving int, h History) demand {
 	d.jobs = d.queued + d.running
 	d.arrivals = orZero(s.ArrivalRate)
 	d.flow = min(d.arrivals, orZero(s.ServiceRate))
-	d.blocked, d.blockedArrivals, d.groupSlots = float64(s.Blocked), s.BlockedRate, float64(s.GroupSlots)
+	d.blocked = float64(s.Blocked)
 	if orZero(s.JobTime) > 0 {
 		d.jobTime = s.JobTime.Seconds()
 		d.residual = d.jobTime

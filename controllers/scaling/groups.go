@@ -1,38 +1,40 @@
 package scaling
 
-// slotsInGroups is the sum of the slots for the jobs of full groups and for all other jobs, and the limit that reduced
+import "github.com/workpull/operator/internal/fullgroups"
+
+// slotsInGroups is the sum of the slots for each class of full groups and for all other jobs, and the limit that reduced
 // it. Blocked jobs count, so that a full group gets all the slots that it may use. It gets no more.
-func (d *demand) slotsInGroups(a *Autoscaling, ahead float64) (float64, Limit) {
-	full, others := d.splitGroups()
-	forFull, _ := full.slots(a, 0)
-	slots, capped := others.slots(a, ahead)
-	switch {
-	case forFull > d.groupSlots:
-		return slots + d.groupSlots, GroupConcurrency
-	case capped:
-		return slots + forFull, Jobs
-	default:
-		return slots + forFull, Unlimited
+func (d demand) slotsInGroups(s *Snapshot, a *Autoscaling, ahead float64) (float64, Limit) {
+	forFull, by := 0.0, Unlimited
+	for i := 0; d.blocked > 0 && i < len(s.FullGroups); i++ {
+		c := s.FullGroups[i]
+		slots, _ := d.take(c, s.BlockedRate*float64(c.Blocked)/d.blocked).slots(a, 0)
+		if slots > float64(c.Slots) {
+			slots, by = float64(c.Slots), GroupConcurrency
+		}
+		forFull += slots
 	}
+	slots, capped := d.slots(a, ahead)
+	if capped && by == Unlimited {
+		by = Jobs
+	}
+	return forFull + slots, by
 }
 
-// splitGroups separates the jobs of full groups from the others. Full groups have the blocked jobs, and one job for each
-// slot that they may use. The producer does not say which of those run, so running jobs count first.
-func (d *demand) splitGroups() (full, others demand) {
-	if d.blocked == 0 {
-		return demand{}, *d
-	}
-	full, others = *d, *d
-	full.running = min(d.running, d.groupSlots)
-	full.overdue = min(d.overdue, full.running)
-	full.queued = min(d.queued, d.blocked+d.groupSlots-full.running)
-	full.jobs = full.queued + full.running
-	full.arrivals = min(d.arrivals, d.blockedArrivals)
+// take removes the jobs and arrivals of a class from the demand, and returns them. The producer does not say whose
+// jobs are overdue. They stay with the other jobs if possible, because there they are sure to get a slot each.
+func (d *demand) take(c fullgroups.Class, arrivals float64) demand {
+	part := *d
+	part.running = min(d.running, float64(c.Dispatched))
+	part.overdue = max(0, d.overdue-(d.running-part.running))
+	part.queued = min(d.queued, float64(c.Blocked+max(c.Slots, c.Dispatched))-part.running)
+	part.jobs = part.queued + part.running
+	part.arrivals = min(d.arrivals, arrivals)
 
-	others.running -= full.running
-	others.overdue -= full.overdue
-	others.queued -= full.queued
-	others.jobs -= full.jobs
-	others.arrivals -= full.arrivals
-	return full, others
+	d.running -= part.running
+	d.overdue -= part.overdue
+	d.queued -= part.queued
+	d.jobs -= part.jobs
+	d.arrivals -= part.arrivals
+	return part
 }

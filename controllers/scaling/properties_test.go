@@ -11,6 +11,8 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"github.com/workpull/operator/internal/fullgroups"
 )
 
 var noon = time.Date(2026, 3, 2, 12, 0, 0, 0, time.UTC)
@@ -73,7 +75,8 @@ func drawSnapshot(t *rapid.T, now time.Time) *Snapshot {
 	}
 	if *s.Waiting > 1 && rapid.IntRange(0, 3).Draw(t, "full groups") == 3 {
 		s.Blocked = rapid.Int64Range(1, *s.Waiting-1).Draw(t, "blocked")
-		s.GroupSlots = rapid.Int64Range(1, *s.Waiting-s.Blocked+*s.Buffered).Draw(t, "group slots")
+		slots := rapid.Int64Range(1, *s.Waiting-s.Blocked+*s.Buffered).Draw(t, "group slots")
+		s.FullGroups.Add(fullgroups.Class{Slots: int(slots), Dispatched: int(min(slots, *s.Running)), Blocked: int(s.Blocked)}, 1)
 	}
 	return s
 }

@@ -50,7 +50,7 @@ func (d *demand) slotsAtRate(s *Snapshot) float64 {
 // allowedSlots is the number of slots that a pool would need for all jobs that may run, and the limit that reduced it.
 func (d *deciding) allowedSlots(a *Autoscaling, ahead float64) (float64, Limit) {
 	s := d.producer.Snapshot
-	slots, by := d.demand.slotsInGroups(a, ahead)
+	slots, by := d.demand.slotsInGroups(s, a, ahead)
 	if most := d.demand.slotsAtRate(s); slots > most || d.rateSpent && orZero(s.Waiting) > 0 {
 		return min(slots, most), RateLimit
 	}

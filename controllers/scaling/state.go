@@ -11,6 +11,8 @@ import (
 	"time"
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
+
+	"github.com/workpull/operator/internal/fullgroups"
 )
 
 const (
@@ -79,10 +81,11 @@ type Snapshot struct {
 	// allows the next one, by the operator's clock. It is nil if one may start now.
 	RateLimit float64
 	NextStart *time.Time
-	// Blocked is the part of Waiting that cannot start because its groups are full. GroupSlots is the number of jobs
-	// that those groups may run at once. BlockedRate is the part of ArrivalRate that was blocked on arrival.
-	Blocked, GroupSlots int64
-	BlockedRate         float64
+	// Blocked is the part of Waiting that cannot start because its groups are full. FullGroups describes those groups.
+	// BlockedRate is the part of ArrivalRate that was blocked on arrival.
+	Blocked     int64
+	FullGroups  fullgroups.Classes
+	BlockedRate float64
 }
 
 // Pool is a WorkerPool and its pods.

@@ -10,6 +10,8 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
+
+	"github.com/workpull/operator/internal/fullgroups"
 )
 
 // TestTranscripts runs the stories under testdata/stories. Their commands set the pools, the workers and
@@ -209,7 +211,13 @@ func snapshotOf(a args, now time.Time) *Snapshot {
 		s.RunningFor = slices.Repeat([]time.Duration{d}, n)
 	}
 	s.RateLimit, s.BlockedRate = orZero(a.float("rate")), orZero(a.float("blocked-arrivals"))
-	s.Blocked, s.GroupSlots = orZero(a.int64("blocked")), orZero(a.int64("group-slots"))
+	for _, kind := range []string{"", "small-"} { // the numbers are those of each group
+		if blocked := orZero(a.int64(kind + "blocked")); blocked > 0 {
+			groups := max(1, orZero(a.int64(kind+"groups")))
+			s.Blocked += groups * blocked
+			s.FullGroups.Add(fullgroups.Class{Slots: int(*a.int64("group-slots")), Dispatched: int(orZero(a.int64(kind + "dispatched"))), Blocked: int(blocked)}, int(groups))
+		}
+	}
 	if a.has("rate-wait") {
 		s.NextStart = new(now.Add(a.duration("rate-wait", 0)))
 	}

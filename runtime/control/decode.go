@@ -5,6 +5,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/workpull/operator/internal/fullgroups"
 	"github.com/workpull/operator/runtime/control/controlpb"
 )
 
@@ -95,7 +96,7 @@ func decodeState(s *controlpb.State) State {
 		Accepted: known(s.Accepted), Confirmed: known(s.Confirmed), Requeued: known(s.Requeued), Rejected: known(s.Rejected), Recalled: known(s.Recalled),
 		Timed: known(s.Timed), Worked: fromMicros(s.WorkedUs), JobTime: fromMicros(s.JobTimeUs),
 		RateLimit: fromRate(s.RateLimit), RateWait: fromDurationMillis(s.RateWaitMs),
-		Blocked: fromNumber(s.Blocked), GroupSlots: fromNumber(s.GroupSlots), AcceptedBlocked: known(s.AcceptedBlocked), BlockedRate: fromRate(s.BlockedRate),
+		Blocked: fromNumber(s.Blocked), FullGroups: decodeFullGroups(s.FullGroups), AcceptedBlocked: known(s.AcceptedBlocked), BlockedRate: fromRate(s.BlockedRate),
 	}
 }
 
@@ -166,4 +167,11 @@ func fromDurationMillis(v *uint64) Known[time.Duration] {
 		return Known[time.Duration]{}
 	}
 	return Some(time.Duration(*v) * time.Millisecond)
+}
+
+func decodeFullGroups(list []*controlpb.FullGroups) (all fullgroups.Classes) {
+	for i, c := range list[:min(len(list), len(all))] {
+		all[i] = fullgroups.Class{Slots: int(c.GetSlots()), Dispatched: int(c.GetDispatched()), Blocked: int(c.GetBlocked())}
+	}
+	return all
 }

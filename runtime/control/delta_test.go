@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
+	"github.com/workpull/operator/internal/fullgroups"
 	"github.com/workpull/operator/runtime/control/controlpb"
 )
 
@@ -36,7 +37,7 @@ func drawSnapshot(t *rapid.T) *Snapshot {
 		Delayed: drawKnown(t, "delayed", number), Dead: drawKnown(t, "dead", number),
 		Scheduled: drawKnown(t, "scheduled", number), NextDue: drawKnown(t, "next due", age),
 		RateLimit: drawKnown(t, "rate limit", rate), RateWait: drawKnown(t, "rate wait", age),
-		Blocked: drawKnown(t, "blocked", number), GroupSlots: drawKnown(t, "group slots", number),
+		Blocked: drawKnown(t, "blocked", number), FullGroups: fullgroups.Classes{3: {Slots: rapid.IntRange(0, 9).Draw(t, "group slots"), Dispatched: 1, Blocked: 2}},
 		AcceptedBlocked: drawKnown(t, "accepted blocked", rapid.Uint64()), BlockedRate: drawKnown(t, "blocked rate", rate),
 		ArrivalRate: drawKnown(t, "arrivals", rate), ServiceRate: drawKnown(t, "services", rate),
 		OldestAge: drawKnown(t, "oldest", age), UnstartedAge: drawKnown(t, "unstarted", age),

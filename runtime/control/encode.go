@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/workpull/operator/internal/fullgroups"
 	"github.com/workpull/operator/runtime/control/controlpb"
 )
 
@@ -61,7 +62,7 @@ func encodeState(s *State) *controlpb.State {
 		Rejected: pointer(s.Rejected), Recalled: pointer(s.Recalled),
 		Timed: pointer(s.Timed), WorkedUs: micros(s.Worked), JobTimeUs: micros(s.JobTime),
 		RateLimit: pointer(s.RateLimit), RateWaitMs: durationMillis(s.RateWait),
-		Blocked: number(s.Blocked), GroupSlots: number(s.GroupSlots), AcceptedBlocked: pointer(s.AcceptedBlocked), BlockedRate: pointer(s.BlockedRate),
+		Blocked: number(s.Blocked), FullGroups: encodeFullGroups(&s.FullGroups), AcceptedBlocked: pointer(s.AcceptedBlocked), BlockedRate: pointer(s.BlockedRate),
 	}
 }
 
@@ -152,4 +153,14 @@ func Cut(s string, bytes int) string {
 		return strings.ToValidUTF8(s[:bytes], "")
 	}
 	return valid(s)
+}
+
+func encodeFullGroups(all *fullgroups.Classes) (list []*controlpb.FullGroups) {
+	if *all == (fullgroups.Classes{}) {
+		return nil
+	}
+	for _, c := range all {
+		list = append(list, &controlpb.FullGroups{Slots: uint32(c.Slots), Dispatched: uint32(c.Dispatched), Blocked: uint32(c.Blocked)})
+	}
+	return list
 }

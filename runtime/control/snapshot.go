@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/workpull/operator/internal/fullgroups"
 )
 
 // Snapshot is the state of a producer's pool at one moment. It is never changed
@@ -54,8 +56,9 @@ type State struct {
 	// none of the fields from here on. RateWait is the time until the next start is allowed; not known when it is now.
 	RateLimit Known[float64]
 	RateWait  Known[time.Duration]
-	// Blocked is the part of Waiting that cannot start because its groups are full. Those groups may run GroupSlots jobs at once.
-	Blocked, GroupSlots Known[int]
+	// Blocked is the part of Waiting that cannot start because its groups are full. FullGroups describes those groups.
+	Blocked    Known[int]
+	FullGroups fullgroups.Classes
 	// AcceptedBlocked and BlockedRate are the parts of Accepted and ArrivalRate that were blocked on arrival.
 	AcceptedBlocked Known[uint64]
 	BlockedRate     Known[float64]

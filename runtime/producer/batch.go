@@ -39,7 +39,7 @@ type batches struct {
 	grouped atomic.Int64  // batches in progress that have had a line with a group
 	lines   *prometheus.CounterVec
 
-	// slotWait bounds the wait for a slot. It is longer than lineRoom, after which a batch notices those that wait.
+	// slotWait bounds the wait for a slot.
 	slotWait time.Duration
 	// upload bounds the time for the whole body, and silence the wait for its next byte.
 	upload, silence time.Duration
@@ -100,6 +100,7 @@ func (i *intake) takeSlot() bool {
 	}
 	i.batches.queued.Add(1)
 	defer i.batches.queued.Add(-1)
+	i.inbox.wakeBatches()
 	select {
 	case i.batches.slots <- struct{}{}:
 		return true
@@ -145,13 +146,13 @@ type batch struct {
 	options job.Options // of the request, for lines without their own
 	answers *batchAnswers
 
-	pipeline []batchLine   // the lines whose answers are not noted yet, in order
-	bytes    int           // of their bodies
-	waited   time.Duration // for room in the backlog
-	lookups  time.Duration // what is left of batchLookups
-	held     heldGroups
-	grouped  bool // it counts in batches.grouped
-	hurried  bool // it waits for no more room, so the held groups stay refused
+	pipeline    []batchLine   // the lines whose answers are not noted yet, in order
+	bytes       int           // of their bodies
+	waited      time.Duration // for room in the backlog
+	lookups     time.Duration // what is left of batchLookups
+	held        heldGroups
+	grouped     bool // it counts in batches.grouped
+	doneWaiting bool // it waits for no more room, so the held groups stay refused
 	// halt is the answer for all further new jobs, once a line got 503. So the lines do not
 	// wait for a stalled queue one after the other, and no job that is read later overtakes the refused one.
 	// Lines that are in the pipeline already may still be accepted.
@@ -290,8 +291,8 @@ func (b *batch) waitForRoom(ctx context.Context, first *batchLine) {
 		patience = 0
 	}
 	for first.ticket.noRoom() {
-		b.hurried = !b.roomComes(first.posted.options.Group, began.Add(patience))
-		if b.halt = i.checkAccepting(); b.halt != nil || b.hurried {
+		b.doneWaiting = !b.roomComes(first.posted.options.Group, began.Add(patience))
+		if b.halt = i.checkAccepting(); b.halt != nil || b.doneWaiting {
 			return
 		}
 		i.inbox.release(b.held)
@@ -334,7 +335,7 @@ func (b *batch) haltAfter(r *reply) {
 func (b *batch) answerFirst(ctx context.Context) {
 	line := &b.pipeline[0]
 	if line.ticket != nil {
-		if b.intake.wait(ctx, line.ticket); line.ticket.noRoom() && b.halt == nil && !b.hurried {
+		if b.intake.wait(ctx, line.ticket); line.ticket.noRoom() && b.halt == nil && !b.doneWaiting {
 			b.waitForRoom(ctx, line)
 		}
 		b.answer(ctx, line, func(ctx context.Context) *reply {

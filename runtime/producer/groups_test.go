@@ -122,9 +122,5 @@ func TestBatchesThatWaitForRoomGiveWayToAnotherGroup(t *testing.T) {
 	await.True(t, "all wait for room", func() bool { return slow.calls.Load() >= maxBatches })
 	file := groupLines("b", 1, 2)
 	connection := r.beginBatch(t, len(file), file)
-	await.True(t, "b has arrived", func() bool {
-		return p.intake.batches.queued.Load() == 1 || r.call(t, "GET", "/v1/jobs/b-1", "").code == 200
-	})
-	require.Equal(t, 200, r.call(t, "POST", "/v1/jobs/a-1/cancel", "").code)
 	require.Equal(t, []int{202, 202}, endBatch(t, connection, "").statuses())
 }

@@ -71,7 +71,7 @@ func (s *submission) refusal(full workpull.Full) error {
 	case scheduled:
 	case full.TooManyGroups(s.options.Group):
 		return errTooManyGroups
-	case full.Backlog && !full.Spares(s.options.Group):
+	case !full.HasRoom(s.options.Group):
 		return errNoRoom
 	}
 	return nil
@@ -111,7 +111,15 @@ func isClosed(c <-chan struct{}) bool {
 func (b *inbox) room(group string) (has bool, changed <-chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return !b.full.Backlog || b.full.Spares(group), b.changed
+	return b.full.HasRoom(group), b.changed
+}
+
+// wakeBatches makes the batches that wait for room look again.
+func (b *inbox) wakeBatches() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	close(b.changed)
+	b.changed = make(chan struct{})
 }
 
 // release lets a batch post its refused lines again.

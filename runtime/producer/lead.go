@@ -240,6 +240,11 @@ func (p *process) join(ctx context.Context) error {
 // open opens the queue, which fences whoever had it before, brings the endpoint
 // up and opens the intake.
 func (p *process) open(ctx context.Context) error {
+	select {
+	case s := <-p.wanted: // its limits must hold from the first job
+		p.adopt(s)
+	default:
+	}
 	s := p.settings
 	for len(p.failures.C()) > 0 { // of an endpoint before this one
 		<-p.failures.C()

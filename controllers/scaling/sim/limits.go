@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/fullgroups"
 )
 
 // limits are those of a producer. The zero value has none.
@@ -45,6 +46,7 @@ func (w *world) reportLimits(s *scaling.Snapshot) {
 		s.NextStart = new(epoch.Add(next))
 	}
 	if blocked := len(w.queue) + w.busy - l.group; l.group > 0 && blocked > 0 {
-		s.Blocked, s.GroupSlots = int64(blocked), int64(l.group)
+		s.Blocked = int64(blocked)
+		s.FullGroups.Add(fullgroups.Class{Slots: l.group, Dispatched: w.busy, Blocked: blocked}, 1)
 	}
 }

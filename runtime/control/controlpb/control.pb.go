@@ -226,8 +226,8 @@ type State struct {
 	RateWaitMs *uint64 `protobuf:"varint,24,opt,name=rate_wait_ms,json=rateWaitMs,proto3,oneof" json:"rate_wait_ms,omitempty"`
 	// The part of waiting that cannot start because its groups are full.
 	Blocked *uint64 `protobuf:"varint,25,opt,name=blocked,proto3,oneof" json:"blocked,omitempty"`
-	// How many jobs those groups may run at once, together.
-	GroupSlots *uint64 `protobuf:"varint,26,opt,name=group_slots,json=groupSlots,proto3,oneof" json:"group_slots,omitempty"`
+	// Those groups, in at most 16 classes with about as many blocked jobs a group.
+	FullGroups []*FullGroups `protobuf:"bytes,26,rep,name=full_groups,json=fullGroups,proto3" json:"full_groups,omitempty"`
 	// The parts of accepted and of arrival_rate that were blocked on arrival.
 	AcceptedBlocked *uint64  `protobuf:"varint,27,opt,name=accepted_blocked,json=acceptedBlocked,proto3,oneof" json:"accepted_blocked,omitempty"`
 	BlockedRate     *float64 `protobuf:"fixed64,28,opt,name=blocked_rate,json=blockedRate,proto3,oneof" json:"blocked_rate,omitempty"`
@@ -440,11 +440,11 @@ func (x *State) GetBlocked() uint64 {
 	return 0
 }
 
-func (x *State) GetGroupSlots() uint64 {
-	if x != nil && x.GroupSlots != nil {
-		return *x.GroupSlots
+func (x *State) GetFullGroups() []*FullGroups {
+	if x != nil {
+		return x.FullGroups
 	}
-	return 0
+	return nil
 }
 
 func (x *State) GetAcceptedBlocked() uint64 {
@@ -457,6 +457,70 @@ func (x *State) GetAcceptedBlocked() uint64 {
 func (x *State) GetBlockedRate() float64 {
 	if x != nil && x.BlockedRate != nil {
 		return *x.BlockedRate
+	}
+	return 0
+}
+
+// FullGroups has sums over some groups that have blocked jobs.
+type FullGroups struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// How many jobs they may run at once.
+	Slots uint32 `protobuf:"varint,1,opt,name=slots,proto3" json:"slots,omitempty"`
+	// Their jobs that are at workers.
+	Dispatched uint32 `protobuf:"varint,2,opt,name=dispatched,proto3" json:"dispatched,omitempty"`
+	// Their part of State.blocked.
+	Blocked       uint32 `protobuf:"varint,3,opt,name=blocked,proto3" json:"blocked,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FullGroups) Reset() {
+	*x = FullGroups{}
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FullGroups) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FullGroups) ProtoMessage() {}
+
+func (x *FullGroups) ProtoReflect() protoreflect.Message {
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FullGroups.ProtoReflect.Descriptor instead.
+func (*FullGroups) Descriptor() ([]byte, []int) {
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *FullGroups) GetSlots() uint32 {
+	if x != nil {
+		return x.Slots
+	}
+	return 0
+}
+
+func (x *FullGroups) GetDispatched() uint32 {
+	if x != nil {
+		return x.Dispatched
+	}
+	return 0
+}
+
+func (x *FullGroups) GetBlocked() uint32 {
+	if x != nil {
+		return x.Blocked
 	}
 	return 0
 }
@@ -512,7 +576,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[3]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -524,7 +588,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[3]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -537,7 +601,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{3}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Worker) GetIdentity() string {
@@ -683,7 +747,7 @@ type RetireRequest struct {
 
 func (x *RetireRequest) Reset() {
 	*x = RetireRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[4]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -695,7 +759,7 @@ func (x *RetireRequest) String() string {
 func (*RetireRequest) ProtoMessage() {}
 
 func (x *RetireRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[4]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -708,7 +772,7 @@ func (x *RetireRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireRequest.ProtoReflect.Descriptor instead.
 func (*RetireRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{4}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *RetireRequest) GetIdentities() []string {
@@ -728,7 +792,7 @@ type RetireResponse struct {
 
 func (x *RetireResponse) Reset() {
 	*x = RetireResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -740,7 +804,7 @@ func (x *RetireResponse) String() string {
 func (*RetireResponse) ProtoMessage() {}
 
 func (x *RetireResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[5]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -753,7 +817,7 @@ func (x *RetireResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireResponse.ProtoReflect.Descriptor instead.
 func (*RetireResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{5}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *RetireResponse) GetWorkers() []*Retirement {
@@ -781,7 +845,7 @@ type Retirement struct {
 
 func (x *Retirement) Reset() {
 	*x = Retirement{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -793,7 +857,7 @@ func (x *Retirement) String() string {
 func (*Retirement) ProtoMessage() {}
 
 func (x *Retirement) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[6]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -806,7 +870,7 @@ func (x *Retirement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retirement.ProtoReflect.Descriptor instead.
 func (*Retirement) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{6}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Retirement) GetIdentity() string {
@@ -847,7 +911,7 @@ type ReleaseRequest struct {
 
 func (x *ReleaseRequest) Reset() {
 	*x = ReleaseRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -859,7 +923,7 @@ func (x *ReleaseRequest) String() string {
 func (*ReleaseRequest) ProtoMessage() {}
 
 func (x *ReleaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[7]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -872,7 +936,7 @@ func (x *ReleaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleaseRequest.ProtoReflect.Descriptor instead.
 func (*ReleaseRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{7}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *ReleaseRequest) GetIdentities() []string {
@@ -890,7 +954,7 @@ type ReleaseResponse struct {
 
 func (x *ReleaseResponse) Reset() {
 	*x = ReleaseResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -902,7 +966,7 @@ func (x *ReleaseResponse) String() string {
 func (*ReleaseResponse) ProtoMessage() {}
 
 func (x *ReleaseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[8]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -915,7 +979,7 @@ func (x *ReleaseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleaseResponse.ProtoReflect.Descriptor instead.
 func (*ReleaseResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{8}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{9}
 }
 
 type RetirePodsRequest struct {
@@ -928,7 +992,7 @@ type RetirePodsRequest struct {
 
 func (x *RetirePodsRequest) Reset() {
 	*x = RetirePodsRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -940,7 +1004,7 @@ func (x *RetirePodsRequest) String() string {
 func (*RetirePodsRequest) ProtoMessage() {}
 
 func (x *RetirePodsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[9]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -953,7 +1017,7 @@ func (x *RetirePodsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetirePodsRequest.ProtoReflect.Descriptor instead.
 func (*RetirePodsRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{9}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RetirePodsRequest) GetPodUids() []string {
@@ -973,7 +1037,7 @@ type RetirePodsResponse struct {
 
 func (x *RetirePodsResponse) Reset() {
 	*x = RetirePodsResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -985,7 +1049,7 @@ func (x *RetirePodsResponse) String() string {
 func (*RetirePodsResponse) ProtoMessage() {}
 
 func (x *RetirePodsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[10]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -998,7 +1062,7 @@ func (x *RetirePodsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetirePodsResponse.ProtoReflect.Descriptor instead.
 func (*RetirePodsResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{10}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *RetirePodsResponse) GetPods() []*PodRetirement {
@@ -1027,7 +1091,7 @@ type PodRetirement struct {
 
 func (x *PodRetirement) Reset() {
 	*x = PodRetirement{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1039,7 +1103,7 @@ func (x *PodRetirement) String() string {
 func (*PodRetirement) ProtoMessage() {}
 
 func (x *PodRetirement) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[11]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1052,7 +1116,7 @@ func (x *PodRetirement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PodRetirement.ProtoReflect.Descriptor instead.
 func (*PodRetirement) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{11}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *PodRetirement) GetPodUid() string {
@@ -1093,7 +1157,7 @@ type ReleasePodsRequest struct {
 
 func (x *ReleasePodsRequest) Reset() {
 	*x = ReleasePodsRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1105,7 +1169,7 @@ func (x *ReleasePodsRequest) String() string {
 func (*ReleasePodsRequest) ProtoMessage() {}
 
 func (x *ReleasePodsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[12]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1118,7 +1182,7 @@ func (x *ReleasePodsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleasePodsRequest.ProtoReflect.Descriptor instead.
 func (*ReleasePodsRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{12}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ReleasePodsRequest) GetPodUids() []string {
@@ -1136,7 +1200,7 @@ type ReleasePodsResponse struct {
 
 func (x *ReleasePodsResponse) Reset() {
 	*x = ReleasePodsResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1148,7 +1212,7 @@ func (x *ReleasePodsResponse) String() string {
 func (*ReleasePodsResponse) ProtoMessage() {}
 
 func (x *ReleasePodsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[13]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1161,7 +1225,7 @@ func (x *ReleasePodsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleasePodsResponse.ProtoReflect.Descriptor instead.
 func (*ReleasePodsResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{13}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{14}
 }
 
 type WorkerGoneRequest struct {
@@ -1176,7 +1240,7 @@ type WorkerGoneRequest struct {
 
 func (x *WorkerGoneRequest) Reset() {
 	*x = WorkerGoneRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1188,7 +1252,7 @@ func (x *WorkerGoneRequest) String() string {
 func (*WorkerGoneRequest) ProtoMessage() {}
 
 func (x *WorkerGoneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[14]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1201,7 +1265,7 @@ func (x *WorkerGoneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerGoneRequest.ProtoReflect.Descriptor instead.
 func (*WorkerGoneRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{14}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *WorkerGoneRequest) GetPodUid() string {
@@ -1228,7 +1292,7 @@ type WorkerGoneResponse struct {
 
 func (x *WorkerGoneResponse) Reset() {
 	*x = WorkerGoneResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1240,7 +1304,7 @@ func (x *WorkerGoneResponse) String() string {
 func (*WorkerGoneResponse) ProtoMessage() {}
 
 func (x *WorkerGoneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[15]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1253,7 +1317,7 @@ func (x *WorkerGoneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerGoneResponse.ProtoReflect.Descriptor instead.
 func (*WorkerGoneResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{15}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *WorkerGoneResponse) GetWorkers() uint64 {
@@ -1273,7 +1337,7 @@ type ExplainRequest struct {
 
 func (x *ExplainRequest) Reset() {
 	*x = ExplainRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1285,7 +1349,7 @@ func (x *ExplainRequest) String() string {
 func (*ExplainRequest) ProtoMessage() {}
 
 func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[16]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1298,7 +1362,7 @@ func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainRequest.ProtoReflect.Descriptor instead.
 func (*ExplainRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{16}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ExplainRequest) GetJobId() string {
@@ -1330,7 +1394,7 @@ type ExplainResponse struct {
 
 func (x *ExplainResponse) Reset() {
 	*x = ExplainResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1342,7 +1406,7 @@ func (x *ExplainResponse) String() string {
 func (*ExplainResponse) ProtoMessage() {}
 
 func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[17]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1355,7 +1419,7 @@ func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainResponse.ProtoReflect.Descriptor instead.
 func (*ExplainResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{17}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ExplainResponse) GetState() string {
@@ -1423,7 +1487,7 @@ type FailedAttempt struct {
 
 func (x *FailedAttempt) Reset() {
 	*x = FailedAttempt{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1435,7 +1499,7 @@ func (x *FailedAttempt) String() string {
 func (*FailedAttempt) ProtoMessage() {}
 
 func (x *FailedAttempt) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[18]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1448,7 +1512,7 @@ func (x *FailedAttempt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FailedAttempt.ProtoReflect.Descriptor instead.
 func (*FailedAttempt) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{18}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *FailedAttempt) GetAttempt() uint32 {
@@ -1490,7 +1554,7 @@ type ListDeadLettersRequest struct {
 
 func (x *ListDeadLettersRequest) Reset() {
 	*x = ListDeadLettersRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1502,7 +1566,7 @@ func (x *ListDeadLettersRequest) String() string {
 func (*ListDeadLettersRequest) ProtoMessage() {}
 
 func (x *ListDeadLettersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[19]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1515,7 +1579,7 @@ func (x *ListDeadLettersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDeadLettersRequest.ProtoReflect.Descriptor instead.
 func (*ListDeadLettersRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{19}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ListDeadLettersRequest) GetLimit() uint32 {
@@ -1536,7 +1600,7 @@ type ListDeadLettersResponse struct {
 
 func (x *ListDeadLettersResponse) Reset() {
 	*x = ListDeadLettersResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1548,7 +1612,7 @@ func (x *ListDeadLettersResponse) String() string {
 func (*ListDeadLettersResponse) ProtoMessage() {}
 
 func (x *ListDeadLettersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[20]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1561,7 +1625,7 @@ func (x *ListDeadLettersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDeadLettersResponse.ProtoReflect.Descriptor instead.
 func (*ListDeadLettersResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{20}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ListDeadLettersResponse) GetLetters() []*DeadLetter {
@@ -1599,7 +1663,7 @@ type DeadLetter struct {
 
 func (x *DeadLetter) Reset() {
 	*x = DeadLetter{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1611,7 +1675,7 @@ func (x *DeadLetter) String() string {
 func (*DeadLetter) ProtoMessage() {}
 
 func (x *DeadLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[21]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1624,7 +1688,7 @@ func (x *DeadLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeadLetter.ProtoReflect.Descriptor instead.
 func (*DeadLetter) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{21}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *DeadLetter) GetJobId() string {
@@ -1686,7 +1750,7 @@ type RedriveRequest struct {
 
 func (x *RedriveRequest) Reset() {
 	*x = RedriveRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1698,7 +1762,7 @@ func (x *RedriveRequest) String() string {
 func (*RedriveRequest) ProtoMessage() {}
 
 func (x *RedriveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[22]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1711,7 +1775,7 @@ func (x *RedriveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RedriveRequest.ProtoReflect.Descriptor instead.
 func (*RedriveRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{22}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *RedriveRequest) GetJobId() string {
@@ -1729,7 +1793,7 @@ type RedriveResponse struct {
 
 func (x *RedriveResponse) Reset() {
 	*x = RedriveResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1741,7 +1805,7 @@ func (x *RedriveResponse) String() string {
 func (*RedriveResponse) ProtoMessage() {}
 
 func (x *RedriveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[23]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1754,7 +1818,7 @@ func (x *RedriveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RedriveResponse.ProtoReflect.Descriptor instead.
 func (*RedriveResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{23}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{24}
 }
 
 type DropRequest struct {
@@ -1767,7 +1831,7 @@ type DropRequest struct {
 
 func (x *DropRequest) Reset() {
 	*x = DropRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[24]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1779,7 +1843,7 @@ func (x *DropRequest) String() string {
 func (*DropRequest) ProtoMessage() {}
 
 func (x *DropRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[24]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1792,7 +1856,7 @@ func (x *DropRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropRequest.ProtoReflect.Descriptor instead.
 func (*DropRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{24}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *DropRequest) GetJobId() string {
@@ -1810,7 +1874,7 @@ type DropResponse struct {
 
 func (x *DropResponse) Reset() {
 	*x = DropResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[25]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1822,7 +1886,7 @@ func (x *DropResponse) String() string {
 func (*DropResponse) ProtoMessage() {}
 
 func (x *DropResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[25]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1835,7 +1899,7 @@ func (x *DropResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropResponse.ProtoReflect.Descriptor instead.
 func (*DropResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{25}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{26}
 }
 
 type CheckpointRequest struct {
@@ -1849,7 +1913,7 @@ type CheckpointRequest struct {
 
 func (x *CheckpointRequest) Reset() {
 	*x = CheckpointRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[26]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1861,7 +1925,7 @@ func (x *CheckpointRequest) String() string {
 func (*CheckpointRequest) ProtoMessage() {}
 
 func (x *CheckpointRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[26]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1874,7 +1938,7 @@ func (x *CheckpointRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckpointRequest.ProtoReflect.Descriptor instead.
 func (*CheckpointRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{26}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *CheckpointRequest) GetToken() string {
@@ -1894,7 +1958,7 @@ type CheckpointResponse struct {
 
 func (x *CheckpointResponse) Reset() {
 	*x = CheckpointResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[27]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1906,7 +1970,7 @@ func (x *CheckpointResponse) String() string {
 func (*CheckpointResponse) ProtoMessage() {}
 
 func (x *CheckpointResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[27]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1919,7 +1983,7 @@ func (x *CheckpointResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckpointResponse.ProtoReflect.Descriptor instead.
 func (*CheckpointResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{27}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *CheckpointResponse) GetJobs() uint64 {
@@ -1939,7 +2003,7 @@ type SetUnreadyRequest struct {
 
 func (x *SetUnreadyRequest) Reset() {
 	*x = SetUnreadyRequest{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[28]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1951,7 +2015,7 @@ func (x *SetUnreadyRequest) String() string {
 func (*SetUnreadyRequest) ProtoMessage() {}
 
 func (x *SetUnreadyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[28]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1964,7 +2028,7 @@ func (x *SetUnreadyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnreadyRequest.ProtoReflect.Descriptor instead.
 func (*SetUnreadyRequest) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{28}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *SetUnreadyRequest) GetPodUids() []string {
@@ -1982,7 +2046,7 @@ type SetUnreadyResponse struct {
 
 func (x *SetUnreadyResponse) Reset() {
 	*x = SetUnreadyResponse{}
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[29]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1994,7 +2058,7 @@ func (x *SetUnreadyResponse) String() string {
 func (*SetUnreadyResponse) ProtoMessage() {}
 
 func (x *SetUnreadyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_runtime_control_controlpb_control_proto_msgTypes[29]
+	mi := &file_runtime_control_controlpb_control_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2007,7 +2071,7 @@ func (x *SetUnreadyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnreadyResponse.ProtoReflect.Descriptor instead.
 func (*SetUnreadyResponse) Descriptor() ([]byte, []int) {
-	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{29}
+	return file_runtime_control_controlpb_control_proto_rawDescGZIP(), []int{30}
 }
 
 var File_runtime_control_controlpb_control_proto protoreflect.FileDescriptor
@@ -2028,7 +2092,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\xee\n" +
+	"\b_trouble\"\xfa\n" +
 	"\n" +
 	"\x05State\x12!\n" +
 	"\n" +
@@ -2060,11 +2124,11 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"rate_limit\x18\x17 \x01(\x01H\x16R\trateLimit\x88\x01\x01\x12%\n" +
 	"\frate_wait_ms\x18\x18 \x01(\x04H\x17R\n" +
 	"rateWaitMs\x88\x01\x01\x12\x1d\n" +
-	"\ablocked\x18\x19 \x01(\x04H\x18R\ablocked\x88\x01\x01\x12$\n" +
-	"\vgroup_slots\x18\x1a \x01(\x04H\x19R\n" +
-	"groupSlots\x88\x01\x01\x12.\n" +
-	"\x10accepted_blocked\x18\x1b \x01(\x04H\x1aR\x0facceptedBlocked\x88\x01\x01\x12&\n" +
-	"\fblocked_rate\x18\x1c \x01(\x01H\x1bR\vblockedRate\x88\x01\x01B\r\n" +
+	"\ablocked\x18\x19 \x01(\x04H\x18R\ablocked\x88\x01\x01\x12@\n" +
+	"\vfull_groups\x18\x1a \x03(\v2\x1f.workpull.control.v1.FullGroupsR\n" +
+	"fullGroups\x12.\n" +
+	"\x10accepted_blocked\x18\x1b \x01(\x04H\x19R\x0facceptedBlocked\x88\x01\x01\x12&\n" +
+	"\fblocked_rate\x18\x1c \x01(\x01H\x1aR\vblockedRate\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2097,10 +2161,16 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\v_rate_limitB\x0f\n" +
 	"\r_rate_wait_msB\n" +
 	"\n" +
-	"\b_blockedB\x0e\n" +
-	"\f_group_slotsB\x13\n" +
+	"\b_blockedB\x13\n" +
 	"\x11_accepted_blockedB\x0f\n" +
-	"\r_blocked_rate\"\x8b\a\n" +
+	"\r_blocked_rate\"\\\n" +
+	"\n" +
+	"FullGroups\x12\x14\n" +
+	"\x05slots\x18\x01 \x01(\rR\x05slots\x12\x1e\n" +
+	"\n" +
+	"dispatched\x18\x02 \x01(\rR\n" +
+	"dispatched\x12\x18\n" +
+	"\ablocked\x18\x03 \x01(\rR\ablocked\"\x8b\a\n" +
 	"\x06Worker\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x15\n" +
 	"\x03pod\x18\x02 \x01(\tH\x00R\x03pod\x88\x01\x01\x12\x17\n" +
@@ -2287,76 +2357,78 @@ func file_runtime_control_controlpb_control_proto_rawDescGZIP() []byte {
 	return file_runtime_control_controlpb_control_proto_rawDescData
 }
 
-var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
+var file_runtime_control_controlpb_control_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
 var file_runtime_control_controlpb_control_proto_goTypes = []any{
 	(*WatchRequest)(nil),            // 0: workpull.control.v1.WatchRequest
 	(*Update)(nil),                  // 1: workpull.control.v1.Update
 	(*State)(nil),                   // 2: workpull.control.v1.State
-	(*Worker)(nil),                  // 3: workpull.control.v1.Worker
-	(*RetireRequest)(nil),           // 4: workpull.control.v1.RetireRequest
-	(*RetireResponse)(nil),          // 5: workpull.control.v1.RetireResponse
-	(*Retirement)(nil),              // 6: workpull.control.v1.Retirement
-	(*ReleaseRequest)(nil),          // 7: workpull.control.v1.ReleaseRequest
-	(*ReleaseResponse)(nil),         // 8: workpull.control.v1.ReleaseResponse
-	(*RetirePodsRequest)(nil),       // 9: workpull.control.v1.RetirePodsRequest
-	(*RetirePodsResponse)(nil),      // 10: workpull.control.v1.RetirePodsResponse
-	(*PodRetirement)(nil),           // 11: workpull.control.v1.PodRetirement
-	(*ReleasePodsRequest)(nil),      // 12: workpull.control.v1.ReleasePodsRequest
-	(*ReleasePodsResponse)(nil),     // 13: workpull.control.v1.ReleasePodsResponse
-	(*WorkerGoneRequest)(nil),       // 14: workpull.control.v1.WorkerGoneRequest
-	(*WorkerGoneResponse)(nil),      // 15: workpull.control.v1.WorkerGoneResponse
-	(*ExplainRequest)(nil),          // 16: workpull.control.v1.ExplainRequest
-	(*ExplainResponse)(nil),         // 17: workpull.control.v1.ExplainResponse
-	(*FailedAttempt)(nil),           // 18: workpull.control.v1.FailedAttempt
-	(*ListDeadLettersRequest)(nil),  // 19: workpull.control.v1.ListDeadLettersRequest
-	(*ListDeadLettersResponse)(nil), // 20: workpull.control.v1.ListDeadLettersResponse
-	(*DeadLetter)(nil),              // 21: workpull.control.v1.DeadLetter
-	(*RedriveRequest)(nil),          // 22: workpull.control.v1.RedriveRequest
-	(*RedriveResponse)(nil),         // 23: workpull.control.v1.RedriveResponse
-	(*DropRequest)(nil),             // 24: workpull.control.v1.DropRequest
-	(*DropResponse)(nil),            // 25: workpull.control.v1.DropResponse
-	(*CheckpointRequest)(nil),       // 26: workpull.control.v1.CheckpointRequest
-	(*CheckpointResponse)(nil),      // 27: workpull.control.v1.CheckpointResponse
-	(*SetUnreadyRequest)(nil),       // 28: workpull.control.v1.SetUnreadyRequest
-	(*SetUnreadyResponse)(nil),      // 29: workpull.control.v1.SetUnreadyResponse
+	(*FullGroups)(nil),              // 3: workpull.control.v1.FullGroups
+	(*Worker)(nil),                  // 4: workpull.control.v1.Worker
+	(*RetireRequest)(nil),           // 5: workpull.control.v1.RetireRequest
+	(*RetireResponse)(nil),          // 6: workpull.control.v1.RetireResponse
+	(*Retirement)(nil),              // 7: workpull.control.v1.Retirement
+	(*ReleaseRequest)(nil),          // 8: workpull.control.v1.ReleaseRequest
+	(*ReleaseResponse)(nil),         // 9: workpull.control.v1.ReleaseResponse
+	(*RetirePodsRequest)(nil),       // 10: workpull.control.v1.RetirePodsRequest
+	(*RetirePodsResponse)(nil),      // 11: workpull.control.v1.RetirePodsResponse
+	(*PodRetirement)(nil),           // 12: workpull.control.v1.PodRetirement
+	(*ReleasePodsRequest)(nil),      // 13: workpull.control.v1.ReleasePodsRequest
+	(*ReleasePodsResponse)(nil),     // 14: workpull.control.v1.ReleasePodsResponse
+	(*WorkerGoneRequest)(nil),       // 15: workpull.control.v1.WorkerGoneRequest
+	(*WorkerGoneResponse)(nil),      // 16: workpull.control.v1.WorkerGoneResponse
+	(*ExplainRequest)(nil),          // 17: workpull.control.v1.ExplainRequest
+	(*ExplainResponse)(nil),         // 18: workpull.control.v1.ExplainResponse
+	(*FailedAttempt)(nil),           // 19: workpull.control.v1.FailedAttempt
+	(*ListDeadLettersRequest)(nil),  // 20: workpull.control.v1.ListDeadLettersRequest
+	(*ListDeadLettersResponse)(nil), // 21: workpull.control.v1.ListDeadLettersResponse
+	(*DeadLetter)(nil),              // 22: workpull.control.v1.DeadLetter
+	(*RedriveRequest)(nil),          // 23: workpull.control.v1.RedriveRequest
+	(*RedriveResponse)(nil),         // 24: workpull.control.v1.RedriveResponse
+	(*DropRequest)(nil),             // 25: workpull.control.v1.DropRequest
+	(*DropResponse)(nil),            // 26: workpull.control.v1.DropResponse
+	(*CheckpointRequest)(nil),       // 27: workpull.control.v1.CheckpointRequest
+	(*CheckpointResponse)(nil),      // 28: workpull.control.v1.CheckpointResponse
+	(*SetUnreadyRequest)(nil),       // 29: workpull.control.v1.SetUnreadyRequest
+	(*SetUnreadyResponse)(nil),      // 30: workpull.control.v1.SetUnreadyResponse
 }
 var file_runtime_control_controlpb_control_proto_depIdxs = []int32{
 	2,  // 0: workpull.control.v1.Update.state:type_name -> workpull.control.v1.State
-	3,  // 1: workpull.control.v1.Update.workers:type_name -> workpull.control.v1.Worker
-	6,  // 2: workpull.control.v1.RetireResponse.workers:type_name -> workpull.control.v1.Retirement
-	11, // 3: workpull.control.v1.RetirePodsResponse.pods:type_name -> workpull.control.v1.PodRetirement
-	18, // 4: workpull.control.v1.ExplainResponse.history:type_name -> workpull.control.v1.FailedAttempt
-	21, // 5: workpull.control.v1.ListDeadLettersResponse.letters:type_name -> workpull.control.v1.DeadLetter
-	18, // 6: workpull.control.v1.DeadLetter.history:type_name -> workpull.control.v1.FailedAttempt
-	0,  // 7: workpull.control.v1.Control.Watch:input_type -> workpull.control.v1.WatchRequest
-	4,  // 8: workpull.control.v1.Control.Retire:input_type -> workpull.control.v1.RetireRequest
-	7,  // 9: workpull.control.v1.Control.Release:input_type -> workpull.control.v1.ReleaseRequest
-	9,  // 10: workpull.control.v1.Control.RetirePods:input_type -> workpull.control.v1.RetirePodsRequest
-	12, // 11: workpull.control.v1.Control.ReleasePods:input_type -> workpull.control.v1.ReleasePodsRequest
-	14, // 12: workpull.control.v1.Control.WorkerGone:input_type -> workpull.control.v1.WorkerGoneRequest
-	16, // 13: workpull.control.v1.Control.Explain:input_type -> workpull.control.v1.ExplainRequest
-	19, // 14: workpull.control.v1.Control.ListDeadLetters:input_type -> workpull.control.v1.ListDeadLettersRequest
-	22, // 15: workpull.control.v1.Control.Redrive:input_type -> workpull.control.v1.RedriveRequest
-	24, // 16: workpull.control.v1.Control.Drop:input_type -> workpull.control.v1.DropRequest
-	26, // 17: workpull.control.v1.Backup.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
-	28, // 18: workpull.control.v1.Readiness.SetUnready:input_type -> workpull.control.v1.SetUnreadyRequest
-	1,  // 19: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
-	5,  // 20: workpull.control.v1.Control.Retire:output_type -> workpull.control.v1.RetireResponse
-	8,  // 21: workpull.control.v1.Control.Release:output_type -> workpull.control.v1.ReleaseResponse
-	10, // 22: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
-	13, // 23: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
-	15, // 24: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
-	17, // 25: workpull.control.v1.Control.Explain:output_type -> workpull.control.v1.ExplainResponse
-	20, // 26: workpull.control.v1.Control.ListDeadLetters:output_type -> workpull.control.v1.ListDeadLettersResponse
-	23, // 27: workpull.control.v1.Control.Redrive:output_type -> workpull.control.v1.RedriveResponse
-	25, // 28: workpull.control.v1.Control.Drop:output_type -> workpull.control.v1.DropResponse
-	27, // 29: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
-	29, // 30: workpull.control.v1.Readiness.SetUnready:output_type -> workpull.control.v1.SetUnreadyResponse
-	19, // [19:31] is the sub-list for method output_type
-	7,  // [7:19] is the sub-list for method input_type
-	7,  // [7:7] is the sub-list for extension type_name
-	7,  // [7:7] is the sub-list for extension extendee
-	0,  // [0:7] is the sub-list for field type_name
+	4,  // 1: workpull.control.v1.Update.workers:type_name -> workpull.control.v1.Worker
+	3,  // 2: workpull.control.v1.State.full_groups:type_name -> workpull.control.v1.FullGroups
+	7,  // 3: workpull.control.v1.RetireResponse.workers:type_name -> workpull.control.v1.Retirement
+	12, // 4: workpull.control.v1.RetirePodsResponse.pods:type_name -> workpull.control.v1.PodRetirement
+	19, // 5: workpull.control.v1.ExplainResponse.history:type_name -> workpull.control.v1.FailedAttempt
+	22, // 6: workpull.control.v1.ListDeadLettersResponse.letters:type_name -> workpull.control.v1.DeadLetter
+	19, // 7: workpull.control.v1.DeadLetter.history:type_name -> workpull.control.v1.FailedAttempt
+	0,  // 8: workpull.control.v1.Control.Watch:input_type -> workpull.control.v1.WatchRequest
+	5,  // 9: workpull.control.v1.Control.Retire:input_type -> workpull.control.v1.RetireRequest
+	8,  // 10: workpull.control.v1.Control.Release:input_type -> workpull.control.v1.ReleaseRequest
+	10, // 11: workpull.control.v1.Control.RetirePods:input_type -> workpull.control.v1.RetirePodsRequest
+	13, // 12: workpull.control.v1.Control.ReleasePods:input_type -> workpull.control.v1.ReleasePodsRequest
+	15, // 13: workpull.control.v1.Control.WorkerGone:input_type -> workpull.control.v1.WorkerGoneRequest
+	17, // 14: workpull.control.v1.Control.Explain:input_type -> workpull.control.v1.ExplainRequest
+	20, // 15: workpull.control.v1.Control.ListDeadLetters:input_type -> workpull.control.v1.ListDeadLettersRequest
+	23, // 16: workpull.control.v1.Control.Redrive:input_type -> workpull.control.v1.RedriveRequest
+	25, // 17: workpull.control.v1.Control.Drop:input_type -> workpull.control.v1.DropRequest
+	27, // 18: workpull.control.v1.Backup.Checkpoint:input_type -> workpull.control.v1.CheckpointRequest
+	29, // 19: workpull.control.v1.Readiness.SetUnready:input_type -> workpull.control.v1.SetUnreadyRequest
+	1,  // 20: workpull.control.v1.Control.Watch:output_type -> workpull.control.v1.Update
+	6,  // 21: workpull.control.v1.Control.Retire:output_type -> workpull.control.v1.RetireResponse
+	9,  // 22: workpull.control.v1.Control.Release:output_type -> workpull.control.v1.ReleaseResponse
+	11, // 23: workpull.control.v1.Control.RetirePods:output_type -> workpull.control.v1.RetirePodsResponse
+	14, // 24: workpull.control.v1.Control.ReleasePods:output_type -> workpull.control.v1.ReleasePodsResponse
+	16, // 25: workpull.control.v1.Control.WorkerGone:output_type -> workpull.control.v1.WorkerGoneResponse
+	18, // 26: workpull.control.v1.Control.Explain:output_type -> workpull.control.v1.ExplainResponse
+	21, // 27: workpull.control.v1.Control.ListDeadLetters:output_type -> workpull.control.v1.ListDeadLettersResponse
+	24, // 28: workpull.control.v1.Control.Redrive:output_type -> workpull.control.v1.RedriveResponse
+	26, // 29: workpull.control.v1.Control.Drop:output_type -> workpull.control.v1.DropResponse
+	28, // 30: workpull.control.v1.Backup.Checkpoint:output_type -> workpull.control.v1.CheckpointResponse
+	30, // 31: workpull.control.v1.Readiness.SetUnready:output_type -> workpull.control.v1.SetUnreadyResponse
+	20, // [20:32] is the sub-list for method output_type
+	8,  // [8:20] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_runtime_control_controlpb_control_proto_init() }
@@ -2366,24 +2438,24 @@ func file_runtime_control_controlpb_control_proto_init() {
 	}
 	file_runtime_control_controlpb_control_proto_msgTypes[1].OneofWrappers = []any{}
 	file_runtime_control_controlpb_control_proto_msgTypes[2].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[3].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[6].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[11].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[14].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[4].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[7].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[12].OneofWrappers = []any{}
 	file_runtime_control_controlpb_control_proto_msgTypes[15].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[17].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[16].OneofWrappers = []any{}
 	file_runtime_control_controlpb_control_proto_msgTypes[18].OneofWrappers = []any{}
 	file_runtime_control_controlpb_control_proto_msgTypes[19].OneofWrappers = []any{}
 	file_runtime_control_controlpb_control_proto_msgTypes[20].OneofWrappers = []any{}
 	file_runtime_control_controlpb_control_proto_msgTypes[21].OneofWrappers = []any{}
-	file_runtime_control_controlpb_control_proto_msgTypes[27].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[22].OneofWrappers = []any{}
+	file_runtime_control_controlpb_control_proto_msgTypes[28].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_runtime_control_controlpb_control_proto_rawDesc), len(file_runtime_control_controlpb_control_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   30,
+			NumMessages:   31,
 			NumExtensions: 0,
 			NumServices:   3,
 		},

@@ -22,6 +22,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/workpull/operator/internal/fullgroups"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/internal/testing/testport"
@@ -488,6 +489,6 @@ func TestStateHasTheLimitsAndTheBlockedJobs(t *testing.T) {
 	})
 	require.Equal(t, control.Some(0.5), s.RateLimit)
 	require.Equal(t, control.Some(1), s.Blocked)
-	require.Equal(t, control.Some(2), s.GroupSlots)
+	require.Equal(t, fullgroups.Classes{{Slots: 2, Blocked: 1}}, s.FullGroups)
 	require.Equal(t, control.Some[uint64](1), s.AcceptedBlocked)
 }

@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"sync"
+
+	"github.com/workpull/operator/internal/fullgroups"
 )
 
 // Groups take turns in each line, and each has GroupConcurrency places for dispatched jobs. The jobs
@@ -27,7 +29,6 @@ type group struct {
 	waiting, delayed, dispatched int
 	sublists                     []*sublist
 	lastTurn                     [priorities]uint64 // the token of its last dispatch, or the latest when the group began
-	shared                       *Receipt           // has the options of its last job that had any
 	beside                       neighbours[*group]
 }
 
@@ -80,8 +81,9 @@ type groups struct {
 }
 
 type groupSums struct {
-	blocked, blocking int // jobs, and the groups that have any
-	withinShare       int // waiting and delayed jobs, but of each group at most its share
+	blocked, full int // jobs, and the groups that have any
+	classes       fullgroups.Classes
+	withinShare   int // waiting and delayed jobs, but of each group at most its share
 }
 
 // add adds a group to the sums if n is 1, and removes it if n is -1.
@@ -89,7 +91,8 @@ func (s *groupSums) add(g *group, share, n int) {
 	s.withinShare += n * min(share, g.waiting+g.delayed)
 	if blocked := g.blocked(); blocked > 0 {
 		s.blocked += n * blocked
-		s.blocking += n
+		s.full += n
+		s.classes.Add(fullgroups.Class{Slots: g.limit, Dispatched: g.dispatched, Blocked: blocked}, n)
 	}
 }
 

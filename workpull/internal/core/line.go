@@ -6,6 +6,7 @@ type line struct {
 	length   int             // jobs
 	open     int             // jobs in turns
 	sublists int             // that have jobs
+	inTurns  int             // sublists
 
 	// The first payloads of the sublists before rest were asked for, and fetched counts these sublists.
 	rest    *sublist
@@ -79,6 +80,7 @@ func (s *sublist) endTurn() {
 func (s *sublist) joinTurns() {
 	l := s.line
 	l.turns.put(s, false)
+	l.inTurns++
 	l.open += s.counted
 	if s.inTurns = true; l.rest == nil {
 		l.rest = s
@@ -97,6 +99,7 @@ func (s *sublist) leaveTurns() {
 		l.fetched--
 	}
 	l.turns.remove(s)
+	l.inTurns--
 	l.open -= s.counted
 	s.inTurns, s.fetched = false, false
 }

@@ -1,7 +1,6 @@
 package core
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/workpull/operator/job"
@@ -32,15 +31,19 @@ func (p *Producer) setOptions(j *Job, options *job.Options) {
 	}
 	rest := *options
 	rest.RunAt = time.Time{}
-	g := cmp.Or(p.groups.byName[rest.Group], &p.groups.none)
-	if g.shared == nil || rest != *g.shared.Options {
-		g.shared = &Receipt{Options: new(rest)}
+	shared := p.shared[rest.Group]
+	if shared == nil || rest != *shared.Options {
+		shared = &Receipt{Options: new(rest)}
+		if p.shared == nil || len(p.shared) > MaxGroups {
+			p.shared = map[string]*Receipt{}
+		}
+		p.shared[rest.Group] = shared
 	}
 	if j.loaded {
-		j.receipt, j.storedOrRunAt = g.shared, int64(wallTimeOf(options.RunAt))
+		j.receipt, j.storedOrRunAt = shared, int64(wallTimeOf(options.RunAt))
 		return
 	}
-	j.receipt = &Receipt{Received: j.receipt.Received, Digest: j.receipt.Digest, Options: g.shared.Options, runAt: wallTimeOf(options.RunAt)}
+	j.receipt = &Receipt{Received: j.receipt.Received, Digest: j.receipt.Digest, Options: shared.Options, runAt: wallTimeOf(options.RunAt)}
 }
 
 // runAt returns the job's run-at time, or 0.

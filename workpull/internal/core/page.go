@@ -45,7 +45,7 @@ func (p *Producer) weigh(payload *Payload) {
 
 // leave frees the payload of a job if enough jobs before it have theirs.
 func (p *Producer) leave(l *sublist, j *Job) {
-	if p.cfg.Pages && (l.rest != nil || l.covered >= 2*p.pageSize()/max(1, l.line.sublists)) {
+	if p.cfg.Pages && (l.rest != nil || l.covered >= 2*p.pageSize()/l.sharers()) {
 		j.Payload = nil
 	}
 }
@@ -80,20 +80,20 @@ func (p *Producer) cover(l *line, n int) {
 	if l.crowded = l.sublists > 2*n; l.open == 0 {
 		return
 	}
-	each := n / l.sublists
-	p.coverGroup(l.turns.head, each)
+	p.coverGroup(l.turns.head, n)
 	if l.fetched > n {
 		return
 	}
 	for ; l.rest != nil && l.fetched < 2*n; l.rest = l.rest.beside.below {
 		l.rest.fetched = true
 		l.fetched++
-		p.coverGroup(l.rest, each)
+		p.coverGroup(l.rest, n)
 	}
 }
 
 // coverGroup does the same for a group's part of the pages. That is at least one job.
 func (p *Producer) coverGroup(l *sublist, n int) {
+	n /= l.sharers()
 	if l.covered > n {
 		return
 	}
@@ -102,6 +102,15 @@ func (p *Producer) coverGroup(l *sublist, n int) {
 			p.want(j)
 		}
 	}
+}
+
+// sharers is the number of groups with which a sublist shares its line's pages. A full group keeps its
+// payloads, so groups that can become full share with those that are.
+func (s *sublist) sharers() int {
+	if s.group.limit > 0 {
+		return max(1, s.line.sublists)
+	}
+	return max(1, s.line.inTurns)
 }
 
 // want asks for a job's payload with the next page.

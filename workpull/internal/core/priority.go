@@ -74,7 +74,9 @@ func (p *Producer) next(now time.Duration) (*Job, *binding) {
 	case first == nil:
 		return nil, nil
 	case lower == nil:
-		p.preferred = 0
+		if p.groups.blocked == 0 { // else a full group may have lower jobs
+			p.preferred = 0
+		}
 		return p.match(now, first.priority())
 	case p.preferred >= lowerTurn:
 		first = lower

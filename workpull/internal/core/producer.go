@@ -119,6 +119,7 @@ type Producer struct {
 	delayed    delayed
 	dead       pool
 
+	shared     map[string]*Receipt // by group: has the options of the last job that had any
 	scheduled  timetable
 	booked     booked
 	deadlines  deadlines

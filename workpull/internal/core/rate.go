@@ -15,8 +15,8 @@ type RateLimit struct {
 	Interval time.Duration
 }
 
-// StartPatience is when a job counts as started without a report. Otherwise one frozen pod could hold all
-// starts until its lease ends.
+// StartPatience is when the next tick counts a job as started without a report. Otherwise one frozen pod could
+// hold all starts until its lease ends.
 const StartPatience = time.Second
 
 // MaxRatePause bounds the pause after a load of the queue. The starts of the previous controller are not stored.
@@ -24,10 +24,11 @@ const MaxRatePause = time.Minute
 
 // starts are the attempts that count against the rate limit.
 type starts struct {
-	unreported  int
-	reported    int             // since the last pump, which adds them to times
-	times       []time.Duration // of the reports in the last interval, in order
-	pausedUntil time.Duration
+	unreported int
+	reported   int             // since the last pump, which adds them to times
+	times      []time.Duration // of the reports in the last interval, in order
+	tookOver   bool            // the queue from another controller, whose starts are not known
+	tookOverAt time.Duration
 }
 
 // forNextSession returns the starts without those that a binding would report.
@@ -36,10 +37,10 @@ func (s starts) forNextSession() starts {
 	return s
 }
 
-// pauseStarts lets the last interval of the previous controller pass, if the queue had one.
+// pauseStarts lets the last interval of another controller pass, if one has had the queue. The limit may be set later.
 func (p *Producer) pauseStarts(now time.Duration) {
-	if p.lane.epoch > 1 {
-		p.starts.pausedUntil = now + min(p.cfg.RateLimit.Interval, MaxRatePause)
+	if p.lane.epoch != p.lane.own+1 {
+		p.starts.tookOver, p.starts.tookOverAt = true, now
 	}
 }
 
@@ -66,7 +67,10 @@ func (p *Producer) rateWait(now time.Duration) time.Duration {
 		return 0
 	}
 	s, limit := &p.starts, p.cfg.RateLimit
-	until := max(now, s.pausedUntil)
+	until := now
+	if s.tookOver {
+		until = max(until, s.tookOverAt+min(limit.Interval, MaxRatePause))
+	}
 	switch over := len(s.times) + s.reported + s.unreported - limit.Jobs; {
 	case over >= len(s.times):
 		until = max(until, now+limit.Interval)

@@ -1,6 +1,10 @@
 package core
 
-import "time"
+import (
+	"time"
+
+	"github.com/workpull/operator/internal/fullgroups"
+)
 
 // Snapshot is the state of a producer controller at one moment (B12). It costs
 // time in proportion to the workers, not to the jobs.
@@ -16,6 +20,8 @@ type Snapshot struct {
 	// Groups counts the groups that have waiting, delayed or dispatched jobs. Blocked counts the waiting jobs
 	// that could not start even with enough workers, because of GroupConcurrency. FullGroups are the groups that have such jobs.
 	Groups, FullGroups, Blocked int
+	// FullGroupClasses describes the full groups for scaling.
+	FullGroupClasses fullgroups.Classes
 	// GroupConcurrency and RateLimit are the limits in force. RateWait is the time until the rate limit allows a start, or 0.
 	GroupConcurrency int
 	RateLimit        RateLimit
@@ -23,7 +29,7 @@ type Snapshot struct {
 	// Running jobs are those in flight that are known to have started, the
 	// others are Buffered. A worker says within FlushDelay what has started.
 	Running, Buffered int
-	// OldestAge is the age of the oldest of the waiting jobs that are next; 0 when none waits.
+	// OldestAge is the age of the oldest of the waiting jobs that are next; 0 when none is next.
 	// UnstartedAge is that of the oldest waiting or buffered job; 0 when there is none.
 	OldestAge, UnstartedAge time.Duration
 	// RunningAge is how long the longest running job is known to have run; 0 when none runs.
@@ -117,7 +123,7 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 		Session: p.session, Epoch: p.lane.epoch, Waiting: p.backlog(), Delayed: len(p.delayed), Dead: p.dead.length,
 		Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued, Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked,
 		Scheduled: p.scheduled.length, NextDue: p.nextDue(now), Arrived: p.arrived, Expired: p.expired,
-		Groups: len(p.groups.byName), FullGroups: p.groups.blocking, Blocked: p.groups.blocked, ArrivedBlocked: p.arrivedBlocked,
+		Groups: len(p.groups.byName), FullGroups: p.groups.full, FullGroupClasses: p.groups.classes, Blocked: p.groups.blocked, ArrivedBlocked: p.arrivedBlocked,
 		GroupConcurrency: p.cfg.GroupConcurrency, RateLimit: p.cfg.RateLimit, RateWait: p.rateWait(now),
 		Snoozed: p.snoozed, Canceled: p.canceled, UnstartedAge: p.ages.highest(now), Workers: make([]WorkerSnapshot, 0, len(p.bindings)),
 	}

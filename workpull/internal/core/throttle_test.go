@@ -191,3 +191,40 @@ func TestPayloadsOfManyGroupsAreFetchedInPagesAndBounded(t *testing.T) {
 		require.Less(t, int(w.p.lane.last), jobs/2, "fetches for %d groups", groups)
 	}
 }
+
+func TestFullGroupsLeaveThePagesToJobsWithoutAGroup(t *testing.T) {
+	w := newThrottled(t, ProducerConfig{GroupConcurrency: 1}, 10, 10, 0)
+	w.p.cfg.Pages, w.p.cfg.PageBytes, w.p.paging.mean = true, 64, 1
+	w.options = func(n int) job.Options { return negativeIn(strconv.Itoa(n%70), "")(n) }
+	w.handler = func(_, n int) (time.Duration, bool) { return max(time.Millisecond, -time.Duration(n)*time.Hour), false }
+	for n := range 140 {
+		w.submit(0, -1-n)
+	}
+	w.play(time.Second)
+	w.submitAll(5000)
+	w.play(time.Second)
+	require.EqualValues(t, 5000, w.p.Totals().Confirmed)
+}
+
+func TestLowJobOfAFullGroupHasItsTurnBesideOtherJobs(t *testing.T) {
+	w := newThrottled(t, ProducerConfig{GroupConcurrency: 1}, 2, 10, time.Second)
+	w.options = func(n int) job.Options {
+		return [...]job.Options{{Group: "a"}, {Group: "a", Priority: job.Low}, {}}[n/100]
+	}
+	w.submitAll(101)
+	for n := range 20 {
+		w.submit(time.Duration(n)*time.Second, 200+n)
+	}
+	w.play(20 * time.Second)
+	require.Contains(t, w.started, 100)
+}
+
+func TestOnlyTheSuccessorOfAnotherControllerPauses(t *testing.T) {
+	p, err := NewProducer(ProducerConfig{Name: "jobs", Actor: self, RetryInterval: time.Second, Durable: true})
+	require.NoError(t, err)
+	p.Start(0, 1, &LoadedQueue{Epoch: 2})
+	p.Tune(time.Second, Tuning{RetryInterval: time.Second, RateLimit: RateLimit{5, time.Minute}})
+	require.Equal(t, 59*time.Second, p.rateWait(time.Second), "the limit came after the start")
+	p.Start(time.Hour, 2, &LoadedQueue{Epoch: 3})
+	require.Zero(t, p.rateWait(time.Hour))
+}

@@ -8,7 +8,7 @@ var optionMutants = []mutant{
 	{"options", "a scheduled job keeps its payload", "schedule.go", "j.Payload = nil", ""},
 	{"options", "a canceled job stays scheduled", "cancel.go", "p.scheduled.remove(j)", ""},
 	{"options", "a finished job counts towards the schedule's limit", "flow.go", "p.book(j, -1)", ""},
-	{"options", "a job gets its neighbour's options", "options.go", " || rest != *g.shared.Options", ""},
+	{"options", "a job gets its neighbour's options", "options.go", " || rest != *shared.Options", ""},
 	{"options", "a full backlog takes no scheduled job", "handshake.go", "p.Limited && p.handshakes.open == 0", "false"},
 	{"options", "a loaded job never expires", "lane.go", "p.hold(j)\n\t\tp.deadlines.watch(j)", "p.hold(j)"},
 	{"options", "a dead job expires", "deadline.go", "case j.state != jobDead:", "default:"},

@@ -3,7 +3,7 @@ package main
 // queueMutants are those of what a queue may offer, and of adoption.
 var queueMutants = []mutant{
 	// Paging.
-	{"B11", "the payloads of a long backlog stay", "page.go", "if p.cfg.Pages && (l.rest != nil || l.covered >= 2*p.pageSize()/max(1, l.line.sublists)) {", "if false {"},
+	{"B11", "the payloads of a long backlog stay", "page.go", "if p.cfg.Pages && (l.rest != nil || l.covered >= 2*p.pageSize()/l.sharers()) {", "if false {"},
 	{"B11", "all payloads are asked for", "page.go", "for l.rest != nil && l.covered < max(1, 2*n) {", "for l.rest != nil {"},
 	{"B11", "a page is asked for when none is left", "page.go", "if l.covered > n {", "if l.covered > 0 {"},
 	{"B11, 57", "pages are asked for before the last came", "page.go", "if g.number != 0 || len(g.wanted) == 0", "if len(g.wanted) == 0"},
