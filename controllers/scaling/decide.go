@@ -91,6 +91,9 @@ func (d *deciding) hand(most float64) {
 			if v.whole, v.cappedBy = d.allowedSlots(a, ahead); d.demand.jobs > 0 {
 				v.spare = a.SpareReplicas
 			}
+			if v.triesAnother = d.limitHidesSickPod(v.cappedBy); v.triesAnother {
+				v.whole += float64(v.Slots)
+			}
 		}
 		v.setCaps(d.now, false)
 	}

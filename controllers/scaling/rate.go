@@ -56,3 +56,12 @@ func (d *deciding) allowedSlots(a *Autoscaling, ahead float64) (float64, Limit) 
 	}
 	return slots, by
 }
+
+// manyDeclined is the number of runs in a row without a success from which the pods may be the cause.
+const manyDeclined = 10
+
+// limitHidesSickPod reports whether a pool needs one more pod than its limit keeps busy. Without a limit, a
+// growing backlog would start that pod. Only its success shows that the others are sick.
+func (d *deciding) limitHidesSickPod(by Limit) bool {
+	return (by == RateLimit || by == GroupConcurrency) && !d.rateSpent && d.producer.Snapshot.DeclinedInARow >= manyDeclined
+}

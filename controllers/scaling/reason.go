@@ -157,6 +157,9 @@ func (v *view) demandInWords(n *Numbers, idle, need string) string {
 	case GroupConcurrency:
 		need += " under the producer's limit for each group"
 	}
+	if v.triesAnother {
+		need += " (one is extra, because the last attempts all failed or were snoozed)"
+	}
 	finishing := ""
 	if n.OnLeaving > 0 {
 		finishing = fmt.Sprintf(", including %d on retiring workers", n.OnLeaving)

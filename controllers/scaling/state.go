@@ -81,6 +81,8 @@ type Snapshot struct {
 	// allows the next one, by the operator's clock. It is nil if one may start now.
 	RateLimit float64
 	NextStart *time.Time
+	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
+	DeclinedInARow int64
 	// Blocked is the part of Waiting that cannot start because its groups are full. FullGroups describes those groups.
 	// BlockedRate is the part of ArrivalRate that was blocked on arrival.
 	Blocked     int64

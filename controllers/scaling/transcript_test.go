@@ -218,6 +218,7 @@ func snapshotOf(a args, now time.Time) *Snapshot {
 			s.FullGroups.Add(fullgroups.Class{Slots: int(*a.int64("group-slots")), Dispatched: int(orZero(a.int64(kind + "dispatched"))), Blocked: int(blocked)}, int(groups))
 		}
 	}
+	s.DeclinedInARow = orZero(a.int64("declined"))
 	if a.has("rate-wait") {
 		s.NextStart = new(now.Add(a.duration("rate-wait", 0)))
 	}

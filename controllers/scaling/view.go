@@ -37,13 +37,14 @@ type view struct {
 	readySlots int
 	sums       []int
 
-	floor, cap int     // the least and the greatest capacity, in pods
-	whole      float64 // slots that all jobs of the producer need
-	cappedBy   Limit   // what reduced whole: Jobs, RateLimit or GroupConcurrency
-	share      int     // capacity for the pool's share of the jobs, in pods
-	spare      int     // workers to keep beside the share
-	full       int     // the share if no pod were stuck or refused; 0 if none is
-	limit      Limit
+	floor, cap   int     // the least and the greatest capacity, in pods
+	whole        float64 // slots that all jobs of the producer need
+	cappedBy     Limit   // what reduced whole: Jobs, RateLimit or GroupConcurrency
+	triesAnother bool    // whole includes one more pod, because no job succeeds
+	share        int     // capacity for the pool's share of the jobs, in pods
+	spare        int     // workers to keep beside the share
+	full         int     // the share if no pod were stuck or refused; 0 if none is
+	limit        Limit
 }
 
 // survey counts the pods of a pool and sets its bounds.

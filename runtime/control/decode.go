@@ -95,7 +95,7 @@ func decodeState(s *controlpb.State) State {
 		OldestAge: fromDurationMillis(s.OldestAgeMs), UnstartedAge: fromDurationMillis(s.UnstartedAgeMs),
 		Accepted: known(s.Accepted), Confirmed: known(s.Confirmed), Requeued: known(s.Requeued), Rejected: known(s.Rejected), Recalled: known(s.Recalled),
 		Timed: known(s.Timed), Worked: fromMicros(s.WorkedUs), JobTime: fromMicros(s.JobTimeUs),
-		RateLimit: fromRate(s.RateLimit), RateWait: fromDurationMillis(s.RateWaitMs),
+		RateLimit: fromRate(s.RateLimit), RateWait: fromDurationMillis(s.RateWaitMs), DeclinedInARow: fromNumber(s.DeclinedInARow),
 		Blocked: fromNumber(s.Blocked), FullGroups: decodeFullGroups(s.FullGroups), AcceptedBlocked: known(s.AcceptedBlocked), BlockedRate: fromRate(s.BlockedRate),
 	}
 }

@@ -36,7 +36,7 @@ func drawSnapshot(t *rapid.T) *Snapshot {
 		Waiting: drawKnown(t, "waiting", number), Buffered: drawKnown(t, "buffered", number), Running: drawKnown(t, "running", number),
 		Delayed: drawKnown(t, "delayed", number), Dead: drawKnown(t, "dead", number),
 		Scheduled: drawKnown(t, "scheduled", number), NextDue: drawKnown(t, "next due", age),
-		RateLimit: drawKnown(t, "rate limit", rate), RateWait: drawKnown(t, "rate wait", age),
+		RateLimit: drawKnown(t, "rate limit", rate), RateWait: drawKnown(t, "rate wait", age), DeclinedInARow: drawKnown(t, "declined", number),
 		Blocked: drawKnown(t, "blocked", number), FullGroups: fullgroups.Classes{3: {Slots: rapid.IntRange(0, 9).Draw(t, "group slots"), Dispatched: 1, Blocked: 2}},
 		AcceptedBlocked: drawKnown(t, "accepted blocked", rapid.Uint64()), BlockedRate: drawKnown(t, "blocked rate", rate),
 		ArrivalRate: drawKnown(t, "arrivals", rate), ServiceRate: drawKnown(t, "services", rate),

@@ -61,7 +61,7 @@ func encodeState(s *State) *controlpb.State {
 		Accepted: pointer(s.Accepted), Confirmed: pointer(s.Confirmed), Requeued: pointer(s.Requeued),
 		Rejected: pointer(s.Rejected), Recalled: pointer(s.Recalled),
 		Timed: pointer(s.Timed), WorkedUs: micros(s.Worked), JobTimeUs: micros(s.JobTime),
-		RateLimit: pointer(s.RateLimit), RateWaitMs: durationMillis(s.RateWait),
+		RateLimit: pointer(s.RateLimit), RateWaitMs: durationMillis(s.RateWait), DeclinedInARow: number(s.DeclinedInARow),
 		Blocked: number(s.Blocked), FullGroups: encodeFullGroups(&s.FullGroups), AcceptedBlocked: pointer(s.AcceptedBlocked), BlockedRate: pointer(s.BlockedRate),
 	}
 }

@@ -56,6 +56,8 @@ type State struct {
 	// none of the fields from here on. RateWait is the time until the next start is allowed; not known when it is now.
 	RateLimit Known[float64]
 	RateWait  Known[time.Duration]
+	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
+	DeclinedInARow Known[int]
 	// Blocked is the part of Waiting that cannot start because its groups are full. FullGroups describes those groups.
 	Blocked    Known[int]
 	FullGroups fullgroups.Classes

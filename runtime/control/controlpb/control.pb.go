@@ -231,8 +231,10 @@ type State struct {
 	// The parts of accepted and of arrival_rate that were blocked on arrival.
 	AcceptedBlocked *uint64  `protobuf:"varint,27,opt,name=accepted_blocked,json=acceptedBlocked,proto3,oneof" json:"accepted_blocked,omitempty"`
 	BlockedRate     *float64 `protobuf:"fixed64,28,opt,name=blocked_rate,json=blockedRate,proto3,oneof" json:"blocked_rate,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Runs that were rejected or snoozed since a job was last confirmed.
+	DeclinedInARow *uint64 `protobuf:"varint,29,opt,name=declined_in_a_row,json=declinedInARow,proto3,oneof" json:"declined_in_a_row,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *State) Reset() {
@@ -457,6 +459,13 @@ func (x *State) GetAcceptedBlocked() uint64 {
 func (x *State) GetBlockedRate() float64 {
 	if x != nil && x.BlockedRate != nil {
 		return *x.BlockedRate
+	}
+	return 0
+}
+
+func (x *State) GetDeclinedInARow() uint64 {
+	if x != nil && x.DeclinedInARow != nil {
+		return *x.DeclinedInARow
 	}
 	return 0
 }
@@ -2092,8 +2101,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\xfa\n" +
-	"\n" +
+	"\b_trouble\"\xc0\v\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2128,7 +2136,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\vfull_groups\x18\x1a \x03(\v2\x1f.workpull.control.v1.FullGroupsR\n" +
 	"fullGroups\x12.\n" +
 	"\x10accepted_blocked\x18\x1b \x01(\x04H\x19R\x0facceptedBlocked\x88\x01\x01\x12&\n" +
-	"\fblocked_rate\x18\x1c \x01(\x01H\x1aR\vblockedRate\x88\x01\x01B\r\n" +
+	"\fblocked_rate\x18\x1c \x01(\x01H\x1aR\vblockedRate\x88\x01\x01\x12.\n" +
+	"\x11declined_in_a_row\x18\x1d \x01(\x04H\x1bR\x0edeclinedInARow\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2163,7 +2172,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\n" +
 	"\b_blockedB\x13\n" +
 	"\x11_accepted_blockedB\x0f\n" +
-	"\r_blocked_rate\"\\\n" +
+	"\r_blocked_rateB\x14\n" +
+	"\x12_declined_in_a_row\"\\\n" +
 	"\n" +
 	"FullGroups\x12\x14\n" +
 	"\x05slots\x18\x01 \x01(\rR\x05slots\x12\x1e\n" +

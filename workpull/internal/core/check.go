@@ -225,7 +225,7 @@ func (u unused) check(slots []*binding) error {
 func (r *rank) check() (stacked int, err error) {
 	for _, s := range []*stack[*process]{&r.busy, &r.idle} {
 		for h := s.head; h != nil; h = h.beside.below {
-			if h.rank != r || h.stack != s || h.unused.empty() || (h.held > 0) != (s == &r.busy) {
+			if h.rank != r || h.stack != s || h.unused.empty() || h.preferred() != (s == &r.busy) {
 				return 0, fmt.Errorf("process %q holds %d jobs and is in the wrong stack", h.unused.head.reg.Host, h.held)
 			}
 			for b := h.unused.head; b != nil; b = b.beside.below {

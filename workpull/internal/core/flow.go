@@ -105,6 +105,8 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 			p.requeueRecalled(now, b, x.Sequence, j)
 		case Snoozed:
 			p.snoozed++
+			p.declinedInARow++
+			b.process.demote()
 			b.done++
 			p.snooze(now, j, x.After)
 		case Dead:
@@ -114,6 +116,7 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 			p.markDead(j)
 		default:
 			b.done++
+			p.declinedInARow++
 			p.reject(now, b, j, x)
 		}
 	}
@@ -135,6 +138,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 		b.held--
 		b.done++
 		j.binding = nil
+		b.process.demoted, p.declinedInARow = false, 0
 		p.excuseMisses(b, j)
 		p.confirmedAt(now, b.pod, j)
 		p.succeed(now, j, resultOf(results, b.confirmed))

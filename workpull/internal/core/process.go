@@ -22,11 +22,12 @@ type process struct {
 	// answer. Jobs up to that token may have run beside it.
 	ended uint64
 
-	used   bool             // has ever been given a job
-	rank   *rank            // by the weight of its newest binding
-	unused stack[*binding]  // those that could take a job and hold none
-	stack  *stack[*process] // that the process is in, nil for none
-	beside neighbours[*process]
+	used    bool             // has ever been given a job
+	demoted bool             // is chosen last, until it confirms a job
+	rank    *rank            // by the weight of its newest binding
+	unused  stack[*binding]  // those that could take a job and hold none
+	stack   *stack[*process] // that the process is in, nil for none
+	beside  neighbours[*process]
 }
 
 // closed reports whether the process takes no jobs for the sake of a suspect.

@@ -132,6 +132,8 @@ type Producer struct {
 	starts      starts
 	atRateLimit bool // at the last pump
 
+	declinedInARow int // see Snapshot
+
 	lastCanceled *History
 
 	ages ages
@@ -349,6 +351,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		p.acquit(now, b)
 		if b.starting && now-b.progressed >= StartPatience {
 			p.countStart(b)
+			b.process.demote()
 		}
 	}
 	for i := range p.retries {

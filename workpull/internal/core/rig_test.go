@@ -27,6 +27,8 @@ type rig struct {
 	slots   int // of each pod
 	handler handler
 	silent  bool                      // a job that fails gets no answer
+	snoozes bool                      // a job that fails is snoozed
+	frozen  func(pod int) bool        // such a pod gets no message; may be nil
 	options func(job int) job.Options // may be nil
 	backlog []int
 	open    []uint64 // tokens
@@ -136,6 +138,9 @@ func (w *rig) toWorker(peer Peer, do func(c *Consumer)) {
 	if err != nil {
 		w.t.Fatal(err)
 	}
+	if w.frozen != nil && w.frozen(i/w.slots) {
+		return
+	}
 	w.after(hop, func() { do(w.c[i]); w.settleWorker(i) })
 }
 
@@ -216,7 +221,11 @@ func (w *rig) run(i int, e Effect) {
 	takes, fails := w.handler(i/w.slots, n)
 	w.after(takes+hop, func() {
 		if actor := Peer("actor-" + strconv.Itoa(i)); fails {
-			w.c[i].Declined(w.now, actor, e.Session, e.Binding, d.ID, Exception{Sequence: d.Sequence, Kind: Rejected, Unanswered: w.silent})
+			x := Exception{Sequence: d.Sequence, Kind: Rejected, Unanswered: w.silent}
+			if w.snoozes {
+				x.Kind, x.After = Snoozed, time.Second
+			}
+			w.c[i].Declined(w.now, actor, e.Session, e.Binding, d.ID, x)
 		} else {
 			w.c[i].Confirmed(w.now, actor, e.Session, e.Binding, d.Sequence, d.ID, nil)
 		}

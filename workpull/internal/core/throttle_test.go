@@ -228,3 +228,21 @@ func TestOnlyTheSuccessorOfAnotherControllerPauses(t *testing.T) {
 	p.Start(time.Hour, 2, &LoadedQueue{Epoch: 3})
 	require.Zero(t, p.rateWait(time.Hour))
 }
+
+func TestOneSickPodDoesNotUseUpALimit(t *testing.T) {
+	rate, group := ProducerConfig{RateLimit: RateLimit{5, time.Second}}, ProducerConfig{GroupConcurrency: 1}
+	for _, c := range []struct {
+		cfg     ProducerConfig
+		sickPod string
+	}{{rate, "snoozes"}, {group, "snoozes"}, {rate, "fails"}, {group, "fails"}, {rate, "is frozen"}} {
+		w := newThrottled(t, c.cfg, 3, 32, 0)
+		w.options, w.snoozes = negativeIn("", "a"), c.sickPod == "snoozes"
+		w.frozen = func(pod int) bool { return pod == 0 && c.sickPod == "is frozen" }
+		w.handler = func(pod, _ int) (time.Duration, bool) { return 200 * time.Millisecond, pod == 0 }
+		w.submitAll(1000)
+		w.play(500 * time.Millisecond)
+		require.Equal(t, c.sickPod == "fails" || c.sickPod == "snoozes" && c.cfg == rate, w.p.declinedInARow > 0, c)
+		w.play(10 * time.Second)
+		require.Greater(t, int(w.p.confirmed), 30, c)
+	}
+}

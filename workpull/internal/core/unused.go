@@ -14,7 +14,7 @@ type rank struct {
 	weight    int64
 	processes int             // all of this weight
 	busy      stack[*process] // some other worker of the process holds a job
-	idle      stack[*process] // none does
+	idle      stack[*process] // none does, or it is demoted
 }
 
 // join returns the rank for a new process.
@@ -57,7 +57,7 @@ func (h *process) restack() {
 	var in *stack[*process]
 	switch {
 	case h.unused.empty():
-	case h.held > 0:
+	case h.preferred():
 		in = &h.rank.busy
 	default:
 		in = &h.rank.idle
@@ -69,9 +69,21 @@ func (h *process) restack() {
 		h.stack.remove(h)
 	}
 	if in != nil {
-		in.put(h, h.used)
+		in.put(h, h.used && !h.demoted)
 	}
 	h.stack = in
+}
+
+func (h *process) preferred() bool { return h.held > 0 && !h.demoted }
+
+// demote puts a process last among those of its weight, because it has snoozed a job or not started it. Such a
+// process never fills up at a low load or under a limit, so it would get all jobs.
+func (h *process) demote() {
+	if h.demoted = true; h.stack != nil {
+		h.stack.remove(h)
+		h.stack = nil
+	}
+	h.restack()
 }
 
 // indexUnused adds a worker to those of its process that could take a job and hold none, or

@@ -179,7 +179,7 @@ var mutants = append([]mutant{
 	{"B3", "a suspect runs beside another binding's job", "process.go", "h.held += b.holds() - b.countedHeld\n\tb.countedHeld = b.holds()", "h.held += b.held - b.countedHeld\n\tb.countedHeld = b.held"},
 	{"packed", "packed dispatch is round-robin", "dispatch.go", "\tif p.cfg.Packed {", "\tif false {"},
 	{"packed", "a worker that was never used comes first", "stack.go", "case top:", "case !top:"},
-	{"packed", "a process that holds nothing comes first", "unused.go", "case h.held > 0:", "case h.held == 0:"},
+	{"packed", "a process that holds nothing comes first", "unused.go", "return h.held > 0", "return h.held == 0"},
 	{"packed", "a worker of the smallest weight comes first", "unused.go", "return cmp.Compare(weight, r.weight)", "return cmp.Compare(r.weight, weight)"},
 	{"packed", "a recalled job wakes an idle process", "requeue.go", "p.cfg.Packed || ", ""},
 }, slices.Concat(queueMutants, cancelMutants, blameMutants, jobMutants, timeoutMutants, resultMutants, optionMutants, throttleMutants)...)

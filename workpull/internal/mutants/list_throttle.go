@@ -18,5 +18,7 @@ var throttleMutants = []mutant{
 	{"rate", "a restart forgets the starts", "rate.go", "\treturn s\n", "\treturn starts{}\n"},
 	{"rate", "jobs are buffered under a rate limit", "priority.go", "p.rateLimited() || ", ""},
 	{"rate", "a frozen worker holds the rate limit", "producer.go", "now-b.progressed >= StartPatience", "false"},
+	{"rate", "a pod that snoozes gets all jobs", "flow.go", "b.process.demote()", ""},
+	{"rate", "a frozen pod gets all jobs", "producer.go", "b.process.demote()", ""},
 	{"rate", "a successor does not pause", "lane.go", "p.pauseStarts(now)", ""},
 }
