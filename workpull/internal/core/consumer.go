@@ -55,22 +55,23 @@ type Consumer struct {
 	overdue          bool // it was open during a whole silent tick
 	heartbeats       uint // registrations after silence
 
-	control    uint64
-	confirmed  uint64 // every sequence up to here is done
-	reported   uint64 // confirmed and, in begun, started, as last sent
-	begun      uint64
-	requested  uint64      // granted demand
-	topUpAt    uint64      // confirmed at the last request
-	highest    uint64      // highest sequence received
-	buffer     []*Delivery // by sequence, modulo its length
-	buffered   int
-	running    *running
-	skips      map[uint64]struct{} // sequences above confirmed with nothing to do
-	exceptions []exception
-	results    unacknowledged
-	flushing   bool
-	lastAsk    time.Duration
-	asked      bool
+	control     uint64
+	confirmed   uint64 // every sequence up to here is done
+	reported    uint64 // confirmed and, in begun, started, as last sent
+	begun       uint64
+	requested   uint64      // granted demand
+	topUpAt     uint64      // confirmed at the last request
+	highest     uint64      // highest sequence received
+	buffer      []*Delivery // by sequence, modulo its length
+	buffered    int
+	running     *running // nil, or points to runningSlot, which saves an allocation for each job
+	runningSlot running
+	skips       map[uint64]struct{} // sequences above confirmed with nothing to do
+	exceptions  []exception
+	results     unacknowledged
+	flushing    bool
+	lastAsk     time.Duration
+	asked       bool
 
 	epoch    uint64        // of the producer
 	heardAt  time.Duration // when it was heard last
@@ -286,7 +287,8 @@ func (c *Consumer) deliver(now time.Duration) {
 	if d == nil {
 		return
 	}
-	c.running = &running{session: c.session, binding: c.binding, delivery: d, sequence: d.Sequence}
+	c.running = &c.runningSlot
+	*c.running = running{session: c.session, binding: c.binding, delivery: d, sequence: d.Sequence}
 	if d.Announce {
 		c.announce()
 		return
@@ -394,7 +396,8 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 		r.delivery.Sequence != sequence || r.delivery.ID != id {
 		return
 	}
-	c.running = nil
+	r = new(*r) // the next job overwrites the slot
+	c.running, c.runningSlot = nil, running{}
 	c.done++
 	r.blameTimeout(now, declined)
 	result = result.Within(r.delivery.ResultLimit)

@@ -47,8 +47,8 @@ func abilitiesFor(seed uint64, mode queueMode, storeAhead int) Abilities {
 	if limits.below(6) == 0 {
 		a.Groups, a.GroupConcurrency = []int{1, 5, 47}[limits.below(3)], int(limits.below(3))
 	}
-	if limits.below(12) == 0 {
-		a.Rate = []core.RateLimit{{Jobs: 1, Interval: 30 * time.Millisecond}, {Jobs: 4, Interval: 200 * time.Millisecond}, {Jobs: 15, Interval: time.Second}}[limits.below(3)]
+	if limits.below(8) == 0 {
+		a.Rate = []core.RateLimit{{Jobs: 1, Interval: 100 * time.Millisecond}, {Jobs: 4, Interval: 400 * time.Millisecond}, {Jobs: 10, Interval: time.Second}}[limits.below(3)]
 	}
 	if mode == inMemory {
 		return a
