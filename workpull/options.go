@@ -268,7 +268,8 @@ func WithReliableMaxBackoff(longest time.Duration) ProducerOption {
 // WithReliablePackedDispatch keeps as many worker processes idle as possible, so
 // that they can be let go. A job goes to a worker that holds nothing: to one of the
 // greatest weight (WithReliableWeight), among these to one in a process that is busy
-// already, and among such processes to the one used last. The default is round-robin.
+// already, and among such processes to the one used last. A process that has snoozed a job comes last, until it
+// confirms one. The default is round-robin.
 func WithReliablePackedDispatch() ProducerOption {
 	return func(s *spec) error {
 		s.producer.Packed = true
