@@ -19,8 +19,8 @@ type RateLimit struct {
 // hold all starts until its lease ends.
 const StartPatience = time.Second
 
-// MaxRatePause bounds the pause after a load of the queue. The starts of the previous controller are not stored.
-const MaxRatePause = time.Minute
+// maxRatePause bounds the pause after a takeover of the queue. The starts of the previous controller are not stored.
+const maxRatePause = time.Minute
 
 // starts are the attempts that count against the rate limit.
 type starts struct {
@@ -69,7 +69,7 @@ func (p *Producer) rateWait(now time.Duration) time.Duration {
 	s, limit := &p.starts, p.cfg.RateLimit
 	until := now
 	if s.tookOver {
-		until = max(until, s.tookOverAt+min(limit.Interval, MaxRatePause))
+		until = max(until, s.tookOverAt+min(limit.Interval, maxRatePause))
 	}
 	switch over := len(s.times) + s.reported + s.unreported - limit.Jobs; {
 	case over >= len(s.times):
