@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/job"
 )
@@ -24,7 +24,7 @@ const mostCounted = 10_000
 type changeFlags struct {
 	connection
 	selection selection
-	change    client.Change
+	change    httpapi.Change
 	done      string      // the past participle of change
 	only      []job.State // the states that can be changed, or nil for all
 	yes       bool
@@ -32,7 +32,7 @@ type changeFlags struct {
 }
 
 func redriveCommand() *cobra.Command {
-	f := &changeFlags{change: client.Redrive, done: "redriven", yes: true, only: []job.State{job.Dead, job.Delayed, job.Scheduled}}
+	f := &changeFlags{change: httpapi.Redrive, done: "redriven", yes: true, only: []job.State{job.Dead, job.Delayed, job.Scheduled}}
 	f.cobra = &cobra.Command{
 		Use:   "redrive PRODUCER [ID...]",
 		Short: "Run dead jobs again, or delayed and scheduled jobs now",
@@ -51,7 +51,7 @@ the jobs, or select them as in kubectl workpull jobs.`,
 }
 
 func cancelCommand() *cobra.Command {
-	f := &changeFlags{change: client.Cancel, done: "canceled"}
+	f := &changeFlags{change: httpapi.Cancel, done: "canceled"}
 	f.cobra = &cobra.Command{
 		Use:   "cancel PRODUCER [ID...]",
 		Short: "Drop jobs, and stop those that run",
@@ -101,7 +101,7 @@ func (f *changeFlags) run(ctx context.Context, arguments []string) error {
 func (f *changeFlags) changeEach(ctx context.Context, p *site.Producer, ids []string) (refused error) {
 	for _, id := range ids {
 		j, err := p.Change(ctx, f.change, id)
-		switch refusal, ok := errors.AsType[*client.Refusal](err); {
+		switch refusal, ok := errors.AsType[*httpapi.Refusal](err); {
 		case ok && !refusal.Temporary():
 			refused = errReported
 			f.object(refusedJob{ID: id, Refusal: refusal})
@@ -123,10 +123,10 @@ func (f *changeFlags) changeEach(ctx context.Context, p *site.Producer, ids []st
 type refusedJob struct {
 	Line int    `json:"line,omitempty"`
 	ID   string `json:"id"`
-	*client.Refusal
+	*httpapi.Refusal
 }
 
-func describeRefusal(r *client.Refusal) string { return display.Cell(r.Error(), 500) }
+func describeRefusal(r *httpapi.Refusal) string { return display.Cell(r.Error(), 500) }
 
 func (f *changeFlags) changeAll(ctx context.Context, p *site.Producer, filter job.Filter) error {
 	if !f.yes {

@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/site"
 )
 
@@ -83,7 +83,7 @@ func (c *connection) open(ctx context.Context) (err error) {
 	case c.flags.Changed("url") && conflict != "":
 		return fmt.Errorf("--url and --%s exclude each other, because --url needs no cluster", conflict)
 	case c.flags.Changed("url"): // also an empty one, which must not lead to the cluster
-		var first client.Client
+		var first httpapi.Client
 		if c.flags.Changed("retry-for") && c.printer != nil { // by default, a wrong URL fails at once
 			first.Patience, first.Waiting = c.retryFor, func(cause error) { c.waiting("Waiting for the producer: ", cause.Error()) }
 		}
@@ -108,15 +108,12 @@ func (c *connection) producer(ctx context.Context, argument string) (*site.Produ
 	}
 	p.Patience = c.retryFor
 	p.Waiting = func(cause error) {
-		switch full := client.Refused(cause, http.StatusTooManyRequests); {
-		case full && (strings.Contains(cause.Error(), "run-at") || strings.Contains(cause.Error(), "groups")): // a higher maxPending would not help
+		if httpapi.Refused(cause, http.StatusTooManyRequests) {
 			c.waiting("Waiting for room in "+name+": ", cause.Error())
-		case full:
-			c.waiting("Waiting for room in the backlog of "+name+".", "")
-		default:
-			c.unanswered.Store(true)
-			c.waiting("Waiting for Producer "+name+": ", cause.Error())
+			return
 		}
+		c.unanswered.Store(true)
+		c.waiting("Waiting for Producer "+name+": ", cause.Error())
 	}
 	return p, nil
 }

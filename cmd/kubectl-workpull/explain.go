@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/producer"
@@ -139,7 +139,7 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		f.adviseResult(p, j)
 	case j.State == job.Scheduled:
 		f.note("Run it now: %s", f.jobCommand("redrive", p, id))
-	case j.State == job.Dead && client.PastDeadline(&j):
+	case j.State == job.Dead && httpapi.PastDeadline(&j):
 		f.note("Drop it: %s", f.jobCommand("cancel", p, id))
 	case j.State == job.Dead:
 		f.note("Try again: %s", f.jobCommand("redrive", p, id))

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/job"
 )
@@ -54,10 +54,10 @@ func (f *resultFlags) run(ctx context.Context, arguments []string) error {
 		return err
 	}
 	result, err := f.fetch(ctx, p, id)
-	if refusal, ok := errors.AsType[*client.Refusal](err); ok {
+	if refusal, ok := errors.AsType[*httpapi.Refusal](err); ok {
 		f.object(refusedJob{ID: id, Refusal: refusal})
 	}
-	if early, ok := errors.AsType[*client.NotEndedError](err); ok {
+	if early, ok := errors.AsType[*httpapi.NotEndedError](err); ok {
 		f.object(early.Job)
 		return fmt.Errorf("%w: add --wait%s", err, display.Optional("; it is due %s", display.In(early.Job.Due)))
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/site"
 )
 
@@ -94,7 +94,7 @@ func (c *connection) runStock(ctx context.Context, p *site.Producer, words []str
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case strings.HasPrefix(failure, "unknown command"), strings.HasPrefix(failure, "unknown flag"):
-		return client.ErrTooOld
+		return httpapi.ErrTooOld
 	case errors.Is(err, site.ErrFailed) && failure != "":
 		return errors.New(failure)
 	}

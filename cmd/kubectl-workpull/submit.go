@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/jobfile"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/internal/submit"
@@ -189,7 +189,7 @@ func (f *submitFlags) openRecord(spool *submit.Spool, p *site.Producer, status *
 func (f *submitFlags) send(ctx context.Context, run *submit.Run) error {
 	t, warnings := &run.Totals, 0
 	run.Progress = func() { f.progress(t.Accepted+t.Refused, t.Jobs, "submitted") }
-	run.Answered = func(line int, id string, o client.Outcome) {
+	run.Answered = func(line int, id string, o httpapi.Outcome) {
 		where := display.Cell(id, idWidth)
 		if line > 0 {
 			where = fmt.Sprintf("line %d  %s", line, where)
@@ -224,7 +224,7 @@ func (f *submitFlags) send(ctx context.Context, run *submit.Run) error {
 	if at := f.jobOptions.RunAt; time.Until(at) > 0 && t.Accepted > t.Known+t.Earlier {
 		f.note("--run-at is %s.", display.Exact(at))
 	}
-	switch _, final := errors.AsType[client.Final](err); {
+	switch _, final := errors.AsType[httpapi.Final](err); {
 	case err == nil, final && t.Accepted == 0:
 	case len(f.files) > 0:
 		return fmt.Errorf("%w; run the same command to continue", err)

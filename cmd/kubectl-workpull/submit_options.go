@@ -1,16 +1,14 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/internal/submit"
@@ -61,23 +59,20 @@ func (f *submitFlags) checkLate(record *submit.Record) error {
 	return nil
 }
 
-// checkRelease refuses a producer that would ignore the flags of options. Its status lacks the count that
-// came with the option. Such a producer itself refuses the options in a batch line.
+// checkRelease refuses a producer that would ignore the flags of options. Such a producer itself
+// refuses the options in a batch line.
 func (f *submitFlags) checkRelease(ctx context.Context, p *site.Producer) error {
-	counts := map[string]string{"group": "groups", "group-by": "groups"} // by flag
+	given := []string{"group-by"}
 	for _, option := range optionFlags {
-		counts[option.name] = cmp.Or(counts[option.name], "scheduled")
+		given = append(given, option.name)
 	}
-	given := slices.DeleteFunc(slices.Sorted(maps.Keys(counts)), func(flag string) bool { return !f.flags.Changed(flag) })
-	if len(given) == 0 {
+	if given = slices.DeleteFunc(given, func(flag string) bool { return !f.flags.Changed(flag) }); len(given) == 0 {
 		return nil
 	}
-	var status map[string]any
-	if err := p.Call(ctx, http.MethodGet, "/v1/status", &status); err != nil {
-		return err
+	err := p.CheckOptions(ctx)
+	if errors.Is(err, httpapi.ErrTooOld) {
+		slices.Sort(given)
+		return fmt.Errorf("nothing was submitted, because the producer runs an earlier release that would ignore --%s: upgrade it", strings.Join(given, " and --"))
 	}
-	if ignored := slices.DeleteFunc(given, func(flag string) bool { return status[counts[flag]] != nil }); len(ignored) > 0 {
-		return fmt.Errorf("nothing was submitted, because the producer runs an earlier release that would ignore --%s: upgrade it", strings.Join(ignored, " and --"))
-	}
-	return nil
+	return err
 }

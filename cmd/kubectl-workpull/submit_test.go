@@ -35,7 +35,7 @@ func TestACutSubmitContinuesWithoutAJobTwice(t *testing.T) {
 	report, err := cut.StderrPipe()
 	require.NoError(t, err)
 	require.NoError(t, cut.Start())
-	for notes := bufio.NewScanner(report); notes.Text() != "Waiting for room in the backlog of jobs."; {
+	for notes := bufio.NewScanner(report); !strings.HasPrefix(notes.Text(), "Waiting for room in jobs: the backlog is at its limit"); {
 		require.True(t, notes.Scan())
 	}
 	require.NoError(t, cut.Process.Signal(os.Interrupt))
@@ -78,6 +78,8 @@ func TestSubmitThroughAnIntake(t *testing.T) {
 		case r.URL.Path == "/v1/status":
 			fmt.Fprintf(w, `{"producer":"jobs","accepting":"yes","queue":"memory","since":"2026-01-01T00:00:0%dZ","canceled":%d,"expired":%d}`,
 				since.Load(), canceled.Load(), expired.Add(1))
+		case r.URL.Path == "/v1/openapi.json":
+			http.Error(w, `{"error":"path \"/v1/openapi.json\" not found","wanted":"/v1/jobs"}`, http.StatusNotFound)
 		case r.URL.Path == "/v1/jobs":
 			http.Error(w, `{"error":"no lists","wanted":"the admin port"}`, http.StatusForbidden)
 		case r.URL.Path == "/v1/batch" && loseAnswer.Swap(false):
@@ -113,7 +115,7 @@ func TestSubmitThroughAnIntake(t *testing.T) {
 	require.Regexp(t, `\n0 done in \w+, 1 unknown\n$`, out)
 
 	_, report = p.paste(1, "kubectl workpull submit jobs -d x --id early --job-timeout 1m --run-at 24h --url "+intake.URL)
-	require.Contains(t, report, "would ignore --job-timeout and --run-at: upgrade it", "the status has no scheduled jobs, as in v0.2.0")
+	require.Contains(t, report, "would ignore --job-timeout and --run-at: upgrade it", "there is no OpenAPI document, as in v0.2.0")
 	_, report = p.paste(1, `echo '{"id":"early"}' | kubectl workpull submit jobs -f - --id id --group-by id --url `+intake.URL)
 	require.Contains(t, report, "would ignore --group-by: upgrade it")
 	p.paste(1, "kubectl workpull explain jobs early --url $URL")

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/dev/console"
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/runtime/producer"
 )
@@ -81,7 +81,7 @@ func (f *topFlags) run(ctx context.Context, arguments []string) error {
 		if !f.json {
 			screen.Table(strings.Split(display.Lines(text), "\n"))
 		}
-		if err := errors.Join(screen.Err(), f.writeErr(), client.Sleep(ctx, watchInterval)); err != nil {
+		if err := errors.Join(screen.Err(), f.writeErr(), httpapi.Sleep(ctx, watchInterval)); err != nil {
 			return err
 		}
 	}

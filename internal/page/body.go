@@ -8,8 +8,8 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/httpapi"
 )
 
 // shownText and shownBinary bound the bytes of a body that are shown. The download has all.
@@ -27,7 +27,7 @@ type body struct {
 
 func loadBody(ctx context.Context, p *reading, q *query) (any, error) {
 	payload, err := p.Body(ctx, q.ID)
-	if client.Refused(err, http.StatusGone) {
+	if httpapi.Refused(err, http.StatusGone) {
 		return nil, errors.New("the job has ended, and its body is not kept")
 	}
 	b := bodyOf(payload)

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/job"
 )
 
@@ -21,11 +21,11 @@ type action struct {
 // Action describes the change of the query.
 func (q *query) Action() action {
 	switch {
-	case q.Change == client.Redrive && q.State == job.Delayed:
+	case q.Change == httpapi.Redrive && q.State == job.Delayed:
 		return action{"Run", "will run now", "The wait ends now. Attempts that are used stay used.", false}
-	case q.Change == client.Redrive && q.State == job.Scheduled:
+	case q.Change == httpapi.Redrive && q.State == job.Scheduled:
 		return action{"Run", "will run now", "The job runs now, and not at its run-at time.", false}
-	case q.Change == client.Redrive:
+	case q.Change == httpapi.Redrive:
 		return action{"Redrive", "redriven", "A redriven job waits for a worker again, with all its attempts.", false}
 	case q.State == job.Dead:
 		return action{"Drop", "dropped", "A dropped job is deleted with its body. This cannot be undone.", true}
@@ -45,7 +45,7 @@ func confirm(ctx context.Context, p *reading, q *query) (any, error) {
 	r := reasons{query: q}
 	j, err := p.Get(ctx, q.ID)
 	// A job that waits can start at any moment, and Cancel means the same then.
-	if err == nil && (j.State == q.State || q.Change == client.Cancel && !q.Failed() && !j.State.Finished()) {
+	if err == nil && (j.State == q.State || q.Change == httpapi.Cancel && !q.Failed() && !j.State.Finished()) {
 		r.Total, q.State = 1, j.State
 	}
 	return r, ifUnknown(err)
@@ -95,13 +95,13 @@ func (s *server) apply(q *query) (changed int, err error) {
 		if changed, err = p.ChangeAll(s.ctx, q.Change, f, func(int) {}); err == nil && changed < q.Count {
 			q.Skipped, _ = p.Skipped(s.ctx, q.Change, f) // the change is made, and the list shows what is left
 		}
-	case q.Change == client.Cancel && q.State == job.Dead: // not if it has been redriven since
-		_, err = p.Change(s.ctx, client.Drop, q.ID)
+	case q.Change == httpapi.Cancel && q.State == job.Dead: // not if it has been redriven since
+		_, err = p.Change(s.ctx, httpapi.Drop, q.ID)
 	default:
 		_, err = p.Change(s.ctx, q.Change, q.ID)
 	}
-	refusal, refused := errors.AsType[*client.Refusal](err)
-	_, final := errors.AsType[client.Final](err)
+	refusal, refused := errors.AsType[*httpapi.Refusal](err)
+	_, final := errors.AsType[httpapi.Final](err)
 	switch {
 	case err == nil && q.ID != "":
 		return 1, nil

@@ -8,8 +8,8 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/job"
 )
@@ -80,7 +80,7 @@ func (s *server) reasons(ctx context.Context, q *query) (any, error) {
 
 // hasNoLists reports whether an error comes from an intake, or from a producer of an earlier release.
 func hasNoLists(err error) bool {
-	return errors.Is(err, client.ErrTooOld) || client.Refused(err, http.StatusForbidden)
+	return errors.Is(err, httpapi.ErrTooOld) || httpapi.Refused(err, http.StatusForbidden)
 }
 
 type list struct {
@@ -112,7 +112,7 @@ func loadList(ctx context.Context, p *reading, q *query) (_ any, err error) {
 }
 
 // fullPage continues a search until it has enough jobs, because a page of the producer can be empty.
-func fullPage(ctx context.Context, c *client.Client, f job.Filter) (all job.Page, err error) {
+func fullPage(ctx context.Context, c *httpapi.Client, f job.Filter) (all job.Page, err error) {
 	for more := true; more; more = all.Next != "" && len(all.Jobs) < listedJobs {
 		f.Limit = listedJobs - len(all.Jobs)
 		page, err := c.List(ctx, f)
@@ -142,7 +142,7 @@ func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
 	if p.status != nil {
 		settings = p.status.Settings
 	}
-	v.Description, v.Attempts, v.PastDeadline = display.Job(&v.Info, settings), display.Attempt(&v.Info, settings), client.PastDeadline(&v.Info)
+	v.Description, v.Attempts, v.PastDeadline = display.Job(&v.Info, settings), display.Attempt(&v.Info, settings), httpapi.PastDeadline(&v.Info)
 	v.Limit = site.Limit(p.status, v.Detail)
 	slices.Reverse(v.Failures)
 	return v, nil
@@ -150,7 +150,7 @@ func loadJob(ctx context.Context, p *reading, q *query) (_ any, err error) {
 
 // ifUnknown replaces the producer's answer for an unknown id, which is written for the authors of clients.
 func ifUnknown(err error) error {
-	if client.Refused(err, http.StatusNotFound) {
+	if httpapi.Refused(err, http.StatusNotFound) {
 		return errors.New("the producer does not know this job. It was never accepted, or it has ended and is no longer remembered")
 	}
 	return err

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/job"
 )
 
@@ -18,7 +18,7 @@ type query struct {
 	Producer string
 	job.Filter
 	ID     string
-	Change client.Change
+	Change httpapi.Change
 	// Count is the number of jobs that a change may reach. After a change, Done is set, and Count is the number that it has reached.
 	Count int
 	Done  bool
@@ -70,7 +70,7 @@ func (q *query) set(name, value string) (err error) {
 	case "done":
 		q.Done = true
 	case "change":
-		if q.Change = client.Change(value); q.Change != client.Redrive && q.Change != client.Cancel {
+		if q.Change = httpapi.Change(value); q.Change != httpapi.Redrive && q.Change != httpapi.Cancel {
 			return fmt.Errorf("the change is %.64q; wanted redrive or cancel", value)
 		}
 	case "count":

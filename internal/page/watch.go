@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/runtime/producer"
 )
@@ -138,7 +138,7 @@ func keep[T any](ctx context.Context, w *watch, first *sync.WaitGroup, pause tim
 	first.Go(func() {
 		once()
 		go func() {
-			for client.Sleep(ctx, pause) == nil {
+			for httpapi.Sleep(ctx, pause) == nil {
 				once()
 			}
 		}()
@@ -171,7 +171,7 @@ func (w *watch) follow(ctx context.Context, listed []*site.Producer) {
 func (w *watch) record(p *site.Producer, status *producer.Status, err error) {
 	if err != nil {
 		status = nil // it has no counts
-		err = errors.New("the producer cannot be reached: " + strings.TrimPrefix(err.Error(), client.ErrUnavailable.Error()+": "))
+		err = errors.New("the producer cannot be reached: " + strings.TrimPrefix(err.Error(), httpapi.ErrUnavailable.Error()+": "))
 	}
 	if i := slices.IndexFunc(w.producers, func(r reading) bool { return r.Producer == p }); i >= 0 {
 		w.producers = slices.Clone(w.producers)

@@ -15,7 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/site"
 )
 
@@ -42,7 +42,7 @@ func (s *scripted) Producers(context.Context) (all []*site.Producer, _ error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, name := range s.names {
-		all = append(all, &site.Producer{Name: name, Key: name, Client: client.Client{URL: "http://" + name, Transport: s}})
+		all = append(all, &site.Producer{Name: name, Key: name, Client: httpapi.Client{URL: "http://" + name, Transport: s}})
 	}
 	return all, s.err
 }

@@ -20,7 +20,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/untyped"
-	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/httpapi"
 )
 
 // fieldManager is the name under which the API server notes changes of the plug-in.
@@ -119,7 +119,7 @@ func (c *cluster) connect(object *unstructured.Unstructured) *Producer {
 	forwarded := &http.Transport{DialContext: (&forwarder{cluster: c, producer: object.GetName()}).dial, IdleConnTimeout: idleTimeout}
 	ephemeral, _, _ := unstructured.NestedBool(object.Object, "spec", "queue", "embedded", "ephemeral")
 	// The admin port wants a Host on loopback.
-	return &Producer{Client: client.Client{URL: "http://localhost", Transport: forwarded}, Name: object.GetName(), Key: string(object.GetUID()), Ephemeral: ephemeral}
+	return &Producer{Client: httpapi.Client{URL: "http://localhost", Transport: forwarded}, Name: object.GetName(), Key: string(object.GetUID()), Ephemeral: ephemeral}
 }
 
 // producer reads a Producer. Like the operator, it leaves out the fields that cannot be read.

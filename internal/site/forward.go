@@ -18,7 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -72,7 +72,7 @@ func (f *forwarder) dial(ctx context.Context, _, _ string) (_ net.Conn, err erro
 func finalIfRefused(err error) error {
 	// client-go keeps only the text of a refused upgrade.
 	if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) || strings.Contains(err.Error(), " is forbidden: ") {
-		return client.Final{Err: err}
+		return httpapi.Final{Err: err}
 	}
 	return err
 }
@@ -80,7 +80,7 @@ func finalIfRefused(err error) error {
 func (f *forwarder) activePod(ctx context.Context) (*corev1.Pod, error) {
 	p, err := f.cluster.producer(ctx, f.producer)
 	if apierrors.IsNotFound(err) {
-		return nil, client.Final{Err: fmt.Errorf("the Producer %s was deleted", f.producer)}
+		return nil, httpapi.Final{Err: fmt.Errorf("the Producer %s was deleted", f.producer)}
 	}
 	if err != nil {
 		return nil, err
@@ -96,7 +96,7 @@ func (f *forwarder) activePod(ctx context.Context) (*corev1.Pod, error) {
 
 // follow ends a connection when another pod is active. A pod on a lost node closes none.
 func (f *forwarder) follow(ctx context.Context, pod string, end context.CancelCauseFunc) {
-	for client.Sleep(ctx, followInterval) == nil {
+	for httpapi.Sleep(ctx, followInterval) == nil {
 		if p, err := f.cluster.producer(ctx, f.producer); err == nil && p.Status.ActivePod != pod && p.Status.ActivePod != "" {
 			end(fmt.Errorf("pod %s has taken over", p.Status.ActivePod))
 		}
@@ -144,7 +144,7 @@ func (f *forwarder) open(ctx context.Context, pod string, port int) (*tunnel, er
 }
 
 // probe asks for the producer's status.
-func probe(connection net.Conn) (_ *client.Answer, keptOpen bool, _ error) {
+func probe(connection net.Conn) (_ *httpapi.Answer, keptOpen bool, _ error) {
 	_ = connection.SetDeadline(time.Now().Add(probeTimeout)) // a closed connection fails below
 	defer func() { _ = connection.SetDeadline(time.Time{}) }()
 	if _, err := io.WriteString(connection, "GET "+statusPath+" HTTP/1.1\r\nHost: localhost\r\n\r\n"); err != nil {
@@ -156,5 +156,5 @@ func probe(connection net.Conn) (_ *client.Answer, keptOpen bool, _ error) {
 	}
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
-	return &client.Answer{Status: response.StatusCode, Header: response.Header, Body: body}, !response.Close, err
+	return &httpapi.Answer{Status: response.StatusCode, Header: response.Header, Body: body}, !response.Close, err
 }

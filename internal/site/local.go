@@ -11,17 +11,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/workpull/operator/internal/client"
 	"github.com/workpull/operator/internal/dev"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/stock"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
 // local is a run of kubectl workpull dev.
-type local struct{ server client.Client }
+type local struct{ server httpapi.Client }
 
 // Local returns the site of local mode, whose own server has this URL.
-func Local(server string) Site { return &local{client.Client{URL: server}} }
+func Local(server string) Site { return &local{httpapi.Client{URL: server}} }
 
 func (*local) String() string { return "in local mode" }
 
@@ -44,7 +44,7 @@ func (l *local) Producers(ctx context.Context) ([]*Producer, error) {
 	s, err := l.status(ctx)
 	var all []*Producer
 	for _, p := range s.Producers {
-		all = append(all, &Producer{Client: client.Client{URL: p.URL}, Name: p.Name, Key: p.Name, Dir: filepath.Dir(p.QueueDir)})
+		all = append(all, &Producer{Client: httpapi.Client{URL: p.URL}, Name: p.Name, Key: p.Name, Dir: filepath.Dir(p.QueueDir)})
 	}
 	slices.SortFunc(all, func(a, b *Producer) int { return cmp.Compare(a.Name, b.Name) })
 	return all, err

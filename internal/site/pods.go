@@ -15,7 +15,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/httpapi"
 )
 
 // PodState is what a site knows of a worker without its producer.
@@ -73,7 +73,7 @@ func (c *cluster) WatchPods(ctx context.Context) func(context.Context) ([]Pod, e
 			if informer.HasSynced() {
 				break
 			}
-			if err := client.Sleep(ctx, 50*time.Millisecond); err != nil {
+			if err := httpapi.Sleep(ctx, 50*time.Millisecond); err != nil {
 				return nil, err
 			}
 		}

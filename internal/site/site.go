@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/runtime/producer"
 )
 
@@ -46,7 +46,7 @@ const lookupTimeout = 15 * time.Second
 
 // Producer is a client that follows a Producer through restarts and fail-overs.
 type Producer struct {
-	client.Client
+	httpapi.Client
 	Name string
 	// Key differs between Producers of one name.
 	Key string
@@ -71,14 +71,14 @@ func (p *Producer) Status(ctx context.Context) (s *producer.Status, err error) {
 const statusPath = "/v1/status"
 
 // statusOf decodes an answer. A producer that has no counts gives a status and an error.
-func statusOf(answer *client.Answer) (*producer.Status, error) {
+func statusOf(answer *httpapi.Answer) (*producer.Status, error) {
 	s := new(producer.Status)
 	switch err := json.Unmarshal(answer.Body, s); {
 	case err != nil || s.Producer == "" || s.Accepting == "":
-		if err := answer.Decode(new(struct{})); err != nil && !errors.Is(err, client.ErrTooOld) {
+		if err := answer.Decode(new(struct{})); err != nil && !errors.Is(err, httpapi.ErrTooOld) {
 			return nil, err
 		}
-		return nil, client.Final{Err: fmt.Errorf("the answer is not the status of a producer: %d %.100q", answer.Status, answer.Body)}
+		return nil, httpapi.Final{Err: fmt.Errorf("the answer is not the status of a producer: %d %.100q", answer.Status, answer.Body)}
 	case answer.Status != http.StatusOK:
 		return s, notAccepting(s)
 	}

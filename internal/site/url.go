@@ -8,14 +8,14 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/loopback"
 	"github.com/workpull/operator/runtime/producer"
 )
 
 // OpenURL returns the site of the producer at an address: all of local mode, or that producer alone.
 // It repeats its request with the patience of first.
-func OpenURL(ctx context.Context, address string, first client.Client) (Site, error) {
+func OpenURL(ctx context.Context, address string, first httpapi.Client) (Site, error) {
 	u, err := parseURL(address)
 	if err != nil {
 		return nil, err
@@ -26,7 +26,7 @@ func OpenURL(ctx context.Context, address string, first client.Client) (Site, er
 	if first.Retry(ctx, func() error {
 		ctx, cancel := context.WithTimeoutCause(ctx, lookupTimeout, fmt.Errorf("no answer within %s", lookupTimeout))
 		defer cancel()
-		var answer *client.Answer
+		var answer *httpapi.Answer
 		if answer, cause = first.Send(ctx, http.MethodGet, statusPath, nil); cause == nil {
 			status, cause = statusOf(answer)
 		}
@@ -81,7 +81,7 @@ type single struct {
 func (s *single) String() string { return "at " + Redact(s.url.String()) }
 
 func (s *single) Producers(context.Context) ([]*Producer, error) {
-	return []*Producer{{Client: client.Client{URL: s.url.String()}, Name: s.name, Key: s.String() + " " + s.name}}, nil
+	return []*Producer{{Client: httpapi.Client{URL: s.url.String()}, Name: s.name, Key: s.String() + " " + s.name}}, nil
 }
 
 func (s *single) Producer(ctx context.Context, name string) (*Producer, error) {

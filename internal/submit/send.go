@@ -5,15 +5,8 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/job"
-)
-
-// A request has at most partLines jobs, and more than partBytes only if it has one job. A cut leaves
-// the jobs of one request in doubt, and each queue remembers that many ids. nginx passes 1 MiB by default.
-const (
-	partLines = 1000
-	partBytes = 512 << 10
 )
 
 // Totals count the jobs of a run.
@@ -38,14 +31,14 @@ func (t *Totals) Ended() int { return t.Done + t.Dead + t.Dropped + t.Expired + 
 
 // Run is the submission of one spool.
 type Run struct {
-	Client *client.Client
+	Client *httpapi.Client
 	Spool  *Spool
 	Record *Record
 	// Options apply to each job that does not have them.
 	Options job.Options
 	// Answered gets the last answer for each job that is sent. Ended gets each job whose end
 	// Wait has seen. Progress is called when Totals has changed.
-	Answered func(line int, id string, o client.Outcome)
+	Answered func(line int, id string, o httpapi.Outcome)
 	Ended    func(job.Info)
 	Progress func()
 	// Disruptions returns a text that changes whenever the producer may have dropped or lost a job.
@@ -71,7 +64,7 @@ func (r *Run) Send(ctx context.Context) error {
 			r.Totals.Earlier++
 			continue
 		}
-		if len(part) == partLines || size+len(j.ID)+len(j.Group)+len(j.Members) > partBytes {
+		if !httpapi.FitsBatch(len(part)+1, size+len(j.ID)+len(j.Group)+len(j.Members)) {
 			if err := r.sendPart(ctx, part); err != nil {
 				return err
 			}
@@ -93,7 +86,7 @@ func (r *Run) sendPart(ctx context.Context, part []spooled) error {
 		}
 		lines[i] = slices.Concat([]byte(`{"id":`), id, group, []byte(","), j.Members, []byte("}"))
 	}
-	return r.Client.SubmitBatch(ctx, lines, r.Options, func(outcomes []client.Outcome) error {
+	decided := func(outcomes []httpapi.Outcome) error {
 		for _, o := range outcomes {
 			j := &part[o.Index]
 			if o.Problem != "" {
@@ -108,5 +101,6 @@ func (r *Run) sendPart(ctx context.Context, part []spooled) error {
 		}
 		r.Progress()
 		return r.Record.store(part[0].index, part[len(part)-1].index)
-	})
+	}
+	return r.Client.SubmitBatch(ctx, httpapi.Batch{Lines: lines, Options: r.Options, Decided: decided, WaitForRoom: true, FinishRequest: true})
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/workpull/operator/internal/client"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/job"
 )
 
@@ -25,7 +25,7 @@ const (
 // Disruptions before Send.
 func (r *Run) Wait(ctx context.Context, before string) error {
 	open := slices.Clone(r.Record.marks)
-	if err := r.waitByLists(ctx, open, before); err != nil && !client.Refused(err, http.StatusForbidden) && !errors.Is(err, client.ErrTooOld) {
+	if err := r.waitByLists(ctx, open, before); err != nil && !httpapi.Refused(err, http.StatusForbidden) && !errors.Is(err, httpapi.ErrTooOld) {
 		return err
 	}
 	for j, err := range r.Spool.all() {
@@ -61,7 +61,7 @@ func (r *Run) waitFor(ctx context.Context, id string) error {
 	for pause := askInterval / 32; ; pause = min(2*pause, askInterval) {
 		asked := time.Now()
 		switch j, err := r.Client.Await(ctx, id, askInterval); {
-		case client.Refused(err, http.StatusNotFound):
+		case httpapi.Refused(err, http.StatusNotFound):
 			r.Totals.Unknown++
 			return nil
 		case err != nil:
@@ -70,7 +70,7 @@ func (r *Run) waitFor(ctx context.Context, id string) error {
 			r.count(j)
 			return nil
 		}
-		if err := client.Sleep(ctx, pause-time.Since(asked)); err != nil { // an older producer answers at once
+		if err := httpapi.Sleep(ctx, pause-time.Since(asked)); err != nil { // an older producer answers at once
 			return err
 		}
 		r.Progress()
@@ -115,7 +115,7 @@ func (r *Run) waitByLists(ctx context.Context, open []byte, before string) error
 			return err
 		}
 		before, next = next, now
-		if err := client.Sleep(ctx, listInterval); err != nil {
+		if err := httpapi.Sleep(ctx, listInterval); err != nil {
 			return err
 		}
 	}

@@ -1,4 +1,4 @@
-package client
+package httpapi
 
 import (
 	"context"
@@ -79,13 +79,13 @@ func TestBatchSendsOnlyUndecidedLinesAgain(t *testing.T) {
 				{"accepted":3,"refused":0}`},
 		)
 		var got [][2]int
-		require.NoError(t, c.SubmitBatch(t.Context(), [][]byte{{'a'}, {'b'}, {'c'}, {'d'}, {'e'}}, job.Options{}, func(outcomes []Outcome) error {
+		require.NoError(t, c.SubmitBatch(t.Context(), Batch{Lines: [][]byte{{'a'}, {'b'}, {'c'}, {'d'}, {'e'}}, Decided: func(outcomes []Outcome) error {
 			for _, o := range outcomes {
 				require.False(t, o.Known, "an unanswered request has made the job")
 				got = append(got, [2]int{o.Index, o.Status})
 			}
 			return nil
-		}))
+		}}))
 		require.Equal(t, [][2]int{{0, 202}, {2, 413}, {1, 202}, {3, 202}, {4, 200}}, got)
 	})
 }
@@ -97,8 +97,8 @@ func TestOnlyAFullBacklogOutlastsThePatience(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 			defer cancel()
 			began := time.Now()
-			require.Error(t, c.SubmitBatch(ctx, [][]byte{{'a'}}, job.Options{}, nil))
-			require.Equal(t, want, time.Since(began))
+			require.Error(t, c.SubmitBatch(ctx, Batch{Lines: [][]byte{{'a'}}, WaitForRoom: true}))
+			require.WithinRange(t, time.Now(), began.Add(want), began.Add(want+2*longestPause))
 		})
 	}
 }
@@ -106,7 +106,7 @@ func TestOnlyAFullBacklogOutlastsThePatience(t *testing.T) {
 func TestAnswersThatEndARequestAtOnce(t *testing.T) {
 	for want, e := range map[string]exchange{
 		"earlier release, which cannot":             {status: 404, body: `{"error":"nothing is at \"/v1/jobs/a%2F\"","wanted":"/v1/jobs"}`},
-		"producer runs an earlier release":          {status: 400, body: `{"error":"the query parameter \"group\" is unknown","wanted":"state"}`},
+		`no producer answered 200 OK: "{}"`:         {status: 200, body: "{}"},
 		"runs an earlier release":                   {status: 405, body: `{"error":"method GET is not allowed","wanted":"POST"}`},
 		`job "a" not found; wanted an id`:           {status: 404, body: `{"error":"job \"a\" not found","wanted":"an id"}`},
 		`no producer answered 404 Not Found: "no"`:  {status: 404, body: "no\n"},
@@ -127,7 +127,7 @@ func TestAnswersThatEndARequestAtOnce(t *testing.T) {
 
 func TestAwaitResultOutlastsABusyProducerAFailOverAndACut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const plain, waiting = "GET /v1/jobs/a/result", "GET /v1/jobs/a/result?wait=3s"
+		const plain, waiting = "GET /v1/jobs/a/result", "GET /v1/jobs/a/result?wait=20s"
 		c := scripted(t,
 			exchange{waiting, 202, `{"id":"a","state":"waiting"}`},
 			exchange{waiting, 429, `{"error":"others are waiting","wanted":"later"}`},

@@ -1,4 +1,4 @@
-package client
+package httpapi
 
 import (
 	"cmp"
@@ -23,19 +23,16 @@ func jobPath(id string) string {
 }
 
 // Get returns a job. An unknown id is a Refusal with the status 404.
-func (c *Client) Get(ctx context.Context, id string) (j job.Info, err error) {
-	err = c.Call(ctx, http.MethodGet, jobPath(id), &j)
-	return j, err
-}
+func (c *Client) Get(ctx context.Context, id string) (job.Info, error) { return c.Await(ctx, id, 0) }
 
 // Await is like Get, but the producer first waits up to the given time for the job's end. An older
 // producer answers at once. The time must be well below a minute, which bounds a request.
-func (c *Client) Await(ctx context.Context, id string, wait time.Duration) (j job.Info, err error) {
+func (c *Client) Await(ctx context.Context, id string, wait time.Duration) (job.Info, error) {
 	answer, err := c.get(ctx, jobPath(id), wait)
-	if err == nil {
-		err = answer.Decode(&j)
+	if err != nil {
+		return job.Info{}, err
 	}
-	return j, err
+	return answer.job(id)
 }
 
 // get repeats a request until it has a whole answer with a status of 2xx. The producer first waits up to
@@ -45,9 +42,9 @@ func (c *Client) get(ctx context.Context, path string, wait time.Duration) (answ
 	if wait > 0 {
 		waiting += "?wait=" + url.QueryEscape(wait.String())
 	}
-	err = c.Retry(ctx, func() error {
+	err = c.retry(ctx, wait, func() error {
 		answer, err = c.Send(ctx, http.MethodGet, waiting, nil)
-		if wait > 0 && err == nil && answer.Status == http.StatusTooManyRequests {
+		if wait > 0 && err == nil && Refused(answer.Err(), http.StatusTooManyRequests) {
 			answer, err = c.Send(ctx, http.MethodGet, path, nil)
 		}
 		if err != nil {
@@ -80,7 +77,13 @@ const (
 
 // Change changes one job, and returns its state afterwards.
 func (c *Client) Change(ctx context.Context, change Change, id string) (j job.Info, err error) {
-	err = c.Call(ctx, http.MethodPost, jobPath(id)+"/"+string(change), &j)
+	err = c.Retry(ctx, func() error {
+		answer, err := c.Send(ctx, http.MethodPost, jobPath(id)+"/"+string(change), nil)
+		if err == nil {
+			j, err = answer.job(id)
+		}
+		return err
+	})
 	return j, err
 }
 

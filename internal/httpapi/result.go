@@ -1,4 +1,4 @@
-package client
+package httpapi
 
 import (
 	"context"
@@ -10,8 +10,8 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// resultWait is how long the producer holds a request of AwaitResult. It is shorter than silence.
-const resultWait = 3 * time.Second
+// The producer holds a request of AwaitResult for resultWait. With Waiting, it holds it for watchedWait, which is shorter than silence.
+const resultWait, watchedWait = 20 * time.Second, 3 * time.Second
 
 // NotEndedError is the error for the result of a job that has not ended.
 type NotEndedError struct{ Job job.Info }
@@ -28,15 +28,19 @@ func (c *Client) Result(ctx context.Context, id string) (job.Result, error) {
 
 // AwaitResult is like Result, but first waits for the job's end. It passes the job to pending while it waits.
 func (c *Client) AwaitResult(ctx context.Context, id string, pending func(job.Info)) (job.Result, error) {
+	wait := min(resultWait, c.timeout()/2)
+	if c.Waiting != nil {
+		wait = min(wait, watchedWait)
+	}
 	for {
 		asked := time.Now()
-		result, err := c.result(ctx, id, resultWait)
+		result, err := c.result(ctx, id, wait)
 		early, ok := errors.AsType[*NotEndedError](err)
 		if !ok {
 			return result, err
 		}
 		pending(early.Job)
-		if err := Sleep(ctx, retryDelay-time.Since(asked)); err != nil { // a busy producer answers at once
+		if err := Sleep(ctx, longestPause-time.Since(asked)); err != nil { // a busy producer answers at once
 			return job.Result{}, err
 		}
 	}
@@ -50,9 +54,9 @@ func (c *Client) result(ctx context.Context, id string, wait time.Duration) (job
 	if answer.Status == http.StatusOK || answer.Status == http.StatusNoContent {
 		return job.Result{ContentType: answer.Header.Get("Content-Type"), Body: answer.Body}, nil
 	}
-	early := new(NotEndedError)
-	if err := answer.Decode(&early.Job); err != nil {
+	j, err := answer.job(id)
+	if err != nil {
 		return job.Result{}, err
 	}
-	return job.Result{}, early
+	return job.Result{}, &NotEndedError{j}
 }

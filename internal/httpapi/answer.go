@@ -1,0 +1,117 @@
+package httpapi
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/job"
+)
+
+// ErrTooOld is the error for a route or a selection that the producer does not have.
+var ErrTooOld = errors.New("the producer runs an earlier release, which cannot do this: upgrade it")
+
+// Refusal is an answer with an error status.
+type Refusal struct {
+	Status  int    `json:"status"`
+	Problem string `json:"error"`
+	Wanted  string `json:"wanted,omitempty"`
+	// Job is set if the answer describes one.
+	Job *job.Info `json:"-"`
+	// Foreign is set if the answer is not from a producer.
+	Foreign bool `json:"-"`
+
+	retryAfter time.Duration
+}
+
+func (r *Refusal) Error() string {
+	if r.Wanted == "" || r.Temporary() { // the client itself repeats the request
+		return r.Problem
+	}
+	return r.Problem + "; wanted " + r.Wanted
+}
+
+// Temporary reports whether the same request may succeed later. 502 and 504 come from a proxy.
+func (r *Refusal) Temporary() bool {
+	return r.Status == http.StatusTooManyRequests || r.Status >= http.StatusBadGateway && r.Status <= http.StatusGatewayTimeout
+}
+
+// Refused reports whether the producer itself has answered with this status.
+func Refused(err error, status int) bool {
+	refusal, ok := errors.AsType[*Refusal](err)
+	return ok && refusal.Status == status && !refusal.Foreign
+}
+
+// Answer is a response with its whole body.
+type Answer struct {
+	Status int
+	Header http.Header
+	Body   []byte
+}
+
+// Err returns nil for a status of 2xx, and otherwise a *Refusal or ErrTooOld.
+func (a *Answer) Err() error {
+	if a.Status < http.StatusMultipleChoices {
+		return nil
+	}
+	r := new(Refusal)
+	if json.Unmarshal(a.Body, r) != nil || r.Problem == "" || r.Wanted == "" {
+		r.Problem, r.Wanted, r.Foreign = a.foreign(), "", true
+	} else if a.Status == http.StatusMethodNotAllowed || a.Status == http.StatusNotFound && isUnknownPath(r.Problem) {
+		return Final{ErrTooOld}
+	}
+	r.Status, r.Job, r.retryAfter = a.Status, jobIn(a.Body), a.retryAfter()
+	return r
+}
+
+// jobIn returns the job that a refusal describes, or nil.
+func jobIn(text []byte) *job.Info {
+	var j job.Info
+	if json.Unmarshal(text, &j) != nil || j.State == "" {
+		return nil
+	}
+	return &j
+}
+
+// isUnknownPath knows the words of v0.1.0 and of later releases.
+func isUnknownPath(problem string) bool {
+	return strings.HasPrefix(problem, "nothing is at ") || strings.HasPrefix(problem, "path ")
+}
+
+// foreign describes an answer of a proxy or of another server.
+func (a *Answer) foreign() string {
+	status := fmt.Sprintf("a server that is no producer answered %d %s", a.Status, http.StatusText(a.Status))
+	if to := a.Header.Get("Location"); to != "" {
+		return fmt.Sprintf("%s, and points to %.200q", status, to)
+	}
+	return fmt.Sprintf("%s: %.100q", status, bytes.Join(bytes.Fields(a.Body[:min(len(a.Body), 1<<10)]), []byte(" ")))
+}
+
+func (a *Answer) retryAfter() time.Duration {
+	seconds, _ := strconv.ParseUint(a.Header.Get("Retry-After"), 10, 31)
+	return time.Duration(seconds) * time.Second
+}
+
+// Decode reads the JSON of a successful answer, or returns the answer's error.
+func (a *Answer) Decode(into any) error {
+	if err := a.Err(); err != nil {
+		return err
+	}
+	if json.Unmarshal(a.Body, into) != nil {
+		return Final{errors.New(a.foreign())}
+	}
+	return nil
+}
+
+// job is Decode for an answer that must describe one job. Any server can answer 200 with some JSON.
+func (a *Answer) job(id string) (j job.Info, err error) {
+	if err = a.Decode(&j); err == nil && (j.ID != id || j.State == "") {
+		return job.Info{}, Final{errors.New(a.foreign())}
+	}
+	return j, err
+}

@@ -1,0 +1,136 @@
+package httpapi
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/workpull/operator/job"
+)
+
+// A batch has at most batchLines jobs, and more than batchBytes only if it has one job. A cut leaves
+// the jobs of one request in doubt, and each queue remembers that many ids. nginx passes 1 MiB by default.
+const (
+	batchLines = 1000
+	batchBytes = 512 << 10
+)
+
+// FitsBatch reports whether one batch may have so many lines, with so many bytes together.
+func FitsBatch(lines, size int) bool {
+	return lines == 1 || lines <= batchLines && size+lines <= batchBytes
+}
+
+// Batch is the work of SubmitBatch.
+type Batch struct {
+	// Lines are those of POST /v1/batch. Each must have an id, because a request without an answer is repeated.
+	Lines [][]byte
+	// Options apply to each line that does not have them.
+	Options job.Options
+	// Decided is told after each request which lines are accepted or refused for good.
+	Decided func([]Outcome) error
+	// WaitForRoom keeps a full backlog from using up the patience.
+	WaitForRoom bool
+	// FinishRequest lets the request in progress get its answer when the context ends.
+	FinishRequest bool
+}
+
+// Outcome is the producer's last answer to one line of a batch.
+type Outcome struct {
+	// Refusal has the status of every answer. Its Problem is empty if the job is accepted.
+	Refusal
+	Receipt
+	// Index is the line's place in the Batch.
+	Index int `json:"-"`
+}
+
+// SubmitBatch submits lines, and sends only the undecided ones again. Each decision renews the patience.
+func (c *Client) SubmitBatch(ctx context.Context, b Batch) error {
+	if len(b.Lines) == 0 {
+		return nil
+	}
+	open := make([]int, len(b.Lines))
+	for i := range open {
+		open[i] = i
+	}
+	inDoubt, requestCtx := make([]bool, len(b.Lines)), ctx
+	if b.FinishRequest {
+		requestCtx = context.WithoutCancel(ctx)
+	}
+	return c.Retry(ctx, func() error {
+		if ctx.Err() != nil {
+			return Final{context.Cause(ctx)}
+		}
+		outcomes, err := c.sendBatch(requestCtx, b.Lines, open, b.Options)
+		for _, i := range open[len(outcomes):] {
+			inDoubt[i] = inDoubt[i] || mayBeAccepted(err)
+		}
+		var final []Outcome
+		var again []int
+		for _, o := range outcomes {
+			if o.Known = o.Known && !inDoubt[o.Index]; o.Temporary() {
+				inDoubt[o.Index] = inDoubt[o.Index] || mayBeAccepted(&o.Refusal)
+				again, err = append(again, o.Index), cmp.Or[error](err, &o.Refusal)
+			} else {
+				final = append(final, o)
+			}
+		}
+		if open = append(again, open[len(outcomes):]...); len(final) > 0 {
+			if err := b.Decided(final); err != nil {
+				return Final{err}
+			}
+		}
+		if err != nil && (len(final) > 0 || b.WaitForRoom && Refused(err, http.StatusTooManyRequests)) {
+			return renewal{err}
+		}
+		return err
+	})
+}
+
+// sendBatch makes one request with the open lines. It returns the outcomes of the lines that the
+// producer has read, and an error unless those are all.
+func (c *Client) sendBatch(ctx context.Context, lines [][]byte, open []int, options job.Options) ([]Outcome, error) {
+	var body []byte
+	for _, i := range open {
+		body = append(append(body, lines[i]...), '\n')
+	}
+	answer, err := c.send(ctx, http.MethodPost, "/v1/batch", OptionHeader(options), body)
+	if err != nil {
+		return nil, err
+	}
+	if !strings.HasPrefix(answer.Header.Get("Content-Type"), "application/x-ndjson") {
+		if err := answer.Err(); err != nil {
+			return nil, err
+		}
+		return nil, Final{errors.New(answer.foreign())}
+	}
+	var outcomes []Outcome
+	for text := range bytes.Lines(answer.Body) {
+		var line struct {
+			Outcome
+			Line       int `json:"line"`
+			UnreadFrom int `json:"unreadFrom"`
+		}
+		switch n := len(outcomes); {
+		case json.Unmarshal(text, &line) != nil:
+			return nil, fmt.Errorf("line %d of the answer is not JSON", n+1)
+		case line.Line == n+1 && n < len(open):
+			line.Index, line.retryAfter = open[n], answer.retryAfter()
+			if line.Problem != "" {
+				line.Job = jobIn(text)
+			}
+			outcomes = append(outcomes, line.Outcome)
+		case line.Line != 0 || n == 0 || line.UnreadFrom == 0 && n < len(open):
+			return nil, Final{errors.New(answer.foreign())}
+		case line.UnreadFrom > 0: // the last outcome stands for the rest, as after a slow upload
+			return outcomes[:n-1], errors.New(outcomes[n-1].Problem)
+		default:
+			return outcomes, nil
+		}
+	}
+	return nil, errors.New("the answer is incomplete")
+}

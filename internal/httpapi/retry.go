@@ -1,0 +1,87 @@
+package httpapi
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"time"
+)
+
+// The pause before a request is repeated doubles from firstPause up to longestPause. Retry-After can lengthen it.
+const firstPause, longestPause = 100 * time.Millisecond, time.Second
+
+// ErrUnavailable begins the error of a request that has used up the patience.
+var ErrUnavailable = errors.New("the producer is unavailable")
+
+// Final marks an error that would happen again.
+type Final struct{ Err error }
+
+func (f Final) Error() string { return f.Err.Error() }
+func (f Final) Unwrap() error { return f.Err }
+
+// renewal marks a temporary error after which the patience starts again.
+type renewal struct{ error }
+
+func (r renewal) Unwrap() error { return r.error }
+
+// Retry calls try until it succeeds, fails for good, or has failed for Patience.
+func (c *Client) Retry(ctx context.Context, try func() error) error { return c.retry(ctx, 0, try) }
+
+// retry is Retry for a request that the producer holds. That time of the first try does not use up the patience.
+func (c *Client) retry(ctx context.Context, held time.Duration, try func() error) error {
+	since := time.Now().Add(held)
+	var last error
+	for pause := firstPause; ; pause = min(2*pause, longestPause) {
+		err := try()
+		if _, final := errors.AsType[Final](err); err == nil || final {
+			return err
+		}
+		var asked time.Duration
+		if refusal, ok := errors.AsType[*Refusal](err); ok {
+			if asked = refusal.retryAfter; !refusal.Temporary() {
+				return err
+			}
+		}
+		if ctx.Err() != nil {
+			return ended(ctx, last)
+		}
+		last = err
+		_, renewed := errors.AsType[renewal](err)
+		if now := time.Now(); renewed || now.Before(since) {
+			since = now
+		}
+		if !renewed && (time.Since(since) >= c.Patience || asked > c.Patience) {
+			return fmt.Errorf("%w: %w", ErrUnavailable, err)
+		}
+		c.wait(err)
+		delay := max(pause, asked)
+		if Sleep(ctx, delay+rand.N(delay/4)) != nil { // at random, so that clients do not return together
+			return ended(ctx, last)
+		}
+	}
+}
+
+// ended returns why ctx has ended. A deadline alone would not say what took so long, so it gets the last failure, if any.
+func ended(ctx context.Context, last error) error {
+	if last == nil || !errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return context.Cause(ctx)
+	}
+	return fmt.Errorf("%w; the last failure was: %s", context.Cause(ctx), last.Error())
+}
+
+func (c *Client) wait(cause error) {
+	if c.Waiting != nil {
+		c.Waiting(cause)
+	}
+}
+
+// Sleep waits for a time, or returns why ctx has ended.
+func Sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-time.After(d):
+		return nil
+	}
+}

@@ -1,0 +1,47 @@
+package httpapi
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestADeadlineNamesTheLastFailure(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
+		err := (&Client{Patience: time.Minute}).Retry(ctx, func() error { return errors.New("no such host") })
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+		require.ErrorContains(t, err, "no such host")
+	})
+}
+
+func TestThePatienceBeginsAfterAWaitAndAfterProgress(t *testing.T) {
+	down := errors.New("down")
+	for name, c := range map[string]struct {
+		held, first, want time.Duration
+		failure           error
+	}{
+		"a slow failure":  {0, 15 * time.Second, 15 * time.Second, down},
+		"a held request":  {20 * time.Second, 15 * time.Second, 25 * time.Second, down},
+		"one that is not": {20 * time.Second, 0, 10 * time.Second, down},
+		"a decided job":   {0, time.Minute, 70 * time.Second, renewal{down}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			err := (&Client{Patience: 10 * time.Second}).retry(t.Context(), c.held, func() error {
+				if time.Since(began) > 0 {
+					return down
+				}
+				time.Sleep(c.first)
+				return c.failure
+			})
+			require.ErrorIs(t, err, ErrUnavailable, name)
+			require.WithinRange(t, time.Now(), began.Add(c.want), began.Add(c.want+2*longestPause), name)
+		})
+	}
+}
