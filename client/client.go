@@ -1,0 +1,116 @@
+// Package client submits jobs to a producer and fetches their results. It repeats requests while the
+// producer is unavailable, without creating a job twice. It links only the standard library and this module.
+//
+// docs/reference/clients.md has the rules, which the clients for Python and TypeScript share.
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/job"
+)
+
+const defaultRetryFor = 2 * time.Minute
+
+// sharedTransport keeps more idle connections to a host than the two of http.DefaultTransport.
+// Otherwise concurrent calls would use up the machine's ports.
+var sharedTransport = sync.OnceValue(func() http.RoundTripper {
+	return &http.Transport{
+		Proxy:               http.ProxyFromEnvironment,
+		DialContext:         (&net.Dialer{Timeout: 10 * time.Second}).DialContext,
+		TLSHandshakeTimeout: 10 * time.Second,
+		IdleConnTimeout:     90 * time.Second,
+		MaxIdleConnsPerHost: 256,
+	}
+})
+
+// Config has the settings of a Client. Each is optional.
+type Config struct {
+	// RetryFor is how long a failing request is repeated. Zero means 2 minutes, and a negative time means
+	// not at all. Keep it below the Producer's deduplication window, or a job can run twice.
+	RetryFor time.Duration
+	// RequestTimeout is how long one request may wait for its answer. Zero means 1 minute.
+	RequestTimeout time.Duration
+	// Header is sent with every request, such as a gateway's Authorization.
+	Header http.Header
+	// Transport sends the requests. The default uses the system's certificates, and HTTP_PROXY.
+	Transport http.RoundTripper
+}
+
+// Client calls one producer. It is safe for concurrent use.
+//
+// A call fails with a [*RefusedError], with [ErrUnavailable], or with the cause of its context's end. Any
+// other error means an invalid argument, a producer that is too old, or a server that is no producer.
+type Client struct {
+	api          httpapi.Client
+	obeysOptions atomic.Bool
+}
+
+// New returns a client for the producer at a URL such as http://jobs. It sends no request.
+func New(address string, config Config) (*Client, error) {
+	address = strings.TrimRight(strings.TrimSpace(address), "/")
+	u, err := url.Parse(address)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.User != nil || strings.ContainsAny(address, "?#") {
+		// The error does not quote the URL, which may have a password.
+		return nil, errors.New("the producer's URL is invalid; wanted one such as http://jobs, without a user, a query or a fragment")
+	}
+	if config.RequestTimeout < 0 {
+		return nil, fmt.Errorf("the RequestTimeout is %s; wanted a positive time, or 0 for the default", config.RequestTimeout)
+	}
+	header := http.Header{}
+	for name, values := range config.Header {
+		for _, value := range values {
+			if err := checkHeader(name, value); err != nil {
+				return nil, err
+			}
+			header.Add(name, value)
+		}
+	}
+	if config.Transport == nil {
+		config.Transport = sharedTransport()
+	}
+	return &Client{api: httpapi.Client{
+		URL: address, Transport: config.Transport, Header: header,
+		RequestTimeout: config.RequestTimeout, Patience: cmp.Or(config.RetryFor, defaultRetryFor),
+	}}, nil
+}
+
+// Get returns a job. An unknown id is refused with the status 404.
+func (c *Client) Get(ctx context.Context, id string) (job.Info, error) {
+	if err := checkID(id); err != nil {
+		return job.Info{}, err
+	}
+	j, err := c.api.Get(ctx, id)
+	return j, publicError(err)
+}
+
+// Result waits for a job's end, as long as ctx lasts, and returns what its handler returned. The body is
+// empty if that was nothing. A job that is dead or dropped, or whose result is not kept, is refused with the status 410.
+func (c *Client) Result(ctx context.Context, id string) (job.Result, error) {
+	if err := checkID(id); err != nil {
+		return job.Result{}, err
+	}
+	result, err := c.api.AwaitResult(ctx, id, func(job.Info) {})
+	return result, publicError(err)
+}
+
+// Cancel cancels a job, and returns its state afterwards: job.Dropped, or job.Running until its handler
+// stops. A confirmed job is refused with the status 409.
+func (c *Client) Cancel(ctx context.Context, id string) (job.State, error) {
+	if err := checkID(id); err != nil {
+		return "", err
+	}
+	j, err := c.api.Change(ctx, httpapi.Cancel, id)
+	return j.State, publicError(err)
+}

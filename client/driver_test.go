@@ -1,0 +1,194 @@
+package client_test
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"os"
+	"os/exec"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/client"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testchild"
+	"github.com/workpull/operator/job"
+)
+
+// A driver makes calls with one client. The drivers for Python and TypeScript are processes, in
+// testdata. They read one call a line from stdin, and write one outcome a line to stdout, as JSON.
+type driver func(call) outcome
+
+// call is one call of a client. Calls with the same URL share a client, which has the settings of the first.
+type call struct {
+	URL string `json:"url"`
+	// The times are in seconds. An absent one has its default.
+	RetryFor       float64           `json:"retryFor,omitempty"`
+	RequestTimeout float64           `json:"requestTimeout,omitempty"`
+	Headers        map[string]string `json:"headers,omitempty"`
+
+	// Method is submit, submitMany, get, result or cancel.
+	Method string `json:"method"`
+	ID     string `json:"id"`
+	// Jobs has one job for submit.
+	Jobs []newJob `json:"jobs"`
+	// Limit bounds a call of result, in seconds.
+	Limit float64 `json:"limit,omitempty"`
+}
+
+// newJob has one of JSON, Text and Base64. A driver converts each field to its language's own type.
+type newJob struct {
+	ID          string            `json:"id,omitempty"`
+	JSON        any               `json:"json,omitempty"`
+	Text        string            `json:"text,omitempty"`
+	Base64      []byte            `json:"base64,omitzero"`
+	ContentType string            `json:"contentType,omitempty"`
+	Headers     map[string]string `json:"headers,omitempty"`
+	// RunAt and Deadline are Unix times, and Timeout is a duration, all in seconds.
+	RunAt       int64   `json:"runAt,omitempty"`
+	Deadline    int64   `json:"deadline,omitempty"`
+	Timeout     float64 `json:"timeout,omitempty"`
+	MaxAttempts int     `json:"maxAttempts,omitempty"`
+	Priority    string  `json:"priority,omitempty"`
+	Group       string  `json:"group,omitempty"`
+}
+
+// outcome is what a call has returned or thrown.
+type outcome struct {
+	// Error is empty, refused, unavailable, batch, limit, or other. An invalid argument is among the others.
+	Error   string `json:"error"`
+	Message string `json:"message"`
+	// Status and Wanted are those of a refusal.
+	Status int    `json:"status"`
+	Wanted string `json:"wanted"`
+
+	// ID is that of a receipt, of the job of get, or of the job that submit or submitMany has failed for.
+	ID string `json:"id"`
+	// State is that of a receipt, of get, of cancel, or of a refusal's job. Reason is that of get, or of a refusal's job.
+	State    string   `json:"state"`
+	Reason   string   `json:"reason"`
+	Known    bool     `json:"known"`
+	Warnings []string `json:"warnings"`
+
+	// Base64 and ContentType are those of a result.
+	Base64      []byte `json:"base64"`
+	ContentType string `json:"contentType"`
+	// Jobs has an outcome for each job of submitMany, also with the error batch.
+	Jobs []outcome `json:"jobs"`
+}
+
+// processDriver starts a driver's process.
+func processDriver(t *testing.T, command *exec.Cmd) driver {
+	in, err := command.StdinPipe()
+	require.NoError(t, err)
+	out, err := command.StdoutPipe()
+	require.NoError(t, err)
+	command.Stderr = os.Stderr
+	testchild.EndWithParent(command)
+	require.NoError(t, command.Start())
+	t.Cleanup(func() {
+		_ = command.Process.Kill() // it may have ended
+		_ = command.Wait()
+	})
+	calls, outcomes := json.NewEncoder(in), json.NewDecoder(out)
+	return func(c call) (o outcome) {
+		assert.NoError(t, calls.Encode(c))
+		assert.NoError(t, outcomes.Decode(&o))
+		return o
+	}
+}
+
+func seconds(n float64) time.Duration { return time.Duration(n * float64(time.Second)) }
+
+func goDriver(t *testing.T) driver {
+	clients := map[string]*client.Client{}
+	return func(c call) outcome {
+		if clients[c.URL] == nil {
+			config := client.Config{RetryFor: seconds(c.RetryFor), RequestTimeout: seconds(c.RequestTimeout), Header: http.Header{}}
+			for name, value := range c.Headers {
+				config.Header.Set(name, value)
+			}
+			var err error
+			if clients[c.URL], err = client.New(c.URL, config); err != nil {
+				return outcome{}.with(err)
+			}
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), cmp.Or(seconds(c.Limit), await.Patience))
+		defer cancel()
+		return c.run(ctx, clients[c.URL])
+	}
+}
+
+func (c call) run(ctx context.Context, jobs *client.Client) (o outcome) {
+	switch c.Method {
+	case "submit":
+		return outcomeOf(jobs.Submit(ctx, c.Jobs[0].inGo()))
+	case "get":
+		j, err := jobs.Get(ctx, c.ID)
+		return outcome{ID: j.ID, State: string(j.State), Reason: j.Reason}.with(err)
+	case "result":
+		result, err := jobs.Result(ctx, c.ID)
+		return outcome{Base64: result.Body, ContentType: result.ContentType}.with(err)
+	case "cancel":
+		state, err := jobs.Cancel(ctx, c.ID)
+		return outcome{State: string(state)}.with(err)
+	}
+	var many []client.Job
+	for _, j := range c.Jobs {
+		many = append(many, j.inGo())
+	}
+	receipts, err := jobs.SubmitMany(ctx, many)
+	failed := &client.BatchError{Errors: make([]error, len(many))}
+	errors.As(err, &failed)
+	for i, receipt := range receipts {
+		o.Jobs = append(o.Jobs, outcomeOf(receipt, failed.Errors[i]))
+	}
+	return o.with(err)
+}
+
+func (n newJob) inGo() client.Job {
+	j := client.Job{ID: n.ID, JSON: n.JSON, Body: n.Base64, ContentType: n.ContentType, Header: n.Headers, Options: job.Options{
+		Timeout: job.Duration(seconds(n.Timeout)), MaxAttempts: n.MaxAttempts, Priority: job.Priority(n.Priority), Group: n.Group,
+	}}
+	if n.Text != "" {
+		j.Body, j.ContentType = []byte(n.Text), cmp.Or(n.ContentType, "text/plain; charset=utf-8")
+	}
+	if n.RunAt != 0 {
+		j.Options.RunAt = time.Unix(n.RunAt, 0)
+	}
+	if n.Deadline != 0 {
+		j.Options.Deadline = time.Unix(n.Deadline, 0)
+	}
+	return j
+}
+
+func outcomeOf(r client.Receipt, err error) outcome {
+	return outcome{ID: r.ID, State: string(r.State), Known: r.Known, Warnings: r.Warnings}.with(err)
+}
+
+func (o outcome) with(err error) outcome {
+	refused, isRefused := errors.AsType[*client.RefusedError](err)
+	switch _, isBatch := errors.AsType[*client.BatchError](err); {
+	case err == nil:
+		return o
+	case isBatch:
+		o.Error = "batch"
+	case isRefused:
+		if o.Error, o.Status, o.Wanted = "refused", refused.Status, refused.Wanted; refused.Job != nil {
+			o.State, o.Reason = string(refused.Job.State), refused.Job.Reason
+		}
+	case errors.Is(err, client.ErrUnavailable):
+		o.Error = "unavailable"
+	case errors.Is(err, context.DeadlineExceeded):
+		o.Error = "limit"
+	default:
+		o.Error = "other"
+	}
+	o.Message = err.Error()
+	return o
+}

@@ -1,0 +1,59 @@
+package client
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/job"
+)
+
+// ErrUnavailable is in the error of a call whose retries are used up. A submitted job may or may not
+// be accepted, so submit it again with the id of its Receipt.
+var ErrUnavailable = httpapi.ErrUnavailable
+
+// RefusedError is a producer's answer that the same request would get again.
+type RefusedError struct {
+	// Status is the HTTP status code.
+	Status int
+	// Problem says what is wrong, and Wanted what would be right.
+	Problem, Wanted string
+	// Job is set if the job's state is the cause. After SubmitMany it has only ID and State.
+	Job *job.Info
+}
+
+func (e *RefusedError) Error() string { return e.Problem + "; wanted " + e.Wanted }
+
+// BatchError says which jobs of SubmitMany are not accepted.
+type BatchError struct {
+	// Errors has an entry for each job, in order. It is nil for an accepted job.
+	Errors []error
+}
+
+func (e *BatchError) Error() string {
+	for i, err := range e.Errors {
+		if err != nil {
+			return fmt.Sprintf("%d of %d jobs were not accepted; the first is at index %d: %v", len(e.Unwrap()), len(e.Errors), i, err)
+		}
+	}
+	return "all jobs were accepted"
+}
+
+// Unwrap returns the errors that are not nil.
+func (e *BatchError) Unwrap() []error {
+	var failed []error
+	for _, err := range e.Errors {
+		if err != nil {
+			failed = append(failed, err)
+		}
+	}
+	return failed
+}
+
+// publicError converts a producer's final refusal, and returns any other error as it is.
+func publicError(err error) error {
+	if r, ok := errors.AsType[*httpapi.Refusal](err); ok && !r.Foreign && !r.Temporary() {
+		return &RefusedError{Status: r.Status, Problem: r.Problem, Wanted: r.Wanted, Job: r.Job}
+	}
+	return err
+}

@@ -1,0 +1,106 @@
+package client
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/rand"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/job"
+)
+
+// Job is a job to submit.
+type Job struct {
+	// ID names the job. An id that the producer knows creates no second job. Empty means a random one.
+	ID string
+	// Body reaches the handler unchanged.
+	Body []byte
+	// JSON, in place of Body, is encoded with encoding/json. ContentType then defaults to application/json.
+	JSON any
+	// ContentType and Header reach the handler, with the names in lower case.
+	ContentType string
+	Header      map[string]string
+	// Options say when and how the job runs.
+	Options job.Options
+}
+
+// complete returns the job with an id and a body. It refuses what a request cannot carry, and leaves
+// the ranges of values to the producer.
+func (j Job) complete() (Job, error) {
+	if j.ID == "" {
+		j.ID = strings.ToLower(rand.Text())
+	}
+	if j.JSON != nil {
+		if j.Body != nil {
+			return j, errors.New("the job has both Body and JSON; wanted one of them")
+		}
+		var text bytes.Buffer
+		encoder := json.NewEncoder(&text)
+		encoder.SetEscapeHTML(false)
+		if err := encoder.Encode(j.JSON); err != nil {
+			return j, fmt.Errorf("encode the job's JSON: %w", err)
+		}
+		j.Body, j.ContentType = bytes.TrimSpace(text.Bytes()), cmp.Or(j.ContentType, "application/json")
+	}
+	for name, values := range j.requestHeader() {
+		if len(values) > 1 {
+			return j, fmt.Errorf("the job has the header %.64q twice; wanted names that differ in more than case", name)
+		}
+		if err := checkHeader(name, values[0]); err != nil {
+			return j, err
+		}
+	}
+	return j, checkID(j.ID)
+}
+
+func (j Job) hasOptions() bool { return j.Options != job.Options{} }
+
+// requestHeader returns the headers for POST /v1/jobs.
+func (j Job) requestHeader() http.Header {
+	header := httpapi.OptionHeader(j.Options)
+	if j.ContentType != "" {
+		header.Set("Content-Type", j.ContentType)
+	}
+	for name, value := range j.Header {
+		header.Add("Workpull-Header-"+name, value)
+	}
+	return header
+}
+
+// line returns the job as a line of POST /v1/batch.
+func (j Job) line() ([]byte, error) {
+	return json.Marshal(struct {
+		ID          string            `json:"id"`
+		Base64      string            `json:"base64"`
+		ContentType string            `json:"contentType,omitempty"`
+		Header      map[string]string `json:"header,omitempty"`
+		job.Options
+	}{j.ID, base64.StdEncoding.EncodeToString(j.Body), j.ContentType, j.Header, j.Options})
+}
+
+// checkID refuses an id that would name another job or another route.
+func checkID(id string) error {
+	if id == "" || id == "." || id == ".." || !utf8.ValidString(id) {
+		return fmt.Errorf(`the id is %.64q; wanted UTF-8 text other than "", "." and ".."`, id)
+	}
+	return nil
+}
+
+// checkHeader does not quote the value, which may be a secret.
+func checkHeader(name, value string) error {
+	const token = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789!#$%&'*+-.^_`|~"
+	if name == "" || strings.Trim(name, token) != "" {
+		return fmt.Errorf("the header name %.64q is invalid; wanted ASCII letters, digits and dashes", name)
+	}
+	if !utf8.ValidString(value) || strings.ContainsFunc(value, func(r rune) bool { return r < ' ' && r != '\t' || r == 0x7f }) {
+		return fmt.Errorf("the value of the header %.64q is invalid; wanted UTF-8 without a line break or another control character", name)
+	}
+	return nil
+}

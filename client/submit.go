@@ -1,0 +1,115 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/job"
+)
+
+// Receipt is the answer for an accepted job. That of a job with an error has only the ID.
+type Receipt struct {
+	ID    string
+	State job.State
+	// Known is set if the id had a job before the call, so that the call created none. It is not set
+	// if an unanswered request of the same call may have created the job.
+	Known bool
+	// Warnings name what the producer has ignored or doubts.
+	Warnings []string
+}
+
+// Submit returns when a job is accepted. A durable queue has stored it by then.
+func (c *Client) Submit(ctx context.Context, j Job) (Receipt, error) {
+	j, err := j.complete()
+	if err == nil {
+		err = c.checkOptions(ctx, j)
+	}
+	if err != nil {
+		return Receipt{ID: j.ID}, err
+	}
+	receipt, err := c.api.Submit(ctx, j.ID, j.requestHeader(), j.Body)
+	return Receipt(receipt), publicError(err)
+}
+
+// SubmitMany submits any number of jobs in batches, and returns a receipt for each. If a job is not
+// accepted, it also returns a [*BatchError]. Any other error means that nothing was sent.
+func (c *Client) SubmitMany(ctx context.Context, jobs []Job) ([]Receipt, error) {
+	receipts, lines, errs := make([]Receipt, len(jobs)), make([][]byte, len(jobs)), make([]error, len(jobs))
+	for i := range jobs {
+		j, err := jobs[i].complete()
+		if err == nil {
+			lines[i], err = j.line()
+		}
+		if err != nil {
+			return nil, fmt.Errorf("the job at index %d: %w", i, err)
+		}
+		receipts[i].ID = j.ID
+	}
+	err := c.checkOptions(ctx, jobs...)
+	for first := 0; first < len(lines) && err == nil; {
+		end := first + nextBatch(lines[first:])
+		err = c.submitBatch(ctx, lines[first:end], receipts[first:end], errs[first:end])
+		first = end
+	}
+	failUndecided(receipts, errs, err)
+	if slices.ContainsFunc(errs, func(err error) bool { return err != nil }) {
+		return receipts, &BatchError{Errors: errs}
+	}
+	return receipts, nil
+}
+
+// nextBatch returns how many of the first lines make one batch.
+func nextBatch(lines [][]byte) int {
+	size := 0
+	for i, line := range lines {
+		if size += len(line); !httpapi.FitsBatch(i+1, size) {
+			return i
+		}
+	}
+	return len(lines)
+}
+
+// submitBatch sets the receipt or the error of each decided line. It returns an error if later batches would fail too.
+func (c *Client) submitBatch(ctx context.Context, lines [][]byte, receipts []Receipt, errs []error) error {
+	err := c.api.SubmitBatch(ctx, httpapi.Batch{Lines: lines, Decided: func(outcomes []httpapi.Outcome) error {
+		for _, o := range outcomes {
+			if o.Problem != "" {
+				errs[o.Index] = publicError(&o.Refusal)
+			} else {
+				receipts[o.Index] = Receipt(o.Receipt)
+			}
+		}
+		return nil
+	}})
+	if refusal, ok := errors.AsType[*httpapi.Refusal](err); ok && refusal.Status == http.StatusRequestEntityTooLarge {
+		failUndecided(receipts, errs, err)
+		return nil
+	}
+	return err
+}
+
+// failUndecided gives an error to each job that is neither accepted nor refused.
+func failUndecided(receipts []Receipt, errs []error, err error) {
+	err = publicError(err)
+	for i := range errs {
+		if receipts[i].State == "" && errs[i] == nil {
+			errs[i] = err
+		}
+	}
+}
+
+// checkOptions refuses jobs whose options the producer would ignore.
+func (c *Client) checkOptions(ctx context.Context, jobs ...Job) error {
+	if c.obeysOptions.Load() || !slices.ContainsFunc(jobs, Job.hasOptions) {
+		return nil
+	}
+	if err := c.api.CheckOptions(ctx); err != nil {
+		return fmt.Errorf("submit a job with options: %w", err)
+	}
+	c.obeysOptions.Store(true)
+	return nil
+}
