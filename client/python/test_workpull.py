@@ -1,0 +1,140 @@
+"""Tests what only the Python client has. ../cases_test.go has the cases of all clients."""
+
+import json
+import os
+import pickle
+import socket
+import threading
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from datetime import datetime, timedelta
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from importlib.resources import files
+from typing import Any
+
+from workpull import BatchError, Client, Job, RefusedError, WorkpullError
+
+
+class Server(ThreadingHTTPServer):
+    request_queue_size = 64
+    last: "Handler"
+
+
+class Handler(BaseHTTPRequestHandler):
+    """Knows every job, and reports the client's port as its pod."""
+
+    protocol_version, disable_nagle_algorithm, used = "HTTP/1.1", True, False
+    server: Server
+
+    def do_GET(self) -> None:
+        self.server.last, self.body = self, self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        id = self.path.replace("=", "/").split("/")[-1]
+        if id == "race" and self.used:
+            self.close_connection = True
+        elif "endless" in self.path:
+            with suppress(OSError):
+                while True:
+                    self.wfile.write(b"HTTP/1.1 100 Continue\r\n\r\n")
+        elif id == "huge":
+            self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 67108865\r\n\r\n")
+        elif id == "echo":
+            self.reply(401, [self.path, self.headers["Authorization"]])
+        elif id == "batch":
+            self.reply(409, {"id": "a", "state": "dead", "error": "it is dead", "wanted": "a redrive"})
+        else:
+            self.reply(200, {"id": id, "state": "waiting", "known": True, "pod": str(self.client_address[1])})
+        self.used = True
+
+    do_POST = do_GET
+
+    def reply(self, status: int, value: object) -> None:
+        body = json.dumps(value).encode()
+        self.wfile.write(b"HTTP/1.1 %d X\r\nContent-Length: %d\r\n\r\n%s" % (status, len(body), body))
+
+
+class ClientTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.server = Server(("127.0.0.1", 0), Handler)
+        threading.Thread(target=self.server.serve_forever, args=[0.01]).start()
+        url = f"http://127.0.0.1:{self.server.server_port}/secret-path"
+        self.client = Client(url, retry_for=0, request_timeout=3600, headers={"Authorization": "Bearer secret-key"})
+        for cleanup in self.server.server_close, self.server.shutdown, self.client.close:
+            self.addCleanup(cleanup)
+
+    def test_the_package_has_types(self) -> None:
+        self.assertTrue(files("workpull").joinpath("py.typed").is_file())
+
+    def test_invalid_arguments_send_nothing(self) -> None:
+        cases: list[tuple[type[Exception], str, dict[str, Any]]] = [
+            (ValueError, "exactly one", {}),
+            (ValueError, "exactly one", {"json": None, "body": ""}),
+            (ValueError, "JSON", {"json": [float("nan")]}),
+            (ValueError, "zone", {"body": "", "run_at": datetime(2030, 1, 1)}),
+            (ValueError, "id", {"body": "", "id": ""}),
+            (ValueError, "surrogate", {"body": "", "id": "\ud800"}),
+            (TypeError, "use json", {"body": {}}),
+            (TypeError, "id", {"body": "", "id": 7}),
+            (TypeError, "deadline", {"body": "", "deadline": 60}),
+            (TypeError, "header a", {"body": "", "headers": {"a": 1}}),
+        ]
+        for kind, message, fields in cases:
+            with self.subTest(fields):
+                self.assertRaisesRegex(kind, message, self.client.submit, Job(**fields))
+                self.assertRaisesRegex(kind, message, self.client.submit_many, [Job(body=""), Job(**fields)])
+        self.assertFalse(hasattr(self.server, "last"))
+
+    def test_none_and_durations_are_encoded(self) -> None:
+        self.client.submit(Job(json=None, run_at=timedelta(0), deadline=timedelta(days=100), timeout=1.5))
+        self.assertEqual(self.server.last.body, b"null")
+        sent = [self.server.last.headers["Workpull-" + name] for name in ("Run-At", "Deadline", "Timeout")]
+        self.assertEqual(sent, ["0s", "8640000s", "1.5s"])
+
+    def test_a_result_is_decoded(self) -> None:
+        result = self.client.result("a")
+        self.assertEqual(json.dumps(result.json()), result.text)
+
+    def test_threads_get_their_own_answers(self) -> None:
+        ids = [str(i) for i in range(200)]
+        with ThreadPoolExecutor(8) as threads:
+            jobs = list(threads.map(self.client.get, ids))
+        self.assertEqual([job["id"] for job in jobs], ids)
+        self.assertLessEqual(len({job["pod"] for job in jobs}), 8)
+
+    def test_a_forked_process_has_its_own_connection(self) -> None:
+        port = self.client.get("a")["pod"]
+        if (child := os.fork()) == 0:
+            try:
+                os._exit(self.client.get("b")["pod"] == port)
+            finally:
+                os._exit(2)
+        self.assertEqual(os.waitpid(child, 0)[1], 0)
+        self.assertEqual(self.client.get("c")["pod"], port)
+
+    def test_a_stale_connection_needs_no_retry(self) -> None:
+        self.client.get("a")
+        self.server.last.connection.shutdown(socket.SHUT_RDWR)
+        self.client.get("a")
+        self.assertFalse(self.client.submit(Job(id="race", body="")).known, "the lost request may have created the job")
+
+    def test_the_time_limit_ends_an_answer_that_keeps_arriving(self) -> None:
+        self.assertRaises(TimeoutError, self.client.result, "endless", 0.1)
+
+    def test_a_huge_answer_is_not_read(self) -> None:
+        self.assertRaisesRegex(WorkpullError, "more than", self.client.get, "huge")
+
+    def test_errors_have_no_secrets(self) -> None:
+        with self.assertRaisesRegex(WorkpullError, "401.*echo") as caught:
+            self.client.get("echo")
+        self.assertNotIn("secret", str(caught.exception))
+
+    def test_errors_can_be_pickled(self) -> None:
+        with self.assertRaises(BatchError) as caught:
+            self.client.submit_many(Job(id=id, body="") for id in "ab")
+        error = pickle.loads(pickle.dumps(caught.exception))
+        self.assertEqual(str(error), str(caught.exception))
+        self.assertEqual([(type(each), each.id, each.status) for each in error.outcomes], [(RefusedError, id, 409) for id in "ab"])
+
+
+if __name__ == "__main__":
+    unittest.main()

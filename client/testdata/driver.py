@@ -1,0 +1,78 @@
+"""Makes calls with the Python client. driver_test.go describes the protocol."""
+
+import base64
+import json
+import re
+import sys
+from collections.abc import Callable
+from dataclasses import asdict
+from datetime import datetime, timedelta, timezone
+from typing import Any
+
+import workpull
+
+Object = dict[str, Any]
+
+
+def snake(name: str) -> str:
+    return re.sub("(?=[A-Z])", "_", name).lower()
+
+
+def job(fields: Object) -> workpull.Job:
+    convert: dict[str, Callable[[Any], Any]] = {
+        "base64": base64.b64decode,
+        "runAt": lambda seconds: datetime.fromtimestamp(seconds, timezone.utc),
+        "deadline": lambda seconds: datetime.fromtimestamp(seconds, timezone.utc),
+        "timeout": lambda seconds: timedelta(seconds=seconds),
+    }
+    return workpull.Job(**{
+        "body" if name in ("text", "base64") else snake(name): convert[name](value) if name in convert else value
+        for name, value in fields.items()
+    })
+
+
+def run(clients: dict[str, workpull.Client], call: Object) -> Object:
+    if call["url"] not in clients:
+        settings = {snake(name): call[name] for name in ("retryFor", "requestTimeout", "headers") if name in call}
+        clients[call["url"]] = workpull.Client(call["url"], **settings)
+    client, jobs = clients[call["url"]], map(job, call["jobs"] or [])
+    match call["method"]:
+        case "submit":
+            return asdict(client.submit(next(jobs)))
+        case "submitMany":
+            return {"jobs": [asdict(receipt) for receipt in client.submit_many(jobs)]}
+        case "get":
+            return dict(client.get(call["id"]))
+        case "result":
+            result = client.result(call["id"], call.get("limit"))
+            return {"base64": base64.b64encode(result.body).decode(), "contentType": result.content_type}
+        case "cancel":
+            return {"state": client.cancel(call["id"])}
+    raise NotImplementedError(call["method"])
+
+
+def failure(error: Exception) -> Object:
+    outcome: Object = {"error": "other", "message": str(error), "id": getattr(error, "id", None)}
+    if isinstance(error, workpull.RefusedError):
+        fields: Object = dict(error.job or {})
+        outcome.update(error="refused", status=error.status, wanted=error.wanted, state=fields.get("state"), reason=fields.get("reason"))
+    elif isinstance(error, workpull.BatchError):
+        outcome.update(error="batch", jobs=[failure(each) if isinstance(each, Exception) else asdict(each) for each in error.outcomes])
+    elif isinstance(error, workpull.UnavailableError):
+        outcome.update(error="unavailable")
+    elif isinstance(error, TimeoutError):
+        outcome.update(error="limit")
+    return outcome
+
+
+def main() -> None:
+    clients: dict[str, workpull.Client] = {}
+    for line in sys.stdin.buffer:
+        try:
+            outcome = run(clients, json.loads(line))
+        except (workpull.WorkpullError, TimeoutError, ValueError) as error:
+            outcome = failure(error)
+        print(json.dumps(outcome), flush=True)
+
+
+main()
