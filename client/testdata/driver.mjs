@@ -1,0 +1,59 @@
+// Makes calls with the TypeScript client. driver_test.go describes the protocol.
+import { createInterface } from "node:readline";
+import { BatchError, Client, RefusedError, UnavailableError } from "workpull";
+
+/** @type {Map<string, Client>} */
+const clients = new Map();
+
+/** @param {any} fields */
+function job({ text, base64, runAt, deadline, timeout, ...same }) {
+  return {
+    ...same,
+    body: base64 === undefined ? text : Buffer.from(base64, "base64"),
+    runAt: runAt && new Date(runAt * 1000),
+    deadline: deadline && new Date(deadline * 1000),
+    timeout: timeout && `${timeout}s`,
+  };
+}
+
+/** @param {any} call */
+async function run({ url, retryFor, requestTimeout, headers, method, id, jobs, limit }) {
+  const settings = { retryForMs: retryFor && retryFor * 1000, requestTimeoutMs: requestTimeout && requestTimeout * 1000, headers };
+  const client = clients.get(url) ?? new Client(url, settings);
+  clients.set(url, client);
+  switch (method) {
+    case "submit":
+      return client.submit(job(jobs[0]));
+    case "submitMany":
+      return { jobs: await client.submitMany((jobs ?? []).map(job)) };
+    case "get":
+      return client.get(id);
+    case "result": {
+      const { body, contentType } = await client.result(id, { signal: limit && AbortSignal.timeout(Math.ceil(limit * 1000)) });
+      return { base64: Buffer.from(body).toString("base64"), contentType };
+    }
+    case "cancel":
+      return { state: await client.cancel(id) };
+  }
+  throw new Error(`unknown method ${method}`);
+}
+
+/**
+ * @param {Error & { id?: string }} error
+ * @returns {object}
+ */
+function failure(error) {
+  const outcome = { message: error.message, id: error.id };
+  if (error instanceof RefusedError) {
+    return { ...outcome, error: "refused", status: error.status, wanted: error.wanted, state: error.job?.state, reason: error.job?.reason };
+  }
+  if (error instanceof BatchError) {
+    return { ...outcome, error: "batch", jobs: error.outcomes.map((each) => (each instanceof Error ? failure(each) : each)) };
+  }
+  if (error.name === "TimeoutError") return { ...outcome, error: "limit" };
+  return { ...outcome, error: error instanceof UnavailableError ? "unavailable" : "other" };
+}
+
+for await (const line of createInterface({ input: process.stdin })) {
+  console.log(JSON.stringify(await run(JSON.parse(line)).catch(failure)));
+}

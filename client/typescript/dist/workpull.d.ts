@@ -1,0 +1,123 @@
+/** A job to submit, with either `json` or `body`. */
+export type Job = ({
+    json: unknown;
+    body?: undefined;
+} | {
+    body: string | Uint8Array;
+    json?: undefined;
+}) & {
+    /** The default is a random id. */
+    id?: string;
+    contentType?: string;
+    /** Headers for the job's handler. */
+    headers?: Record<string, string>;
+    /** A time, or a duration from the job's arrival, such as "1h30m". */
+    runAt?: Date | string;
+    /** A time, or a duration from the job's arrival. */
+    deadline?: Date | string;
+    /** A duration for each attempt, such as "30s". */
+    timeout?: string;
+    maxAttempts?: number;
+    priority?: "high" | "normal" | "low";
+    group?: string;
+};
+export type State = "scheduled" | "waiting" | "running" | "delayed" | "dead" | "confirmed" | "dropped";
+/** An accepted job. */
+export interface Receipt {
+    id: string;
+    state: State;
+    /** The id had a job before the call. */
+    known: boolean;
+    warnings: string[];
+}
+/** A job's fields, as the producer sends them. Times are in RFC 3339. */
+export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority" | "group"> {
+    id: string;
+    state: State;
+    detail?: string;
+    canceling?: boolean;
+    attempt?: number;
+    interruptions?: number;
+    reason?: string;
+    failures?: {
+        attempt: number;
+        time: string;
+        worker?: string;
+        pod?: string;
+        reason?: string;
+    }[];
+    runAt?: string;
+    deadline?: string;
+    worker?: string;
+    pod?: string;
+    result?: string;
+    received?: string;
+    accepted?: string;
+    started?: string;
+    due?: string;
+    confirmed?: string;
+}
+/** What a handler returned. Both fields are empty if it returned nothing. */
+export interface Result {
+    body: Uint8Array;
+    contentType: string;
+    /** Decodes the body as UTF-8. */
+    text(): string;
+    json(): unknown;
+}
+export interface ClientOptions {
+    /** How long a failing request is repeated. The default is 2 minutes. */
+    retryForMs?: number;
+    /** How long one request may wait for its answer. The default is 1 minute. */
+    requestTimeoutMs?: number;
+    /** Headers for every request. */
+    headers?: Record<string, string>;
+    /** Replaces the global fetch. */
+    fetch?: (url: string, init: RequestInit) => Promise<Response>;
+}
+export interface CallOptions {
+    /** Ends the call with the signal's reason, or submitMany with a BatchError. No job is canceled. */
+    signal?: AbortSignal;
+}
+/** A failed call. */
+export declare class WorkpullError extends Error {
+    name: string;
+    /** The job of a failed submission. */
+    id?: string;
+}
+/** The producer would refuse the same request again. `job` is set for the statuses 409 and 410. */
+export declare class RefusedError extends WorkpullError {
+    readonly status: number;
+    readonly error: string;
+    readonly wanted: string;
+    readonly job?: JobInfo | undefined;
+    name: string;
+    constructor(status: number, error: string, wanted: string, job?: JobInfo | undefined);
+}
+/** The retries are used up. A submitted job may be accepted, so submit it again with the same id. */
+export declare class UnavailableError extends WorkpullError {
+    name: string;
+}
+/** Not every job is accepted. `outcomes` has a receipt or an error for each job, in order and with its id. */
+export declare class BatchError extends WorkpullError {
+    readonly outcomes: (Receipt | WorkpullError)[];
+    name: string;
+    constructor(message: string, outcomes: (Receipt | WorkpullError)[], options?: {
+        cause?: unknown;
+    });
+}
+/** Calls one producer. A call rejects with a TypeError before it sends anything, and with a WorkpullError afterwards. */
+export declare class Client {
+    #private;
+    constructor(url: string | URL, options?: ClientOptions);
+    /** Submits a job, and resolves when it is accepted. */
+    submit(job: Job, options?: CallOptions): Promise<Receipt>;
+    /** Submits jobs in order, and returns their receipts. It rejects with a BatchError unless all are accepted. */
+    submitMany(jobs: Iterable<Job>, options?: CallOptions): Promise<Receipt[]>;
+    /** Returns a job's fields. An unknown id is a RefusedError with the status 404. */
+    get(id: string, options?: CallOptions): Promise<JobInfo>;
+    /** Waits for a job's end, and returns its result. A dead or dropped job is a RefusedError with the status 410. */
+    result(id: string, options?: CallOptions): Promise<Result>;
+    /** Cancels a job. It returns the state: "dropped", or "running" until the handler stops. */
+    cancel(id: string, options?: CallOptions): Promise<State>;
+}

@@ -1,0 +1,507 @@
+"use strict";
+// Submits jobs to a Workpull producer, and fetches their results. docs/reference/clients.md has the rules.
+Object.defineProperty(exports, "__esModule", { value: true });
+exports.Client = exports.BatchError = exports.UnavailableError = exports.RefusedError = exports.WorkpullError = void 0;
+/** A failed call. */
+class WorkpullError extends Error {
+    name = "WorkpullError";
+}
+exports.WorkpullError = WorkpullError;
+/** The producer would refuse the same request again. `job` is set for the statuses 409 and 410. */
+class RefusedError extends WorkpullError {
+    status;
+    error;
+    wanted;
+    job;
+    name = "RefusedError";
+    constructor(status, error, wanted, job) {
+        super(`${error}; wanted ${wanted}`);
+        this.status = status;
+        this.error = error;
+        this.wanted = wanted;
+        this.job = job;
+    }
+}
+exports.RefusedError = RefusedError;
+/** The retries are used up. A submitted job may be accepted, so submit it again with the same id. */
+class UnavailableError extends WorkpullError {
+    name = "UnavailableError";
+}
+exports.UnavailableError = UnavailableError;
+/** Not every job is accepted. `outcomes` has a receipt or an error for each job, in order and with its id. */
+class BatchError extends WorkpullError {
+    outcomes;
+    name = "BatchError";
+    constructor(message, outcomes, options) {
+        super(message, options);
+        this.outcomes = outcomes;
+    }
+}
+exports.BatchError = BatchError;
+const batchJobs = 1000;
+const batchBytes = 512 << 10;
+const maxAnswer = 64 << 20;
+const slowTransfer = 32 << 10; // bytes that add a second to a request's time
+const resultWaitMs = 20_000;
+const maxTimerMs = 2 ** 31 - 1; // a longer timer fires at once
+const temporary = [429, 502, 503, 504];
+const ndjson = "application/x-ndjson";
+const optionNames = ["runAt", "deadline", "timeout", "maxAttempts", "priority", "group"];
+/** Calls one producer. A call rejects with a TypeError before it sends anything, and with a WorkpullError afterwards. */
+class Client {
+    #url;
+    #retryForMs;
+    #requestTimeoutMs;
+    #headers;
+    #secrets;
+    #fetch;
+    #hasOptions = false;
+    constructor(url, options = {}) {
+        checkFields("the options", options, ["retryForMs", "requestTimeoutMs", "headers", "fetch"]);
+        const { retryForMs = 120_000, requestTimeoutMs = 60_000 } = options;
+        need(/^https?:\/\/[^/?#@]+(\/[^?#]*)?$/i.test(String(url)) && URL.canParse(url), "the URL must have http:// or https:// and a host, and no user, query or fragment");
+        need(typeof retryForMs === "number" && retryForMs >= 0, "retryForMs must be a number from 0");
+        need(typeof requestTimeoutMs === "number" && requestTimeoutMs > 0, "requestTimeoutMs must be a number above 0");
+        need(typeof (options.fetch ?? fetch) === "function", "fetch must be a function");
+        this.#url = new URL(url).href.replace(/\/+$/, "");
+        this.#retryForMs = retryForMs;
+        this.#requestTimeoutMs = requestTimeoutMs;
+        this.#headers = checkHeaders(options.headers);
+        const words = [new URL(url).pathname, ...Object.values(this.#headers)].join(" ").match(/[\p{L}\w.~-]{4,}/gu) ?? [];
+        this.#secrets = [...words].sort((a, b) => b.length - a.length);
+        this.#fetch = options.fetch;
+        for (const name of ["connection", "content-length", "content-type", "transfer-encoding"]) {
+            need(!(name in this.#headers), `the client itself sets the header ${name}`);
+        }
+    }
+    /** Submits a job, and resolves when it is accepted. */
+    async submit(job, options) {
+        const signal = signalOf(options);
+        const sent = new Submission(job);
+        try {
+            await this.#checkOptions([sent], signal);
+            return await this.#retry(signal, async ({ last }) => {
+                sent.inDoubt ||= last !== undefined && last.status !== 429;
+                const answer = await this.#send("POST", `/v1/jobs?id=${encodeURIComponent(sent.id)}`, signal, sent.body, sent.headers());
+                return sent.receipt(answer.job(sent.id));
+            });
+        }
+        catch (error) {
+            if (error instanceof WorkpullError && error !== signal?.reason)
+                error.id = sent.id;
+            throw error;
+        }
+    }
+    /** Submits jobs in order, and returns their receipts. It rejects with a BatchError unless all are accepted. */
+    async submitMany(jobs, options) {
+        const signal = signalOf(options);
+        const all = [...jobs].map((job) => new Submission(job));
+        let ended;
+        try {
+            await this.#checkOptions(all, signal);
+            for (const lines of batches(all))
+                await this.#retry(signal, (retry) => this.#sendBatch(lines, retry, signal));
+        }
+        catch (cause) {
+            ended = { cause };
+        }
+        const outcomes = all.map((job) => job.outcome ?? errorFor(job.id, ended?.cause));
+        const failed = outcomes.filter((outcome) => outcome instanceof WorkpullError);
+        if (failed.length === 0)
+            return outcomes;
+        const first = `job ${JSON.stringify(failed[0].id)}: ${failed[0].message}`;
+        throw new BatchError(`${failed.length} of ${all.length} jobs are not accepted; ${first}`, outcomes, ended);
+    }
+    /** Returns a job's fields. An unknown id is a RefusedError with the status 404. */
+    async get(id, options) {
+        const signal = signalOf(options);
+        return this.#retry(signal, async () => (await this.#send("GET", pathOf(id), signal)).job(id));
+    }
+    /** Waits for a job's end, and returns its result. A dead or dropped job is a RefusedError with the status 410. */
+    async result(id, options) {
+        const signal = signalOf(options);
+        const path = `${pathOf(id)}/result`;
+        const waitMs = Math.floor(Math.min(resultWaitMs, this.#requestTimeoutMs / 2));
+        for (;;) {
+            const asked = performance.now();
+            const result = await this.#retry(signal, async (retry) => {
+                // A repeated request is not held, so all its time counts.
+                let answer = retry.last ? undefined : await this.#send("GET", `${path}?wait=${waitMs / 1000}s`, signal).finally(() => {
+                    retry.since = Math.min(performance.now(), asked + waitMs);
+                });
+                const tooManyWait = answer?.status === 429 && answer.error() instanceof RefusedError;
+                if (!answer || tooManyWait)
+                    answer = await this.#send("GET", path, signal);
+                const { status, body, contentType } = answer;
+                if (status === 200 || status === 204) {
+                    return { body, contentType, text: () => decode(body), json: () => JSON.parse(decode(body)) };
+                }
+                answer.job(id);
+            });
+            if (result)
+                return result;
+            await sleep(asked + 1000 - performance.now(), signal);
+        }
+    }
+    /** Cancels a job. It returns the state: "dropped", or "running" until the handler stops. */
+    async cancel(id, options) {
+        const signal = signalOf(options);
+        return this.#retry(signal, async () => (await this.#send("POST", `${pathOf(id)}/cancel`, signal)).job(id).state);
+    }
+    // Refuses a producer that would ignore options. A gateway may hide the path, so other errors pass.
+    async #checkOptions(jobs, signal) {
+        if (this.#hasOptions || jobs.every((job) => Object.keys(job.options).length === 0))
+            return;
+        await this.#retry(signal, async () => {
+            const answer = await this.#send("GET", "/v1/openapi.json", signal);
+            if (temporary.includes(answer.status) || answer.tooOld())
+                throw answer.failure();
+        });
+        this.#hasOptions = true;
+    }
+    // Sends the undecided lines once, and notes their outcomes. It throws unless all are then decided.
+    async #sendBatch(lines, retry, signal) {
+        const open = lines.filter(({ job }) => !job.outcome);
+        const jobs = open.map(({ job }) => job);
+        const doubted = jobs.map((job) => job.inDoubt);
+        for (const job of jobs)
+            job.inDoubt = true; // until its line has a reply
+        const answer = await this.#send("POST", "/v1/batch", signal, concat(open.map(({ bytes }) => bytes)), { "content-type": ndjson });
+        if (answer.status === 413) {
+            const error = answer.error();
+            for (const job of jobs)
+                job.outcome = errorFor(job.id, error);
+            return;
+        }
+        if (!answer.contentType.startsWith(ndjson)) {
+            if (answer.status === 429)
+                jobs.forEach((job, i) => (job.inDoubt = doubted[i]));
+            throw answer.failure();
+        }
+        const { replies, unread } = answer.lines(jobs);
+        let cause = unread;
+        for (const [i, reply] of replies.entries()) {
+            const job = jobs[i];
+            job.inDoubt = doubted[i] || reply.status >= 500;
+            if (temporary.includes(reply.status)) {
+                cause ??= refusal(reply.status, reply);
+                continue;
+            }
+            job.outcome = reply.status < 300 ? job.receipt(reply) : errorFor(job.id, refusal(reply.status, reply));
+            retry.since = performance.now();
+            retry.failures = 0;
+        }
+        if (cause)
+            throw new Temporary(cause, answer);
+    }
+    async #retry(signal, attempt) {
+        for (const retry = { since: performance.now(), failures: 0 };; retry.failures++) {
+            try {
+                return await attempt(retry);
+            }
+            catch (failure) {
+                if (!(failure instanceof Temporary))
+                    throw failure;
+                if (performance.now() - retry.since >= this.#retryForMs || failure.retryAfterMs > this.#retryForMs) {
+                    throw new UnavailableError(`the producer is unavailable: ${failure.message}`, { cause: failure.cause });
+                }
+                retry.last = failure;
+                await sleep(Math.max(Math.min(100 * 2 ** retry.failures, 1000), failure.retryAfterMs) * (1 + Math.random() / 4), signal);
+            }
+        }
+    }
+    // Makes one request, and reads its whole answer.
+    async #send(method, path, signal, body, own) {
+        signal?.throwIfAborted();
+        const headers = { ...this.#headers, ...own };
+        for (const name of Object.keys(headers))
+            headers[name] = latin1(encode(headers[name])); // fetch sends a byte for each character
+        const request = new AbortController();
+        const began = performance.now();
+        let received = 0;
+        let timer;
+        const watch = () => {
+            const limitMs = this.#requestTimeoutMs + 1000 * Math.floor(((body?.length ?? 0) + received) / slowTransfer);
+            const leftMs = began + limitMs - performance.now();
+            if (leftMs > 0)
+                timer = setTimeout(watch, Math.min(leftMs, maxTimerMs));
+            else
+                request.abort(new Error(`no answer within ${limitMs / 1000}s`));
+        };
+        watch();
+        const forget = onAbort(signal, () => request.abort());
+        try {
+            const response = await (this.#fetch ?? fetch)(this.#url + path, { method, headers, body, redirect: "manual", signal: request.signal });
+            const chunks = [];
+            for await (const chunk of response.body ?? []) {
+                received += chunk.length;
+                if (received > maxAnswer)
+                    throw new WorkpullError(`the answer has more than ${maxAnswer} bytes, so it is not from a producer`);
+                chunks.push(chunk);
+            }
+            return new Answer(response, concat(chunks), this.#secrets);
+        }
+        catch (error) {
+            signal?.throwIfAborted();
+            throw error instanceof WorkpullError ? error : networkFailure(request.signal.reason ?? error);
+        }
+        finally {
+            clearTimeout(timer);
+            forget();
+        }
+    }
+}
+exports.Client = Client;
+/** A checked and encoded job, and what a call has learned about it. */
+class Submission {
+    id;
+    kind;
+    body;
+    contentType;
+    header;
+    options = {};
+    inDoubt = false; // an earlier request may have created the job
+    outcome;
+    constructor(job) {
+        checkFields("a job", job, ["json", "body", "id", "contentType", "headers", ...optionNames]);
+        need((job.json === undefined) !== (job.body === undefined), "a job needs exactly one of json and body");
+        const body = job.body === undefined ? JSON.stringify(job.json) : job.body;
+        need(body !== undefined, "json must be a value that JSON can represent");
+        need(typeof body === "string" || is(body, "Uint8Array"), "body must be a string or a Uint8Array; use json for other values");
+        this.id = job.id === undefined ? crypto.randomUUID() : checkId(job.id);
+        this.kind = job.body === undefined ? "json" : typeof body === "string" ? "text" : "base64";
+        this.body = typeof body === "string" ? encode(body) : new Uint8Array(body);
+        const usual = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" }[this.kind];
+        this.contentType = checkValue("contentType", job.contentType || usual);
+        this.header = checkHeaders(job.headers);
+        for (const name of optionNames) {
+            if (job[name] !== undefined)
+                this.options[name] = checkOption(name, job[name]);
+        }
+    }
+    headers() {
+        const headers = this.contentType ? { "content-type": this.contentType } : {};
+        for (const [name, value] of Object.entries(this.options))
+            headers[`workpull-${name.replace(/[A-Z]/, "-$&").toLowerCase()}`] = String(value);
+        for (const [name, value] of Object.entries(this.header))
+            headers[`workpull-header-${name}`] = value;
+        return headers;
+    }
+    line() {
+        const body = this.kind === "base64" ? btoa(latin1(this.body)) : new TextDecoder("utf-8", { ignoreBOM: true }).decode(this.body);
+        const fields = JSON.stringify({ id: this.id, contentType: this.contentType, header: this.header, ...this.options });
+        return encode(`${fields.slice(0, -1)},"${this.kind}":${this.kind === "json" ? body : JSON.stringify(body)}}\n`);
+    }
+    receipt(reply) {
+        return { id: this.id, state: reply.state, known: reply.known === true && !this.inDoubt, warnings: reply.warnings ?? [] };
+    }
+}
+function* batches(jobs) {
+    let lines = [];
+    let size = 0;
+    for (const job of jobs) {
+        const bytes = job.line();
+        if (lines.length === batchJobs || (size > 0 && size + bytes.length > batchBytes)) {
+            yield lines;
+            [lines, size] = [[], 0];
+        }
+        lines.push({ job, bytes });
+        size += bytes.length;
+    }
+    if (size > 0)
+        yield lines;
+}
+class Answer {
+    response;
+    body;
+    secrets;
+    status;
+    contentType;
+    constructor(response, body, secrets) {
+        this.response = response;
+        this.body = body;
+        this.secrets = secrets;
+        this.status = response.status;
+        this.contentType = response.headers.get("content-type") ?? "";
+    }
+    job(id) {
+        const reply = parse(decode(this.body));
+        if (this.status >= 300 || !reply || !names(reply, id))
+            throw this.failure();
+        return reply;
+    }
+    /** Returns the replies to the lines that the producer has read, and a cause unless those are all. */
+    lines(jobs) {
+        const replies = decode(this.body).trimEnd().split("\n").map(parse);
+        const totals = replies.pop();
+        if (!totals || totals.line || !replies.every((reply) => reply !== undefined)) {
+            return { replies: [], unread: new WorkpullError("the answer is incomplete") };
+        }
+        const valid = (reply, i) => reply.line === i + 1 && (reply.status < 300 ? names(reply, jobs[i].id) : refuses(reply));
+        const least = totals.unreadFrom ? 1 : jobs.length;
+        if (replies.length < least || replies.length > jobs.length || !replies.every(valid))
+            throw this.failure();
+        // With unreadFrom, the last reply stands for the rest, as after a slow upload.
+        return { replies, unread: totals.unreadFrom ? new WorkpullError(replies.pop()?.error) : undefined };
+    }
+    refusal() {
+        const reply = this.status >= 400 && parse(decode(this.body));
+        return reply && refuses(reply) ? refusal(this.status, reply) : undefined;
+    }
+    /** Knows the words of v0.1.0 and of later releases for an unknown path. */
+    tooOld() {
+        const refused = this.refusal();
+        return refused?.status === 405 || (refused?.status === 404 && /^(nothing is at|path) /.test(refused.error));
+    }
+    error() {
+        if (this.tooOld())
+            return new WorkpullError("the producer runs an earlier release, which cannot do this: upgrade it, or check the URL's path");
+        return this.refusal() ?? new WorkpullError(`a server that is no producer answered ${this.status}: ${this.excerpt()}`);
+    }
+    excerpt() {
+        let text = this.response.headers.get("location")?.split("?")[0] || decode(this.body);
+        for (const secret of this.secrets)
+            text = text.replaceAll(secret, "***"); // an error page can repeat the request's path and headers
+        return JSON.stringify(text.slice(0, 1000).replace(/\s+/g, " ").trim().slice(0, 100));
+    }
+    failure() {
+        return temporary.includes(this.status) ? new Temporary(this.error(), this) : this.error();
+    }
+}
+function parse(text) {
+    try {
+        return JSON.parse(text) ?? undefined;
+    }
+    catch {
+        return undefined;
+    }
+}
+const names = (reply, id) => reply.id === id && typeof reply.state === "string";
+const refuses = (reply) => [reply.error, reply.wanted].every((text) => typeof text === "string" && text !== "");
+function refusal(status, { error, wanted, ...rest }) {
+    const job = rest;
+    delete job.line;
+    delete job.status;
+    return new RefusedError(status, error, wanted, job.state ? job : undefined);
+}
+/** A failure after which the request is repeated. */
+class Temporary extends Error {
+    status;
+    retryAfterMs;
+    constructor(cause, answer) {
+        super(cause instanceof RefusedError ? cause.error : cause.message || cause.code, { cause });
+        this.status = answer?.status;
+        this.retryAfterMs = 1000 * Number(answer?.response.headers.get("retry-after")?.match(/^\d+$/)?.[0] ?? 0);
+    }
+}
+function networkFailure(error) {
+    // The error of fetch itself says only "fetch failed".
+    const cause = (error?.cause ?? error ?? {});
+    if (!/CERT(?!IFICATE)|^UNABLE_TO_VERIFY|^INVALID_(CA|PURPOSE)$/.test(cause.code ?? ""))
+        return new Temporary(cause);
+    return new WorkpullError(`the server's certificate is not trusted: ${cause.message}`, { cause });
+}
+/** Copies an error that several jobs share, so that it can have the id of one. */
+function errorFor(id, error) {
+    if (error instanceof RefusedError)
+        return Object.assign(new RefusedError(error.status, error.error, error.wanted, error.job), { id });
+    const { message, cause } = error instanceof WorkpullError ? error : { message: String(error), cause: error };
+    return Object.assign(new (error instanceof UnavailableError ? UnavailableError : WorkpullError)(message, { cause }), { id });
+}
+function need(condition, message) {
+    if (!condition)
+        throw new TypeError(message);
+}
+/** Unlike instanceof, it also knows the values of another realm, such as Jest's. */
+const is = (value, type) => Object.prototype.toString.call(value) === `[object ${type}]`;
+function checkFields(what, value, known) {
+    need(is(value, "Object"), `${what} must be a plain object`);
+    const unknown = Object.keys(value).find((name) => !known.includes(name));
+    if (unknown !== undefined)
+        throw new TypeError(`unknown field "${unknown}" in ${what}; wanted only ${known.join(", ")}`);
+}
+function signalOf(options = {}) {
+    checkFields("the call's options", options, ["signal"]);
+    need(!options.signal || is(options.signal, "AbortSignal"), "signal must be an AbortSignal");
+    return options.signal;
+}
+function checkId(id) {
+    need(typeof id === "string", `an id must be a string, not ${typeof id}`);
+    need(!/^\.{0,2}$|\p{Surrogate}/u.test(id), `the id is ${JSON.stringify(id)}; wanted one that can be part of a path`);
+    return id;
+}
+const pathOf = (id) => `/v1/jobs/${encodeURIComponent(checkId(id))}`;
+/** Checks a header's value. The errors do not quote it, because it may be a secret. */
+function checkValue(name, value) {
+    need(typeof value === "string", `${name} must be a string, not ${typeof value}`);
+    need(!/[^\t -~\x80-\u{10ffff}]|\p{Surrogate}/u.test(value), `${name} has a control character or a lone surrogate; wanted one line of text`);
+    return value;
+}
+function checkHeaders(headers = {}) {
+    need(is(headers, "Object"), "headers must be a plain object");
+    const checked = new Map();
+    for (const [name, value] of Object.entries(headers)) {
+        need(/^[\w!#$%&'*+.^`|~-]+$/.test(name) && !checked.has(name.toLowerCase()), "a header name is invalid or repeated; wanted ASCII letters, digits and hyphens");
+        checked.set(name.toLowerCase(), checkValue(`the header ${name}`, value));
+    }
+    return Object.fromEntries(checked);
+}
+function checkOption(name, value) {
+    if (name === "priority" || name === "group")
+        return checkValue(name, value);
+    if (name === "maxAttempts") {
+        need(Number.isInteger(value), "maxAttempts must be an integer");
+        return value;
+    }
+    if (name !== "timeout" && is(value, "Date")) {
+        need(!Number.isNaN(Number(value)), `${name} is an Invalid Date`);
+        return value.toISOString();
+    }
+    need(typeof value === "string" && /^-?(\d+(\.\d+)?([nuµm]?s|m|h))+$/.test(value), `${name} must be ${name === "timeout" ? "" : "a Date or "}a duration such as "90s" or "1h30m"`);
+    return value;
+}
+// All calls with one signal share a listener, because Node warns about more than ten.
+const listeners = new WeakMap();
+const notify = (event) => listeners.get(event.target)?.forEach((listener) => listener());
+/** Adds a listener, and returns a function that removes it. */
+function onAbort(signal, listener) {
+    if (!signal)
+        return () => { };
+    const all = listeners.get(signal) ?? new Set();
+    listeners.set(signal, all.add(listener));
+    signal.addEventListener("abort", notify);
+    return () => {
+        all.delete(listener);
+        if (all.size === 0)
+            signal.removeEventListener("abort", notify);
+    };
+}
+/** Waits for a time, or until the signal is aborted. */
+function sleep(ms, signal) {
+    return new Promise((resolve) => {
+        const wake = () => {
+            clearTimeout(timer);
+            forget();
+            resolve();
+        };
+        const timer = setTimeout(wake, signal?.aborted ? 0 : Math.min(Math.max(ms, 0), maxTimerMs));
+        const forget = onAbort(signal, wake);
+    });
+}
+const encode = (text) => new TextEncoder().encode(text);
+const decode = (bytes) => new TextDecoder().decode(bytes);
+function latin1(bytes) {
+    let text = "";
+    for (let i = 0; i < bytes.length; i += 4096)
+        text += String.fromCharCode(...bytes.subarray(i, i + 4096));
+    return text;
+}
+function concat(chunks) {
+    const all = new Uint8Array(chunks.reduce((size, chunk) => size + chunk.length, 0));
+    let at = 0;
+    for (const chunk of chunks) {
+        all.set(chunk, at);
+        at += chunk.length;
+    }
+    return all;
+}

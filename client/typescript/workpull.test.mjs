@@ -1,0 +1,102 @@
+// Tests what only the TypeScript client has. ../cases_test.go has the cases of all clients.
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { getEventListeners, once } from "node:events";
+import { existsSync } from "node:fs";
+import { createServer } from "node:http";
+import { createRequire } from "node:module";
+import { test } from "node:test";
+import { inspect, promisify } from "node:util";
+import { BatchError, Client } from "workpull";
+
+const patient = { retryForMs: Infinity, requestTimeoutMs: Infinity };
+
+/** @param {import("workpull").ClientOptions["fetch"]} fetch */
+const withFetch = (fetch) => new Client("http://127.0.0.1/secret-path", { ...patient, headers: { Key: "secret-key" }, fetch });
+
+/**
+ * @param {import("node:test").TestContext} t
+ * @param {import("node:http").RequestListener} handle
+ */
+async function serve(t, handle) {
+  const server = createServer({ keepAliveTimeout: 3_600_000 }, handle).listen(0, "127.0.0.1");
+  t.after(() => server.close().closeAllConnections());
+  await once(server, "listening");
+  return `http://127.0.0.1:${/** @type {import("node:net").AddressInfo} */ (server.address()).port}`;
+}
+
+test("require and import get the same classes, with types", () => {
+  const require = createRequire(import.meta.url);
+  assert.equal(require("workpull").BatchError, BatchError);
+  assert.ok(existsSync(require.resolve("workpull").replace(/js$/, "d.ts")));
+});
+
+test("invalid arguments send nothing", async () => {
+  /** @type {any} */
+  const client = withFetch(async () => new Response("it was sent"));
+  for (const [job, message] of [
+    [undefined, /plain object/],
+    [{ json: 1, runat: "1h" }, /unknown field "runat"/],
+    [{ id: "a" }, /exactly one/],
+    [{ json: null, body: "" }, /exactly one/],
+    [{ json: () => 1 }, /JSON/],
+    [{ body: {} }, /use json/],
+    [{ json: 1, id: "" }, /id is ""/],
+    [{ json: 1, id: "\ud800" }, /id is/],
+    [{ json: 1, runAt: new Date("soon") }, /Invalid Date/],
+    [{ json: 1, runAt: "2030-01-01T09:00" }, /a Date or a duration/],
+    [{ json: 1, timeout: 30 }, /a duration/],
+    [{ json: 1, headers: new Headers({ a: "b" }) }, /plain object/],
+  ]) {
+    await assert.rejects(client.submit(job), { name: "TypeError", message });
+    await assert.rejects(client.submitMany([{ json: 1 }, job]), { name: "TypeError", message });
+  }
+  await assert.rejects(client.get(undefined), /TypeError: an id must be a string/);
+  await assert.rejects(client.result("a", { timeout: 1 }), /TypeError: unknown field "timeout"/);
+});
+
+test("a signal ends many requests with its reason", async (t) => {
+  const stop = new AbortController();
+  const client = new Client(await serve(t, () => stop.abort("enough")), patient);
+  const options = { signal: stop.signal };
+  const calls = [client.submit({ json: 1 }, options), client.get("a", options), client.result("a", options), client.cancel("a", options)];
+  assert.equal(getEventListeners(stop.signal, "abort").length, 1);
+  for (const call of await Promise.allSettled(calls)) assert.deepEqual(call, { status: "rejected", reason: "enough" });
+  assert.equal(getEventListeners(stop.signal, "abort").length, 0);
+});
+
+test("a signal ends a pause, and submitMany keeps its receipts", async () => {
+  const stop = new AbortController();
+  const client = withFetch(async () => {
+    setImmediate(() => stop.abort("enough"));
+    const lines = [{ line: 1, status: 202, id: "a", state: "waiting" }, { line: 2, status: 429, error: "full", wanted: "room" }, { accepted: 1 }];
+    const headers = { "Content-Type": "application/x-ndjson", "Retry-After": "3600" };
+    return new Response(lines.map((line) => JSON.stringify(line)).join("\n"), { status: 429, headers });
+  });
+  const error = await client.submitMany([{ id: "a", json: 1 }, { id: "b", json: 2 }], { signal: stop.signal }).catch((error) => error);
+  assert.ok(error instanceof BatchError);
+  assert.equal(error.cause, "enough");
+  assert.deepEqual(error.outcomes.map((each) => [each.id, each instanceof Error]), [["a", false], ["b", true]]);
+});
+
+test("a result is decoded", async () => {
+  const result = await withFetch(async () => Response.json(["ü"])).result("a");
+  assert.deepEqual([result.text(), result.json()], ['["ü"]', ["ü"]]);
+});
+
+test("an endless answer fails", async () => {
+  const body = new ReadableStream({ pull: (stream) => stream.enqueue(new Uint8Array(1 << 20)) });
+  await assert.rejects(withFetch(async () => new Response(body)).result("a"), /more than/);
+});
+
+test("errors and the client show no secrets", async () => {
+  const client = withFetch(async (url, { headers }) => Response.json([url, headers], { status: 401 }));
+  const shown = inspect([client, await client.get("a").catch((error) => error)]);
+  assert.match(shown, /answered 401/);
+  assert.doesNotMatch(shown, /secret-/);
+});
+
+test("a process ends after its last call", async (t) => {
+  const url = await serve(t, (_, response) => response.end('{"id":"a","state":"waiting"}'));
+  await promisify(execFile)(process.execPath, ["-e", `new (require("workpull").Client)("${url}", { requestTimeoutMs: Infinity }).get("a")`]);
+});
