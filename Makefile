@@ -105,7 +105,7 @@ clean: ## Remove build/ (the cache folder stays)
 PROTO := $(shell git ls-files --cached --others --exclude-standard '*.proto' | grep -v testdata)
 
 .PHONY: generate
-generate: $(CONTROLLER_GEN) ## Generate deepcopy, CRDs, RBAC, protobuf code, the charts' copies and the reference pages
+generate: $(CONTROLLER_GEN) generate-js ## Generate deepcopy, CRDs, RBAC, protobuf code, the charts' copies, the reference pages and the client's JavaScript
 	cd tools && go run ./protogen -root .. $(PROTO)
 	cd tools && go run ./protogen -root .. -plugin 'go tool protoc-gen-go-grpc' $(PROTO)
 	$(CONTROLLER_GEN) object paths=./api/...
@@ -118,6 +118,11 @@ generate: $(CONTROLLER_GEN) ## Generate deepcopy, CRDs, RBAC, protobuf code, the
 	cp config/rbac/role.yaml charts/workpull/files/role.yaml
 	go run ./internal/tools/refgen
 
+# The output is committed, so that npm installs the client from a clone without a build.
+.PHONY: generate-js
+generate-js: $(JS_TOOLS)
+	$(JS_TOOLS)/.bin/tsc --project client/typescript
+
 .PHONY: verify
 verify: verify-format verify-rules verify-generated verify-api verify-aligned verify-tidy ## Check formatting, generated files, the released API and go.mod files
 
@@ -129,7 +134,7 @@ verify-api:
 # verified too.
 GENERATED = git ls-files --cached --others --exclude-standard -- \
   '*.pb.go' '*zz_generated*' config/crd/bases config/rbac/role.yaml charts/workpull-crds/files charts/workpull/files \
-  docs/reference
+  docs/reference client/typescript/dist
 
 .PHONY: verify-generated
 verify-generated:
@@ -169,7 +174,7 @@ vet: ## Compile everything, tests too, and run go vet
 	GOOS=darwin GOARCH=arm64 go vet ./cmd/kubectl-workpull ./examples/... ./test/demo
 
 .PHONY: lint
-lint: lint-words lint-go lint-js lint-dependencies lint-charts lint-workflows ## Wording, golangci-lint, ESLint and tsc, dependency directions, helm lint, actionlint
+lint: lint-words lint-go lint-js lint-python lint-dependencies lint-charts lint-workflows ## Wording, golangci-lint, ESLint and tsc, flake8 and mypy, dependency directions, helm lint, actionlint
 
 .PHONY: lint-words
 lint-words:
@@ -185,8 +190,25 @@ lint-go: $(GOLANGCI_LINT)
 
 .PHONY: lint-js
 lint-js: $(JS_TOOLS)
-	NODE_PATH=$(JS_TOOLS) $(JS_TOOLS)/.bin/eslint --config tools/js/eslint.config.cjs internal/page/static
+	NODE_PATH=$(JS_TOOLS) $(JS_TOOLS)/.bin/eslint --config tools/js/eslint.config.cjs internal/page/static client
 	$(JS_TOOLS)/.bin/tsc --project tools/js
+	$(JS_TOOLS)/.bin/tsc --project client/typescript --noEmit
+	$(JS_TOOLS)/.bin/tsc --project tools/js/tsconfig.node.json --typeRoots $(JS_TOOLS)/@types
+
+PYTHON_CLIENT := client/python/workpull $(wildcard client/python/*.py client/testdata/*.py)
+
+.PHONY: lint-python
+lint-python: python-linters-setup
+	flake8 --max-line-length 140 $(PYTHON_CLIENT)
+	mypy --strict --python-version 3.10 --cache-dir build/mypy $(PYTHON_CLIENT)
+
+.PHONY: python-linters-setup
+python-linters-setup:
+	@if ! command -v flake8 > /dev/null || ! command -v mypy > /dev/null; then \
+	  echo "the Python client is checked with flake8 and mypy: installing Debian's"; \
+	  [ "$$(id -u)" = 0 ] || { echo "not root: install flake8 and mypy yourself" >&2; exit 1; }; \
+	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends flake8 mypy; \
+	fi
 
 # depguard sees what a package imports itself; this sees what it links.
 # Older versions of Olric lose members that start together (docs/decisions/001).
@@ -217,7 +239,7 @@ TESTRUN := $(CURDIR)/build/bin/testrun
 # Packages whose tests meet real time, processes or servers. Most of them wait a lot, so
 # several run side by side. A test that fails runs again after them, at most twice. All other
 # packages are exact: their tests have the race detector and never run again.
-REAL := /operator/(cmd/.+|controllers|docs|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|test/demo|workpull)$$
+REAL := /operator/(client|cmd/.+|controllers|docs|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|test/demo|workpull)$$
 SIDE_BY_SIDE ?= 6
 # The slowest packages start first, so that none of them runs alone at the end.
 SLOWEST := ./controllers ./runtime/producer ./runtime/worker ./cmd/kubectl-workpull ./queue/postgres ./workpull \
@@ -403,12 +425,14 @@ postgres-setup:
 	  dpkg-deb -x ./*.deb .; install -D usr/sbin/pgbouncer /usr/local/sbin/pgbouncer; \
 	fi
 
-# Tests run the examples in Python and JavaScript. The image e2e-python is made of Debian's Python.
+# Tests run the examples and install the clients in Python and JavaScript. The image e2e-python is made of Debian's Python.
 .PHONY: languages-setup
 languages-setup:
 	@missing=; \
 	[ -x /usr/bin/python3 ] || missing+=" python3"; \
+	for module in pip setuptools wheel; do /usr/bin/python3 -c "import $$module" 2> /dev/null || missing+=" python3-$$module"; done; \
 	command -v node > /dev/null || missing+=" nodejs"; \
+	command -v npm > /dev/null || missing+=" npm"; \
 	command -v curl > /dev/null || missing+=" curl"; \
 	if [ -n "$$missing" ]; then \
 	  echo "the tests run Python, JavaScript and curl: installing Debian's$$missing"; \
@@ -647,7 +671,7 @@ $(KWOK):
 $(CONTROLLER_GEN):
 	$(call tool,.,sigs.k8s.io/controller-tools/cmd/controller-gen,$@)
 $(JS_TOOLS):
-	@command -v npm > /dev/null || { echo "the page's script is checked with ESLint and tsc: install Node.js and npm" >&2; exit 1; }
+	@command -v npm > /dev/null || { echo "the page's script and the TypeScript client need ESLint and tsc: install Node.js and npm" >&2; exit 1; }
 	mkdir -p $(@D) && cp tools/js/package*.json $(@D) && cd $(@D) && { npm ci --ignore-scripts --no-audit --no-fund || { rm -rf $@; exit 1; }; }
 
 # The package is unpacked and not installed, which would start a service. Since Debian 13,

@@ -38,7 +38,10 @@ jobs:
             ~/.cache/workpull
           key: ${{ matrix.name }}-${{ hashFiles('**/go.sum', 'Makefile') }}
           restore-keys: ${{ matrix.name }}-
-      - name: Install the servers that the tests start
+      - name: Install the programs that the tests start
         if: matrix.name == 'test'
-        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends postgresql pgbouncer
+        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends postgresql pgbouncer python3-pip python3-setuptools python3-wheel
+      - name: Install the linters for Python
+        if: matrix.name == 'lint'
+        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends flake8 mypy
       - run: make ${{ matrix.targets }}
