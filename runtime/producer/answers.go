@@ -176,11 +176,15 @@ func answerWith(w http.ResponseWriter, code int, body any, more remarks) {
 		_ = encoder.Encode(more)
 		text.Bytes()[end] = ',' // in place of the second object's brace
 	}
+	writeJSON(w, code, text.Bytes())
+}
+
+func writeJSON(w http.ResponseWriter, code int, text []byte) {
 	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("Content-Length", strconv.Itoa(text.Len()))
+	w.Header().Set("Content-Length", strconv.Itoa(len(text)))
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.WriteHeader(code)
-	_, _ = w.Write(text.Bytes()) // the client is gone, or gets it
+	_, _ = w.Write(text) // the client is gone, or gets it
 }
 
 // deny writes a Problem.

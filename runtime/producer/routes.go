@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// route is a request that the producer serves.
+// route is a request that the producer serves. openapi.yaml describes each.
 type route struct {
 	method string
 	path   []string
@@ -28,6 +28,7 @@ func (i *intake) routes() []route {
 		{"POST", []string{"v1", "jobs", "{id}", "redrive"}, noInput, i.redrive, false},
 		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, i.drop, false},
 		{"GET", []string{"v1", "status"}, noInput, i.status, false},
+		{"GET", []string{"v1", "openapi.json"}, noInput, serveOpenAPI, false},
 		{"GET", []string{"v1", "jobs"}, selectionInput, i.list, true},
 		{"GET", []string{"v1", "reasons"}, selectionInput, i.reasons, true},
 		{"GET", []string{"v1", "jobs", "{id}", "body"}, noInput, i.body, true},

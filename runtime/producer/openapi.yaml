@@ -1,0 +1,657 @@
+# The producer serves this document at /v1/openapi.json. The tests of this package check its answers against it.
+openapi: 3.0.3 # code generators support it best
+info:
+  title: Workpull producer
+  version: v1
+  license: {name: Apache-2.0, url: "https://www.apache.org/licenses/LICENSE-2.0"}
+  description: >-
+    Submit, follow and cancel jobs. Later releases may add fields and enum values to answers, so ignore unknown ones.
+    An unknown path gets 404, and an unsupported method gets 405 with `Allow`. Both have a `Problem`.
+    A request that is not valid HTTP gets plain text.
+servers:
+  - url: /
+security: []
+tags:
+  - {name: jobs, description: Submit jobs. Read or change one job.}
+  - {name: producer, description: The producer itself.}
+  - {name: admin, description: Only the admin port and local mode serve these routes. A selected job matches every query parameter.}
+
+paths:
+  /v1/jobs:
+    post:
+      tags: [jobs]
+      operationId: submitJob
+      summary: Submit a job
+      description: >-
+        A known id creates no job, so a request with an id is safe to repeat. After a 503, the job may still be accepted.
+        The handler also gets each header `Workpull-Header-<Name>`, up to 64 names and 16 KiB.
+      parameters:
+        - {name: id, in: query, schema: {$ref: "#/components/schemas/JobId"}, description: "The job's id. Without any id, the producer generates one."}
+        - {name: Workpull-Id, in: header, schema: {$ref: "#/components/schemas/JobId"}, description: The same as the parameter `id`.}
+        - {name: Idempotency-Key, in: header, schema: {type: string}, description: "The job's id, if the request has no other."}
+        - $ref: "#/components/parameters/Wait"
+        - $ref: "#/components/parameters/RunAt"
+        - $ref: "#/components/parameters/Deadline"
+        - $ref: "#/components/parameters/Priority"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/MaxAttempts"
+        - $ref: "#/components/parameters/Timeout"
+        - $ref: "#/components/parameters/Traceparent"
+        - $ref: "#/components/parameters/Tracestate"
+      requestBody:
+        description: The payload of any type, up to `spec.intake.maxJobBytes`. The handler gets it with its `Content-Type`.
+        content:
+          application/json: {schema: {}}
+          application/octet-stream: {schema: {$ref: "#/components/schemas/Bytes"}}
+          "*/*": {schema: {$ref: "#/components/schemas/Bytes"}}
+      responses:
+        "200":
+          description: The job is confirmed. Its id was known, or the request has waited.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Submission"}}}
+        "202":
+          description: The job is accepted. A durable queue has stored it.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Submission"}}}
+        "409":
+          description: The job with this id is dead, canceled or dropped.
+          content: {application/json: {schema: {$ref: "#/components/schemas/SubmissionConflict"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "501": {$ref: "#/components/responses/OldSchema"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    get:
+      tags: [admin]
+      operationId: listJobs
+      summary: List unfinished and dead jobs
+      parameters:
+        - $ref: "#/components/parameters/SelectState"
+        - $ref: "#/components/parameters/SelectPrefix"
+        - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectReason"
+        - $ref: "#/components/parameters/SelectPattern"
+        - $ref: "#/components/parameters/SelectUntil"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/After"
+      responses:
+        "200":
+          description: A page of the selected jobs.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Page"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/batch:
+    post:
+      tags: [jobs]
+      operationId: submitBatch
+      summary: Submit one job a line
+      description: Jobs are stored in line order. A refused line does not undo the others. A header applies to each line that lacks the field.
+      parameters:
+        - $ref: "#/components/parameters/RunAt"
+        - $ref: "#/components/parameters/Deadline"
+        - $ref: "#/components/parameters/Priority"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/MaxAttempts"
+        - $ref: "#/components/parameters/Timeout"
+        - $ref: "#/components/parameters/Traceparent"
+        - $ref: "#/components/parameters/Tracestate"
+      requestBody:
+        required: true
+        content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/Batch"}}}
+      responses:
+        "200":
+          description: Every line is accepted.
+          content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}}
+        "422":
+          description: A line is refused. Do not repeat the whole batch. Each line's answer says what to do.
+          content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}}
+        "429":
+          description: A line got 429. Send the batch again.
+          headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
+          content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}}
+        "503":
+          description: A line got 503, or the whole batch is refused with a `Problem`. Send the batch again.
+          headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
+          content:
+            application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}
+            application/json: {schema: {$ref: "#/components/schemas/Problem"}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+
+  /v1/jobs/{id}:
+    get:
+      tags: [jobs]
+      operationId: getJob
+      summary: Read a job, or wait for its end
+      parameters:
+        - $ref: "#/components/parameters/Id"
+        - $ref: "#/components/parameters/Wait"
+      responses:
+        "200":
+          description: The job. If the wait was too short, it has not ended.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobAnswer"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/jobs/{id}/result:
+    get:
+      tags: [jobs]
+      operationId: getResult
+      summary: Read what the handler returned
+      description: The Producer needs `spec.delivery.results`. Only a 200 has the result, so check the status.
+      parameters:
+        - $ref: "#/components/parameters/Id"
+        - $ref: "#/components/parameters/Wait"
+      responses:
+        "200": {$ref: "#/components/responses/Download"}
+        "202":
+          description: The job has not ended.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobAnswer"}}}
+        "204":
+          description: The job is confirmed without a result.
+        "410":
+          description: The job is dead or dropped, its result is not kept, or the producer keeps no results.
+          content: {application/json: {schema: {$ref: "#/components/schemas/NoResult"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "501": {$ref: "#/components/responses/OldSchema"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/jobs/{id}/cancel:
+    post:
+      tags: [jobs]
+      operationId: cancelJob
+      summary: Cancel a job
+      description: After 200 or 202, the job is never dispatched again. A confirmed job gets 409.
+      parameters:
+        - $ref: "#/components/parameters/Id"
+      responses:
+        "200":
+          description: The job is dropped.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobAnswer"}}}
+        "202":
+          description: The job is running, and its handler is told to stop. It may still be confirmed.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobAnswer"}}}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/WrongState"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/jobs/{id}/redrive:
+    post:
+      tags: [jobs]
+      operationId: redriveJob
+      summary: Redrive a job
+      description: A dead job gets all its attempts again. A delayed or scheduled job is due now. Another job, or one past its deadline, gets 409.
+      parameters:
+        - $ref: "#/components/parameters/Id"
+      responses:
+        "202":
+          description: The job is waiting.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobAnswer"}}}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/WrongState"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/jobs/{id}/drop:
+    post:
+      tags: [jobs]
+      operationId: dropJob
+      summary: Drop a dead job
+      parameters:
+        - $ref: "#/components/parameters/Id"
+      responses:
+        "200":
+          description: The job is dropped. A repeated request gets the same answer.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobAnswer"}}}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/WrongState"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/status:
+    get:
+      tags: [producer]
+      operationId: getStatus
+      summary: Read the producer's counts and workers
+      responses:
+        "200":
+          description: The producer's status.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
+        "503":
+          description: The producer has no counts now. `accepting` says why.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
+        "403": {$ref: "#/components/responses/Forbidden"}
+
+  /v1/openapi.json:
+    get:
+      tags: [producer]
+      operationId: getOpenApi
+      summary: Read this document
+      responses:
+        "200":
+          description: This document. A producer that is starting or a standby serves it too.
+          content: {application/json: {schema: {type: object, additionalProperties: true}}}
+        "403": {$ref: "#/components/responses/Forbidden"}
+
+  /v1/reasons:
+    get:
+      tags: [admin]
+      operationId: countReasons
+      summary: Count the reasons of dead or delayed jobs
+      parameters:
+        - {name: state, in: query, schema: {type: string, enum: [dead, delayed]}, description: Jobs in this state. The default is `dead`.}
+        - $ref: "#/components/parameters/SelectPrefix"
+        - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectReason"
+        - $ref: "#/components/parameters/SelectPattern"
+        - $ref: "#/components/parameters/SelectUntil"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/After"
+      responses:
+        "200":
+          description: The most frequent reasons of the selected jobs.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Reasons"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/jobs/{id}/body:
+    get:
+      tags: [admin]
+      operationId: getBody
+      summary: Read a job as it was posted
+      description: The answer also has the job's headers `Workpull-Header-<Name>`.
+      parameters:
+        - $ref: "#/components/parameters/Id"
+      responses:
+        "200": {$ref: "#/components/responses/Download"}
+        "410":
+          description: The job is confirmed or dropped, so its body is not kept.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/redrive:
+    post:
+      tags: [admin]
+      operationId: redriveJobs
+      summary: Redrive the selected jobs
+      description: The request needs at least one of `state`, `prefix`, `group`, `reason` and `pattern`.
+      parameters:
+        # With a default in the schema, a generated client would redrive all dead jobs in a call without arguments.
+        - {name: state, in: query, schema: {type: string, enum: [dead, delayed, scheduled]}, description: Jobs in this state. The default is `dead`.}
+        - $ref: "#/components/parameters/SelectPrefix"
+        - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectReason"
+        - $ref: "#/components/parameters/SelectPattern"
+        - $ref: "#/components/parameters/SelectUntil"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/After"
+      responses:
+        "200": {$ref: "#/components/responses/Changed"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/PartlyChanged"}
+
+  /v1/cancel:
+    post:
+      tags: [admin]
+      operationId: cancelJobs
+      summary: Cancel the selected jobs
+      description: The request needs at least one of `state`, `prefix`, `group`, `reason` and `pattern`.
+      parameters:
+        - $ref: "#/components/parameters/SelectState"
+        - $ref: "#/components/parameters/SelectPrefix"
+        - $ref: "#/components/parameters/SelectGroup"
+        - $ref: "#/components/parameters/SelectReason"
+        - $ref: "#/components/parameters/SelectPattern"
+        - $ref: "#/components/parameters/SelectUntil"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/After"
+      responses:
+        "200": {$ref: "#/components/responses/Changed"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/PartlyChanged"}
+
+components:
+  parameters:
+    Id: {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/JobId"}, description: "The job's id, with `%2F` for a slash."}
+    Wait:
+      name: wait
+      in: query
+      schema: {type: string, example: 30s}
+      description: How long to wait until the job is confirmed, dropped or dead, from `0s` to `5m`.
+    RunAt: {name: Workpull-Run-At, in: header, schema: {$ref: "#/components/schemas/TimeOrDuration"}, description: The earliest start.}
+    Deadline: {name: Workpull-Deadline, in: header, schema: {$ref: "#/components/schemas/TimeOrDuration"}, description: When the job is canceled unless it has ended.}
+    Priority: {name: Workpull-Priority, in: header, schema: {$ref: "#/components/schemas/Priority"}}
+    Group: {name: Workpull-Group, in: header, schema: {$ref: "#/components/schemas/Group"}}
+    MaxAttempts: {name: Workpull-Max-Attempts, in: header, schema: {$ref: "#/components/schemas/MaxAttempts"}}
+    Timeout: {name: Workpull-Timeout, in: header, schema: {$ref: "#/components/schemas/Timeout"}}
+    Traceparent: {name: traceparent, in: header, schema: {type: string}, description: The W3C trace context for the handler.}
+    Tracestate: {name: tracestate, in: header, schema: {type: string}, description: The W3C trace state. It needs `traceparent`.}
+    SelectState:
+      name: state
+      in: query
+      schema: {type: string, enum: [scheduled, waiting, running, delayed, dead]}
+      description: Jobs in this state. With `reason` or `pattern`, it is `dead`, the default, or `delayed`.
+    SelectPrefix: {name: prefix, in: query, schema: {type: string, minLength: 1}, description: Jobs whose id begins with this text.}
+    SelectGroup: {name: group, in: query, schema: {type: string, minLength: 1}, description: Jobs of this group.}
+    SelectReason: {name: reason, in: query, schema: {type: string, minLength: 1}, description: Jobs whose last error contains this text.}
+    SelectPattern: {name: pattern, in: query, schema: {type: string, minLength: 1}, description: The jobs of one entry of `/v1/reasons`.}
+    SelectUntil: {name: until, in: query, schema: {type: string, format: date-time}, description: Jobs that have not failed after this time.}
+    Limit:
+      name: limit
+      in: query
+      schema: {type: integer, minimum: 1, maximum: 1000}
+      description: At most so many jobs or reasons. The default is 100, and 1,000 for a change.
+    After: {name: after, in: query, schema: {type: string}, description: The `next` of an earlier answer with the same selection.}
+
+  headers:
+    RetryAfter: {required: true, schema: {type: integer, minimum: 1}, description: The seconds to wait before a retry.}
+
+  responses:
+    Download:
+      description: The bytes with their own `Content-Type`, or `application/octet-stream`.
+      headers:
+        Content-Disposition: {required: true, schema: {type: string}, description: A browser saves the body.}
+        Content-Security-Policy: {required: true, schema: {type: string}, description: A browser runs nothing in the body.}
+      content: {"*/*": {schema: {$ref: "#/components/schemas/Bytes"}}}
+    Changed:
+      description: The queue has stored the changes.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Changes"}}}
+    PartlyChanged:
+      description: Some jobs may not be changed. Repeat the same request.
+      headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/PartialChanges"}}}
+    BadRequest:
+      description: A parameter, a header or the body is invalid.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    Forbidden:
+      description: The intake refuses admin routes. The admin port refuses web pages of another origin, and a `Host` that is not local.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    NotFound:
+      description: The id is not known. A finished job is known only for a limited time.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    WrongState:
+      description: The job's state does not allow the change.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Conflict"}}}
+    TooLarge:
+      description: The body is too large.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    UnsupportedMedia:
+      description: The body is compressed, or a batch is a multipart form.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    TooMany:
+      description: The backlog, the scheduled jobs, the groups or the waiting requests are at their limit.
+      headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    OldSchema:
+      description: The PostgreSQL schema is too old for options or results.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    Unavailable:
+      description: The producer is starting, stopping, a standby, fenced or busy. Or its queue is full or failing.
+      headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+
+  schemas:
+    Bytes: {type: string, format: binary}
+    JobId: {type: string, minLength: 1, maxLength: 256, example: mail-7, description: "Printable characters, not starting with `workpull:`."}
+    TimeOrDuration: {type: string, example: 90s, description: "An RFC 3339 time, or a duration from now. It is at most 366 days ahead."}
+    Priority: {type: string, enum: [high, normal, low], description: Which waiting jobs are dispatched first. The default is `normal`.}
+    Group: {type: string, minLength: 1, maxLength: 128, description: "A tenant, customer or host, in up to 128 bytes. Groups take turns."}
+    MaxAttempts: {type: integer, minimum: 1, maximum: 1000, description: The job is dead after so many failed attempts.}
+    Timeout: {type: string, example: 1h30m, description: "The time limit of each attempt, from `1s` to `168h`."}
+    State: {type: string, enum: [scheduled, waiting, running, delayed, dead, confirmed, dropped]}
+    Detail:
+      type: string
+      enum: [stored, buffered, groupFull, rateLimited, confirming, backoff, snoozed, expired]
+      description: Why the job is in its state.
+    Warnings: {type: array, items: {type: string}, description: Sentences for people about what the producer ignored or doubts.}
+    Next: {type: string, description: More jobs may match. Repeat the request with this value as `after`.}
+
+    JobFields:
+      description: The optional fields of a job. The options are the job's own, without the producer's defaults.
+      type: object
+      properties:
+        detail: {$ref: "#/components/schemas/Detail"}
+        canceling: {type: boolean, description: "The job was canceled or has passed its deadline, and has not ended yet."}
+        attempt: {type: integer, description: "The running or next attempt, from 1. For a dead job, the last attempt."}
+        interruptions: {type: integer, description: Runs that were cut short without using an attempt.}
+        reason: {type: string, description: The last error of a delayed or dead job.}
+        failures: {type: array, items: {$ref: "#/components/schemas/Failure"}, description: "The last five failed attempts, the oldest first."}
+        worker: {type: string, description: The slot of a running job.}
+        pod: {type: string, description: "The pod of a running job, or of the last failure of a delayed or dead job."}
+        runAt: {type: string, format: date-time, description: The earliest start.}
+        deadline: {type: string, format: date-time, description: When the job is canceled unless it has ended.}
+        priority: {$ref: "#/components/schemas/Priority"}
+        group: {$ref: "#/components/schemas/Group"}
+        maxAttempts: {$ref: "#/components/schemas/MaxAttempts"}
+        timeout: {$ref: "#/components/schemas/Timeout"}
+        received: {type: string, format: date-time, description: When this process received the job.}
+        accepted: {type: string, format: date-time, description: When this process accepted the job.}
+        started: {type: string, format: date-time, description: When the producer learned that a running job had started.}
+        due: {type: string, format: date-time, description: When a scheduled or delayed job joins the backlog.}
+        confirmed: {type: string, format: date-time, description: When the job was confirmed or dropped.}
+        result: {type: string, description: "The path of a confirmed job's result, if the producer keeps results."}
+    Failure:
+      type: object
+      required: [attempt, time]
+      properties:
+        attempt: {type: integer, description: The attempt that failed.}
+        time: {type: string, format: date-time, description: When it failed.}
+        worker: {type: string, description: The slot that had the job.}
+        pod: {type: string, description: That slot's pod.}
+        reason: {type: string, description: The error.}
+    Job:
+      allOf:
+        - type: object
+          required: [id, state]
+          properties:
+            id: {type: string}
+            state: {$ref: "#/components/schemas/State"}
+        - $ref: "#/components/schemas/JobFields"
+    JobAnswer:
+      allOf:
+        - $ref: "#/components/schemas/Job"
+        - type: object
+          properties:
+            warnings: {$ref: "#/components/schemas/Warnings"}
+    Resubmission:
+      type: object
+      properties:
+        known: {type: boolean, description: The id already has a job. It is absent if the request created the job.}
+        sameBody: {type: boolean, description: Whether that job has the same body. It is absent if the bodies were not compared.}
+    Submission:
+      allOf:
+        - $ref: "#/components/schemas/JobAnswer"
+        - $ref: "#/components/schemas/Resubmission"
+
+    Problem:
+      type: object
+      required: [error, wanted]
+      properties:
+        error: {type: string, description: What was wrong.}
+        wanted: {type: string, description: What would be right.}
+        warnings: {$ref: "#/components/schemas/Warnings"}
+    Conflict:
+      allOf:
+        - $ref: "#/components/schemas/Problem"
+        - $ref: "#/components/schemas/Job"
+    SubmissionConflict:
+      allOf:
+        - $ref: "#/components/schemas/Conflict"
+        - $ref: "#/components/schemas/Resubmission"
+    NoResult:
+      description: It has the job's fields, unless the producer keeps no results.
+      allOf:
+        - $ref: "#/components/schemas/Problem"
+        - $ref: "#/components/schemas/JobFields"
+        - type: object
+          properties:
+            id: {type: string}
+            state: {$ref: "#/components/schemas/State"}
+
+    # OpenAPI 3.0 cannot describe lines. With an object or an array here, generated clients would send and parse one JSON value.
+    Batch: {type: string, format: binary, description: "One `BatchLine` a line, in UTF-8. At most 10,000 lines and 64 MiB."}
+    BatchAnswer: {type: string, format: binary, description: "One `BatchLineAnswer` for each line that is not blank, in order. The last line is `BatchTotals`."}
+    BatchLine:
+      description: One job. It has exactly one of `json`, `text` and `base64`.
+      type: object
+      additionalProperties: false
+      properties:
+        id:
+          description: The job's id. Without it, the producer generates one.
+          oneOf: [{$ref: "#/components/schemas/JobId"}, {type: integer, format: int64}]
+        json: {description: The payload as any JSON value.}
+        text: {type: string, description: The payload as a string.}
+        base64: {type: string, description: The payload in standard or URL-safe base64.}
+        contentType: {type: string, description: "The default is `application/json` for `json`, and `text/plain; charset=utf-8` for `text`."}
+        header:
+          description: Headers for the handler.
+          type: object
+          maxProperties: 64
+          additionalProperties: {oneOf: [{type: string}, {type: number}, {type: boolean}]}
+        runAt: {$ref: "#/components/schemas/TimeOrDuration"}
+        deadline: {$ref: "#/components/schemas/TimeOrDuration"}
+        priority: {$ref: "#/components/schemas/Priority"}
+        group: {$ref: "#/components/schemas/Group"}
+        maxAttempts: {$ref: "#/components/schemas/MaxAttempts"}
+        timeout: {$ref: "#/components/schemas/Timeout"}
+    BatchLineAnswer:
+      allOf:
+        - type: object
+          required: [line, status]
+          properties:
+            line: {type: integer, description: "The line's number, from 1. Blank lines count."}
+            status: {type: integer, description: The status code that `POST /v1/jobs` would answer.}
+            id: {type: string, description: "A refused line has its id too, if that could be read."}
+            state: {$ref: "#/components/schemas/State"}
+            duplicateOf: {type: integer, description: An earlier line with the same id. This line creates no job.}
+            error: {type: string, description: Why the line is refused.}
+            wanted: {type: string, description: What would be right.}
+            warnings: {$ref: "#/components/schemas/Warnings"}
+        - $ref: "#/components/schemas/Resubmission"
+        - $ref: "#/components/schemas/JobFields"
+    BatchTotals:
+      type: object
+      required: [accepted, refused]
+      properties:
+        accepted: {type: integer, description: Answers with a status below 400.}
+        refused: {type: integer, description: The other answers.}
+        duplicates: {type: integer, description: Answers with `duplicateOf`.}
+        unreadFrom: {type: integer, description: The batch ended at this line. Send it and all later lines again.}
+        warnings: {$ref: "#/components/schemas/Warnings"}
+
+    Status:
+      description: The totals, except `lost`, start from zero when the producer restarts or reopens its queue.
+      type: object
+      required: [producer, queue, since, accepting, settings, scheduled, waiting, inFlight, running, delayed, dead, groups, blocked,
+        fullGroups, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, lost, workers]
+      properties:
+        producer: {type: string, description: The Producer's name.}
+        queue: {type: string, description: "`memory`, `embedded` or `postgres`."}
+        since: {type: string, format: date-time, description: The start of the process.}
+        accepting: {type: string, description: "`yes`, or why jobs are refused."}
+        settings: {type: object, additionalProperties: {type: string}, description: The settings that change without a restart.}
+        scheduled: {type: integer, description: Jobs whose run-at time has not come.}
+        waiting: {type: integer, description: Waiting jobs that no worker has buffered.}
+        inFlight: {type: integer, description: Running and buffered jobs.}
+        running: {type: integer, description: Jobs in a handler.}
+        delayed: {type: integer, description: Jobs in a backoff or a snooze.}
+        dead: {type: integer, description: Dead jobs.}
+        groups: {type: integer, description: "Groups that have waiting, delayed or running jobs."}
+        groupConcurrency: {type: integer, description: The limit of each group's running jobs.}
+        blocked: {type: integer, description: Waiting jobs that `groupConcurrency` holds back.}
+        fullGroups: {type: integer, description: The groups of the blocked jobs.}
+        rateLimit: {$ref: "#/components/schemas/RateLimit"}
+        accepted: {type: integer, format: int64, description: Total of accepted jobs.}
+        confirmed: {type: integer, format: int64, description: Total of confirmed jobs.}
+        requeued: {type: integer, format: int64, description: Total of jobs that returned from a worker that ended or paused.}
+        rejected: {type: integer, format: int64, description: Total of attempts that ended with an error.}
+        snoozed: {type: integer, format: int64, description: Total of runs that ended with a snooze.}
+        canceled: {type: integer, format: int64, description: Total of jobs that were dropped because a client canceled them.}
+        expired: {type: integer, format: int64, description: Total of jobs that were dropped at their deadline.}
+        lost: {type: integer, format: int64, description: Total of jobs that the memory queue of this process has lost.}
+        oldestSeconds: {type: number, format: double, description: The age of the oldest waiting or buffered job.}
+        acceptedPerSecond: {type: number, format: double, description: A moving average over 30 s.}
+        confirmedPerSecond: {type: number, format: double, description: A moving average over 30 s.}
+        localMode: {type: string, description: The address at which the plug-in finds the pools of local mode.}
+        workers: {type: array, items: {$ref: "#/components/schemas/Worker"}}
+        warnings: {$ref: "#/components/schemas/Warnings"}
+    RateLimit:
+      type: object
+      required: [jobs, interval, waitSeconds]
+      properties:
+        jobs: {type: integer, description: The attempts that may start in any interval.}
+        interval: {type: string, description: A duration such as `1s`.}
+        waitSeconds: {type: number, format: double, description: The least time until the limit allows a start.}
+    Worker:
+      description: A registered slot. It runs one job at a time.
+      type: object
+      required: [identity, since, demand, inFlight]
+      properties:
+        identity: {type: string, description: The slot's name.}
+        pod: {type: string, description: The slot's pod.}
+        host: {type: string, description: The host and port of the slot's process.}
+        since: {type: string, format: date-time, description: When the slot registered.}
+        demand: {type: integer, description: How many more jobs the slot has asked for.}
+        inFlight: {type: integer, description: How many jobs the slot holds.}
+        running: {type: string, description: The id of the job in the handler.}
+        attempt: {type: integer, description: That job's attempt.}
+        started: {type: string, format: date-time, description: When the producer learned that the job had started.}
+        suspended: {type: boolean, description: The slot gets no jobs until it answers again.}
+        draining: {type: boolean, description: "The slot is shutting down, or its handler is unavailable."}
+        retired: {type: boolean, description: The slot gets no jobs because its pod is retired.}
+        paused: {type: boolean, description: The slot gets no jobs because its pod fails jobs.}
+
+    Page:
+      type: object
+      required: [jobs]
+      properties:
+        jobs: {type: array, items: {$ref: "#/components/schemas/Job"}, description: The oldest is first. An empty page can still have `next`.}
+        next: {$ref: "#/components/schemas/Next"}
+        warnings: {$ref: "#/components/schemas/Warnings"}
+    Reasons:
+      type: object
+      required: [reasons]
+      properties:
+        reasons: {type: array, items: {$ref: "#/components/schemas/Reason"}, description: The most frequent is first.}
+        others: {type: integer, description: Jobs whose patterns are not listed.}
+        began: {type: string, format: date-time, description: "When the count began. As `until`, it keeps a change to the counted jobs."}
+        next: {$ref: "#/components/schemas/Next"}
+        warnings: {$ref: "#/components/schemas/Warnings"}
+    Reason:
+      type: object
+      required: [pattern, count, id, reason]
+      properties:
+        pattern: {type: string, description: The reason with `*` for the parts that differ from job to job.}
+        count: {type: integer, description: The number of jobs.}
+        id: {type: string, description: The job that failed last.}
+        reason: {type: string, description: That job's reason.}
+        last: {type: string, format: date-time, description: When that job failed.}
+    Changes:
+      type: object
+      required: [changed]
+      properties:
+        changed: {type: integer, description: The number of changed jobs.}
+        next: {$ref: "#/components/schemas/Next"}
+        warnings: {$ref: "#/components/schemas/Warnings"}
+    PartialChanges:
+      allOf:
+        - $ref: "#/components/schemas/Problem"
+        - type: object
+          properties:
+            changed: {type: integer, description: The changes that are certain. It is absent if the request tried none.}
