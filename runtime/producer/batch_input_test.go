@@ -54,7 +54,7 @@ func TestFilesOfBatches(t *testing.T) {
 
 	t.Run("trace context", func(t *testing.T) {
 		file := `{"id":"traced","text":""}` + "\n" + `{"id":"own","text":"","header":{"traceparent":"of-the-line"}}`
-		_, _ = r.try("POST", "/v1/batch", file, "Traceparent", "of-the-request") // its error is that the answer is NDJSON
+		r.call(t, "POST", "/v1/batch", file, "Traceparent", "of-the-request")
 		require.Equal(t, "of-the-request", worker.job(t, "traced").GetTraceParent())
 		require.Equal(t, "of-the-line", worker.job(t, "own").GetTraceParent())
 	})

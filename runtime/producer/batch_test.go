@@ -35,6 +35,7 @@ func readBatch(t *testing.T, response *http.Response, err error) batchResponse {
 	text, err := io.ReadAll(response.Body)
 	require.NoError(t, err)
 	b := batchResponse{answered: answered{response.StatusCode, response.Header, string(text), response.Close}}
+	require.NoError(t, checkAnswer("POST", "/v1/batch", b.answered))
 	if response.Header.Get("Content-Type") != "application/x-ndjson" {
 		return b
 	}

@@ -22,7 +22,7 @@ func (r *running) closesConnections(t *testing.T, want bool) {
 	for _, route := range []string{
 		"POST /v1/jobs?id=%20", "GET /v1/jobs/a", "HEAD /v1/jobs/a", "POST /v1/jobs/a/redrive", "POST /v1/jobs/a/drop",
 		"POST /v1/jobs/a/cancel",
-		"GET /v1/status", "PUT /v1/jobs", "GET /elsewhere", "GET /v1//status",
+		"GET /v1/status", "GET /v1/openapi.json", "PUT /v1/jobs", "GET /elsewhere", "GET /v1//status",
 	} {
 		connection := r.dial(t)
 		_, err := fmt.Fprintf(connection, "%s HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s", route, len(body), body)

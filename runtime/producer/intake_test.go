@@ -136,7 +136,7 @@ func (r *running) call(t *testing.T, method, path, body string, header ...string
 	return a
 }
 
-// try is call for a condition, which has to return its error.
+// try is call for a condition, which has to return its error. An answer that differs from openapi.yaml is an error.
 func (r *running) try(method, path, body string, header ...string) (answered, error) {
 	request, err := http.NewRequest(method, r.base+path, strings.NewReader(body))
 	if err != nil {
@@ -151,10 +151,11 @@ func (r *running) try(method, path, body string, header ...string) (answered, er
 	}
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)
-	if kind := response.Header.Get("Content-Type"); err == nil && kind != "application/json" && (response.StatusCode > 299 || !strings.Contains(path, "/result")) {
-		err = fmt.Errorf("the answer is of type %q: %s", kind, text)
+	a := answered{response.StatusCode, response.Header, string(text), response.Close}
+	if err != nil {
+		return a, err
 	}
-	return answered{response.StatusCode, response.Header, string(text), response.Close}, err
+	return a, checkAnswer(method, request.URL.EscapedPath(), a)
 }
 
 // answers repeats a request until it is answered with a code.

@@ -89,7 +89,7 @@ func TestTheDeadJobsOfOneReasonRunAgainAfterARestart(t *testing.T) {
 	smtp, others := listed(t, admin, "reason=smtp&limit=700"), listed(t, admin, "pattern="+url.QueryEscape(reasons[1].Pattern))
 	require.Len(t, smtp, 1800)
 	require.Equal(t, []string{"job-7", "job-17"}, others[:2])
-	body, _ := admin.try("GET", "/v1/jobs/job-1997/body", "") // it has another type than JSON
+	body := admin.call(t, "GET", "/v1/jobs/job-1997/body", "")
 	require.Equal(t, 200, body.code, "the queue has the body")
 
 	changes := decoded[job.Changes](t, admin, "POST", "/v1/redrive?reason=smtp")

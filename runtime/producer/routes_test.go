@@ -53,7 +53,7 @@ func TestNoPathIsRedirected(t *testing.T) {
 		{"GET", "/v1/jobs/a", 200, `"state":"waiting"`},
 		{"POST", "//v1/jobs/https:%2F%2Fexample.com%2Fa/cancel", 200, `"state":"dropped"`},
 	} {
-		a, _ := r.try(test.method, test.path, "x") // the answer to a batch has another type
+		a := r.call(t, test.method, test.path, "x")
 		require.Equal(t, test.code, a.code, "%s %s: %s", test.method, test.path, a.body)
 		require.Contains(t, a.body, test.says, test.path)
 	}
