@@ -1,6 +1,7 @@
 package client_test
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"log"
@@ -42,7 +43,9 @@ var cases = []struct {
 				require.Empty(t, receipt.ok(t).Warnings)
 				result, runs := u.result(receipt.ID).ok(t), u.runsOf(receipt.ID)
 				require.Equal(t, c.body, string(result.Base64))
-				require.Contains(t, result.ContentType, c.contentType)
+				if c.body != "" {
+					require.Equal(t, cmp.Or(c.contentType, "application/octet-stream"), result.ContentType)
+				}
 				require.Len(t, runs, 1)
 				require.Equal(t, c.contentType, runs[0].ContentType)
 				require.Equal(t, map[string]string{"user-name": "Zoë 李", "padded": "a", "empty": ""}, runs[0].Header)
@@ -50,7 +53,7 @@ var cases = []struct {
 		}
 	}},
 	{"an id stays as it is", func(t *testing.T, u *user) {
-		for _, j := range named("müller-7 🎉", "a/../b", `R&D+50%;?#"\`, "%2e", " padded ", "...") {
+		for _, j := range named("müller-7 🎉", "https://a/..b", `R&D+50%;?#"\`, "%2e", " padded ", "...") {
 			for _, receipt := range u.bothWays(j) {
 				require.Equal(t, j.ID, receipt.ok(t).ID)
 			}
@@ -117,15 +120,18 @@ var cases = []struct {
 		} {
 			j.Text = "x"
 			u.submit(j).fails(t, "other", "wanted")
-			u.submitMany(newJob{Text: "valid"}, j).fails(t, "other", "wanted")
+			u.submitMany(newJob{Text: "valid"}, j).fails(t, "other", "the job at index 1")
 		}
 		for _, method := range []string{"get", "result", "cancel"} {
-			for _, id := range []string{"", ".", ".."} {
+			for _, id := range []string{"", ".", "..", "a/../b", "./b"} {
 				u.call(method, id).fails(t, "other", "wanted")
 			}
 		}
 		require.Empty(t, u.submitMany().ok(t).Jobs)
 		valid := u.settings.URL
+		u.settings = call{URL: valid + "typed", Headers: map[string]string{"Content-Type": "text/csv"}}
+		u.get("a").fails(t, "other", "itself sets")
+		u.settings.Headers = nil
 		for _, u.settings.URL = range []string{"", "localhost:8080", valid + "?key=secret", strings.Replace(valid, "//", "//ann:secret@", 1)} {
 			require.NotContains(t, u.get("a").fails(t, "other", "http://").Message, "secret")
 		}
@@ -161,6 +167,7 @@ var cases = []struct {
 		u.settings.RequestTimeout = 0.3
 		u.spoil(silence, pass)
 		u.submit(newJob{Text: "x"}).ok(t)
+		require.Greater(t, len(u.seen()), 1)
 	}},
 	{"retries end and report the id", func(t *testing.T, u *user) {
 		u.settings.RetryFor = 0.2
@@ -189,9 +196,9 @@ var cases = []struct {
 		}
 	}},
 	{"unread lines are sent again", func(t *testing.T, u *user) {
-		const first = `{"line":1,"status":202,"id":"read","state":"waiting"}` + "\n"
-		const rest = `{"line":2,"status":400,"error":"slow upload","wanted":"the rest"}` + "\n" + `{"accepted":1,"refused":1,"unreadFrom":2}` + "\n"
-		u.spoil(reply(200, first, "Content-Type", "application/x-ndjson"), reply(422, first+rest, "Content-Type", "application/x-ndjson"), pass)
+		const first = `{"line":1,"status":202,"id":"read","state":"waiting"}`
+		const rest = `{"line":2,"status":400,"error":"slow upload","wanted":"the rest"}`
+		u.spoil(batchReply(200, first), batchReply(422, first, rest, `{"accepted":1,"refused":1,"unreadFrom":2}`), pass)
 		ids := []string{"read", "unread-1", "unread-2"}
 		u.submitMany(named(ids...)...).ok(t)
 		require.Equal(t, [][]string{ids, ids, ids[1:]}, u.submitted(), "an answer without totals decides nothing")
@@ -203,8 +210,9 @@ var cases = []struct {
 		}
 		jobs := named(ids...)
 		jobs[1050].Text, jobs[1051].Text = strings.Repeat("ü", 150<<10), strings.Repeat("ü", 150<<10)
-		for i, receipt := range u.submitMany(jobs...).ok(t).Jobs {
-			require.Equal(t, ids[i], receipt.ID)
+		receipts := u.submitMany(jobs...).ok(t).Jobs
+		for i, id := range ids {
+			require.Equal(t, id, receipts[i].ID)
 		}
 		require.Equal(t, [][]string{ids[:1000], ids[1000:1051], ids[1051:]}, u.submitted())
 		u.result(ids[1099]).ok(t)
@@ -219,43 +227,54 @@ var cases = []struct {
 		require.Len(t, u.seen(), 3)
 	}},
 	{"another server is not believed", func(t *testing.T, u *user) {
+		const totals = `{"accepted":1,"refused":0}`
+		u.settings.Headers = map[string]string{"Authorization": "Bearer secret"}
 		for _, f := range []fault{
 			reply(200, "<html>Sign in"), reply(200, "null"), reply(202, `{"id":"other","state":"waiting"}`),
-			reply(302, "", "Location", "login"), reply(404, `{"error":"no route"}`), reply(500, "\xff"),
+			reply(302, "", "Location", "login?state=secret"), reply(404, `{"error":"no route"}`), reply(500, "\xff"),
+			batchReply(200, `{"line":1,"status":500}`, totals), batchReply(200, `{"line":1,"status":202,"id":"other","state":"waiting"}`, totals),
+			reply(401, "Bearer secret is wrong"),
 		} {
 			u.spoil(f)
 			for _, o := range append(u.bothWays(newJob{Text: "x"}), u.get("a"), u.cancel("a")) {
-				o.fails(t, "other", "a server that is no producer answered")
+				require.NotContains(t, o.fails(t, "other", "a server that is no producer answered").Message, "secret")
 			}
 			require.Len(t, u.seen(), 4)
 		}
 	}},
-	{"an untrusted certificate is not tried again", func(t *testing.T, u *user) {
+	{"a failure of TLS is not tried again", func(t *testing.T, u *user) {
 		server := httptest.NewUnstartedServer(nil)
 		server.Config.ErrorLog = log.New(io.Discard, "", 0)
 		server.StartTLS()
 		defer server.Close()
 		u.settings = call{URL: server.URL, RetryFor: 3600}
 		u.get("a").fails(t, "other", "certificate")
+		u.settings.URL = strings.Replace(u.rig.url, "http", "https", 1)
+		u.get("a").fails(t, "other", "HTTPS")
 	}},
 	{"an earlier release gets no options", func(t *testing.T, u *user) {
 		for _, problem := range []string{`nothing is at "/v1/a"`, `path "/v1/a" not found`} { // v0.1.0 and v0.2.0
 			u.spoil(reply(404, fmt.Sprintf(`{"error":%q,"wanted":"/v1/jobs"}`, problem), "Content-Type", "application/json"))
 			for _, o := range append(u.bothWays(newJob{Text: "x", RunAt: tomorrow()}), u.result("a")) {
-				o.fails(t, "other", "the producer runs an earlier release")
+				o.fails(t, "other", "an earlier release, which cannot do this: upgrade it, or check the URL's path")
 			}
 			require.Empty(t, slices.Concat(u.submitted()...))
 		}
-		u.spoil(reply(404, "this gateway forwards only /v1/jobs"), pass)
+		for _, f := range []fault{reply(404, "no route"), reply(401, "expired"), reply(200, "{}")} { // these hide the release
+			u.spoil(f, pass)
+			u.submit(newJob{Text: "x", RunAt: tomorrow()}).fails(t, "other", "needs /v1/openapi.json")
+		}
 		u.submit(newJob{Text: "x", RunAt: tomorrow()}).ok(t)
 	}},
-	{"result asks without waiting if too many others wait", func(t *testing.T, u *user) {
+	{"result asks without waiting if it cannot wait", func(t *testing.T, u *user) {
 		id := u.submit(newJob{Text: "x"}).ID
 		u.result(id).ok(t)
-		u.spoil(reply(429, `{"error":"others are waiting","wanted":"later"}`, "Content-Type", "application/json", "Retry-After", "1"), pass)
-		u.result(id).ok(t)
-		require.NotEmpty(t, u.seen()[0].URL.Query().Get("wait"))
-		require.Empty(t, u.seen()[1].URL.RawQuery)
+		for _, f := range []fault{reply(429, `{"error":"others are waiting","wanted":"later"}`), reply(504, "a gateway's time-out")} {
+			u.spoil(f, pass)
+			u.result(id).ok(t)
+			require.NotEmpty(t, u.seen()[0].URL.Query().Get("wait"))
+			require.Empty(t, u.seen()[1].URL.RawQuery)
+		}
 	}},
 	{"result outlasts a restart", func(t *testing.T, u *user) {
 		u.connect(newRig(t, nil))

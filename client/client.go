@@ -38,7 +38,7 @@ var sharedTransport = sync.OnceValue(func() http.RoundTripper {
 // Config has the settings of a Client. Each is optional.
 type Config struct {
 	// RetryFor is how long a failing request is repeated. Zero means 2 minutes, and a negative time means
-	// not at all. Keep it below the Producer's deduplication window, or a job can run twice.
+	// not at all. Keep it well below the Producer's deduplication window, or a job can run twice.
 	RetryFor time.Duration
 	// RequestTimeout is how long one request may wait for its answer. Zero means 1 minute.
 	RequestTimeout time.Duration
@@ -75,6 +75,11 @@ func New(address string, config Config) (*Client, error) {
 				return nil, err
 			}
 			header.Add(name, value)
+		}
+	}
+	for _, name := range []string{"Connection", "Content-Length", "Content-Type", "Transfer-Encoding"} {
+		if header[name] != nil {
+			return nil, fmt.Errorf("the client itself sets the header %s", name)
 		}
 	}
 	if config.Transport == nil {

@@ -12,8 +12,8 @@ import (
 func TestClients(t *testing.T) {
 	for language, start := range map[string]func(*testing.T) driver{
 		"go":         goDriver,
-		"python":     func(t *testing.T) driver { return processDriver(t, pythonDriver(t)) },
-		"typescript": func(t *testing.T) driver { return processDriver(t, typeScriptDriver(t)) },
+		"python":     func(t *testing.T) driver { return processDriver(t, pythonScript(t, "testdata/driver.py")) },
+		"typescript": func(t *testing.T) driver { return processDriver(t, nodeScript(t, "testdata/driver.mjs")) },
 	} {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()

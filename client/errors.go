@@ -24,7 +24,8 @@ type RefusedError struct {
 
 func (e *RefusedError) Error() string { return e.Problem + "; wanted " + e.Wanted }
 
-// BatchError says which jobs of SubmitMany are not accepted.
+// BatchError says for which jobs SubmitMany has failed. Such a job may still be accepted, so keep
+// the id of its Receipt when you submit it again.
 type BatchError struct {
 	// Errors has an entry for each job, in order. It is nil for an accepted job.
 	Errors []error
@@ -33,7 +34,7 @@ type BatchError struct {
 func (e *BatchError) Error() string {
 	for i, err := range e.Errors {
 		if err != nil {
-			return fmt.Sprintf("%d of %d jobs were not accepted; the first is at index %d: %v", len(e.Unwrap()), len(e.Errors), i, err)
+			return fmt.Sprintf("the submission of %d of %d jobs failed, first at index %d: %v", len(e.Unwrap()), len(e.Errors), i, err)
 		}
 	}
 	return "all jobs were accepted"
@@ -50,10 +51,13 @@ func (e *BatchError) Unwrap() []error {
 	return failed
 }
 
-// publicError converts a producer's final refusal, and returns any other error as it is.
+// publicError converts a producer's final refusal to a RefusedError.
 func publicError(err error) error {
 	if r, ok := errors.AsType[*httpapi.Refusal](err); ok && !r.Foreign && !r.Temporary() {
 		return &RefusedError{Status: r.Status, Problem: r.Problem, Wanted: r.Wanted, Job: r.Job}
+	}
+	if errors.Is(err, httpapi.ErrTooOld) { // a wrong path gets the same answer
+		return fmt.Errorf("%w, or check the URL's path", err)
 	}
 	return err
 }

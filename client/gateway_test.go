@@ -11,6 +11,7 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -124,6 +125,10 @@ func reply(status int, body string, headers ...string) fault {
 		w.WriteHeader(status)
 		_, _ = io.WriteString(w, body)
 	}
+}
+
+func batchReply(status int, lines ...string) fault {
+	return reply(status, strings.Join(lines, "\n")+"\n", "Content-Type", "application/x-ndjson")
 }
 
 // after passes a request on when something is done.

@@ -22,16 +22,6 @@ func TestTypeScriptPackage(t *testing.T) {
 	runToEnd(t, nodeScript(t, "typescript/workpull.test.mjs"))
 }
 
-func pythonDriver(t *testing.T) *exec.Cmd {
-	t.Helper()
-	return pythonScript(t, "testdata/driver.py")
-}
-
-func typeScriptDriver(t *testing.T) *exec.Cmd {
-	t.Helper()
-	return nodeScript(t, "testdata/driver.mjs")
-}
-
 // pythonScript installs the package, and returns the unstarted command of a script that imports it.
 func pythonScript(t *testing.T, script string) *exec.Cmd {
 	t.Helper()
@@ -47,7 +37,8 @@ func nodeScript(t *testing.T, script string) *exec.Cmd {
 	source, project := copyProject(t, "typescript", script)
 	runToEnd(t, commandIn(project, "npm", "install", "--install-links",
 		"--offline", "--no-audit", "--no-update-notifier", "--cache", t.TempDir(), "--prefix", project, source))
-	return commandIn(project, "node", filepath.Base(script))
+	// Debian 12 has Node.js 18, which needs this flag.
+	return commandIn(project, "node", "--experimental-global-webcrypto", filepath.Base(script))
 }
 
 // copyProject copies a package, because pip writes into its source. The script gets a folder of its

@@ -85,10 +85,10 @@ func (j Job) line() ([]byte, error) {
 	}{j.ID, base64.StdEncoding.EncodeToString(j.Body), j.ContentType, j.Header, j.Options})
 }
 
-// checkID refuses an id that would name another job or another route.
+// checkID refuses an id that would name another job or another route, once a gateway has cleaned the path.
 func checkID(id string) error {
-	if id == "" || id == "." || id == ".." || !utf8.ValidString(id) {
-		return fmt.Errorf(`the id is %.64q; wanted UTF-8 text other than "", "." and ".."`, id)
+	if path := "/" + id + "/"; id == "" || strings.Contains(path, "/./") || strings.Contains(path, "/../") || !utf8.ValidString(id) {
+		return fmt.Errorf(`the id is %.64q; wanted UTF-8 text that is not empty, and has no path segment "." or ".."`, id)
 	}
 	return nil
 }

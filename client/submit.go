@@ -35,19 +35,19 @@ func (c *Client) Submit(ctx context.Context, j Job) (Receipt, error) {
 	return Receipt(receipt), publicError(err)
 }
 
-// SubmitMany submits any number of jobs in batches, and returns a receipt for each. If a job is not
-// accepted, it also returns a [*BatchError]. Any other error means that nothing was sent.
+// SubmitMany submits any number of jobs in batches, and returns a receipt for each. If that fails for
+// any job, it also returns a [*BatchError]. Any other error means that nothing was sent.
 func (c *Client) SubmitMany(ctx context.Context, jobs []Job) ([]Receipt, error) {
-	receipts, lines, errs := make([]Receipt, len(jobs)), make([][]byte, len(jobs)), make([]error, len(jobs))
+	receipts, lines, errs := make([]Receipt, len(jobs)), make([]httpapi.Line, len(jobs)), make([]error, len(jobs))
 	for i := range jobs {
 		j, err := jobs[i].complete()
 		if err == nil {
-			lines[i], err = j.line()
+			lines[i].Text, err = j.line()
 		}
 		if err != nil {
 			return nil, fmt.Errorf("the job at index %d: %w", i, err)
 		}
-		receipts[i].ID = j.ID
+		lines[i].ID, receipts[i].ID = j.ID, j.ID
 	}
 	err := c.checkOptions(ctx, jobs...)
 	for first := 0; first < len(lines) && err == nil; {
@@ -63,10 +63,10 @@ func (c *Client) SubmitMany(ctx context.Context, jobs []Job) ([]Receipt, error) 
 }
 
 // nextBatch returns how many of the first lines make one batch.
-func nextBatch(lines [][]byte) int {
+func nextBatch(lines []httpapi.Line) int {
 	size := 0
 	for i, line := range lines {
-		if size += len(line); !httpapi.FitsBatch(i+1, size) {
+		if size += len(line.Text); !httpapi.FitsBatch(i+1, size) {
 			return i
 		}
 	}
@@ -74,7 +74,7 @@ func nextBatch(lines [][]byte) int {
 }
 
 // submitBatch sets the receipt or the error of each decided line. It returns an error if later batches would fail too.
-func (c *Client) submitBatch(ctx context.Context, lines [][]byte, receipts []Receipt, errs []error) error {
+func (c *Client) submitBatch(ctx context.Context, lines []httpapi.Line, receipts []Receipt, errs []error) error {
 	err := c.api.SubmitBatch(ctx, httpapi.Batch{Lines: lines, Decided: func(outcomes []httpapi.Outcome) error {
 		for _, o := range outcomes {
 			if o.Problem != "" {
@@ -108,7 +108,7 @@ func (c *Client) checkOptions(ctx context.Context, jobs ...Job) error {
 		return nil
 	}
 	if err := c.api.CheckOptions(ctx); err != nil {
-		return fmt.Errorf("submit a job with options: %w", err)
+		return publicError(err)
 	}
 	c.obeysOptions.Store(true)
 	return nil

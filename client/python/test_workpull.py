@@ -38,6 +38,8 @@ class Handler(BaseHTTPRequestHandler):
                     self.wfile.write(b"HTTP/1.1 100 Continue\r\n\r\n")
         elif id == "huge":
             self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 67108865\r\n\r\n")
+        elif id == "openapi.json":
+            self.reply(200, {"openapi": "3.0.3"})
         elif id == "echo":
             self.reply(401, [self.path, self.headers["Authorization"]])
         elif id == "batch":
@@ -82,6 +84,7 @@ class ClientTest(unittest.TestCase):
             with self.subTest(fields):
                 self.assertRaisesRegex(kind, message, self.client.submit, Job(**fields))
                 self.assertRaisesRegex(kind, message, self.client.submit_many, [Job(body=""), Job(**fields)])
+        self.assertRaisesRegex(ValueError, "more than 0", self.client.result, "a", 0)
         self.assertFalse(hasattr(self.server, "last"))
 
     def test_none_and_durations_are_encoded(self) -> None:

@@ -20,7 +20,10 @@ const withFetch = (fetch) => new Client("http://127.0.0.1/secret-path", { ...pat
  */
 async function serve(t, handle) {
   const server = createServer({ keepAliveTimeout: 3_600_000 }, handle).listen(0, "127.0.0.1");
-  t.after(() => server.close().closeAllConnections());
+  t.after(() => {
+    server.close();
+    server.closeAllConnections();
+  });
   await once(server, "listening");
   return `http://127.0.0.1:${/** @type {import("node:net").AddressInfo} */ (server.address()).port}`;
 }
@@ -53,6 +56,18 @@ test("invalid arguments send nothing", async () => {
   }
   await assert.rejects(client.get(undefined), /TypeError: an id must be a string/);
   await assert.rejects(client.result("a", { timeout: 1 }), /TypeError: unknown field "timeout"/);
+});
+
+test("a null field is absent, except for json", async () => {
+  /** @type {any} */
+  const job = { id: "a", json: null, body: null, group: null, runAt: null, headers: null };
+  /** @type {RequestInit} */
+  let sent = {};
+  await withFetch(async (_, init) => {
+    sent = init;
+    return Response.json({ id: "a", state: "waiting" });
+  }).submit(job);
+  assert.deepEqual([await new Response(sent.body).text(), sent.headers], ["null", { key: "secret-key", "content-type": "application/json" }]);
 });
 
 test("a signal ends many requests with its reason", async (t) => {

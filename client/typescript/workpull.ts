@@ -96,7 +96,7 @@ export class UnavailableError extends WorkpullError {
   override name = "UnavailableError";
 }
 
-/** Not every job is accepted. `outcomes` has a receipt or an error for each job, in order and with its id. */
+/** Not every job has a receipt. `outcomes` has a receipt or an error for each job, in order and with its id. */
 export class BatchError extends WorkpullError {
   override name = "BatchError";
   constructor(message: string, readonly outcomes: (Receipt | WorkpullError)[], options?: { cause?: unknown }) {
@@ -139,7 +139,7 @@ export class Client {
     const words = [new URL(url).pathname, ...Object.values(this.#headers)].join(" ").match(/[\p{L}\w.~-]{4,}/gu) ?? [];
     this.#secrets = [...words].sort((a, b) => b.length - a.length);
     this.#fetch = options.fetch;
-    for (const name of ["connection", "content-length", "content-type", "transfer-encoding"]) {
+    for (const name of ["connection", "content-length", "content-type", "host", "transfer-encoding"]) {
       need(!(name in this.#headers), `the client itself sets the header ${name}`);
     }
   }
@@ -164,7 +164,13 @@ export class Client {
   /** Submits jobs in order, and returns their receipts. It rejects with a BatchError unless all are accepted. */
   async submitMany(jobs: Iterable<Job>, options?: CallOptions): Promise<Receipt[]> {
     const signal = signalOf(options);
-    const all = [...jobs].map((job) => new Submission(job));
+    const all = [...jobs].map((job, index) => {
+      try {
+        return new Submission(job);
+      } catch (cause) {
+        throw new TypeError(`the job at index ${index}: ${(cause as Error).message}`, { cause });
+      }
+    });
     let ended: ErrorOptions | undefined;
     try {
       await this.#checkOptions(all, signal);
@@ -176,7 +182,7 @@ export class Client {
     const failed = outcomes.filter((outcome) => outcome instanceof WorkpullError);
     if (failed.length === 0) return outcomes as Receipt[];
     const first = `job ${JSON.stringify(failed[0].id)}: ${failed[0].message}`;
-    throw new BatchError(`${failed.length} of ${all.length} jobs are not accepted; ${first}`, outcomes, ended);
+    throw new BatchError(`the submission of ${failed.length} of ${all.length} jobs failed; ${first}`, outcomes, ended);
   }
 
   /** Returns a job's fields. An unknown id is a RefusedError with the status 404. */
@@ -216,12 +222,14 @@ export class Client {
     return this.#retry(signal, async () => (await this.#send("POST", `${pathOf(id)}/cancel`, signal)).job(id).state);
   }
 
-  // Refuses a producer that would ignore options. A gateway may hide the path, so other errors pass.
+  // Refuses a producer that would ignore options. Such a release has no OpenAPI document.
   async #checkOptions(jobs: Submission[], signal?: AbortSignal): Promise<void> {
     if (this.#hasOptions || jobs.every((job) => Object.keys(job.options).length === 0)) return;
     await this.#retry(signal, async () => {
       const answer = await this.#send("GET", "/v1/openapi.json", signal);
-      if (temporary.includes(answer.status) || answer.tooOld()) throw answer.failure();
+      if (answer.status === 200 && parse(decode(answer.body))?.openapi) return;
+      const failure = answer.failure();
+      throw Object.assign(failure, { message: `a job with options needs /v1/openapi.json: ${failure.message}` });
     });
     this.#hasOptions = true;
   }
@@ -313,7 +321,7 @@ type Bytes = Uint8Array<ArrayBuffer>;
 type Line = { job: Submission; bytes: Bytes };
 type Retry = { since: number; failures: number; last?: Temporary };
 /** One JSON object of an answer. Any field can be absent until `names` or `refuses` has checked it. */
-type Reply = JobInfo & Partial<Receipt> & { status: number; error: string; wanted: string; line?: number; unreadFrom?: number };
+type Reply = JobInfo & Partial<Receipt> & { status: number; error: string; wanted: string; line?: number; unreadFrom?: number; openapi?: string };
 
 /** A checked and encoded job, and what a call has learned about it. */
 class Submission {
@@ -328,6 +336,7 @@ class Submission {
 
   constructor(job: Job) {
     checkFields("a job", job, ["json", "body", "id", "contentType", "headers", ...optionNames]);
+    job = Object.fromEntries(Object.entries(job).filter(([name, value]) => value !== null || name === "json")) as Job; // null is absent
     need((job.json === undefined) !== (job.body === undefined), "a job needs exactly one of json and body");
     const body = job.body === undefined ? JSON.stringify(job.json) : job.body;
     need(body !== undefined, "json must be a value that JSON can represent");
@@ -465,8 +474,11 @@ class Temporary extends Error {
 function networkFailure(error: unknown): Error {
   // The error of fetch itself says only "fetch failed".
   const cause = ((error as Error | undefined)?.cause ?? error ?? {}) as Error & { code?: string };
+  if (/^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/.test(cause.code ?? "")) {
+    return new WorkpullError("the server does not speak HTTPS; wanted a URL with http://", { cause });
+  }
   if (!/CERT(?!IFICATE)|^UNABLE_TO_VERIFY|^INVALID_(CA|PURPOSE)$/.test(cause.code ?? "")) return new Temporary(cause);
-  return new WorkpullError(`the server's certificate is not trusted: ${cause.message}`, { cause });
+  return new WorkpullError(`the server's certificate is not trusted: ${cause.message}; NODE_EXTRA_CA_CERTS can name its CA`, { cause });
 }
 
 /** Copies an error that several jobs share, so that it can have the id of one. */
@@ -497,7 +509,8 @@ function signalOf(options: CallOptions = {}): AbortSignal | undefined {
 
 function checkId(id: string): string {
   need(typeof id === "string", `an id must be a string, not ${typeof id}`);
-  need(!/^\.{0,2}$|\p{Surrogate}/u.test(id), `the id is ${JSON.stringify(id)}; wanted one that can be part of a path`);
+  need(!/^$|(^|\/)\.\.?(\/|$)|\p{Surrogate}/u.test(id),
+    `the id is ${JSON.stringify(id)}; wanted one that is not empty, and has no path segment "." or ".."`);
   return id;
 }
 

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -52,6 +51,8 @@ type Answer struct {
 	Status int
 	Header http.Header
 	Body   []byte
+
+	credentials http.Header // Client.Header
 }
 
 // Err returns nil for a status of 2xx, and otherwise a *Refusal or ErrTooOld.
@@ -85,12 +86,24 @@ func isUnknownPath(problem string) bool {
 
 // foreign describes an answer of a proxy or of another server.
 func (a *Answer) foreign() string {
+	const hidden = "***"
 	status := fmt.Sprintf("a server that is no producer answered %d %s", a.Status, http.StatusText(a.Status))
-	if to := a.Header.Get("Location"); to != "" {
+	if to, _, _ := strings.Cut(a.Header.Get("Location"), "?"); to != "" {
 		return fmt.Sprintf("%s, and points to %.200q", status, to)
 	}
-	return fmt.Sprintf("%s: %.100q", status, bytes.Join(bytes.Fields(a.Body[:min(len(a.Body), 1<<10)]), []byte(" ")))
+	text := string(a.Body)
+	for _, values := range a.credentials { // an error page can repeat the request's headers
+		for word := range strings.FieldsSeq(strings.Join(values, " ")) {
+			if len(word) > len(hidden) {
+				text = strings.ReplaceAll(text, word, hidden)
+			}
+		}
+	}
+	return fmt.Sprintf("%s: %.100q", status, strings.Join(strings.Fields(text[:min(len(text), 1<<10)]), " "))
 }
+
+// notOfProducer is the error for an answer that has no error status, and that no producer would give.
+func (a *Answer) notOfProducer() error { return Final{errors.New(a.foreign())} }
 
 func (a *Answer) retryAfter() time.Duration {
 	seconds, _ := strconv.ParseUint(a.Header.Get("Retry-After"), 10, 31)
@@ -103,7 +116,7 @@ func (a *Answer) Decode(into any) error {
 		return err
 	}
 	if json.Unmarshal(a.Body, into) != nil {
-		return Final{errors.New(a.foreign())}
+		return a.notOfProducer()
 	}
 	return nil
 }
@@ -111,7 +124,7 @@ func (a *Answer) Decode(into any) error {
 // job is Decode for an answer that must describe one job. Any server can answer 200 with some JSON.
 func (a *Answer) job(id string) (j job.Info, err error) {
 	if err = a.Decode(&j); err == nil && (j.ID != id || j.State == "") {
-		return job.Info{}, Final{errors.New(a.foreign())}
+		return job.Info{}, a.notOfProducer()
 	}
 	return j, err
 }

@@ -25,10 +25,15 @@ func FitsBatch(lines, size int) bool {
 	return lines == 1 || lines <= batchLines && size+lines <= batchBytes
 }
 
+// Line is a line of POST /v1/batch. Its text must have the id, because a request without an answer is repeated.
+type Line struct {
+	ID   string
+	Text []byte
+}
+
 // Batch is the work of SubmitBatch.
 type Batch struct {
-	// Lines are those of POST /v1/batch. Each must have an id, because a request without an answer is repeated.
-	Lines [][]byte
+	Lines []Line
 	// Options apply to each line that does not have them.
 	Options job.Options
 	// Decided is told after each request which lines are accepted or refused for good.
@@ -46,6 +51,14 @@ type Outcome struct {
 	Receipt
 	// Index is the line's place in the Batch.
 	Index int `json:"-"`
+}
+
+// answers reports whether the outcome is a receipt for the line's job, or a refusal.
+func (o *Outcome) answers(line Line) bool {
+	if o.Status < http.StatusMultipleChoices {
+		return o.ID == line.ID && o.State != ""
+	}
+	return o.Problem != ""
 }
 
 // SubmitBatch submits lines, and sends only the undecided ones again. Each decision renews the patience.
@@ -84,8 +97,8 @@ func (c *Client) SubmitBatch(ctx context.Context, b Batch) error {
 				return Final{err}
 			}
 		}
-		if err != nil && (len(final) > 0 || b.WaitForRoom && Refused(err, http.StatusTooManyRequests)) {
-			return renewal{err}
+		if endless := b.WaitForRoom && Refused(err, http.StatusTooManyRequests); endless || err != nil && len(final) > 0 {
+			return renewal{err, endless}
 		}
 		return err
 	})
@@ -93,10 +106,10 @@ func (c *Client) SubmitBatch(ctx context.Context, b Batch) error {
 
 // sendBatch makes one request with the open lines. It returns the outcomes of the lines that the
 // producer has read, and an error unless those are all.
-func (c *Client) sendBatch(ctx context.Context, lines [][]byte, open []int, options job.Options) ([]Outcome, error) {
+func (c *Client) sendBatch(ctx context.Context, lines []Line, open []int, options job.Options) ([]Outcome, error) {
 	var body []byte
 	for _, i := range open {
-		body = append(append(body, lines[i]...), '\n')
+		body = append(append(body, lines[i].Text...), '\n')
 	}
 	answer, err := c.send(ctx, http.MethodPost, "/v1/batch", OptionHeader(options), body)
 	if err != nil {
@@ -106,7 +119,7 @@ func (c *Client) sendBatch(ctx context.Context, lines [][]byte, open []int, opti
 		if err := answer.Err(); err != nil {
 			return nil, err
 		}
-		return nil, Final{errors.New(answer.foreign())}
+		return nil, answer.notOfProducer()
 	}
 	var outcomes []Outcome
 	for text := range bytes.Lines(answer.Body) {
@@ -118,14 +131,14 @@ func (c *Client) sendBatch(ctx context.Context, lines [][]byte, open []int, opti
 		switch n := len(outcomes); {
 		case json.Unmarshal(text, &line) != nil:
 			return nil, fmt.Errorf("line %d of the answer is not JSON", n+1)
-		case line.Line == n+1 && n < len(open):
+		case line.Line == n+1 && n < len(open) && line.answers(lines[open[n]]):
 			line.Index, line.retryAfter = open[n], answer.retryAfter()
 			if line.Problem != "" {
 				line.Job = jobIn(text)
 			}
 			outcomes = append(outcomes, line.Outcome)
 		case line.Line != 0 || n == 0 || line.UnreadFrom == 0 && n < len(open):
-			return nil, Final{errors.New(answer.foreign())}
+			return nil, answer.notOfProducer()
 		case line.UnreadFrom > 0: // the last outcome stands for the rest, as after a slow upload
 			return outcomes[:n-1], errors.New(outcomes[n-1].Problem)
 		default:

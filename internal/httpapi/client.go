@@ -92,7 +92,7 @@ func (c *Client) send(ctx context.Context, method, path string, header http.Head
 	if len(text) > maxAnswer {
 		return nil, Final{fmt.Errorf("the answer has more than %d bytes, so it is not from a producer", maxAnswer)}
 	}
-	return &Answer{Status: response.StatusCode, Header: response.Header, Body: text}, nil
+	return &Answer{Status: response.StatusCode, Header: response.Header, Body: text, credentials: c.Header}, nil
 }
 
 // Call repeats a request without a body until it has an answer to decode.

@@ -62,24 +62,32 @@ func scripted(t *testing.T, exchanges ...exchange) *Client {
 	return &Client{URL: "http://jobs", Transport: &script{t, exchanges}, Patience: time.Minute}
 }
 
+// lines returns a line for each letter, which is its id and its text.
+func lines(letters string) (all []Line) {
+	for _, id := range strings.Split(letters, "") {
+		all = append(all, Line{id, []byte(id)})
+	}
+	return all
+}
+
 func TestBatchSendsOnlyUndecidedLinesAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := scripted(t,
 			exchange{"POST /v1/batch a b c d e", 0, ""},
 			exchange{"POST /v1/batch a b c d e", 502, "<html>"},
-			exchange{"POST /v1/batch a b c d e", 200, `{"line":1,"status":202}` + "\n"}, // cut before its totals
-			exchange{"POST /v1/batch a b c d e", 429, `{"line":1,"status":202,"known":true}
+			exchange{"POST /v1/batch a b c d e", 200, `{"line":1,"status":202,"id":"a","state":"waiting"}` + "\n"}, // cut before its totals
+			exchange{"POST /v1/batch a b c d e", 429, `{"line":1,"status":202,"known":true,"id":"a","state":"waiting"}
 				{"line":2,"status":429,"error":"full"}
 				{"line":3,"status":413,"error":"large"}
 				{"line":4,"status":400,"error":"slow upload"}
 				{"accepted":1,"refused":3,"unreadFrom":4}`},
-			exchange{"POST /v1/batch b d e", 200, `{"line":1,"status":202}
-				{"line":2,"status":202}
-				{"line":3,"status":200}
+			exchange{"POST /v1/batch b d e", 200, `{"line":1,"status":202,"id":"b","state":"waiting"}
+				{"line":2,"status":202,"id":"d","state":"waiting"}
+				{"line":3,"status":200,"id":"e","state":"confirmed"}
 				{"accepted":3,"refused":0}`},
 		)
 		var got [][2]int
-		require.NoError(t, c.SubmitBatch(t.Context(), Batch{Lines: [][]byte{{'a'}, {'b'}, {'c'}, {'d'}, {'e'}}, Decided: func(outcomes []Outcome) error {
+		require.NoError(t, c.SubmitBatch(t.Context(), Batch{Lines: lines("abcde"), Decided: func(outcomes []Outcome) error {
 			for _, o := range outcomes {
 				require.False(t, o.Known, "an unanswered request has made the job")
 				got = append(got, [2]int{o.Index, o.Status})
@@ -97,7 +105,7 @@ func TestOnlyAFullBacklogOutlastsThePatience(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 			defer cancel()
 			began := time.Now()
-			require.Error(t, c.SubmitBatch(ctx, Batch{Lines: [][]byte{{'a'}}, WaitForRoom: true}))
+			require.Error(t, c.SubmitBatch(ctx, Batch{Lines: lines("a"), WaitForRoom: true}))
 			require.WithinRange(t, time.Now(), began.Add(want), began.Add(want+2*longestPause))
 		})
 	}
@@ -133,8 +141,8 @@ func TestAwaitResultOutlastsABusyProducerAFailOverAndACut(t *testing.T) {
 			exchange{waiting, 429, `{"error":"others are waiting","wanted":"later"}`},
 			exchange{plain, 202, `{"id":"a","state":"running"}`},
 			exchange{waiting, 503, `{"error":"stopping","wanted":"later"}`},
-			exchange{waiting, 200, "wh…"},
-			exchange{waiting, 200, "whole"},
+			exchange{plain, 200, "wh…"},
+			exchange{plain, 200, "whole"},
 			exchange{plain, 404, `{"error":"path \"/v1/jobs/a/result\" not found","wanted":"/v1/jobs"}`},
 		)
 		var states []job.State

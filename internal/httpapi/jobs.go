@@ -36,7 +36,8 @@ func (c *Client) Await(ctx context.Context, id string, wait time.Duration) (job.
 }
 
 // get repeats a request until it has a whole answer with a status of 2xx. The producer first waits up to
-// the given time for the job's end, unless too many other requests are waiting.
+// the given time for the job's end, unless too many other requests are waiting. A repeated request does not
+// wait, because the failure may be a gateway's shorter time-out.
 func (c *Client) get(ctx context.Context, path string, wait time.Duration) (answer *Answer, err error) {
 	waiting := path
 	if wait > 0 {
@@ -44,10 +45,10 @@ func (c *Client) get(ctx context.Context, path string, wait time.Duration) (answ
 	}
 	err = c.retry(ctx, wait, func() error {
 		answer, err = c.Send(ctx, http.MethodGet, waiting, nil)
-		if wait > 0 && err == nil && Refused(answer.Err(), http.StatusTooManyRequests) {
+		if waiting != path && err == nil && Refused(answer.Err(), http.StatusTooManyRequests) {
 			answer, err = c.Send(ctx, http.MethodGet, path, nil)
 		}
-		if err != nil {
+		if waiting = path; err != nil {
 			return err
 		}
 		return answer.Err()

@@ -21,7 +21,10 @@ func (f Final) Error() string { return f.Err.Error() }
 func (f Final) Unwrap() error { return f.Err }
 
 // renewal marks a temporary error after which the patience starts again.
-type renewal struct{ error }
+type renewal struct {
+	error
+	endless bool // the request is repeated even if the patience is shorter than the pause
+}
 
 func (r renewal) Unwrap() error { return r.error }
 
@@ -47,11 +50,11 @@ func (c *Client) retry(ctx context.Context, held time.Duration, try func() error
 			return ended(ctx, last)
 		}
 		last = err
-		_, renewed := errors.AsType[renewal](err)
+		r, renewed := errors.AsType[renewal](err)
 		if now := time.Now(); renewed || now.Before(since) {
 			since = now
 		}
-		if !renewed && (time.Since(since) >= c.Patience || asked > c.Patience) {
+		if !r.endless && (time.Since(since) >= c.Patience || asked > c.Patience) {
 			return fmt.Errorf("%w: %w", ErrUnavailable, err)
 		}
 		c.wait(err)

@@ -29,7 +29,7 @@ func TestThePatienceBeginsAfterAWaitAndAfterProgress(t *testing.T) {
 		"a slow failure":  {0, 15 * time.Second, 15 * time.Second, down},
 		"a held request":  {20 * time.Second, 15 * time.Second, 25 * time.Second, down},
 		"one that is not": {20 * time.Second, 0, 10 * time.Second, down},
-		"a decided job":   {0, time.Minute, 70 * time.Second, renewal{down}},
+		"a decided job":   {0, time.Minute, 70 * time.Second, renewal{error: down}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()

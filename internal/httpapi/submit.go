@@ -2,7 +2,7 @@ package httpapi
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 
@@ -30,7 +30,7 @@ func (c *Client) Submit(ctx context.Context, id string, header http.Header, body
 		if err != nil {
 			inDoubt = inDoubt || mayBeAccepted(err)
 		} else if r.ID != id || r.State == "" {
-			err = Final{errors.New(answer.foreign())}
+			err = answer.notOfProducer()
 		}
 		return err
 	})
@@ -55,12 +55,16 @@ func OptionHeader(options job.Options) http.Header {
 	return header
 }
 
-// CheckOptions returns ErrTooOld for a producer that would ignore the headers of options. Such a release has no
-// OpenAPI document. Any other refusal passes, because a gateway may forward only some paths.
+// CheckOptions returns nil only for a producer that obeys the headers of options. A release that
+// ignores them has no OpenAPI document, and gives ErrTooOld.
 func (c *Client) CheckOptions(ctx context.Context) error {
-	_, err := c.get(ctx, "/v1/openapi.json", 0)
-	if refusal, ok := errors.AsType[*Refusal](err); ok && !refusal.Temporary() {
-		return nil
+	answer, err := c.get(ctx, "/v1/openapi.json", 0)
+	var document struct{ OpenAPI string }
+	if err == nil && (answer.Decode(&document) != nil || document.OpenAPI == "") {
+		err = answer.notOfProducer()
 	}
-	return err
+	if err != nil {
+		return fmt.Errorf("a job with options needs /v1/openapi.json: %w", err)
+	}
+	return nil
 }

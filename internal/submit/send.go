@@ -76,7 +76,7 @@ func (r *Run) Send(ctx context.Context) error {
 }
 
 func (r *Run) sendPart(ctx context.Context, part []spooled) error {
-	lines := make([][]byte, len(part))
+	lines := make([]httpapi.Line, len(part))
 	for i, j := range part {
 		id, _ := json.Marshal(j.ID) // a string has a JSON form
 		var group []byte
@@ -84,7 +84,7 @@ func (r *Run) sendPart(ctx context.Context, part []spooled) error {
 			name, _ := json.Marshal(j.Group)
 			group = append([]byte(`,"group":`), name...)
 		}
-		lines[i] = slices.Concat([]byte(`{"id":`), id, group, []byte(","), j.Members, []byte("}"))
+		lines[i] = httpapi.Line{ID: j.ID, Text: slices.Concat([]byte(`{"id":`), id, group, []byte(","), j.Members, []byte("}"))}
 	}
 	decided := func(outcomes []httpapi.Outcome) error {
 		for _, o := range outcomes {

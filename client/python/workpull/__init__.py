@@ -128,7 +128,7 @@ class UnavailableError(WorkpullError):
 
 
 class BatchError(WorkpullError):
-    """Not every job is accepted. outcomes has a receipt or an error for each job, in order and with its id."""
+    """Not every job has a receipt. outcomes has a receipt or an error for each job, in order and with its id."""
 
     def __init__(self, message: str, *, outcomes: Iterable[Receipt | WorkpullError] = ()) -> None:
         super().__init__(message)
@@ -167,7 +167,12 @@ class Client:
 
     def submit_many(self, jobs: Iterable[Job]) -> list[Receipt]:
         """Submit jobs in order, and return their receipts. Raise BatchError unless all are accepted."""
-        submissions, cause = [_Submission(job) for job in jobs], None
+        submissions, cause = [], None
+        for index, job in enumerate(jobs):
+            try:
+                submissions.append(_Submission(job))
+            except (TypeError, ValueError) as invalid:
+                raise (TypeError if isinstance(invalid, TypeError) else ValueError)(f"the job at index {index}: {invalid}") from None
         try:
             self._check_options(submissions)
             for lines in _batches(submissions):
@@ -178,7 +183,7 @@ class Client:
             _fail(submissions, error)
         outcomes = [new.outcome for new in submissions if new.outcome]
         if failed := [outcome for outcome in outcomes if isinstance(outcome, WorkpullError)]:
-            message = f"{len(failed)} of {len(outcomes)} jobs are not accepted; job {failed[0].id!r}: {failed[0]}"
+            message = f"the submission of {len(failed)} of {len(outcomes)} jobs failed; job {failed[0].id!r}: {failed[0]}"
             raise BatchError(message, outcomes=outcomes) from cause
         return cast("list[Receipt]", outcomes)
 
@@ -193,6 +198,8 @@ class Client:
         """
         path, wait = _path(id) + "/result", min(_RESULT_WAIT, self._http.timeout / 2)
         limit = math.inf if timeout is None else time.monotonic() + _seconds("timeout", timeout)
+        if timeout is not None and _seconds("timeout", timeout) <= 0:
+            raise ValueError("timeout must be more than 0; get tells whether the job has ended")
 
         def attempt(retry: _Retry, asked: float) -> Result | None:
             answer = None
@@ -229,11 +236,13 @@ class Client:
         self.close()
 
     def _check_options(self, jobs: list[_Submission]) -> None:
-        """Refuse a producer that would ignore options. A gateway may hide the path, so other errors pass."""
+        """Refuse a producer that would ignore options. Such a release has no OpenAPI document."""
         def attempt() -> None:
             answer = self._http.send("GET", "/v1/openapi.json")
-            if answer.status in _TEMPORARY or answer.too_old():
-                raise answer.failure()
+            if answer.status != 200 or "openapi" not in _parse(answer.body):
+                failure = answer.failure()
+                failure.args = (f"a job with options needs /v1/openapi.json: {failure}",)
+                raise failure
 
         if not self._has_options and any(new.options for new in jobs):
             _Retry(self._retry_for).run(attempt)
@@ -339,8 +348,8 @@ def _dump(value: object) -> bytes:
 def _id(id: str) -> str:
     if not isinstance(id, str):
         raise TypeError(f"an id must be a str, not {type(id).__name__}")
-    if id.encode() in (b"", b".", b".."):  # encode refuses a lone surrogate
-        raise ValueError(f"the id is {id!r}; wanted one that can be part of a path")
+    if not id or {b".", b".."} & set(id.encode().split(b"/")):  # encode refuses a lone surrogate
+        raise ValueError(f"the id is {id!r}; wanted one that is not empty, and has no path segment '.' or '..'")
     return id
 
 
@@ -510,11 +519,12 @@ class _Transport:
     """Sends requests, and keeps their connections. It has no lock, which a fork could copy while it is held."""
 
     def __init__(self, url: str, timeout: float, headers: dict[str, str], context: ssl.SSLContext | None) -> None:
-        if not re.fullmatch(r"(?i)https?://([\w.-]+|\[[0-9a-f:.]+\])(:[0-9]{1,5})?(/[^?#]*)?", _value("the URL", url)):
+        url = _value("the URL", str(url).strip())
+        if not re.fullmatch(r"(?i)https?://([\w.-]+|\[[0-9a-f:.]+\])(:[0-9]{1,5})?(/[^?#]*)?", url):
             raise ValueError("the URL must have http:// or https:// and a host, and no user, query or fragment")
         if own := headers.keys() & {"connection", "content-length", "content-type", "transfer-encoding"}:
             raise ValueError(f"the client itself sets the header {min(own)}")
-        parts = urlsplit(url.strip())
+        parts = urlsplit(url)
         self.context = (context or ssl.create_default_context()) if parts.scheme == "https" else None
         self.address = parts.hostname, parts.port or (443 if self.context else 80)
         self.prefix, self.timeout = quote(parts.path.rstrip("/"), safe="/%:@!$&'()*+,;="), timeout
@@ -535,8 +545,10 @@ class _Transport:
                 with _Exchange(reused, time.monotonic() + self.timeout + len(body) // _SLOW_TRANSFER, limit) as exchange:
                     return exchange.run(self, head.encode() + b"\r\n" + body)
             except ssl.SSLCertVerificationError as error:
-                raise WorkpullError(f"the server's certificate is not trusted: {error}") from error
+                raise WorkpullError(f"the server's certificate is not trusted: {error}; ssl_context can name its CA") from error
             except (OSError, http.client.HTTPException) as error:
+                if getattr(error, "reason", None) in ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE") and not reused:
+                    raise WorkpullError("the server does not speak HTTPS; wanted a URL with http://") from error
                 for new in carries:
                     new.in_doubt = True
                 if not reused or exchange.received or isinstance(error, TimeoutError):

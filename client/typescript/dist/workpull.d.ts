@@ -98,7 +98,7 @@ export declare class RefusedError extends WorkpullError {
 export declare class UnavailableError extends WorkpullError {
     name: string;
 }
-/** Not every job is accepted. `outcomes` has a receipt or an error for each job, in order and with its id. */
+/** Not every job has a receipt. `outcomes` has a receipt or an error for each job, in order and with its id. */
 export declare class BatchError extends WorkpullError {
     readonly outcomes: (Receipt | WorkpullError)[];
     name: string;

@@ -28,7 +28,7 @@ class UnavailableError extends WorkpullError {
     name = "UnavailableError";
 }
 exports.UnavailableError = UnavailableError;
-/** Not every job is accepted. `outcomes` has a receipt or an error for each job, in order and with its id. */
+/** Not every job has a receipt. `outcomes` has a receipt or an error for each job, in order and with its id. */
 class BatchError extends WorkpullError {
     outcomes;
     name = "BatchError";
@@ -70,7 +70,7 @@ class Client {
         const words = [new URL(url).pathname, ...Object.values(this.#headers)].join(" ").match(/[\p{L}\w.~-]{4,}/gu) ?? [];
         this.#secrets = [...words].sort((a, b) => b.length - a.length);
         this.#fetch = options.fetch;
-        for (const name of ["connection", "content-length", "content-type", "transfer-encoding"]) {
+        for (const name of ["connection", "content-length", "content-type", "host", "transfer-encoding"]) {
             need(!(name in this.#headers), `the client itself sets the header ${name}`);
         }
     }
@@ -95,7 +95,14 @@ class Client {
     /** Submits jobs in order, and returns their receipts. It rejects with a BatchError unless all are accepted. */
     async submitMany(jobs, options) {
         const signal = signalOf(options);
-        const all = [...jobs].map((job) => new Submission(job));
+        const all = [...jobs].map((job, index) => {
+            try {
+                return new Submission(job);
+            }
+            catch (cause) {
+                throw new TypeError(`the job at index ${index}: ${cause.message}`, { cause });
+            }
+        });
         let ended;
         try {
             await this.#checkOptions(all, signal);
@@ -110,7 +117,7 @@ class Client {
         if (failed.length === 0)
             return outcomes;
         const first = `job ${JSON.stringify(failed[0].id)}: ${failed[0].message}`;
-        throw new BatchError(`${failed.length} of ${all.length} jobs are not accepted; ${first}`, outcomes, ended);
+        throw new BatchError(`the submission of ${failed.length} of ${all.length} jobs failed; ${first}`, outcomes, ended);
     }
     /** Returns a job's fields. An unknown id is a RefusedError with the status 404. */
     async get(id, options) {
@@ -148,14 +155,16 @@ class Client {
         const signal = signalOf(options);
         return this.#retry(signal, async () => (await this.#send("POST", `${pathOf(id)}/cancel`, signal)).job(id).state);
     }
-    // Refuses a producer that would ignore options. A gateway may hide the path, so other errors pass.
+    // Refuses a producer that would ignore options. Such a release has no OpenAPI document.
     async #checkOptions(jobs, signal) {
         if (this.#hasOptions || jobs.every((job) => Object.keys(job.options).length === 0))
             return;
         await this.#retry(signal, async () => {
             const answer = await this.#send("GET", "/v1/openapi.json", signal);
-            if (temporary.includes(answer.status) || answer.tooOld())
-                throw answer.failure();
+            if (answer.status === 200 && parse(decode(answer.body))?.openapi)
+                return;
+            const failure = answer.failure();
+            throw Object.assign(failure, { message: `a job with options needs /v1/openapi.json: ${failure.message}` });
         });
         this.#hasOptions = true;
     }
@@ -264,6 +273,7 @@ class Submission {
     outcome;
     constructor(job) {
         checkFields("a job", job, ["json", "body", "id", "contentType", "headers", ...optionNames]);
+        job = Object.fromEntries(Object.entries(job).filter(([name, value]) => value !== null || name === "json")); // null is absent
         need((job.json === undefined) !== (job.body === undefined), "a job needs exactly one of json and body");
         const body = job.body === undefined ? JSON.stringify(job.json) : job.body;
         need(body !== undefined, "json must be a value that JSON can represent");
@@ -397,9 +407,12 @@ class Temporary extends Error {
 function networkFailure(error) {
     // The error of fetch itself says only "fetch failed".
     const cause = (error?.cause ?? error ?? {});
+    if (/^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/.test(cause.code ?? "")) {
+        return new WorkpullError("the server does not speak HTTPS; wanted a URL with http://", { cause });
+    }
     if (!/CERT(?!IFICATE)|^UNABLE_TO_VERIFY|^INVALID_(CA|PURPOSE)$/.test(cause.code ?? ""))
         return new Temporary(cause);
-    return new WorkpullError(`the server's certificate is not trusted: ${cause.message}`, { cause });
+    return new WorkpullError(`the server's certificate is not trusted: ${cause.message}; NODE_EXTRA_CA_CERTS can name its CA`, { cause });
 }
 /** Copies an error that several jobs share, so that it can have the id of one. */
 function errorFor(id, error) {
@@ -427,7 +440,7 @@ function signalOf(options = {}) {
 }
 function checkId(id) {
     need(typeof id === "string", `an id must be a string, not ${typeof id}`);
-    need(!/^\.{0,2}$|\p{Surrogate}/u.test(id), `the id is ${JSON.stringify(id)}; wanted one that can be part of a path`);
+    need(!/^$|(^|\/)\.\.?(\/|$)|\p{Surrogate}/u.test(id), `the id is ${JSON.stringify(id)}; wanted one that is not empty, and has no path segment "." or ".."`);
     return id;
 }
 const pathOf = (id) => `/v1/jobs/${encodeURIComponent(checkId(id))}`;
