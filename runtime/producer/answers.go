@@ -74,8 +74,7 @@ type Status struct {
 	// Settings holds the current values of the settings that can change without a
 	// restart, keyed by environment variable.
 	Settings map[string]string `json:"settings"`
-	// Scheduled is the number of jobs whose run-at time has not come. It is never left out, because
-	// the plug-in uses this field to detect support for options.
+	// Scheduled is the number of jobs whose run-at time has not come.
 	Scheduled int `json:"scheduled"`
 	// Waiting is the number of jobs that have not been dispatched to a worker.
 	Waiting int `json:"waiting"`
@@ -87,8 +86,7 @@ type Status struct {
 	Dead int `json:"dead"`
 	// Running is the number of in-flight jobs that workers have reported as started.
 	Running int `json:"running"`
-	// Groups is the number of groups that have waiting, delayed or in-flight jobs. It is never left out,
-	// because the plug-in uses this field to detect support for groups.
+	// Groups is the number of groups that have waiting, delayed or in-flight jobs.
 	Groups int `json:"groups"`
 	// Blocked is the number of waiting jobs that GroupConcurrency holds back. FullGroups is the number of their groups.
 	Blocked    int `json:"blocked"`
