@@ -48,11 +48,13 @@ const (
 )
 
 // handshakes holds the open credits in token order. Tokens are contiguous, so a credit is found by its
-// distance from the first. A completed credit is removed once all before it are complete.
+// distance from the first. A completed credit is forgotten once all before it are complete.
 type handshakes struct {
 	first uint64 // token of list[0]
 	list  []handshake
 	open  int
+	// forgotten counts the credits at the front of the list that are forgotten and not removed yet.
+	forgotten int
 }
 
 // last is the highest token ever granted.
@@ -70,7 +72,7 @@ func (h *handshakes) grant() *handshake {
 // find returns the handshake of a token that was granted, and nil when it is
 // completed and forgotten.
 func (h *handshakes) find(token uint64) *handshake {
-	if token < h.first {
+	if token < h.first+uint64(h.forgotten) {
 		return nil
 	}
 	return &h.list[token-h.first]
@@ -83,15 +85,13 @@ func (h *handshakes) wasGranted(token uint64) bool {
 func (h *handshakes) complete(at *handshake) {
 	at.state, at.id, at.job = done, "", nil
 	h.open--
-	n := 0
-	for n < len(h.list) && h.list[n].state == done {
-		n++
+	for h.forgotten < len(h.list) && h.list[h.forgotten].state == done {
+		h.forgotten++
 	}
-	if n == 0 {
-		return
+	// The open credits move only when as many are forgotten, so that a job's cost does not grow with the credits.
+	if n := h.forgotten; 2*n >= len(h.list) {
+		h.first, h.forgotten, h.list = h.first+uint64(n), 0, h.list[:copy(h.list, h.list[n:])]
 	}
-	h.first += uint64(n)
-	h.list = h.list[:copy(h.list, h.list[n:])]
 }
 
 func (h *handshakes) each(f func(*handshake)) {

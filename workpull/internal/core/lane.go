@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 )
 
@@ -166,6 +167,7 @@ func (p *Producer) pumpLane() {
 	}
 	l.last++
 	o := &QueueOperation{Number: l.last, Epoch: l.epoch}
+	o.Stores, o.Accepts, o.Confirms = slices.Grow(o.Stores, len(c.stores)), slices.Grow(o.Accepts, len(c.accepts)), slices.Grow(o.Confirms, len(c.confirms))
 	for i, token := range c.stores {
 		h := p.handshakes.find(token)
 		s := StoredJob{ID: h.id, Payload: h.payload, Options: h.receipt.options()}
