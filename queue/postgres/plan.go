@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgtype"
+
 	"github.com/workpull/operator/workpull"
 )
 
@@ -11,10 +13,13 @@ import (
 // several copies of it, and takes at most a GiB. A larger batch has several statements in one transaction.
 const statementBytes = 32 << 20
 
+// byteaArray is encoded by pgx without reflection.
+type byteaArray = pgtype.FlatArray[[]byte]
+
 // statement is the arguments of one call of commit_2.
 type statement struct {
-	keys, ids, types, payloads [][]byte
-	marked                     [][]byte
+	keys, ids, types, payloads byteaArray // ids ends with the last long MessageID
+	marked                     byteaArray
 	bits                       []int16
 
 	// commit_1 lacks these. Each ends with its last value, so a batch without such values sends none.
@@ -122,7 +127,10 @@ func (s *statement) store(id string, payload workpull.ReliablePayload, options [
 		s.options = put(s.options, len(s.keys), options)
 	}
 	key, long := keyOf(id)
-	s.keys, s.ids = append(s.keys, key), append(s.ids, long)
+	if long != nil {
+		s.ids = put(s.ids, len(s.keys), long)
+	}
+	s.keys = append(s.keys, key)
 	s.types, s.payloads = append(s.types, []byte(payload.TypeURL())), append(s.payloads, payload.Value())
 	s.named = append(s.named, id)
 }
