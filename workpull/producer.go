@@ -20,13 +20,14 @@ import (
 // producerController is the shell around core.Producer: it turns messages into
 // events and carries out effects. No turn waits for anything.
 type producerController struct {
-	endpoint *endpoint
-	node     *node
-	mailbox  *mailbox
-	laneCtx  context.Context // of the queue's operations, from start to stop
-	laneStop context.CancelFunc
-	actor    *actor.PID // the producer endpoint
-	failed   atomic.Bool
+	endpoint  *endpoint
+	node      *node
+	mailbox   *mailbox
+	laneCtx   context.Context // of the queue's operations, from start to stop
+	laneStop  context.CancelFunc
+	actor     *actor.PID // the producer endpoint
+	actorPeer core.Peer  // its ID, which GoAkt reads under a lock
+	failed    atomic.Bool
 
 	// mu guards the turns against PostStop, which GoAkt runs beside them.
 	mu           sync.Mutex
@@ -70,7 +71,7 @@ func newProducerController(e *endpoint, self *actor.PID) (*producerController, e
 		return nil, err
 	}
 	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil}
-	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, core: machine}
+	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, actorPeer: cfg.Actor, core: machine}
 	c.mailbox.ours, c.mailbox.at, c.mailbox.handle = c.frequent, c.fromActor, c.here
 	return c, nil
 }
@@ -265,10 +266,14 @@ func (c *producerController) start(ctx *actor.ReceiveContext, now time.Duration)
 
 // local is the sender within this system, or nobody.
 func (c *producerController) local(ctx *actor.ReceiveContext) core.Peer {
-	if sender := ctx.Sender(); sender != nil && sender != c.noSender {
+	switch sender := ctx.Sender(); sender {
+	case c.actor:
+		return c.actorPeer
+	case nil, c.noSender:
+		return ""
+	default:
 		return core.Peer(sender.ID())
 	}
-	return ""
 }
 
 // remote is the sender on another node, as it says itself, or nobody.

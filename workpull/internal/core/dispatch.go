@@ -10,7 +10,9 @@ import (
 // dispatch assigns jobs until none is left, or no worker is free for the next (rules 42-44).
 func (p *Producer) dispatch(now time.Duration) {
 	p.stopBuffering(now)
-	p.dispatchSolos(now)
+	if p.solos.length+p.reserved > 0 {
+		p.dispatchSolos(now)
+	}
 	for p.rateWait(now) == 0 {
 		j, b := p.next(now)
 		if b == nil {
