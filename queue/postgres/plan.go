@@ -18,7 +18,7 @@ type byteaArray = pgtype.FlatArray[[]byte]
 
 // statement is the arguments of one call of commit_2.
 type statement struct {
-	keys, ids, types, payloads byteaArray // ids ends with the last long MessageID
+	keys, ids, types, payloads byteaArray
 	marked                     byteaArray
 	bits                       []int16
 
@@ -127,10 +127,7 @@ func (s *statement) store(id string, payload workpull.ReliablePayload, options [
 		s.options = put(s.options, len(s.keys), options)
 	}
 	key, long := keyOf(id)
-	if long != nil {
-		s.ids = put(s.ids, len(s.keys), long)
-	}
-	s.keys = append(s.keys, key)
+	s.keys, s.ids = append(s.keys, key), append(s.ids, long)
 	s.types, s.payloads = append(s.types, []byte(payload.TypeURL())), append(s.payloads, payload.Value())
 	s.named = append(s.named, id)
 }
