@@ -53,7 +53,7 @@ type handshakes struct {
 	first uint64 // token of list[0]
 	list  []handshake
 	open  int
-	// forgotten counts the credits at the front of the list that are forgotten and not removed yet.
+	// forgotten counts the completed credits at the front of the list.
 	forgotten int
 }
 
@@ -88,7 +88,7 @@ func (h *handshakes) complete(at *handshake) {
 	for h.forgotten < len(h.list) && h.list[h.forgotten].state == done {
 		h.forgotten++
 	}
-	// The open credits move only when as many are forgotten, so that a job's cost does not grow with the credits.
+	// Compacting only when half of the list is forgotten keeps the cost per job constant.
 	if n := h.forgotten; 2*n >= len(h.list) {
 		h.first, h.forgotten, h.list = h.first+uint64(n), 0, h.list[:copy(h.list, h.list[n:])]
 	}

@@ -33,3 +33,22 @@ func TestCreditsAreFoundWhateverOrderTheyCompleteIn(t *testing.T) {
 		}
 	}
 }
+
+func TestCompletingACreditMovesAtMostOneOtherOnAverage(t *testing.T) {
+	const credits, jobs = 256, 5000
+	var h handshakes
+	for range credits {
+		h.grant()
+	}
+	moved := 0
+	for token := uint64(1); token <= jobs; token++ {
+		newest := h.grant()
+		h.complete(h.find(token))
+		if h.find(h.last()) != newest {
+			moved += len(h.list)
+		}
+	}
+	if moved > jobs {
+		t.Fatalf("%d jobs moved %d credits in the list", jobs, moved)
+	}
+}
