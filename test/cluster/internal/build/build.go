@@ -40,6 +40,10 @@ func Components() []Component {
 			Packages: map[string]string{"coredns": "."},
 		},
 		{
+			Name: "kube-router", Module: "github.com/cloudnativelabs/kube-router/v2",
+			Packages: map[string]string{"kube-router": "."},
+		},
+		{
 			Name: "kubernetes", Module: "k8s.io/kubernetes",
 			Packages: map[string]string{
 				"kube-apiserver":          "k8s.io/kubernetes/cmd/kube-apiserver",

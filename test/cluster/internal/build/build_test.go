@@ -26,6 +26,7 @@ func source(t *testing.T) string {
 		}
 	}
 	write("modules/kubernetes/go.mod", "module kubernetes\n\ngo 1.26\n\nrequire k8s.io/kubernetes v1.99.1\n\nreplace k8s.io/api => k8s.io/api v0.99.1\n")
+	write("modules/kube-router/go.mod", "module router\n\ngo 1.26\n\nrequire github.com/cloudnativelabs/kube-router/v2 v2.97.0\n")
 	write("modules/coredns/go.mod", "module coredns\n\ngo 1.26\n\nrequire (\n\tgithub.com/coredns/coredns v1.98.0\n)\n")
 	write("modules/etcd/go.mod", "module stub\n\ngo 1.26\n\nrequire go.etcd.io/etcd/server/v3 v3.97.0\n\nreplace go.etcd.io/etcd/server/v3 => ./server\n")
 	write("modules/etcd/server/go.mod", "module go.etcd.io/etcd/server/v3\n\ngo 1.26\n")

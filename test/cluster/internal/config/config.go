@@ -161,7 +161,7 @@ func (c Cluster) Control() box.Spec {
 	}
 }
 
-// Node is the box of the nth node: containerd, kubelet, kube-proxy. Its files are those of NodeFiles.
+// Node is the box of the nth node: containerd, kubelet, kube-proxy, kube-router. Its files are those of NodeFiles.
 func (c Cluster) Node(n int) box.Spec {
 	name := NodeName(n)
 	dir := filepath.Join(c.Dir, name)
@@ -181,6 +181,9 @@ func (c Cluster) Node(n int) box.Spec {
 		}},
 		box.Step{Name: "kube-proxy", Args: []string{
 			c.Binaries["kube-proxy"], "--config=" + filepath.Join(dir, "kube-proxy.yaml"),
+		}},
+		box.Step{Name: "kube-router", Args: []string{
+			c.Binaries["kube-router"], "--kubeconfig=" + c.pki("kube-router.kubeconfig"), "--node=" + name, "--services=" + serviceCIDR,
 		}},
 	)
 	return box.Spec{

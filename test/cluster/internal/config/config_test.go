@@ -18,7 +18,7 @@ import (
 
 func sample() Cluster {
 	binaries := map[string]string{}
-	for _, b := range []string{"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy"} {
+	for _, b := range []string{"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kube-router"} {
 		binaries[b] = "/cache/bin/" + b
 	}
 	return Cluster{
@@ -147,7 +147,7 @@ func TestNodeStepsComeInOrder(t *testing.T) {
 		}
 	}
 	// kubelet only once the images are there: with imagePullPolicy Never a pod would fail first.
-	if got := strings.Join(names, " "); got != "containerd images images kubelet kube-proxy" {
+	if got := strings.Join(names, " "); got != "containerd images images kubelet kube-proxy kube-router" {
 		t.Errorf("steps are %s", got)
 	}
 }

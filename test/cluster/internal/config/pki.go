@@ -26,6 +26,7 @@ func (c Cluster) Certificates(hostPort int, now time.Time) error {
 		{"controller-manager", inBox, pki.Subject{CommonName: "system:kube-controller-manager"}},
 		{"scheduler", inBox, pki.Subject{CommonName: "system:kube-scheduler"}},
 		{"kube-proxy", onLAN, pki.Subject{CommonName: "system:kube-proxy"}},
+		{"kube-router", onLAN, pki.Subject{CommonName: "kube-router", Organizations: masters}},
 	}
 	certificates := map[string]pki.Subject{
 		"apiserver": {CommonName: "kube-apiserver", Hosts: []string{

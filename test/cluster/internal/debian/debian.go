@@ -32,6 +32,7 @@ func needs() []need {
 		{"containernetworking-plugins", plugins("loopback")},
 		{"iptables", programs("iptables")}, // kubelet's
 		{"nftables", programs("nft")},      // kube-proxy's
+		{"ipset", programs("ipset")},       // kube-router's
 		{"iproute2", programs("ip")},
 		{"conntrack", programs("conntrack")}, // kube-proxy cleans stale UDP flows with it
 		{"util-linux", programs("nsenter")},

@@ -20,7 +20,7 @@ func put(t *testing.T, root, path string) {
 }
 
 func TestMissingNamesEachPackageOnce(t *testing.T) {
-	want := []string{"conntrack", "containerd", "containernetworking-plugins", "crun", "iproute2", "iptables", "mount", "nftables", "util-linux"}
+	want := []string{"conntrack", "containerd", "containernetworking-plugins", "crun", "iproute2", "ipset", "iptables", "mount", "nftables", "util-linux"}
 	if got := Missing(t.TempDir()); !slices.Equal(got, want) {
 		t.Errorf("on an empty machine %v are missing, want %v", got, want)
 	}
