@@ -32,7 +32,7 @@ GO_BUILD := CGO_ENABLED=0 go build -trimpath -tags grpcnotrace -ldflags "-s -w"
 CLUSTER_TOOL := cd test/cluster && go run ./cmd/cluster
 
 # Modules of this repository that hold code of ours.
-MODULES := . test/cluster tools bench
+MODULES := . test/cluster test/cluster/modules/kube-router tools bench
 # Modules that share Kubernetes' libraries. Their dependencies have the same versions (tools/README.md).
 ALIGNED := . bench tools tools/helm tools/kustomize $(wildcard test/cluster/modules/*)
 
@@ -463,12 +463,12 @@ E2E_RELEASE := $(CURDIR)/build/e2e-release/v0.0.0-e2e
 export E2E_RELEASE
 
 # What the gate runs: installations from the checkout and from a release, jobs, the death and the removal of workers,
-# and the plug-in.
+# the plug-in and NetworkPolicies.
 SMOKE := TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestRejectedJobIsTriedAgain \
   TestKilledWorkerLosesNothing TestDeletedWorkerFinishesItsJob TestPoolRisesFromZeroAndReturns \
   TestNewTemplateStopsNoLongJob TestDrainWaitsForALongJob TestRelease TestImageWithoutRegistryIsFound \
   TestDeletedHandlerFinishesItsJob TestCrashedHandlerGetsItsJobAgain TestExitCodesDecideAndOrphansAreReaped \
-  TestDeadJobsAreRedrivenByReason
+  TestDeadJobsAreRedrivenByReason TestNetworkPoliciesKeepStrangersOut
 empty :=
 space := $(empty) $(empty)
 
@@ -557,7 +557,7 @@ images: ## Build the images as archives into build/images (no daemon needed)
 	done
 
 .PHONY: cluster-build
-cluster-build: ## Build Kubernetes, etcd and CoreDNS into the cache (long when cold)
+cluster-build: ## Build Kubernetes, etcd, CoreDNS and kube-router into the cache (long when cold)
 	$(CLUSTER_TOOL) build
 
 .PHONY: cluster-up

@@ -27,6 +27,11 @@ func TestKustomizeAndChartAgree(t *testing.T) {
 	require.Equal(t, named[*rbacv1.Role](t, kustomize, "workpull-operator-leader-election").Rules,
 		named[*rbacv1.Role](t, chart, "workpull-operator-leader").Rules)
 
+	// The NetworkPolicies of Producers admit the operator by these labels.
+	admitted := map[string]string{v1alpha1.LabelName: v1alpha1.NameWorkpull, v1alpha1.LabelComponent: v1alpha1.ComponentOperator}
+	require.Subset(t, deployment(t, kustomize).Spec.Template.Labels, admitted)
+	require.Subset(t, deployment(t, chart).Spec.Template.Labels, admitted)
+
 	// What only one of them has: how the image of the intake is written.
 	inKustomize, inChart := deployment(t, kustomize).Spec.Template.Spec, deployment(t, chart).Spec.Template.Spec
 	require.Equal(t, []corev1.EnvVar{{Name: "WORKPULL_IMAGE", Value: "workpull/workpull:v0.2.0"}}, inKustomize.Containers[0].Env)

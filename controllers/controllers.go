@@ -94,6 +94,10 @@ type Options struct {
 	IgnoreNodes bool
 	// Metrics gets the metrics of Producers, WorkerPools and scaling decisions. It may be nil.
 	Metrics prometheus.Registerer
+	// OperatorNamespace is the namespace of the operator's pods, which NetworkPolicies admit. It is "" outside a cluster.
+	OperatorNamespace string
+	// WatchNamespaces are the namespaces of the manager's cache. None means all.
+	WatchNamespaces []string
 }
 
 // Setup registers all reconcilers with a manager.
@@ -127,6 +131,7 @@ func setup(mgr ctrl.Manager, options Options, now clock.PassiveClock) error {
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(),
 		Recorder: recorder, Clock: now,
 		Image: options.Image, ImagePullSecrets: options.ImagePullSecrets, FSGroup: options.FSGroup, Producers: listener, Metrics: collector,
+		OperatorNamespace: options.OperatorNamespace, WatchNamespaces: options.WatchNamespaces,
 	}
 	if err := producers.SetupWithManager(mgr); err != nil {
 		return err

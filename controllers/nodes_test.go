@@ -122,11 +122,12 @@ func TestSpotNoticeRetiresAllWorkersAtOnce(t *testing.T) {
 	require.Equal(t, int64(1), o.podDeletes.Load())
 }
 
-// operatorWithFirstRole runs an operator with the permissions of the first release for nodes and budgets.
+// operatorWithFirstRole runs an operator with the permissions of the first release for nodes, budgets and NetworkPolicies.
 func operatorWithFirstRole(t *testing.T, ns string) *running {
 	t.Helper()
 	var role rbacv1.ClusterRole
 	read(t, "", "workpull-operator", &role)
+	role.Rules = slices.DeleteFunc(role.Rules, func(r rbacv1.PolicyRule) bool { return slices.Contains(r.Resources, "networkpolicies") })
 	for i, rule := range role.Rules {
 		if slices.Contains(rule.Resources, "poddisruptionbudgets") {
 			role.Rules[i].Verbs = slices.DeleteFunc(rule.Verbs, func(verb string) bool { return verb == "delete" })

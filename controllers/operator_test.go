@@ -106,6 +106,7 @@ func operatorAs(t *testing.T, user, ns string, cached cache.Options, options con
 	})
 	require.NoError(t, err)
 	o.cache = mgr.GetCache()
+	options.WatchNamespaces = slices.Collect(maps.Keys(cached.DefaultNamespaces))
 	require.NoError(t, controllers.SetupWithClock(mgr, options, o.clock))
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)

@@ -271,6 +271,9 @@ func least(schema object) any {
 		for _, name := range required {
 			out[name.(string)] = least(schema["properties"].(object)[name.(string)].(object))
 		}
+		if out["cidr"] != nil {
+			out["cidr"] = "0.0.0.0/0"
+		}
 		return out
 	case "array":
 		return []any{least(schema["items"].(object))}

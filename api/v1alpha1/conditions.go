@@ -340,4 +340,10 @@ const (
 	//
 	// Producer: Normal
 	EventChildApplied = "ChildApplied"
+
+	// EventChildDeleted: The operator deleted NetworkPolicies that the Producer no longer asks for. The message names
+	// them.
+	//
+	// Producer: Normal
+	EventChildDeleted = "ChildDeleted"
 )

@@ -31,6 +31,7 @@ const (
 	NameWorkpull      = "workpull"
 	ComponentProducer = "producer"
 	ComponentWorker   = "worker"
+	ComponentOperator = "operator"
 	ManagedByOperator = "workpull-operator"
 	RoleActive        = "active"
 	RoleStandby       = "standby"

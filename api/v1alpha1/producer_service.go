@@ -2,7 +2,6 @@ package v1alpha1
 
 import (
 	"maps"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -91,10 +90,8 @@ func (s *IntakeService) validate(path *field.Path) field.ErrorList {
 		errs = append(errs, qualified(path.Child("loadBalancerClass"), s.LoadBalancerClass, "example.com/internal")...)
 	}
 	for i, text := range orZero(s.LoadBalancerSourceRanges) {
-		if network, err := netip.ParsePrefix(text); err != nil || network.Masked().String() != text || network.Addr().Is4In6() {
-			errs = append(errs, field.Invalid(path.Child("loadBalancerSourceRanges").Index(i), text,
-				"must be a network in canonical form without host bits, such as 10.0.0.0/8, or 10.1.2.3/32 for one address"))
-		}
+		_, invalid := parseNetwork(path.Child("loadBalancerSourceRanges").Index(i), text)
+		errs = append(errs, invalid...)
 	}
 	policies := []corev1.ServiceExternalTrafficPolicy{corev1.ServiceExternalTrafficPolicyCluster, corev1.ServiceExternalTrafficPolicyLocal}
 	if s.ExternalTrafficPolicy != "" && !slices.Contains(policies, s.ExternalTrafficPolicy) {

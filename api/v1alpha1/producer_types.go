@@ -31,6 +31,10 @@ type ProducerSpec struct {
 	// +kubebuilder:default={}
 	Delivery Delivery `json:"delivery,omitzero"`
 
+	// Who may connect to the pods of the Producer and of its pools. If unset, all clients may.
+	// +optional
+	Security Security `json:"security,omitzero"`
+
 	// Template of the producer's pods. The operator adds environment variables, ports and probes to the container
 	// named "producer". If there is no template, or that container has no image, the operator's stock producer
 	// image runs.

@@ -39,6 +39,7 @@ func (p *Producer) Validate() field.ErrorList {
 	errs = append(errs, between(intake.Child("maxPending"), p.Spec.Intake.MaxPending, 1, 1_000_000)...)
 	errs = append(errs, between(intake.Child("maxJobBytes"), p.Spec.Intake.MaxJobBytes, 1, 15<<20)...)
 	errs = append(errs, p.Spec.Intake.Service.validate(intake.Child("service"))...)
+	errs = append(errs, p.Spec.Security.validate(spec.Child("security"))...)
 	return append(errs, p.Spec.Delivery.validate(spec.Child("delivery"))...)
 }
 

@@ -37,6 +37,12 @@ func TestValuesThatAreValidAndNotMeantGetAWarning(t *testing.T) {
 		pod("containers: [{name: producer, restartPolicy: Never}]"):                        "containers[0].restartPolicy is Never",
 		"queue: {memory: {}}\n" + pod(`nodeSelector: {cloud.google.com/gke-spot: "true"}`): "GKE Autopilot",
 
+		"intake: {service: {type: NodePort}}\n" + pod("hostNetwork: true"):       "",
+		"security: {networkPolicy: {}}\n" + pod("hostNetwork: true"):             "leave the producer open",
+		"security: {networkPolicy: {}}\nintake: {service: {type: LoadBalancer}}": "no client outside the cluster",
+
+		"security: {networkPolicy: {intakeFrom: [{ipBlock: {cidr: 10.0.0.0/8}}]}}\nintake: {service: {type: NodePort}}": "",
+
 		"intake: {maxJobBytes: 10}":   "write 10485760 for 10 MiB",
 		"intake: {maxJobBytes: 1024}": "",
 		class("Fast_SSD"):             "such as fast-ssd",

@@ -75,8 +75,13 @@ func run(args []string, output io.Writer) error {
 	if err != nil {
 		return err
 	}
+	namespace, err := ownNamespace()
+	if err != nil {
+		return err
+	}
 	options := controllers.Options{
 		Image: s.image, ImagePullSecrets: s.pullSecrets, FSGroup: group, IgnoreNodes: len(s.namespaces) > 0, Metrics: metrics.Registry,
+		OperatorNamespace: namespace, WatchNamespaces: s.namespaces,
 	}
 	if err := controllers.SetupWithOptions(mgr, options); err != nil {
 		return err

@@ -1,8 +1,12 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/discovery"
@@ -35,4 +39,20 @@ func chooseFSGroup(config *rest.Config, given *children.FSGroup) (children.FSGro
 	}
 	ctrl.Log.Info("leaving the fsGroup of producers to OpenShift; --producer-fs-group overrides this")
 	return children.NoFSGroup, nil
+}
+
+// namespaceFile is mounted into a pod together with the token of its ServiceAccount.
+const namespaceFile = "/var/run/secrets/kubernetes.io/serviceaccount/namespace"
+
+// ownNamespace returns the namespace of the operator's pod, and "" outside a cluster.
+func ownNamespace() (string, error) {
+	name, err := os.ReadFile(namespaceFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		ctrl.Log.Info("the operator's namespace is unknown, so the NetworkPolicies of Producers will not admit it", "missing", namespaceFile)
+		return "", nil
+	}
+	if err != nil {
+		return "", fmt.Errorf("read the operator's namespace: %w", err)
+	}
+	return strings.TrimSpace(string(name)), nil
 }

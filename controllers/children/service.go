@@ -38,12 +38,8 @@ func ClusterService(p *v1alpha1.Producer) Child {
 // IntakeService is the Service that clients submit jobs to. It selects the
 // active pod.
 func IntakeService(p *v1alpha1.Producer) Child {
-	target := int32(podenv.DefaultIntakePort)
-	if p.Spec.Template != nil {
-		target = IntakePort(&p.Spec.Template.Spec)
-	}
 	service := &p.Spec.Intake.Service
-	port := servicePort(podenv.IntakePortName, service.Port, target)
+	port := servicePort(podenv.IntakePortName, service.Port, intakeTarget(p))
 	if service.NodePort != 0 {
 		port.WithNodePort(service.NodePort)
 	}
@@ -70,6 +66,14 @@ func IntakeService(p *v1alpha1.Producer) Child {
 		WithOwnerReferences(ownerReference(p, v1alpha1.ProducerKind)).
 		WithSpec(spec)
 	return serviceChild(p.Name, config)
+}
+
+// intakeTarget is the port of the pods to which the intake's Service leads.
+func intakeTarget(p *v1alpha1.Producer) int32 {
+	if p.Spec.Template == nil {
+		return podenv.DefaultIntakePort
+	}
+	return IntakePort(&p.Spec.Template.Spec)
 }
 
 func serviceChild(name string, config *corev1ac.ServiceApplyConfiguration) Child {

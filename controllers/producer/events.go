@@ -17,6 +17,10 @@ func (r *Reconciler) announceWrites(producer *v1alpha1.Producer, out outcome) {
 		apply.Record(r.Recorder, producer, corev1.EventTypeNormal, v1alpha1.EventChildApplied, "Apply",
 			"applied %s", strings.Join(out.applied, ", "))
 	}
+	if len(out.deleted) > 0 {
+		apply.Record(r.Recorder, producer, corev1.EventTypeNormal, v1alpha1.EventChildDeleted, "Delete",
+			"deleted %s", strings.Join(out.deleted, ", "))
+	}
 	apply.WarnOfOverrides(r.Recorder, producer, out.overridden)
 	if out.enlarged != "" {
 		apply.Record(r.Recorder, producer, corev1.EventTypeNormal, v1alpha1.EventVolumeEnlarged, "Enlarge", "requested expansion of PersistentVolumeClaim %s", out.enlarged)

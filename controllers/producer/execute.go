@@ -23,20 +23,21 @@ import (
 // outcome is what came of a plan.
 type outcome struct {
 	applied   []string
+	deleted   []string
 	activated string   // the pod that was labelled as the active one, or ""
 	enlarged  string   // the claim that was enlarged, or ""
 	tuned     []string // what pods go on with, in words
 	conflicts []string
 	// overridden are children that have other values than were written.
 	overridden  []*apply.Override
-	refused     []error // writes
+	refused     []error // requests for children
 	unprotected error   // the refusal to annotate the claim
 }
 
 // execute writes the plan to the API server. A child that is refused does not
 // keep the others from being made.
 func (r *Reconciler) execute(ctx context.Context, producer *v1alpha1.Producer, p plan) (outcome, error) {
-	out := outcome{conflicts: p.conflicts}
+	out := outcome{conflicts: p.conflicts, refused: p.forbidden}
 	var failed []error
 	note := func(err error) {
 		switch {
@@ -65,6 +66,13 @@ func (r *Reconciler) execute(ctx context.Context, producer *v1alpha1.Producer, p
 		default:
 			note(err)
 		}
+	}
+	for _, policy := range p.unwanted {
+		err := r.deletePolicy(ctx, policy)
+		if err == nil {
+			out.deleted = append(out.deleted, "NetworkPolicy "+policy.Name)
+		}
+		note(ignoreGone(err))
 	}
 	if p.recreate != nil {
 		enlarged, err := r.enlarge(ctx, producer.Namespace, p)

@@ -3,6 +3,7 @@ package producer
 import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
@@ -18,6 +19,8 @@ type plan struct {
 	recreate  *recreation // in place of applying the StatefulSet
 	tune      []tuning
 	claim     *corev1.PersistentVolumeClaim // to protect; may be nil
+	unwanted  []*networkingv1.NetworkPolicy // to delete
+	forbidden []error                       // for children that cannot be read
 }
 
 // roleOf is the role that a pod should be labelled with.
@@ -47,6 +50,7 @@ func makePlan(s state) plan {
 		}
 	}
 	p.roles, p.tune, p.claim = planRoles(s), s.untuned, s.claim
+	p.unwanted, p.forbidden = s.unwanted, s.forbidden
 	return p
 }
 

@@ -1,5 +1,5 @@
 // Package producer reconciles a Producer into its workload: ServiceAccount,
-// Role, RoleBinding, Services, Deployment or StatefulSet, and what standbys need.
+// Role, RoleBinding, Services, NetworkPolicies, Deployment or StatefulSet, and what standbys need.
 //
 // This package is the operator's own, and is not meant for other programs.
 package producer
@@ -23,6 +23,7 @@ import (
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/internal/optional"
 	"github.com/workpull/operator/controllers/metrics"
 	"github.com/workpull/operator/controllers/podevents"
 	"github.com/workpull/operator/controllers/readiness"
@@ -52,12 +53,17 @@ type Reconciler struct {
 	Producers *elastic.Reconciler
 	// Metrics exports the conditions of the Producers. It may be nil.
 	Metrics *metrics.Collector
+	// OperatorNamespace is the namespace of the operator's pods, which NetworkPolicies admit. It is "" outside a cluster.
+	OperatorNamespace string
+	// WatchNamespaces are the namespaces of the manager's cache. None means all.
+	WatchNamespaces []string
 
 	notes    podevents.Notes // about pods
 	refusals podevents.Notes // about StatefulSets
 	unready  readiness.Asker
 	answers  apply.Answers
-	objects  client.Reader // reads Producers without a type; nil without a manager
+	objects  client.Reader   // reads Producers without a type; nil without a manager
+	policies *optional.Watch // of NetworkPolicies; nil without a manager
 
 	mu        sync.Mutex
 	found     map[client.ObjectKey]found // by Producer

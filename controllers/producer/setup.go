@@ -43,6 +43,10 @@ const concurrentReconciles = 32
 // SetupWithManager registers the reconciler.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	r.objects = mgr.GetCache() // the manager's client reads objects without a type from the API server
+	policies, err := r.watchPolicies(mgr)
+	if err != nil {
+		return err
+	}
 	b := ctrl.NewControllerManagedBy(mgr).
 		Named("producer").
 		For(untyped.Object(v1alpha1.ProducerKind)).
@@ -56,6 +60,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Owns(&rbacv1.RoleBinding{}).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(producerOf)).
 		WatchesRawSource(&r.unready).
+		WatchesRawSource(policies).
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrentReconciles})
 	if r.Producers != nil {
 		b.WatchesRawSource(r.Producers.JobChanges())

@@ -10,6 +10,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -43,6 +44,9 @@ type state struct {
 	again    time.Time                     // when events may tell of a refused pod; zero for never
 	unready  readiness.Answer
 	jobs     elastic.Jobs
+
+	unwanted  []*networkingv1.NetworkPolicy // that the spec no longer asks for
+	forbidden []error                       // reads of children that the operator's role does not allow
 }
 
 // observe reads the state.
@@ -64,6 +68,11 @@ func (r *Reconciler) observe(ctx context.Context, producer *v1alpha1.Producer, u
 	}
 	s.pods = pods.Items
 	slices.SortFunc(s.pods, func(a, b corev1.Pod) int { return strings.Compare(a.Name, b.Name) })
+	if len(s.invalid) == 0 {
+		if err := r.observePolicies(ctx, &s); err != nil {
+			return s, err
+		}
+	}
 	pointers := make([]*corev1.Pod, len(s.pods))
 	for i := range s.pods {
 		pointers[i] = &s.pods[i]

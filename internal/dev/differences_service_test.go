@@ -19,4 +19,6 @@ func TestSettingsOfTheServiceAreNamedAsIgnored(t *testing.T) {
 	require.NotContains(t, differences(&o), note)
 	p.Spec.Intake.Service.Annotations = &map[string]string{"example.com/internal": "true"}
 	require.Contains(t, differences(&o), note)
+	p.Spec.Security.NetworkPolicy = &v1alpha1.NetworkPolicy{}
+	require.Contains(t, differences(&o), "Ignored in Producer jobs: intake.service, security.networkPolicy.")
 }

@@ -69,11 +69,11 @@ func TestChaos(t *testing.T) {
 	t.Logf("summary:\n%s", summary)
 }
 
-// openForChaos starts a Producer with a durable queue, and an autoscaled pool on the nodes that may be cut off.
+// openForChaos starts a Producer with a durable queue and NetworkPolicies, and an autoscaled pool on the nodes that may be cut off.
 func (w *world) openForChaos(maxReplicas int) intake {
 	w.Helper()
 	w.create(
-		w.producer("jobs", onSafeNode, onVolume(w.volume()), func(p *v1alpha1.Producer) {
+		w.producer("jobs", onSafeNode, onVolume(w.volume()), closed, func(p *v1alpha1.Producer) {
 			// The producer can report the state of each job at the end.
 			p.Spec.Delivery.DeduplicationWindow = &metav1.Duration{Duration: 168 * time.Hour}
 			// Ten attempts take 75 s, so a worker is broken for long enough to use them up.

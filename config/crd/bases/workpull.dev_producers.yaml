@@ -1060,6 +1060,732 @@ spec:
                 x-kubernetes-validations:
                 - message: replicas must be between 1 and 10
                   rule: self >= 1 && self <= 10
+              security:
+                anyOf:
+                - enum:
+                  - 'a map, such as security: {networkPolicy: {}}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
+                description: Who may connect to the pods of the Producer and of its
+                  pools. If unset, all clients may.
+                nullable: true
+                properties:
+                  networkPolicy:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as networkPolicy: {} or {intakeFrom: [{podSelector:
+                        {matchLabels: {app: shop}}}]}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
+                    description: 'If set, the operator creates NetworkPolicies that
+                      close the pods of the Producer and of its pools to other clients.
+                      `networkPolicy: {}` admits this namespace to the intake and
+                      the metrics. The cluster''s network plug-in must enforce NetworkPolicies.
+                      A change replaces no pod.'
+                    nullable: true
+                    properties:
+                      intakeFrom:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as intakeFrom: [{podSelector: {matchLabels:
+                            {app: shop}}}]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
+                        description: Clients that may connect to the intake, and so
+                          submit, read and cancel jobs. If unset, these are all pods
+                          of this namespace.
+                        items:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as {podSelector: {matchLabels: {app: shop}}}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
+                          description: NetworkPeer has the fields of Kubernetes' NetworkPolicyPeer,
+                            with the bounds that validation rules need.
+                          properties:
+                            ipBlock:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as ipBlock: {cidr: 10.0.0.0/8}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
+                              description: Selects clients outside the cluster by
+                                their addresses.
+                              nullable: true
+                              properties:
+                                cidr:
+                                  anyOf:
+                                  - enum:
+                                    - 'a string, such as 10.0.0.0/8: put it in quotes
+                                      if it is a number or a word like true, yes or
+                                      off'
+                                  - not:
+                                      maxLength: 0
+                                      minLength: 1
+                                  description: The network, such as 10.0.0.0/8.
+                                  maxLength: 49
+                                  type: string
+                                  x-kubernetes-validations:
+                                  - message: cidr must be a network in canonical form
+                                      without host bits, such as 10.0.0.0/8, or 10.1.2.3/32
+                                      for one address
+                                    rule: isCIDR(self) && string(cidr(self).masked())
+                                      == self
+                                except:
+                                  anyOf:
+                                  - enum:
+                                    - 'a list, such as except: [10.1.0.0/16]'
+                                  - not:
+                                      maxItems: 0
+                                      minItems: 1
+                                  description: Smaller networks inside cidr that are
+                                    not selected.
+                                  items:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as 10.1.0.0/16: put it in
+                                        quotes if it is a number or a word like true,
+                                        yes or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
+                                    maxLength: 49
+                                    type: string
+                                    x-kubernetes-validations:
+                                    - message: each of except must be a network in
+                                        canonical form without host bits, such as
+                                        10.0.0.0/8, or 10.1.2.3/32 for one address
+                                      rule: isCIDR(self) && string(cidr(self).masked())
+                                        == self
+                                  maxItems: 32
+                                  nullable: true
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                              required:
+                              - cidr
+                              type: object
+                            namespaceSelector:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as namespaceSelector: {matchLabels:
+                                  {kubernetes.io/metadata.name: shop}}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
+                              description: Selects namespaces by their labels, such
+                                as kubernetes.io/metadata.name. `{}` selects all namespaces.
+                              nullable: true
+                              properties:
+                                matchExpressions:
+                                  anyOf:
+                                  - enum:
+                                    - 'a list, such as matchExpressions: [{key: app,
+                                      operator: Exists}]'
+                                  - not:
+                                      maxItems: 0
+                                      minItems: 1
+                                  description: matchExpressions is a list of label
+                                    selector requirements. The requirements are ANDed.
+                                  items:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as {key: app, operator: Exists}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
+                                    description: A label selector requirement is a
+                                      selector that contains values, a key, and an
+                                      operator that relates the key and values.
+                                    properties:
+                                      key:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as app: put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
+                                        description: key is the label key that the
+                                          selector applies to.
+                                        type: string
+                                      operator:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as In or Exists: put it
+                                            in quotes if it is a number or a word
+                                            like true, yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
+                                        description: operator represents a key's relationship
+                                          to a set of values. Valid operators are
+                                          In, NotIn, Exists and DoesNotExist.
+                                        type: string
+                                      values:
+                                        anyOf:
+                                        - enum:
+                                          - 'a list, such as values: [shop]'
+                                        - not:
+                                            maxItems: 0
+                                            minItems: 1
+                                        description: values is an array of string
+                                          values. If the operator is In or NotIn,
+                                          the values array must be non-empty. If the
+                                          operator is Exists or DoesNotExist, the
+                                          values array must be empty. This array is
+                                          replaced during a strategic merge patch.
+                                        items:
+                                          anyOf:
+                                          - enum:
+                                            - 'a string, such as ''true'': put it
+                                              in quotes if it is a number or a word
+                                              like true, yes or off'
+                                          - not:
+                                              maxLength: 0
+                                              minLength: 1
+                                          type: string
+                                        nullable: true
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                    required:
+                                    - key
+                                    - operator
+                                    type: object
+                                  nullable: true
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                matchLabels:
+                                  additionalProperties:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as ''true'': put it in quotes
+                                        if it is a number or a word like true, yes
+                                        or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
+                                    type: string
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as matchLabels: {app: shop}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
+                                  description: matchLabels is a map of {key,value}
+                                    pairs. A single {key,value} in the matchLabels
+                                    map is equivalent to an element of matchExpressions,
+                                    whose key field is "key", the operator is "In",
+                                    and the values array contains only "value". The
+                                    requirements are ANDed.
+                                  nullable: true
+                                  type: object
+                              type: object
+                              x-kubernetes-map-type: atomic
+                              x-kubernetes-validations:
+                              - message: 'matchLabels must have a label with a value,
+                                  such as {kubernetes.io/metadata.name: shop}; to
+                                  select all namespaces, write namespaceSelector:
+                                  {}'
+                                rule: '!has(self.matchLabels) || self.matchLabels.size()
+                                  > 0'
+                            podSelector:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as podSelector: {matchLabels: {app:
+                                  shop}}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
+                              description: Selects pods by their labels. Without namespaceSelector,
+                                it selects in the Producer's namespace.
+                              nullable: true
+                              properties:
+                                matchExpressions:
+                                  anyOf:
+                                  - enum:
+                                    - 'a list, such as matchExpressions: [{key: app,
+                                      operator: Exists}]'
+                                  - not:
+                                      maxItems: 0
+                                      minItems: 1
+                                  description: matchExpressions is a list of label
+                                    selector requirements. The requirements are ANDed.
+                                  items:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as {key: app, operator: Exists}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
+                                    description: A label selector requirement is a
+                                      selector that contains values, a key, and an
+                                      operator that relates the key and values.
+                                    properties:
+                                      key:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as app: put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
+                                        description: key is the label key that the
+                                          selector applies to.
+                                        type: string
+                                      operator:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as In or Exists: put it
+                                            in quotes if it is a number or a word
+                                            like true, yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
+                                        description: operator represents a key's relationship
+                                          to a set of values. Valid operators are
+                                          In, NotIn, Exists and DoesNotExist.
+                                        type: string
+                                      values:
+                                        anyOf:
+                                        - enum:
+                                          - 'a list, such as values: [shop]'
+                                        - not:
+                                            maxItems: 0
+                                            minItems: 1
+                                        description: values is an array of string
+                                          values. If the operator is In or NotIn,
+                                          the values array must be non-empty. If the
+                                          operator is Exists or DoesNotExist, the
+                                          values array must be empty. This array is
+                                          replaced during a strategic merge patch.
+                                        items:
+                                          anyOf:
+                                          - enum:
+                                            - 'a string, such as ''true'': put it
+                                              in quotes if it is a number or a word
+                                              like true, yes or off'
+                                          - not:
+                                              maxLength: 0
+                                              minLength: 1
+                                          type: string
+                                        nullable: true
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                    required:
+                                    - key
+                                    - operator
+                                    type: object
+                                  nullable: true
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                matchLabels:
+                                  additionalProperties:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as ''true'': put it in quotes
+                                        if it is a number or a word like true, yes
+                                        or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
+                                    type: string
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as matchLabels: {app: shop}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
+                                  description: matchLabels is a map of {key,value}
+                                    pairs. A single {key,value} in the matchLabels
+                                    map is equivalent to an element of matchExpressions,
+                                    whose key field is "key", the operator is "In",
+                                    and the values array contains only "value". The
+                                    requirements are ANDed.
+                                  nullable: true
+                                  type: object
+                              type: object
+                              x-kubernetes-map-type: atomic
+                              x-kubernetes-validations:
+                              - message: 'matchLabels must have a label with a value,
+                                  such as {app: shop}; to select all pods, write podSelector:
+                                  {}'
+                                rule: '!has(self.matchLabels) || self.matchLabels.size()
+                                  > 0'
+                          type: object
+                          x-kubernetes-validations:
+                          - message: 'a client must have either ipBlock, or one or
+                              both of podSelector and namespaceSelector, such as {podSelector:
+                              {matchLabels: {app: shop}}}'
+                            rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
+                        maxItems: 64
+                        nullable: true
+                        type: array
+                        x-kubernetes-list-type: atomic
+                        x-kubernetes-validations:
+                        - message: 'intakeFrom must not be empty, which in a NetworkPolicy
+                            admits all clients; omit it to admit this namespace, or
+                            list clients, such as [{podSelector: {matchLabels: {app:
+                            shop}}}]'
+                          rule: self.size() > 0
+                      metricsFrom:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as metricsFrom: [{namespaceSelector: {matchLabels:
+                            {kubernetes.io/metadata.name: monitoring}}}]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
+                        description: Clients that may read the metrics and health
+                          of producers and workers, such as Prometheus. If unset,
+                          these are all pods of this namespace.
+                        items:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as {namespaceSelector: {matchLabels: {kubernetes.io/metadata.name:
+                              monitoring}}}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
+                          description: NetworkPeer has the fields of Kubernetes' NetworkPolicyPeer,
+                            with the bounds that validation rules need.
+                          properties:
+                            ipBlock:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as ipBlock: {cidr: 10.0.0.0/8}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
+                              description: Selects clients outside the cluster by
+                                their addresses.
+                              nullable: true
+                              properties:
+                                cidr:
+                                  anyOf:
+                                  - enum:
+                                    - 'a string, such as 10.0.0.0/8: put it in quotes
+                                      if it is a number or a word like true, yes or
+                                      off'
+                                  - not:
+                                      maxLength: 0
+                                      minLength: 1
+                                  description: The network, such as 10.0.0.0/8.
+                                  maxLength: 49
+                                  type: string
+                                  x-kubernetes-validations:
+                                  - message: cidr must be a network in canonical form
+                                      without host bits, such as 10.0.0.0/8, or 10.1.2.3/32
+                                      for one address
+                                    rule: isCIDR(self) && string(cidr(self).masked())
+                                      == self
+                                except:
+                                  anyOf:
+                                  - enum:
+                                    - 'a list, such as except: [10.1.0.0/16]'
+                                  - not:
+                                      maxItems: 0
+                                      minItems: 1
+                                  description: Smaller networks inside cidr that are
+                                    not selected.
+                                  items:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as 10.1.0.0/16: put it in
+                                        quotes if it is a number or a word like true,
+                                        yes or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
+                                    maxLength: 49
+                                    type: string
+                                    x-kubernetes-validations:
+                                    - message: each of except must be a network in
+                                        canonical form without host bits, such as
+                                        10.0.0.0/8, or 10.1.2.3/32 for one address
+                                      rule: isCIDR(self) && string(cidr(self).masked())
+                                        == self
+                                  maxItems: 32
+                                  nullable: true
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                              required:
+                              - cidr
+                              type: object
+                            namespaceSelector:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as namespaceSelector: {matchLabels:
+                                  {kubernetes.io/metadata.name: shop}}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
+                              description: Selects namespaces by their labels, such
+                                as kubernetes.io/metadata.name. `{}` selects all namespaces.
+                              nullable: true
+                              properties:
+                                matchExpressions:
+                                  anyOf:
+                                  - enum:
+                                    - 'a list, such as matchExpressions: [{key: app,
+                                      operator: Exists}]'
+                                  - not:
+                                      maxItems: 0
+                                      minItems: 1
+                                  description: matchExpressions is a list of label
+                                    selector requirements. The requirements are ANDed.
+                                  items:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as {key: app, operator: Exists}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
+                                    description: A label selector requirement is a
+                                      selector that contains values, a key, and an
+                                      operator that relates the key and values.
+                                    properties:
+                                      key:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as app: put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
+                                        description: key is the label key that the
+                                          selector applies to.
+                                        type: string
+                                      operator:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as In or Exists: put it
+                                            in quotes if it is a number or a word
+                                            like true, yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
+                                        description: operator represents a key's relationship
+                                          to a set of values. Valid operators are
+                                          In, NotIn, Exists and DoesNotExist.
+                                        type: string
+                                      values:
+                                        anyOf:
+                                        - enum:
+                                          - 'a list, such as values: [shop]'
+                                        - not:
+                                            maxItems: 0
+                                            minItems: 1
+                                        description: values is an array of string
+                                          values. If the operator is In or NotIn,
+                                          the values array must be non-empty. If the
+                                          operator is Exists or DoesNotExist, the
+                                          values array must be empty. This array is
+                                          replaced during a strategic merge patch.
+                                        items:
+                                          anyOf:
+                                          - enum:
+                                            - 'a string, such as ''true'': put it
+                                              in quotes if it is a number or a word
+                                              like true, yes or off'
+                                          - not:
+                                              maxLength: 0
+                                              minLength: 1
+                                          type: string
+                                        nullable: true
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                    required:
+                                    - key
+                                    - operator
+                                    type: object
+                                  nullable: true
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                matchLabels:
+                                  additionalProperties:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as ''true'': put it in quotes
+                                        if it is a number or a word like true, yes
+                                        or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
+                                    type: string
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as matchLabels: {app: shop}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
+                                  description: matchLabels is a map of {key,value}
+                                    pairs. A single {key,value} in the matchLabels
+                                    map is equivalent to an element of matchExpressions,
+                                    whose key field is "key", the operator is "In",
+                                    and the values array contains only "value". The
+                                    requirements are ANDed.
+                                  nullable: true
+                                  type: object
+                              type: object
+                              x-kubernetes-map-type: atomic
+                              x-kubernetes-validations:
+                              - message: 'matchLabels must have a label with a value,
+                                  such as {kubernetes.io/metadata.name: shop}; to
+                                  select all namespaces, write namespaceSelector:
+                                  {}'
+                                rule: '!has(self.matchLabels) || self.matchLabels.size()
+                                  > 0'
+                            podSelector:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as podSelector: {matchLabels: {app:
+                                  shop}}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
+                              description: Selects pods by their labels. Without namespaceSelector,
+                                it selects in the Producer's namespace.
+                              nullable: true
+                              properties:
+                                matchExpressions:
+                                  anyOf:
+                                  - enum:
+                                    - 'a list, such as matchExpressions: [{key: app,
+                                      operator: Exists}]'
+                                  - not:
+                                      maxItems: 0
+                                      minItems: 1
+                                  description: matchExpressions is a list of label
+                                    selector requirements. The requirements are ANDed.
+                                  items:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as {key: app, operator: Exists}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
+                                    description: A label selector requirement is a
+                                      selector that contains values, a key, and an
+                                      operator that relates the key and values.
+                                    properties:
+                                      key:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as app: put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
+                                        description: key is the label key that the
+                                          selector applies to.
+                                        type: string
+                                      operator:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as In or Exists: put it
+                                            in quotes if it is a number or a word
+                                            like true, yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
+                                        description: operator represents a key's relationship
+                                          to a set of values. Valid operators are
+                                          In, NotIn, Exists and DoesNotExist.
+                                        type: string
+                                      values:
+                                        anyOf:
+                                        - enum:
+                                          - 'a list, such as values: [shop]'
+                                        - not:
+                                            maxItems: 0
+                                            minItems: 1
+                                        description: values is an array of string
+                                          values. If the operator is In or NotIn,
+                                          the values array must be non-empty. If the
+                                          operator is Exists or DoesNotExist, the
+                                          values array must be empty. This array is
+                                          replaced during a strategic merge patch.
+                                        items:
+                                          anyOf:
+                                          - enum:
+                                            - 'a string, such as ''true'': put it
+                                              in quotes if it is a number or a word
+                                              like true, yes or off'
+                                          - not:
+                                              maxLength: 0
+                                              minLength: 1
+                                          type: string
+                                        nullable: true
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                    required:
+                                    - key
+                                    - operator
+                                    type: object
+                                  nullable: true
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                matchLabels:
+                                  additionalProperties:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as ''true'': put it in quotes
+                                        if it is a number or a word like true, yes
+                                        or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
+                                    type: string
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as matchLabels: {app: shop}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
+                                  description: matchLabels is a map of {key,value}
+                                    pairs. A single {key,value} in the matchLabels
+                                    map is equivalent to an element of matchExpressions,
+                                    whose key field is "key", the operator is "In",
+                                    and the values array contains only "value". The
+                                    requirements are ANDed.
+                                  nullable: true
+                                  type: object
+                              type: object
+                              x-kubernetes-map-type: atomic
+                              x-kubernetes-validations:
+                              - message: 'matchLabels must have a label with a value,
+                                  such as {app: shop}; to select all pods, write podSelector:
+                                  {}'
+                                rule: '!has(self.matchLabels) || self.matchLabels.size()
+                                  > 0'
+                          type: object
+                          x-kubernetes-validations:
+                          - message: 'a client must have either ipBlock, or one or
+                              both of podSelector and namespaceSelector, such as {podSelector:
+                              {matchLabels: {app: shop}}}'
+                            rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
+                        maxItems: 64
+                        nullable: true
+                        type: array
+                        x-kubernetes-list-type: atomic
+                        x-kubernetes-validations:
+                        - message: 'metricsFrom must not be empty, which in a NetworkPolicy
+                            admits all clients; omit it to admit this namespace, or
+                            list clients, such as [{podSelector: {matchLabels: {app:
+                            prometheus}}}]'
+                          rule: self.size() > 0
+                    type: object
+                    x-kubernetes-map-type: atomic
+                type: object
               template:
                 anyOf:
                 - enum:
@@ -1156,14 +1882,59 @@ spec:
                                     preference:
                                       properties:
                                         matchExpressions:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as matchExpressions: [{key:
+                                              app, operator: Exists}]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a map, such as {key: app, operator:
+                                                Exists}'
+                                            - not:
+                                                maxProperties: 0
+                                                minProperties: 1
                                             properties:
                                               key:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as app: put it
+                                                    in quotes if it is a number or
+                                                    a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               operator:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as In or Exists:
+                                                    put it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               values:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as values: [shop]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1214,14 +1985,59 @@ spec:
                                     items:
                                       properties:
                                         matchExpressions:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as matchExpressions: [{key:
+                                              app, operator: Exists}]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a map, such as {key: app, operator:
+                                                Exists}'
+                                            - not:
+                                                maxProperties: 0
+                                                minProperties: 1
                                             properties:
                                               key:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as app: put it
+                                                    in quotes if it is a number or
+                                                    a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               operator:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as In or Exists:
+                                                    put it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               values:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as values: [shop]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1274,14 +2090,61 @@ spec:
                                           nullable: true
                                           properties:
                                             matchExpressions:
+                                              anyOf:
+                                              - enum:
+                                                - 'a list, such as matchExpressions:
+                                                  [{key: app, operator: Exists}]'
+                                              - not:
+                                                  maxItems: 0
+                                                  minItems: 1
                                               items:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a map, such as {key: app, operator:
+                                                    Exists}'
+                                                - not:
+                                                    maxProperties: 0
+                                                    minProperties: 1
                                                 properties:
                                                   key:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as app: put
+                                                        it in quotes if it is a number
+                                                        or a word like true, yes or
+                                                        off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   operator:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as In or Exists:
+                                                        put it in quotes if it is
+                                                        a number or a word like true,
+                                                        yes or off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   values:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a list, such as values: [shop]'
+                                                    - not:
+                                                        maxItems: 0
+                                                        minItems: 1
                                                     items:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as ''true'':
+                                                          put it in quotes if it is
+                                                          a number or a word like
+                                                          true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -1295,7 +2158,22 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as ''true'': put
+                                                    it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
+                                              anyOf:
+                                              - enum:
+                                                - 'a map, such as matchLabels: {app:
+                                                  shop}'
+                                              - not:
+                                                  maxProperties: 0
+                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -1313,17 +2191,71 @@ spec:
                                           type: array
                                           x-kubernetes-list-type: atomic
                                         namespaceSelector:
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as namespaceSelector: {matchLabels:
+                                              {kubernetes.io/metadata.name: shop}}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             matchExpressions:
+                                              anyOf:
+                                              - enum:
+                                                - 'a list, such as matchExpressions:
+                                                  [{key: app, operator: Exists}]'
+                                              - not:
+                                                  maxItems: 0
+                                                  minItems: 1
                                               items:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a map, such as {key: app, operator:
+                                                    Exists}'
+                                                - not:
+                                                    maxProperties: 0
+                                                    minProperties: 1
                                                 properties:
                                                   key:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as app: put
+                                                        it in quotes if it is a number
+                                                        or a word like true, yes or
+                                                        off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   operator:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as In or Exists:
+                                                        put it in quotes if it is
+                                                        a number or a word like true,
+                                                        yes or off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   values:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a list, such as values: [shop]'
+                                                    - not:
+                                                        maxItems: 0
+                                                        minItems: 1
                                                     items:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as ''true'':
+                                                          put it in quotes if it is
+                                                          a number or a word like
+                                                          true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -1337,7 +2269,22 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as ''true'': put
+                                                    it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
+                                              anyOf:
+                                              - enum:
+                                                - 'a map, such as matchLabels: {app:
+                                                  shop}'
+                                              - not:
+                                                  maxProperties: 0
+                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -1370,14 +2317,59 @@ spec:
                                       nullable: true
                                       properties:
                                         matchExpressions:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as matchExpressions: [{key:
+                                              app, operator: Exists}]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a map, such as {key: app, operator:
+                                                Exists}'
+                                            - not:
+                                                maxProperties: 0
+                                                minProperties: 1
                                             properties:
                                               key:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as app: put it
+                                                    in quotes if it is a number or
+                                                    a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               operator:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as In or Exists:
+                                                    put it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               values:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as values: [shop]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1391,7 +2383,21 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''true'': put it
+                                                in quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as matchLabels: {app: shop}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -1409,17 +2415,69 @@ spec:
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     namespaceSelector:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as namespaceSelector: {matchLabels:
+                                          {kubernetes.io/metadata.name: shop}}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
                                       nullable: true
                                       properties:
                                         matchExpressions:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as matchExpressions: [{key:
+                                              app, operator: Exists}]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a map, such as {key: app, operator:
+                                                Exists}'
+                                            - not:
+                                                maxProperties: 0
+                                                minProperties: 1
                                             properties:
                                               key:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as app: put it
+                                                    in quotes if it is a number or
+                                                    a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               operator:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as In or Exists:
+                                                    put it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               values:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as values: [shop]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1433,7 +2491,21 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''true'': put it
+                                                in quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as matchLabels: {app: shop}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -1465,14 +2537,61 @@ spec:
                                           nullable: true
                                           properties:
                                             matchExpressions:
+                                              anyOf:
+                                              - enum:
+                                                - 'a list, such as matchExpressions:
+                                                  [{key: app, operator: Exists}]'
+                                              - not:
+                                                  maxItems: 0
+                                                  minItems: 1
                                               items:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a map, such as {key: app, operator:
+                                                    Exists}'
+                                                - not:
+                                                    maxProperties: 0
+                                                    minProperties: 1
                                                 properties:
                                                   key:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as app: put
+                                                        it in quotes if it is a number
+                                                        or a word like true, yes or
+                                                        off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   operator:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as In or Exists:
+                                                        put it in quotes if it is
+                                                        a number or a word like true,
+                                                        yes or off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   values:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a list, such as values: [shop]'
+                                                    - not:
+                                                        maxItems: 0
+                                                        minItems: 1
                                                     items:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as ''true'':
+                                                          put it in quotes if it is
+                                                          a number or a word like
+                                                          true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -1486,7 +2605,22 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as ''true'': put
+                                                    it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
+                                              anyOf:
+                                              - enum:
+                                                - 'a map, such as matchLabels: {app:
+                                                  shop}'
+                                              - not:
+                                                  maxProperties: 0
+                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -1504,17 +2638,71 @@ spec:
                                           type: array
                                           x-kubernetes-list-type: atomic
                                         namespaceSelector:
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as namespaceSelector: {matchLabels:
+                                              {kubernetes.io/metadata.name: shop}}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             matchExpressions:
+                                              anyOf:
+                                              - enum:
+                                                - 'a list, such as matchExpressions:
+                                                  [{key: app, operator: Exists}]'
+                                              - not:
+                                                  maxItems: 0
+                                                  minItems: 1
                                               items:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a map, such as {key: app, operator:
+                                                    Exists}'
+                                                - not:
+                                                    maxProperties: 0
+                                                    minProperties: 1
                                                 properties:
                                                   key:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as app: put
+                                                        it in quotes if it is a number
+                                                        or a word like true, yes or
+                                                        off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   operator:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as In or Exists:
+                                                        put it in quotes if it is
+                                                        a number or a word like true,
+                                                        yes or off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   values:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a list, such as values: [shop]'
+                                                    - not:
+                                                        maxItems: 0
+                                                        minItems: 1
                                                     items:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as ''true'':
+                                                          put it in quotes if it is
+                                                          a number or a word like
+                                                          true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -1528,7 +2716,22 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as ''true'': put
+                                                    it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
+                                              anyOf:
+                                              - enum:
+                                                - 'a map, such as matchLabels: {app:
+                                                  shop}'
+                                              - not:
+                                                  maxProperties: 0
+                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -1561,14 +2764,59 @@ spec:
                                       nullable: true
                                       properties:
                                         matchExpressions:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as matchExpressions: [{key:
+                                              app, operator: Exists}]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a map, such as {key: app, operator:
+                                                Exists}'
+                                            - not:
+                                                maxProperties: 0
+                                                minProperties: 1
                                             properties:
                                               key:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as app: put it
+                                                    in quotes if it is a number or
+                                                    a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               operator:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as In or Exists:
+                                                    put it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               values:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as values: [shop]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1582,7 +2830,21 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''true'': put it
+                                                in quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as matchLabels: {app: shop}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -1600,17 +2862,69 @@ spec:
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     namespaceSelector:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as namespaceSelector: {matchLabels:
+                                          {kubernetes.io/metadata.name: shop}}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
                                       nullable: true
                                       properties:
                                         matchExpressions:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as matchExpressions: [{key:
+                                              app, operator: Exists}]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a map, such as {key: app, operator:
+                                                Exists}'
+                                            - not:
+                                                maxProperties: 0
+                                                minProperties: 1
                                             properties:
                                               key:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as app: put it
+                                                    in quotes if it is a number or
+                                                    a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               operator:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as In or Exists:
+                                                    put it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               values:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as values: [shop]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1624,7 +2938,21 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''true'': put it
+                                                in quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as matchLabels: {app: shop}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -5502,14 +6830,57 @@ spec:
                               nullable: true
                               properties:
                                 matchExpressions:
+                                  anyOf:
+                                  - enum:
+                                    - 'a list, such as matchExpressions: [{key: app,
+                                      operator: Exists}]'
+                                  - not:
+                                      maxItems: 0
+                                      minItems: 1
                                   items:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as {key: app, operator: Exists}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
                                     properties:
                                       key:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as app: put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       operator:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as In or Exists: put it
+                                            in quotes if it is a number or a word
+                                            like true, yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       values:
+                                        anyOf:
+                                        - enum:
+                                          - 'a list, such as values: [shop]'
+                                        - not:
+                                            maxItems: 0
+                                            minItems: 1
                                         items:
+                                          anyOf:
+                                          - enum:
+                                            - 'a string, such as ''true'': put it
+                                              in quotes if it is a number or a word
+                                              like true, yes or off'
+                                          - not:
+                                              maxLength: 0
+                                              minLength: 1
                                           type: string
                                         nullable: true
                                         type: array
@@ -5523,7 +6894,21 @@ spec:
                                   x-kubernetes-list-type: atomic
                                 matchLabels:
                                   additionalProperties:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as ''true'': put it in quotes
+                                        if it is a number or a word like true, yes
+                                        or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
                                     type: string
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as matchLabels: {app: shop}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
                                   nullable: true
                                   type: object
                               type: object
@@ -6066,14 +7451,61 @@ spec:
                                           nullable: true
                                           properties:
                                             matchExpressions:
+                                              anyOf:
+                                              - enum:
+                                                - 'a list, such as matchExpressions:
+                                                  [{key: app, operator: Exists}]'
+                                              - not:
+                                                  maxItems: 0
+                                                  minItems: 1
                                               items:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a map, such as {key: app, operator:
+                                                    Exists}'
+                                                - not:
+                                                    maxProperties: 0
+                                                    minProperties: 1
                                                 properties:
                                                   key:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as app: put
+                                                        it in quotes if it is a number
+                                                        or a word like true, yes or
+                                                        off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   operator:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as In or Exists:
+                                                        put it in quotes if it is
+                                                        a number or a word like true,
+                                                        yes or off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   values:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a list, such as values: [shop]'
+                                                    - not:
+                                                        maxItems: 0
+                                                        minItems: 1
                                                     items:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as ''true'':
+                                                          put it in quotes if it is
+                                                          a number or a word like
+                                                          true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -6087,7 +7519,22 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as ''true'': put
+                                                    it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
+                                              anyOf:
+                                              - enum:
+                                                - 'a map, such as matchLabels: {app:
+                                                  shop}'
+                                              - not:
+                                                  maxProperties: 0
+                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -6375,14 +7822,62 @@ spec:
                                             nullable: true
                                             properties:
                                               matchExpressions:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as matchExpressions:
+                                                    [{key: app, operator: Exists}]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a map, such as {key: app, operator:
+                                                      Exists}'
+                                                  - not:
+                                                      maxProperties: 0
+                                                      minProperties: 1
                                                   properties:
                                                     key:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as app:
+                                                          put it in quotes if it is
+                                                          a number or a word like
+                                                          true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     operator:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as In or
+                                                          Exists: put it in quotes
+                                                          if it is a number or a word
+                                                          like true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     values:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a list, such as values:
+                                                          [shop]'
+                                                      - not:
+                                                          maxItems: 0
+                                                          minItems: 1
                                                       items:
+                                                        anyOf:
+                                                        - enum:
+                                                          - 'a string, such as ''true'':
+                                                            put it in quotes if it
+                                                            is a number or a word
+                                                            like true, yes or off'
+                                                        - not:
+                                                            maxLength: 0
+                                                            minLength: 1
                                                         type: string
                                                       nullable: true
                                                       type: array
@@ -6396,7 +7891,23 @@ spec:
                                                 x-kubernetes-list-type: atomic
                                               matchLabels:
                                                 additionalProperties:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
+                                                anyOf:
+                                                - enum:
+                                                  - 'a map, such as matchLabels: {app:
+                                                    shop}'
+                                                - not:
+                                                    maxProperties: 0
+                                                    minProperties: 1
                                                 nullable: true
                                                 type: object
                                             type: object

@@ -1072,14 +1072,59 @@ spec:
                                     preference:
                                       properties:
                                         matchExpressions:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as matchExpressions: [{key:
+                                              app, operator: Exists}]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a map, such as {key: app, operator:
+                                                Exists}'
+                                            - not:
+                                                maxProperties: 0
+                                                minProperties: 1
                                             properties:
                                               key:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as app: put it
+                                                    in quotes if it is a number or
+                                                    a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               operator:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as In or Exists:
+                                                    put it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               values:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as values: [shop]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1130,14 +1175,59 @@ spec:
                                     items:
                                       properties:
                                         matchExpressions:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as matchExpressions: [{key:
+                                              app, operator: Exists}]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a map, such as {key: app, operator:
+                                                Exists}'
+                                            - not:
+                                                maxProperties: 0
+                                                minProperties: 1
                                             properties:
                                               key:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as app: put it
+                                                    in quotes if it is a number or
+                                                    a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               operator:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as In or Exists:
+                                                    put it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               values:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as values: [shop]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1190,14 +1280,61 @@ spec:
                                           nullable: true
                                           properties:
                                             matchExpressions:
+                                              anyOf:
+                                              - enum:
+                                                - 'a list, such as matchExpressions:
+                                                  [{key: app, operator: Exists}]'
+                                              - not:
+                                                  maxItems: 0
+                                                  minItems: 1
                                               items:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a map, such as {key: app, operator:
+                                                    Exists}'
+                                                - not:
+                                                    maxProperties: 0
+                                                    minProperties: 1
                                                 properties:
                                                   key:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as app: put
+                                                        it in quotes if it is a number
+                                                        or a word like true, yes or
+                                                        off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   operator:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as In or Exists:
+                                                        put it in quotes if it is
+                                                        a number or a word like true,
+                                                        yes or off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   values:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a list, such as values: [shop]'
+                                                    - not:
+                                                        maxItems: 0
+                                                        minItems: 1
                                                     items:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as ''true'':
+                                                          put it in quotes if it is
+                                                          a number or a word like
+                                                          true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -1211,7 +1348,22 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as ''true'': put
+                                                    it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
+                                              anyOf:
+                                              - enum:
+                                                - 'a map, such as matchLabels: {app:
+                                                  shop}'
+                                              - not:
+                                                  maxProperties: 0
+                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -1229,17 +1381,71 @@ spec:
                                           type: array
                                           x-kubernetes-list-type: atomic
                                         namespaceSelector:
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as namespaceSelector: {matchLabels:
+                                              {kubernetes.io/metadata.name: shop}}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             matchExpressions:
+                                              anyOf:
+                                              - enum:
+                                                - 'a list, such as matchExpressions:
+                                                  [{key: app, operator: Exists}]'
+                                              - not:
+                                                  maxItems: 0
+                                                  minItems: 1
                                               items:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a map, such as {key: app, operator:
+                                                    Exists}'
+                                                - not:
+                                                    maxProperties: 0
+                                                    minProperties: 1
                                                 properties:
                                                   key:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as app: put
+                                                        it in quotes if it is a number
+                                                        or a word like true, yes or
+                                                        off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   operator:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as In or Exists:
+                                                        put it in quotes if it is
+                                                        a number or a word like true,
+                                                        yes or off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   values:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a list, such as values: [shop]'
+                                                    - not:
+                                                        maxItems: 0
+                                                        minItems: 1
                                                     items:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as ''true'':
+                                                          put it in quotes if it is
+                                                          a number or a word like
+                                                          true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -1253,7 +1459,22 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as ''true'': put
+                                                    it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
+                                              anyOf:
+                                              - enum:
+                                                - 'a map, such as matchLabels: {app:
+                                                  shop}'
+                                              - not:
+                                                  maxProperties: 0
+                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -1286,14 +1507,59 @@ spec:
                                       nullable: true
                                       properties:
                                         matchExpressions:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as matchExpressions: [{key:
+                                              app, operator: Exists}]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a map, such as {key: app, operator:
+                                                Exists}'
+                                            - not:
+                                                maxProperties: 0
+                                                minProperties: 1
                                             properties:
                                               key:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as app: put it
+                                                    in quotes if it is a number or
+                                                    a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               operator:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as In or Exists:
+                                                    put it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               values:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as values: [shop]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1307,7 +1573,21 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''true'': put it
+                                                in quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as matchLabels: {app: shop}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -1325,17 +1605,69 @@ spec:
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     namespaceSelector:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as namespaceSelector: {matchLabels:
+                                          {kubernetes.io/metadata.name: shop}}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
                                       nullable: true
                                       properties:
                                         matchExpressions:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as matchExpressions: [{key:
+                                              app, operator: Exists}]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a map, such as {key: app, operator:
+                                                Exists}'
+                                            - not:
+                                                maxProperties: 0
+                                                minProperties: 1
                                             properties:
                                               key:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as app: put it
+                                                    in quotes if it is a number or
+                                                    a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               operator:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as In or Exists:
+                                                    put it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               values:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as values: [shop]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1349,7 +1681,21 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''true'': put it
+                                                in quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as matchLabels: {app: shop}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -1381,14 +1727,61 @@ spec:
                                           nullable: true
                                           properties:
                                             matchExpressions:
+                                              anyOf:
+                                              - enum:
+                                                - 'a list, such as matchExpressions:
+                                                  [{key: app, operator: Exists}]'
+                                              - not:
+                                                  maxItems: 0
+                                                  minItems: 1
                                               items:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a map, such as {key: app, operator:
+                                                    Exists}'
+                                                - not:
+                                                    maxProperties: 0
+                                                    minProperties: 1
                                                 properties:
                                                   key:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as app: put
+                                                        it in quotes if it is a number
+                                                        or a word like true, yes or
+                                                        off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   operator:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as In or Exists:
+                                                        put it in quotes if it is
+                                                        a number or a word like true,
+                                                        yes or off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   values:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a list, such as values: [shop]'
+                                                    - not:
+                                                        maxItems: 0
+                                                        minItems: 1
                                                     items:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as ''true'':
+                                                          put it in quotes if it is
+                                                          a number or a word like
+                                                          true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -1402,7 +1795,22 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as ''true'': put
+                                                    it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
+                                              anyOf:
+                                              - enum:
+                                                - 'a map, such as matchLabels: {app:
+                                                  shop}'
+                                              - not:
+                                                  maxProperties: 0
+                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -1420,17 +1828,71 @@ spec:
                                           type: array
                                           x-kubernetes-list-type: atomic
                                         namespaceSelector:
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as namespaceSelector: {matchLabels:
+                                              {kubernetes.io/metadata.name: shop}}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             matchExpressions:
+                                              anyOf:
+                                              - enum:
+                                                - 'a list, such as matchExpressions:
+                                                  [{key: app, operator: Exists}]'
+                                              - not:
+                                                  maxItems: 0
+                                                  minItems: 1
                                               items:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a map, such as {key: app, operator:
+                                                    Exists}'
+                                                - not:
+                                                    maxProperties: 0
+                                                    minProperties: 1
                                                 properties:
                                                   key:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as app: put
+                                                        it in quotes if it is a number
+                                                        or a word like true, yes or
+                                                        off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   operator:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as In or Exists:
+                                                        put it in quotes if it is
+                                                        a number or a word like true,
+                                                        yes or off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   values:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a list, such as values: [shop]'
+                                                    - not:
+                                                        maxItems: 0
+                                                        minItems: 1
                                                     items:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as ''true'':
+                                                          put it in quotes if it is
+                                                          a number or a word like
+                                                          true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -1444,7 +1906,22 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as ''true'': put
+                                                    it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
+                                              anyOf:
+                                              - enum:
+                                                - 'a map, such as matchLabels: {app:
+                                                  shop}'
+                                              - not:
+                                                  maxProperties: 0
+                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -1477,14 +1954,59 @@ spec:
                                       nullable: true
                                       properties:
                                         matchExpressions:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as matchExpressions: [{key:
+                                              app, operator: Exists}]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a map, such as {key: app, operator:
+                                                Exists}'
+                                            - not:
+                                                maxProperties: 0
+                                                minProperties: 1
                                             properties:
                                               key:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as app: put it
+                                                    in quotes if it is a number or
+                                                    a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               operator:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as In or Exists:
+                                                    put it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               values:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as values: [shop]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1498,7 +2020,21 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''true'': put it
+                                                in quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as matchLabels: {app: shop}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -1516,17 +2052,69 @@ spec:
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     namespaceSelector:
+                                      anyOf:
+                                      - enum:
+                                        - 'a map, such as namespaceSelector: {matchLabels:
+                                          {kubernetes.io/metadata.name: shop}}'
+                                      - not:
+                                          maxProperties: 0
+                                          minProperties: 1
                                       nullable: true
                                       properties:
                                         matchExpressions:
+                                          anyOf:
+                                          - enum:
+                                            - 'a list, such as matchExpressions: [{key:
+                                              app, operator: Exists}]'
+                                          - not:
+                                              maxItems: 0
+                                              minItems: 1
                                           items:
+                                            anyOf:
+                                            - enum:
+                                              - 'a map, such as {key: app, operator:
+                                                Exists}'
+                                            - not:
+                                                maxProperties: 0
+                                                minProperties: 1
                                             properties:
                                               key:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as app: put it
+                                                    in quotes if it is a number or
+                                                    a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               operator:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as In or Exists:
+                                                    put it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
                                               values:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as values: [shop]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1540,7 +2128,21 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
+                                            anyOf:
+                                            - enum:
+                                              - 'a string, such as ''true'': put it
+                                                in quotes if it is a number or a word
+                                                like true, yes or off'
+                                            - not:
+                                                maxLength: 0
+                                                minLength: 1
                                             type: string
+                                          anyOf:
+                                          - enum:
+                                            - 'a map, such as matchLabels: {app: shop}'
+                                          - not:
+                                              maxProperties: 0
+                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -5418,14 +6020,57 @@ spec:
                               nullable: true
                               properties:
                                 matchExpressions:
+                                  anyOf:
+                                  - enum:
+                                    - 'a list, such as matchExpressions: [{key: app,
+                                      operator: Exists}]'
+                                  - not:
+                                      maxItems: 0
+                                      minItems: 1
                                   items:
+                                    anyOf:
+                                    - enum:
+                                      - 'a map, such as {key: app, operator: Exists}'
+                                    - not:
+                                        maxProperties: 0
+                                        minProperties: 1
                                     properties:
                                       key:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as app: put it in quotes
+                                            if it is a number or a word like true,
+                                            yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       operator:
+                                        anyOf:
+                                        - enum:
+                                          - 'a string, such as In or Exists: put it
+                                            in quotes if it is a number or a word
+                                            like true, yes or off'
+                                        - not:
+                                            maxLength: 0
+                                            minLength: 1
                                         type: string
                                       values:
+                                        anyOf:
+                                        - enum:
+                                          - 'a list, such as values: [shop]'
+                                        - not:
+                                            maxItems: 0
+                                            minItems: 1
                                         items:
+                                          anyOf:
+                                          - enum:
+                                            - 'a string, such as ''true'': put it
+                                              in quotes if it is a number or a word
+                                              like true, yes or off'
+                                          - not:
+                                              maxLength: 0
+                                              minLength: 1
                                           type: string
                                         nullable: true
                                         type: array
@@ -5439,7 +6084,21 @@ spec:
                                   x-kubernetes-list-type: atomic
                                 matchLabels:
                                   additionalProperties:
+                                    anyOf:
+                                    - enum:
+                                      - 'a string, such as ''true'': put it in quotes
+                                        if it is a number or a word like true, yes
+                                        or off'
+                                    - not:
+                                        maxLength: 0
+                                        minLength: 1
                                     type: string
+                                  anyOf:
+                                  - enum:
+                                    - 'a map, such as matchLabels: {app: shop}'
+                                  - not:
+                                      maxProperties: 0
+                                      minProperties: 1
                                   nullable: true
                                   type: object
                               type: object
@@ -5982,14 +6641,61 @@ spec:
                                           nullable: true
                                           properties:
                                             matchExpressions:
+                                              anyOf:
+                                              - enum:
+                                                - 'a list, such as matchExpressions:
+                                                  [{key: app, operator: Exists}]'
+                                              - not:
+                                                  maxItems: 0
+                                                  minItems: 1
                                               items:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a map, such as {key: app, operator:
+                                                    Exists}'
+                                                - not:
+                                                    maxProperties: 0
+                                                    minProperties: 1
                                                 properties:
                                                   key:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as app: put
+                                                        it in quotes if it is a number
+                                                        or a word like true, yes or
+                                                        off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   operator:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a string, such as In or Exists:
+                                                        put it in quotes if it is
+                                                        a number or a word like true,
+                                                        yes or off'
+                                                    - not:
+                                                        maxLength: 0
+                                                        minLength: 1
                                                     type: string
                                                   values:
+                                                    anyOf:
+                                                    - enum:
+                                                      - 'a list, such as values: [shop]'
+                                                    - not:
+                                                        maxItems: 0
+                                                        minItems: 1
                                                     items:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as ''true'':
+                                                          put it in quotes if it is
+                                                          a number or a word like
+                                                          true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -6003,7 +6709,22 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a string, such as ''true'': put
+                                                    it in quotes if it is a number
+                                                    or a word like true, yes or off'
+                                                - not:
+                                                    maxLength: 0
+                                                    minLength: 1
                                                 type: string
+                                              anyOf:
+                                              - enum:
+                                                - 'a map, such as matchLabels: {app:
+                                                  shop}'
+                                              - not:
+                                                  maxProperties: 0
+                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -6291,14 +7012,62 @@ spec:
                                             nullable: true
                                             properties:
                                               matchExpressions:
+                                                anyOf:
+                                                - enum:
+                                                  - 'a list, such as matchExpressions:
+                                                    [{key: app, operator: Exists}]'
+                                                - not:
+                                                    maxItems: 0
+                                                    minItems: 1
                                                 items:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a map, such as {key: app, operator:
+                                                      Exists}'
+                                                  - not:
+                                                      maxProperties: 0
+                                                      minProperties: 1
                                                   properties:
                                                     key:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as app:
+                                                          put it in quotes if it is
+                                                          a number or a word like
+                                                          true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     operator:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a string, such as In or
+                                                          Exists: put it in quotes
+                                                          if it is a number or a word
+                                                          like true, yes or off'
+                                                      - not:
+                                                          maxLength: 0
+                                                          minLength: 1
                                                       type: string
                                                     values:
+                                                      anyOf:
+                                                      - enum:
+                                                        - 'a list, such as values:
+                                                          [shop]'
+                                                      - not:
+                                                          maxItems: 0
+                                                          minItems: 1
                                                       items:
+                                                        anyOf:
+                                                        - enum:
+                                                          - 'a string, such as ''true'':
+                                                            put it in quotes if it
+                                                            is a number or a word
+                                                            like true, yes or off'
+                                                        - not:
+                                                            maxLength: 0
+                                                            minLength: 1
                                                         type: string
                                                       nullable: true
                                                       type: array
@@ -6312,7 +7081,23 @@ spec:
                                                 x-kubernetes-list-type: atomic
                                               matchLabels:
                                                 additionalProperties:
+                                                  anyOf:
+                                                  - enum:
+                                                    - 'a string, such as ''true'':
+                                                      put it in quotes if it is a
+                                                      number or a word like true,
+                                                      yes or off'
+                                                  - not:
+                                                      maxLength: 0
+                                                      minLength: 1
                                                   type: string
+                                                anyOf:
+                                                - enum:
+                                                  - 'a map, such as matchLabels: {app:
+                                                    shop}'
+                                                - not:
+                                                    maxProperties: 0
+                                                    minProperties: 1
                                                 nullable: true
                                                 type: object
                                             type: object

@@ -43,7 +43,12 @@ type field struct{ Path, Type, Default, Description string }
 var foreign = map[string]string{
 	"spec.template":     "[PodTemplateSpec](https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/pod-template-v1/#PodTemplateSpec)",
 	"status.conditions": "list of [conditions](conditions.md)",
+
+	"spec.security.networkPolicy.intakeFrom":  peers,
+	"spec.security.networkPolicy.metricsFrom": peers,
 }
+
+const peers = "list of [clients](network-policies.md#clients)"
 
 // ownTableFrom is the number of fields from which an object gets its own table.
 const ownTableFrom = 3

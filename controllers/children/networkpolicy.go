@@ -1,0 +1,132 @@
+package children
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
+	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+type ingressRule = networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration
+
+// NetworkPolicyNames are the names of the NetworkPolicies for a Producer's own pods and for its workers.
+func NetworkPolicyNames(producer string) (producers, workers string) {
+	return ProducerName(producer), producer + "-workers"
+}
+
+// NetworkPolicies returns the policies that a Producer asks for (docs/decisions/030-network-policies.md). pods are its present
+// producer pods. operatorNamespace is "" if the operator runs in no pod, and no rule admits it then.
+func NetworkPolicies(p *v1alpha1.Producer, pods []corev1.Pod, operatorNamespace string) []Child {
+	spec := p.Spec.Security.NetworkPolicy
+	if spec == nil {
+		return nil
+	}
+	metrics := admit(orNamespace(spec.MetricsFrom), podenv.DefaultHealthPort)
+	producers := []*ingressRule{admitOwnPods(p, podenv.DefaultLinkPort), admit(orNamespace(spec.IntakeFrom), intakeTarget(p)), metrics}
+	workers := []*ingressRule{admitOwnPods(p), metrics}
+	if operatorNamespace != "" {
+		producers = append(producers, admit(operatorPods(operatorNamespace), operatorPorts(p, pods)...))
+		workers = append(workers, admit(operatorPods(operatorNamespace), podenv.DefaultHealthPort))
+	}
+	producersName, workersName := NetworkPolicyNames(p.Name)
+	return []Child{
+		networkPolicy(p, producersName, v1alpha1.ComponentProducer, producers),
+		networkPolicy(p, workersName, v1alpha1.ComponentWorker, workers),
+	}
+}
+
+func networkPolicy(p *v1alpha1.Producer, name, component string, rules []*ingressRule) Child {
+	pods := map[string]string{v1alpha1.LabelProducer: p.Name, v1alpha1.LabelComponent: component}
+	config := networkingv1ac.NetworkPolicy(name, p.Namespace).
+		WithLabels(ProducerLabels(p.Name)).
+		WithOwnerReferences(ownerReference(p, v1alpha1.ProducerKind)).
+		WithSpec(networkingv1ac.NetworkPolicySpec().
+			WithPodSelector(metav1ac.LabelSelector().WithMatchLabels(pods)).
+			WithPolicyTypes(networkingv1.PolicyTypeIngress).
+			WithIngress(rules...))
+	return newChild("NetworkPolicy", name, config,
+		func() *networkingv1.NetworkPolicy { return &networkingv1.NetworkPolicy{} }, networkingv1ac.ExtractNetworkPolicy)
+}
+
+// orNamespace returns the peers, or all pods of the namespace if there are none.
+func orNamespace(peers []v1alpha1.NetworkPeer) []v1alpha1.NetworkPeer {
+	if len(peers) == 0 {
+		return []v1alpha1.NetworkPeer{{PodSelector: &metav1.LabelSelector{}}}
+	}
+	return peers
+}
+
+// operatorPods selects the labels that the chart and config/manager give to the operator's pods.
+func operatorPods(namespace string) []v1alpha1.NetworkPeer {
+	return []v1alpha1.NetworkPeer{{
+		NamespaceSelector: metav1.SetAsLabelSelector(map[string]string{corev1.LabelMetadataName: namespace}),
+		PodSelector: metav1.SetAsLabelSelector(map[string]string{
+			v1alpha1.LabelName: v1alpha1.NameWorkpull, v1alpha1.LabelComponent: v1alpha1.ComponentOperator,
+		}),
+	}}
+}
+
+// operatorPorts returns the ports at which the operator calls the present producer pods and the next ones. They can
+// differ during a rollout.
+func operatorPorts(p *v1alpha1.Producer, pods []corev1.Pod) []int32 {
+	next := corev1.Pod{Spec: producerPod(p, StockImage{}, NoFSGroup).Spec}
+	ports := []int32{podenv.DefaultHealthPort}
+	for _, pod := range append([]corev1.Pod{next}, pods...) {
+		ports = append(ports, IntakePort(&pod.Spec))
+		if port := podstate.ControlPort(&pod); port > 0 && port <= 65_535 {
+			ports = append(ports, int32(port))
+		}
+	}
+	slices.Sort(ports)
+	return slices.Compact(ports)
+}
+
+// admitOwnPods opens the ports of a cluster member, and further TCP ports, to the Producer's pods and its workers.
+func admitOwnPods(p *v1alpha1.Producer, further ...int32) *ingressRule {
+	own := metav1.SetAsLabelSelector(map[string]string{v1alpha1.LabelProducer: p.Name})
+	rule := admit([]v1alpha1.NetworkPeer{{PodSelector: own}}, further...)
+	for _, port := range memberPorts() {
+		rule.WithPorts(policyPort(port.Protocol, port.ContainerPort))
+	}
+	return rule
+}
+
+// admit opens TCP ports to peers. In Kubernetes, a rule without peers admits all clients, and one without ports opens all ports.
+func admit(peers []v1alpha1.NetworkPeer, ports ...int32) *ingressRule {
+	rule := networkingv1ac.NetworkPolicyIngressRule()
+	for _, peer := range peers {
+		from := networkingv1ac.NetworkPolicyPeer().
+			WithPodSelector(labelSelector(peer.PodSelector)).WithNamespaceSelector(labelSelector(peer.NamespaceSelector))
+		if block := peer.IPBlock; block != nil {
+			from.WithIPBlock(networkingv1ac.IPBlock().WithCIDR(block.CIDR).WithExcept(block.Except...))
+		}
+		rule.WithFrom(from)
+	}
+	for _, port := range ports {
+		rule.WithPorts(policyPort(corev1.ProtocolTCP, port))
+	}
+	return rule
+}
+
+func policyPort(protocol corev1.Protocol, port int32) *networkingv1ac.NetworkPolicyPortApplyConfiguration {
+	return networkingv1ac.NetworkPolicyPort().WithProtocol(protocol).WithPort(intstr.FromInt32(port))
+}
+
+func labelSelector(s *metav1.LabelSelector) *metav1ac.LabelSelectorApplyConfiguration {
+	if s == nil {
+		return nil
+	}
+	config := metav1ac.LabelSelector().WithMatchLabels(s.MatchLabels)
+	for _, r := range s.MatchExpressions {
+		config.WithMatchExpressions(metav1ac.LabelSelectorRequirement().WithKey(r.Key).WithOperator(r.Operator).WithValues(r.Values...))
+	}
+	return config
+}

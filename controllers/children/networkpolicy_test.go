@@ -1,0 +1,85 @@
+package children
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/workpull/operator/api/v1alpha1"
+)
+
+func producerWithSpec(t *testing.T, spec string) *v1alpha1.Producer {
+	t.Helper()
+	p := &v1alpha1.Producer{}
+	require.NoError(t, yaml.UnmarshalStrict([]byte("{metadata: {name: jobs, namespace: shop}, spec: {queue: {memory: {}}, "+spec+"}}"), p))
+	p.SetDefaults()
+	return p
+}
+
+func policySpec(c Child) *networkingv1ac.NetworkPolicySpecApplyConfiguration {
+	return c.Config.(*networkingv1ac.NetworkPolicyApplyConfiguration).Spec
+}
+
+func TestNetworkPoliciesOpenEachPortToItsClients(t *testing.T) {
+	const (
+		clients = `[{ipBlock: {cidr: 10.0.0.0/8, except: [10.1.0.0/16]}},
+		  {namespaceSelector: {}, podSelector: {matchLabels: {app: web}, matchExpressions: [{key: tier, operator: In, values: [a]}]}}]`
+		operator = `[{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: platform}},
+		  podSelector: {matchLabels: {app.kubernetes.io/name: workpull, app.kubernetes.io/component: operator}}}]`
+		own     = `[{podSelector: {matchLabels: {workpull.dev/producer: jobs}}}]`
+		members = `{protocol: TCP, port: 9000}, {protocol: TCP, port: 9001}, {protocol: UDP, port: 9001}, {protocol: TCP, port: 9002}`
+	)
+	policies := NetworkPolicies(producerWithSpec(t, "security: {networkPolicy: {intakeFrom: "+clients+"}}"), nil, "platform")
+	require.Len(t, policies, 2)
+	for i, want := range []string{`
+podSelector: {matchLabels: {workpull.dev/producer: jobs, app.kubernetes.io/component: producer}}
+policyTypes: [Ingress]
+ingress:
+- {from: ` + own + `, ports: [{protocol: TCP, port: 9003}, ` + members + `]}
+- {from: ` + clients + `, ports: [{protocol: TCP, port: 8080}]}
+- {from: [{podSelector: {}}], ports: [{protocol: TCP, port: 8081}]}
+- {from: ` + operator + `, ports: [{protocol: TCP, port: 8080}, {protocol: TCP, port: 8081}, {protocol: TCP, port: 9004}]}`, `
+podSelector: {matchLabels: {workpull.dev/producer: jobs, app.kubernetes.io/component: worker}}
+policyTypes: [Ingress]
+ingress:
+- {from: ` + own + `, ports: [` + members + `]}
+- {from: [{podSelector: {}}], ports: [{protocol: TCP, port: 8081}]}
+- {from: ` + operator + `, ports: [{protocol: TCP, port: 8081}]}`,
+	} {
+		got, err := json.Marshal(policySpec(policies[i]))
+		require.NoError(t, err)
+		require.YAMLEq(t, want, string(got))
+	}
+}
+
+func TestNetworkPoliciesFollowMovedPorts(t *testing.T) {
+	old := []corev1.Pod{{Spec: ProducerTemplate(producerWithSpec(t, ""), StockImage{}).Spec}}
+	const sidecar = "{name: sidecar, image: a, ports: [{containerPort: 9004}]}"
+	for name, c := range map[string]struct {
+		container string
+		pods      []corev1.Pod
+		namespace string
+		want      [][]int // of the rules for the intake, the metrics and the operator
+	}{
+		"a sidecar on 9004": {sidecar, nil, "a", [][]int{{8080}, {8081}, {8080, 8081, 9005}}},
+		"during a rollout":  {sidecar, old, "a", [][]int{{8080}, {8081}, {8080, 8081, 9004, 9005}}},
+		"another intake":    {"{name: producer, image: a, ports: [{name: intake, containerPort: 3000}]}", nil, "a", [][]int{{3000}, {8081}, {3000, 8081, 9004}}},
+		"no control port":   {"{name: producer, env: [{name: WORKPULL_CONTROL_PORT, value: '0'}]}", nil, "a", [][]int{{8080}, {8081}, {8080, 8081}}},
+		"no operator pod":   {"{name: producer}", nil, "", [][]int{{8080}, {8081}}},
+	} {
+		p := producerWithSpec(t, "security: {networkPolicy: {}}, template: {spec: {containers: ["+c.container+"]}}")
+		var got [][]int
+		for _, rule := range policySpec(NetworkPolicies(p, c.pods, c.namespace)[0]).Ingress[1:] {
+			var ports []int
+			for _, port := range rule.Ports {
+				ports = append(ports, port.Port.IntValue())
+			}
+			got = append(got, ports)
+		}
+		require.Equal(t, c.want, got, name)
+	}
+}

@@ -1,0 +1,91 @@
+package producer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	networkingv1 "k8s.io/api/networking/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/internal/optional"
+)
+
+// +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=get;list;watch;create;patch;delete
+
+// watchPolicies returns the source that has a Producer reconciled when one of its NetworkPolicies changes.
+func (r *Reconciler) watchPolicies(mgr ctrl.Manager) (source.Source, error) {
+	ours, err := labels.Parse(v1alpha1.LabelProducer)
+	if err != nil {
+		return nil, fmt.Errorf("select the operator's NetworkPolicies: %w", err)
+	}
+	options := cache.Options{DefaultLabelSelector: ours, DefaultNamespaces: map[string]cache.Config{}}
+	for _, namespace := range r.WatchNamespaces {
+		options.DefaultNamespaces[namespace] = cache.Config{}
+	}
+	if r.policies, err = optional.NewWatch(context.Background(), mgr, &networkingv1.NetworkPolicy{}, options); err != nil {
+		return nil, err
+	}
+	owner := handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), &v1alpha1.Producer{}, handler.OnlyControllerOwner())
+	return r.policies.Source(owner), nil
+}
+
+// observePolicies reads the Producer's NetworkPolicies. A missing permission matters only if the Producer asks for them.
+func (r *Reconciler) observePolicies(ctx context.Context, s *state) error {
+	from := r.Live
+	if r.policies != nil {
+		from = r.policies.Reader()
+	}
+	if s.producer.Spec.Security.NetworkPolicy == nil {
+		return observeUnwantedPolicies(ctx, from, s)
+	}
+	for i, child := range children.NetworkPolicies(s.producer, s.pods, r.OperatorNamespace) {
+		o, err := r.answers.Observe(ctx, from, r.Live, s.producer, child)
+		if apierrors.IsForbidden(err) {
+			s.forbidden = append(s.forbidden, fmt.Errorf("spec.security.networkPolicy is not applied; "+
+				"let the operator get, list, watch, create, patch and delete networkpolicies: %w", err))
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		s.children = slices.Insert(s.children, i, o) // applied before the workload, so that its first pod is covered
+	}
+	return nil
+}
+
+// observeUnwantedPolicies finds the policies that the Producer once asked for. A policy without an owner stays: users
+// may have written it, with the same name and labels.
+func observeUnwantedPolicies(ctx context.Context, from client.Reader, s *state) error {
+	producers, workers := children.NetworkPolicyNames(s.producer.Name)
+	for _, name := range []string{producers, workers} {
+		policy := &networkingv1.NetworkPolicy{}
+		switch err := from.Get(ctx, client.ObjectKey{Namespace: s.producer.Namespace, Name: name}, policy); {
+		case apierrors.IsForbidden(err):
+			return nil
+		case apierrors.IsNotFound(err):
+		case err != nil:
+			return fmt.Errorf("get NetworkPolicy %s: %w", name, err)
+		case metav1.IsControlledBy(policy, s.producer) && policy.DeletionTimestamp == nil:
+			s.unwanted = append(s.unwanted, policy)
+		}
+	}
+	return nil
+}
+
+// deletePolicy deletes the policy that was observed, and no later one of its name.
+func (r *Reconciler) deletePolicy(ctx context.Context, policy *networkingv1.NetworkPolicy) error {
+	if err := r.Client.Delete(ctx, policy, client.Preconditions{UID: &policy.UID}); err != nil {
+		return fmt.Errorf("delete NetworkPolicy %s: %w", policy.Name, err)
+	}
+	return nil
+}
