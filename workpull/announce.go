@@ -2,7 +2,9 @@ package workpull
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"syscall"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
@@ -25,8 +27,9 @@ func WithReliableAnnouncements() ProducerOption {
 // look for their producer at once. If that fails and their last producer does not answer, they
 // register with this one. So a producer that has moved need not wait for DNS.
 //
-// It reports whether a worker of the producer may live there. That is false if the address refuses
-// connections, or its system has no such worker. No answer within 500 ms is an error.
+// It reports whether a worker of the producer may live there. That is false if the system has no such
+// worker. No answer within 500 ms is an error. A refused connection is syscall.ECONNREFUSED: either
+// no process listens, or a firewall does not admit this producer yet.
 func Announce(ctx context.Context, producer *actor.PID, host string, port int) (mayFollow bool, err error) {
 	controller, err := controllerOf(producer, producerRole)
 	if err != nil {
@@ -37,7 +40,7 @@ func Announce(ctx context.Context, producer *actor.PID, host string, port int) (
 	defer cancel()
 	reply, err := e.node.lookup(ctx, host, port, &wire.Lookup{Followed: e.spec.name, Controller: controller.ID()})
 	switch {
-	case isGone(err):
+	case isGone(err) && !errors.Is(err, syscall.ECONNREFUSED):
 		return false, nil
 	case err != nil:
 		return false, fmt.Errorf("announce the producer: %w", err)

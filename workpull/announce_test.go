@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -113,7 +114,11 @@ func TestAnnounceSaysWhereNoWorkerLives(t *testing.T) {
 	home, _ := startRemote(t)
 	away, awayPort := startRemote(t)
 	producer := spawnProducer(t, home, newDispatcher())
-	require.False(t, announce(t, producer, testport.Free(t, 1)[0]), "nobody listens")
+	closed := testport.Free(t, 1)[0]
+	await.True(t, "a closed port refuses", func() bool {
+		_, err := workpull.Announce(t.Context(), producer, "127.0.0.1", closed)
+		return errors.Is(err, syscall.ECONNREFUSED)
+	})
 	require.False(t, announce(t, producer, awayPort), "the system has no endpoint")
 	w := spawnWorker(t, away, "w", &worker{})
 	require.False(t, announce(t, producer, awayPort), "its worker follows a producer of its own system")

@@ -22,6 +22,8 @@ const (
 	// ends and its supervisor starts it again.
 	joinInterval = time.Second
 	joinAttempts = 180
+	// admissionTime is how long NetworkPolicies may take to admit a new pod. It is the default lease of a worker.
+	admissionTime = 15 * time.Second
 )
 
 // ErrNoProducer ends a member that found no producer to join.
@@ -98,6 +100,29 @@ func (m *membership) awaitProducer(ctx context.Context) error {
 		case <-ticker.C():
 		}
 	}
+}
+
+// awaitAdmission waits, for admissionTime at most, while workers have started and none of them can be reached. Their
+// nodes may not know this pod yet, and it would form a second cluster (docs/decisions/030-network-policies.md).
+func (m *membership) awaitAdmission(ctx context.Context) {
+	ticker := m.clock.NewTicker(joinInterval)
+	defer ticker.Stop()
+	for begun := m.clock.Now(); m.clock.Since(begun) < admissionTime; {
+		anyStarted := false
+		live, _ := m.reachable(ctx, func(p Peer) bool { // DiscoverPeers reports an error
+			anyStarted = anyStarted || p.Started
+			return p.Started
+		})
+		if !anyStarted || len(live) > 0 {
+			return
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C():
+		}
+	}
+	m.logger.Warn("cannot reach the gossip port of any Member worker; forming a new cluster", "waited", admissionTime.String())
 }
 
 // reachable returns the wanted peers whose gossip port takes a connection.

@@ -10,9 +10,11 @@ import (
 	"strconv"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/workpull/operator/internal/testing/await"
@@ -62,6 +64,31 @@ func TestFirstProducerFormsTheCluster(t *testing.T) {
 	found, err := members(peerList{{Gossip: closed(t)}}).DiscoverPeers()
 	require.NoError(t, err)
 	require.Empty(t, found)
+}
+
+func TestNewProducerWaitsUntilItReachesAStartedWorker(t *testing.T) {
+	for name, c := range map[string]struct {
+		started             bool
+		refusals, wantDials int
+	}{
+		"no worker has started": {false, 100, 0},
+		"it is reached at once": {true, 0, 1},
+		"its node admits late":  {true, 3, 4},
+		"its node is lost":      {true, 100, int(admissionTime / joinInterval)},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			m, dials := members(peerList{{Gossip: "worker", Started: c.started}}), 0
+			m.clock = clock.RealClock{}
+			m.reach = func(context.Context, string) bool {
+				dials++
+				return dials > c.refusals
+			}
+			begun := time.Now()
+			m.awaitAdmission(t.Context())
+			require.Equal(t, c.wantDials, dials, name)
+			require.Equal(t, time.Duration(min(dials, c.refusals))*joinInterval, time.Since(begun), name)
+		})
+	}
 }
 
 // A worker that started before any producer would form a cluster of its own,

@@ -150,6 +150,9 @@ func joinCluster(ctx context.Context, s *Settings, o *Options, members *membersh
 			return nil, fmt.Errorf("join the cluster of producer %s: %w", s.Producer, err)
 		}
 	}
+	if o.Role == Producer && !o.Successor { // a standby's pod is not new, and its failover must be fast
+		members.awaitAdmission(ctx)
+	}
 	return actor.NewClusterConfig().
 		WithDiscovery(members).
 		WithKinds(o.Kinds...).

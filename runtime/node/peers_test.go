@@ -63,6 +63,13 @@ func TestPodPeers(t *testing.T) {
 	create("misnamed", "10.0.0.9", corev1.PodRunning, member("thumbs", "worker"), told())
 	create("by-flag", "10.0.0.10", corev1.PodRunning, member("thumbs", "producer"), told("producer", "--gossip-port=9101"))
 	create("not-ready", "10.0.0.2", corev1.PodRunning, member("thumbs", "worker"))
+	started := func(pod *corev1.Pod, containers ...corev1.ContainerStatus) {
+		pod.Status.ContainerStatuses = append([]corev1.ContainerStatus{{Name: "worker", Started: new(true)}}, containers...)
+		_, err := client.CoreV1().Pods("default").UpdateStatus(ctx, pod, metav1.UpdateOptions{})
+		require.NoError(t, err)
+	}
+	started(create("started", "10.0.0.13", corev1.PodRunning, member("thumbs", "worker")))
+	started(create("agent-down", "10.0.0.14", corev1.PodRunning, member("thumbs", "worker")), corev1.ContainerStatus{Name: "workpull-agent"})
 	create("no-address", "", "", member("thumbs", "worker"))
 	create("ipv6-first", "fd00::11,10.0.0.11", corev1.PodRunning, member("thumbs", "worker"))
 	create("ipv6-only", "fd00::12", corev1.PodRunning, member("thumbs", "worker"))
@@ -83,6 +90,8 @@ func TestPodPeers(t *testing.T) {
 		{Gossip: "10.0.0.1:9101", Producer: true},
 		{Gossip: "10.0.0.2:9001"},
 		{Gossip: "10.0.0.9:9001"},
+		{Gossip: "10.0.0.13:9001", Started: true},
+		{Gossip: "10.0.0.14:9001"},
 		{Gossip: "10.0.0.11:9001"},
 		{Gossip: "10.0.0.10:9101", Producer: true},
 	}, found)

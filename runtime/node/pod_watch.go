@@ -35,7 +35,23 @@ func (p *Pods) Annotations(ctx context.Context, name string, tell func(map[strin
 }
 
 // WorkerPod is a running pod of a pool.
-type WorkerPod struct{ Name, Host string }
+type WorkerPod struct {
+	Name, Host string
+	// Started reports whether its worker runs and has passed its startup probe.
+	Started bool
+}
+
+// workerStarted looks at the container that connects to the producer: the agent if there is one, and else the worker.
+func workerStarted(pod *corev1.Pod) bool {
+	for _, name := range []string{podenv.AgentContainer, podenv.WorkerContainer} {
+		for i := range pod.Status.ContainerStatuses {
+			if c := &pod.Status.ContainerStatuses[i]; c.Name == name {
+				return c.Started != nil && *c.Started
+			}
+		}
+	}
+	return false
+}
 
 // Workers follows the running pods of a producer's pools until ctx ends. It returns when the API
 // server has listed them, or with the error of ctx. The function returns the pods by their UIDs.
@@ -53,7 +69,7 @@ func (p *Pods) Workers(ctx context.Context, producer string) (func() map[string]
 			defer mu.Unlock()
 			delete(next, string(pod.UID))
 			if host := addressOf(pod); host != "" && !gone {
-				next[string(pod.UID)] = WorkerPod{Name: pod.Name, Host: host}
+				next[string(pod.UID)] = WorkerPod{Name: pod.Name, Host: host, Started: workerStarted(pod)}
 			}
 		},
 		listed: func() {

@@ -3,9 +3,11 @@ package producer
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
@@ -132,7 +134,12 @@ func (g *gathering) announce(ctx context.Context, pods map[string]node.WorkerPod
 	calls.SetLimit(announceAtOnce)
 	for uid, pod := range pods {
 		calls.Go(func() error {
-			if mayFollow, err := workpull.Announce(ctx, g.endpoint, pod.Host, g.port); mayFollow || err != nil {
+			mayFollow, err := workpull.Announce(ctx, g.endpoint, pod.Host, g.port)
+			// If the worker has started, a refusal may come from a NetworkPolicy, and counts as silence.
+			if errors.Is(err, syscall.ECONNREFUSED) && !pod.Started {
+				return nil
+			}
+			if mayFollow || err != nil {
 				mu.Lock()
 				defer mu.Unlock()
 				missing[uid] = err == nil

@@ -52,6 +52,7 @@ func TestANewProducerGathersItsWorkers(t *testing.T) {
 		}, metav1.CreateOptions{})
 		require.NoError(t, err)
 		pod.Status = corev1.PodStatus{Phase: corev1.PodRunning, PodIP: host}
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: component, Started: new(name != "restarting")}}
 		pod, err = pods.UpdateStatus(t.Context(), pod, metav1.UpdateOptions{})
 		require.NoError(t, err)
 		version, err := strconv.ParseInt(pod.ResourceVersion, 10, 64)
@@ -63,6 +64,7 @@ func TestANewProducerGathersItsWorkers(t *testing.T) {
 	running("stranger", "icons", "worker", silentHost)
 	running("silent", "thumbs", "worker", silentHost)
 	running("restarting", "thumbs", "worker", "127.0.0.6") // refuses connections
+	running("firewalled", "thumbs", "worker", "127.0.0.7") // refuses them too
 	uid := running("busy", "thumbs", "worker", workerHost)
 
 	set := embedded(t)
@@ -109,6 +111,10 @@ func TestANewProducerGathersItsWorkers(t *testing.T) {
 	r.answers(t, 202, "POST", "/v1/jobs?id=new", "x")
 	require.Equal(t, "new", await.Value(t, "a job starts", started), "the silent pod may run the stored job")
 	require.NoError(t, pods.Delete(t.Context(), "silent", metav1.DeleteOptions{}))
+	<-time.After(settle + 4*gatherPause)
+	r.answers(t, 202, "POST", "/v1/jobs?id=newer", "x")
+	require.Equal(t, "newer", await.Value(t, "a job starts", started), "the pod behind the firewall may run the stored job")
+	require.NoError(t, pods.Delete(t.Context(), "firewalled", metav1.DeleteOptions{}))
 	require.Equal(t, "stored", await.Value(t, "the stored job starts", started))
 
 	close(finish)
