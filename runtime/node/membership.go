@@ -69,7 +69,7 @@ func (m *membership) Close() error { return nil }
 
 // DiscoverPeers lists the members that answer now. One that does not would
 // hold the join up for as long as its dial hangs; where nobody answers there
-// is nobody to join, and the first producer forms the cluster at once.
+// is nobody to join, and the first producer forms the cluster.
 func (m *membership) DiscoverPeers() ([]string, error) {
 	live, err := m.reachable(m.ctx, func(Peer) bool { return true })
 	if err != nil {
@@ -102,19 +102,23 @@ func (m *membership) awaitProducer(ctx context.Context) error {
 	}
 }
 
-// awaitAdmission waits, for admissionTime at most, while workers have started and none of them can be reached. Their
-// nodes may not know this pod yet, and it would form a second cluster (docs/decisions/030-network-policies.md).
-func (m *membership) awaitAdmission(ctx context.Context) {
+// awaitAdmission waits while workers have joined a cluster and none of them can be reached, until admissionTime after the
+// start of the process. Their nodes may not know this pod yet (docs/decisions/030-network-policies.md). A failed list ends
+// the wait, and DiscoverPeers reports the failure.
+func (m *membership) awaitAdmission(ctx context.Context, started time.Time) {
 	ticker := m.clock.NewTicker(joinInterval)
 	defer ticker.Stop()
-	for begun := m.clock.Now(); m.clock.Since(begun) < admissionTime; {
-		anyStarted := false
-		live, _ := m.reachable(ctx, func(p Peer) bool { // DiscoverPeers reports an error
-			anyStarted = anyStarted || p.Started
-			return p.Started
+	for first := true; m.clock.Since(started) < admissionTime; first = false {
+		anyJoined := false
+		live, _ := m.reachable(ctx, func(p Peer) bool {
+			anyJoined = anyJoined || p.Joined
+			return p.Joined
 		})
-		if !anyStarted || len(live) > 0 {
+		if !anyJoined || len(live) > 0 {
 			return
+		}
+		if first {
+			m.logger.Info("cannot reach any Member worker; waiting before forming a new cluster", "limit", admissionTime.String())
 		}
 		select {
 		case <-ctx.Done():
@@ -122,7 +126,6 @@ func (m *membership) awaitAdmission(ctx context.Context) {
 		case <-ticker.C():
 		}
 	}
-	m.logger.Warn("cannot reach the gossip port of any Member worker; forming a new cluster", "waited", admissionTime.String())
 }
 
 // reachable returns the wanted peers whose gossip port takes a connection.

@@ -66,25 +66,27 @@ func TestFirstProducerFormsTheCluster(t *testing.T) {
 	require.Empty(t, found)
 }
 
-func TestNewProducerWaitsUntilItReachesAStartedWorker(t *testing.T) {
+func TestNewProducerWaitsUntilItReachesAMember(t *testing.T) {
 	for name, c := range map[string]struct {
-		started             bool
+		joined              bool
+		age                 time.Duration // of the process
 		refusals, wantDials int
 	}{
-		"no worker has started": {false, 100, 0},
-		"it is reached at once": {true, 0, 1},
-		"its node admits late":  {true, 3, 4},
-		"its node is lost":      {true, 100, int(admissionTime / joinInterval)},
+		"the worker waits for a producer": {false, 0, 100, 0},
+		"it is reached at once":           {true, 0, 0, 1},
+		"its node admits late":            {true, 0, 3, 4},
+		"its node is lost":                {true, 0, 100, int(admissionTime / joinInterval)},
+		"a standby takes over":            {true, time.Minute, 100, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			m, dials := members(peerList{{Gossip: "worker", Started: c.started}}), 0
+			m, dials := members(peerList{{Gossip: "worker", Joined: c.joined}}), 0
 			m.clock = clock.RealClock{}
 			m.reach = func(context.Context, string) bool {
 				dials++
 				return dials > c.refusals
 			}
 			begun := time.Now()
-			m.awaitAdmission(t.Context())
+			m.awaitAdmission(t.Context(), begun.Add(-c.age))
 			require.Equal(t, c.wantDials, dials, name)
 			require.Equal(t, time.Duration(min(dials, c.refusals))*joinInterval, time.Since(begun), name)
 		})

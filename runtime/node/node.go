@@ -54,6 +54,8 @@ type Options struct {
 	// Successor is a producer that may take over from one that still lives, and
 	// does not join it.
 	Successor bool
+	// Started is when a producer's process started. For 15 s after that, it waits for members that it cannot reach.
+	Started time.Time
 }
 
 // Node is a running actor system.
@@ -150,9 +152,7 @@ func joinCluster(ctx context.Context, s *Settings, o *Options, members *membersh
 			return nil, fmt.Errorf("join the cluster of producer %s: %w", s.Producer, err)
 		}
 	}
-	if o.Role == Producer && !o.Successor { // a standby's pod is not new, and its failover must be fast
-		members.awaitAdmission(ctx)
-	}
+	members.awaitAdmission(ctx, o.Started)
 	return actor.NewClusterConfig().
 		WithDiscovery(members).
 		WithKinds(o.Kinds...).

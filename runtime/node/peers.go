@@ -35,8 +35,8 @@ type Peer struct {
 	Gossip string
 	// Producer tells that it is one of the producer's own pods.
 	Producer bool
-	// Started reports whether it is a worker that runs and has passed its startup probe.
-	Started bool
+	// Joined reports whether it is a worker whose present process has been ready, and so has joined a cluster.
+	Joined bool
 }
 
 // Peers lists the members that there may be, this node not among them.
@@ -98,7 +98,7 @@ func (p *PodPeers) List(ctx context.Context) ([]Peer, error) {
 		peers = append(peers, Peer{
 			Gossip:   net.JoinHostPort(address, strconv.Itoa(p.port(pod))),
 			Producer: producer,
-			Started:  !producer && workerStarted(pod),
+			Joined:   !producer && workerWasReady(pod),
 		})
 	}
 	return peers, nil

@@ -63,13 +63,19 @@ func TestPodPeers(t *testing.T) {
 	create("misnamed", "10.0.0.9", corev1.PodRunning, member("thumbs", "worker"), told())
 	create("by-flag", "10.0.0.10", corev1.PodRunning, member("thumbs", "producer"), told("producer", "--gossip-port=9101"))
 	create("not-ready", "10.0.0.2", corev1.PodRunning, member("thumbs", "worker"))
-	started := func(pod *corev1.Pod, containers ...corev1.ContainerStatus) {
-		pod.Status.ContainerStatuses = append([]corev1.ContainerStatus{{Name: "worker", Started: new(true)}}, containers...)
+	// The worker runs since second 100, and the pod is not ready since the given one.
+	runs := func(name, ip string, unreadySince int64, ready bool, others ...corev1.ContainerStatus) {
+		pod := create(name, ip, corev1.PodRunning, member("thumbs", "worker"))
+		state := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Unix(100, 0)}}
+		pod.Status.ContainerStatuses = append([]corev1.ContainerStatus{{Name: "worker", State: state, Ready: ready}}, others...)
+		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.ContainersReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.Unix(unreadySince, 0)}}
 		_, err := client.CoreV1().Pods("default").UpdateStatus(ctx, pod, metav1.UpdateOptions{})
 		require.NoError(t, err)
 	}
-	started(create("started", "10.0.0.13", corev1.PodRunning, member("thumbs", "worker")))
-	started(create("agent-down", "10.0.0.14", corev1.PodRunning, member("thumbs", "worker")), corev1.ContainerStatus{Name: "workpull-agent"})
+	runs("lost-its-producer", "10.0.0.13", 200, false)
+	runs("agent-down", "10.0.0.14", 200, true, corev1.ContainerStatus{Name: "workpull-agent"})
+	runs("never-ready", "10.0.0.15", 99, false)
+	runs("sidecar-down", "10.0.0.16", 99, true)
 	create("no-address", "", "", member("thumbs", "worker"))
 	create("ipv6-first", "fd00::11,10.0.0.11", corev1.PodRunning, member("thumbs", "worker"))
 	create("ipv6-only", "fd00::12", corev1.PodRunning, member("thumbs", "worker"))
@@ -90,8 +96,10 @@ func TestPodPeers(t *testing.T) {
 		{Gossip: "10.0.0.1:9101", Producer: true},
 		{Gossip: "10.0.0.2:9001"},
 		{Gossip: "10.0.0.9:9001"},
-		{Gossip: "10.0.0.13:9001", Started: true},
+		{Gossip: "10.0.0.13:9001", Joined: true},
 		{Gossip: "10.0.0.14:9001"},
+		{Gossip: "10.0.0.15:9001"},
+		{Gossip: "10.0.0.16:9001", Joined: true},
 		{Gossip: "10.0.0.11:9001"},
 		{Gossip: "10.0.0.10:9101", Producer: true},
 	}, found)

@@ -41,18 +41,6 @@ type WorkerPod struct {
 	Started bool
 }
 
-// workerStarted looks at the container that connects to the producer: the agent if there is one, and else the worker.
-func workerStarted(pod *corev1.Pod) bool {
-	for _, name := range []string{podenv.AgentContainer, podenv.WorkerContainer} {
-		for i := range pod.Status.ContainerStatuses {
-			if c := &pod.Status.ContainerStatuses[i]; c.Name == name {
-				return c.Started != nil && *c.Started
-			}
-		}
-	}
-	return false
-}
-
 // Workers follows the running pods of a producer's pools until ctx ends. It returns when the API
 // server has listed them, or with the error of ctx. The function returns the pods by their UIDs.
 func (p *Pods) Workers(ctx context.Context, producer string) (func() map[string]WorkerPod, error) {

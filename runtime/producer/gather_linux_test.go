@@ -15,6 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 
 	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/internal/testing/await"
@@ -29,8 +30,17 @@ func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { retur
 
 // The producer moves to another address, and its worker's DNS never learns of that.
 func TestANewProducerGathersItsWorkers(t *testing.T) {
-	const oldHost, newHost, workerHost, silentHost = "127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.5"
 	config := apitest.Start(t)
+	t.Run("a pod is silent", func(t *testing.T) { gatherBeside(t, rest.CopyConfig(config), silentHost) })
+	t.Run("a firewall refuses connections to a pod", func(t *testing.T) { gatherBeside(t, rest.CopyConfig(config), refusingHost) })
+}
+
+const silentHost, refusingHost = "127.0.0.5", "127.0.0.6"
+
+// gatherBeside moves a producer while a started worker at missingHost does not register.
+func gatherBeside(t *testing.T, config *rest.Config, missingHost string) {
+	t.Helper()
+	const oldHost, newHost, workerHost = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 	var newest, watches atomic.Int64 // the version of the last change to a pod
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(r *http.Request) (*http.Response, error) {
@@ -44,6 +54,7 @@ func TestANewProducerGathersItsWorkers(t *testing.T) {
 	client, err := kubernetes.NewForConfig(config)
 	require.NoError(t, err)
 	pods := client.CoreV1().Pods("default")
+	require.NoError(t, pods.DeleteCollection(t.Context(), metav1.DeleteOptions{}, metav1.ListOptions{}))
 	running := func(name, producer, component, host string) (uid string) {
 		t.Helper()
 		pod, err := pods.Create(t.Context(), &corev1.Pod{
@@ -62,9 +73,8 @@ func TestANewProducerGathersItsWorkers(t *testing.T) {
 	}
 	running("thumbs-producer-0", "thumbs", "producer", silentHost)
 	running("stranger", "icons", "worker", silentHost)
-	running("silent", "thumbs", "worker", silentHost)
-	running("restarting", "thumbs", "worker", "127.0.0.6") // refuses connections
-	running("firewalled", "thumbs", "worker", "127.0.0.7") // refuses them too
+	running("missing", "thumbs", "worker", missingHost)
+	running("restarting", "thumbs", "worker", refusingHost)
 	uid := running("busy", "thumbs", "worker", workerHost)
 
 	set := embedded(t)
@@ -109,12 +119,8 @@ func TestANewProducerGathersItsWorkers(t *testing.T) {
 
 	<-settled
 	r.answers(t, 202, "POST", "/v1/jobs?id=new", "x")
-	require.Equal(t, "new", await.Value(t, "a job starts", started), "the silent pod may run the stored job")
-	require.NoError(t, pods.Delete(t.Context(), "silent", metav1.DeleteOptions{}))
-	<-time.After(settle + 4*gatherPause)
-	r.answers(t, 202, "POST", "/v1/jobs?id=newer", "x")
-	require.Equal(t, "newer", await.Value(t, "a job starts", started), "the pod behind the firewall may run the stored job")
-	require.NoError(t, pods.Delete(t.Context(), "firewalled", metav1.DeleteOptions{}))
+	require.Equal(t, "new", await.Value(t, "a job starts", started), "the missing pod may run the stored job")
+	require.NoError(t, pods.Delete(t.Context(), "missing", metav1.DeleteOptions{}))
 	require.Equal(t, "stored", await.Value(t, "the stored job starts", started))
 
 	close(finish)

@@ -215,7 +215,9 @@ func pause(ctx context.Context, d time.Duration) error {
 // join brings the actor system up, and the port of the workers' connections.
 func (p *process) join(ctx context.Context) error {
 	s := p.settings
-	n, err := node.Start(ctx, &s.Settings, node.Options{Role: node.Producer, Logger: p.logger, Kinds: []actor.Actor{&dispatcher{}}, Successor: s.Lease != ""})
+	n, err := node.Start(ctx, &s.Settings, node.Options{
+		Role: node.Producer, Logger: p.logger, Kinds: []actor.Actor{&dispatcher{}}, Successor: s.Lease != "", Started: p.intake.started,
+	})
 	if err != nil {
 		return err
 	}

@@ -28,6 +28,7 @@ const printOpen = `
 import socket, sys
 for name, host, port in (target.split(":") for target in sys.argv[1:]):
     with socket.socket() as s:
+        s.settimeout(2)
         if s.connect_ex((host, int(port))) == 0:
             print(name + ":" + port)
 `
@@ -132,8 +133,13 @@ func TestLateNetworkPolicyRepeatsNoJob(t *testing.T) {
 			thaw := w.freezeFirewall("node2")
 			deleted := time.Now()
 			w.kubectl("delete", "pod/jobs-producer-0")
-			w.kubectl("wait", "pod/jobs-producer-0", "--for", "create", "--timeout", "5m")
-			w.kubectl("wait", "pod/jobs-producer-0", "--for", "jsonpath={.status.phase}=Running", "--timeout", "5m")
+			w.eventually("the new producer's first try", func() error {
+				log, err := logs(w.ctx, w.ns, "jobs-producer-0", v1alpha1.ProducerContainer, false)
+				if err == nil && !strings.Contains(log, "accepting jobs") && !strings.Contains(log, "cannot reach any Member") {
+					err = fmt.Errorf("the log is\n%s", log)
+				}
+				return err
+			})
 			<-time.After(5 * time.Second) // the length of the fault
 			thaw()
 			in.awaitIncarnation(deleted)
