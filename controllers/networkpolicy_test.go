@@ -52,9 +52,11 @@ func TestNetworkPoliciesFollowTheProducer(t *testing.T) {
 	made := waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
 	require.Contains(t, made[0].String(), "10.0.0.0/8")
 	applySecurity(t, ns, "networkPolicy: {}") // removes the object's last field
+	eventually(t, "the client removed", func(c *complaints) {
+		made = waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
+		assert.NotContains(c, made[0].String(), "10.0.0.0/8")
+	})
 	quiet(t, o)
-	made = waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
-	require.NotContains(t, made[0].String(), "10.0.0.0/8")
 
 	require.NoError(t, api.Delete(t.Context(), &made[1]))
 	waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
@@ -98,7 +100,9 @@ func TestNetworkPoliciesOfUsersStay(t *testing.T) {
 
 	applySecurity(t, ns, "networkPolicy: {}")
 	require.Contains(t, waitForCondition(t, newProducer(ns, "jobs"), v1alpha1.ConditionReady, "False NameConflict"), "NetworkPolicy jobs-producer")
-	require.Equal(t, plain.ResourceVersion, waitForPolicies(t, ns, "jobs-producer", "jobs-workers")[0].ResourceVersion)
+	now := waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
+	require.Equal(t, plain.ResourceVersion, now[0].ResourceVersion)
+	require.NotNil(t, metav1.GetControllerOf(&now[1]), "the policy with the Producer's label is adopted")
 }
 
 func TestOperatorWorksWithoutPermissionForNetworkPolicies(t *testing.T) {
@@ -118,8 +122,8 @@ func TestOperatorWorksWithoutPermissionForNetworkPolicies(t *testing.T) {
 	quiet(t, o)
 	made := waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
 	waitForCondition(t, p, v1alpha1.ConditionDegraded, "False AsExpected")
-	require.NoError(t, api.Delete(t.Context(), &made[0]))
 	quiet(t, o)
+	require.NoError(t, api.Delete(t.Context(), &made[0])) // only the watch can tell the operator
 	waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
 }
 

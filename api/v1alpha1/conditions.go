@@ -146,7 +146,7 @@ const (
 	// WorkerPool: Degraded=True, Ready=False
 	ReasonProducerNotFound = "ProducerNotFound"
 
-	// ReasonChildFailed: The API server or an admission policy refuses a write of the operator, or the
+	// ReasonChildFailed: The API server or an admission policy refuses a request of the operator, or the
 	// producer's rollout is stuck. The message has the text of the refusal. A refused status gives only an Event.
 	//
 	// Producer: Degraded=True, Ready=False

@@ -101,11 +101,19 @@ func parseNetwork(path *field.Path, text string) (netip.Prefix, field.ErrorList)
 	return network, nil
 }
 
-// networkWarnings finds the fields that do not work together with the NetworkPolicies.
+// networkWarnings finds the values with which the NetworkPolicies probably admit more or fewer clients than were meant.
 func (s *ProducerSpec) networkWarnings() (warnings []string) {
 	policy := s.Security.NetworkPolicy
 	if policy == nil {
 		return nil
+	}
+	for i, peer := range policy.IntakeFrom {
+		// A forgotten or misplaced label can leave this selector too, and the schema cannot tell it from an intended one.
+		if n := peer.NamespaceSelector; n != nil && len(n.MatchLabels)+len(n.MatchExpressions) == 0 {
+			warnings = append(warnings, fmt.Sprintf("spec.security.networkPolicy.intakeFrom[%d].namespaceSelector is empty, which opens the intake "+
+				"to all namespaces: add matchLabels, or confirm it with matchExpressions: [{key: %s, operator: Exists}]", i, corev1.LabelMetadataName))
+			break
+		}
 	}
 	kind := s.Intake.Service.Type
 	external := kind == corev1.ServiceTypeNodePort || kind == corev1.ServiceTypeLoadBalancer

@@ -16,6 +16,9 @@ func TestValuesThatAreValidAndNotMeantGetAWarning(t *testing.T) {
 	class := func(name string) string {
 		return "queue: {embedded: {volumeClaimTemplate: {spec: {storageClassName: " + name + "}}}}"
 	}
+	namespaces := func(selector string) string {
+		return "security: {networkPolicy: {intakeFrom: [{namespaceSelector: {" + selector + "}}]}}"
+	}
 	for spec, want := range map[string]string{
 		requests("memory: 512m"):           "requests.memory is 512m, which is 0.512 bytes",
 		requests("memory: 512"):            "which is 512 bytes",
@@ -42,6 +45,10 @@ func TestValuesThatAreValidAndNotMeantGetAWarning(t *testing.T) {
 		"security: {networkPolicy: {}}\nintake: {service: {type: LoadBalancer}}": "no client outside the cluster",
 
 		"security: {networkPolicy: {intakeFrom: [{ipBlock: {cidr: 10.0.0.0/8}}]}}\nintake: {service: {type: NodePort}}": "",
+
+		namespaces("matchLabels: null"):                              "opens the intake to all namespaces",
+		namespaces("matchExpressions: []"):                           "opens the intake to all namespaces",
+		namespaces("matchExpressions: [{key: a, operator: Exists}]"): "",
 
 		"intake: {maxJobBytes: 10}":   "write 10485760 for 10 MiB",
 		"intake: {maxJobBytes: 1024}": "",

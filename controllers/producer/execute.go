@@ -37,7 +37,7 @@ type outcome struct {
 // execute writes the plan to the API server. A child that is refused does not
 // keep the others from being made.
 func (r *Reconciler) execute(ctx context.Context, producer *v1alpha1.Producer, p plan) (outcome, error) {
-	out := outcome{conflicts: p.conflicts, refused: p.forbidden}
+	out := outcome{conflicts: p.conflicts}
 	var failed []error
 	note := func(err error) {
 		switch {
@@ -48,6 +48,7 @@ func (r *Reconciler) execute(ctx context.Context, producer *v1alpha1.Producer, p
 			failed = append(failed, err)
 		}
 	}
+	note(p.forbidden)
 	for _, child := range p.apply {
 		written, err := r.answers.Apply(ctx, r.Client, client.ObjectKeyFromObject(producer), child)
 		if written.Overridden != nil {

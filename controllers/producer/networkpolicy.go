@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -41,24 +42,27 @@ func (r *Reconciler) watchPolicies(mgr ctrl.Manager) (source.Source, error) {
 
 // observePolicies reads the Producer's NetworkPolicies. A missing permission matters only if the Producer asks for them.
 func (r *Reconciler) observePolicies(ctx context.Context, s *state) error {
-	from := r.Live
+	from, forbidden := r.Live, false
 	if r.policies != nil {
-		from = r.policies.Reader()
+		from, forbidden = cmp.Or(r.policies.Cache(), r.Live), r.policies.Forbidden()
 	}
-	if s.producer.Spec.Security.NetworkPolicy == nil {
+	if p := s.producer; p.Spec.Security.NetworkPolicy == nil {
+		if forbidden && p.Status.ObservedGeneration == p.Generation && !reported(p.Status.Conditions, v1alpha1.ReasonChildFailed) {
+			return nil // a forbidden request in each reconcile would fill the audit log
+		}
 		return observeUnwantedPolicies(ctx, from, s)
 	}
 	for i, child := range children.NetworkPolicies(s.producer, s.pods, r.OperatorNamespace) {
 		o, err := r.answers.Observe(ctx, from, r.Live, s.producer, child)
 		if apierrors.IsForbidden(err) {
-			s.forbidden = append(s.forbidden, fmt.Errorf("spec.security.networkPolicy is not applied; "+
-				"let the operator get, list, watch, create, patch and delete networkpolicies: %w", err))
+			s.forbidden = fmt.Errorf("spec.security.networkPolicy is not applied; "+
+				"let the operator get, list, watch, create, patch and delete networkpolicies: %w", err)
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		s.children = slices.Insert(s.children, i, o) // applied before the workload, so that its first pod is covered
+		s.children = slices.Insert(s.children, i, o) // applied before the workload
 	}
 	return nil
 }

@@ -20,7 +20,7 @@ type plan struct {
 	tune      []tuning
 	claim     *corev1.PersistentVolumeClaim // to protect; may be nil
 	unwanted  []*networkingv1.NetworkPolicy // to delete
-	forbidden []error                       // for children that cannot be read
+	forbidden error                         // to report as a refusal; may be nil
 }
 
 // roleOf is the role that a pod should be labelled with.

@@ -46,7 +46,7 @@ type state struct {
 	jobs     elastic.Jobs
 
 	unwanted  []*networkingv1.NetworkPolicy // that the spec no longer asks for
-	forbidden []error                       // reads of children that the operator's role does not allow
+	forbidden error                         // why the wanted NetworkPolicies cannot be read, or nil
 }
 
 // observe reads the state.

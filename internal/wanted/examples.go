@@ -54,28 +54,6 @@ var examples = map[string]string{
 	"queueRetry":                           "{attempts: 3, backoff: 100ms}",
 	"queueRetry.backoff":                   "100ms",
 
-	// A Producer's security
-	"security":                    "{networkPolicy: {}}",
-	"networkPolicy":               "{} or {intakeFrom: [{podSelector: {matchLabels: {app: shop}}}]}",
-	"intakeFrom":                  "[{podSelector: {matchLabels: {app: shop}}}]",
-	"intakeFrom[]":                "{podSelector: {matchLabels: {app: shop}}}",
-	"metricsFrom":                 "[{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]",
-	"metricsFrom[]":               "{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}",
-	"podSelector":                 "{matchLabels: {app: shop}}",
-	"namespaceSelector":           "{matchLabels: {kubernetes.io/metadata.name: shop}}",
-	"matchLabels":                 "{app: shop}",
-	"matchLabels[]":               "'true'",
-	"matchExpressions":            "[{key: app, operator: Exists}]",
-	"matchExpressions[]":          "{key: app, operator: Exists}",
-	"matchExpressions[].key":      "app",
-	"matchExpressions[].operator": "In or Exists",
-	"matchExpressions[].values":   "[shop]",
-	"matchExpressions[].values[]": "'true'",
-	"ipBlock":                     "{cidr: 10.0.0.0/8}",
-	"ipBlock.cidr":                "10.0.0.0/8",
-	"ipBlock.except":              "[10.1.0.0/16]",
-	"ipBlock.except[]":            "10.1.0.0/16",
-
 	// WorkerPool
 	"producerRef":          "{name: jobs}",
 	"producerRef.name":     "jobs",
@@ -159,4 +137,28 @@ var examples = map[string]string{
 	"fsGroup":                         "1000",
 
 	"template.spec.resources.requests": "{cpu: 500m, memory: 512Mi}",
+}
+
+// securityExamples apply in spec.security only. Pod templates have many selectors too, and the size of a CRD is limited.
+var securityExamples = map[string]string{
+	"security":                    "{networkPolicy: {}}",
+	"networkPolicy":               "{} or {intakeFrom: [{podSelector: {matchLabels: {app: shop}}}]}",
+	"intakeFrom":                  "[{podSelector: {matchLabels: {app: shop}}}]",
+	"intakeFrom[]":                "{podSelector: {matchLabels: {app: shop}}}",
+	"metricsFrom":                 "[{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]",
+	"metricsFrom[]":               "{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}",
+	"podSelector":                 "{matchLabels: {app: shop}}",
+	"namespaceSelector":           "{matchLabels: {kubernetes.io/metadata.name: shop}}",
+	"matchLabels":                 "{app: shop}",
+	"matchLabels[]":               "'true'",
+	"matchExpressions":            "[{key: app, operator: Exists}]",
+	"matchExpressions[]":          "{key: app, operator: Exists}",
+	"matchExpressions[].key":      "app",
+	"matchExpressions[].operator": "In or Exists",
+	"matchExpressions[].values":   "[shop]",
+	"matchExpressions[].values[]": "'true'",
+	"ipBlock":                     "{cidr: 10.0.0.0/8}",
+	"ipBlock.cidr":                "10.0.0.0/8",
+	"ipBlock.except":              "[10.1.0.0/16]",
+	"ipBlock.except[]":            "10.1.0.0/16",
 }

@@ -83,8 +83,12 @@ func named(path, value string) string {
 // Example returns a value for a path in YAML, or "" if none is listed.
 func Example(path string) string {
 	path = strings.Replace(subscript.ReplaceAllString(path, "[]"), ".initContainers", ".containers", 1)
+	table := examples
+	if strings.HasPrefix(path, "spec.security") {
+		table = securityExamples
+	}
 	for found := true; found; _, path, found = strings.Cut(path, ".") {
-		if example, listed := examples[path]; listed {
+		if example, listed := table[path]; listed {
 			return example
 		}
 	}

@@ -1072,59 +1072,14 @@ spec:
                                     preference:
                                       properties:
                                         matchExpressions:
-                                          anyOf:
-                                          - enum:
-                                            - 'a list, such as matchExpressions: [{key:
-                                              app, operator: Exists}]'
-                                          - not:
-                                              maxItems: 0
-                                              minItems: 1
                                           items:
-                                            anyOf:
-                                            - enum:
-                                              - 'a map, such as {key: app, operator:
-                                                Exists}'
-                                            - not:
-                                                maxProperties: 0
-                                                minProperties: 1
                                             properties:
                                               key:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as app: put it
-                                                    in quotes if it is a number or
-                                                    a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               operator:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as In or Exists:
-                                                    put it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               values:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as values: [shop]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1175,59 +1130,14 @@ spec:
                                     items:
                                       properties:
                                         matchExpressions:
-                                          anyOf:
-                                          - enum:
-                                            - 'a list, such as matchExpressions: [{key:
-                                              app, operator: Exists}]'
-                                          - not:
-                                              maxItems: 0
-                                              minItems: 1
                                           items:
-                                            anyOf:
-                                            - enum:
-                                              - 'a map, such as {key: app, operator:
-                                                Exists}'
-                                            - not:
-                                                maxProperties: 0
-                                                minProperties: 1
                                             properties:
                                               key:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as app: put it
-                                                    in quotes if it is a number or
-                                                    a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               operator:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as In or Exists:
-                                                    put it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               values:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as values: [shop]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1280,61 +1190,14 @@ spec:
                                           nullable: true
                                           properties:
                                             matchExpressions:
-                                              anyOf:
-                                              - enum:
-                                                - 'a list, such as matchExpressions:
-                                                  [{key: app, operator: Exists}]'
-                                              - not:
-                                                  maxItems: 0
-                                                  minItems: 1
                                               items:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a map, such as {key: app, operator:
-                                                    Exists}'
-                                                - not:
-                                                    maxProperties: 0
-                                                    minProperties: 1
                                                 properties:
                                                   key:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as app: put
-                                                        it in quotes if it is a number
-                                                        or a word like true, yes or
-                                                        off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   operator:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as In or Exists:
-                                                        put it in quotes if it is
-                                                        a number or a word like true,
-                                                        yes or off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   values:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a list, such as values: [shop]'
-                                                    - not:
-                                                        maxItems: 0
-                                                        minItems: 1
                                                     items:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as ''true'':
-                                                          put it in quotes if it is
-                                                          a number or a word like
-                                                          true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -1348,22 +1211,7 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as ''true'': put
-                                                    it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
-                                              anyOf:
-                                              - enum:
-                                                - 'a map, such as matchLabels: {app:
-                                                  shop}'
-                                              - not:
-                                                  maxProperties: 0
-                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -1381,71 +1229,17 @@ spec:
                                           type: array
                                           x-kubernetes-list-type: atomic
                                         namespaceSelector:
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as namespaceSelector: {matchLabels:
-                                              {kubernetes.io/metadata.name: shop}}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             matchExpressions:
-                                              anyOf:
-                                              - enum:
-                                                - 'a list, such as matchExpressions:
-                                                  [{key: app, operator: Exists}]'
-                                              - not:
-                                                  maxItems: 0
-                                                  minItems: 1
                                               items:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a map, such as {key: app, operator:
-                                                    Exists}'
-                                                - not:
-                                                    maxProperties: 0
-                                                    minProperties: 1
                                                 properties:
                                                   key:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as app: put
-                                                        it in quotes if it is a number
-                                                        or a word like true, yes or
-                                                        off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   operator:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as In or Exists:
-                                                        put it in quotes if it is
-                                                        a number or a word like true,
-                                                        yes or off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   values:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a list, such as values: [shop]'
-                                                    - not:
-                                                        maxItems: 0
-                                                        minItems: 1
                                                     items:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as ''true'':
-                                                          put it in quotes if it is
-                                                          a number or a word like
-                                                          true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -1459,22 +1253,7 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as ''true'': put
-                                                    it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
-                                              anyOf:
-                                              - enum:
-                                                - 'a map, such as matchLabels: {app:
-                                                  shop}'
-                                              - not:
-                                                  maxProperties: 0
-                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -1507,59 +1286,14 @@ spec:
                                       nullable: true
                                       properties:
                                         matchExpressions:
-                                          anyOf:
-                                          - enum:
-                                            - 'a list, such as matchExpressions: [{key:
-                                              app, operator: Exists}]'
-                                          - not:
-                                              maxItems: 0
-                                              minItems: 1
                                           items:
-                                            anyOf:
-                                            - enum:
-                                              - 'a map, such as {key: app, operator:
-                                                Exists}'
-                                            - not:
-                                                maxProperties: 0
-                                                minProperties: 1
                                             properties:
                                               key:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as app: put it
-                                                    in quotes if it is a number or
-                                                    a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               operator:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as In or Exists:
-                                                    put it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               values:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as values: [shop]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1573,21 +1307,7 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
-                                            anyOf:
-                                            - enum:
-                                              - 'a string, such as ''true'': put it
-                                                in quotes if it is a number or a word
-                                                like true, yes or off'
-                                            - not:
-                                                maxLength: 0
-                                                minLength: 1
                                             type: string
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as matchLabels: {app: shop}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -1605,69 +1325,17 @@ spec:
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     namespaceSelector:
-                                      anyOf:
-                                      - enum:
-                                        - 'a map, such as namespaceSelector: {matchLabels:
-                                          {kubernetes.io/metadata.name: shop}}'
-                                      - not:
-                                          maxProperties: 0
-                                          minProperties: 1
                                       nullable: true
                                       properties:
                                         matchExpressions:
-                                          anyOf:
-                                          - enum:
-                                            - 'a list, such as matchExpressions: [{key:
-                                              app, operator: Exists}]'
-                                          - not:
-                                              maxItems: 0
-                                              minItems: 1
                                           items:
-                                            anyOf:
-                                            - enum:
-                                              - 'a map, such as {key: app, operator:
-                                                Exists}'
-                                            - not:
-                                                maxProperties: 0
-                                                minProperties: 1
                                             properties:
                                               key:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as app: put it
-                                                    in quotes if it is a number or
-                                                    a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               operator:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as In or Exists:
-                                                    put it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               values:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as values: [shop]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1681,21 +1349,7 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
-                                            anyOf:
-                                            - enum:
-                                              - 'a string, such as ''true'': put it
-                                                in quotes if it is a number or a word
-                                                like true, yes or off'
-                                            - not:
-                                                maxLength: 0
-                                                minLength: 1
                                             type: string
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as matchLabels: {app: shop}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -1727,61 +1381,14 @@ spec:
                                           nullable: true
                                           properties:
                                             matchExpressions:
-                                              anyOf:
-                                              - enum:
-                                                - 'a list, such as matchExpressions:
-                                                  [{key: app, operator: Exists}]'
-                                              - not:
-                                                  maxItems: 0
-                                                  minItems: 1
                                               items:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a map, such as {key: app, operator:
-                                                    Exists}'
-                                                - not:
-                                                    maxProperties: 0
-                                                    minProperties: 1
                                                 properties:
                                                   key:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as app: put
-                                                        it in quotes if it is a number
-                                                        or a word like true, yes or
-                                                        off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   operator:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as In or Exists:
-                                                        put it in quotes if it is
-                                                        a number or a word like true,
-                                                        yes or off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   values:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a list, such as values: [shop]'
-                                                    - not:
-                                                        maxItems: 0
-                                                        minItems: 1
                                                     items:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as ''true'':
-                                                          put it in quotes if it is
-                                                          a number or a word like
-                                                          true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -1795,22 +1402,7 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as ''true'': put
-                                                    it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
-                                              anyOf:
-                                              - enum:
-                                                - 'a map, such as matchLabels: {app:
-                                                  shop}'
-                                              - not:
-                                                  maxProperties: 0
-                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -1828,71 +1420,17 @@ spec:
                                           type: array
                                           x-kubernetes-list-type: atomic
                                         namespaceSelector:
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as namespaceSelector: {matchLabels:
-                                              {kubernetes.io/metadata.name: shop}}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             matchExpressions:
-                                              anyOf:
-                                              - enum:
-                                                - 'a list, such as matchExpressions:
-                                                  [{key: app, operator: Exists}]'
-                                              - not:
-                                                  maxItems: 0
-                                                  minItems: 1
                                               items:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a map, such as {key: app, operator:
-                                                    Exists}'
-                                                - not:
-                                                    maxProperties: 0
-                                                    minProperties: 1
                                                 properties:
                                                   key:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as app: put
-                                                        it in quotes if it is a number
-                                                        or a word like true, yes or
-                                                        off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   operator:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as In or Exists:
-                                                        put it in quotes if it is
-                                                        a number or a word like true,
-                                                        yes or off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   values:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a list, such as values: [shop]'
-                                                    - not:
-                                                        maxItems: 0
-                                                        minItems: 1
                                                     items:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as ''true'':
-                                                          put it in quotes if it is
-                                                          a number or a word like
-                                                          true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -1906,22 +1444,7 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as ''true'': put
-                                                    it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
-                                              anyOf:
-                                              - enum:
-                                                - 'a map, such as matchLabels: {app:
-                                                  shop}'
-                                              - not:
-                                                  maxProperties: 0
-                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -1954,59 +1477,14 @@ spec:
                                       nullable: true
                                       properties:
                                         matchExpressions:
-                                          anyOf:
-                                          - enum:
-                                            - 'a list, such as matchExpressions: [{key:
-                                              app, operator: Exists}]'
-                                          - not:
-                                              maxItems: 0
-                                              minItems: 1
                                           items:
-                                            anyOf:
-                                            - enum:
-                                              - 'a map, such as {key: app, operator:
-                                                Exists}'
-                                            - not:
-                                                maxProperties: 0
-                                                minProperties: 1
                                             properties:
                                               key:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as app: put it
-                                                    in quotes if it is a number or
-                                                    a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               operator:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as In or Exists:
-                                                    put it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               values:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as values: [shop]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -2020,21 +1498,7 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
-                                            anyOf:
-                                            - enum:
-                                              - 'a string, such as ''true'': put it
-                                                in quotes if it is a number or a word
-                                                like true, yes or off'
-                                            - not:
-                                                maxLength: 0
-                                                minLength: 1
                                             type: string
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as matchLabels: {app: shop}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -2052,69 +1516,17 @@ spec:
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     namespaceSelector:
-                                      anyOf:
-                                      - enum:
-                                        - 'a map, such as namespaceSelector: {matchLabels:
-                                          {kubernetes.io/metadata.name: shop}}'
-                                      - not:
-                                          maxProperties: 0
-                                          minProperties: 1
                                       nullable: true
                                       properties:
                                         matchExpressions:
-                                          anyOf:
-                                          - enum:
-                                            - 'a list, such as matchExpressions: [{key:
-                                              app, operator: Exists}]'
-                                          - not:
-                                              maxItems: 0
-                                              minItems: 1
                                           items:
-                                            anyOf:
-                                            - enum:
-                                              - 'a map, such as {key: app, operator:
-                                                Exists}'
-                                            - not:
-                                                maxProperties: 0
-                                                minProperties: 1
                                             properties:
                                               key:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as app: put it
-                                                    in quotes if it is a number or
-                                                    a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               operator:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as In or Exists:
-                                                    put it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               values:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as values: [shop]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -2128,21 +1540,7 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
-                                            anyOf:
-                                            - enum:
-                                              - 'a string, such as ''true'': put it
-                                                in quotes if it is a number or a word
-                                                like true, yes or off'
-                                            - not:
-                                                maxLength: 0
-                                                minLength: 1
                                             type: string
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as matchLabels: {app: shop}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -6020,57 +5418,14 @@ spec:
                               nullable: true
                               properties:
                                 matchExpressions:
-                                  anyOf:
-                                  - enum:
-                                    - 'a list, such as matchExpressions: [{key: app,
-                                      operator: Exists}]'
-                                  - not:
-                                      maxItems: 0
-                                      minItems: 1
                                   items:
-                                    anyOf:
-                                    - enum:
-                                      - 'a map, such as {key: app, operator: Exists}'
-                                    - not:
-                                        maxProperties: 0
-                                        minProperties: 1
                                     properties:
                                       key:
-                                        anyOf:
-                                        - enum:
-                                          - 'a string, such as app: put it in quotes
-                                            if it is a number or a word like true,
-                                            yes or off'
-                                        - not:
-                                            maxLength: 0
-                                            minLength: 1
                                         type: string
                                       operator:
-                                        anyOf:
-                                        - enum:
-                                          - 'a string, such as In or Exists: put it
-                                            in quotes if it is a number or a word
-                                            like true, yes or off'
-                                        - not:
-                                            maxLength: 0
-                                            minLength: 1
                                         type: string
                                       values:
-                                        anyOf:
-                                        - enum:
-                                          - 'a list, such as values: [shop]'
-                                        - not:
-                                            maxItems: 0
-                                            minItems: 1
                                         items:
-                                          anyOf:
-                                          - enum:
-                                            - 'a string, such as ''true'': put it
-                                              in quotes if it is a number or a word
-                                              like true, yes or off'
-                                          - not:
-                                              maxLength: 0
-                                              minLength: 1
                                           type: string
                                         nullable: true
                                         type: array
@@ -6084,21 +5439,7 @@ spec:
                                   x-kubernetes-list-type: atomic
                                 matchLabels:
                                   additionalProperties:
-                                    anyOf:
-                                    - enum:
-                                      - 'a string, such as ''true'': put it in quotes
-                                        if it is a number or a word like true, yes
-                                        or off'
-                                    - not:
-                                        maxLength: 0
-                                        minLength: 1
                                     type: string
-                                  anyOf:
-                                  - enum:
-                                    - 'a map, such as matchLabels: {app: shop}'
-                                  - not:
-                                      maxProperties: 0
-                                      minProperties: 1
                                   nullable: true
                                   type: object
                               type: object
@@ -6641,61 +5982,14 @@ spec:
                                           nullable: true
                                           properties:
                                             matchExpressions:
-                                              anyOf:
-                                              - enum:
-                                                - 'a list, such as matchExpressions:
-                                                  [{key: app, operator: Exists}]'
-                                              - not:
-                                                  maxItems: 0
-                                                  minItems: 1
                                               items:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a map, such as {key: app, operator:
-                                                    Exists}'
-                                                - not:
-                                                    maxProperties: 0
-                                                    minProperties: 1
                                                 properties:
                                                   key:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as app: put
-                                                        it in quotes if it is a number
-                                                        or a word like true, yes or
-                                                        off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   operator:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as In or Exists:
-                                                        put it in quotes if it is
-                                                        a number or a word like true,
-                                                        yes or off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   values:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a list, such as values: [shop]'
-                                                    - not:
-                                                        maxItems: 0
-                                                        minItems: 1
                                                     items:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as ''true'':
-                                                          put it in quotes if it is
-                                                          a number or a word like
-                                                          true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -6709,22 +6003,7 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as ''true'': put
-                                                    it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
-                                              anyOf:
-                                              - enum:
-                                                - 'a map, such as matchLabels: {app:
-                                                  shop}'
-                                              - not:
-                                                  maxProperties: 0
-                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -7012,62 +6291,14 @@ spec:
                                             nullable: true
                                             properties:
                                               matchExpressions:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as matchExpressions:
-                                                    [{key: app, operator: Exists}]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a map, such as {key: app, operator:
-                                                      Exists}'
-                                                  - not:
-                                                      maxProperties: 0
-                                                      minProperties: 1
                                                   properties:
                                                     key:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as app:
-                                                          put it in quotes if it is
-                                                          a number or a word like
-                                                          true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     operator:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as In or
-                                                          Exists: put it in quotes
-                                                          if it is a number or a word
-                                                          like true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     values:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a list, such as values:
-                                                          [shop]'
-                                                      - not:
-                                                          maxItems: 0
-                                                          minItems: 1
                                                       items:
-                                                        anyOf:
-                                                        - enum:
-                                                          - 'a string, such as ''true'':
-                                                            put it in quotes if it
-                                                            is a number or a word
-                                                            like true, yes or off'
-                                                        - not:
-                                                            maxLength: 0
-                                                            minLength: 1
                                                         type: string
                                                       nullable: true
                                                       type: array
@@ -7081,23 +6312,7 @@ spec:
                                                 x-kubernetes-list-type: atomic
                                               matchLabels:
                                                 additionalProperties:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
-                                                anyOf:
-                                                - enum:
-                                                  - 'a map, such as matchLabels: {app:
-                                                    shop}'
-                                                - not:
-                                                    maxProperties: 0
-                                                    minProperties: 1
                                                 nullable: true
                                                 type: object
                                             type: object

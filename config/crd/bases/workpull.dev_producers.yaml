@@ -1882,59 +1882,14 @@ spec:
                                     preference:
                                       properties:
                                         matchExpressions:
-                                          anyOf:
-                                          - enum:
-                                            - 'a list, such as matchExpressions: [{key:
-                                              app, operator: Exists}]'
-                                          - not:
-                                              maxItems: 0
-                                              minItems: 1
                                           items:
-                                            anyOf:
-                                            - enum:
-                                              - 'a map, such as {key: app, operator:
-                                                Exists}'
-                                            - not:
-                                                maxProperties: 0
-                                                minProperties: 1
                                             properties:
                                               key:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as app: put it
-                                                    in quotes if it is a number or
-                                                    a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               operator:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as In or Exists:
-                                                    put it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               values:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as values: [shop]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -1985,59 +1940,14 @@ spec:
                                     items:
                                       properties:
                                         matchExpressions:
-                                          anyOf:
-                                          - enum:
-                                            - 'a list, such as matchExpressions: [{key:
-                                              app, operator: Exists}]'
-                                          - not:
-                                              maxItems: 0
-                                              minItems: 1
                                           items:
-                                            anyOf:
-                                            - enum:
-                                              - 'a map, such as {key: app, operator:
-                                                Exists}'
-                                            - not:
-                                                maxProperties: 0
-                                                minProperties: 1
                                             properties:
                                               key:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as app: put it
-                                                    in quotes if it is a number or
-                                                    a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               operator:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as In or Exists:
-                                                    put it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               values:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as values: [shop]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -2090,61 +2000,14 @@ spec:
                                           nullable: true
                                           properties:
                                             matchExpressions:
-                                              anyOf:
-                                              - enum:
-                                                - 'a list, such as matchExpressions:
-                                                  [{key: app, operator: Exists}]'
-                                              - not:
-                                                  maxItems: 0
-                                                  minItems: 1
                                               items:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a map, such as {key: app, operator:
-                                                    Exists}'
-                                                - not:
-                                                    maxProperties: 0
-                                                    minProperties: 1
                                                 properties:
                                                   key:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as app: put
-                                                        it in quotes if it is a number
-                                                        or a word like true, yes or
-                                                        off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   operator:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as In or Exists:
-                                                        put it in quotes if it is
-                                                        a number or a word like true,
-                                                        yes or off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   values:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a list, such as values: [shop]'
-                                                    - not:
-                                                        maxItems: 0
-                                                        minItems: 1
                                                     items:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as ''true'':
-                                                          put it in quotes if it is
-                                                          a number or a word like
-                                                          true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -2158,22 +2021,7 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as ''true'': put
-                                                    it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
-                                              anyOf:
-                                              - enum:
-                                                - 'a map, such as matchLabels: {app:
-                                                  shop}'
-                                              - not:
-                                                  maxProperties: 0
-                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -2191,71 +2039,17 @@ spec:
                                           type: array
                                           x-kubernetes-list-type: atomic
                                         namespaceSelector:
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as namespaceSelector: {matchLabels:
-                                              {kubernetes.io/metadata.name: shop}}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             matchExpressions:
-                                              anyOf:
-                                              - enum:
-                                                - 'a list, such as matchExpressions:
-                                                  [{key: app, operator: Exists}]'
-                                              - not:
-                                                  maxItems: 0
-                                                  minItems: 1
                                               items:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a map, such as {key: app, operator:
-                                                    Exists}'
-                                                - not:
-                                                    maxProperties: 0
-                                                    minProperties: 1
                                                 properties:
                                                   key:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as app: put
-                                                        it in quotes if it is a number
-                                                        or a word like true, yes or
-                                                        off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   operator:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as In or Exists:
-                                                        put it in quotes if it is
-                                                        a number or a word like true,
-                                                        yes or off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   values:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a list, such as values: [shop]'
-                                                    - not:
-                                                        maxItems: 0
-                                                        minItems: 1
                                                     items:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as ''true'':
-                                                          put it in quotes if it is
-                                                          a number or a word like
-                                                          true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -2269,22 +2063,7 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as ''true'': put
-                                                    it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
-                                              anyOf:
-                                              - enum:
-                                                - 'a map, such as matchLabels: {app:
-                                                  shop}'
-                                              - not:
-                                                  maxProperties: 0
-                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -2317,59 +2096,14 @@ spec:
                                       nullable: true
                                       properties:
                                         matchExpressions:
-                                          anyOf:
-                                          - enum:
-                                            - 'a list, such as matchExpressions: [{key:
-                                              app, operator: Exists}]'
-                                          - not:
-                                              maxItems: 0
-                                              minItems: 1
                                           items:
-                                            anyOf:
-                                            - enum:
-                                              - 'a map, such as {key: app, operator:
-                                                Exists}'
-                                            - not:
-                                                maxProperties: 0
-                                                minProperties: 1
                                             properties:
                                               key:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as app: put it
-                                                    in quotes if it is a number or
-                                                    a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               operator:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as In or Exists:
-                                                    put it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               values:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as values: [shop]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -2383,21 +2117,7 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
-                                            anyOf:
-                                            - enum:
-                                              - 'a string, such as ''true'': put it
-                                                in quotes if it is a number or a word
-                                                like true, yes or off'
-                                            - not:
-                                                maxLength: 0
-                                                minLength: 1
                                             type: string
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as matchLabels: {app: shop}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -2415,69 +2135,17 @@ spec:
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     namespaceSelector:
-                                      anyOf:
-                                      - enum:
-                                        - 'a map, such as namespaceSelector: {matchLabels:
-                                          {kubernetes.io/metadata.name: shop}}'
-                                      - not:
-                                          maxProperties: 0
-                                          minProperties: 1
                                       nullable: true
                                       properties:
                                         matchExpressions:
-                                          anyOf:
-                                          - enum:
-                                            - 'a list, such as matchExpressions: [{key:
-                                              app, operator: Exists}]'
-                                          - not:
-                                              maxItems: 0
-                                              minItems: 1
                                           items:
-                                            anyOf:
-                                            - enum:
-                                              - 'a map, such as {key: app, operator:
-                                                Exists}'
-                                            - not:
-                                                maxProperties: 0
-                                                minProperties: 1
                                             properties:
                                               key:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as app: put it
-                                                    in quotes if it is a number or
-                                                    a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               operator:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as In or Exists:
-                                                    put it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               values:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as values: [shop]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -2491,21 +2159,7 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
-                                            anyOf:
-                                            - enum:
-                                              - 'a string, such as ''true'': put it
-                                                in quotes if it is a number or a word
-                                                like true, yes or off'
-                                            - not:
-                                                maxLength: 0
-                                                minLength: 1
                                             type: string
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as matchLabels: {app: shop}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -2537,61 +2191,14 @@ spec:
                                           nullable: true
                                           properties:
                                             matchExpressions:
-                                              anyOf:
-                                              - enum:
-                                                - 'a list, such as matchExpressions:
-                                                  [{key: app, operator: Exists}]'
-                                              - not:
-                                                  maxItems: 0
-                                                  minItems: 1
                                               items:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a map, such as {key: app, operator:
-                                                    Exists}'
-                                                - not:
-                                                    maxProperties: 0
-                                                    minProperties: 1
                                                 properties:
                                                   key:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as app: put
-                                                        it in quotes if it is a number
-                                                        or a word like true, yes or
-                                                        off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   operator:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as In or Exists:
-                                                        put it in quotes if it is
-                                                        a number or a word like true,
-                                                        yes or off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   values:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a list, such as values: [shop]'
-                                                    - not:
-                                                        maxItems: 0
-                                                        minItems: 1
                                                     items:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as ''true'':
-                                                          put it in quotes if it is
-                                                          a number or a word like
-                                                          true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -2605,22 +2212,7 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as ''true'': put
-                                                    it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
-                                              anyOf:
-                                              - enum:
-                                                - 'a map, such as matchLabels: {app:
-                                                  shop}'
-                                              - not:
-                                                  maxProperties: 0
-                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -2638,71 +2230,17 @@ spec:
                                           type: array
                                           x-kubernetes-list-type: atomic
                                         namespaceSelector:
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as namespaceSelector: {matchLabels:
-                                              {kubernetes.io/metadata.name: shop}}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           properties:
                                             matchExpressions:
-                                              anyOf:
-                                              - enum:
-                                                - 'a list, such as matchExpressions:
-                                                  [{key: app, operator: Exists}]'
-                                              - not:
-                                                  maxItems: 0
-                                                  minItems: 1
                                               items:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a map, such as {key: app, operator:
-                                                    Exists}'
-                                                - not:
-                                                    maxProperties: 0
-                                                    minProperties: 1
                                                 properties:
                                                   key:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as app: put
-                                                        it in quotes if it is a number
-                                                        or a word like true, yes or
-                                                        off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   operator:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as In or Exists:
-                                                        put it in quotes if it is
-                                                        a number or a word like true,
-                                                        yes or off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   values:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a list, such as values: [shop]'
-                                                    - not:
-                                                        maxItems: 0
-                                                        minItems: 1
                                                     items:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as ''true'':
-                                                          put it in quotes if it is
-                                                          a number or a word like
-                                                          true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -2716,22 +2254,7 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as ''true'': put
-                                                    it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
-                                              anyOf:
-                                              - enum:
-                                                - 'a map, such as matchLabels: {app:
-                                                  shop}'
-                                              - not:
-                                                  maxProperties: 0
-                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -2764,59 +2287,14 @@ spec:
                                       nullable: true
                                       properties:
                                         matchExpressions:
-                                          anyOf:
-                                          - enum:
-                                            - 'a list, such as matchExpressions: [{key:
-                                              app, operator: Exists}]'
-                                          - not:
-                                              maxItems: 0
-                                              minItems: 1
                                           items:
-                                            anyOf:
-                                            - enum:
-                                              - 'a map, such as {key: app, operator:
-                                                Exists}'
-                                            - not:
-                                                maxProperties: 0
-                                                minProperties: 1
                                             properties:
                                               key:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as app: put it
-                                                    in quotes if it is a number or
-                                                    a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               operator:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as In or Exists:
-                                                    put it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               values:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as values: [shop]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -2830,21 +2308,7 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
-                                            anyOf:
-                                            - enum:
-                                              - 'a string, such as ''true'': put it
-                                                in quotes if it is a number or a word
-                                                like true, yes or off'
-                                            - not:
-                                                maxLength: 0
-                                                minLength: 1
                                             type: string
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as matchLabels: {app: shop}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -2862,69 +2326,17 @@ spec:
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     namespaceSelector:
-                                      anyOf:
-                                      - enum:
-                                        - 'a map, such as namespaceSelector: {matchLabels:
-                                          {kubernetes.io/metadata.name: shop}}'
-                                      - not:
-                                          maxProperties: 0
-                                          minProperties: 1
                                       nullable: true
                                       properties:
                                         matchExpressions:
-                                          anyOf:
-                                          - enum:
-                                            - 'a list, such as matchExpressions: [{key:
-                                              app, operator: Exists}]'
-                                          - not:
-                                              maxItems: 0
-                                              minItems: 1
                                           items:
-                                            anyOf:
-                                            - enum:
-                                              - 'a map, such as {key: app, operator:
-                                                Exists}'
-                                            - not:
-                                                maxProperties: 0
-                                                minProperties: 1
                                             properties:
                                               key:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as app: put it
-                                                    in quotes if it is a number or
-                                                    a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               operator:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as In or Exists:
-                                                    put it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
                                               values:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as values: [shop]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
                                                 nullable: true
                                                 type: array
@@ -2938,21 +2350,7 @@ spec:
                                           x-kubernetes-list-type: atomic
                                         matchLabels:
                                           additionalProperties:
-                                            anyOf:
-                                            - enum:
-                                              - 'a string, such as ''true'': put it
-                                                in quotes if it is a number or a word
-                                                like true, yes or off'
-                                            - not:
-                                                maxLength: 0
-                                                minLength: 1
                                             type: string
-                                          anyOf:
-                                          - enum:
-                                            - 'a map, such as matchLabels: {app: shop}'
-                                          - not:
-                                              maxProperties: 0
-                                              minProperties: 1
                                           nullable: true
                                           type: object
                                       type: object
@@ -6830,57 +6228,14 @@ spec:
                               nullable: true
                               properties:
                                 matchExpressions:
-                                  anyOf:
-                                  - enum:
-                                    - 'a list, such as matchExpressions: [{key: app,
-                                      operator: Exists}]'
-                                  - not:
-                                      maxItems: 0
-                                      minItems: 1
                                   items:
-                                    anyOf:
-                                    - enum:
-                                      - 'a map, such as {key: app, operator: Exists}'
-                                    - not:
-                                        maxProperties: 0
-                                        minProperties: 1
                                     properties:
                                       key:
-                                        anyOf:
-                                        - enum:
-                                          - 'a string, such as app: put it in quotes
-                                            if it is a number or a word like true,
-                                            yes or off'
-                                        - not:
-                                            maxLength: 0
-                                            minLength: 1
                                         type: string
                                       operator:
-                                        anyOf:
-                                        - enum:
-                                          - 'a string, such as In or Exists: put it
-                                            in quotes if it is a number or a word
-                                            like true, yes or off'
-                                        - not:
-                                            maxLength: 0
-                                            minLength: 1
                                         type: string
                                       values:
-                                        anyOf:
-                                        - enum:
-                                          - 'a list, such as values: [shop]'
-                                        - not:
-                                            maxItems: 0
-                                            minItems: 1
                                         items:
-                                          anyOf:
-                                          - enum:
-                                            - 'a string, such as ''true'': put it
-                                              in quotes if it is a number or a word
-                                              like true, yes or off'
-                                          - not:
-                                              maxLength: 0
-                                              minLength: 1
                                           type: string
                                         nullable: true
                                         type: array
@@ -6894,21 +6249,7 @@ spec:
                                   x-kubernetes-list-type: atomic
                                 matchLabels:
                                   additionalProperties:
-                                    anyOf:
-                                    - enum:
-                                      - 'a string, such as ''true'': put it in quotes
-                                        if it is a number or a word like true, yes
-                                        or off'
-                                    - not:
-                                        maxLength: 0
-                                        minLength: 1
                                     type: string
-                                  anyOf:
-                                  - enum:
-                                    - 'a map, such as matchLabels: {app: shop}'
-                                  - not:
-                                      maxProperties: 0
-                                      minProperties: 1
                                   nullable: true
                                   type: object
                               type: object
@@ -7451,61 +6792,14 @@ spec:
                                           nullable: true
                                           properties:
                                             matchExpressions:
-                                              anyOf:
-                                              - enum:
-                                                - 'a list, such as matchExpressions:
-                                                  [{key: app, operator: Exists}]'
-                                              - not:
-                                                  maxItems: 0
-                                                  minItems: 1
                                               items:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a map, such as {key: app, operator:
-                                                    Exists}'
-                                                - not:
-                                                    maxProperties: 0
-                                                    minProperties: 1
                                                 properties:
                                                   key:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as app: put
-                                                        it in quotes if it is a number
-                                                        or a word like true, yes or
-                                                        off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   operator:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a string, such as In or Exists:
-                                                        put it in quotes if it is
-                                                        a number or a word like true,
-                                                        yes or off'
-                                                    - not:
-                                                        maxLength: 0
-                                                        minLength: 1
                                                     type: string
                                                   values:
-                                                    anyOf:
-                                                    - enum:
-                                                      - 'a list, such as values: [shop]'
-                                                    - not:
-                                                        maxItems: 0
-                                                        minItems: 1
                                                     items:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as ''true'':
-                                                          put it in quotes if it is
-                                                          a number or a word like
-                                                          true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     nullable: true
                                                     type: array
@@ -7519,22 +6813,7 @@ spec:
                                               x-kubernetes-list-type: atomic
                                             matchLabels:
                                               additionalProperties:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a string, such as ''true'': put
-                                                    it in quotes if it is a number
-                                                    or a word like true, yes or off'
-                                                - not:
-                                                    maxLength: 0
-                                                    minLength: 1
                                                 type: string
-                                              anyOf:
-                                              - enum:
-                                                - 'a map, such as matchLabels: {app:
-                                                  shop}'
-                                              - not:
-                                                  maxProperties: 0
-                                                  minProperties: 1
                                               nullable: true
                                               type: object
                                           type: object
@@ -7822,62 +7101,14 @@ spec:
                                             nullable: true
                                             properties:
                                               matchExpressions:
-                                                anyOf:
-                                                - enum:
-                                                  - 'a list, such as matchExpressions:
-                                                    [{key: app, operator: Exists}]'
-                                                - not:
-                                                    maxItems: 0
-                                                    minItems: 1
                                                 items:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a map, such as {key: app, operator:
-                                                      Exists}'
-                                                  - not:
-                                                      maxProperties: 0
-                                                      minProperties: 1
                                                   properties:
                                                     key:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as app:
-                                                          put it in quotes if it is
-                                                          a number or a word like
-                                                          true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     operator:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a string, such as In or
-                                                          Exists: put it in quotes
-                                                          if it is a number or a word
-                                                          like true, yes or off'
-                                                      - not:
-                                                          maxLength: 0
-                                                          minLength: 1
                                                       type: string
                                                     values:
-                                                      anyOf:
-                                                      - enum:
-                                                        - 'a list, such as values:
-                                                          [shop]'
-                                                      - not:
-                                                          maxItems: 0
-                                                          minItems: 1
                                                       items:
-                                                        anyOf:
-                                                        - enum:
-                                                          - 'a string, such as ''true'':
-                                                            put it in quotes if it
-                                                            is a number or a word
-                                                            like true, yes or off'
-                                                        - not:
-                                                            maxLength: 0
-                                                            minLength: 1
                                                         type: string
                                                       nullable: true
                                                       type: array
@@ -7891,23 +7122,7 @@ spec:
                                                 x-kubernetes-list-type: atomic
                                               matchLabels:
                                                 additionalProperties:
-                                                  anyOf:
-                                                  - enum:
-                                                    - 'a string, such as ''true'':
-                                                      put it in quotes if it is a
-                                                      number or a word like true,
-                                                      yes or off'
-                                                  - not:
-                                                      maxLength: 0
-                                                      minLength: 1
                                                   type: string
-                                                anyOf:
-                                                - enum:
-                                                  - 'a map, such as matchLabels: {app:
-                                                    shop}'
-                                                - not:
-                                                    maxProperties: 0
-                                                    minProperties: 1
                                                 nullable: true
                                                 type: object
                                             type: object

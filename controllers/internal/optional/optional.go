@@ -5,7 +5,8 @@ package optional
 import (
 	"context"
 	"fmt"
-	"sync"
+	"sync/atomic"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	toolscache "k8s.io/client-go/tools/cache"
@@ -17,44 +18,54 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 )
 
+// staleFor is how long the cache is not used after a refusal. An informer tries again within a minute.
+const staleFor = 2 * time.Minute
+
 // Watch caches one kind. It keeps trying, so a permission that is granted later needs no restart.
 type Watch struct {
 	cache    cache.Cache
 	informer cache.Informer
-	live     client.Reader
+	refused  atomic.Pointer[time.Time] // when a list or watch was last forbidden
 }
 
 // NewWatch adds a Watch to a manager that has not started. The options select the namespaces and objects.
 func NewWatch(ctx context.Context, mgr ctrl.Manager, kind client.Object, options cache.Options) (*Watch, error) {
 	options.HTTPClient, options.Scheme, options.Mapper = mgr.GetHTTPClient(), mgr.GetScheme(), mgr.GetRESTMapper()
-	var logged sync.Once
+	w := &Watch{}
 	options.DefaultWatchErrorHandler = func(ctx context.Context, r *toolscache.Reflector, err error) {
 		if !apierrors.IsForbidden(err) {
 			toolscache.DefaultWatchErrorHandler(ctx, r, err)
 			return
 		}
-		logged.Do(func() { mgr.GetLogger().Info("the operator's role lacks an optional permission", "error", err.Error()) })
+		if w.refused.Swap(new(time.Now())) == nil {
+			mgr.GetLogger().Info("the operator's role lacks an optional permission", "error", err.Error())
+		}
 	}
-	objects, err := cache.New(mgr.GetConfig(), options)
-	if err != nil {
+	var err error
+	if w.cache, err = cache.New(mgr.GetConfig(), options); err != nil {
 		return nil, fmt.Errorf("create a cache for %T: %w", kind, err)
 	}
-	informer, err := objects.GetInformer(ctx, kind)
-	if err != nil {
+	if w.informer, err = w.cache.GetInformer(ctx, kind); err != nil {
 		return nil, fmt.Errorf("create an informer for %T: %w", kind, err)
 	}
-	if err := mgr.Add(manager.RunnableFunc(objects.Start)); err != nil {
+	if err := mgr.Add(manager.RunnableFunc(w.cache.Start)); err != nil {
 		return nil, fmt.Errorf("add the cache for %T to the manager: %w", kind, err)
 	}
-	return &Watch{cache: objects, informer: informer, live: mgr.GetAPIReader()}, nil
+	return w, nil
 }
 
-// Reader returns the cache once that is filled, and the API server until then.
-func (w *Watch) Reader() client.Reader {
-	if w.informer.HasSynced() {
-		return w.cache
+// Cache returns the cache, or nil while it is not filled or may be stale.
+func (w *Watch) Cache() client.Reader {
+	if w.Forbidden() || !w.informer.HasSynced() {
+		return nil
 	}
-	return w.live
+	return w.cache
+}
+
+// Forbidden reports whether the API server has refused to list or watch the kind within the last two minutes.
+func (w *Watch) Forbidden() bool {
+	refused := w.refused.Load()
+	return refused != nil && time.Since(*refused) < staleFor
 }
 
 // Source passes the changes of the objects to a handler. A controller does not wait for it.
