@@ -12,6 +12,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -116,15 +117,37 @@ func TestOperatorWorksWithoutPermissionForNetworkPolicies(t *testing.T) {
 	applySecurity(t, ns, "networkPolicy: {}")
 	require.Contains(t, waitForCondition(t, p, v1alpha1.ConditionReady, "False ChildFailed"), "patch and delete networkpolicies")
 
-	var present rbacv1.ClusterRole
-	read(t, "", "workpull-operator", &present)
-	change(t, &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "operator"}}, func(r *rbacv1.Role) { r.Rules = present.Rules })
+	grantPresentRole(t, ns)
 	quiet(t, o)
 	made := waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
 	waitForCondition(t, p, v1alpha1.ConditionDegraded, "False AsExpected")
 	quiet(t, o)
 	require.NoError(t, api.Delete(t.Context(), &made[0])) // only the watch can tell the operator
 	waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
+}
+
+// grantPresentRole gives all permissions of this release to an operatorWithFirstRole.
+func grantPresentRole(t *testing.T, ns string) {
+	t.Helper()
+	var present rbacv1.ClusterRole
+	read(t, "", "workpull-operator", &present)
+	change(t, &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "operator"}}, func(r *rbacv1.Role) { r.Rules = present.Rules })
+}
+
+func TestUnwantedNetworkPoliciesAreDeletedWhenTheRoleAllowsIt(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	applySecurity(t, ns, "networkPolicy: {}")
+	r := producerReconciler(api, stopped())
+	_, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKey{Namespace: ns, Name: "jobs"}})
+	require.NoError(t, err)
+	require.Regexp(t, "NetworkPolicy jobs-producer, NetworkPolicy jobs-workers, .*Deployment", recorded(r.Recorder), "policies come before pods")
+
+	applySecurity(t, ns, "")
+	quiet(t, operatorWithFirstRole(t, ns))
+	waitForPolicies(t, ns, "jobs-producer", "jobs-workers")
+	grantPresentRole(t, ns)
+	waitForPolicies(t, ns)
 }
 
 func TestInvalidClientsAreRefused(t *testing.T) {

@@ -47,7 +47,8 @@ func (r *Reconciler) observePolicies(ctx context.Context, s *state) error {
 		from, forbidden = cmp.Or(r.policies.Cache(), r.Live), r.policies.Forbidden()
 	}
 	if p := s.producer; p.Spec.Security.NetworkPolicy == nil {
-		if forbidden && p.Status.ObservedGeneration == p.Generation && !reported(p.Status.Conditions, v1alpha1.ReasonChildFailed) {
+		specApplied := p.Status.ObservedGeneration == p.Generation && !reported(p.Status.Conditions, v1alpha1.ReasonChildFailed)
+		if forbidden && specApplied {
 			return nil // a forbidden request in each reconcile would fill the audit log
 		}
 		return observeUnwantedPolicies(ctx, from, s)

@@ -1,4 +1,4 @@
-// Package optional watches a kind for which the operator's role may have no rule, as the roles of earlier releases.
+// Package optional watches a kind that the operator may lack permission for, for example under the role of an earlier release.
 // The manager's cache cannot do that: no controller starts until it has listed every kind.
 package optional
 
@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 )
 
@@ -62,7 +63,7 @@ func (w *Watch) Cache() client.Reader {
 	return w.cache
 }
 
-// Forbidden reports whether the API server has refused to list or watch the kind within the last two minutes.
+// Forbidden reports whether the API server has refused to list or watch the kind within staleFor, and has sent no object since.
 func (w *Watch) Forbidden() bool {
 	refused := w.refused.Load()
 	return refused != nil && time.Since(*refused) < staleFor
@@ -70,5 +71,10 @@ func (w *Watch) Forbidden() bool {
 
 // Source passes the changes of the objects to a handler. A controller does not wait for it.
 func (w *Watch) Source(h handler.EventHandler) source.Source {
-	return &source.Informer{Informer: w.informer, Handler: h}
+	// A change shows that the permission is back. The reconcile that it causes must know that.
+	allowed := predicate.NewPredicateFuncs(func(client.Object) bool {
+		w.refused.Store(nil)
+		return true
+	})
+	return &source.Informer{Informer: w.informer, Handler: h, Predicates: []predicate.Predicate{allowed}}
 }
