@@ -22,8 +22,8 @@ const (
 	// ends and its supervisor starts it again.
 	joinInterval = time.Second
 	joinAttempts = 180
-	// admissionTime is how long NetworkPolicies may take to admit a new pod. It is the default lease of a worker.
-	admissionTime = 15 * time.Second
+	// policyDelay is how long NetworkPolicies may take to admit a new pod. It is the default lease of a worker.
+	policyDelay = 15 * time.Second
 )
 
 // ErrNoProducer ends a member that found no producer to join.
@@ -102,13 +102,13 @@ func (m *membership) awaitProducer(ctx context.Context) error {
 	}
 }
 
-// awaitAdmission waits while workers have joined a cluster and none of them can be reached, until admissionTime after the
-// start of the process. Their nodes may not know this pod yet (docs/decisions/030-network-policies.md). A failed list ends
-// the wait, and DiscoverPeers reports the failure.
-func (m *membership) awaitAdmission(ctx context.Context, started time.Time) {
+// awaitMember waits until a worker that has joined a cluster can be reached, because its node may not admit this pod yet
+// (docs/decisions/030-network-policies.md). It gives up when the process is policyDelay old. It returns at once if there is no
+// such worker, or if the pods cannot be listed. DiscoverPeers reports that failure.
+func (m *membership) awaitMember(ctx context.Context, started time.Time) {
 	ticker := m.clock.NewTicker(joinInterval)
 	defer ticker.Stop()
-	for first := true; m.clock.Since(started) < admissionTime; first = false {
+	for first := true; m.clock.Since(started) < policyDelay; first = false {
 		anyJoined := false
 		live, _ := m.reachable(ctx, func(p Peer) bool {
 			anyJoined = anyJoined || p.Joined
@@ -118,7 +118,7 @@ func (m *membership) awaitAdmission(ctx context.Context, started time.Time) {
 			return
 		}
 		if first {
-			m.logger.Info("cannot reach any Member worker; waiting before forming a new cluster", "limit", admissionTime.String())
+			m.logger.Info("cannot reach any Member worker; waiting before forming a new cluster", "limit", policyDelay.String())
 		}
 		select {
 		case <-ctx.Done():

@@ -75,7 +75,7 @@ func TestNewProducerWaitsUntilItReachesAMember(t *testing.T) {
 		"the worker waits for a producer": {false, 0, 100, 0},
 		"it is reached at once":           {true, 0, 0, 1},
 		"its node admits late":            {true, 0, 3, 4},
-		"its node is lost":                {true, 0, 100, int(admissionTime / joinInterval)},
+		"its node is lost":                {true, 0, 100, int(policyDelay / joinInterval)},
 		"a standby takes over":            {true, time.Minute, 100, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -86,7 +86,7 @@ func TestNewProducerWaitsUntilItReachesAMember(t *testing.T) {
 				return dials > c.refusals
 			}
 			begun := time.Now()
-			m.awaitAdmission(t.Context(), begun.Add(-c.age))
+			m.awaitMember(t.Context(), begun.Add(-c.age))
 			require.Equal(t, c.wantDials, dials, name)
 			require.Equal(t, time.Duration(min(dials, c.refusals))*joinInterval, time.Since(begun), name)
 		})

@@ -152,7 +152,9 @@ func joinCluster(ctx context.Context, s *Settings, o *Options, members *membersh
 			return nil, fmt.Errorf("join the cluster of producer %s: %w", s.Producer, err)
 		}
 	}
-	members.awaitAdmission(ctx, o.Started)
+	if o.Role == Producer {
+		members.awaitMember(ctx, o.Started)
+	}
 	return actor.NewClusterConfig().
 		WithDiscovery(members).
 		WithKinds(o.Kinds...).
