@@ -113,11 +113,11 @@ func gatherBeside(t *testing.T, config *rest.Config, missingHost string) {
 	p.pods, p.gatherTime = node.NewPods(client.CoreV1(), "default", p.logger), time.Hour
 	r.runs(t, p)
 	r.becomesReady(t, "the new producer becomes ready")
-	settled := time.After(settle + gatherPause)
 	r.becomes(t, "long", Running)
 	await.True(t, "the worker's link follows", func() bool { return len(p.source.pods()) == 1 })
 
-	<-settled
+	// Without the missing pod, the next round of calls would begin the settling time.
+	<-time.After(settle + 4*gatherPause)
 	r.answers(t, 202, "POST", "/v1/jobs?id=new", "x")
 	require.Equal(t, "new", await.Value(t, "a job starts", started), "the missing pod may run the stored job")
 	require.NoError(t, pods.Delete(t.Context(), "missing", metav1.DeleteOptions{}))
