@@ -3,12 +3,16 @@ package workpull
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/address"
 	"github.com/tochemey/goakt/v3/remote"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/workpull/operator/internal/hidden"
 )
 
 // dialTimeout bounds an attempt to connect to another actor system.
@@ -26,7 +30,17 @@ func (n *node) client() client {
 	n.mu.Lock()
 	options := n.remote
 	n.mu.Unlock()
-	return client{remote.NewRemoting(append([]remote.RemotingOption{remote.WithRemotingDialTimeout(dialTimeout)}, options...)...)}
+	return client{remote.NewRemoting(slices.Concat(n.defaults, options)...)}
+}
+
+// clientDefaults gives a client the compression and TLS of the system's own, which GoAkt does not export. Locate may be
+// called before any Spawn has passed WithRemotingOptions.
+func clientDefaults(system actor.ActorSystem) []remote.RemotingOption {
+	options := []remote.RemotingOption{remote.WithRemotingDialTimeout(dialTimeout)}
+	if own, ok := hidden.Field(system, "remoting").(remote.Remoting); ok {
+		options = append(options, remote.WithRemotingCompression(own.Compression()), remote.WithRemotingTLS(own.TLSConfig()))
+	}
+	return options
 }
 
 func (c client) close() { c.remoting.Close() }

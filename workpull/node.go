@@ -53,6 +53,8 @@ type node struct {
 	remote []remote.RemotingOption
 	events hub
 
+	defaults []remote.RemotingOption // of clients; remote overrides them
+
 	uplinks *outbox.Uplinks // of its workers
 
 	lookups chan struct{}
@@ -96,7 +98,7 @@ func nodeOf(ctx context.Context, system actor.ActorSystem, options []remote.Remo
 		}
 	}
 	n := &node{
-		system: system, origin: time.Now(), remote: options,
+		system: system, origin: time.Now(), remote: options, defaults: clientDefaults(system),
 		lookups:     make(chan struct{}, maxLookups),
 		spawning:    map[string]struct{}{},
 		specs:       map[string]*spec{},

@@ -164,8 +164,8 @@ func WithRelocationDisabled() SpawnOption {
 	}
 }
 
-// WithRemotingOptions configures the pattern's own client toward other nodes:
-// its compression and TLS must be those of the nodes' remoting. The first
+// WithRemotingOptions configures the pattern's own client toward other nodes.
+// By default, it has the compression and TLS of the actor system. The first
 // Spawn in a system that has them decides for the system.
 func WithRemotingOptions(options ...remote.RemotingOption) SpawnOption {
 	return func(s *spec) error {

@@ -1,4 +1,4 @@
-// Package hidden reaches what GoAkt does not export. Decisions 1 and 16 in docs/decisions give the reasons.
+// Package hidden reaches what GoAkt does not export. Decisions 1, 16 and 31 in docs/decisions give the reasons.
 package hidden
 
 import "reflect"
@@ -20,4 +20,17 @@ func Field(from any, path ...string) any {
 		from = reflect.NewAt(field.Type().Elem(), field.UnsafePointer()).Interface()
 	}
 	return from
+}
+
+// Address returns a pointer to an unexported field of the struct that from points to, and nil if there is no such field.
+func Address(from any, name string) any {
+	value := reflect.Indirect(reflect.ValueOf(from))
+	if value.Kind() != reflect.Struct {
+		return nil
+	}
+	field := value.FieldByName(name)
+	if !field.CanAddr() {
+		return nil
+	}
+	return reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Interface()
 }

@@ -4,16 +4,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
+	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
 	"github.com/workpull/operator/runtime/control"
+	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -21,10 +26,11 @@ import (
 type address struct {
 	hostPort string
 	port     string // the setting of this pod
+	tlsDir   string
 }
 
 func (a *address) flag(command *cobra.Command, environment map[string]string) {
-	a.port = environment[podenv.ControlPort]
+	a.port, a.tlsDir = environment[podenv.ControlPort], strings.Trim(environment[podenv.TLSDir], "\r\n\ufeff")
 	if a.port == "" {
 		a.port = strconv.Itoa(podenv.DefaultControlPort)
 	}
@@ -39,7 +45,15 @@ func (a *address) ask(command *cobra.Command, do func(context.Context, *control.
 	if a.port == "0" && !command.Flags().Changed("address") {
 		return fmt.Errorf("setting %s is 0, so this producer's control service is off: want another port", podenv.ControlPort)
 	}
-	client, err := control.Dial(a.hostPort, grpc.WithTransportCredentials(insecure.NewCredentials()))
+	keys, err := node.LoadTLS(&node.Settings{TLSDir: a.tlsDir}, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return node.WithoutFlag(err)
+	}
+	transport := insecure.NewCredentials()
+	if keys != nil {
+		transport = credentials.NewTLS(keys.ControlConfig())
+	}
+	client, err := control.Dial(a.hostPort, grpc.WithTransportCredentials(transport))
 	if err != nil {
 		return err
 	}
@@ -65,12 +79,18 @@ func present(ctx context.Context, views <-chan control.View) (control.View, erro
 	}
 }
 
+// hungUp matches gRPC's texts for a connection that was made, and ended before its first call.
+var hungUp = regexp.MustCompile("server preface|handshake failed|write: (broken pipe|connection reset)")
+
 // explained says what to do where no control service answers, or an older one.
 func explained(err error, address string) error {
 	if err == nil {
 		return nil
 	}
 	switch code, reason := answer(err); {
+	case code == codes.Unavailable && hungUp.MatchString(reason):
+		return fmt.Errorf("the server at %s ended the connection: a producer with mutual TLS needs its own keys in %s, "+
+			"and one without it needs none (%s)", address, podenv.TLSDir, reason)
 	case code == codes.Unavailable && errors.As(err, new(noState)):
 		return fmt.Errorf("no producer answers at %s: run this in a producer's pod, or name a producer with --address (%s)", address, reason)
 	case code == codes.Unimplemented:

@@ -91,6 +91,8 @@ type Link struct {
 	// Deleted is called, once at most, when the producer says that the worker's
 	// pod is being deleted. Nil: the producer is not asked.
 	Deleted func()
+	// TLS is that of the worker's Node.
+	TLS *TLS
 
 	host     atomic.Pointer[string] // of the producer, while the link is open
 	failure  atomic.Pointer[error]
@@ -139,8 +141,7 @@ func (l *Link) hold(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("find the producer: %w", err)
 	}
-	dialer := net.Dialer{KeepAliveConfig: keepAlive}
-	connection, err := dialer.DialContext(dialing, "tcp", net.JoinHostPort(host, strconv.Itoa(l.Port)))
+	connection, err := l.TLS.dial(dialing, &net.Dialer{KeepAliveConfig: keepAlive}, net.JoinHostPort(host, strconv.Itoa(l.Port)))
 	if err != nil {
 		return err
 	}

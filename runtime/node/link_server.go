@@ -3,6 +3,7 @@ package node
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,8 @@ import (
 	"time"
 
 	"k8s.io/utils/clock"
+
+	"github.com/workpull/operator/runtime/podenv"
 )
 
 // LinkServer is the producer's end of all links.
@@ -38,7 +41,12 @@ type LinkOptions struct {
 	Deleted func(ctx context.Context, worker Hello) bool
 	// Logger of refused links and of those that ended.
 	Logger *slog.Logger
+	// TLS is that of the producer's Node.
+	TLS *TLS
 }
+
+// needsTLS is the answer to a worker that connects without TLS. Released workers quote it when asked why they are not ready.
+const needsTLS = "this producer requires mutual TLS: rebuild the worker with a newer Workpull SDK, or set " + podenv.TLSDir + " outside Kubernetes\n"
 
 // ListenLinks is ServeLinks without an answer to workers that ask whether their
 // pod is being deleted.
@@ -85,7 +93,15 @@ func (l *LinkServer) serve(connection net.Conn) {
 	if !l.enter(connection) {
 		return
 	}
-	hello, err := l.greet(connection)
+	stream, err := l.options.TLS.accept(podenv.LinkPortName, connection)
+	if err != nil {
+		l.leave(connection)
+		if errors.As(err, new(tls.RecordHeaderError)) {
+			_, _ = io.WriteString(connection, needsTLS)
+		}
+		return
+	}
+	hello, err := l.greet(stream)
 	if err != nil {
 		l.leave(connection)
 		if unlogged, ok := l.refusals.pass(hello.System); ok {
@@ -99,9 +115,9 @@ func (l *LinkServer) serve(connection net.Conn) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	if hello.AskDeleted && l.options.Deleted != nil {
-		l.group.Go(func() { l.answer(ctx, connection, hello) })
+		l.group.Go(func() { l.answer(ctx, stream, hello) })
 	}
-	_, _ = io.Copy(io.Discard, connection) // ends when the link does
+	_, _ = io.Copy(io.Discard, stream) // ends when the link does
 	if l.leave(connection) {
 		l.options.Logger.Info("worker disconnected", "pod", hello.Pod, "host", hello.Host, "port", hello.Port)
 		l.options.Lost(hello)

@@ -35,6 +35,7 @@ var ErrNoProducer = errors.New("no producer is reachable on the gossip port")
 // whoever lives.
 type membership struct {
 	peers  Peers
+	tls    *TLS
 	reach  func(ctx context.Context, address string) bool
 	clock  clock.WithTicker
 	logger *slog.Logger
@@ -51,7 +52,11 @@ func (m *membership) ID() string { return "workpull" }
 // creation and their first use.
 func (m *membership) Initialize() error {
 	if registry := registryOf(m.system); registry != nil {
-		waitForNoLostMember(registry)
+		waitForNoLostMember(registry, m.tls)
+		if m.tls != nil {
+			m.tls.logRegistryRefusals(m.system)
+			return m.tls.takeOverGossip(registry.MemberlistConfig)
+		}
 	} else {
 		m.logger.Warn("cannot configure the registry of this version of GoAkt; a lost member can keep others from starting for minutes")
 	}
@@ -151,10 +156,9 @@ func (m *membership) reachable(ctx context.Context, wanted func(Peer) bool) ([]s
 	return live, nil
 }
 
-// dial tells whether somebody listens at an address.
-func dial(ctx context.Context, address string) bool {
-	dialer := net.Dialer{Timeout: reachTimeout}
-	connection, err := dialer.DialContext(ctx, "tcp", address)
+// reaches reports whether a process listens at an address. With TLS, it must have our keys.
+func (t *TLS) reaches(ctx context.Context, address string) bool {
+	connection, err := t.dial(ctx, &net.Dialer{Timeout: reachTimeout}, address)
 	if err != nil {
 		return false
 	}

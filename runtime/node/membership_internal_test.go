@@ -27,7 +27,7 @@ func (p peerList) List(context.Context) ([]Peer, error) { return p, nil }
 
 func members(peers Peers) *membership {
 	return &membership{
-		peers: peers, reach: dial, clock: clocktesting.NewFakeClock(time.Unix(0, 0)),
+		peers: peers, reach: (*TLS)(nil).reaches, clock: clocktesting.NewFakeClock(time.Unix(0, 0)),
 		logger: slog.New(slog.DiscardHandler), ctx: context.Background(),
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/remote"
+	goakttls "github.com/tochemey/goakt/v3/tls"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
 
@@ -56,12 +57,16 @@ type Options struct {
 	Successor bool
 	// Started is when a producer's process started. For 15 s after that, it waits for members that it cannot reach.
 	Started time.Time
+	// TLS is the result of LoadTLS. If it is nil, Start calls LoadTLS.
+	TLS *TLS
 }
 
 // Node is a running actor system.
 type Node struct {
 	// System is GoAkt's.
 	System actor.ActorSystem
+	// TLS is for the node's links.
+	TLS *TLS
 
 	logger *slog.Logger
 	fatals *fatals
@@ -87,6 +92,12 @@ func SpawnOptions() []workpull.SpawnOption {
 // start, and not the system: a process that was told to end answers others until
 // Stop.
 func Start(ctx context.Context, s *Settings, o Options) (*Node, error) {
+	if o.TLS == nil {
+		var err error
+		if o.TLS, err = LoadTLS(s, o.Logger); err != nil {
+			return nil, err
+		}
+	}
 	logger := newBridge(o.Logger.With("from", "goakt"), s.System, o.Role, clock.RealClock{})
 	logger.fatals = newFatals(logger.to, terminationLog)
 	n, err := start(ctx, s, o, logger)
@@ -104,7 +115,11 @@ func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, e
 		actor.WithShutdownTimeout(stopTimeout),
 		actor.WithoutRelocation(),
 	}
-	members := &membership{peers: o.Peers, reach: dial, clock: clock.RealClock{}, logger: o.Logger, ctx: ctx}
+	members := &membership{peers: o.Peers, tls: o.TLS, reach: o.TLS.reaches, clock: clock.RealClock{}, logger: o.Logger, ctx: ctx}
+	if o.TLS != nil {
+		options = append(options, actor.WithLogger(refusalLog{logger, o.TLS, members}),
+			actor.WithTLS(&goakttls.Info{ClientConfig: o.TLS.peers, ServerConfig: o.TLS.peers}))
+	}
 	if o.Role != Attached {
 		cluster, err := joinCluster(ctx, s, &o, members)
 		if err != nil {
@@ -119,7 +134,7 @@ func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, e
 	members.system = system
 	// GoAkt serves every request from others under the context of the start.
 	serving, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	n := &Node{System: system, logger: o.Logger, fatals: logger.fatals, cancel: cancel}
+	n := &Node{System: system, TLS: o.TLS, logger: o.Logger, fatals: logger.fatals, cancel: cancel}
 	started := context.AfterFunc(ctx, cancel)
 	err = system.Start(serving)
 	n.fatals.guard(serverOf(system))

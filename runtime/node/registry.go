@@ -23,8 +23,11 @@ func registryOf(system actor.ActorSystem) *olric.Config {
 // waitForNoLostMember changes the settings of a registry that has not joined yet. Its coordinator
 // asks one member after the other before it routes around a lost one, and by default each question
 // to a silent address takes 100 s (docs/decisions/001-attached-workers-and-olric.md).
-func waitForNoLostMember(c *olric.Config) {
-	c.Client.Dialer = (&memberDialer{timeout: reachTimeout, connect: net.DialTimeout}).dial
+func waitForNoLostMember(c *olric.Config, t *TLS) {
+	connect := func(_, address string, timeout time.Duration) (net.Conn, error) {
+		return t.dial(context.Background(), &net.Dialer{Timeout: timeout}, address)
+	}
+	c.Client.Dialer = (&memberDialer{timeout: reachTimeout, connect: connect}).dial
 	// A lost node leaves its connections open, and each would have to time out.
 	c.Client.IdleTimeout = time.Second
 	c.Client.MaxRetries = 1

@@ -46,6 +46,8 @@ type Settings struct {
 	LinkPort     int `env:"WORKPULL_LINK_PORT" envDefault:"9003" min:"1" max:"65535" from:"operator" usage:"port of the producer to which every worker keeps a connection open"`
 	HealthPort   int `env:"WORKPULL_HEALTH_PORT" envDefault:"8081" min:"0" max:"65535" from:"operator" usage:"port for probes and metrics; 0 picks a free port"`
 
+	TLSDir string `env:"WORKPULL_TLS_DIR" from:"operator" usage:"folder with identity.pem and ca.pem, which turn on mutual TLS between the producer and its workers; set for spec.security.transport MutualTLS"`
+
 	ListenIP string   `env:"WORKPULL_LISTEN_IP" want:"an IP address of this machine" usage:"IP address that the intake, the control service and the health port listen on; if unset, all addresses"`
 	Seeds    []string `env:"WORKPULL_SEEDS" usage:"gossip addresses (IP:port, separated by commas) of cluster members to join; used only outside Kubernetes"`
 	LogLevel string   `env:"WORKPULL_LOG_LEVEL" envDefault:"info" oneof:"debug,info,warn,error" usage:"lowest level that is logged"`

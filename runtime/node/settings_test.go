@@ -150,7 +150,7 @@ func TestTagsMatchPodenv(t *testing.T) {
 		podenv.Weight, podenv.DrainTimeout, podenv.MaxPending, podenv.MaxJobBytes, podenv.RetryInterval, podenv.Queue,
 		podenv.QueueDir, podenv.QueueURL, podenv.QueueAttempts, podenv.QueueBackoff, podenv.MaxAttempts, podenv.Backoff,
 		podenv.BackoffMax, podenv.JobTimeout, podenv.DeduplicationWindow, podenv.Lease, podenv.PodIPs, podenv.ResultRetention, podenv.MaxResultBytes,
-		podenv.RateLimitJobs, podenv.RateLimitInterval, podenv.GroupConcurrency,
+		podenv.RateLimitJobs, podenv.RateLimitInterval, podenv.GroupConcurrency, podenv.TLSDir,
 	}
 	own := []string{node.Seeds, node.LogLevel, node.ProducerPort, node.ListenIP, podenv.LocalMode}
 	read := map[string]string{}

@@ -49,6 +49,8 @@ const (
 	// AdminPort is where a producer serves the routes that read or change many jobs. The operator
 	// sets it only if another container has the default port.
 	AdminPort = "WORKPULL_ADMIN_PORT"
+	// TLSDir is the folder with the keys for mutual TLS. Without it, connections are plain.
+	TLSDir = "WORKPULL_TLS_DIR"
 	// LocalMode is the URL at which local mode serves its pools. The operator does not set it.
 	LocalMode = "WORKPULL_LOCAL_MODE"
 

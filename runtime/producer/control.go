@@ -10,8 +10,12 @@ import (
 	"sync/atomic"
 	"time"
 
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+
 	"github.com/workpull/operator/runtime/control"
 	controlendpoint "github.com/workpull/operator/runtime/control/endpoint"
+	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -70,7 +74,7 @@ func (p *process) startControl() *controlService {
 		serving.Go(func() {
 			keepServing(ctx, net.JoinHostPort(s.ListenIP, strconv.Itoa(port)), p.logger,
 				"cannot serve the control service; retrying. Jobs are still dispatched, but workpull top and backup do not work",
-				func(listener net.Listener) error { return control.Serve(ctx, listener, c) })
+				func(listener net.Listener) error { return control.Serve(ctx, listener, c, controlOptions(p.tls)...) })
 		})
 	}
 	c.stop = func() {
@@ -78,6 +82,26 @@ func (p *process) startControl() *controlService {
 		serving.Wait()
 	}
 	return c
+}
+
+func controlOptions(t *node.TLS) []grpc.ServerOption {
+	if t == nil {
+		return nil
+	}
+	return []grpc.ServerOption{grpc.Creds(loggedHandshakes{credentials.NewTLS(t.ControlConfig()), t})}
+}
+
+// loggedHandshakes logs the clients that the control service refuses.
+type loggedHandshakes struct {
+	credentials.TransportCredentials
+	tls *node.TLS
+}
+
+// ServerHandshake implements credentials.TransportCredentials.
+func (l loggedHandshakes) ServerHandshake(connection net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	secured, info, err := l.TransportCredentials.ServerHandshake(connection)
+	l.tls.LogRefusal("control", connection.RemoteAddr().String(), err)
+	return secured, info, err
 }
 
 // keepServing returns when ctx ends. If the port is taken, it warns once and tries again, because

@@ -216,7 +216,7 @@ func pause(ctx context.Context, d time.Duration) error {
 func (p *process) join(ctx context.Context) error {
 	s := p.settings
 	n, err := node.Start(ctx, &s.Settings, node.Options{
-		Role: node.Producer, Logger: p.logger, Kinds: []actor.Actor{&dispatcher{}}, Successor: s.Lease != "", Started: p.intake.started,
+		Role: node.Producer, Logger: p.logger, Kinds: []actor.Actor{&dispatcher{}}, Successor: s.Lease != "", Started: p.intake.started, TLS: p.tls,
 	})
 	if err != nil {
 		return err
@@ -226,7 +226,7 @@ func (p *process) join(ctx context.Context) error {
 		return fmt.Errorf("subscribe to failures: %w", err)
 	}
 	address := net.JoinHostPort(s.PodIP, strconv.Itoa(s.LinkPort))
-	links := node.LinkOptions{System: s.System, Lost: p.lost(n.System), Logger: p.logger}
+	links := node.LinkOptions{System: s.System, Lost: p.lost(n.System), Logger: p.logger, TLS: p.tls}
 	if p.pods != nil {
 		links.Deleted = func(ctx context.Context, worker node.Hello) bool {
 			return p.pods.Deleted(ctx, worker.Pod, worker.PodUID())

@@ -74,6 +74,7 @@ type process struct {
 	pods          *node.Pods                  // nil outside of Kubernetes
 	gatherTime    time.Duration               // gatherTime, unless a test has its own
 	newQueue      func() durable              // openQueue, unless a test has its own
+	tls           *node.TLS
 	intake        *intake
 	inbox         *inbox
 	watch         *queueWatch
@@ -104,6 +105,10 @@ type process struct {
 // the intake, with 503.
 func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	p := &process{settings: s, logger: logger, clock: clock.RealClock{}, gatherTime: gatherTime, served: make(chan error, 1), wanted: make(chan *Settings, 1)}
+	var err error
+	if p.tls, err = node.LoadTLS(&s.Settings, logger); err != nil {
+		return nil, err
+	}
 	p.inbox, p.source = newInbox(), newSource()
 	p.newQueue = p.openQueue
 	registry := node.NewRegistry()

@@ -52,6 +52,11 @@ type farm struct {
 // newFarm takes settings of the producer; ports that are not among them are free ones.
 func newFarm(t *testing.T, set map[string]string) *farm {
 	t.Helper()
+	return newLoggedFarm(t, set, slog.New(slog.DiscardHandler))
+}
+
+func newLoggedFarm(t *testing.T, set map[string]string, logger *slog.Logger) *farm {
+	t.Helper()
 	ports := map[string]string{}
 	for _, name := range []string{podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.LinkPort, podenv.IntakePort, podenv.HealthPort} {
 		if set[name] == "" {
@@ -66,7 +71,7 @@ func newFarm(t *testing.T, set map[string]string) *farm {
 	s.WorkerLease = time.Hour // no test is decided by a worker's silence
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- producer.Run(ctx, s, slog.New(slog.DiscardHandler)) }()
+	go func() { ended <- producer.Run(ctx, s, logger) }()
 	f := &farm{t: t, ports: ports, intake: "http://127.0.0.1:" + ports[podenv.IntakePort]}
 	stopped := false
 	f.stop = func() {
