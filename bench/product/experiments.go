@@ -40,13 +40,8 @@ func experiments(at folders) []series.Experiment {
 		all = append(all, series.Experiment{
 			Name:     name,
 			Measures: []series.Measure{{Name: name, Unit: unit, Better: better}},
-			Once: func(ctx context.Context, _ *series.Run) (_ []float64, err error) {
-				system, err := start(ctx, at, s)
-				if err != nil {
-					return nil, err
-				}
-				defer func() { err = errors.Join(err, system.stop()) }()
-				value, err := measure(ctx, system)
+			Once: func(ctx context.Context, _ *series.Run) ([]float64, error) {
+				value, err := measureOnce(ctx, at, s, measure)
 				return []float64{value}, err
 			},
 		})
@@ -56,13 +51,41 @@ func experiments(at folders) []series.Experiment {
 		add("submit to done, "+l.name+", PostgreSQL", "jobs/s", series.Higher, setup{postgres: true}, l.submitToDone)
 	}
 	add("producer's memory, a million waiting, embedded", "B/job", series.Lower, setup{}, memoryOfAJob)
-	all = append(all, listExperiment(at))
+	all = append(all, listExperiment(at), tlsExperiment(at))
 	for _, h := range handlers {
 		add("HTTP handler: "+h.name, "jobs/s", series.Higher, setup{handler: h.command}, func(ctx context.Context, s *system) (float64, error) {
 			return fromBacklog(ctx, s, h.body)
 		})
 	}
 	return all
+}
+
+func measureOnce(ctx context.Context, at folders, s setup, measure func(context.Context, *system) (float64, error)) (float64, error) {
+	system, err := start(ctx, at, s)
+	if err != nil {
+		return 0, err
+	}
+	value, err := measure(ctx, system)
+	return value, errors.Join(err, system.stop())
+}
+
+// tlsExperiment runs the fastest load without and then with mutual TLS.
+func tlsExperiment(at folders) series.Experiment {
+	return series.Experiment{
+		Name: "mutual TLS",
+		Measures: []series.Measure{
+			{Name: "submit to done with mutual TLS, batches of 1,000, embedded", Unit: "jobs/s", Better: series.Higher},
+			{Name: "share of the rate without TLS", Unit: "%", Better: series.Higher},
+		},
+		Once: func(ctx context.Context, _ *series.Run) ([]float64, error) {
+			plain, err := measureOnce(ctx, at, setup{}, loads[0].submitToDone)
+			if err != nil {
+				return nil, err
+			}
+			secured, err := measureOnce(ctx, at, setup{tls: true}, loads[0].submitToDone)
+			return []float64{secured, 100 * secured / plain}, err
+		},
+	}
 }
 
 // payload returns random text, which no queue or connection compresses much.

@@ -13,8 +13,10 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/workpull/operator/bench/internal/testbed"
+	"github.com/workpull/operator/internal/trust"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -43,6 +45,7 @@ type folders struct{ programs, examples, stores string }
 // setup chooses the queue and the worker.
 type setup struct {
 	postgres bool
+	tls      bool
 	handler  string // the command of an HTTP handler; empty for the Go SDK
 }
 
@@ -89,6 +92,13 @@ func start(ctx context.Context, at folders, s setup) (_ *system, err error) {
 	if s.handler != "" {
 		worker, handler = s.handler+" >/dev/null", "handler: {http: {}}"
 	}
+	if s.tls { // local mode itself has no keys, so the producer refuses its control connection
+		if err := writeKeys(sys.dir); err != nil {
+			return nil, err
+		}
+		keys := podenv.TLSDir + `="$BENCH_DIR" `
+		producer, worker = keys+producer, "env "+keys+worker
+	}
 	dev := exec.Command(filepath.Join(programs, "kubectl-workpull"), "dev", "-f", "-", "--data-dir", sys.dir, "--port", port,
 		"--run", `producer/jobs=echo $$ >"$BENCH_DIR/pid"; `+producer,
 		"--run", `pool=until [ -e "$BENCH_DIR/work" ]; do sleep 0.1; done; exec `+worker)
@@ -101,6 +111,14 @@ func start(ctx context.Context, at folders, s setup) (_ *system, err error) {
 	sys.cleanups = append(sys.cleanups, func() error { return errors.Join(dev.Process.Signal(os.Interrupt), dev.Wait()) })
 	_, err = sys.await(ctx, "the producer accepts jobs", func(now status) bool { return now.Accepting == "yes" })
 	return sys, err
+}
+
+func writeKeys(dir string) error {
+	ring, err := trust.NewRing("bench", time.Now())
+	if err != nil {
+		return err
+	}
+	return errors.Join(os.WriteFile(filepath.Join(dir, trust.IdentityFile), ring.Producer, 0o600), os.WriteFile(filepath.Join(dir, trust.CAFile), ring.Trust, 0o600))
 }
 
 func freePort() (string, error) {
