@@ -25,6 +25,7 @@ import (
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/internal/keys"
 	"github.com/workpull/operator/controllers/metrics"
 	"github.com/workpull/operator/controllers/nodes"
 	"github.com/workpull/operator/controllers/producer"
@@ -113,7 +114,11 @@ func SetupWithOptions(mgr ctrl.Manager, options Options) error {
 // setup takes the clock of the reconcilers' backoffs, so that tests do not wait
 // for them.
 func setup(mgr ctrl.Manager, options Options, now clock.PassiveClock) error {
-	listener := &elastic.Reconciler{Client: mgr.GetClient(), Clock: now}
+	store, err := keys.NewStore(context.Background(), mgr, options.WatchNamespaces)
+	if err != nil {
+		return err
+	}
+	listener := &elastic.Reconciler{Client: mgr.GetClient(), Clock: now, TLS: store.ControlConfig}
 	if err := listener.SetupWithManager(mgr); err != nil {
 		return err
 	}
@@ -131,7 +136,7 @@ func setup(mgr ctrl.Manager, options Options, now clock.PassiveClock) error {
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(),
 		Recorder: recorder, Clock: now,
 		Image: options.Image, ImagePullSecrets: options.ImagePullSecrets, FSGroup: options.FSGroup, Producers: listener, Metrics: collector,
-		OperatorNamespace: options.OperatorNamespace, WatchNamespaces: options.WatchNamespaces,
+		OperatorNamespace: options.OperatorNamespace, WatchNamespaces: options.WatchNamespaces, Keys: store,
 	}
 	if err := producers.SetupWithManager(mgr); err != nil {
 		return err

@@ -127,7 +127,9 @@ func operatorWithFirstRole(t *testing.T, ns string) *running {
 	t.Helper()
 	var role rbacv1.ClusterRole
 	read(t, "", "workpull-operator", &role)
-	role.Rules = slices.DeleteFunc(role.Rules, func(r rbacv1.PolicyRule) bool { return slices.Contains(r.Resources, "networkpolicies") })
+	role.Rules = slices.DeleteFunc(role.Rules, func(r rbacv1.PolicyRule) bool {
+		return slices.Contains(r.Resources, "networkpolicies") || slices.Contains(r.Resources, "secrets")
+	})
 	for i, rule := range role.Rules {
 		if slices.Contains(rule.Resources, "poddisruptionbudgets") {
 			role.Rules[i].Verbs = slices.DeleteFunc(rule.Verbs, func(verb string) bool { return verb == "delete" })

@@ -21,6 +21,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
@@ -197,11 +198,12 @@ func (o *running) fails(what string) bool {
 
 // wrote counts a write in the namespace of the test, and reports whether it was there.
 func (o *running) wrote(verb string, object any) bool {
-	if object.(interface{ GetNamespace() string }).GetNamespace() != o.ns {
+	text, err := json.Marshal(object)
+	var written metav1.PartialObjectMetadata
+	if json.Unmarshal(text, &written) == nil && written.Namespace != o.ns {
 		return false
 	}
 	o.all.Add(1)
-	text, err := json.Marshal(object)
 	o.last.Store(fmt.Sprint(verb, " ", string(text), " ", err))
 	return true
 }

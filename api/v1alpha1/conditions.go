@@ -36,6 +36,11 @@ const (
 	//
 	// WorkerPool: yes
 	ConditionReplicaFailure = "ReplicaFailure"
+
+	// ConditionSecured: The pods have mutual TLS, and the intake authenticates its clients. It does not affect Ready.
+	//
+	// Producer: yes
+	ConditionSecured = "Secured"
 )
 
 // Reasons for normal states and changes in progress.
@@ -83,6 +88,28 @@ const (
 	//
 	// Producer: Progressing=True, Ready=False
 	ReasonDeploying = "Deploying"
+
+	// ReasonSwitchingTransport: spec.security.transport has changed. The Producer's pools are suspended until all pods with
+	// the old transport are gone. The Producer's message names them.
+	//
+	// Producer: Progressing=True, Ready=False
+	// WorkerPool: Available=False, Ready=False
+	ReasonSwitchingTransport = "SwitchingTransport"
+
+	// ReasonNotConfigured: spec.security.transport is unset, so traffic between the pods has no TLS.
+	//
+	// Producer: Secured=False
+	ReasonNotConfigured = "NotConfigured"
+
+	// ReasonPlain: spec.security.transport is Plain, or not all pods have mutual TLS yet.
+	//
+	// Producer: Secured=False
+	ReasonPlain = "Plain"
+
+	// ReasonIntakeOpen: The pods have mutual TLS. The intake has no authentication.
+	//
+	// Producer: Secured=False
+	ReasonIntakeOpen = "IntakeOpen"
 
 	// ReasonScaling: Workers are being added or removed, or replaced outside a rollout.
 	//
@@ -139,6 +166,16 @@ const (
 	// Producer: Degraded=True, Ready=False
 	// WorkerPool: Degraded=True, Ready=False
 	ReasonNameConflict = "NameConflict"
+
+	// ReasonSecretFull: The namespace has 100 other Producers with mutual TLS, which is the limit.
+	//
+	// Producer: Degraded=True, Ready=False
+	ReasonSecretFull = "SecretFull"
+
+	// ReasonProgramTooOld: The producer's image is of a release without mutual TLS.
+	//
+	// Producer: Secured=False
+	ReasonProgramTooOld = "ProgramTooOld"
 
 	// ReasonProducerNotFound: The pool's Producer does not exist or is being deleted. No worker is
 	// created. Idle workers are removed, and busy workers when they have finished their jobs.
@@ -279,6 +316,16 @@ const (
 	//
 	// WorkerPool: Warning
 	EventAnnotationFailed = "AnnotationFailed"
+
+	// EventKeysCreated: The operator made TLS keys. It is a warning if pods still have keys that were deleted or damaged.
+	//
+	// Producer: Normal, Warning
+	EventKeysCreated = "KeysCreated"
+
+	// EventKeysRotated: The operator made one step in the rotation of the TLS keys.
+	//
+	// Producer: Normal
+	EventKeysRotated = "KeysRotated"
 
 	// EventActivated: A pod became the active producer.
 	//

@@ -8,6 +8,7 @@ import (
 // ProducerSpec configures how jobs are accepted, stored and dispatched.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.replicas) || self.replicas <= 1 || has(self.queue.postgres)",message="replicas above 1 need queue.postgres, because a standby must be able to read the jobs that the active producer stored"
+// +kubebuilder:validation:XValidation:rule="self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue() || (self.?security.?transport.orValue('') == 'MutualTLS') == (oldSelf.?security.?transport.orValue('') == 'MutualTLS')",message="security.transport cannot be changed with a memory or ephemeral queue, whose jobs would be lost with the producer's pod; create a second Producer, and delete this one when its jobs are done"
 type ProducerSpec struct {
 	// Number of producer pods. One pod is active. The others are standbys that take over if it fails. More than
 	// one pod requires queue.postgres.
@@ -71,7 +72,7 @@ type ProducerStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// The conditions Ready, Available, Progressing and Degraded.
+	// The conditions Ready, Available, Progressing, Degraded and Secured.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -84,6 +85,10 @@ type ProducerStatus struct {
 	// Name of the pod that serves the intake. With standbys, it is the pod that holds the Lease.
 	// +optional
 	ActivePod string `json:"activePod,omitempty"`
+
+	// The transport that new pods get. It is absent if spec.security.transport is unset and the pods are plain.
+	// +optional
+	Transport Transport `json:"transport,omitempty"`
 
 	// Numbers of unfinished jobs, updated at most every 5 seconds. Absent while the producer does not report them to the
 	// operator.

@@ -4,12 +4,31 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // Security restricts access to the pods of a Producer and of its pools.
 type Security struct {
+	// How the producer, its workers and the operator connect. With `MutualTLS`, they encrypt their traffic and refuse all other
+	// clients. The operator makes and rotates the keys. The intake is not affected. If unset, it is `Plain`. A change
+	// pauses dispatch and replaces all pods, so it needs a queue on a volume or in PostgreSQL.
+	// +optional
+	// +kubebuilder:validation:Enum=Plain;MutualTLS
+	Transport Transport `json:"transport,omitempty"`
+
 	// If set, the operator creates NetworkPolicies that close the pods of the Producer and of its pools to other
 	// clients. `networkPolicy: {}` admits this namespace to the intake and the metrics. The cluster's network plug-in
 	// must enforce NetworkPolicies. A change replaces no pod.
 	// +optional
 	NetworkPolicy *NetworkPolicy `json:"networkPolicy,omitempty"`
 }
+
+// Transport is the kind of connection between a Producer's pods.
+type Transport string
+
+// Transports.
+const (
+	TransportPlain     Transport = "Plain"
+	TransportMutualTLS Transport = "MutualTLS"
+)
+
+// AnnotationRotate on a Producer asks the operator to replace all its TLS keys. Each new value is one request.
+const AnnotationRotate = "workpull.dev/rotate"
 
 // NetworkPolicy is atomic, because server-side apply turns other objects into null when it removes their last field.
 // Applying `networkPolicy: {}` would then open the pods.

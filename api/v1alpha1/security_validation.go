@@ -20,6 +20,9 @@ const (
 
 // validate also checks what the schema does not: the selectors, and that exceptions are inside their network.
 func (s *Security) validate(path *field.Path) field.ErrorList {
+	if known := []Transport{TransportPlain, TransportMutualTLS}; s.Transport != "" && !slices.Contains(known, s.Transport) {
+		return field.ErrorList{field.NotSupported(path.Child("transport"), s.Transport, known)}
+	}
 	if s.NetworkPolicy == nil {
 		return nil
 	}

@@ -79,6 +79,9 @@ func producerPod(p *v1alpha1.Producer, image StockImage, group FSGroup) corev1.P
 	if p.Spec.Queue.Embedded != nil {
 		mountQueue(p, pod, main, group)
 	}
+	if p.Spec.Security.Transport == v1alpha1.TransportMutualTLS {
+		mountProducerKeys(p, pod, main)
+	}
 	if Standbys(p) {
 		spread(p, pod)
 	}

@@ -1,6 +1,7 @@
 package children
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -111,7 +112,12 @@ func (r *Rendering) Changes(p *v1alpha1.Producer) (others, settings []string, er
 	if err != nil {
 		return nil, nil, err
 	}
-	then, err := applyTemplate(producerPod(r.producer(p), StockImage{}, group))
+	before := r.producer(p)
+	if cmp.Or(before.Spec.Security.Transport, v1alpha1.TransportPlain) != cmp.Or(p.Spec.Security.Transport, v1alpha1.TransportPlain) {
+		// One name stands for its volume, mount, variable and flag.
+		before.Spec.Security.Transport, others = p.Spec.Security.Transport, []string{"spec.security.transport"}
+	}
+	then, err := applyTemplate(producerPod(before, StockImage{}, group))
 	if err != nil {
 		return nil, nil, err
 	}

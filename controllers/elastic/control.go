@@ -4,8 +4,13 @@ import (
 	"context"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/runtime/control"
 )
 
@@ -23,4 +28,14 @@ type Dialer func(address string) (Control, error)
 
 func dialControl(address string) (Control, error) {
 	return control.Dial("passthrough:///"+address, grpc.WithTransportCredentials(insecure.NewCredentials()))
+}
+
+// dialerFor goes by the pod, which may be nil. The Producer's spec may already ask for another transport.
+func (r *Reconciler) dialerFor(producer types.NamespacedName, pod *corev1.Pod) Dialer {
+	if r.TLS == nil || pod == nil || children.TransportOf(&pod.Spec) != v1alpha1.TransportMutualTLS {
+		return r.dial
+	}
+	return func(address string) (Control, error) {
+		return control.Dial("passthrough:///"+address, grpc.WithTransportCredentials(credentials.NewTLS(r.TLS(producer))))
+	}
 }

@@ -53,6 +53,8 @@ type Jobs struct {
 	Silent bool
 	// IgnoresLimits: the producer is of a release without a rate limit and groups.
 	IgnoresLimits bool
+	// LacksTLS: the active pod should have mutual TLS, and has answered without it.
+	LacksTLS bool
 	// Session tells the producer's processes apart.
 	Session uint64
 	// Before is the last answer of the session before, for keptBefore after its end. The kubelet may report the end of a
@@ -84,6 +86,7 @@ func (r *Reconciler) Jobs(producer types.NamespacedName) Jobs {
 	defer l.mu.Unlock()
 	jobs := jobsOf(l.snapshot)
 	jobs.Silent = time.Since(l.heard) >= control.StaleAfter
+	jobs.LacksTLS = l.connection != nil && l.connection.plain
 	if l.before.Counts != nil && time.Since(l.since) < keptBefore {
 		jobs.Before = new(l.before)
 	}

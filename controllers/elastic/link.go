@@ -127,6 +127,7 @@ type connection struct {
 	pod     types.UID
 	address string
 	client  Control
+	plain   bool // the pod should have TLS, and has answered without it
 	cancel  context.CancelFunc
 }
 
@@ -180,6 +181,10 @@ func (l *link) hear(from Control, v control.View) {
 	}
 	if l.err = v.Err; l.err == nil {
 		l.err = errNoAnswer
+	}
+	if c := l.connection; !c.plain && lacksTLS(v.Err) {
+		c.plain = true
+		l.announceJobs(time.Now())
 	}
 	changed := false
 	pause := time.Until(l.reported.Add(reportInterval))

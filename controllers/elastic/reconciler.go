@@ -9,6 +9,7 @@ package elastic
 
 import (
 	"context"
+	"crypto/tls"
 	"sync"
 	"time"
 
@@ -31,6 +32,8 @@ type Reconciler struct {
 	Client client.Reader
 	// Clock is that of the pools' reconcilers. They count by it how long a producer has been silent.
 	Clock clock.PassiveClock
+	// TLS returns the configuration for the pods of a Producer that have mutual TLS.
+	TLS func(producer types.NamespacedName) *tls.Config
 
 	producers, pools *feed
 	statuses         *feed // of the Producers' own controller
@@ -88,7 +91,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if report.Cause != before.Cause {
 		r.wakePools(producer)
 	}
-	if err := l.follow(r.producers.running, active, r.dial); err != nil {
+	if err := l.follow(r.producers.running, active, r.dialerFor(producer, active)); err != nil {
 		return ctrl.Result{}, err
 	}
 	var asked types.UID

@@ -32,6 +32,7 @@ type outcome struct {
 	overridden  []*apply.Override
 	refused     []error // requests for children
 	unprotected error   // the refusal to annotate the claim
+	keysRefused bool
 }
 
 // execute writes the plan to the API server. A child that is refused does not
@@ -49,6 +50,9 @@ func (r *Reconciler) execute(ctx context.Context, producer *v1alpha1.Producer, p
 		}
 	}
 	note(p.forbidden)
+	if out.keysRefused = keysReason(p.keysErr) != ""; !out.keysRefused {
+		note(p.keysErr)
+	}
 	for _, child := range p.apply {
 		written, err := r.answers.Apply(ctx, r.Client, client.ObjectKeyFromObject(producer), child)
 		if written.Overridden != nil {

@@ -29,11 +29,8 @@ func (r *Reconciler) watchPolicies(mgr ctrl.Manager) (source.Source, error) {
 	if err != nil {
 		return nil, fmt.Errorf("select the operator's NetworkPolicies: %w", err)
 	}
-	options := cache.Options{DefaultLabelSelector: ours, DefaultNamespaces: map[string]cache.Config{}}
-	for _, namespace := range r.WatchNamespaces {
-		options.DefaultNamespaces[namespace] = cache.Config{}
-	}
-	if r.policies, err = optional.NewWatch(context.Background(), mgr, &networkingv1.NetworkPolicy{}, options); err != nil {
+	options := cache.Options{DefaultLabelSelector: ours}
+	if r.policies, err = optional.NewWatch(context.Background(), mgr, &networkingv1.NetworkPolicy{}, r.WatchNamespaces, options); err != nil {
 		return nil, err
 	}
 	owner := handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), &v1alpha1.Producer{}, handler.OnlyControllerOwner())

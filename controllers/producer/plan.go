@@ -21,6 +21,7 @@ type plan struct {
 	claim     *corev1.PersistentVolumeClaim // to protect; may be nil
 	unwanted  []*networkingv1.NetworkPolicy // to delete
 	forbidden error                         // to report as a refusal; may be nil
+	keysErr   error                         // to report or to retry; may be nil
 }
 
 // roleOf is the role that a pod should be labelled with.
@@ -42,6 +43,7 @@ func makePlan(s state) plan {
 			p.conflicts = append(p.conflicts, child.Kind+" "+child.Name)
 		case s.rival != "" && isWorkload(child):
 			p.conflicts = append(p.conflicts, s.rival)
+		case isWorkload(child) && s.transport.awaitsKeys():
 		case again != nil:
 			p.recreate = again
 		case !child.Wanted():
@@ -50,7 +52,7 @@ func makePlan(s state) plan {
 		}
 	}
 	p.roles, p.tune, p.claim = planRoles(s), s.untuned, s.claim
-	p.unwanted, p.forbidden = s.unwanted, s.forbidden
+	p.unwanted, p.forbidden, p.keysErr = s.unwanted, s.forbidden, s.transport.keysErr
 	return p
 }
 

@@ -23,6 +23,7 @@ import (
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/internal/keys"
 	"github.com/workpull/operator/controllers/internal/optional"
 	"github.com/workpull/operator/controllers/metrics"
 	"github.com/workpull/operator/controllers/podevents"
@@ -57,6 +58,8 @@ type Reconciler struct {
 	OperatorNamespace string
 	// WatchNamespaces are the namespaces of the manager's cache. None means all.
 	WatchNamespaces []string
+	// Keys has the keys for mutual TLS.
+	Keys *keys.Store
 
 	notes    podevents.Notes // about pods
 	refusals podevents.Notes // about StatefulSets
@@ -81,9 +84,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if apierrors.IsNotFound(err) {
 		r.forget(req.NamespacedName)
 		r.Metrics.ForgetProducer(req.NamespacedName)
+		return ctrl.Result{}, r.removeKeysOfDeleted(ctx, req.NamespacedName)
 	}
 	if err != nil {
-		return ctrl.Result{}, client.IgnoreNotFound(err)
+		return ctrl.Result{}, err
 	}
 	if producer.DeletionTimestamp != nil {
 		r.Metrics.ForgetProducer(req.NamespacedName)
@@ -130,11 +134,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 // next is when to reconcile again without an event; 0 for never.
 func next(s state, out outcome, wait time.Duration) time.Duration {
 	var after time.Duration
-	if len(out.conflicts) > 0 || len(out.refused) > 0 || out.unprotected != nil || claimRemark(&s) != "" { // none of these is watched
+	if len(out.conflicts) > 0 || len(out.refused) > 0 || out.unprotected != nil || out.keysRefused || claimRemark(&s) != "" { // none of these is watched
 		after = conflictInterval
 	}
 	_, graceEnd := dueTrouble(s)
-	for _, again := range []time.Time{s.setup.Again, s.again, s.unready.Again, graceEnd, s.now.Add(wait)} {
+	for _, again := range []time.Time{s.setup.Again, s.again, s.unready.Again, graceEnd, s.transport.deadline, s.transport.rotation.NextStep(), s.now.Add(wait)} {
 		if d := again.Sub(s.now); d > 0 && (after == 0 || d < after) {
 			after = d
 		}

@@ -58,10 +58,13 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Owns(&corev1.ServiceAccount{}).
 		Owns(&rbacv1.Role{}).
 		Owns(&rbacv1.RoleBinding{}).
-		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(producerOf)).
+		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.producerOf)).
 		WatchesRawSource(&r.unready).
 		WatchesRawSource(policies).
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrentReconciles})
+	if r.Keys != nil {
+		b.WatchesRawSource(r.Keys.Changes())
+	}
 	if r.Producers != nil {
 		b.WatchesRawSource(r.Producers.JobChanges())
 	}
@@ -80,12 +83,12 @@ func holderChanged(e event.UpdateEvent) bool {
 		(before.DeletionTimestamp == nil) != (after.DeletionTimestamp == nil)
 }
 
-// producerOf maps a producer pod to its Producer.
-func producerOf(_ context.Context, pod client.Object) []ctrl.Request {
+// producerOf maps a pod to its Producer. Of the workers, only those with another transport matter.
+func (r *Reconciler) producerOf(ctx context.Context, pod client.Object) []ctrl.Request {
 	labels := pod.GetLabels()
-	if labels[v1alpha1.LabelComponent] != v1alpha1.ComponentProducer {
+	key := client.ObjectKey{Namespace: pod.GetNamespace(), Name: labels[v1alpha1.LabelProducer]}
+	if labels[v1alpha1.LabelComponent] != v1alpha1.ComponentProducer && !r.hasOtherTransport(ctx, key, pod.(*corev1.Pod)) {
 		return nil
 	}
-	key := client.ObjectKey{Namespace: pod.GetNamespace(), Name: labels[v1alpha1.LabelProducer]}
 	return []ctrl.Request{{NamespacedName: key}}
 }

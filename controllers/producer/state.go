@@ -29,7 +29,7 @@ import (
 // state is everything that the plan and the status depend on.
 type state struct {
 	now      time.Time
-	producer *v1alpha1.Producer // with defaults
+	producer *v1alpha1.Producer // with defaults, and with the transport that is rendered
 	invalid  field.ErrorList
 	children []apply.Observed    // in the order in which they are applied
 	rival    string              // kind and name of an orphaned workload that cannot be adopted, or ""
@@ -45,18 +45,24 @@ type state struct {
 	unready  readiness.Answer
 	jobs     elastic.Jobs
 
+	transport transport
+
 	unwanted  []*networkingv1.NetworkPolicy // that the spec no longer asks for
 	forbidden error                         // why the wanted NetworkPolicies cannot be read, or nil
 }
 
-// observe reads the state.
+// observe reads the state. Its only writes are those of the keys.
 func (r *Reconciler) observe(ctx context.Context, producer *v1alpha1.Producer, unreadable field.ErrorList) (state, error) {
 	producer.SetDefaults()
 	s := state{now: r.Clock.Now(), producer: producer, invalid: unreadable}
 	if len(unreadable) == 0 {
 		s.invalid = producer.Validate()
 	}
+	s.transport.asked = producer.Spec.Security.Transport
 	if len(s.invalid) == 0 {
+		if err := r.prepareTransport(ctx, &s); err != nil {
+			return s, err
+		}
 		if err := r.observeChildren(ctx, &s); err != nil {
 			return s, err
 		}

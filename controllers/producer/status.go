@@ -25,6 +25,9 @@ func makeStatus(s state, out outcome) v1alpha1.ProducerStatus {
 	status.ActivePod = s.activePod()
 	status.Jobs = countedJobs(&s)
 	status.Endpoint = children.Endpoint(s.producer.Namespace, s.producer.Name, s.producer.Spec.Intake.Service.Port)
+	if len(s.invalid) == 0 {
+		status.Transport = s.transport.status()
+	}
 	first := troubleOf(s)
 	a, p, d := available(s), progressing(s, out), degraded(s, out, first)
 	if out.unprotected != nil && a.Status == metav1.ConditionTrue { // no fault of the producer
@@ -36,7 +39,7 @@ func makeStatus(s state, out outcome) v1alpha1.ProducerStatus {
 			d.Message = grace.Prefix + first.message
 		}
 	}
-	apply.SetConditions(&status.Conditions, s.producer, s.now, r, a, p, d)
+	apply.SetConditions(&status.Conditions, s.producer, s.now, r, a, p, d, secured(s, status.Transport))
 	return status
 }
 
@@ -46,7 +49,7 @@ func mayWait(before, after v1alpha1.ProducerStatus, out outcome) bool {
 	before.Jobs, before.Conditions = after.Jobs, slices.Clone(before.Conditions)
 	for i := range before.Conditions {
 		c := meta.FindStatusCondition(after.Conditions, before.Conditions[i].Type)
-		if c != nil && (len(out.refused) > 0 || out.unprotected != nil) {
+		if c != nil && (len(out.refused) > 0 || out.unprotected != nil || out.keysRefused) {
 			before.Conditions[i].Message = c.Message
 		}
 	}
@@ -109,7 +112,9 @@ func awaits(pods []corev1.Pod) string {
 func progressing(s state, out outcome) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionTrue,
 		Reason: v1alpha1.ReasonDeploying, Message: "the producer's pods are rolling out"}
-	if len(s.invalid) > 0 || len(out.applied) == 0 && s.workload != nil && s.workload.rolledOut {
+	if s.transport.switching {
+		c.Reason, c.Message = v1alpha1.ReasonSwitchingTransport, s.transport.progress()
+	} else if len(s.invalid) > 0 || len(out.applied) == 0 && s.workload != nil && s.workload.rolledOut {
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonStable, "no rollout is in progress"
 	}
 	return c
@@ -125,6 +130,8 @@ func degraded(s state, out outcome, t trouble) metav1.Condition {
 		c.Message = apply.ConflictMessage(v1alpha1.ProducerKind, out.conflicts)
 	case len(out.refused) > 0:
 		c.Reason, c.Message = v1alpha1.ReasonChildFailed, apply.RefusalMessage(out.refused)
+	case keysReason(s.transport.keysErr) != "":
+		c.Reason, c.Message = keysReason(s.transport.keysErr), apply.RefusalMessage([]error{s.transport.keysErr})
 	case t.acts:
 		c.Reason, c.Message = t.reason, t.message
 	case s.workload != nil && s.workload.stuck != "":
@@ -145,7 +152,7 @@ func ready(s state, available, progressing, degraded metav1.Condition) metav1.Co
 		from = degraded
 	case available.Status != metav1.ConditionTrue:
 		from = available
-	case s.workload != nil && s.workload.rolledOut:
+	case s.workload != nil && s.workload.rolledOut && !s.transport.switching:
 		r.Status, from = metav1.ConditionTrue, available
 	}
 	r.Reason, r.Message = from.Reason, from.Message

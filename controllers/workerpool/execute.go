@@ -231,6 +231,9 @@ func (r *Reconciler) createPods(ctx context.Context, s state, p plan, book *ledg
 	avoid := s.nodesToAvoid(revision)
 	for i, slot := range p.create {
 		pod := children.WorkerPod(pool, slot, revision)
+		if s.transport.tls {
+			children.MountWorkerKeys(pool, pod)
+		}
 		if hasInstaller(pod) {
 			children.SetAgentImage(pod, r.Image)
 		}

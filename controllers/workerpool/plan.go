@@ -83,7 +83,7 @@ func makePlan(s state) plan {
 	workers, gaveUp := p.deleteFailed(s, workers, desired)
 	workers = p.scaleDown(s, p.deleteReplaced(s, workers, desired), desired)
 	// The desired number of a suspended pool may be above 0 while the producer does not answer.
-	if s.producer && !s.producerLacksRoom && !s.pool.Spec.Suspend {
+	if s.producer && !s.producerLacksRoom && !s.pool.Spec.Suspend && !s.transport.awaitsKeys {
 		if r := s.rollOut(workers, desired); !gaveUp || r.lastGood { // the room of a failed pod is for an older one
 			p.scaleUp(s, r)
 		}

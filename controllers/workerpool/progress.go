@@ -17,6 +17,9 @@ func available(s state, status v1alpha1.WorkerPoolStatus) metav1.Condition {
 	working, _ := s.working()
 	c := metav1.Condition{Type: v1alpha1.ConditionAvailable}
 	switch {
+	case s.transport.switching:
+		c.Status, c.Reason = metav1.ConditionFalse, v1alpha1.ReasonSwitchingTransport
+		c.Message = "the pool is suspended while Producer " + s.pool.Spec.ProducerRef.Name + " switches its transport"
 	case s.pool.Spec.Suspend && len(s.invalid) == 0:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonSuspended, "spec.suspend is true"
 		if status.DesiredReplicas > 0 {

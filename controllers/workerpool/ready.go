@@ -29,6 +29,8 @@ func (c conditions) ready(s state) metav1.Condition {
 	switch {
 	case c.degraded.Status == metav1.ConditionTrue:
 		return because(c.degraded)
+	case s.transport.switching:
+		return because(c.available)
 	case s.pool.Spec.Autoscaling != nil && (!s.producer || s.producerWaits != "" && (!s.pool.Spec.Suspend || s.desired() > 0)):
 		return awaitProducer(s)
 	case s.templateFails():

@@ -38,7 +38,7 @@ const expectationTimeout = 5 * time.Second
 // state is everything that the plan and the status depend on.
 type state struct {
 	now     time.Time
-	pool    *v1alpha1.WorkerPool // with defaults, and with the template of current
+	pool    *v1alpha1.WorkerPool // with defaults, with the template of current, and suspended during a switch of the transport
 	invalid field.ErrorList
 	// autoscaling is spec.autoscaling, or nil. It leaves out the schedules that leftOut is about.
 	autoscaling     *scaling.Autoscaling
@@ -52,6 +52,7 @@ type state struct {
 	// producerLacksRoom: other pods hold the room on nodes or in a quota that its pod needs.
 	producerLacksRoom bool
 	jobless           types.UID // a worker that has just said that it runs no job
+	transport         transport
 
 	setup   podevents.Setup
 	unready readiness.Answer
@@ -123,6 +124,9 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	}
 	if err := r.observeRevisions(ctx, &s); err != nil {
 		return s, err
+	}
+	if s.transport = transportOf(producer, s.producerWaits == ""); s.transport.switching {
+		pool.Spec.Suspend = true
 	}
 	book.adopt(pool, s.current.Labels[v1alpha1.LabelRevision])
 	s.closing, s.replace, s.replaceOlder, s.refusal = book.closing, book.replace, book.replaceOlder, book.refusal

@@ -41,6 +41,9 @@ func differences(o *Options) []string {
 		if s := p.Spec.Intake.Service; s != (v1alpha1.IntakeService{Type: corev1.ServiceTypeClusterIP, Port: s.Port}) {
 			parts = append(parts, "intake.service")
 		}
+		if p.Spec.Security.Transport == v1alpha1.TransportMutualTLS {
+			parts = append(parts, "security.transport")
+		}
 		if p.Spec.Security.NetworkPolicy != nil {
 			parts = append(parts, "security.networkPolicy")
 		}

@@ -73,7 +73,7 @@ func TestChaos(t *testing.T) {
 func (w *world) openForChaos(maxReplicas int) intake {
 	w.Helper()
 	w.create(
-		w.producer("jobs", onSafeNode, onVolume(w.volume()), closed, func(p *v1alpha1.Producer) {
+		w.producer("jobs", onSafeNode, onVolume(w.volume()), closed, mutualTLS, func(p *v1alpha1.Producer) {
 			// The producer can report the state of each job at the end.
 			p.Spec.Delivery.DeduplicationWindow = &metav1.Duration{Duration: 168 * time.Hour}
 			// Ten attempts take 75 s, so a worker is broken for long enough to use them up.

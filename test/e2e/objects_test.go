@@ -33,6 +33,7 @@ func (w *world) producer(name string, change ...func(*v1alpha1.Producer)) *v1alp
 		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: w.ns},
 		Spec:       v1alpha1.ProducerSpec{Queue: v1alpha1.Queue{Memory: &v1alpha1.MemoryQueue{}}},
 	}
+	p.Spec.Security.Transport = defaultTransport()
 	for _, c := range change {
 		c(p)
 	}

@@ -1785,6 +1785,17 @@ spec:
                           rule: self.size() > 0
                     type: object
                     x-kubernetes-map-type: atomic
+                  transport:
+                    description: How the producer, its workers and the operator connect.
+                      With `MutualTLS`, they encrypt their traffic and refuse all
+                      other clients. The operator makes and rotates the keys. The
+                      intake is not affected. If unset, it is `Plain`. A change pauses
+                      dispatch and replaces all pods, so it needs a queue on a volume
+                      or in PostgreSQL.
+                    enum:
+                    - Plain
+                    - MutualTLS
+                    type: string
                 type: object
               template:
                 anyOf:
@@ -7545,6 +7556,12 @@ spec:
             - message: replicas above 1 need queue.postgres, because a standby must
                 be able to read the jobs that the active producer stored
               rule: '!has(self.replicas) || self.replicas <= 1 || has(self.queue.postgres)'
+            - message: security.transport cannot be changed with a memory or ephemeral
+                queue, whose jobs would be lost with the producer's pod; create a
+                second Producer, and delete this one when its jobs are done
+              rule: self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue()
+                || (self.?security.?transport.orValue('') == 'MutualTLS') == (oldSelf.?security.?transport.orValue('')
+                == 'MutualTLS')
           status:
             default:
               observedGeneration: -1
@@ -7555,7 +7572,8 @@ spec:
                   it is the pod that holds the Lease.
                 type: string
               conditions:
-                description: The conditions Ready, Available, Progressing and Degraded.
+                description: The conditions Ready, Available, Progressing, Degraded
+                  and Secured.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -7660,6 +7678,10 @@ spec:
                   is -1 in a new object, so that tools such as Helm wait for the operator.
                 format: int64
                 type: integer
+              transport:
+                description: The transport that new pods get. It is absent if spec.security.transport
+                  is unset and the pods are plain.
+                type: string
             type: object
         required:
         - spec

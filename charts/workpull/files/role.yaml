@@ -32,6 +32,19 @@ rules:
   - watch
 - apiGroups:
   - ""
+  resourceNames:
+  - workpull-security
+  resources:
+  - secrets
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - patch
+  - watch
+- apiGroups:
+  - ""
   resources:
   - services
   verbs:

@@ -29,9 +29,13 @@ type Watch struct {
 	refused  atomic.Pointer[time.Time] // when a list or watch was last forbidden
 }
 
-// NewWatch adds a Watch to a manager that has not started. The options select the namespaces and objects.
-func NewWatch(ctx context.Context, mgr ctrl.Manager, kind client.Object, options cache.Options) (*Watch, error) {
+// NewWatch adds a Watch to a manager that has not started. No namespaces means all. The options select the objects.
+func NewWatch(ctx context.Context, mgr ctrl.Manager, kind client.Object, namespaces []string, options cache.Options) (*Watch, error) {
 	options.HTTPClient, options.Scheme, options.Mapper = mgr.GetHTTPClient(), mgr.GetScheme(), mgr.GetRESTMapper()
+	options.DefaultNamespaces = map[string]cache.Config{}
+	for _, namespace := range namespaces {
+		options.DefaultNamespaces[namespace] = cache.Config{}
+	}
 	w := &Watch{}
 	options.DefaultWatchErrorHandler = func(ctx context.Context, r *toolscache.Reflector, err error) {
 		if !apierrors.IsForbidden(err) {

@@ -1,0 +1,69 @@
+package producer
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/internal/keys"
+)
+
+// ensureKeys creates or rotates the keys. A failure does not end the reconcile, which may have a standby to activate.
+func (r *Reconciler) ensureKeys(ctx context.Context, s *state, inUse bool) {
+	if r.Keys == nil {
+		s.transport.keysErr = errors.New("mutual TLS needs a reconciler that was made by controllers.Setup")
+		return
+	}
+	result, err := r.Keys.Ensure(ctx, s.producer, s.now)
+	s.transport.rotation, s.transport.keysErr = result.Rotation, err
+	kind, note := corev1.EventTypeNormal, "created the TLS keys in Secret %s"
+	switch {
+	case result.Event == "":
+		return
+	case result.Event == v1alpha1.EventKeysRotated:
+		note = "rotated the TLS keys in Secret %s by one step"
+	case inUse:
+		kind, note = corev1.EventTypeWarning, "replaced the missing or damaged TLS keys in Secret %s; new connections can fail for two minutes"
+	}
+	r.Recorder.Eventf(s.producer, nil, kind, result.Event, "WriteKeys", note, children.KeysSecret)
+}
+
+// removeKeys removes the keys of a Producer that needs none, unless one of its pods still has them.
+func (r *Reconciler) removeKeys(ctx context.Context, producer client.ObjectKey, pods []corev1.Pod) error {
+	if r.Keys == nil || slices.ContainsFunc(pods, hasKeys) {
+		return nil
+	}
+	return r.Keys.Remove(ctx, producer)
+}
+
+// removeKeysOfDeleted is removeKeys for a Producer that is gone.
+func (r *Reconciler) removeKeysOfDeleted(ctx context.Context, producer client.ObjectKey) error {
+	pods, err := r.allPods(ctx, producer)
+	if err != nil {
+		return err
+	}
+	return r.removeKeys(ctx, producer, pods)
+}
+
+func hasKeys(pod corev1.Pod) bool {
+	return children.TransportOf(&pod.Spec) == v1alpha1.TransportMutualTLS
+}
+
+// keysReason returns the reason of Degraded for an error about the keys, and "" if the user has nothing to fix.
+func keysReason(err error) string {
+	switch {
+	case errors.Is(err, keys.ErrForeign):
+		return v1alpha1.ReasonNameConflict
+	case errors.Is(err, keys.ErrFull):
+		return v1alpha1.ReasonSecretFull
+	case apply.Refused(err):
+		return v1alpha1.ReasonChildFailed
+	}
+	return ""
+}

@@ -1,0 +1,44 @@
+package producer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/podstate"
+)
+
+// secured names the first way in which strangers can use the Producer.
+func secured(s state, rendered v1alpha1.Transport) metav1.Condition {
+	c := metav1.Condition{Type: v1alpha1.ConditionSecured, Status: metav1.ConditionFalse}
+	switch t := s.transport; {
+	case t.asked == "":
+		c.Reason, c.Message = v1alpha1.ReasonNotConfigured, "traffic between the pods has no TLS; set spec.security.transport to MutualTLS"
+	case t.asked != v1alpha1.TransportMutualTLS:
+		c.Reason, c.Message = v1alpha1.ReasonPlain, "spec.security.transport is Plain"
+	case s.jobs.LacksTLS && len(s.pods) > 0 || slices.ContainsFunc(s.pods, refusedTLSFlag):
+		c.Reason, c.Message = v1alpha1.ReasonProgramTooOld, "the producer's program does not support mutual TLS; use a newer image in spec.template"
+	case t.switching || rendered != v1alpha1.TransportMutualTLS:
+		c.Reason, c.Message = v1alpha1.ReasonPlain, "not all pods have mutual TLS yet; see the Ready condition"
+	default:
+		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "the pods have mutual TLS, but the intake has no authentication"
+		if r := t.rotation; r.Pending > 0 {
+			c.Message += fmt.Sprintf("; steps left in the key rotation: %d, the next at %s", r.Pending, r.NextStep().Format(time.RFC3339))
+		}
+	}
+	return c
+}
+
+func refusedTLSFlag(pod corev1.Pod) bool {
+	refused := func(s corev1.ContainerState) bool {
+		return s.Terminated != nil && strings.Contains(s.Terminated.Message, "unknown flag: "+children.TLSFlag)
+	}
+	c := podstate.Container(&pod, v1alpha1.ProducerContainer)
+	return c != nil && (refused(c.State) || refused(c.LastTerminationState))
+}
