@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/tochemey/goakt/v3/actor"
 	"google.golang.org/protobuf/proto"
@@ -210,23 +212,33 @@ func TestAChangeThatFailsInPartSaysHowFarItCame(t *testing.T) {
 	require.Equal(t, []string{"job-2", "job-4"}, listed(t, admin, ""))
 }
 
-// stalled is a queue that stores no progress until released is closed.
+// stalled is a queue that holds back the two writes of a cancellation, each until its channel is closed.
 type stalled struct {
 	durable
-	released chan struct{}
+	save, remove chan struct{}
+	removing     *atomic.Bool
 }
 
 func (q *stalled) SaveProgress(ctx context.Context, epoch workpull.QueueEpoch, progress []workpull.JobProgress) error {
-	<-q.released
+	<-q.save
 	return q.durable.SaveProgress(ctx, epoch, progress)
+}
+
+func (q *stalled) Commit(ctx context.Context, epoch workpull.QueueEpoch, batch workpull.WorkBatch) ([]workpull.StoreResult, error) {
+	if len(batch.Confirms()) > 0 {
+		q.removing.Store(true)
+		<-q.remove
+	}
+	return q.durable.Commit(ctx, epoch, batch)
 }
 
 func TestARepeatedChangeWaitsForWhatTheFirstHasNotStored(t *testing.T) {
 	set := embedded(t)
 	set[podenv.AdminPort] = free(t)
 	p, r := patient(t, set)
-	released := make(chan struct{})
-	p.newQueue = func() durable { return &stalled{p.openQueue(), released} }
+	save, remove := make(chan struct{}), make(chan struct{})
+	var removing atomic.Bool
+	p.newQueue = func() durable { return &stalled{p.openQueue(), save, remove, &removing} }
 	r.runs(t, p)
 	r.becomesReady(t, "the producer becomes ready")
 	admin := &running{base: "http://localhost:" + set[podenv.AdminPort]}
@@ -238,8 +250,13 @@ func TestARepeatedChangeWaitsForWhatTheFirstHasNotStored(t *testing.T) {
 	await.True(t, "the job is canceled", func() bool { return r.job(t, "job-1").Canceling })
 	giveUp()
 	p.intake.acceptWithin = 20 * time.Millisecond
-	require.Equal(t, 503, admin.call(t, "POST", "/v1/cancel?prefix=job", "").code)
-	close(released)
-	admin.answers(t, 200, "POST", "/v1/cancel?prefix=job", "")
+	repeat := func() int { return admin.call(t, "POST", "/v1/cancel?prefix=job", "").code }
+	assert.Equal(t, 503, repeat(), "the cancellation is not saved")
+	close(save)
+	await.True(t, "the removal begins", removing.Load)
+	assert.Equal(t, 503, repeat(), "the job is not removed")
+	close(remove)
+	p.intake.acceptWithin = await.Patience
+	require.Equal(t, 200, repeat())
 	require.Equal(t, Dropped, r.job(t, "job-1").State)
 }

@@ -82,10 +82,16 @@ func (p *Producer) Kept(id string) bool {
 	return !j.unsaved && !j.dropped && j.state != jobConfirming && !slices.Contains(p.lane.under.saves, j)
 }
 
-// Unsaved returns the ids of the jobs whose progress the queue does not have yet.
+// Unsaved returns the ids of the jobs whose progress the queue does not have yet, and of the
+// dropped jobs that it has not removed yet. A removal can wait for the fetch of the job's payload.
 func (p *Producer) Unsaved() (ids []string) {
 	for _, j := range slices.Concat(p.lane.under.saves, p.lane.saves) {
 		ids = append(ids, j.ID)
+	}
+	for _, j := range slices.Concat(p.lane.under.confirms, p.lane.confirms, p.paging.asked, p.paging.wanted) {
+		if j.dropped && j.state == jobConfirming {
+			ids = append(ids, j.ID)
+		}
 	}
 	return ids
 }

@@ -270,6 +270,8 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		return fmt.Sprintf("%q", s.p.LargeGroups())
 	case "kept":
 		return strconv.FormatBool(s.p.Kept(a.first()))
+	case "unsaved":
+		return fmt.Sprint(s.p.Unsaved())
 	case "reject-many":
 		w := s.worker(a)
 		for sequence := uint64(1); sequence <= a.num("times", 1); sequence++ {
