@@ -267,16 +267,15 @@ test: ## All tests that a change has to pass
 testrun:
 	CGO_ENABLED=0 go build -o $(TESTRUN) ./internal/tools/testrun
 
-# The race detector has nothing to find in these: the simulation of pools has one goroutine, and the charts have no Go.
-NO_RACE := ./charts ./controllers/internal/sim
+# The race detector has nothing to find in these, and makes them up to ten times as slow. The tests of the state
+# machines and the simulations have one goroutine, except one that runs again with it, and the charts have no Go.
+NO_RACE := ./charts ./controllers/internal/sim ./workpull/internal/sim ./workpull/internal/core ./controllers/scaling/sim
 
-# The simulation plays 60 of its 1000 seeds with the race detector, which makes them
-# ten times as slow and finds nothing in code of one goroutine. The rest follow.
 .PHONY: test-exact
 test-exact: testrun exact-setup ## State machines, codecs, simulation, scaling, validation, charts
 	CGO_ENABLED=1 RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/exact.jsonl $$(go list ./... | grep -vE '$(REAL)' | grep -vxF "$$(go list $(NO_RACE))") -- $(TEST_FLAGS) -race
-	$(TESTRUN) -record $(RESULTS)/no-race.jsonl $(NO_RACE) -- $(TEST_FLAGS)
-	$(TESTRUN) -record $(RESULTS)/sim.jsonl ./workpull/internal/sim -- -count=1 -vet=off -timeout 10m -run '^TestSeeds$$' -args -first 61 -seeds 940 -parallel 0
+	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/no-race.jsonl $(NO_RACE) -- $(TEST_FLAGS)
+	CGO_ENABLED=1 $(TESTRUN) -record $(RESULTS)/sweep.jsonl ./controllers/scaling/sim -- $(TEST_FLAGS) -race -run '^TestReportAndPlot$$'
 
 .PHONY: test-real
 test-real: testrun real-setup ## Actors, processes, queues on disk, and the controllers against a real API server

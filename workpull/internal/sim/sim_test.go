@@ -23,7 +23,7 @@ const (
 )
 
 // defaultSeeds are fewer under the race detector, which makes a run ten times as
-// long and finds nothing in code of one goroutine. `make test` plays the rest of
+// long and finds nothing in code of one goroutine. `make test` plays
 // fullSeeds without it.
 func defaultSeeds() uint64 {
 	if race.Enabled {
