@@ -62,6 +62,7 @@ type place struct {
 	kind string
 	path []string // names of properties, "[]" for an item of a list, "{}" for one of a map
 	kin  string   // schema and Go type
+	twin string   // equal in both kinds if the path, the Go type and the whole schema are
 
 	values []string // to try there
 }
@@ -76,9 +77,14 @@ func TestGoReadsWhatTheSchemaTakes(t *testing.T) {
 	server, err := apiutil.RESTClientForGVK(v1alpha1.GroupVersion.WithKind(v1alpha1.ProducerKind), true, false,
 		apiConfig, serializer.NewCodecFactory(newScheme()), connection)
 	require.NoError(t, err)
+	tried := map[string]bool{} // the kinds share the pod template
 	for _, kind := range []reflect.Type{reflect.TypeFor[v1alpha1.Producer](), reflect.TypeFor[v1alpha1.WorkerPool]()} {
 		schema := schemaOf(t, kind.Name())
 		for _, at := range placesOf(kind, schema) {
+			if tried[at.twin] {
+				continue
+			}
+			tried[at.twin] = true
 			t.Run(at.String(), func(t *testing.T) {
 				t.Parallel()
 				taken := 0
@@ -142,7 +148,8 @@ func placesOf(kind reflect.Type, spec object) []place {
 			return
 		}
 		kin, _ := json.Marshal([]any{t.String(), schema["type"], schema["format"], schema["pattern"], schema["x-kubernetes-validations"]})
-		p := place{kind.Name(), path, string(kin), valuesFor(t, schema)}
+		twin, _ := json.Marshal([]any{path, t.String(), schema})
+		p := place{kind.Name(), path, string(kin), string(twin), valuesFor(t, schema)}
 		if known, ok := first[p.kin]; !ok || before(p, known) {
 			first[p.kin] = p
 		}

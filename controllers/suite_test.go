@@ -2,6 +2,7 @@ package controllers_test
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"flag"
 	"fmt"
@@ -73,7 +74,8 @@ var startAPIServer = sync.OnceValue(func() error {
 		ErrorIfCRDPathMissing: true,
 	}
 	environment.ControlPlane.GetAPIServer().Configure().
-		Append("enable-admission-plugins", "OwnerReferencesPermissionEnforcement")
+		Append("enable-admission-plugins", "OwnerReferencesPermissionEnforcement").
+		Set("enable-priority-and-fairness", "false") // no test needs its queues, which cost time at every request
 	var err error
 	if apiMinor, err = apitest.Minor(); err != nil {
 		return err
@@ -82,13 +84,25 @@ var startAPIServer = sync.OnceValue(func() error {
 		environment.ControlPlane.GetAPIServer().Configure().
 			Append("feature-gates", "MutatingAdmissionPolicy=true").Append("runtime-config", "admissionregistration.k8s.io/v1beta1=true")
 	}
+	// The server verifies a client's certificate at every request, which is a twelfth of its work. So the tests use a token.
+	folder, err := os.MkdirTemp("", "workpull-token-")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(folder) }() // the server reads it when it starts
+	token, tokens := rand.Text(), filepath.Join(folder, "tokens.csv")
+	if err := os.WriteFile(tokens, []byte(token+",admin,,system:masters\n"), 0o600); err != nil {
+		return err
+	}
+	environment.ControlPlane.GetAPIServer().Configure().Set("token-auth-file", tokens)
 	stop, err := apitest.Launch(environment)
 	if err != nil {
 		return err
 	}
 	stopAPIServer = stop
 	etcdURL = environment.ControlPlane.Etcd.URL.String()
-	apiConfig = environment.Config
+	apiConfig = rest.AnonymousClientConfig(environment.Config)
+	apiConfig.BearerToken = token
 	apiConfig.QPS, apiConfig.Burst = -1, -1
 	if api, err = client.NewWithWatch(apiConfig, client.Options{Scheme: newScheme()}); err != nil {
 		return fmt.Errorf("make a client: %w", err)
