@@ -3,10 +3,12 @@ package untyped
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"reflect"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -57,6 +59,14 @@ func (c *cleaner) holds(t reflect.Type, value any, path *field.Path) bool {
 	}
 	if _, own := reflect.New(t).Interface().(json.Unmarshaler); !own {
 		switch v := value.(type) {
+		case string:
+			if t == reflect.TypeFor[string]() {
+				return true
+			}
+		case int64:
+			if (t == reflect.TypeFor[int32]() || t == reflect.TypeFor[int64]()) && !t.OverflowInt(v) {
+				return true
+			}
 		case map[string]any:
 			if t.Kind() == reflect.Struct {
 				c.fields(t, v, path)
@@ -90,15 +100,32 @@ func (c *cleaner) holds(t reflect.Type, value any, path *field.Path) bool {
 }
 
 func (c *cleaner) fields(t reflect.Type, object map[string]any, path *field.Path) {
-	for i := range t.NumField() {
-		f := t.Field(i)
-		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		if name == "" && f.Anonymous {
-			c.fields(f.Type, object, path)
-		} else if value, set := object[name]; set && !c.holds(f.Type, value, path.Child(name)) {
+	types := fieldTypes(t)
+	for name, value := range object {
+		if t, known := types[name]; known && !c.holds(t, value, path.Child(name)) {
 			delete(object, name)
 		}
 	}
+}
+
+// knownStructs has the results of fieldTypes, which every reconcile needs.
+var knownStructs sync.Map
+
+// fieldTypes returns the types of a struct's fields by their names in JSON.
+func fieldTypes(t reflect.Type) map[string]reflect.Type {
+	if types, ok := knownStructs.Load(t); ok {
+		return types.(map[string]reflect.Type)
+	}
+	types := map[string]reflect.Type{}
+	for f := range t.Fields() {
+		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name == "" && f.Anonymous {
+			maps.Copy(types, fieldTypes(f.Type))
+		} else {
+			types[name] = f.Type
+		}
+	}
+	knownStructs.Store(t, types)
+	return types
 }
 
 // reads reports whether the decoder reads the value into the type.
