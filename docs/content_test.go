@@ -45,7 +45,7 @@ func TestProgramsCompile(t *testing.T) {
 	eachExample(t, "go", "package main", func(t *testing.T, code string) {
 		file := filepath.Join(t.TempDir(), "main.go")
 		require.NoError(t, os.WriteFile(file, []byte(code), 0o600))
-		build := exec.CommandContext(t.Context(), "go", "build", "-o", os.DevNull, file)
+		build := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", os.DevNull, file)
 		build.Env = append(os.Environ(), "CGO_ENABLED=0")
 		out, err := build.CombinedOutput()
 		require.NoError(t, err, "%s", out)

@@ -59,6 +59,7 @@ func (t terminal) try(line string) (string, error) {
 	command := exec.CommandContext(await.Context(t), t.programs[words[0]], words[1:]...)
 	testchild.EndWithParent(command)
 	command.Dir, command.Env = t.folder, []string{"HOME=" + t.folder, "KUBECONFIG=" + filepath.Join(t.folder, "kubeconfig")}
+	command.Env = append(command.Env, "GOGC="+os.Getenv("GOGC")) // the Makefile sets it to save time
 	out, err := command.CombinedOutput()
 	return string(out), err
 }
