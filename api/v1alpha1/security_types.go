@@ -4,7 +4,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // Security restricts access to the pods of a Producer and of its pools.
 type Security struct {
-	// How the producer, its workers and the operator connect. With `MutualTLS`, they encrypt their traffic and refuse all other
+	// How the producer, its workers and the operator connect. With MutualTLS, they encrypt their traffic and refuse all other
 	// clients. The operator makes and rotates the keys. The intake is not affected. If unset, it is `Plain`. A change
 	// pauses dispatch and replaces all pods, so it needs a queue on a volume or in PostgreSQL.
 	// +optional

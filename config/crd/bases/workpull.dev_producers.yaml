@@ -1787,11 +1787,11 @@ spec:
                     x-kubernetes-map-type: atomic
                   transport:
                     description: How the producer, its workers and the operator connect.
-                      With `MutualTLS`, they encrypt their traffic and refuse all
-                      other clients. The operator makes and rotates the keys. The
-                      intake is not affected. If unset, it is `Plain`. A change pauses
-                      dispatch and replaces all pods, so it needs a queue on a volume
-                      or in PostgreSQL.
+                      With MutualTLS, they encrypt their traffic and refuse all other
+                      clients. The operator makes and rotates the keys. The intake
+                      is not affected. If unset, it is `Plain`. A change pauses dispatch
+                      and replaces all pods, so it needs a queue on a volume or in
+                      PostgreSQL.
                     enum:
                     - Plain
                     - MutualTLS
