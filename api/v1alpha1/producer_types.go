@@ -8,7 +8,7 @@ import (
 // ProducerSpec configures how jobs are accepted, stored and dispatched.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.replicas) || self.replicas <= 1 || has(self.queue.postgres)",message="replicas above 1 need queue.postgres, because a standby must be able to read the jobs that the active producer stored"
-// +kubebuilder:validation:XValidation:rule="self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue() || (self.?security.?transport.orValue('') == 'MutualTLS') == (oldSelf.?security.?transport.orValue('') == 'MutualTLS')",message="security.transport cannot be changed with a memory or ephemeral queue, whose jobs would be lost with the producer's pod; create a second Producer, and delete this one when its jobs are done"
+// +kubebuilder:validation:XValidation:rule="self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue() || (self.?security.?transport.orValue('Plain') == 'MutualTLS') == (oldSelf.?security.?transport.orValue('Plain') == 'MutualTLS')",message="security.transport cannot be changed with a memory or ephemeral queue, whose jobs would be lost with the producer's pod; create a second Producer, and delete this one when its jobs are done"
 type ProducerSpec struct {
 	// Number of producer pods. One pod is active. The others are standbys that take over if it fails. More than
 	// one pod requires queue.postgres.

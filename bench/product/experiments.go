@@ -75,7 +75,7 @@ func tlsExperiment(at folders) series.Experiment {
 		Name: "mutual TLS",
 		Measures: []series.Measure{
 			{Name: "submit to done with mutual TLS, batches of 1,000, embedded", Unit: "jobs/s", Better: series.Higher},
-			{Name: "share of the rate without TLS", Unit: "%", Better: series.Higher},
+			{Name: "rate with mutual TLS, of that without", Unit: "%", Better: series.Higher},
 		},
 		Once: func(ctx context.Context, _ *series.Run) ([]float64, error) {
 			plain, err := measureOnce(ctx, at, setup{}, loads[0].submitToDone)

@@ -21,4 +21,7 @@ func TestSettingsOfTheServiceAreNamedAsIgnored(t *testing.T) {
 	require.Contains(t, differences(&o), note)
 	p.Spec.Security.NetworkPolicy = &v1alpha1.NetworkPolicy{}
 	require.Contains(t, differences(&o), "Ignored in Producer jobs: intake.service, security.networkPolicy.")
+	p.Spec.Security = v1alpha1.Security{Transport: v1alpha1.TransportMutualTLS}
+	require.Contains(t, differences(&o), "Ignored in Producer jobs: intake.service, security.transport.")
+	require.NotContains(t, producerPod(p).String(), "tls")
 }

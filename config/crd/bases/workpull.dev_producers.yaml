@@ -7560,8 +7560,8 @@ spec:
                 queue, whose jobs would be lost with the producer's pod; create a
                 second Producer, and delete this one when its jobs are done
               rule: self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue()
-                || (self.?security.?transport.orValue('') == 'MutualTLS') == (oldSelf.?security.?transport.orValue('')
-                == 'MutualTLS')
+                || (self.?security.?transport.orValue('Plain') == 'MutualTLS') ==
+                (oldSelf.?security.?transport.orValue('Plain') == 'MutualTLS')
           status:
             default:
               observedGeneration: -1
