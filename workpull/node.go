@@ -63,11 +63,12 @@ type node struct {
 	mu          sync.Mutex
 	stop        context.CancelFunc
 	spawning    map[string]struct{}
-	specs       map[string]*spec     // of every endpoint ever spawned here
-	endpoints   map[string]*endpoint // live
-	controllers map[string]companion // by name, which is unique
-	kinds       map[string]kind      // whose endpoints may be relocated to here
-	leaving     bool                 // Stop has begun: nothing may arrive
+	specs       map[string]*spec         // of every endpoint ever spawned here
+	endpoints   map[string]*endpoint     // live
+	controllers map[string]companion     // by name, which is unique
+	kinds       map[string]kind          // whose endpoints may be relocated to here
+	shared      map[string]*sharedClient // by host:port
+	leaving     bool                     // Stop has begun: nothing may arrive
 	arriving    int
 }
 
@@ -105,6 +106,7 @@ func nodeOf(ctx context.Context, system actor.ActorSystem, options []remote.Remo
 		endpoints:   map[string]*endpoint{},
 		controllers: map[string]companion{},
 		kinds:       map[string]kind{},
+		shared:      map[string]*sharedClient{},
 	}
 	n.uplinks = outbox.NewUplinks(n.warnOfSlowNetwork)
 	if err := system.Register(ctx, new(endpoint)); err != nil { // see endpoint.astray
@@ -127,11 +129,11 @@ func (n *node) configure(options []remote.RemotingOption) {
 // now is monotonic.
 func (n *node) now() time.Duration { return time.Since(n.origin) }
 
-// outbox returns one toward a controller on another node, with connections of
-// its own that end with it. A producer passes no uplinks, because a send that
+// outbox returns one toward a controller on another node.
+// A producer passes no uplinks, because a send that
 // misses its turn would suspend the worker.
 func (n *node) outbox(from *actor.PID, to *address.Address, uplinks *outbox.Uplinks, failed func(bindings []uint64)) *outbox.Outbox {
-	client, sender := n.client(), from.Address()
+	client, sender := n.callerOf(to), from.Address()
 	return outbox.New(outbox.Config{
 		Send: func(ctx context.Context, messages []proto.Message) error {
 			return client.tell(ctx, sender, to, messages...)
@@ -336,7 +338,11 @@ func (n *node) self() *address.Address {
 // lookup asks a node's directory over a connection of its own: a pooled one
 // may have died unnoticed, and only a fresh one can be refused.
 func (n *node) lookup(ctx context.Context, host string, port int, question *wire.Lookup) (*wire.LookupReply, error) {
-	client := n.client()
+	return n.lookupBy(ctx, n.client(), host, port, question)
+}
+
+// lookupBy asks a node's directory, and closes the client.
+func (n *node) lookupBy(ctx context.Context, client caller, host string, port int, question *wire.Lookup) (*wire.LookupReply, error) {
 	defer client.close()
 	left := lookupTimeout
 	if deadline, ok := ctx.Deadline(); ok {
