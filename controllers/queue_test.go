@@ -1,6 +1,7 @@
 package controllers_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -156,7 +157,7 @@ func TestVolumeIsEnlarged(t *testing.T) {
 	require.Nil(t, pod.DeletionTimestamp, "the pod runs on")
 }
 
-// The operator needs no right to read Secrets: the kubelet says what is missing.
+// The operator needs no right to read the user's Secrets: the kubelet says what is missing.
 func TestMissingSecretIsTold(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
@@ -181,7 +182,9 @@ func TestMissingSecretIsTold(t *testing.T) {
 	var role rbacv1.ClusterRole
 	require.NoError(t, api.Get(t.Context(), client.ObjectKey{Name: "workpull-operator"}, &role))
 	for _, rule := range role.Rules {
-		require.NotContains(t, rule.Resources, "secrets")
+		if slices.Contains(rule.Resources, "secrets") {
+			require.Equal(t, []string{"workpull-security"}, rule.ResourceNames)
+		}
 	}
 }
 

@@ -88,7 +88,7 @@ func TestKeysLastAsLongAsTheirProducerAndItsPods(t *testing.T) {
 	require.NotEqual(t, first.Data["jobs.worker"], rotated.Data["jobs.worker"])
 	require.Equal(t, first.Data["mail.worker"], rotated.Data["mail.worker"])
 	quiet(t, o)
-	require.Contains(t, waitForCondition(t, jobs, v1alpha1.ConditionSecured, "False IntakeOpen"), "steps left in the key rotation: 2")
+	require.Contains(t, waitForCondition(t, jobs, v1alpha1.ConditionSecured, "False NotVerified"), "steps left in the key rotation: 2")
 
 	require.NoError(t, api.Delete(t.Context(), rotated))
 	waitForKeys(t, ns, "jobs", "mail")
@@ -110,7 +110,12 @@ func TestSwitchWaitsForBusyWorkersAndCanBeReverted(t *testing.T) {
 	producer, p, pool := working(t, ns), producerWithTransport(ns, "jobs", ""), newPool(ns, "pool", "jobs", 1)
 	create(t, p, pool)
 	pods := waitForPods(t, ns, "pool", "pool-0")
-	busy := pods["pool-0"]
+	busy, old := pods["pool-0"], &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "jobs-producer-0"}}
+	change(t, old, func(pod *corev1.Pod) {
+		pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: "jobs-producer-a", UID: "a", Controller: new(true)}}
+	})
+	// A worker that a user runs does not hold up the switch.
+	create(t, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "by-hand", Labels: children.PoolLabels("none", "jobs")}, Spec: pool.Spec.Template.Spec})
 	producer.Hold(string(busy.UID), 1)
 	makeReady(t, pods, "pool-0")
 	waitForCondition(t, p, v1alpha1.ConditionSecured, "False NotConfigured")
@@ -132,6 +137,7 @@ func TestSwitchWaitsForBusyWorkersAndCanBeReverted(t *testing.T) {
 	switchTo(t, p, mutualTLS)
 	producer.Hold(string(busy.UID), 0)
 	waitForPods(t, ns, "pool", "pool-0!")
+	quiet(t, o)
 	waitForTemplate(t, ns, plain)
 	o.pass(time.Hour) // its node is lost, so the pod never ends
 	reconcileAll(t, o)
@@ -140,10 +146,28 @@ func TestSwitchWaitsForBusyWorkersAndCanBeReverted(t *testing.T) {
 	quiet(t, o)
 	require.Equal(t, int64(1), o.podCreates.Load(), "no worker starts beside the old producer")
 
-	var old corev1.Pod
-	read(t, ns, "jobs-producer-0", &old)
-	end(t, &old)
+	end(t, old)
 	require.Equal(t, mutualTLS, children.TransportOf(&waitForPods(t, ns, "pool", "pool-0!", "pool-1")["pool-1"].Spec))
+}
+
+// The producer's image may be too old for TLS. The pool would wait for its answer, and it for the pool.
+func TestSwitchEndsAlthoughTheProducerIsSilent(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	o, _ := operator(t, ns)
+	p := producerWithTransport(ns, "jobs", mutualTLS)
+	create(t, p, autoscaled(ns, 1, 3))
+	pod := waitForPods(t, ns, "pool", "pool-0")["pool-0"]
+	schedule(t, pod)
+	report(t, pod, runs(false))
+	switchTo(t, p, plain)
+	eventually(t, "the worker deleted", func(c *complaints) {
+		o.pass(time.Minute)
+		reconcileAll(t, o)
+		assert.Positive(c, o.podDeletes.Load())
+	})
+	end(t, pod)
+	waitForTemplate(t, ns, plain)
 }
 
 func TestWithoutKeysNoPodIsCreatedOrStopped(t *testing.T) {
@@ -202,7 +226,7 @@ func TestProgramWithoutTLSIsReported(t *testing.T) {
 			s.PodIP, s.PodIPs = "127.0.0.1", []corev1.PodIP{{IP: "127.0.0.1"}}
 		},
 	} {
-		waitForCondition(t, p, v1alpha1.ConditionSecured, "False IntakeOpen")
+		waitForCondition(t, p, v1alpha1.ConditionSecured, "False NotVerified")
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name, Labels: template.Labels}, Spec: *template.Spec.DeepCopy()}
 		create(t, pod)
 		schedule(t, pod)

@@ -106,6 +106,11 @@ const (
 	// Producer: Secured=False
 	ReasonPlain = "Plain"
 
+	// ReasonNotVerified: The pods should have mutual TLS, and the active one has not answered the operator over it yet.
+	//
+	// Producer: Secured=False
+	ReasonNotVerified = "NotVerified"
+
 	// ReasonIntakeOpen: The pods have mutual TLS. The intake has no authentication.
 	//
 	// Producer: Secured=False

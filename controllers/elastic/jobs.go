@@ -53,6 +53,8 @@ type Jobs struct {
 	Silent bool
 	// IgnoresLimits: the producer is of a release without a rate limit and groups.
 	IgnoresLimits bool
+	// Pod is the active pod, if it has answered by the transport that it should have.
+	Pod types.UID
 	// LacksTLS: the active pod should have mutual TLS, and has answered without it.
 	LacksTLS bool
 	// Session tells the producer's processes apart.
@@ -86,7 +88,11 @@ func (r *Reconciler) Jobs(producer types.NamespacedName) Jobs {
 	defer l.mu.Unlock()
 	jobs := jobsOf(l.snapshot)
 	jobs.Silent = time.Since(l.heard) >= control.StaleAfter
-	jobs.LacksTLS = l.connection != nil && l.connection.plain
+	if c := l.connection; c != nil {
+		if jobs.LacksTLS = c.plain; c.answered {
+			jobs.Pod = c.pod
+		}
+	}
 	if l.before.Counts != nil && time.Since(l.since) < keptBefore {
 		jobs.Before = new(l.before)
 	}

@@ -124,11 +124,12 @@ func newLink(pools clock.PassiveClock, changed, jobsChanged func(pause time.Dura
 
 // connection is a stream from one pod.
 type connection struct {
-	pod     types.UID
-	address string
-	client  Control
-	plain   bool // the pod should have TLS, and has answered without it
-	cancel  context.CancelFunc
+	pod      types.UID
+	address  string
+	client   Control
+	answered bool
+	plain    bool // the pod should have TLS, and has answered without it
+	cancel   context.CancelFunc
 }
 
 // follow listens to a pod until ctx ends, and to no other. The pod is nil while none is
@@ -182,8 +183,8 @@ func (l *link) hear(from Control, v control.View) {
 	if l.err = v.Err; l.err == nil {
 		l.err = errNoAnswer
 	}
-	if c := l.connection; !c.plain && lacksTLS(v.Err) {
-		c.plain = true
+	if c := l.connection; !c.answered && (v.Snapshot != nil || !c.plain && lacksTLS(v.Err)) {
+		c.answered, c.plain = v.Snapshot != nil, v.Snapshot == nil
 		l.announceJobs(time.Now())
 	}
 	changed := false

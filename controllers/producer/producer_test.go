@@ -291,7 +291,7 @@ func TestStatusConditions(t *testing.T) {
 			status := makeStatus(testState(tt.change), tt.out)
 			require.Equal(t, int64(4), status.ObservedGeneration)
 			require.Equal(t, "http://jobs.ns.svc", status.Endpoint)
-			require.Len(t, status.Conditions, 4)
+			require.Len(t, status.Conditions, 5)
 			messages := ""
 			for _, c := range status.Conditions {
 				messages += c.Message + "\n"

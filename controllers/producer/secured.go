@@ -26,11 +26,13 @@ func secured(s state, rendered v1alpha1.Transport) metav1.Condition {
 		c.Reason, c.Message = v1alpha1.ReasonProgramTooOld, "the producer's program does not support mutual TLS; use a newer image in spec.template"
 	case t.switching || rendered != v1alpha1.TransportMutualTLS:
 		c.Reason, c.Message = v1alpha1.ReasonPlain, "not all pods have mutual TLS yet; see the Ready condition"
+	case !slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool { return pod.UID == s.jobs.Pod && hasKeys(pod) }):
+		c.Reason, c.Message = v1alpha1.ReasonNotVerified, "no producer pod has answered the operator over TLS yet; if this lasts, check its control port"
 	default:
 		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "the pods have mutual TLS, but the intake has no authentication"
-		if r := t.rotation; r.Pending > 0 {
-			c.Message += fmt.Sprintf("; steps left in the key rotation: %d, the next at %s", r.Pending, r.NextStep().Format(time.RFC3339))
-		}
+	}
+	if r := s.transport.rotation; r.Pending > 0 {
+		c.Message += fmt.Sprintf("; steps left in the key rotation: %d, the next at %s", r.Pending, r.NextStep().Format(time.RFC3339))
 	}
 	return c
 }

@@ -10,6 +10,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -56,11 +57,18 @@ func (r *Reconciler) prepareTransport(ctx context.Context, s *state) error {
 	} else {
 		t.keysErr = r.removeKeys(ctx, key, pods)
 	}
-	if wanted == v1alpha1.TransportMutualTLS && t.rotation.LastStep.IsZero() {
+	suspended := slices.ContainsFunc(s.producer.Status.Conditions, func(c metav1.Condition) bool { return c.Reason == v1alpha1.ReasonSwitchingTransport })
+	lacksKeys := wanted == v1alpha1.TransportMutualTLS && t.keysErr != nil
+	if lacksKeys && (!suspended || keysReason(t.keysErr) != "") { // a passing error only holds up a switch
 		wanted = current
 	}
 	if wanted != "" {
-		t.decide(current, wanted, pods, s.now)
+		t.findOldPods(wanted, pods, s.now)
+		current = cmp.Or(current, wanted)
+		t.rendered, t.switching = current, current != wanted || len(t.oldWorkers)+len(t.oldProducers) > 0
+		if suspended && len(t.oldWorkers) == 0 && !lacksKeys {
+			t.rendered = wanted
+		}
 	}
 	if t.rendered != cmp.Or(t.asked, v1alpha1.TransportPlain) {
 		s.producer.Spec.Security.Transport = cmp.Or(t.rendered, t.asked)
@@ -68,11 +76,12 @@ func (r *Reconciler) prepareTransport(ctx context.Context, s *state) error {
 	return nil
 }
 
-// decide takes the transport that the workload has, which is "" without a workload.
-func (t *transport) decide(current, wanted v1alpha1.Transport, pods []corev1.Pod, now time.Time) {
+// findOldPods notes the pods that a switch waits for. It leaves out those that the operator would never remove.
+func (t *transport) findOldPods(wanted v1alpha1.Transport, pods []corev1.Pod, now time.Time) {
 	for i := range pods {
 		pod := &pods[i]
-		if children.TransportOf(&pod.Spec) == wanted || podstate.Ended(pod) {
+		owner := metav1.GetControllerOfNoCopy(pod)
+		if owner == nil || children.TransportOf(&pod.Spec) == wanted || podstate.Ended(pod) {
 			continue
 		}
 		if end := pod.DeletionTimestamp; end != nil {
@@ -83,17 +92,12 @@ func (t *transport) decide(current, wanted v1alpha1.Transport, pods []corev1.Pod
 				t.deadline = end.Time
 			}
 		}
-		switch pod.Labels[v1alpha1.LabelComponent] {
-		case v1alpha1.ComponentWorker:
+		switch {
+		case owner.Kind == v1alpha1.WorkerPoolKind:
 			t.oldWorkers = append(t.oldWorkers, pod.Name)
-		case v1alpha1.ComponentProducer:
+		case pod.Labels[v1alpha1.LabelComponent] == v1alpha1.ComponentProducer:
 			t.oldProducers = append(t.oldProducers, pod.Name)
 		}
-	}
-	current = cmp.Or(current, wanted)
-	t.rendered, t.switching = wanted, current != wanted || len(t.oldWorkers)+len(t.oldProducers) > 0
-	if len(t.oldWorkers) > 0 {
-		t.rendered = current
 	}
 }
 

@@ -178,7 +178,7 @@ func (p *plan) planWake(s state, workers []worker) {
 	wakeAt(s.setup.Again)
 	wakeAt(s.unready.Again)
 	wakeAt(s.unreachableAt())
-	if since := s.silentSince(); !since.IsZero() && s.surplus()+len(s.order.Leaving)+len(s.order.Surplus) > 0 {
+	if since := s.silentSince(); !since.IsZero() && (s.transport.switching || s.surplus()+len(s.order.Leaving)+len(s.order.Surplus) > 0) {
 		wakeAt(since.Add(scaling.UnconfirmedAfter))
 		wakeAt(since.Add(scaling.KeptWhileSilent))
 	}

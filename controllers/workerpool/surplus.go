@@ -32,6 +32,8 @@ func (p *plan) scaleDown(s state, workers []worker, desired int) (rest []worker)
 func (s *state) timedOut(w worker) bool {
 	leaving, surplus := s.order.Leaving[w.pod.UID], s.order.Surplus[w.pod.UID]
 	switch {
+	case s.transport.switching: // also with autoscaling: the producer may be silent until it is replaced, and that waits for the workers
+		return s.silence() >= scaling.UnconfirmedAfter
 	case s.decided || !leaving && !surplus:
 		return false
 	case s.silence() >= scaling.KeptWhileSilent:

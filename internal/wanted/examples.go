@@ -142,7 +142,7 @@ var examples = map[string]string{
 // securityExamples apply in spec.security only. Pod templates have many selectors too, and the size of a CRD is limited.
 var securityExamples = map[string]string{
 	"security":                    "{networkPolicy: {}}",
-	"transport":                   "MutualTLS",
+	"transport":                   "MutualTLS or Plain",
 	"networkPolicy":               "{} or {intakeFrom: [{podSelector: {matchLabels: {app: shop}}}]}",
 	"intakeFrom":                  "[{podSelector: {matchLabels: {app: shop}}}]",
 	"intakeFrom[]":                "{podSelector: {matchLabels: {app: shop}}}",

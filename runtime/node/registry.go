@@ -25,7 +25,9 @@ func registryOf(system actor.ActorSystem) *olric.Config {
 // to a silent address takes 100 s (docs/decisions/001-attached-workers-and-olric.md).
 func waitForNoLostMember(c *olric.Config, t *TLS) {
 	connect := func(_, address string, timeout time.Duration) (net.Conn, error) {
-		return t.dial(context.Background(), &net.Dialer{Timeout: timeout}, address)
+		ctx, cancel := context.WithTimeout(context.Background(), handshakeTrips*timeout)
+		defer cancel()
+		return t.dial(ctx, &net.Dialer{Timeout: timeout}, address)
 	}
 	c.Client.Dialer = (&memberDialer{timeout: reachTimeout, connect: connect}).dial
 	// A lost node leaves its connections open, and each would have to time out.
@@ -38,6 +40,9 @@ func waitForNoLostMember(c *olric.Config, t *TLS) {
 
 // redialTimeout bounds the wait for an address whose last dial failed. It covers a round trip in a data center.
 const redialTimeout = 10 * time.Millisecond
+
+// handshakeTrips is how many times as long as a plain dial one with TLS may take.
+const handshakeTrips = 6
 
 // memberDialer connects the registry to other members, and waits for a silent address only once.
 type memberDialer struct {

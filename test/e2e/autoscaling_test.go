@@ -67,6 +67,7 @@ func TestPoolRisesFromZeroAndReturns(t *testing.T) {
 	busy := w.awaitRun("long", 1).Pod
 	t.Logf("the first job ran %.1f s after it was submitted to a pool without workers", time.Since(submitted).Seconds())
 
+	w.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonIntakeOpen, "")
 	ids := in.submitMany("short", 60, work{Sleep: "200ms"})
 	in.awaitDone(ids...)
 	w.awaitSize("workers", 1) // the idle time of the long job's worker would be over by now

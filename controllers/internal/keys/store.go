@@ -38,7 +38,7 @@ const (
 
 // Errors of Ensure that the user has to fix.
 var (
-	ErrForeign = errors.New("the Secret " + secretName + " exists and does not have the type " + string(secretType) + "; rename or delete it")
+	ErrForeign = errors.New("the Secret " + secretName + " exists and does not have the type " + string(secretType) + "; move its data to another Secret, and delete it")
 	ErrFull    = fmt.Errorf("the Secret %s has the keys of %d Producers, which is the limit; create this Producer in another namespace", secretName, maxProducers)
 )
 
