@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"maps"
+	"strconv"
 	"sync"
 	"time"
 
@@ -39,6 +40,21 @@ type WorkerPod struct {
 	Name, Host string
 	// Started reports whether its worker runs and has passed its startup probe.
 	Started bool
+	// Slots is how many of its slots should register. It is 0 if that is unknown.
+	Slots int
+}
+
+// slotsOf returns WorkerPod.Slots. The idle slots of a pod that is being deleted may have stopped.
+func slotsOf(pod *corev1.Pod) (slots int) {
+	for i := range pod.Spec.Containers {
+		c := &pod.Spec.Containers[i]
+		for _, e := range c.Env {
+			if c.Name == podenv.WorkerContainer && e.Name == podenv.Concurrency && pod.DeletionTimestamp == nil {
+				slots, _ = strconv.Atoi(e.Value)
+			}
+		}
+	}
+	return slots
 }
 
 // Workers follows the running pods of a producer's pools until ctx ends. It returns when the API
@@ -57,7 +73,7 @@ func (p *Pods) Workers(ctx context.Context, producer string) (func() map[string]
 			defer mu.Unlock()
 			delete(next, string(pod.UID))
 			if host := addressOf(pod); host != "" && !gone {
-				next[string(pod.UID)] = WorkerPod{Name: pod.Name, Host: host, Started: workerStarted(pod)}
+				next[string(pod.UID)] = WorkerPod{Name: pod.Name, Host: host, Started: workerStarted(pod), Slots: slotsOf(pod)}
 			}
 		},
 		listed: func() {

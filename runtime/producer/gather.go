@@ -24,7 +24,7 @@ import (
 
 const (
 	// settle is how long loaded jobs wait for workers that run them already. In Kubernetes it counts
-	// from the registration of the last pod, whose other slots follow within a tick of 1 s.
+	// from the registration of the last slot.
 	settle = 3 * time.Second
 	// gatherTime bounds that wait. It covers a DNS cache of 30 s, for workers that ignore announcements.
 	gatherTime = 35 * time.Second
@@ -116,20 +116,26 @@ func (g *gathering) run(ctx context.Context) {
 	}
 }
 
-// announce calls the pods that have not registered. For each that may have a worker, it returns
+// announce calls the pods that have not registered. For each pod that may have an unregistered slot, it returns
 // whether the pod answered, by UID.
 func (g *gathering) announce(ctx context.Context, pods map[string]node.WorkerPod) map[string]bool {
 	if snapshot, err := g.process.source.inspect(ctx); err == nil {
 		g.registered = snapshot.Workers
 	}
+	slots, missing := map[string]int{}, map[string]bool{}
 	for _, w := range g.registered {
 		uid, _, _ := strings.Cut(w.Identity, "/")
+		slots[uid]++
+	}
+	for uid, n := range slots {
+		if n < pods[uid].Slots { // on a busy processor, the last slot follows many seconds after the first
+			missing[uid] = true
+		}
 		delete(pods, uid)
 	}
 	var (
-		mu      sync.Mutex
-		missing = map[string]bool{}
-		calls   errgroup.Group
+		mu    sync.Mutex
+		calls errgroup.Group
 	)
 	calls.SetLimit(announceAtOnce)
 	for uid, pod := range pods {

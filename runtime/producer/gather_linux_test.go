@@ -33,11 +33,13 @@ func TestANewProducerGathersItsWorkers(t *testing.T) {
 	config := apitest.Start(t)
 	t.Run("a pod is silent", func(t *testing.T) { gatherBeside(t, rest.CopyConfig(config), silentHost) })
 	t.Run("a firewall refuses connections to a pod", func(t *testing.T) { gatherBeside(t, rest.CopyConfig(config), refusingHost) })
+	t.Run("a slot of a pod is late", func(t *testing.T) { gatherBeside(t, rest.CopyConfig(config), "") })
 }
 
 const silentHost, refusingHost = "127.0.0.5", "127.0.0.6"
 
-// gatherBeside moves a producer while a started worker at missingHost does not register.
+// gatherBeside moves a producer while a started worker at missingHost does not register. Without a host,
+// the busy pod should have a third slot.
 func gatherBeside(t *testing.T, config *rest.Config, missingHost string) {
 	t.Helper()
 	const oldHost, newHost, workerHost = "127.0.0.2", "127.0.0.3", "127.0.0.4"
@@ -55,11 +57,15 @@ func gatherBeside(t *testing.T, config *rest.Config, missingHost string) {
 	require.NoError(t, err)
 	pods := client.CoreV1().Pods("default")
 	require.NoError(t, pods.DeleteCollection(t.Context(), metav1.DeleteOptions{}, metav1.ListOptions{}))
+	slots, awaited := "2", "missing"
+	if missingHost == "" {
+		slots, awaited = "3", "busy"
+	}
 	running := func(name, producer, component, host string) (uid string) {
 		t.Helper()
 		pod, err := pods.Create(t.Context(), &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"workpull.dev/producer": producer, "app.kubernetes.io/component": component}},
-			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: component, Image: "none"}}},
+			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: component, Image: "none", Env: []corev1.EnvVar{{Name: podenv.Concurrency, Value: slots}}}}},
 		}, metav1.CreateOptions{})
 		require.NoError(t, err)
 		pod.Status = corev1.PodStatus{Phase: corev1.PodRunning, PodIP: host}
@@ -120,7 +126,7 @@ func gatherBeside(t *testing.T, config *rest.Config, missingHost string) {
 	<-time.After(settle + 4*gatherPause)
 	r.answers(t, 202, "POST", "/v1/jobs?id=new", "x")
 	require.Equal(t, "new", await.Value(t, "a job starts", started), "the missing pod may run the stored job")
-	require.NoError(t, pods.Delete(t.Context(), "missing", metav1.DeleteOptions{}))
+	require.NoError(t, pods.Delete(t.Context(), awaited, metav1.DeleteOptions{}))
 	require.Equal(t, "stored", await.Value(t, "the stored job starts", started))
 
 	close(finish)
