@@ -335,14 +335,10 @@ func (n *node) self() *address.Address {
 	return n.directoryAt(n.system.Host(), n.system.Port())
 }
 
-// lookup asks a node's directory over a connection of its own: a pooled one
+// lookup asks a node's directory. Without TLS it uses a connection of its own: a pooled one
 // may have died unnoticed, and only a fresh one can be refused.
 func (n *node) lookup(ctx context.Context, host string, port int, question *wire.Lookup) (*wire.LookupReply, error) {
-	return n.lookupBy(ctx, n.client(), host, port, question)
-}
-
-// lookupBy asks a node's directory, and closes the client.
-func (n *node) lookupBy(ctx context.Context, client caller, host string, port int, question *wire.Lookup) (*wire.LookupReply, error) {
+	client := n.callerOf(n.directoryAt(host, port))
 	defer client.close()
 	left := lookupTimeout
 	if deadline, ok := ctx.Deadline(); ok {

@@ -142,7 +142,7 @@ func (n *node) verifyAt(ctx context.Context, from core.Peer, r core.Registration
 	if err != nil || a.Parent().Name() != r.Endpoint || a.HostPort() != r.Host {
 		return false
 	}
-	reply, err := n.lookupBy(ctx, n.callerOf(a), a.Host(), a.Port(), &wire.Lookup{Companion: a.Name(), Incarnation: r.Incarnation})
+	reply, err := n.lookup(ctx, a.Host(), a.Port(), &wire.Lookup{Companion: a.Name(), Incarnation: r.Incarnation})
 	return err == nil && reply.GetAlive() &&
 		reply.GetCompanion() == a.Name() && reply.GetEndpoint() == r.Endpoint &&
 		reply.GetIncarnation() == r.Incarnation && reply.GetIdentity() == r.Identity &&

@@ -76,12 +76,13 @@ func (r *Reconciler) prepareTransport(ctx context.Context, s *state) error {
 	return nil
 }
 
-// findOldPods notes the pods that a switch waits for. It leaves out those that the operator would never remove.
+// findOldPods notes the pods that a switch waits for. It leaves out those that the operator would never remove, and those on
+// lost nodes, which take many minutes to go.
 func (t *transport) findOldPods(wanted v1alpha1.Transport, pods []corev1.Pod, now time.Time) {
 	for i := range pods {
 		pod := &pods[i]
 		owner := metav1.GetControllerOfNoCopy(pod)
-		if owner == nil || children.TransportOf(&pod.Spec) == wanted || podstate.Ended(pod) {
+		if owner == nil || children.TransportOf(&pod.Spec) == wanted || podstate.Ended(pod) || podstate.NodeLost(pod) {
 			continue
 		}
 		if end := pod.DeletionTimestamp; end != nil {

@@ -11,6 +11,17 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 )
 
+func TestSwitchDoesNotWaitForALostNode(t *testing.T) {
+	pods := make([]corev1.Pod, 2)
+	for i, ready := range []corev1.ConditionStatus{corev1.ConditionTrue, corev1.ConditionFalse} {
+		pods[i].Name, pods[i].OwnerReferences = string(ready), []metav1.OwnerReference{{Kind: v1alpha1.WorkerPoolKind, Controller: new(true)}}
+		pods[i].Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: ready}, {Type: corev1.ContainersReady, Status: corev1.ConditionTrue}}
+	}
+	var switched transport
+	switched.findOldPods(v1alpha1.TransportMutualTLS, pods, time.Now())
+	require.Equal(t, []string{"True"}, switched.oldWorkers)
+}
+
 // No event tells of these times.
 func TestProducerIsReconciledForARotationAndForALostWorker(t *testing.T) {
 	s := testState(func(*state) {})

@@ -15,6 +15,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -125,6 +127,35 @@ func TestRotationUnderLoadRestartsNothing(t *testing.T) {
 	for _, pool := range []string{"workers", "members"} {
 		if _, deleted := w.history.workers(w, pool, from); len(deleted) > 0 {
 			t.Errorf("the pods %v were deleted", deleted)
+		}
+	}
+}
+
+// All slots register with the new producer at once, and each connection costs a handshake.
+func TestProducerWithLittleCPURepeatsNoJob(t *testing.T) {
+	const pods, slots = 8, 800
+	needOperator(t)
+	w := newWorld(t, "handshakes")
+	little := corev1.ResourceRequirements{
+		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m")}, Limits: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("250m")},
+	}
+	p, pool := w.producer("jobs", onSafeNode, onVolume(w.volume()), mutualTLS), w.pool("workers", "jobs", pods, concurrency(slots/pods))
+	p.Spec.Template.Spec.Containers[0].Resources, pool.Spec.Template.Spec.Containers[0].Resources = little, little
+	pool.Spec.Drain.Timeout = &metav1.Duration{Duration: time.Second}
+	in := w.start(p, pool)
+	ids := in.submitMany("long", slots/2, work{Sleep: "1h"})
+	for _, id := range ids {
+		w.awaitRun(id, 1)
+	}
+	deleted := time.Now()
+	w.kubectl("delete", "pod/jobs-producer-0")
+	in.awaitIncarnation(deleted)
+	in.awaitWorkers(slots)
+	t.Logf("all slots are registered %.1f s after the deletion", time.Since(deleted).Seconds())
+	in.awaitWaiting(0)
+	for id, starts := range w.of("start") {
+		if len(starts) > 1 {
+			t.Fatalf("job %s started %d times", id, len(starts))
 		}
 	}
 }

@@ -14,7 +14,7 @@ const (
 	// maxIdle is how long an unused connection is lent again. After 30 s, GoAkt would replace it during the call.
 	maxIdle = 20 * time.Second
 	// redialPause follows a failed dial while other connections work.
-	redialPause = 250 * time.Millisecond
+	redialPause = 50 * time.Millisecond
 )
 
 // Pool is safe for concurrent use.
