@@ -179,7 +179,7 @@ func (c inCluster) Resolve(ctx context.Context, producer string) (place, error) 
 func (c inCluster) byRegistry(ctx context.Context, producer string) (place, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout/2)
 	defer cancel()
-	a, err := c.system.RemoteActor(ctx, producer)
+	a, err := c.registered(ctx, producer)
 	if err != nil {
 		return place{}, fmt.Errorf("%w: look %s up in the registry: %w", ErrProducerNotFound, producer, err)
 	}
@@ -188,6 +188,22 @@ func (c inCluster) byRegistry(ctx context.Context, producer string) (place, erro
 		return place{}, fmt.Errorf("%w: %w", ErrProducerNotFound, err)
 	}
 	return p, nil
+}
+
+// registered asks the registry once for all workers that look at the same time. The question outlives them, because each one
+// that is interrupted costs the registry's client a connection.
+func (c inCluster) registered(ctx context.Context, producer string) (*address.Address, error) {
+	answer := c.asking.DoChan(producer, func() (any, error) {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), dialTimeout)
+		defer cancel()
+		return c.system.RemoteActor(ctx, producer)
+	})
+	select {
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case a := <-answer:
+		return a.Val.(*address.Address), a.Err
+	}
 }
 
 // atAnyPeer asks the directories of all members.

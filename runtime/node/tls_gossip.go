@@ -1,49 +1,39 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
-	"net/netip"
 	"strconv"
+	"sync"
 	"syscall"
 	"time"
 
 	"github.com/hashicorp/memberlist"
-	"golang.org/x/sync/semaphore"
 
 	"github.com/workpull/operator/runtime/podenv"
 )
 
 // The first byte of a gossip connection says what follows.
 const (
-	gossipStream = 's' // memberlist's own protocol
-	gossipPacket = 'p' // the sender's host:port, a line break, and one packet
+	gossipStream  = 's' // memberlist's own protocol
+	gossipPackets = 'p' // see readPacket
 )
 
-const (
-	// maxPackets bounds the packets that are being sent. Further ones are dropped, as UDP may do.
-	maxPackets = 256
-	// maxPacketBytes is the limit of UDP, which memberlist is made for.
-	maxPacketBytes = 64 << 10
-	// packetTimeout bounds the sending or receiving of a packet.
-	packetTimeout = 2 * time.Second
-	// lastPackets is how long a member that leaves waits for the packets that say so.
-	lastPackets = 500 * time.Millisecond
-)
-
-// gossipTransport carries gossip over TLS, with a connection for each packet. It replaces GoAkt's, which holds up all gossip
-// for 5 s with each packet to a silent address, and prints a line for each refused client.
+// gossipTransport carries gossip over TLS. It replaces GoAkt's, which makes a handshake for each packet, holds up all gossip
+// for a silent address, and prints a line for each refused client.
 type gossipTransport struct {
 	tls      *TLS
 	listener net.Listener
 	packets  chan *memberlist.Packet
 	streams  chan net.Conn
-	sending  *semaphore.Weighted
 	closed   chan struct{} // when no connection is accepted any more
+
+	mu      sync.Mutex
+	queues  map[string]chan []byte // by address; nil after Shutdown
+	senders sync.WaitGroup
 }
 
 // takeOverGossip changes the settings of a member that has not joined yet. It also restores the timing of plain gossip, because
@@ -64,7 +54,7 @@ func (t *TLS) takeOverGossip(c *memberlist.Config) error {
 	}
 	g := &gossipTransport{
 		tls: t, listener: listener, packets: make(chan *memberlist.Packet), streams: make(chan net.Conn),
-		sending: semaphore.NewWeighted(maxPackets), closed: make(chan struct{}),
+		queues: map[string]chan []byte{}, closed: make(chan struct{}),
 	}
 	go g.accept()
 	plain := memberlist.DefaultLANConfig()
@@ -94,7 +84,7 @@ func (g *gossipTransport) accept() {
 // receive reports whether memberlist has taken the connection.
 func (g *gossipTransport) receive(connection net.Conn) bool {
 	connection, err := g.tls.accept(podenv.GossipPortName, connection)
-	if err != nil || connection.SetDeadline(time.Now().Add(packetTimeout)) != nil {
+	if err != nil || connection.SetDeadline(time.Now().Add(2*packetsLifetime)) != nil {
 		return false
 	}
 	var kind [1]byte
@@ -104,8 +94,9 @@ func (g *gossipTransport) receive(connection net.Conn) bool {
 	if kind[0] == gossipStream {
 		return deliver(g.streams, connection, g.closed) // memberlist sets its own deadline
 	}
-	if packet := readPacket(connection); packet != nil && kind[0] == gossipPacket {
-		deliver(g.packets, packet, g.closed)
+	for more := kind[0] == gossipPackets; more; {
+		packet := readPacket(connection)
+		more = packet != nil && deliver(g.packets, packet, g.closed)
 	}
 	return false
 }
@@ -119,53 +110,24 @@ func deliver[T any](to chan<- T, value T, closed <-chan struct{}) bool {
 	}
 }
 
-// readPacket returns nil for a packet that is malformed or too large. Memberlist has a checksum for one that is cut short.
-func readPacket(from io.Reader) *memberlist.Packet {
-	data, err := io.ReadAll(io.LimitReader(from, maxPacketBytes+1))
-	if err != nil || len(data) > maxPacketBytes {
-		return nil
-	}
-	line, packet, _ := bytes.Cut(data, []byte("\n"))
-	sender, err := netip.ParseAddrPort(string(line))
-	if err != nil || len(packet) == 0 {
-		return nil
-	}
-	return &memberlist.Packet{Buf: packet, From: net.TCPAddrFromAddrPort(sender), Timestamp: time.Now()}
-}
-
-// open connects, and sends the first bytes.
-func (g *gossipTransport) open(address string, timeout time.Duration, first []byte) (net.Conn, error) {
+// open connects, and says what follows.
+func (g *gossipTransport) open(address string, timeout time.Duration, kind byte) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	connection, err := g.tls.dial(ctx, &net.Dialer{}, address)
 	if err != nil {
 		return nil, err
 	}
-	defer context.AfterFunc(ctx, func() { _ = connection.Close() })()
-	if _, err := connection.Write(first); err != nil {
+	if _, err := connection.Write([]byte{kind}); err != nil {
 		_ = connection.Close()
 		return nil, err
 	}
 	return connection, nil
 }
 
-// WriteTo implements memberlist.Transport. It does not wait, and gossip repeats what is lost.
-func (g *gossipTransport) WriteTo(packet []byte, address string) (time.Time, error) {
-	if g.sending.TryAcquire(1) {
-		data := fmt.Appendf(nil, "%c%s\n%s", gossipPacket, g.listener.Addr(), packet)
-		go func() {
-			defer g.sending.Release(1)
-			if connection, err := g.open(address, packetTimeout, data); err == nil {
-				_ = connection.Close()
-			}
-		}()
-	}
-	return time.Now(), nil
-}
-
 // DialTimeout implements memberlist.Transport.
 func (g *gossipTransport) DialTimeout(address string, timeout time.Duration) (net.Conn, error) {
-	return g.open(address, timeout, []byte{gossipStream})
+	return g.open(address, timeout, gossipStream)
 }
 
 // FinalAdvertiseAddr implements memberlist.Transport.
@@ -181,8 +143,6 @@ func (g *gossipTransport) StreamCh() <-chan net.Conn { return g.streams }
 
 // Shutdown implements memberlist.Transport.
 func (g *gossipTransport) Shutdown() error {
-	ctx, cancel := context.WithTimeout(context.Background(), lastPackets)
-	defer cancel()
-	_ = g.sending.Acquire(ctx, maxPackets)
+	g.sendLastPackets()
 	return g.listener.Close()
 }

@@ -43,7 +43,7 @@ func TestGossipWithTLSWaitsForNoSilentMember(t *testing.T) {
 	n := startWithKeys(t, Producer, testkeys.Write(t, t.TempDir(), ring.Producer, ring.Trust))
 	sender := registryOf(n.System).MemberlistConfig
 	require.Equal(t, time.Second, sender.ProbeInterval)
-	receiver := &memberlist.Config{BindAddr: "127.0.0.1"}
+	receiver := &memberlist.Config{BindAddr: "127.0.0.1", BindPort: testport.Free(t, 1)[0]}
 	require.NoError(t, n.TLS.takeOverGossip(receiver))
 	defer func() { require.NoError(t, receiver.Transport.Shutdown()) }()
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
@@ -52,7 +52,7 @@ func TestGossipWithTLSWaitsForNoSilentMember(t *testing.T) {
 
 	received := make(chan *memberlist.Packet, 1)
 	go func() {
-		for range maxPackets / 2 { // one after the other, these would take minutes
+		for range 2 * maxPackets { // one after the other, these would take minutes
 			_, _ = sender.Transport.WriteTo([]byte("lost"), silent.Addr().String())
 		}
 		received <- <-receiver.Transport.PacketCh()
@@ -64,17 +64,26 @@ func TestGossipWithTLSWaitsForNoSilentMember(t *testing.T) {
 	packet := <-received
 	require.Equal(t, "pi\nng", string(packet.Buf))
 	require.Equal(t, sender.BindPort, packet.From.(*net.TCPAddr).Port)
+
+	// A member starts again at its address.
+	address := receiver.Transport.(*gossipTransport).listener.Addr()
+	require.NoError(t, n.TLS.takeOverGossip(receiver))
+	go func() { received <- <-receiver.Transport.PacketCh() }()
+	await.True(t, "a packet arrives again", func() bool {
+		_, _ = sender.Transport.WriteTo([]byte("ping"), address.String())
+		return len(received) > 0
+	})
 }
 
 func FuzzGossipPacket(f *testing.F) {
-	for _, seed := range []string{"10.0.0.1:9001\nping", "10.0.0.1:9001\n", "host\nping", "10.0.0.1:9001\n" + strings.Repeat("a", maxPacketBytes)} {
+	for _, seed := range []string{"\x00\x1210.0.0.1:9001\nping", "\x00\x0e10.0.0.1:9001\n", "\x00\x09host\nping", "\xff\xff10.0.0.1:9001\nping"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, data string) {
 		if packet := readPacket(strings.NewReader(data)); packet != nil {
 			require.NotEmpty(t, packet.Buf)
-			require.LessOrEqual(t, len(data), maxPacketBytes)
-			require.True(t, strings.HasSuffix(data, "\n"+string(packet.Buf)))
+			require.LessOrEqual(t, len(packet.Buf), maxPacketBytes)
+			require.Contains(t, data, "\n"+string(packet.Buf))
 		}
 	})
 }

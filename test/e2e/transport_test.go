@@ -133,14 +133,22 @@ func TestRotationUnderLoadRestartsNothing(t *testing.T) {
 
 // All slots register with the new producer at once, and each connection costs a handshake.
 func TestProducerWithLittleCPURepeatsNoJob(t *testing.T) {
-	const pods, slots = 8, 800
 	needOperator(t)
+	t.Run("Attached", func(t *testing.T) { restartWithLittleCPU(t, v1alpha1.MembershipAttached, 8, 100, "250m") })
+	t.Run("Member", func(t *testing.T) { restartWithLittleCPU(t, v1alpha1.MembershipMember, 6, 50, "100m") })
+}
+
+func restartWithLittleCPU(t *testing.T, membership v1alpha1.Membership, pods, each int32, workerCPU string) {
+	slots := int(pods * each)
 	w := newWorld(t, "handshakes")
-	little := corev1.ResourceRequirements{
-		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m")}, Limits: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("250m")},
+	limit := func(cpu string) corev1.ResourceRequirements {
+		return corev1.ResourceRequirements{
+			Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m")}, Limits: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(cpu)},
+		}
 	}
-	p, pool := w.producer("jobs", onSafeNode, onVolume(w.volume()), mutualTLS), w.pool("workers", "jobs", pods, concurrency(slots/pods))
-	p.Spec.Template.Spec.Containers[0].Resources, pool.Spec.Template.Spec.Containers[0].Resources = little, little
+	p, pool := w.producer("jobs", onSafeNode, onVolume(w.volume()), mutualTLS), w.pool("workers", "jobs", pods, concurrency(each))
+	p.Spec.Template.Spec.Containers[0].Resources, pool.Spec.Template.Spec.Containers[0].Resources = limit("250m"), limit(workerCPU)
+	pool.Spec.Worker.Membership = membership
 	pool.Spec.Drain.Timeout = &metav1.Duration{Duration: time.Second}
 	in := w.start(p, pool)
 	ids := in.submitMany("long", slots/2, work{Sleep: "1h"})
@@ -153,6 +161,9 @@ func TestProducerWithLittleCPURepeatsNoJob(t *testing.T) {
 	in.awaitWorkers(slots)
 	t.Logf("all slots are registered %.1f s after the deletion", time.Since(deleted).Seconds())
 	in.awaitWaiting(0)
+	if n := w.producerPod("jobs").Status.ContainerStatuses[0].RestartCount; n > 0 {
+		t.Errorf("the new producer has restarted %d times", n)
+	}
 	for id, starts := range w.of("start") {
 		if len(starts) > 1 {
 			t.Fatalf("job %s started %d times", id, len(starts))
