@@ -374,7 +374,7 @@ FUZZTIME ?= 30s
 .PHONY: fuzz
 fuzz: ## Fuzz each decoder of the wire format, of gossip packets and of TLS keys: make fuzz FUZZTIME=5m
 	for target in $(FUZZ_TARGETS); do \
-	  go test -run '^$$' -fuzz "^$${target#*:}$$" -fuzztime $(FUZZTIME) "./$${target%%:*}"; \
+	  go test -run '^$$' -fuzz "^$${target#*:}$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 100x "./$${target%%:*}"; \
 	done
 
 .PHONY: sim

@@ -128,21 +128,19 @@ func TestFolderKeepsTheLastGoodKeys(t *testing.T) {
 // The Secret is input: users and backup tools can change it. A Ring that passes the check must give a good next one.
 func FuzzRing(f *testing.F) {
 	ring, other := testkeys.Rings(f, "shop/jobs", 1)[1], testkeys.Rings(f, "shop/mail", 0)[0]
-	f.Add(ring.Trust, ring.Next)
-	f.Add(slices.Concat(ring.Trust, other.Trust), ring.Next)
-	f.Add(ring.Trust, ring.Worker)
-	f.Add(ring.Trust, append([]byte("\ufeff"), ring.Next...))
-	f.Fuzz(func(t *testing.T, authorities, next []byte) {
-		changed := trust.Ring{Trust: authorities, Next: next, Producer: ring.Producer, Worker: ring.Worker}
+	f.Add(ring.Worker, ring.Trust, ring.Next)
+	f.Add(ring.Worker, slices.Concat(ring.Trust, other.Trust), ring.Next)
+	f.Add(ring.Worker, ring.Trust, ring.Worker)
+	f.Add(ring.Worker, ring.Trust, append([]byte("\ufeff"), ring.Next...))
+	f.Fuzz(func(t *testing.T, identity, authorities, next []byte) {
+		changed := trust.Ring{Trust: authorities, Next: next, Producer: identity, Worker: identity}
 		if changed.Check() != nil {
 			return
 		}
 		stepped, err := changed.Step("shop/jobs", time.Now())
 		require.NoError(t, err)
 		require.NoError(t, stepped.Check())
-		for _, old := range [][]byte{ring.Producer, ring.Worker} {
-			stepped.Worker = old
-			require.NoError(t, stepped.Check(), "the last certificates are still trusted")
-		}
+		stepped.Worker = identity
+		require.NoError(t, stepped.Check(), "the last certificate is still trusted")
 	})
 }

@@ -82,7 +82,7 @@ func (p *Pool[C]) Take(ctx context.Context) (C, error) {
 	return none, ctx.Err()
 }
 
-// Return takes back a connection that works.
+// Return makes a connection that works available again.
 func (p *Pool[C]) Return(connection C) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
