@@ -129,9 +129,8 @@ func (n *node) configure(options []remote.RemotingOption) {
 // now is monotonic.
 func (n *node) now() time.Duration { return time.Since(n.origin) }
 
-// outbox returns one toward a controller on another node.
-// A producer passes no uplinks, because a send that
-// misses its turn would suspend the worker.
+// outbox returns one toward a controller on another node. A producer passes no uplinks,
+// because a send that misses its turn would suspend the worker.
 func (n *node) outbox(from *actor.PID, to *address.Address, uplinks *outbox.Uplinks, failed func(bindings []uint64)) *outbox.Outbox {
 	client, sender := n.callerOf(to), from.Address()
 	return outbox.New(outbox.Config{

@@ -59,7 +59,7 @@ func (r *Reconciler) prepareTransport(ctx context.Context, s *state) error {
 	}
 	suspended := slices.ContainsFunc(s.producer.Status.Conditions, func(c metav1.Condition) bool { return c.Reason == v1alpha1.ReasonSwitchingTransport })
 	lacksKeys := wanted == v1alpha1.TransportMutualTLS && t.keysErr != nil
-	if lacksKeys && (!suspended || keysReason(t.keysErr) != "") { // a passing error only holds up a switch
+	if lacksKeys && (!suspended || keysReason(t.keysErr) != "") { // a temporary error delays a switch, and does not revert it
 		wanted = current
 	}
 	if wanted != "" {

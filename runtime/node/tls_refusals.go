@@ -13,8 +13,8 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
-// The servers of remoting and of the registry have no option that reports a failed handshake. This file gets the reports in other ways. It does not
-// decide who is admitted: with a version of GoAkt that it does not fit, strangers are still refused.
+// The servers of remoting and of the registry have no option that reports a failed handshake. This file gets the reports in other ways. It only
+// logs. With another version of GoAkt the lines may be missing, but the handshakes still fail.
 
 // refusalLog is GoAkt's logger in a process with TLS.
 type refusalLog struct {
