@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/internal/dev/manifest"
 )
 
@@ -23,5 +24,5 @@ func TestSettingsOfTheServiceAreNamedAsIgnored(t *testing.T) {
 	require.Contains(t, differences(&o), "Ignored in Producer jobs: intake.service, security.networkPolicy.")
 	p.Spec.Security = v1alpha1.Security{Transport: v1alpha1.TransportMutualTLS}
 	require.Contains(t, differences(&o), "Ignored in Producer jobs: intake.service, security.transport.")
-	require.NotContains(t, producerPod(p).String(), "tls")
+	require.Equal(t, v1alpha1.TransportPlain, children.TransportOf(&producerPod(p).Spec))
 }
