@@ -51,29 +51,40 @@ func (r *Reconciler) prepareTransport(ctx context.Context, s *state) error {
 	if err != nil {
 		return err
 	}
-	wanted := cmp.Or(t.asked, v1alpha1.TransportPlain)
-	if wanted == v1alpha1.TransportMutualTLS || current == v1alpha1.TransportMutualTLS {
+	if t.asked == v1alpha1.TransportMutualTLS || current == v1alpha1.TransportMutualTLS {
 		r.ensureKeys(ctx, s, slices.ContainsFunc(pods, hasKeys))
 	} else {
 		t.keysErr = r.removeKeys(ctx, key, pods)
 	}
 	suspended := slices.ContainsFunc(s.producer.Status.Conditions, func(c metav1.Condition) bool { return c.Reason == v1alpha1.ReasonSwitchingTransport })
-	lacksKeys := wanted == v1alpha1.TransportMutualTLS && t.keysErr != nil
-	if lacksKeys && (!suspended || keysReason(t.keysErr) != "") { // a temporary error delays a switch, and does not revert it
-		wanted = current
-	}
-	if wanted != "" {
-		t.findOldPods(wanted, pods, s.now)
-		current = cmp.Or(current, wanted)
-		t.rendered, t.switching = current, current != wanted || len(t.oldWorkers)+len(t.oldProducers) > 0
-		if suspended && len(t.oldWorkers) == 0 && !lacksKeys {
-			t.rendered = wanted
-		}
-	}
-	if t.rendered != cmp.Or(t.asked, v1alpha1.TransportPlain) {
-		s.producer.Spec.Security.Transport = cmp.Or(t.rendered, t.asked)
+	t.decide(current, suspended, pods, s.now)
+	if t.rendered != "" && t.rendered != t.wanted() {
+		s.producer.Spec.Security.Transport = t.rendered
 	}
 	return nil
+}
+
+func (t *transport) wanted() v1alpha1.Transport {
+	return cmp.Or(t.asked, v1alpha1.TransportPlain)
+}
+
+// decide takes the next step of a switch. current is the workload's transport, or "" if there is none. suspended says whether
+// the stored status has already suspended the pools.
+func (t *transport) decide(current v1alpha1.Transport, suspended bool, pods []corev1.Pod, now time.Time) {
+	target := t.wanted()
+	lacksKeys := target == v1alpha1.TransportMutualTLS && t.keysErr != nil
+	if lacksKeys && (!suspended || keysReason(t.keysErr) != "") { // a temporary error delays a switch, and does not revert it
+		target = current
+	}
+	if target == "" {
+		return // a new Producer waits for its keys
+	}
+	t.findOldPods(target, pods, now)
+	t.rendered = cmp.Or(current, target)
+	t.switching = t.rendered != target || len(t.oldWorkers)+len(t.oldProducers) > 0
+	if suspended && len(t.oldWorkers) == 0 && !lacksKeys {
+		t.rendered = target
+	}
 }
 
 // findOldPods notes the pods that a switch waits for. It leaves out those that the operator would never remove, and those on
@@ -113,7 +124,7 @@ func (t *transport) progress() string {
 	if len(t.oldWorkers) > 0 {
 		what, names = "workers to finish their jobs and stop", t.oldWorkers
 	}
-	text := fmt.Sprintf("the pools are suspended for the switch to %s; waiting for %s", cmp.Or(t.asked, v1alpha1.TransportPlain), what)
+	text := fmt.Sprintf("the pools are suspended for the switch to %s; waiting for %s", t.wanted(), what)
 	if names = slices.Sorted(slices.Values(names)); len(names) > namedPods {
 		names = append(names[:namedPods], "and more")
 	}

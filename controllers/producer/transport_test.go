@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -9,7 +10,46 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/internal/keys"
 )
+
+func TestStepsOfASwitchToTLS(t *testing.T) {
+	const plain, mutual = v1alpha1.TransportPlain, v1alpha1.TransportMutualTLS
+	plainPod := func(owner, component string) []corev1.Pod {
+		return []corev1.Pod{{ObjectMeta: metav1.ObjectMeta{
+			Labels:          map[string]string{v1alpha1.LabelComponent: component},
+			OwnerReferences: []metav1.OwnerReference{{Kind: owner, Controller: new(true)}},
+		}}}
+	}
+	worker, standby := plainPod(v1alpha1.WorkerPoolKind, v1alpha1.ComponentWorker), plainPod("ReplicaSet", v1alpha1.ComponentProducer)
+	temporary, lasting := context.DeadlineExceeded, keys.ErrFull
+	for name, c := range map[string]struct {
+		current   v1alpha1.Transport
+		suspended bool
+		pods      []corev1.Pod
+		keysErr   error
+
+		rendered  v1alpha1.Transport
+		switching bool
+	}{
+		"a new Producer needs no switch":       {rendered: mutual},
+		"a new Producer waits for its keys":    {keysErr: temporary},
+		"the pools are suspended first":        {current: plain, rendered: plain, switching: true},
+		"an old worker keeps its producer":     {current: plain, suspended: true, pods: worker, rendered: plain, switching: true},
+		"then the producer is replaced":        {current: plain, suspended: true, pods: standby, rendered: mutual, switching: true},
+		"an old standby holds the pools":       {current: mutual, suspended: true, pods: standby, rendered: mutual, switching: true},
+		"then the pools resume":                {current: mutual, suspended: true, rendered: mutual},
+		"no switch begins without keys":        {current: plain, keysErr: temporary, pods: worker, rendered: plain},
+		"a temporary error delays a switch":    {current: plain, suspended: true, keysErr: temporary, rendered: plain, switching: true},
+		"a lasting error resumes the pools":    {current: plain, suspended: true, keysErr: lasting, rendered: plain},
+		"a lasting error does not disable TLS": {current: mutual, keysErr: lasting, rendered: mutual},
+	} {
+		got := transport{asked: mutual, keysErr: c.keysErr}
+		got.decide(c.current, c.suspended, c.pods, time.Now())
+		require.Equal(t, c.rendered, got.rendered, name)
+		require.Equal(t, c.switching, got.switching, name)
+	}
+}
 
 func TestSwitchDoesNotWaitForALostNode(t *testing.T) {
 	pods := make([]corev1.Pod, 2)
