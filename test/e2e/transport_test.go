@@ -42,8 +42,19 @@ func (w *world) awaitReason(condition, reason, end string) {
 // The transport is switched on and off under load. Each switch has to wait for a long job, and the operator is killed meanwhile.
 func TestSwitchOfTheTransportRunsEveryJobOnce(t *testing.T) {
 	needOperator(t)
-	w := newWorld(t, "switch")
-	in := w.start(w.producer("jobs", onSafeNode, onVolume(w.volume()), plain), w.pool("workers", "jobs", 2), w.pool("members", "jobs", 1, asMembers))
+	t.Run("Embedded", func(t *testing.T) {
+		w := newWorld(t, "switch")
+		w.switchOnAndOff(w.producer("jobs", onSafeNode, onVolume(w.volume()), plain))
+	})
+	t.Run("Standby", func(t *testing.T) {
+		w := newWorld(t, "switch")
+		w.database()
+		w.switchOnAndOff(w.producer("jobs", inPostgres(2), plain))
+	})
+}
+
+func (w *world) switchOnAndOff(p *v1alpha1.Producer) {
+	in := w.start(p, w.pool("workers", "jobs", 2), w.pool("members", "jobs", 1, asMembers))
 	var ids []string
 	for _, step := range []struct {
 		name    string
@@ -59,9 +70,11 @@ func TestSwitchOfTheTransportRunsEveryJobOnce(t *testing.T) {
 		operators, err := operatorPods(w.ctx)
 		w.must(err, "list the operator's pods")
 		w.kill(&operators[0], "SIGKILL")
+		// The kubelet would wait twice as long before each restart in the same pod.
+		w.must(env.api.Delete(w.ctx, &operators[0], client.GracePeriodSeconds(0)), "delete the operator's pod")
 		ids = append(ids, in.submitMany(step.name+"-during", 20, work{})...)
 		if now := w.producerPod("jobs"); now.UID != producer.UID {
-			t.Error("the producer was replaced while a job ran")
+			w.Error("the producer was replaced while a job ran")
 		}
 		w.release(step.name)
 		w.awaitRun(ids[len(ids)-1], 1)
