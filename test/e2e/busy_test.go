@@ -34,7 +34,7 @@ func TestUsersSeeWhichWorkersAreBusy(t *testing.T) {
 		})
 	}
 	prints("workpull top names the worker of the long job, the idle one, and the job time",
-		[]string{`(?m)^0 +0 +1 .* \S+s$(?s:.*)^workers-[01] +busy +1 +1 +\S+ +long$`, `(?m)^workers-[01] +idle +0 `},
+		[]string{`(?m)^0 +0 +1 .* \S+s +0$(?s:.*)^workers-[01] +busy +1 +0 +1 +\S+ +long$`, `(?m)^workers-[01] +idle +0 `},
 		"exec", "service/jobs", "--", "/workpull", "top")
 	prints("the list of pools counts one busy and one idle worker",
 		[]string{`(?m)^NAME +PRODUCER +DESIRED +READY +BUSY +IDLE `, `(?m)^workers +jobs +2 +2 +1 +1 `},
