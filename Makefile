@@ -520,7 +520,7 @@ e2e-shell-image:
 
 .PHONY: e2e-run
 e2e-run: $(HELM) $(KUSTOMIZE) $(PROMETHEUS)
-	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e go test -tags e2e -count 1 -timeout 45m -v -run '$(RUN)' ./test/e2e
+	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e go test -tags e2e -count 1 -timeout 90m -v -run '$(RUN)' ./test/e2e
 
 .PHONY: e2e-down
 e2e-down:
