@@ -39,6 +39,7 @@ func TestStepsOfASwitchToTLS(t *testing.T) {
 		"then the producer is replaced":        {current: plain, suspended: true, pods: standby, rendered: mutual, switching: true},
 		"an old standby holds the pools":       {current: mutual, suspended: true, pods: standby, rendered: mutual, switching: true},
 		"then the pools resume":                {current: mutual, suspended: true, rendered: mutual},
+		"a returned worker suspends the pools": {current: mutual, pods: worker, rendered: mutual, switching: true},
 		"no switch begins without keys":        {current: plain, keysErr: temporary, pods: worker, rendered: plain},
 		"a temporary error delays a switch":    {current: plain, suspended: true, keysErr: temporary, rendered: plain, switching: true},
 		"a lasting error resumes the pools":    {current: plain, suspended: true, keysErr: lasting, rendered: plain},
@@ -49,6 +50,12 @@ func TestStepsOfASwitchToTLS(t *testing.T) {
 		require.Equal(t, c.rendered, got.rendered, name)
 		require.Equal(t, c.switching, got.switching, name)
 	}
+}
+
+func TestSwitchToPlainNeedsNoKeys(t *testing.T) {
+	got := transport{keysErr: keys.ErrForeign}
+	got.decide(v1alpha1.TransportMutualTLS, true, nil, time.Now())
+	require.Equal(t, v1alpha1.TransportPlain, got.rendered)
 }
 
 func TestSwitchDoesNotWaitForALostNode(t *testing.T) {
