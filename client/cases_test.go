@@ -21,11 +21,13 @@ import (
 
 func tomorrow() int64 { return time.Now().Add(24 * time.Hour).Unix() }
 
-// cases hold for every client. Their names become part of a URL.
-var cases = []struct {
+// A clientCase holds for every client. Its name becomes part of a URL.
+type clientCase struct {
 	name string
 	run  func(t *testing.T, u *user)
-}{
+}
+
+var cases = []clientCase{
 	{"a body reaches the handler and returns as the result", func(t *testing.T, u *user) {
 		for _, c := range []struct {
 			newJob

@@ -7,9 +7,9 @@ package client
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -23,17 +23,7 @@ import (
 
 const defaultRetryFor = 2 * time.Minute
 
-// sharedTransport keeps more idle connections to a host than the two of http.DefaultTransport.
-// Otherwise concurrent calls would use up the machine's ports.
-var sharedTransport = sync.OnceValue(func() http.RoundTripper {
-	return &http.Transport{
-		Proxy:               http.ProxyFromEnvironment,
-		DialContext:         (&net.Dialer{Timeout: 10 * time.Second}).DialContext,
-		TLSHandshakeTimeout: 10 * time.Second,
-		IdleConnTimeout:     90 * time.Second,
-		MaxIdleConnsPerHost: 256,
-	}
-})
+var sharedTransport = sync.OnceValue(func() http.RoundTripper { return httpapi.NewTransport(nil) })
 
 // Config has the settings of a Client. Each is optional.
 type Config struct {
@@ -46,12 +36,19 @@ type Config struct {
 	Header http.Header
 	// Transport sends the requests. The default uses the system's certificates, and HTTP_PROXY.
 	Transport http.RoundTripper
+	// Token is an API key or a ServiceAccount token. It excludes TokenFile and an Authorization header.
+	Token string
+	// TokenFile is the path of a file with the token. It is read for each request, so the token can be rotated.
+	TokenFile string
+	// CAFile is the path of a PEM file with the CAs to trust in place of the system's. New reads it once.
+	// It needs a URL with https://, and excludes Transport.
+	CAFile string
 }
 
 // Client calls one producer. It is safe for concurrent use.
 //
 // A call fails with a [*RefusedError], with [ErrUnavailable], or with the cause of its context's end. Any
-// other error means an invalid argument, a producer that is too old, or a server that is no producer.
+// other error means an invalid argument or token file, a producer that is too old, or a server that is no producer.
 type Client struct {
 	api          httpapi.Client
 	obeysOptions atomic.Bool
@@ -82,13 +79,45 @@ func New(address string, config Config) (*Client, error) {
 			return nil, fmt.Errorf("the client itself sets the header %s", name)
 		}
 	}
-	if config.Transport == nil {
-		config.Transport = sharedTransport()
+	token, err := config.token(header)
+	if err != nil {
+		return nil, err
+	}
+	transport, err := config.transport(u.Scheme)
+	if err != nil {
+		return nil, err
 	}
 	return &Client{api: httpapi.Client{
-		URL: address, Transport: config.Transport, Header: header,
+		URL: address, Transport: transport, Header: header, Token: token,
 		RequestTimeout: config.RequestTimeout, Patience: cmp.Or(config.RetryFor, defaultRetryFor),
 	}}, nil
+}
+
+// token returns nil for a client without a token. The header has canonical names.
+func (c Config) token(header http.Header) (httpapi.Token, error) {
+	switch {
+	case c.Token == "" && c.TokenFile == "":
+		return nil, nil
+	case c.Token != "" && c.TokenFile != "", header["Authorization"] != nil:
+		return nil, errors.New("a Token, a TokenFile and an Authorization header exclude each other")
+	case c.TokenFile != "":
+		return httpapi.FileToken(c.TokenFile), nil
+	}
+	return httpapi.FixedToken(c.Token)
+}
+
+func (c Config) transport(scheme string) (http.RoundTripper, error) {
+	if c.CAFile == "" {
+		return cmp.Or(c.Transport, sharedTransport()), nil
+	}
+	if c.Transport != nil || scheme != "https" {
+		return nil, errors.New("a CAFile needs a URL with https://, and no Transport")
+	}
+	roots, err := httpapi.ReadCA(c.CAFile)
+	if err != nil {
+		return nil, err
+	}
+	return httpapi.NewTransport(&tls.Config{RootCAs: roots}), nil
 }
 
 // Get returns a job. An unknown id is refused with the status 404.

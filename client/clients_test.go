@@ -1,27 +1,37 @@
 package client_test
 
 import (
+	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testkeys"
 )
 
 // TestClients runs one table of cases with each client, against a real producer and worker.
 func TestClients(t *testing.T) {
+	dir := t.TempDir()
+	testkeys.ServerCertificate(t, dir)
+	caFile := filepath.Join(dir, "ca.crt")
 	for language, start := range map[string]func(*testing.T) driver{
-		"go":         goDriver,
-		"python":     func(t *testing.T) driver { return processDriver(t, pythonScript(t, "testdata/driver.py")) },
-		"typescript": func(t *testing.T) driver { return processDriver(t, nodeScript(t, "testdata/driver.mjs")) },
+		"go":     goDriver,
+		"python": func(t *testing.T) driver { return processDriver(t, pythonScript(t, "testdata/driver.py")) },
+		"typescript": func(t *testing.T) driver {
+			node := nodeScript(t, "testdata/driver.mjs")
+			node.Env = append(node.Environ(), "NODE_EXTRA_CA_CERTS="+caFile)
+			return processDriver(t, node)
+		},
 	} {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()
 			drive, shared := start(t), newRig(t, nil)
 			shared.attach(t)
-			for _, c := range cases {
+			for _, c := range slices.Concat(cases, credentialCases) {
 				t.Run(c.name, func(t *testing.T) {
-					u := &user{t: t, drive: drive}
+					u := &user{t: t, drive: drive, caFile: caFile}
 					u.connect(shared)
 					c.run(t, u)
 				})
@@ -36,6 +46,8 @@ type user struct {
 	*gateway
 	// settings are those of the client. They count until the first call.
 	settings call
+	// caFile is beside a server certificate of that CA.
+	caFile string
 
 	t     *testing.T
 	drive driver

@@ -24,9 +24,13 @@ import (
 // testdata. They read one call a line from stdin, and write one outcome a line to stdout, as JSON.
 type driver func(call) outcome
 
-// call is one call of a client. Calls with the same URL share a client, which has the settings of the first.
+// call is one call of a client. Calls with the same URL, token and token file share a client, which has the settings of the first.
 type call struct {
-	URL string `json:"url"`
+	URL       string `json:"url"`
+	Token     string `json:"token,omitempty"`
+	TokenFile string `json:"tokenFile,omitempty"`
+	// Node ignores CAFile, and gets the CA at its start.
+	CAFile string `json:"caFile,omitempty"`
 	// The times are in seconds. An absent one has its default.
 	RetryFor       float64           `json:"retryFor,omitempty"`
 	RequestTimeout float64           `json:"requestTimeout,omitempty"`
@@ -106,21 +110,23 @@ func processDriver(t *testing.T, command *exec.Cmd) driver {
 func seconds(n float64) time.Duration { return time.Duration(n * float64(time.Second)) }
 
 func goDriver(t *testing.T) driver {
-	clients := map[string]*client.Client{}
+	clients := map[[3]string]*client.Client{}
 	return func(c call) outcome {
-		if clients[c.URL] == nil {
+		key := [3]string{c.URL, c.Token, c.TokenFile}
+		if clients[key] == nil {
 			config := client.Config{RetryFor: seconds(c.RetryFor), RequestTimeout: seconds(c.RequestTimeout), Header: http.Header{}}
+			config.Token, config.TokenFile, config.CAFile = c.Token, c.TokenFile, c.CAFile
 			for name, value := range c.Headers {
 				config.Header.Set(name, value)
 			}
 			var err error
-			if clients[c.URL], err = client.New(c.URL, config); err != nil {
+			if clients[key], err = client.New(c.URL, config); err != nil {
 				return outcome{}.with(err)
 			}
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), cmp.Or(seconds(c.Limit), await.Patience))
 		defer cancel()
-		return c.run(ctx, clients[c.URL])
+		return c.run(ctx, clients[key])
 	}
 }
 

@@ -45,6 +45,9 @@ func newRig(t *testing.T, settings map[string]string) *rig {
 	}
 	maps.Copy(r.environment, settings)
 	r.url = "http://127.0.0.1:" + r.environment[podenv.IntakePort]
+	if admin := settings[podenv.AdminPort]; admin != "" { // it needs no credentials
+		r.url = "http://127.0.0.1:" + admin
+	}
 	r.start(t)
 	return r
 }

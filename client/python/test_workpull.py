@@ -131,6 +131,12 @@ class ClientTest(unittest.TestCase):
             self.client.get("echo")
         self.assertNotIn("secret", str(caught.exception))
 
+    def test_a_token_is_not_empty_and_is_not_shown(self) -> None:
+        with self.assertRaisesRegex(ValueError, "the token is empty"):
+            Client("http://jobs", token="")
+        client = Client("http://jobs", token="secret")
+        self.assertNotIn("secret", repr([client, vars(client)]))
+
     def test_errors_can_be_pickled(self) -> None:
         with self.assertRaises(BatchError) as caught:
             self.client.submit_many(Job(id=id, body="") for id in "ab")

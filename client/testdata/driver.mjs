@@ -17,10 +17,11 @@ function job({ text, base64, runAt, deadline, timeout, ...same }) {
 }
 
 /** @param {any} call */
-async function run({ url, retryFor, requestTimeout, headers, method, id, jobs, limit }) {
+async function run({ url, retryFor, requestTimeout, headers, token, tokenFile, method, id, jobs, limit }) {
   const settings = { retryForMs: retryFor && retryFor * 1000, requestTimeoutMs: requestTimeout && requestTimeout * 1000, headers };
-  const client = clients.get(url) ?? new Client(url, settings);
-  clients.set(url, client);
+  const key = JSON.stringify([url, token, tokenFile]);
+  const client = clients.get(key) ?? new Client(url, { ...settings, token, tokenFile });
+  clients.set(key, client);
   switch (method) {
     case "submit":
       return client.submit(job(jobs[0]));

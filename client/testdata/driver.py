@@ -3,6 +3,7 @@
 import base64
 import json
 import re
+import ssl
 import sys
 from collections.abc import Callable
 from dataclasses import asdict
@@ -32,10 +33,13 @@ def job(fields: Object) -> workpull.Job:
 
 
 def run(clients: dict[str, workpull.Client], call: Object) -> Object:
-    if call["url"] not in clients:
-        settings = {snake(name): call[name] for name in ("retryFor", "requestTimeout", "headers") if name in call}
-        clients[call["url"]] = workpull.Client(call["url"], **settings)
-    client, jobs = clients[call["url"]], map(job, call["jobs"] or [])
+    key = repr([call.get(name) for name in ("url", "token", "tokenFile")])
+    if key not in clients:
+        settings = {snake(name): call[name] for name in ("retryFor", "requestTimeout", "headers", "token", "tokenFile") if name in call}
+        if "caFile" in call:
+            settings["ssl_context"] = ssl.create_default_context(cafile=call["caFile"])
+        clients[key] = workpull.Client(call["url"], **settings)
+    client, jobs = clients[key], map(job, call["jobs"] or [])
     match call["method"]:
         case "submit":
             return asdict(client.submit(next(jobs)))

@@ -111,6 +111,11 @@ test("errors and the client show no secrets", async () => {
   assert.doesNotMatch(shown, /secret-/);
 });
 
+test("a token is not empty, and is not shown", () => {
+  assert.throws(() => new Client("http://jobs", { token: "" }), /TypeError: the token is empty/);
+  assert.doesNotMatch(inspect(new Client("http://jobs", { token: "secret" }), { showHidden: true }), /secret/);
+});
+
 test("a process ends after its last call", async (t) => {
   const url = await serve(t, (_, response) => response.end('{"id":"a","state":"waiting"}'));
   await promisify(execFile)(process.execPath, ["-e", `new (require("workpull").Client)("${url}", { requestTimeoutMs: Infinity }).get("a")`]);

@@ -67,6 +67,10 @@ export interface ClientOptions {
   requestTimeoutMs?: number;
   /** Headers for every request. */
   headers?: Record<string, string>;
+  /** An API key or a ServiceAccount token. */
+  token?: string;
+  /** The path of a file with the token. It is read for each request, so the token can be rotated. */
+  tokenFile?: string;
   /** Replaces the global fetch. */
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
 }
@@ -107,6 +111,8 @@ export class BatchError extends WorkpullError {
 const batchJobs = 1000;
 const batchBytes = 512 << 10;
 const maxAnswer = 64 << 20;
+const maxToken = 8 << 10;
+const maxTokenFile = 64 << 10;
 const slowTransfer = 32 << 10; // bytes that add a second to a request's time
 const resultWaitMs = 20_000;
 const maxTimerMs = 2 ** 31 - 1; // a longer timer fires at once
@@ -120,13 +126,15 @@ export class Client {
   readonly #retryForMs: number;
   readonly #requestTimeoutMs: number;
   readonly #headers: Record<string, string>;
+  readonly #token?: string;
+  readonly #tokenFile?: string;
   readonly #secrets: string[];
   readonly #fetch: ClientOptions["fetch"];
   #hasOptions = false;
 
   constructor(url: string | URL, options: ClientOptions = {}) {
-    checkFields("the options", options, ["retryForMs", "requestTimeoutMs", "headers", "fetch"]);
-    const { retryForMs = 120_000, requestTimeoutMs = 60_000 } = options;
+    checkFields("the options", options, ["retryForMs", "requestTimeoutMs", "headers", "token", "tokenFile", "fetch"]);
+    const { retryForMs = 120_000, requestTimeoutMs = 60_000, token, tokenFile } = options;
     need(/^https?:\/\/[^/?#@]+(\/[^?#]*)?$/i.test(String(url)) && URL.canParse(url),
       "the URL must have http:// or https:// and a host, and no user, query or fragment");
     need(typeof retryForMs === "number" && retryForMs >= 0, "retryForMs must be a number from 0");
@@ -136,6 +144,11 @@ export class Client {
     this.#retryForMs = retryForMs;
     this.#requestTimeoutMs = requestTimeoutMs;
     this.#headers = checkHeaders(options.headers);
+    need([token, tokenFile].every((text) => text === undefined || typeof text === "string"), "token and tokenFile must be strings");
+    need([token, tokenFile, this.#headers.authorization].filter((source) => source !== undefined).length <= 1,
+      "token, tokenFile and an Authorization header exclude each other");
+    this.#token = token === undefined ? undefined : parseToken("the token", token);
+    this.#tokenFile = tokenFile;
     const words = [new URL(url).pathname, ...Object.values(this.#headers)].join(" ").match(/[\p{L}\w.~-]{4,}/gu) ?? [];
     this.#secrets = [...words].sort((a, b) => b.length - a.length);
     this.#fetch = options.fetch;
@@ -283,8 +296,10 @@ export class Client {
 
   // Makes one request, and reads its whole answer.
   async #send(method: string, path: string, signal?: AbortSignal, body?: Bytes, own?: Record<string, string>): Promise<Answer> {
+    const token = this.#tokenFile === undefined ? this.#token : await readToken(this.#tokenFile);
     signal?.throwIfAborted();
     const headers = { ...this.#headers, ...own };
+    if (token) headers.authorization = `Bearer ${token}`;
     for (const name of Object.keys(headers)) headers[name] = latin1(encode(headers[name])); // fetch sends a byte for each character
     const request = new AbortController();
     const began = performance.now();
@@ -306,7 +321,7 @@ export class Client {
         if (received > maxAnswer) throw new WorkpullError(`the answer has more than ${maxAnswer} bytes, so it is not from a producer`);
         chunks.push(chunk);
       }
-      return new Answer(response, concat(chunks), this.#secrets);
+      return new Answer(response, concat(chunks), token ? [token, ...this.#secrets] : this.#secrets);
     } catch (error) {
       signal?.throwIfAborted();
       throw error instanceof WorkpullError ? error : networkFailure(request.signal.reason ?? error);
@@ -532,6 +547,32 @@ function checkHeaders(headers: Record<string, string> = {}): Record<string, stri
     checked.set(name.toLowerCase(), checkValue(`the header ${name}`, value));
   }
   return Object.fromEntries(checked);
+}
+
+/** Returns the first line that is neither empty nor a comment. */
+function parseToken(source: string, text: string): string {
+  const token = text.split("\n").map((line) => line.trim()).find((line) => line && !line.startsWith("#")); // trim also drops a BOM
+  need(token !== undefined, `${source} is empty; wanted a ServiceAccount token or an API key`);
+  need(token.length <= maxToken && !/[^!-~]/.test(token),
+    `${source} is invalid; wanted at most 8 KiB of ASCII, without spaces or "Bearer", and not UTF-16`);
+  return token;
+}
+
+declare const process: { getBuiltinModule?(name: string): unknown };
+type Files = { stat(path: string): Promise<{ size: number; isFile(): boolean }>; readFile(path: string): Promise<Uint8Array> };
+
+async function readToken(path: string): Promise<string> {
+  try {
+    // Only a token file needs the module, so bundlers must not see it. Jest lacks import, and Node before 20.16 getBuiltinModule.
+    const name = "node:fs/promises";
+    const files = (process.getBuiltinModule?.(name) ?? (await import(/* webpackIgnore: true */ name))) as Files;
+    const info = await files.stat(path);
+    need(info.isFile() && info.size <= maxTokenFile, "the token file is invalid; wanted a regular file of at most 64 KiB");
+    return parseToken("the token file", decode(await files.readFile(path)));
+  } catch (error) {
+    const { code, message } = error as Error & { code?: string }; // Node's message has the path, which may be a token in the wrong option
+    throw new WorkpullError(code ? `the token file cannot be read: ${code}` : message);
+  }
 }
 
 function checkOption(name: (typeof optionNames)[number], value: unknown): string | number {

@@ -52,7 +52,7 @@ type Answer struct {
 	Header http.Header
 	Body   []byte
 
-	credentials http.Header // Client.Header
+	credentials http.Header // Client.Header and the token
 }
 
 // Err returns nil for a status of 2xx, and otherwise a *Refusal or ErrTooOld.
@@ -86,20 +86,30 @@ func isUnknownPath(problem string) bool {
 
 // foreign describes an answer of a proxy or of another server.
 func (a *Answer) foreign() string {
-	const hidden = "***"
 	status := fmt.Sprintf("a server that is no producer answered %d %s", a.Status, http.StatusText(a.Status))
 	if to, _, _ := strings.Cut(a.Header.Get("Location"), "?"); to != "" {
-		return fmt.Sprintf("%s, and points to %.200q", status, to)
+		return fmt.Sprintf("%s, and points to %.200q", status, a.redact(to))
 	}
-	text := string(a.Body)
-	for _, values := range a.credentials { // an error page can repeat the request's headers
+	return status + ": " + a.Excerpt()
+}
+
+// Excerpt quotes the start of the body, without the request's credentials.
+func (a *Answer) Excerpt() string {
+	text := a.redact(string(a.Body))
+	return fmt.Sprintf("%.100q", strings.Join(strings.Fields(text[:min(len(text), 1<<10)]), " "))
+}
+
+// redact hides the credentials, because an error page can repeat the request's headers.
+func (a *Answer) redact(text string) string {
+	const hidden = "***"
+	for _, values := range a.credentials {
 		for word := range strings.FieldsSeq(strings.Join(values, " ")) {
 			if len(word) > len(hidden) {
 				text = strings.ReplaceAll(text, word, hidden)
 			}
 		}
 	}
-	return fmt.Sprintf("%s: %.100q", status, strings.Join(strings.Fields(text[:min(len(text), 1<<10)]), " "))
+	return text
 }
 
 // notOfProducer is the error for an answer that has no error status, and that no producer would give.

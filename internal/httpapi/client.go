@@ -35,6 +35,8 @@ type Client struct {
 	Transport http.RoundTripper
 	// Header is sent with every request.
 	Header http.Header
+	// Token, if set, is called for every request.
+	Token Token
 	// RequestTimeout replaces requestTimeout, unless it is zero.
 	RequestTimeout time.Duration
 	// Patience is how long a request is repeated while the producer is unavailable.
@@ -66,7 +68,11 @@ func (c *Client) send(ctx context.Context, method, path string, header http.Head
 	if err != nil {
 		return nil, Final{err}
 	}
-	maps.Copy(request.Header, c.Header)
+	credentials, err := c.credentials()
+	if err != nil {
+		return nil, Final{err}
+	}
+	maps.Copy(request.Header, credentials)
 	maps.Copy(request.Header, header)
 	request.Host = cmp.Or(c.Header.Get("Host"), request.Host)
 	// A redirect would turn a POST into a GET.
@@ -92,7 +98,21 @@ func (c *Client) send(ctx context.Context, method, path string, header http.Head
 	if len(text) > maxAnswer {
 		return nil, Final{fmt.Errorf("the answer has more than %d bytes, so it is not from a producer", maxAnswer)}
 	}
-	return &Answer{Status: response.StatusCode, Header: response.Header, Body: text, credentials: c.Header}, nil
+	return &Answer{Status: response.StatusCode, Header: response.Header, Body: text, credentials: credentials}, nil
+}
+
+// credentials returns Header with the current token.
+func (c *Client) credentials() (http.Header, error) {
+	if c.Token == nil {
+		return c.Header, nil
+	}
+	token, err := c.Token()
+	if err != nil {
+		return nil, err
+	}
+	header := http.Header{"Authorization": {"Bearer " + token}}
+	maps.Copy(header, c.Header)
+	return header, nil
 }
 
 // Call repeats a request without a body until it has an answer to decode.

@@ -23,6 +23,8 @@ from datetime import datetime, timedelta, timezone
 from typing import Any, Literal, TypedDict, TypeVar, cast
 from urllib.parse import quote, urlsplit
 
+from ._token import parse_token, read_token
+
 __all__ = ["BatchError", "Client", "Job", "JobInfo", "Receipt", "RefusedError", "Result", "UnavailableError", "WorkpullError"]
 
 _BATCH_JOBS, _BATCH_BYTES = 1000, 512 << 10
@@ -138,15 +140,17 @@ class BatchError(WorkpullError):
 class Client:
     """Calls one producer. Threads and forked processes can share it. Numbers for times are seconds.
 
+    token is an API key or a ServiceAccount token. token_file is read for each request, so its token can be rotated.
     A call raises ValueError or TypeError before it sends anything, and WorkpullError afterwards.
     """
 
     def __init__(self, url: str, *, retry_for: float | timedelta = 120, request_timeout: float | timedelta = 60,
-                 headers: Mapping[str, str] | None = None, ssl_context: ssl.SSLContext | None = None) -> None:
+                 headers: Mapping[str, str] | None = None, ssl_context: ssl.SSLContext | None = None,
+                 token: str | None = None, token_file: str | os.PathLike[str] | None = None) -> None:
         self._retry_for, timeout = _seconds("retry_for", retry_for), _seconds("request_timeout", request_timeout)
         if self._retry_for < 0 or timeout <= 0:
             raise ValueError("retry_for must be 0 or more, and request_timeout more than 0")
-        self._http = _Transport(url, timeout, _headers(headers), ssl_context)
+        self._http = _Transport(url, timeout, _headers(headers), ssl_context, token, token_file)
         self._has_options = False
 
     def submit(self, job: Job) -> Receipt:
@@ -518,12 +522,17 @@ def _refusal(status: int, reply: dict[str, Any]) -> RefusedError:
 class _Transport:
     """Sends requests, and keeps their connections. It has no lock, which a fork could copy while it is held."""
 
-    def __init__(self, url: str, timeout: float, headers: dict[str, str], context: ssl.SSLContext | None) -> None:
+    def __init__(self, url: str, timeout: float, headers: dict[str, str], context: ssl.SSLContext | None,
+                 token: str | None, token_file: str | os.PathLike[str] | None) -> None:
         url = _value("the URL", str(url).strip())
         if not re.fullmatch(r"(?i)https?://([\w.-]+|\[[0-9a-f:.]+\])(:[0-9]{1,5})?(/[^?#]*)?", url):
             raise ValueError("the URL must have http:// or https:// and a host, and no user, query or fragment")
         if own := headers.keys() & {"connection", "content-length", "content-type", "transfer-encoding"}:
             raise ValueError(f"the client itself sets the header {min(own)}")
+        if sum(source is not None for source in (token, token_file, headers.get("authorization"))) > 1:
+            raise ValueError("token, token_file and an Authorization header exclude each other")
+        self.token = None if token is None else parse_token("the token", token)
+        self.token_file = None if token_file is None else os.fspath(token_file)
         parts = urlsplit(url)
         self.context = (context or ssl.create_default_context()) if parts.scheme == "https" else None
         self.address = parts.hostname, parts.port or (443 if self.context else 80)
@@ -538,12 +547,15 @@ class _Transport:
              carries: Iterable[_Submission] = (), limit: float = math.inf) -> _Answer:
         """Make one request. If it is lost, the jobs that it carries are in doubt."""
         fields = self.headers | (headers or {}) | ({"content-length": str(len(body))} if method == "POST" else {})
+        secrets = self.secrets
+        if token := self.current_token():
+            fields["authorization"], secrets = "Bearer " + token, [token, *secrets]
         head = f"{method} {self.prefix}{path} HTTP/1.1\r\n" + "".join(f"{name}: {value}\r\n" for name, value in fields.items())
         reused = self.take()
         while True:
             try:
                 with _Exchange(reused, time.monotonic() + self.timeout + len(body) // _SLOW_TRANSFER, limit) as exchange:
-                    return exchange.run(self, head.encode() + b"\r\n" + body)
+                    return exchange.run(self, head.encode() + b"\r\n" + body, secrets)
             except ssl.SSLCertVerificationError as error:
                 raise WorkpullError(f"the server's certificate is not trusted: {error}; ssl_context can name its CA") from error
             except (OSError, http.client.HTTPException) as error:
@@ -554,6 +566,12 @@ class _Transport:
                 if not reused or exchange.received or isinstance(error, TimeoutError):
                     raise _Temporary(error if isinstance(error, OSError) else WorkpullError("the answer is incomplete")) from None
                 reused = None  # the server closed the idle connection while the request was on its way
+
+    def current_token(self) -> str | None:
+        try:
+            return self.token if self.token_file is None else read_token(self.token_file)
+        except ValueError as error:  # an earlier request of the call may have been sent
+            raise WorkpullError(str(error)) from None
 
     def take(self) -> socket.socket | None:
         """Return an idle connection of this process that is still open."""
@@ -581,7 +599,7 @@ class _Exchange(io.RawIOBase):
     def __init__(self, sock: socket.socket | None, deadline: float, limit: float) -> None:
         self.sock, self.deadline, self.limit, self.received = sock, deadline, limit, 0
 
-    def run(self, transport: _Transport, request: bytes) -> _Answer:
+    def run(self, transport: _Transport, request: bytes, secrets: list[str]) -> _Answer:
         try:
             if not self.sock:
                 self.sock = socket.create_connection(transport.address, self.left(_CONNECT_TIMEOUT))
@@ -601,7 +619,7 @@ class _Exchange(io.RawIOBase):
             if not response.will_close and not unsent and response.status >= 200:
                 transport.idle.append((self.sock, os.getpid(), time.monotonic()))
                 self.sock = None
-            return _Answer(response.status, response.headers, body, transport.secrets)
+            return _Answer(response.status, response.headers, body, secrets)
         finally:
             if self.sock:
                 self.sock.close()

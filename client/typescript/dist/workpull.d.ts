@@ -72,6 +72,10 @@ export interface ClientOptions {
     requestTimeoutMs?: number;
     /** Headers for every request. */
     headers?: Record<string, string>;
+    /** An API key or a ServiceAccount token. */
+    token?: string;
+    /** The path of a file with the token. It is read for each request, so the token can be rotated. */
+    tokenFile?: string;
     /** Replaces the global fetch. */
     fetch?: (url: string, init: RequestInit) => Promise<Response>;
 }

@@ -41,6 +41,8 @@ exports.BatchError = BatchError;
 const batchJobs = 1000;
 const batchBytes = 512 << 10;
 const maxAnswer = 64 << 20;
+const maxToken = 8 << 10;
+const maxTokenFile = 64 << 10;
 const slowTransfer = 32 << 10; // bytes that add a second to a request's time
 const resultWaitMs = 20_000;
 const maxTimerMs = 2 ** 31 - 1; // a longer timer fires at once
@@ -53,12 +55,14 @@ class Client {
     #retryForMs;
     #requestTimeoutMs;
     #headers;
+    #token;
+    #tokenFile;
     #secrets;
     #fetch;
     #hasOptions = false;
     constructor(url, options = {}) {
-        checkFields("the options", options, ["retryForMs", "requestTimeoutMs", "headers", "fetch"]);
-        const { retryForMs = 120_000, requestTimeoutMs = 60_000 } = options;
+        checkFields("the options", options, ["retryForMs", "requestTimeoutMs", "headers", "token", "tokenFile", "fetch"]);
+        const { retryForMs = 120_000, requestTimeoutMs = 60_000, token, tokenFile } = options;
         need(/^https?:\/\/[^/?#@]+(\/[^?#]*)?$/i.test(String(url)) && URL.canParse(url), "the URL must have http:// or https:// and a host, and no user, query or fragment");
         need(typeof retryForMs === "number" && retryForMs >= 0, "retryForMs must be a number from 0");
         need(typeof requestTimeoutMs === "number" && requestTimeoutMs > 0, "requestTimeoutMs must be a number above 0");
@@ -67,6 +71,10 @@ class Client {
         this.#retryForMs = retryForMs;
         this.#requestTimeoutMs = requestTimeoutMs;
         this.#headers = checkHeaders(options.headers);
+        need([token, tokenFile].every((text) => text === undefined || typeof text === "string"), "token and tokenFile must be strings");
+        need([token, tokenFile, this.#headers.authorization].filter((source) => source !== undefined).length <= 1, "token, tokenFile and an Authorization header exclude each other");
+        this.#token = token === undefined ? undefined : parseToken("the token", token);
+        this.#tokenFile = tokenFile;
         const words = [new URL(url).pathname, ...Object.values(this.#headers)].join(" ").match(/[\p{L}\w.~-]{4,}/gu) ?? [];
         this.#secrets = [...words].sort((a, b) => b.length - a.length);
         this.#fetch = options.fetch;
@@ -221,8 +229,11 @@ class Client {
     }
     // Makes one request, and reads its whole answer.
     async #send(method, path, signal, body, own) {
+        const token = this.#tokenFile === undefined ? this.#token : await readToken(this.#tokenFile);
         signal?.throwIfAborted();
         const headers = { ...this.#headers, ...own };
+        if (token)
+            headers.authorization = `Bearer ${token}`;
         for (const name of Object.keys(headers))
             headers[name] = latin1(encode(headers[name])); // fetch sends a byte for each character
         const request = new AbortController();
@@ -248,7 +259,7 @@ class Client {
                     throw new WorkpullError(`the answer has more than ${maxAnswer} bytes, so it is not from a producer`);
                 chunks.push(chunk);
             }
-            return new Answer(response, concat(chunks), this.#secrets);
+            return new Answer(response, concat(chunks), token ? [token, ...this.#secrets] : this.#secrets);
         }
         catch (error) {
             signal?.throwIfAborted();
@@ -458,6 +469,27 @@ function checkHeaders(headers = {}) {
         checked.set(name.toLowerCase(), checkValue(`the header ${name}`, value));
     }
     return Object.fromEntries(checked);
+}
+/** Returns the first line that is neither empty nor a comment. */
+function parseToken(source, text) {
+    const token = text.split("\n").map((line) => line.trim()).find((line) => line && !line.startsWith("#")); // trim also drops a BOM
+    need(token !== undefined, `${source} is empty; wanted a ServiceAccount token or an API key`);
+    need(token.length <= maxToken && !/[^!-~]/.test(token), `${source} is invalid; wanted at most 8 KiB of ASCII, without spaces or "Bearer", and not UTF-16`);
+    return token;
+}
+async function readToken(path) {
+    try {
+        // Only a token file needs the module, so bundlers must not see it. Jest lacks import, and Node before 20.16 getBuiltinModule.
+        const name = "node:fs/promises";
+        const files = (process.getBuiltinModule?.(name) ?? (await import(/* webpackIgnore: true */ name)));
+        const info = await files.stat(path);
+        need(info.isFile() && info.size <= maxTokenFile, "the token file is invalid; wanted a regular file of at most 64 KiB");
+        return parseToken("the token file", decode(await files.readFile(path)));
+    }
+    catch (error) {
+        const { code, message } = error; // Node's message has the path, which may be a token in the wrong option
+        throw new WorkpullError(code ? `the token file cannot be read: ${code}` : message);
+    }
 }
 function checkOption(name, value) {
     if (name === "priority" || name === "group")
