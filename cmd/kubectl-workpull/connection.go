@@ -21,6 +21,7 @@ import (
 // connection has the flags that all commands for a cluster or local mode share, and what they lead to.
 type connection struct {
 	kubeconfig, url, output string
+	tokenFile               string
 	overrides               clientcmd.ConfigOverrides
 	retryFor                time.Duration
 	flags, kubectl          *pflag.FlagSet
@@ -37,13 +38,15 @@ func (c *connection) attach(command *cobra.Command, complete completer, work fun
 	c.flags.SortFlags = false
 	c.flags.StringVarP(&c.output, "output", "o", "table", "`format`: table, or json for one object a line")
 	c.flags.StringVar(&c.url, "url", "", "`URL` or port of a producer in local mode, or of an intake, in place of a cluster")
+	c.flags.StringVar(&c.tokenFile, "token-file", "", "`path` of a file with the token or API key for --url; --token takes the value itself")
 
 	clientcmd.BindOverrideFlags(&c.overrides, c.kubectl, clientcmd.RecommendedConfigOverrideFlags(""))
 	c.kubectl.StringVar(&c.kubeconfig, "kubeconfig", "", "")
 	c.kubectl.Lookup("server").Shorthand = "s"
 	shown := map[string]string{
 		"namespace": "`name` of the namespace", "context": "`name` of the context in the kubeconfig",
-		"kubeconfig": "`path` of the kubeconfig; kubectl's other flags, such as --as and --token, work too",
+		"kubeconfig":            "`path` of the kubeconfig; kubectl's other flags, such as --as and --token, work too",
+		"certificate-authority": "`path` of the CA certificate of --url, or of the API server",
 	}
 	c.kubectl.VisitAll(func(f *pflag.Flag) {
 		f.Usage, f.Hidden = shown[f.Name], shown[f.Name] == ""
@@ -59,7 +62,7 @@ func (c *connection) attach(command *cobra.Command, complete completer, work fun
 		c.printer = newPrinter(command.OutOrStdout(), command.ErrOrStderr(), c.output == "json")
 		defer c.endProgress()
 		if err := work(command.Context(), arguments); err != nil {
-			return err
+			return c.adviseFlag(err)
 		}
 		return c.writeErr()
 	}
@@ -75,7 +78,7 @@ func (c *connection) bePatient(command *cobra.Command) {
 func (c *connection) open(ctx context.Context) (err error) {
 	var conflict string
 	c.kubectl.VisitAll(func(f *pflag.Flag) {
-		if f.Changed {
+		if f.Changed && !slices.Contains(urlFlags, f.Name) {
 			conflict = f.Name
 		}
 	})
@@ -84,10 +87,15 @@ func (c *connection) open(ctx context.Context) (err error) {
 		return fmt.Errorf("--url and --%s exclude each other, because --url needs no cluster", conflict)
 	case c.flags.Changed("url"): // also an empty one, which must not lead to the cluster
 		var first httpapi.Client
+		if first, err = c.urlClient(); err != nil {
+			return err
+		}
 		if c.flags.Changed("retry-for") && c.printer != nil { // by default, a wrong URL fails at once
 			first.Patience, first.Waiting = c.retryFor, func(cause error) { c.waiting("Waiting for the producer: ", cause.Error()) }
 		}
 		c.site, err = site.OpenURL(ctx, c.url, first)
+	case c.flags.Changed("token-file"):
+		return errors.New("--token-file is for --url: in a cluster, the plug-in needs only the kubeconfig")
 	default:
 		rules := clientcmd.NewDefaultClientConfigLoadingRules()
 		rules.ExplicitPath = c.kubeconfig
@@ -177,7 +185,7 @@ func (c *connection) command(words ...string) string {
 	if dashes := slices.Index(words, "--"); dashes > 0 && !strings.HasPrefix(words[dashes-1], "--") { // else it is a flag's value
 		words, rest = words[:dashes:dashes], words[dashes:]
 	}
-	for _, name := range []string{"url", "kubeconfig", "context", "cluster", "server", "user", "as", "namespace"} {
+	for _, name := range []string{"url", "token-file", "certificate-authority", "tls-server-name", "kubeconfig", "context", "cluster", "server", "user", "as", "namespace"} {
 		if f := c.flags.Lookup(name); f.Changed {
 			value := f.Value.String()
 			if name == "url" || name == "server" {

@@ -70,7 +70,7 @@ done. With -d and --wait, it prints the command that gets the job's result.`,
 	}
 	flags.StringVar(&f.options.GroupBy, "group-by", "", "with -f, the `column` or field that has each job's group")
 	flags.BoolVar(&f.wait, "wait", false, "wait until each job has ended")
-	flags.BoolVar(&f.resume, "continue", false, "continue a run that was cut more than 12 hours ago")
+	flags.BoolVar(&f.resume, "continue", false, "continue a run that was cut more than 12 hours ago, or without the role Read")
 	flags.BoolVar(&f.restart, "restart", false, "begin at the first job, although an earlier run of these jobs was cut")
 	flags.StringVar(&f.options.Format, "format", "", "`format` of the file: csv, json, batch or lines (default: detected)")
 	flags.StringVar(&f.options.Encoding, "encoding", "", "`name` of the file's encoding, such as windows-1252 (default: UTF-8 or UTF-16)")
@@ -116,7 +116,7 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 		return err
 	}
 	defer spool.Close()
-	before, err := p.Status(ctx)
+	before, err := f.status(ctx, p)
 	if err != nil {
 		return err
 	}
@@ -145,6 +145,18 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 		return errReported
 	}
 	return nil
+}
+
+// status returns the producer's status. It is empty if the caller lacks the role Read.
+func (f *submitFlags) status(ctx context.Context, p *site.Producer) (*producer.Status, error) {
+	status, err := p.Status(ctx)
+	switch {
+	case !httpapi.Refused(err, http.StatusForbidden):
+		return status, err
+	case f.wait:
+		return nil, fmt.Errorf("nothing was submitted, because --wait must read the jobs: %w", err)
+	}
+	return new(producer.Status), nil
 }
 
 // noteRateLimit names the rate limit if some of so many new jobs must wait for it.
@@ -178,7 +190,8 @@ func (f *submitFlags) openRecord(spool *submit.Spool, p *site.Producer, status *
 	if err != nil {
 		f.note("Warning: after a cut, this run cannot be continued: %v", err)
 	}
-	if jobs, last := record.Accepted(); jobs > 0 && time.Since(last) > freshRecord && !f.resume {
+	// An empty status does not show whether a restart has lost the accepted jobs.
+	if jobs, last := record.Accepted(); jobs > 0 && (time.Since(last) > freshRecord || status.Producer == "") && !f.resume {
 		return nil, errors.Join(record.Close(true), fmt.Errorf("a run of the same jobs was cut %s, after %d of %d: "+
 			"add --continue to skip those, or --restart to send all", display.Ago(last), jobs, spool.Jobs))
 	}
@@ -224,8 +237,9 @@ func (f *submitFlags) send(ctx context.Context, run *submit.Run) error {
 	if at := f.jobOptions.RunAt; time.Until(at) > 0 && t.Accepted > t.Known+t.Earlier {
 		f.note("--run-at is %s.", display.Exact(at))
 	}
+	denied := httpapi.Refused(err, http.StatusUnauthorized) || httpapi.Refused(err, http.StatusForbidden)
 	switch _, final := errors.AsType[httpapi.Final](err); {
-	case err == nil, final && t.Accepted == 0:
+	case err == nil, final && t.Accepted == 0, denied && t.Accepted == 0 && !f.unanswered.Load():
 	case len(f.files) > 0:
 		return fmt.Errorf("%w; run the same command to continue", err)
 	default:

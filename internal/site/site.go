@@ -78,7 +78,7 @@ func statusOf(answer *httpapi.Answer) (*producer.Status, error) {
 		if err := answer.Decode(new(struct{})); err != nil && !errors.Is(err, httpapi.ErrTooOld) {
 			return nil, err
 		}
-		return nil, httpapi.Final{Err: fmt.Errorf("the answer is not the status of a producer: %d %.100q", answer.Status, answer.Body)}
+		return nil, httpapi.Final{Err: fmt.Errorf("the answer is not the status of a producer: %d %s", answer.Status, answer.Excerpt())}
 	case answer.Status != http.StatusOK:
 		return s, notAccepting(s)
 	}

@@ -2,6 +2,7 @@ package site
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,16 +15,20 @@ import (
 )
 
 // OpenURL returns the site of the producer at an address: all of local mode, or that producer alone.
-// It repeats its request with the patience of first.
+// It repeats its request with the patience of first. Only that address gets the token of first.
 func OpenURL(ctx context.Context, address string, first httpapi.Client) (Site, error) {
 	u, err := parseURL(address)
 	if err != nil {
 		return nil, err
 	}
+	if u.User != nil && first.Token != nil {
+		return nil, errors.New("a user in --url and a token exclude each other")
+	}
 	first.URL = u.String()
+	alone := &single{client: httpapi.Client{URL: first.URL, Transport: first.Transport, Token: first.Token}}
 	var status *producer.Status
 	var cause error
-	if first.Retry(ctx, func() error {
+	err = first.Retry(ctx, func() error {
 		ctx, cancel := context.WithTimeoutCause(ctx, lookupTimeout, fmt.Errorf("no answer within %s", lookupTimeout))
 		defer cancel()
 		var answer *httpapi.Answer
@@ -34,14 +39,27 @@ func OpenURL(ctx context.Context, address string, first httpapi.Client) (Site, e
 			return nil
 		}
 		return cause
-	}) != nil {
+	})
+	switch {
+	case first.Token != nil && httpapi.Refused(err, http.StatusForbidden): // the caller may still have the role Submit
+		alone.forbidden = err
+		return alone, nil
+	case needsCredentialsOrHTTPS(err):
+		return nil, err
+	case err != nil:
 		return nil, fmt.Errorf("no producer answers at %s: %w", Redact(first.URL), cause)
 	}
 	// A producer elsewhere must not send the plug-in to a port of this machine.
 	if to, err := url.Parse(status.LocalMode); err == nil && loopback.Is(to.Hostname()) && loopback.Is(u.Hostname()) {
 		return Local(status.LocalMode), nil
 	}
-	return &single{name: status.Producer, url: u}, nil
+	alone.name = status.Producer
+	return alone, nil
+}
+
+// needsCredentialsOrHTTPS reports whether an intake has refused a request for its status for one of these reasons.
+func needsCredentialsOrHTTPS(err error) bool {
+	return httpapi.Refused(err, http.StatusUnauthorized) || httpapi.Refused(err, http.StatusBadRequest)
 }
 
 // Redact removes the user and the password from an address, which need not be valid. A user can be a token.
@@ -74,17 +92,29 @@ func parseURL(address string) (*url.URL, error) {
 
 // single is one producer behind a URL.
 type single struct {
-	name string
-	url  *url.URL
+	client httpapi.Client
+	name   string
+	// forbidden is set if the caller may not read the status. The name is then unknown, and Producer accepts any.
+	forbidden error
 }
 
-func (s *single) String() string { return "at " + Redact(s.url.String()) }
+func (s *single) String() string { return "at " + Redact(s.client.URL) }
+
+func (s *single) named(name string) *Producer {
+	return &Producer{Client: s.client, Name: name, Key: s.String() + " " + name}
+}
 
 func (s *single) Producers(context.Context) ([]*Producer, error) {
-	return []*Producer{{Client: httpapi.Client{URL: s.url.String()}, Name: s.name, Key: s.String() + " " + s.name}}, nil
+	if s.forbidden != nil {
+		return nil, s.forbidden
+	}
+	return []*Producer{s.named(s.name)}, nil
 }
 
 func (s *single) Producer(ctx context.Context, name string) (*Producer, error) {
+	if s.forbidden != nil {
+		return s.named(name), nil
+	}
 	return find(ctx, s, name)
 }
 
