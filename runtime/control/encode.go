@@ -62,7 +62,8 @@ func encodeState(s *State) *controlpb.State {
 		Rejected: pointer(s.Rejected), Recalled: pointer(s.Recalled),
 		Timed: pointer(s.Timed), WorkedUs: micros(s.Worked), JobTimeUs: micros(s.JobTime),
 		RateLimit: pointer(s.RateLimit), RateWaitMs: durationMillis(s.RateWait), DeclinedInARow: number(s.DeclinedInARow),
-		Blocked: number(s.Blocked), FullGroups: encodeFullGroups(&s.FullGroups), AcceptedBlocked: pointer(s.AcceptedBlocked), BlockedRate: pointer(s.BlockedRate),
+		Authenticates: pointer(s.Authenticates),
+		Blocked:       number(s.Blocked), FullGroups: encodeFullGroups(&s.FullGroups), AcceptedBlocked: pointer(s.AcceptedBlocked), BlockedRate: pointer(s.BlockedRate),
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/internal/hidden"
+	"github.com/workpull/operator/runtime/internal/pace"
 )
 
 // acceptPause is the time between two attempts to accept connections during a shortage.
@@ -36,7 +37,7 @@ func serverOf(system actor.ActorSystem) server {
 // (docs/decisions/016-limits-of-goakt.md).
 type fatals struct {
 	logger    *slog.Logger
-	shortages *pace
+	shortages *pace.Log
 	exit      func(code int)
 	// reasons is the termination log, or nil. It is open in advance, because the
 	// process may have no file descriptor left when it ends.
@@ -49,7 +50,7 @@ type fatals struct {
 
 func newFatals(logger *slog.Logger, reasons string) *fatals {
 	file, _ := os.OpenFile(reasons, os.O_WRONLY, 0) // only Kubernetes makes the file
-	return &fatals{logger: logger, shortages: newPace(clock.RealClock{}), exit: os.Exit, reasons: file, started: make(chan struct{})}
+	return &fatals{logger: logger, shortages: pace.New(clock.RealClock{}), exit: os.Exit, reasons: file, started: make(chan struct{})}
 }
 
 // guard sets the server, which may be nil. Only the first call counts.
@@ -75,7 +76,7 @@ func (f *fatals) handle(err error) {
 		if f.server == nil {
 			break
 		}
-		if unlogged, ok := f.shortages.pass(""); ok {
+		if unlogged, ok := f.shortages.Pass(""); ok {
 			f.logger.Warn("cannot accept connections; retrying. "+shortage(err), "error", err, "unlogged", unlogged)
 		}
 		time.Sleep(acceptPause)

@@ -46,6 +46,7 @@ func NewRegistry() *prometheus.Registry {
 // Health serves liveness, readiness and metrics.
 type Health struct {
 	server   *http.Server
+	mux      *http.ServeMux
 	listener net.Listener
 }
 
@@ -77,7 +78,7 @@ func ServeHealth(s *Settings, registry *prometheus.Registry, ready func(context.
 		fmt.Fprintln(w, "ok")
 	})
 	mux.Handle("GET "+podenv.MetricsPath, promhttp.HandlerFor(registry, promhttp.HandlerOpts{Registry: registry}))
-	h := &Health{listener: listener, server: &http.Server{
+	h := &Health{listener: listener, mux: mux, server: &http.Server{
 		Handler:           mux,
 		ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout:       5 * time.Second,
@@ -111,6 +112,9 @@ func awaitReady(ctx context.Context, ready func(context.Context) error, wait tim
 		}
 	}
 }
+
+// Handle adds a route, with a pattern of http.ServeMux.
+func (h *Health) Handle(pattern string, handler http.HandlerFunc) { h.mux.Handle(pattern, handler) }
 
 // Addr is the host:port that it listens on.
 func (h *Health) Addr() string { return h.listener.Addr().String() }

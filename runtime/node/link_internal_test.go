@@ -17,6 +17,7 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testport"
+	"github.com/workpull/operator/runtime/internal/pace"
 )
 
 // A worker with a wrong producer name tries about 30 times a minute.
@@ -42,7 +43,7 @@ func TestProducerLogsRefusedWorkersOnceAMinute(t *testing.T) {
 	require.Regexp(t, `level=WARN msg="rejected a worker connection" .* pod=thumbs-0 .*workpull-other.*workpull-test`, log.lines("")[0])
 	greet("workpull-third")
 	require.Len(t, log.lines("workpull-third"), 1)
-	clock.SetTime(clock.Now().Add(paceInterval))
+	clock.SetTime(clock.Now().Add(pace.Interval))
 	greet("workpull-other")
 	require.Len(t, log.lines("workpull-other"), 2)
 	require.Contains(t, log.lines("workpull-other")[1], "unlogged=29")

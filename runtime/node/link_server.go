@@ -15,13 +15,14 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/runtime/internal/pace"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
 // LinkServer is the producer's end of all links.
 type LinkServer struct {
 	options  LinkOptions
-	refusals *pace // by the caller's actor system
+	refusals *pace.Log // by the caller's actor system
 
 	listener net.Listener
 	group    sync.WaitGroup
@@ -65,7 +66,7 @@ func serveLinks(address string, o LinkOptions, c clock.PassiveClock) (*LinkServe
 	if err != nil {
 		return nil, ExplainPort(fmt.Errorf("listen for worker connections: %w", err))
 	}
-	l := &LinkServer{options: o, refusals: newPace(c), listener: listener, open: map[net.Conn]Hello{}}
+	l := &LinkServer{options: o, refusals: pace.New(c), listener: listener, open: map[net.Conn]Hello{}}
 	l.group.Go(l.accept)
 	return l, nil
 }
@@ -78,7 +79,7 @@ func (l *LinkServer) accept() {
 		}
 		if err != nil {
 			// Out of file descriptors, most likely: others may close theirs.
-			if unlogged, ok := l.refusals.pass("failed to accept"); ok {
+			if unlogged, ok := l.refusals.Pass("failed to accept"); ok {
 				l.options.Logger.Warn("failed to accept a worker connection", "error", err, "unlogged", unlogged)
 			}
 			time.Sleep(linkBackoff)
@@ -104,7 +105,7 @@ func (l *LinkServer) serve(connection net.Conn) {
 	hello, err := l.greet(stream)
 	if err != nil {
 		l.leave(connection)
-		if unlogged, ok := l.refusals.pass(hello.System); ok {
+		if unlogged, ok := l.refusals.Pass(hello.System); ok {
 			l.options.Logger.Warn("rejected a worker connection", "from", connection.RemoteAddr().String(), "pod", hello.Pod, "error", err, "unlogged", unlogged)
 		}
 		return

@@ -13,6 +13,8 @@ import (
 	gerrors "github.com/tochemey/goakt/v3/errors"
 	"github.com/tochemey/goakt/v3/log"
 	"k8s.io/utils/clock"
+
+	"github.com/workpull/operator/runtime/internal/pace"
 )
 
 // NewLogger writes structured lines of JSON.
@@ -27,14 +29,14 @@ type bridge struct {
 	to     *slog.Logger
 	system string // this actor system's name
 	role   Role
-	calls  *pace // of other systems' processes
+	calls  *pace.Log // of other systems' processes
 	fatals *fatals
 }
 
 var _ log.Logger = bridge{}
 
 func newBridge(to *slog.Logger, system string, role Role, c clock.PassiveClock) bridge {
-	return bridge{to: to, system: system, role: role, calls: newPace(c)}
+	return bridge{to: to, system: system, role: role, calls: pace.New(c)}
 }
 
 func (b bridge) write(level slog.Level, args []any) {
@@ -94,7 +96,7 @@ func missingIn(text string) string {
 // stray logs a call from a process that belongs to another actor system. Each
 // endpoint of a worker with a wrong producer name calls once a second.
 func (b bridge) stray(system, text string) {
-	if unlogged, ok := b.calls.pass(system); ok {
+	if unlogged, ok := b.calls.Pass(system); ok {
 		b.to.Warn("received a message for another producer's actor system: "+text, "unlogged", unlogged)
 	}
 }

@@ -3,7 +3,6 @@ package node
 import (
 	"bytes"
 	"log/slog"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testport"
+	"github.com/workpull/operator/runtime/internal/pace"
 )
 
 // record keeps what is logged, a line each: "LEVEL message name=value".
@@ -116,26 +116,8 @@ func TestCallsOfAnotherSystemAreLoggedOnceAMinute(t *testing.T) {
 	}
 	require.Len(t, log.lines(""), 1)
 	require.Regexp(t, `level=WARN msg="received a message for another producer's actor system: .*workpull-other@`, log.lines("")[0])
-	clock.SetTime(clock.Now().Add(paceInterval))
+	clock.SetTime(clock.Now().Add(pace.Interval))
 	call()
 	require.Len(t, log.lines(""), 2)
 	require.Contains(t, log.lines("")[1], "unlogged=99")
-}
-
-func TestPaceIsBoundedForManyKinds(t *testing.T) {
-	clock := clocktesting.NewFakePassiveClock(time.Unix(0, 0))
-	p := newPace(clock)
-	passed := func() (count int) {
-		for kind := range 1000 {
-			if _, ok := p.pass(strconv.Itoa(kind)); ok {
-				count++
-			}
-		}
-		return count
-	}
-	require.Equal(t, paceKinds, passed())
-	require.Zero(t, passed())
-	clock.SetTime(clock.Now().Add(paceInterval))
-	require.Equal(t, paceKinds, passed())
-	require.Len(t, p.kinds, paceKinds)
 }

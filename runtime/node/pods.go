@@ -12,6 +12,8 @@ import (
 	"k8s.io/client-go/kubernetes"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/utils/clock"
+
+	"github.com/workpull/operator/runtime/internal/pace"
 )
 
 const (
@@ -31,12 +33,12 @@ const (
 type Pods struct {
 	pods     corev1client.PodInterface
 	logger   *slog.Logger
-	failures *pace
+	failures *pace.Log
 }
 
 // NewPods returns the Pods of a namespace.
 func NewPods(pods corev1client.PodsGetter, namespace string, logger *slog.Logger) *Pods {
-	return &Pods{pods: pods.Pods(namespace), logger: logger, failures: newPace(clock.RealClock{})}
+	return &Pods{pods: pods.Pods(namespace), logger: logger, failures: pace.New(clock.RealClock{})}
 }
 
 // FindPods returns the Pods of the namespace that this process's pod is in, and nil
@@ -94,7 +96,7 @@ func (p *Pods) Deleted(ctx context.Context, name, uid string) bool {
 }
 
 func (p *Pods) failed(name string, err error) {
-	if unlogged, ok := p.failures.pass(""); ok {
+	if unlogged, ok := p.failures.Pass(""); ok {
 		p.logger.Warn("failed to read a pod from the API server", "pod", name, "error", err, "unlogged", unlogged)
 	}
 }

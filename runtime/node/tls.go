@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/internal/trust"
+	"github.com/workpull/operator/runtime/internal/pace"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -23,7 +24,7 @@ type TLS struct {
 	peers    *tls.Config // admits producers and workers
 	control  *tls.Config
 	logger   *slog.Logger
-	refusals sync.Map // a *pace for each port, by reason
+	refusals sync.Map // a *pace.Log for each port, by reason
 }
 
 // LoadTLS reads the keys in Settings.TLSDir. It returns nil without that setting, and a *SettingError for bad files.
@@ -50,8 +51,8 @@ func (t *TLS) LogRefusal(port, from string, err error) {
 	if reason == "" {
 		return
 	}
-	reasons, _ := t.refusals.LoadOrStore(port, newPace(clock.RealClock{}))
-	if unlogged, ok := reasons.(*pace).pass(reason); ok {
+	reasons, _ := t.refusals.LoadOrStore(port, pace.New(clock.RealClock{}))
+	if unlogged, ok := reasons.(*pace.Log).Pass(reason); ok {
 		t.logger.Warn("refused a connection: "+reason, "port", port, "from", from, "error", fmt.Sprintf("%.600s", err), "unlogged", unlogged)
 	}
 }

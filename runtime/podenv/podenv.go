@@ -51,6 +51,12 @@ const (
 	AdminPort = "WORKPULL_ADMIN_PORT"
 	// TLSDir is the folder with the keys for mutual TLS. Without it, connections are plain.
 	TLSDir = "WORKPULL_TLS_DIR"
+	// IntakeTLSDir is the folder with the intake's certificate. Without it, the intake serves plain HTTP.
+	IntakeTLSDir = "WORKPULL_INTAKE_TLS_DIR"
+	// CallersFile lists the clients of the intake. Without it, the intake needs no credentials.
+	CallersFile = "WORKPULL_CALLERS_FILE"
+	// APIKeysDir is the folder with the API keys of those clients.
+	APIKeysDir = "WORKPULL_API_KEYS_DIR"
 	// LocalMode is the URL at which local mode serves its pools. The operator does not set it.
 	LocalMode = "WORKPULL_LOCAL_MODE"
 
@@ -202,6 +208,8 @@ const (
 	LivenessPath  = "/healthz"
 	ReadinessPath = "/readyz"
 	MetricsPath   = "/metrics"
+	// SummaryPath has a producer's counts and settings. The operator reads them there if the intake has HTTPS or authentication.
+	SummaryPath = "/summary"
 )
 
 // StartupQuery is a query parameter of LivenessPath, with a duration such as 10s. The program delays its answer until it

@@ -21,7 +21,7 @@ func (s *Settings) hasAdminPort() bool {
 	return !slices.Contains([]int{0, s.RemotingPort, s.GossipPort, s.PeersPort, s.LinkPort, s.IntakePort, s.HealthPort, s.ControlPort}, s.AdminPort)
 }
 
-// adminElsewhere returns the intake's answer to admin routes, or nil if it serves them.
+// adminElsewhere returns an open intake's answer to admin routes, or nil if it serves them.
 func (p *process) adminElsewhere() *reply {
 	const problem = "the intake does not list jobs, return bodies or change jobs by selection"
 	switch s := p.settings; {
@@ -41,7 +41,7 @@ func (p *process) adminElsewhere() *reply {
 
 // startAdmin serves the admin port until closeAdmin is called. Its requests are not in the intake's metrics.
 func (p *process) startAdmin() {
-	routes := p.intake.handler(nil)
+	routes := p.intake.handler(openAccess{})
 	p.admin = p.newServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if refused := checkLocal(r); refused != nil {
 			refused.write(w)
@@ -57,7 +57,7 @@ func (p *process) startAdmin() {
 	p.serving.Go(func() {
 		keepServing(ctx, address, p.logger, "cannot serve the admin port; retrying. Jobs are still dispatched, but cannot be listed", func(listener net.Listener) error {
 			defer context.AfterFunc(ctx, func() { _ = listener.Close() })()
-			return p.admin.Serve(newLobby(listener, &p.intake.connections.idle))
+			return p.admin.Serve(newLobby(listener, nil, &p.intake.connections.idle))
 		})
 	})
 }

@@ -31,6 +31,8 @@ type controlService struct {
 	rates  *atomic.Pointer[control.Rates]
 	stop   func()
 
+	authenticates bool // of the intake
+
 	mu     sync.Mutex
 	pauses map[string]int // of the last Inspect, by the UID of the pod
 }
@@ -41,6 +43,7 @@ func (c *controlService) Inspect(ctx context.Context) (*control.Snapshot, error)
 	if err != nil {
 		return nil, err
 	}
+	s.Authenticates = control.Some(c.authenticates)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	pauses := map[string]int{}
@@ -64,6 +67,7 @@ func (c *controlService) Measured(rates control.Rates) { c.rates.Store(&rates) }
 // startControl serves the control service until its stop is called. With port 0 it is off.
 func (p *process) startControl() *controlService {
 	c := &controlService{Current: controlendpoint.NewCurrent(p.source.pods, p.intake.accepting), source: p.source, watch: p.watch, logger: p.logger, rates: &p.intake.rates}
+	c.authenticates = p.settings.CallersFile != ""
 	ctx, cancel := context.WithCancel(context.Background())
 	var serving sync.WaitGroup
 	switch s, port := p.settings, p.settings.ControlPort; port {

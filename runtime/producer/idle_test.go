@@ -47,21 +47,26 @@ func (l *pipes) dial() net.Conn {
 func inVirtualTime(t *testing.T, test func(t *testing.T, p *process, l *pipes)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		l := &pipes{connections: make(chan net.Conn)}
-		l.close = sync.OnceFunc(func() { close(l.connections) })
-		p := &process{
-			settings: &Settings{},
-			listener: l, logger: slog.New(slog.DiscardHandler), clock: clock.RealClock{},
-			intake: &intake{connections: newConnections()}, served: make(chan error, 1),
-		}
-		p.serveIntake(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if _, err := io.ReadAll(r.Body); err != nil {
-				w.WriteHeader(http.StatusBadRequest)
-			}
-		}))
+		p, l := serveOnPipes(nil)
 		defer p.endIntake()
 		test(t, p, l)
 	})
+}
+
+func serveOnPipes(secure *https) (*process, *pipes) {
+	l := &pipes{connections: make(chan net.Conn)}
+	l.close = sync.OnceFunc(func() { close(l.connections) })
+	p := &process{
+		settings: &Settings{}, https: secure,
+		listener: l, logger: slog.New(slog.DiscardHandler), clock: clock.RealClock{},
+		intake: &intake{connections: newConnections()}, served: make(chan error, 1),
+	}
+	p.serveIntake(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if _, err := io.ReadAll(r.Body); err != nil {
+			w.WriteHeader(http.StatusBadRequest)
+		}
+	}))
+	return p, l
 }
 
 // postSlowly sends a request whose body comes after a pause.

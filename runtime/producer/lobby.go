@@ -11,8 +11,10 @@ import (
 // lobby is a listener that keeps each connection until its first byte, for up to idleTimeout.
 // Proxies open connections ahead of a request. http.Server counts the time-outs of a first
 // request from Accept, so it would close those connections after readHeaderTimeout.
+// Proxies also make the TLS handshake ahead, so the lobby makes it too.
 type lobby struct {
 	net.Listener
+	https    *https
 	idle     *idleConnections
 	arrivals chan arrival // closed when the listener is closed and the lobby is empty
 }
@@ -23,8 +25,8 @@ type arrival struct {
 	err        error
 }
 
-func newLobby(listener net.Listener, idle *idleConnections) *lobby {
-	l := &lobby{Listener: listener, idle: idle, arrivals: make(chan arrival)}
+func newLobby(listener net.Listener, secure *https, idle *idleConnections) *lobby {
+	l := &lobby{Listener: listener, https: secure, idle: idle, arrivals: make(chan arrival)}
 	go l.admit()
 	return l
 }
@@ -59,17 +61,34 @@ func (l *lobby) wait(ctx context.Context, connection net.Conn) {
 		close(interrupted)
 	})
 	l.idle.note(connection, true)
-	first := make([]byte, 1)
-	n, _ := connection.Read(first) // an error shows in n
+	begun := l.begin(connection)
 	l.idle.note(connection, false)
 	if !stop() {
 		<-interrupted // the server's deadlines must come after that one
 	}
-	if n == 0 && (ctx.Err() == nil || time.Since(accepted) > readHeaderTimeout) {
+	if begun == nil || len(begun.first) == 0 && (ctx.Err() == nil || time.Since(accepted) > readHeaderTimeout) {
 		_ = connection.Close()
 		return
 	}
-	l.arrivals <- arrival{connection: &begunConnection{Conn: connection, first: first[:n]}}
+	l.arrivals <- arrival{connection: begun}
+}
+
+// begin waits for the first byte of a request. It returns nil if there is no TLS handshake where one is needed.
+func (l *lobby) begin(connection net.Conn) *begunConnection {
+	begun := readFirst(connection)
+	if l.https == nil {
+		return begun
+	}
+	if secured := l.https.accept(begun); secured != nil {
+		return readFirst(secured)
+	}
+	return nil
+}
+
+func readFirst(connection net.Conn) *begunConnection {
+	first := make([]byte, 1)
+	n, _ := connection.Read(first) // an error shows in n
+	return &begunConnection{Conn: connection, first: first[:n]}
 }
 
 // Accept returns the next connection that has a request.
@@ -110,8 +129,8 @@ func (c *begunConnection) Read(p []byte) (int, error) {
 
 // CloseWrite is for http.Server, which ends its answer with it before it closes a connection with unread data.
 func (c *begunConnection) CloseWrite() error {
-	if tcp, ok := c.Conn.(*net.TCPConn); ok {
-		return tcp.CloseWrite()
+	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
+		return half.CloseWrite()
 	}
 	return nil
 }

@@ -10,11 +10,11 @@ info:
     A request that is not valid HTTP gets plain text.
 servers:
   - url: /
-security: []
+security: [{}, {bearer: []}]
 tags:
   - {name: jobs, description: Submit jobs. Read or change one job.}
   - {name: producer, description: The producer itself.}
-  - {name: admin, description: Only the admin port and local mode serve these routes. A selected job matches every query parameter.}
+  - {name: admin, description: An intake without authentication refuses these routes. A selected job matches every query parameter.}
 
 paths:
   /v1/jobs:
@@ -55,6 +55,7 @@ paths:
           description: The job with this id is dead, canceled or dropped.
           content: {application/json: {schema: {$ref: "#/components/schemas/SubmissionConflict"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
@@ -79,6 +80,7 @@ paths:
           description: A page of the selected jobs.
           content: {application/json: {schema: {$ref: "#/components/schemas/Page"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -118,6 +120,7 @@ paths:
             application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}
             application/json: {schema: {$ref: "#/components/schemas/Problem"}}
         "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
@@ -135,6 +138,7 @@ paths:
           description: The job. If the wait was too short, it has not ended.
           content: {application/json: {schema: {$ref: "#/components/schemas/JobAnswer"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/TooMany"}
@@ -160,6 +164,7 @@ paths:
           description: The job is dead or dropped, its result is not kept, or the producer keeps no results.
           content: {application/json: {schema: {$ref: "#/components/schemas/NoResult"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/TooMany"}
@@ -181,6 +186,7 @@ paths:
         "202":
           description: The job is running, and its handler is told to stop. It may still be confirmed.
           content: {application/json: {schema: {$ref: "#/components/schemas/JobAnswer"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/WrongState"}
@@ -198,6 +204,7 @@ paths:
         "202":
           description: The job is waiting.
           content: {application/json: {schema: {$ref: "#/components/schemas/JobAnswer"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/WrongState"}
@@ -214,6 +221,7 @@ paths:
         "200":
           description: The job is dropped. A repeated request gets the same answer.
           content: {application/json: {schema: {$ref: "#/components/schemas/JobAnswer"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/WrongState"}
@@ -229,8 +237,9 @@ paths:
           description: The producer's status.
           content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
         "503":
-          description: The producer has no counts now. `accepting` says why.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
+          description: The producer has no counts now. `accepting` says why. A token that cannot be checked gets a `Problem`.
+          content: {application/json: {schema: {oneOf: [{$ref: "#/components/schemas/Status"}, {$ref: "#/components/schemas/Problem"}]}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
 
   /v1/openapi.json:
@@ -242,7 +251,9 @@ paths:
         "200":
           description: This document. A producer that is starting or a standby serves it too.
           content: {application/json: {schema: {type: object, additionalProperties: true}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 
   /v1/reasons:
     get:
@@ -263,6 +274,7 @@ paths:
           description: The most frequent reasons of the selected jobs.
           content: {application/json: {schema: {$ref: "#/components/schemas/Reasons"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
@@ -279,6 +291,7 @@ paths:
         "410":
           description: The job is confirmed or dropped, so its body is not kept.
           content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -302,6 +315,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/PartlyChanged"}
 
@@ -323,10 +337,14 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/PartlyChanged"}
 
 components:
+  securitySchemes:
+    bearer: {type: http, scheme: bearer, description: An API key or a ServiceAccount token. Only an intake with `spec.intake.auth` needs it.}
+
   parameters:
     Id: {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/JobId"}, description: "The job's id, with `%2F` for a slash."}
     Wait:
@@ -379,8 +397,14 @@ components:
     BadRequest:
       description: A parameter, a header or the body is invalid.
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    Unauthorized:
+      description: The credentials are missing or invalid.
+      headers: {Www-Authenticate: {required: true, schema: {type: string}, description: The scheme `Bearer`.}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Forbidden:
-      description: The intake refuses admin routes. The admin port refuses web pages of another origin, and a `Host` that is not local.
+      description: >-
+        The caller lacks the route's role. An intake without authentication refuses admin routes.
+        The admin port refuses web pages of another origin, and a `Host` that is not local.
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     NotFound:
       description: The id is not known. A finished job is known only for a limited time.
@@ -402,7 +426,7 @@ components:
       description: The PostgreSQL schema is too old for options or results.
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Unavailable:
-      description: The producer is starting, stopping, a standby, fenced or busy. Or its queue is full or failing.
+      description: The producer is starting, stopping, a standby, fenced or busy. Or its queue is full or failing. Or it cannot check the token.
       headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
 

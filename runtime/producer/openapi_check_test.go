@@ -66,7 +66,7 @@ func checkAnswer(method, escapedPath string, a answered) (err error) {
 	case method == http.MethodHead:
 	case to != nil:
 		err = checkResponse(to, a)
-	case slices.Contains([]int{403, 404, 405}, a.code) && a.header.Get("Content-Type") == "application/json":
+	case slices.Contains([]int{401, 403, 404, 405}, a.code) && a.header.Get("Content-Type") == "application/json":
 		err = checkValue(strictSchema("Problem"), a.body)
 	default:
 		err = errors.New("the route is not documented")

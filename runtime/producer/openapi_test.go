@@ -250,11 +250,12 @@ func checkRequest(t *testing.T, method, path, body string, header []string) erro
 		request.Header.Set(pair[0], pair[1])
 	}
 	input := &openapi3filter.RequestValidationInput{Request: request, Route: documented(method, request.URL.EscapedPath())}
+	input.Options = &openapi3filter.Options{AuthenticationFunc: openapi3filter.NoopAuthenticationFunc}
 	if segments := appendSegments(nil, request.URL.EscapedPath()); len(segments) > 2 {
 		input.PathParams = map[string]string{"id": segments[2]}
 	}
 	if input.Route.Path == "/v1/batch" {
-		input.Options = &openapi3filter.Options{ExcludeRequestBody: true}
+		input.Options.ExcludeRequestBody = true
 		for line := range strings.Lines(body) {
 			if err := checkValue(strictSchema("BatchLine"), line); err != nil {
 				return err

@@ -104,6 +104,18 @@ func (i *intake) status(w http.ResponseWriter, r *http.Request) {
 	answer(w, http.StatusOK, status)
 }
 
+// summary answers with the part of the status that the operator needs. It names no job, because the health port needs no credentials.
+func (i *intake) summary(w http.ResponseWriter, r *http.Request) {
+	code := http.StatusOK
+	s, err := i.endpoint.inspect(r.Context())
+	if err != nil {
+		code = http.StatusServiceUnavailable
+	}
+	answer(w, code, map[string]any{
+		"settings": *i.settings.Load(), "scheduled": s.Scheduled, "waiting": s.Waiting, "inFlight": s.InFlight, "delayed": s.Delayed, "dead": s.Dead,
+	})
+}
+
 func ifKnown(rate control.Known[float64]) *float64 {
 	if value, known := rate.Get(); known {
 		return &value

@@ -1,12 +1,13 @@
 package producer
 
 import (
-	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/workpull/operator/runtime/internal/auth"
 )
 
 // route is a request that the producer serves. openapi.yaml describes each.
@@ -15,33 +16,34 @@ type route struct {
 	path   []string
 	reads  input
 	serve  http.HandlerFunc
+	role   auth.Role
 	admin  bool // it reads bodies or many jobs, or changes many
 }
 
 func (i *intake) routes() []route {
 	return []route{
-		{"POST", []string{"v1", "jobs"}, jobInput, i.submit, false},
-		{"POST", []string{"v1", "batch"}, batchInput, i.submitBatch, false},
-		{"GET", []string{"v1", "jobs", "{id}"}, waitInput, i.job, false},
-		{"GET", []string{"v1", "jobs", "{id}", "result"}, waitInput, i.result, false},
-		{"POST", []string{"v1", "jobs", "{id}", "cancel"}, noInput, i.cancel, false},
-		{"POST", []string{"v1", "jobs", "{id}", "redrive"}, noInput, i.redrive, false},
-		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, i.drop, false},
-		{"GET", []string{"v1", "status"}, noInput, i.status, false},
-		{"GET", []string{"v1", "openapi.json"}, noInput, serveOpenAPI, false},
-		{"GET", []string{"v1", "jobs"}, selectionInput, i.list, true},
-		{"GET", []string{"v1", "reasons"}, selectionInput, i.reasons, true},
-		{"GET", []string{"v1", "jobs", "{id}", "body"}, noInput, i.body, true},
-		{"POST", []string{"v1", "redrive"}, selectionInput, i.redriveAll, true},
-		{"POST", []string{"v1", "cancel"}, selectionInput, i.cancelAll, true},
+		{"POST", []string{"v1", "jobs"}, jobInput, i.submit, auth.Submit, false},
+		{"POST", []string{"v1", "batch"}, batchInput, i.submitBatch, auth.Submit, false},
+		{"GET", []string{"v1", "jobs", "{id}"}, waitInput, i.job, auth.Read, false},
+		{"GET", []string{"v1", "jobs", "{id}", "result"}, waitInput, i.result, auth.Read, false},
+		{"POST", []string{"v1", "jobs", "{id}", "cancel"}, noInput, i.cancel, auth.Operate, false},
+		{"POST", []string{"v1", "jobs", "{id}", "redrive"}, noInput, i.redrive, auth.Operate, false},
+		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, i.drop, auth.Operate, false},
+		{"GET", []string{"v1", "status"}, noInput, i.status, auth.Read, false},
+		{"GET", []string{"v1", "openapi.json"}, noInput, serveOpenAPI, auth.AnyRole, false},
+		{"GET", []string{"v1", "jobs"}, selectionInput, i.list, auth.Operate, true},
+		{"GET", []string{"v1", "reasons"}, selectionInput, i.reasons, auth.Operate, true},
+		{"GET", []string{"v1", "jobs", "{id}", "body"}, noInput, i.body, auth.Operate, true},
+		{"POST", []string{"v1", "redrive"}, selectionInput, i.redriveAll, auth.Operate, true},
+		{"POST", []string{"v1", "cancel"}, selectionInput, i.cancelAll, auth.Operate, true},
 	}
 }
 
-// handler routes requests. Admin routes are refused with closed, unless that is nil.
+// handler routes the requests that a port admits.
 //
 // It does not use http.ServeMux, which redirects a path such as //v1/jobs. Many clients neither
 // follow a redirect nor report it, so the job would be lost.
-func (i *intake) handler(closed *reply) http.Handler {
+func (i *intake) handler(port access) http.Handler {
 	routes := i.routes()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path := appendSegments(make([]string, 0, 4), r.URL.EscapedPath())
@@ -49,15 +51,14 @@ func (i *intake) handler(closed *reply) http.Handler {
 			return to.matches(path) && (r.Method == to.method || r.Method == http.MethodHead && to.method == http.MethodGet)
 		})
 		if at < 0 {
-			denyRoute(w, r, routes, path, closed == nil)
+			if port.admit(w, r, nil) {
+				denyRoute(w, r, routes, path, port.servesAdmin())
+			}
 			return
 		}
-		to := routes[at]
-		if to.admin {
-			if refused := cmp.Or(closed, checkLocal(r)); refused != nil {
-				refused.write(w)
-				return
-			}
+		to := &routes[at]
+		if !port.admit(w, r, to) {
+			return
 		}
 		if len(path) > 2 {
 			r.SetPathValue("id", path[2])

@@ -18,6 +18,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/runtime/election"
+	"github.com/workpull/operator/runtime/internal/auth"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
@@ -75,6 +76,8 @@ type process struct {
 	gatherTime    time.Duration               // gatherTime, unless a test has its own
 	newQueue      func() durable              // openQueue, unless a test has its own
 	tls           *node.TLS
+	https         *https
+	cluster       *auth.Cluster // nil unless the intake checks tokens
 	intake        *intake
 	inbox         *inbox
 	watch         *queueWatch
@@ -109,6 +112,13 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	if p.tls, err = node.LoadTLS(&s.Settings, logger); err != nil {
 		return nil, err
 	}
+	if p.https, err = loadHTTPS(s.IntakeTLSDir, logger); err != nil {
+		return nil, err
+	}
+	port, err := p.intakeAccess()
+	if err != nil {
+		return nil, err
+	}
 	p.inbox, p.source = newInbox(), newSource()
 	p.newQueue = p.openQueue
 	registry := node.NewRegistry()
@@ -132,7 +142,8 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 		_ = listener.Close()
 		return nil, err
 	}
-	p.serveIntake(metrics.measure(p.intake.handler(p.adminElsewhere())))
+	p.health.Handle("GET "+podenv.SummaryPath, p.intake.summary)
+	p.serveIntake(metrics.measure(p.intake.handler(port)))
 	p.control = p.startControl()
 	return p, nil
 }
@@ -140,7 +151,7 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 // serveIntake answers the connections of the listener and of the admin port until endIntake.
 func (p *process) serveIntake(handler http.Handler) {
 	p.server = p.newServer(handler)
-	p.serving.Go(func() { p.served <- p.server.Serve(newLobby(p.listener, &p.intake.connections.idle)) })
+	p.serving.Go(func() { p.served <- p.server.Serve(newLobby(p.listener, p.https, &p.intake.connections.idle)) })
 	p.startAdmin()
 }
 

@@ -26,6 +26,10 @@ type Settings struct {
 	BackoffMax    time.Duration `env:"WORKPULL_BACKOFF_MAX" envDefault:"1m" min:"1ms" max:"24h" from:"spec.delivery.backoff.max" usage:"maximum delay before a job is retried"`
 	JobTimeout    time.Duration `env:"WORKPULL_JOB_TIMEOUT" envDefault:"0s" min:"0s" max:"168h" from:"spec.delivery.jobTimeout" usage:"time limit of one attempt of a job without its own; at least 1s, or 0s for none"`
 
+	IntakeTLSDir string `env:"WORKPULL_INTAKE_TLS_DIR" from:"spec.intake.tls" usage:"folder with tls.crt and tls.key, with which the intake serves HTTPS"`
+	CallersFile  string `env:"WORKPULL_CALLERS_FILE" from:"spec.intake.auth" usage:"file with the intake's callers as JSON; it turns on authentication"`
+	APIKeysDir   string `env:"WORKPULL_API_KEYS_DIR" from:"spec.intake.auth.apiKeysSecretName" usage:"folder with a file of keys for each caller that has an API key"`
+
 	RateLimitJobs     int           `env:"WORKPULL_RATE_LIMIT_JOBS" envDefault:"0" min:"0" max:"1000000" from:"spec.delivery.rateLimit.jobs" usage:"maximum number of jobs that start in any interval of the rate limit; 0 for no limit"`
 	RateLimitInterval time.Duration `env:"WORKPULL_RATE_LIMIT_INTERVAL" envDefault:"1s" min:"10ms" max:"24h" from:"spec.delivery.rateLimit.interval" usage:"interval of the rate limit"`
 	GroupConcurrency  int           `env:"WORKPULL_GROUP_CONCURRENCY" envDefault:"0" min:"0" max:"1000000" from:"spec.delivery.groupConcurrency" usage:"maximum number of jobs of one group that run at once; 0 for no limit"`
@@ -68,6 +72,8 @@ func (s *Settings) Complete() error {
 		return &node.SettingError{Setting: podenv.QueueURL, Want: "postgres://user:password@host:port/database"}
 	case s.Lease != "" && s.Queue != podenv.QueuePostgres:
 		return &node.SettingError{Setting: podenv.Lease, Value: s.Lease, Want: "no Lease unless the queue is postgres, because a standby must be able to read the stored jobs"}
+	case s.APIKeysDir != "" && s.CallersFile == "":
+		return &node.SettingError{Setting: podenv.CallersFile, Want: "a file that gives roles to the keys in " + podenv.APIKeysDir}
 	case s.JobTimeout > 0 && s.JobTimeout < job.MinTimeout:
 		return &node.SettingError{Setting: podenv.JobTimeout, Value: s.JobTimeout.String(), Want: "at least 1s, or 0s for no time-out"}
 	case s.BackoffMax < s.Backoff:

@@ -182,7 +182,7 @@ func TestTheLongestWaitOutlastsTheServersTimeouts(t *testing.T) {
 		l.close = sync.OnceFunc(func() { close(l.connections) })
 		i, _ := backloggedIntake()
 		p := &process{settings: &Settings{}, listener: l, logger: slog.New(slog.DiscardHandler), clock: clock.RealClock{}, intake: i, served: make(chan error, 1)}
-		p.serveIntake(i.handler(nil))
+		p.serveIntake(i.handler(openAccess{}))
 		defer p.endIntake()
 		const request = "GET /v1/jobs/a?wait=5m HTTP/1.1\r\nHost: x\r\n\r\n"
 		connection := l.dial()
@@ -211,7 +211,7 @@ func TestWaitsCostNoPollingAndAreBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const sent = 1000 // the race detector allows few goroutines
 		i, questions := backloggedIntake()
-		handler := i.handler(nil)
+		handler := i.handler(openAccess{})
 		get := func(id string) *httptest.ResponseRecorder {
 			w := httptest.NewRecorder()
 			handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/v1/jobs/"+id+"?wait=5m", nil))

@@ -29,12 +29,16 @@ func Rings(t testing.TB, owner string, steps int) []trust.Ring {
 // Write replaces the files of a folder, and returns the folder.
 func Write(t testing.TB, folder string, identity, authorities []byte) string {
 	t.Helper()
-	write := func(name string, data []byte) {
-		path := filepath.Join(folder, name)
-		require.NoError(t, os.WriteFile(path+".new", data, 0o600))
-		require.NoError(t, os.Rename(path+".new", path))
-	}
-	write(trust.CAFile, authorities)
-	write(trust.IdentityFile, identity)
+	Replace(t, folder, trust.CAFile, authorities)
+	Replace(t, folder, trust.IdentityFile, identity)
 	return folder
+}
+
+// Replace writes a file in one step, and returns its path.
+func Replace(t testing.TB, folder, name string, data []byte) string {
+	t.Helper()
+	path := filepath.Join(folder, name)
+	require.NoError(t, os.WriteFile(path+".new", data, 0o600))
+	require.NoError(t, os.Rename(path+".new", path))
+	return path
 }

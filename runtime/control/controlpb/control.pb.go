@@ -233,8 +233,10 @@ type State struct {
 	BlockedRate     *float64 `protobuf:"fixed64,28,opt,name=blocked_rate,json=blockedRate,proto3,oneof" json:"blocked_rate,omitempty"`
 	// Runs that were rejected or snoozed since a job was last confirmed.
 	DeclinedInARow *uint64 `protobuf:"varint,29,opt,name=declined_in_a_row,json=declinedInARow,proto3,oneof" json:"declined_in_a_row,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The intake requires credentials. Absent from an older producer.
+	Authenticates *bool `protobuf:"varint,30,opt,name=authenticates,proto3,oneof" json:"authenticates,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *State) Reset() {
@@ -468,6 +470,13 @@ func (x *State) GetDeclinedInARow() uint64 {
 		return *x.DeclinedInARow
 	}
 	return 0
+}
+
+func (x *State) GetAuthenticates() bool {
+	if x != nil && x.Authenticates != nil {
+		return *x.Authenticates
+	}
+	return false
 }
 
 // FullGroups has sums over some groups that have blocked jobs.
@@ -2101,7 +2110,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\xc0\v\n" +
+	"\b_trouble\"\xfd\v\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2137,7 +2146,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"fullGroups\x12.\n" +
 	"\x10accepted_blocked\x18\x1b \x01(\x04H\x19R\x0facceptedBlocked\x88\x01\x01\x12&\n" +
 	"\fblocked_rate\x18\x1c \x01(\x01H\x1aR\vblockedRate\x88\x01\x01\x12.\n" +
-	"\x11declined_in_a_row\x18\x1d \x01(\x04H\x1bR\x0edeclinedInARow\x88\x01\x01B\r\n" +
+	"\x11declined_in_a_row\x18\x1d \x01(\x04H\x1bR\x0edeclinedInARow\x88\x01\x01\x12)\n" +
+	"\rauthenticates\x18\x1e \x01(\bH\x1cR\rauthenticates\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2173,7 +2183,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_blockedB\x13\n" +
 	"\x11_accepted_blockedB\x0f\n" +
 	"\r_blocked_rateB\x14\n" +
-	"\x12_declined_in_a_row\"\\\n" +
+	"\x12_declined_in_a_rowB\x10\n" +
+	"\x0e_authenticates\"\\\n" +
 	"\n" +
 	"FullGroups\x12\x14\n" +
 	"\x05slots\x18\x01 \x01(\rR\x05slots\x12\x1e\n" +

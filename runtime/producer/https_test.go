@@ -1,0 +1,116 @@
+package producer
+
+import (
+	"bufio"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testkeys"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+func trusting(authorities ...[]byte) *tls.Config {
+	config := &tls.Config{RootCAs: x509.NewCertPool(), ServerName: "localhost", NextProtos: []string{"h2", "http/1.1"}}
+	for _, ca := range authorities {
+		config.RootCAs.AppendCertsFromPEM(ca)
+	}
+	return config
+}
+
+// postOverTLS sends the whole request before it reads, and returns an error unless the answer has the code.
+func postOverTLS(connection *tls.Conn, key string, size, code int) error {
+	if _, err := fmt.Fprintf(connection, "POST /v1/jobs HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n%s", key, size, strings.Repeat("x", size)); err != nil {
+		return err
+	}
+	response, err := http.ReadResponse(bufio.NewReader(connection), nil)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != code {
+		return errors.New(response.Status)
+	}
+	return nil
+}
+
+func TestCertificateAndKeyAreReplacedWhileJobsArrive(t *testing.T) {
+	t.Parallel()
+	set, folder := guarded(t), t.TempDir()
+	set[podenv.IntakeTLSDir] = folder
+	first := testkeys.ServerCertificate(t, folder)
+	r := withEcho(t, set)
+	address, oldKey, newKey := strings.TrimPrefix(r.base, "http://"), keyOf("submit"), keyOf("next")
+	kept, err := tls.Dial("tcp", address, trusting(first))
+	require.NoError(t, err)
+	defer kept.Close()
+	require.Equal(t, "http/1.1", kept.ConnectionState().NegotiatedProtocol)
+	post := func(key string, authorities ...[]byte) error {
+		connection, err := tls.Dial("tcp", address, trusting(authorities...))
+		if err != nil {
+			return err
+		}
+		defer connection.Close()
+		return postOverTLS(connection, key, 1, 202)
+	}
+
+	second := testkeys.ServerCertificate(t, folder)
+	testkeys.Replace(t, set[podenv.APIKeysDir], "submit", []byte(oldKey+"\n"+newKey))
+	var failures error
+	await.Until(t, "the new certificate and key are in use", func() error {
+		failures = errors.Join(failures, post(oldKey, first, second), postOverTLS(kept, oldKey, 1, 202))
+		return post(newKey, second)
+	})
+	testkeys.Replace(t, folder, "tls.crt", []byte("broken"))
+	testkeys.Replace(t, set[podenv.APIKeysDir], "submit", []byte(newKey))
+	await.Until(t, "the old key is refused on an open connection", func() error {
+		failures = errors.Join(failures, post(newKey, second))
+		if !strings.Contains(r.logs.String(), "keeping the last good ones") {
+			return errors.New("the broken certificate is not logged")
+		}
+		return postOverTLS(kept, oldKey, 1, 401)
+	})
+	require.NoError(t, failures)
+	require.NoError(t, postOverTLS(kept, oldKey, 16<<20, 401))
+
+	for _, size := range []int{1, 1 << 20} {
+		require.Contains(t, r.call(t, "POST", "/v1/jobs", strings.Repeat("x", size)).problem(t).Wanted, "https://")
+	}
+	require.Equal(t, 1, strings.Count(r.logs.String(), "refused a connection: the client does not use TLS"))
+}
+
+func TestProxyMayMakeItsHandshakeLongBeforeItsRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		folder := t.TempDir()
+		config := trusting(testkeys.ServerCertificate(t, folder))
+		secure, err := loadHTTPS(folder, slog.New(slog.DiscardHandler))
+		require.NoError(t, err)
+		p, l := serveOnPipes(secure)
+		defer p.endIntake()
+
+		connection := tls.Client(l.dial(), config)
+		require.NoError(t, connection.Handshake())
+		for range 2 {
+			time.Sleep(time.Hour)
+			postSlowly(t, connection, readTimeout-time.Second)
+		}
+		require.Equal(t, idleTimeout, untilClosed(connection))
+
+		stalled := l.dial()
+		time.Sleep(time.Hour)
+		_, err = io.WriteString(stalled, "\x16")
+		require.NoError(t, err)
+		require.Equal(t, readHeaderTimeout, untilClosed(stalled))
+	})
+}
