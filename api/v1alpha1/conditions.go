@@ -111,10 +111,15 @@ const (
 	// Producer: Secured=False
 	ReasonNotVerified = "NotVerified"
 
-	// ReasonIntakeOpen: The pods have mutual TLS. The intake has no authentication.
+	// ReasonIntakeOpen: The pods have mutual TLS. spec.intake.auth is unset, or not all pods have it yet.
 	//
 	// Producer: Secured=False
 	ReasonIntakeOpen = "IntakeOpen"
+
+	// ReasonVerified: The active pod has told the operator over mutual TLS that its intake authenticates clients.
+	//
+	// Producer: Secured=True
+	ReasonVerified = "Verified"
 
 	// ReasonScaling: Workers are being added or removed, or replaced outside a rollout.
 	//
@@ -172,12 +177,13 @@ const (
 	// WorkerPool: Degraded=True, Ready=False
 	ReasonNameConflict = "NameConflict"
 
-	// ReasonSecretFull: The namespace has 100 other Producers with mutual TLS, which is the limit.
+	// ReasonSecretFull: The namespace has 100 other Producers with mutual TLS or authentication, or its Secret has no
+	// room for more callers.
 	//
 	// Producer: Degraded=True, Ready=False
 	ReasonSecretFull = "SecretFull"
 
-	// ReasonProgramTooOld: The producer's image is of a release without mutual TLS.
+	// ReasonProgramTooOld: The producer's image is of a release without mutual TLS, HTTPS or authentication.
 	//
 	// Producer: Secured=False
 	ReasonProgramTooOld = "ProgramTooOld"

@@ -8,7 +8,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
@@ -39,6 +38,7 @@ func (p *Producer) Validate() field.ErrorList {
 	errs = append(errs, between(intake.Child("maxPending"), p.Spec.Intake.MaxPending, 1, 1_000_000)...)
 	errs = append(errs, between(intake.Child("maxJobBytes"), p.Spec.Intake.MaxJobBytes, 1, 15<<20)...)
 	errs = append(errs, p.Spec.Intake.Service.validate(intake.Child("service"))...)
+	errs = append(errs, p.Spec.validateAccess(intake)...)
 	errs = append(errs, p.Spec.Security.validate(spec.Child("security"))...)
 	return append(errs, p.Spec.Delivery.validate(spec.Child("delivery"))...)
 }
@@ -95,10 +95,7 @@ func (q *EmbeddedQueue) validate(path *field.Path) field.ErrorList {
 }
 
 func (r *SecretKeyRef) validate(path *field.Path) field.ErrorList {
-	var errs field.ErrorList
-	if len(validation.IsDNS1123Subdomain(r.Name)) > 0 {
-		errs = append(errs, field.Invalid(path.Child("name"), r.Name, "must be the lower-case name of a Secret in the same namespace, such as database"))
-	}
+	errs := objectName(path.Child("name"), r.Name, "a Secret in the same namespace, such as database")
 	if len(r.Key) > 253 || !secretKey.MatchString(r.Key) {
 		errs = append(errs, field.Invalid(path.Child("key"), r.Key, "must be the name of a key: letters, digits, -, _ and ., such as url"))
 	}

@@ -37,7 +37,7 @@ const AnnotationRotate = "workpull.dev/rotate"
 //
 // +structType=atomic
 type NetworkPolicy struct {
-	// Clients that may connect to the intake, and so submit, read and cancel jobs. If unset, these are all pods of this
+	// Clients that may connect to the intake. If unset, these are all pods of this
 	// namespace.
 	// +optional
 	// +listType=atomic

@@ -82,6 +82,7 @@ func producerPod(p *v1alpha1.Producer, image StockImage, group FSGroup) corev1.P
 	if p.Spec.Security.Transport == v1alpha1.TransportMutualTLS {
 		mountProducerKeys(p, pod, main)
 	}
+	mountAccess(p, pod, main)
 	if Standbys(p) {
 		spread(p, pod)
 	}

@@ -113,9 +113,11 @@ func (r *Rendering) Changes(p *v1alpha1.Producer) (others, settings []string, er
 		return nil, nil, err
 	}
 	before := r.producer(p)
+	// The name of each of these fields stands for its volume, mount, variable and flag.
+	others = accessChanges(&before.Spec.Intake, &p.Spec.Intake)
+	before.Spec.Intake.Auth, before.Spec.Intake.TLS = p.Spec.Intake.Auth, p.Spec.Intake.TLS
 	if cmp.Or(before.Spec.Security.Transport, v1alpha1.TransportPlain) != cmp.Or(p.Spec.Security.Transport, v1alpha1.TransportPlain) {
-		// One name stands for its volume, mount, variable and flag.
-		before.Spec.Security.Transport, others = p.Spec.Security.Transport, []string{"spec.security.transport"}
+		before.Spec.Security.Transport, others = p.Spec.Security.Transport, append(others, "spec.security.transport")
 	}
 	then, err := applyTemplate(producerPod(before, StockImage{}, group))
 	if err != nil {

@@ -57,6 +57,8 @@ type Jobs struct {
 	Pod types.UID
 	// LacksTLS: the active pod should have mutual TLS, and has answered without it.
 	LacksTLS bool
+	// Authenticates: the producer says that its intake requires credentials.
+	Authenticates bool
 	// Session tells the producer's processes apart.
 	Session uint64
 	// Before is the last answer of the session before, for keptBefore after its end. The kubelet may report the end of a
@@ -70,6 +72,7 @@ func jobsOf(s *control.Snapshot) Jobs {
 	jobs := Jobs{Counts: countsOf(s)}
 	if s != nil {
 		jobs.Session, _ = s.Session.Get()
+		jobs.Authenticates, _ = s.Authenticates.Get()
 		_, knows := s.RateLimit.Get()
 		jobs.IgnoresLimits = !knows
 	}

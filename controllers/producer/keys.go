@@ -14,17 +14,17 @@ import (
 	"github.com/workpull/operator/controllers/internal/keys"
 )
 
-// ensureKeys creates or rotates the keys. A failure does not end the reconcile, which may have a standby to activate.
+// ensureKeys creates or rotates the keys, and writes the callers. A failure does not end the reconcile, which may have a standby to activate.
 func (r *Reconciler) ensureKeys(ctx context.Context, s *state, inUse bool) {
 	if r.Keys == nil {
-		s.transport.keysErr = errors.New("mutual TLS needs a reconciler that was made by controllers.Setup")
+		s.transport.keysErr = errors.New("mutual TLS and authentication need a reconciler that was made by controllers.Setup")
 		return
 	}
 	result, err := r.Keys.Ensure(ctx, s.producer, s.now)
 	s.transport.rotation, s.transport.keysErr = result.Rotation, err
 	kind, note := corev1.EventTypeNormal, "created the TLS keys in Secret %s"
 	switch {
-	case result.Event == "":
+	case result.Event == "", !inUse && s.transport.asked != v1alpha1.TransportMutualTLS: // only the callers are used
 		return
 	case result.Event == v1alpha1.EventKeysRotated:
 		note = "rotated the TLS keys in Secret %s by one step"
@@ -34,9 +34,9 @@ func (r *Reconciler) ensureKeys(ctx context.Context, s *state, inUse bool) {
 	r.Recorder.Eventf(s.producer, nil, kind, result.Event, "WriteKeys", note, children.KeysSecret)
 }
 
-// removeKeys removes the keys of a Producer that needs none, unless one of its pods still has them.
+// removeKeys removes the keys and callers of a Producer that needs none, unless one of its pods still has them.
 func (r *Reconciler) removeKeys(ctx context.Context, producer client.ObjectKey, pods []corev1.Pod) error {
-	if r.Keys == nil || slices.ContainsFunc(pods, hasKeys) {
+	if r.Keys == nil || slices.ContainsFunc(pods, hasKeys) || slices.ContainsFunc(pods, hasCallers) {
 		return nil
 	}
 	return r.Keys.Remove(ctx, producer)
@@ -53,6 +53,14 @@ func (r *Reconciler) removeKeysOfDeleted(ctx context.Context, producer client.Ob
 
 func hasKeys(pod corev1.Pod) bool {
 	return children.TransportOf(&pod.Spec) == v1alpha1.TransportMutualTLS
+}
+
+func hasCallers(pod corev1.Pod) bool { return children.HasCallers(&pod.Spec) }
+
+// awaitsSecret reports whether the workload must stay as it is, because new pods would lack their keys or their current callers.
+func (s *state) awaitsSecret() bool {
+	t := &s.transport
+	return t.asked == v1alpha1.TransportMutualTLS && t.rendered == "" || s.producer.Spec.Intake.Auth != nil && t.keysErr != nil
 }
 
 // keysReason returns the reason of Degraded for an error about the keys, and "" if the user has nothing to fix.

@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/runtime/podenv"
 )
 
 const (
@@ -43,7 +44,11 @@ func ask(ctx context.Context, pod *corev1.Pod) (*programStatus, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	url := "http://" + net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(int(children.IntakePort(&pod.Spec)))) + "/v1/status"
+	port, path := int(children.IntakePort(&pod.Spec)), "/v1/status"
+	if children.HasCallers(&pod.Spec) || children.HasHTTPS(&pod.Spec) { // the operator has no credentials and no CA for that intake
+		port, path = podenv.DefaultHealthPort, podenv.SummaryPath
+	}
+	url := "http://" + net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(port)) + path
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return nil, err

@@ -3,7 +3,6 @@ package producer
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -17,19 +16,29 @@ import (
 // secured names the first way in which strangers can use the Producer.
 func secured(s state, rendered v1alpha1.Transport) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionSecured, Status: metav1.ConditionFalse}
-	switch t := s.transport; {
+	answered := func(has func(corev1.Pod) bool) bool {
+		return slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool { return pod.UID == s.jobs.Pod && has(pod) })
+	}
+	switch t, intake := s.transport, s.producer.Spec.Intake; {
+	case slices.ContainsFunc(s.pods, refusedSecurityFlag), s.jobs.LacksTLS && slices.ContainsFunc(s.pods, hasKeys), answered(hasCallers) && !s.jobs.Authenticates:
+		c.Reason, c.Message = v1alpha1.ReasonProgramTooOld, "the producer's program does not support TLS or authentication; use a newer image in spec.template"
 	case t.asked == "":
 		c.Reason, c.Message = v1alpha1.ReasonNotConfigured, "traffic between the pods has no TLS; set spec.security.transport to MutualTLS"
 	case t.asked != v1alpha1.TransportMutualTLS:
 		c.Reason, c.Message = v1alpha1.ReasonPlain, "spec.security.transport is Plain"
-	case s.jobs.LacksTLS && len(s.pods) > 0 || slices.ContainsFunc(s.pods, refusedTLSFlag):
-		c.Reason, c.Message = v1alpha1.ReasonProgramTooOld, "the producer's program does not support mutual TLS; use a newer image in spec.template"
 	case t.switching || rendered != v1alpha1.TransportMutualTLS:
 		c.Reason, c.Message = v1alpha1.ReasonPlain, "not all pods have mutual TLS yet; see the Ready condition"
-	case !slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool { return pod.UID == s.jobs.Pod && hasKeys(pod) }):
+	case !answered(hasKeys):
 		c.Reason, c.Message = v1alpha1.ReasonNotVerified, "no producer pod has answered the operator over TLS yet; if this lasts, check its control port"
+	case intake.Auth == nil:
+		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "the pods have mutual TLS, but the intake has no authentication; set spec.intake.auth"
+	case !answered(hasCallers) || slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool { return runs(pod) && !hasCallers(pod) }):
+		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "not all producer pods have authentication yet; see the Ready condition"
 	default:
-		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "the pods have mutual TLS, but the intake has no authentication"
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonVerified, "the pods have mutual TLS, and the intake authenticates its clients"
+		if intake.TLS == nil && len(intake.Auth.Callers) > 0 {
+			c.Message += "; their credentials travel in clear text, because spec.intake.tls is unset"
+		}
 	}
 	if r := s.transport.rotation; r.Pending > 0 {
 		c.Message += fmt.Sprintf("; steps left in the key rotation: %d, the next at %s", r.Pending, r.NextStep().Format(time.RFC3339))
@@ -37,9 +46,9 @@ func secured(s state, rendered v1alpha1.Transport) metav1.Condition {
 	return c
 }
 
-func refusedTLSFlag(pod corev1.Pod) bool {
+func refusedSecurityFlag(pod corev1.Pod) bool {
 	refused := func(s corev1.ContainerState) bool {
-		return s.Terminated != nil && strings.Contains(s.Terminated.Message, "unknown flag: "+children.TLSFlag)
+		return s.Terminated != nil && children.RefusedSecurityFlag(s.Terminated.Message)
 	}
 	c := podstate.Container(&pod, v1alpha1.ProducerContainer)
 	return c != nil && (refused(c.State) || refused(c.LastTerminationState))

@@ -24,7 +24,7 @@ func makeStatus(s state, out outcome) v1alpha1.ProducerStatus {
 	status.ObservedGeneration = s.producer.Generation
 	status.ActivePod = s.activePod()
 	status.Jobs = countedJobs(&s)
-	status.Endpoint = children.Endpoint(s.producer.Namespace, s.producer.Name, s.producer.Spec.Intake.Service.Port)
+	status.Endpoint = children.IntakeURL(s.producer)
 	if len(s.invalid) == 0 {
 		status.Transport = s.transport.status()
 	}

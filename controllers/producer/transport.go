@@ -51,7 +51,7 @@ func (r *Reconciler) prepareTransport(ctx context.Context, s *state) error {
 	if err != nil {
 		return err
 	}
-	if t.asked == v1alpha1.TransportMutualTLS || current == v1alpha1.TransportMutualTLS {
+	if t.asked == v1alpha1.TransportMutualTLS || current == v1alpha1.TransportMutualTLS || s.producer.Spec.Intake.Auth != nil {
 		r.ensureKeys(ctx, s, slices.ContainsFunc(pods, hasKeys))
 	} else {
 		t.keysErr = r.removeKeys(ctx, key, pods)
@@ -111,11 +111,6 @@ func (t *transport) findOldPods(wanted v1alpha1.Transport, pods []corev1.Pod, no
 			t.oldProducers = append(t.oldProducers, pod.Name)
 		}
 	}
-}
-
-// awaitsKeys reports whether the workload cannot be created yet.
-func (t *transport) awaitsKeys() bool {
-	return t.asked == v1alpha1.TransportMutualTLS && t.rendered == ""
 }
 
 // progress says what a switch waits for.

@@ -41,6 +41,12 @@ func differences(o *Options) []string {
 		if s := p.Spec.Intake.Service; s != (v1alpha1.IntakeService{Type: corev1.ServiceTypeClusterIP, Port: s.Port}) {
 			parts = append(parts, "intake.service")
 		}
+		if p.Spec.Intake.TLS != nil {
+			parts = append(parts, "intake.tls")
+		}
+		if p.Spec.Intake.Auth != nil {
+			parts = append(parts, "intake.auth")
+		}
 		if p.Spec.Security.Transport == v1alpha1.TransportMutualTLS {
 			parts = append(parts, "security.transport")
 		}

@@ -25,4 +25,7 @@ func TestSettingsOfTheServiceAreNamedAsIgnored(t *testing.T) {
 	p.Spec.Security = v1alpha1.Security{Transport: v1alpha1.TransportMutualTLS}
 	require.Contains(t, differences(&o), "Ignored in Producer jobs: intake.service, security.transport.")
 	require.Equal(t, v1alpha1.TransportPlain, children.TransportOf(&producerPod(p).Spec))
+	p.Spec.Intake.TLS, p.Spec.Intake.Auth = &v1alpha1.IntakeTLS{SecretName: "https"}, &v1alpha1.IntakeAuth{}
+	require.Contains(t, differences(&o), "Ignored in Producer jobs: intake.service, intake.tls, intake.auth, security.transport.")
+	require.False(t, children.HasCallers(&producerPod(p).Spec) || children.HasHTTPS(&producerPod(p).Spec))
 }

@@ -72,7 +72,7 @@ func producerPod(object *v1alpha1.Producer) *corev1.Pod {
 	object = object.DeepCopy()
 	object.Spec.Replicas = new(int32(1))
 	object.Spec.Queue = v1alpha1.Queue{Embedded: &v1alpha1.EmbeddedQueue{Ephemeral: true}}
-	object.Spec.Security = v1alpha1.Security{}
+	object.Spec.Security, object.Spec.Intake.TLS, object.Spec.Intake.Auth = v1alpha1.Security{}, nil, nil
 	template := children.ProducerTemplate(object, children.StockImage{})
 	template.Namespace, template.Name = object.Namespace, children.ProducerName(object.Name)
 	return place(&corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec})

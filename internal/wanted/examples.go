@@ -91,6 +91,20 @@ var examples = map[string]string{
 	"maxAge":               "24h",
 	"maxJobs":              "1000",
 
+	// Access to the intake
+	"intake.tls":               "{secretName: jobs-https}",
+	"tls.secretName":           "jobs-https",
+	"auth":                     "{} or {callers: [{serviceAccount: {name: web}, roles: [Submit]}]}",
+	"apiKeysSecretName":        "jobs-keys",
+	"callers":                  "[{serviceAccount: {name: web}, roles: [Submit]}]",
+	"callers[]":                "{serviceAccount: {name: web}, roles: [Submit]}",
+	"callers[].serviceAccount": "{namespace: shop, name: web}",
+	"serviceAccount.namespace": "shop",
+	"serviceAccount.name":      "web",
+	"apiKey":                   "partner",
+	"roles":                    "[Submit, Read]",
+	"roles[]":                  "Submit, Read or Operate",
+
 	// Metadata, and the usual fields of a pod template
 	"metadata":                        "{labels: {team: media}}",
 	"labels":                          "{team: media}",

@@ -129,7 +129,7 @@ func TestRotationUnderLoadRestartsNothing(t *testing.T) {
 		w.kubectl("scale", "workerpool/members", fmt.Sprint("--replicas=", step+2))
 		in.awaitWorkers(step + 3)
 	}
-	w.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonIntakeOpen, "no authentication")
+	w.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonIntakeOpen, "set spec.intake.auth")
 	w.kubectl("exec", w.producerPod("jobs").Name, "--", "/workpull", "top", "--once")
 	w.release("long")
 	in.awaitDone(ids...)

@@ -406,6 +406,165 @@ spec:
                 default: {}
                 description: The HTTP endpoint to which clients submit jobs.
                 properties:
+                  auth:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as auth: {} or {callers: [{serviceAccount: {name:
+                        web}, roles: [Submit]}]}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
+                    description: 'If set, the intake serves only the listed callers.
+                      `auth: {}` admits none, and leaves the admin port and the kubectl
+                      plug-in. Adding or removing it replaces the producer''s pods,
+                      so that needs a queue on a volume or in PostgreSQL.'
+                    nullable: true
+                    properties:
+                      apiKeysSecretName:
+                        anyOf:
+                        - enum:
+                          - 'a string, such as jobs-keys: put it in quotes if it is
+                            a number or a word like true, yes or off'
+                        - not:
+                            maxLength: 0
+                            minLength: 1
+                        description: Name of a Secret in this namespace with the API
+                          keys. A change of its entries replaces no pod.
+                        maxLength: 253
+                        nullable: true
+                        type: string
+                        x-kubernetes-validations:
+                        - message: apiKeysSecretName must be the lower-case name of
+                            a Secret in the same namespace, such as jobs-keys
+                          rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                      callers:
+                        anyOf:
+                        - enum:
+                          - 'a list, such as callers: [{serviceAccount: {name: web},
+                            roles: [Submit]}]'
+                        - not:
+                            maxItems: 0
+                            minItems: 1
+                        description: The clients and their roles. A change takes up
+                          to two minutes, and replaces no pod.
+                        items:
+                          anyOf:
+                          - enum:
+                            - 'a map, such as {serviceAccount: {name: web}, roles:
+                              [Submit]}'
+                          - not:
+                              maxProperties: 0
+                              minProperties: 1
+                          description: Caller is a client of the intake.
+                          properties:
+                            apiKey:
+                              anyOf:
+                              - enum:
+                                - 'a string, such as partner: put it in quotes if
+                                  it is a number or a word like true, yes or off'
+                              - not:
+                                  maxLength: 0
+                                  minLength: 1
+                              description: Name of an entry in the Secret `apiKeysSecretName`.
+                                Each line of that entry is a key of at least 32 characters.
+                              maxLength: 253
+                              nullable: true
+                              type: string
+                              x-kubernetes-validations:
+                              - message: apiKey must be the name of an entry in the
+                                  Secret, such as partner, and not the key itself
+                                rule: self.matches('^[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')
+                            roles:
+                              anyOf:
+                              - enum:
+                                - 'a list, such as roles: [Submit, Read]'
+                              - not:
+                                  maxItems: 0
+                                  minItems: 1
+                              description: '`Submit` posts jobs and batches. `Read`
+                                gets jobs, results and the status. `Operate` uses
+                                all routes.'
+                              items:
+                                description: CallerRole is a set of the intake's routes.
+                                enum:
+                                - Submit
+                                - Read
+                                - Operate
+                                type: string
+                              maxItems: 3
+                              type: array
+                              x-kubernetes-list-type: atomic
+                              x-kubernetes-validations:
+                              - message: roles must have one or more of Submit, Read
+                                  and Operate
+                                rule: self.size() > 0
+                            serviceAccount:
+                              anyOf:
+                              - enum:
+                                - 'a map, such as serviceAccount: {namespace: shop,
+                                  name: web}'
+                              - not:
+                                  maxProperties: 0
+                                  minProperties: 1
+                              description: Admits the tokens of this ServiceAccount
+                                for the audience `workpull.dev/NAMESPACE/PRODUCER`.
+                              nullable: true
+                              properties:
+                                name:
+                                  anyOf:
+                                  - enum:
+                                    - 'a string, such as web: put it in quotes if
+                                      it is a number or a word like true, yes or off'
+                                  - not:
+                                      maxLength: 0
+                                      minLength: 1
+                                  description: Name of the ServiceAccount.
+                                  maxLength: 253
+                                  type: string
+                                  x-kubernetes-validations:
+                                  - message: name must be the lower-case name of one
+                                      ServiceAccount without its namespace, such as
+                                      web
+                                    rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                namespace:
+                                  anyOf:
+                                  - enum:
+                                    - 'a string, such as shop: put it in quotes if
+                                      it is a number or a word like true, yes or off'
+                                  - not:
+                                      maxLength: 0
+                                      minLength: 1
+                                  description: Namespace of the ServiceAccount. If
+                                    unset, it is that of the Producer.
+                                  maxLength: 63
+                                  nullable: true
+                                  type: string
+                                  x-kubernetes-validations:
+                                  - message: namespace must be the lower-case name
+                                      of one namespace, such as shop
+                                    rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                              required:
+                              - name
+                              type: object
+                          required:
+                          - roles
+                          type: object
+                          x-kubernetes-validations:
+                          - message: 'a caller must have either serviceAccount or
+                              apiKey, such as {serviceAccount: {name: web}, roles:
+                              [Submit]}'
+                            rule: has(self.serviceAccount) != has(self.apiKey)
+                        maxItems: 32
+                        nullable: true
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
+                    x-kubernetes-map-type: atomic
+                    x-kubernetes-validations:
+                    - message: a caller with apiKey needs apiKeysSecretName, the name
+                        of the Secret that has this entry
+                      rule: has(self.apiKeysSecretName) || !has(self.callers) || self.callers.all(c,
+                        !has(c.apiKey))
                   maxJobBytes:
                     anyOf:
                     - enum:
@@ -632,6 +791,37 @@ spec:
                         || has(self.loadBalancerClass) == has(oldSelf.loadBalancerClass)
                         && (!has(self.loadBalancerClass) || self.loadBalancerClass
                         == oldSelf.loadBalancerClass)
+                  tls:
+                    anyOf:
+                    - enum:
+                      - 'a map, such as tls: {secretName: jobs-https}'
+                    - not:
+                        maxProperties: 0
+                        minProperties: 1
+                    description: If set, the intake serves only HTTPS. Adding or removing
+                      it replaces the producer's pods, so that needs a queue on a
+                      volume or in PostgreSQL.
+                    nullable: true
+                    properties:
+                      secretName:
+                        anyOf:
+                        - enum:
+                          - 'a string, such as jobs-https: put it in quotes if it
+                            is a number or a word like true, yes or off'
+                        - not:
+                            maxLength: 0
+                            minLength: 1
+                        description: Name of a Secret in this namespace with `tls.crt`
+                          and `tls.key`. A new certificate in it replaces no pod.
+                        maxLength: 253
+                        type: string
+                        x-kubernetes-validations:
+                        - message: secretName must be the lower-case name of a Secret
+                            in the same namespace, such as jobs-https
+                          rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                    required:
+                    - secretName
+                    type: object
                 type: object
               queue:
                 anyOf:
@@ -1094,9 +1284,8 @@ spec:
                         - not:
                             maxItems: 0
                             minItems: 1
-                        description: Clients that may connect to the intake, and so
-                          submit, read and cancel jobs. If unset, these are all pods
-                          of this namespace.
+                        description: Clients that may connect to the intake. If unset,
+                          these are all pods of this namespace.
                         items:
                           anyOf:
                           - enum:
@@ -7562,6 +7751,16 @@ spec:
               rule: self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue()
                 || (self.?security.?transport.orValue('Plain') == 'MutualTLS') ==
                 (oldSelf.?security.?transport.orValue('Plain') == 'MutualTLS')
+            - message: intake.auth and intake.tls cannot be added or removed with
+                a memory or ephemeral queue, whose jobs would be lost with the producer's
+                pod; create a second Producer, and delete this one when its jobs are
+                done
+              rule: self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue()
+                || self.?intake.?auth.hasValue() == oldSelf.?intake.?auth.hasValue()
+                && self.?intake.?tls.hasValue() == oldSelf.?intake.?tls.hasValue()
+            - message: intake.auth cannot be used with hostNetwork, which opens the
+                admin port to the node; remove one of the fields
+              rule: '!self.?intake.?auth.hasValue() || !self.?template.?spec.?hostNetwork.orValue(false)'
           status:
             default:
               observedGeneration: -1

@@ -19,6 +19,7 @@ const (
 	trustEntry    = children.TrustEntry
 	producerEntry = "." + string(trust.Producer)
 	workerEntry   = "." + string(trust.Worker)
+	callersEntry  = children.CallersEntry
 	nextEntry     = ".next"
 	rotationEntry = ".rotation"
 )
@@ -52,11 +53,12 @@ func (r Rotation) NextStep() time.Time {
 type entries struct {
 	ring     trust.Ring
 	rotation Rotation
+	callers  []byte
 }
 
 func entriesOf(secret *corev1.Secret, producer string) entries {
 	data := secret.Data
-	e := entries{ring: trust.Ring{
+	e := entries{callers: data[producer+callersEntry], ring: trust.Ring{
 		Trust: data[producer+trustEntry], Producer: data[producer+producerEntry], Worker: data[producer+workerEntry], Next: data[producer+nextEntry],
 	}}
 	_ = json.Unmarshal(data[producer+rotationEntry], &e.rotation) // advance repairs it
@@ -67,7 +69,7 @@ func (e entries) data(producer string) (map[string][]byte, error) {
 	rotation, err := json.Marshal(e.rotation)
 	return map[string][]byte{
 		producer + trustEntry: e.ring.Trust, producer + producerEntry: e.ring.Producer, producer + workerEntry: e.ring.Worker,
-		producer + nextEntry: e.ring.Next, producer + rotationEntry: rotation,
+		producer + nextEntry: e.ring.Next, producer + rotationEntry: rotation, producer + callersEntry: e.callers,
 	}, err
 }
 
@@ -95,6 +97,31 @@ func (e entries) advance(p *v1alpha1.Producer, now time.Time) (next entries, eve
 		e.rotation.LastStep = now
 	}
 	return e, "", nil
+}
+
+// nextCallers returns the entry with a Producer's callers. When intake.auth is removed, the last ones stay for the pods that
+// are not replaced yet.
+func nextCallers(secret *corev1.Secret, p *v1alpha1.Producer) ([]byte, error) {
+	before, callers := secret.Data[p.Name+callersEntry], []v1alpha1.Caller{}
+	if auth := p.Spec.Intake.Auth; auth != nil {
+		callers = append(callers, auth.Callers...)
+	} else if len(before) > 0 {
+		return before, nil
+	}
+	after, err := json.Marshal(callers)
+	if err != nil || len(callers) == 0 || len(after) <= len(before) {
+		return after, err
+	}
+	total := len(after) - len(before)
+	for entry, value := range secret.Data {
+		if strings.HasSuffix(entry, callersEntry) {
+			total += len(value)
+		}
+	}
+	if total > maxCallersBytes {
+		return nil, ErrFull
+	}
+	return after, nil
 }
 
 // producerOf returns the name of the Producer that an entry belongs to.

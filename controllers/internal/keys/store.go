@@ -1,8 +1,9 @@
-// Package keys keeps the TLS keys of all Producers of a namespace in one Secret, and rotates them
+// Package keys keeps the TLS keys and the callers of all Producers of a namespace in one Secret, and rotates the keys
 // (docs/decisions/031-mutual-tls.md).
 package keys
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/tls"
@@ -30,8 +31,9 @@ const (
 	secretName = children.KeysSecret
 	// secretType marks the Secret as the operator's. Backup tools remove owners, and policies change labels.
 	secretType corev1.SecretType = "workpull.dev/security"
-	// maxProducers keeps the Secret well below 1 MiB, so that a rotation always fits.
-	maxProducers = 100
+	// maxProducers and maxCallersBytes keep the Secret below 1 MiB, so that a rotation always fits.
+	maxProducers    = 100
+	maxCallersBytes = 400 << 10
 	// readTimeout bounds a read for a handshake.
 	readTimeout = 2 * time.Second
 )
@@ -39,7 +41,8 @@ const (
 // Errors of Ensure that the user has to fix.
 var (
 	ErrForeign = errors.New("the Secret " + secretName + " exists and does not have the type " + string(secretType) + "; move its data to another Secret, and delete it")
-	ErrFull    = fmt.Errorf("the Secret %s has the keys of %d Producers, which is the limit; create this Producer in another namespace", secretName, maxProducers)
+	ErrFull    = fmt.Errorf("the Secret %s is full: the limits are %d Producers and %d KiB of callers; create this Producer in another namespace",
+		secretName, maxProducers, maxCallersBytes>>10)
 )
 
 // Store reads and writes the Secrets.
@@ -57,7 +60,7 @@ type Result struct {
 	Event string
 }
 
-// Ensure gives a Producer keys, and makes a step of the rotation if one is due. It makes no request while nothing is to be done.
+// Ensure gives a Producer keys, writes its callers, and makes a step of the rotation if one is due. It makes no request while nothing is to be done.
 func (s *Store) Ensure(ctx context.Context, p *v1alpha1.Producer, now time.Time) (Result, error) {
 	secret, err := get(ctx, s.reader(), p.Namespace)
 	if err != nil {
@@ -95,9 +98,12 @@ func plan(secret *corev1.Secret, p *v1alpha1.Producer, now time.Time) (*corev1.S
 	if err != nil {
 		return nil, Result{}, fmt.Errorf("make the keys of Producer %s: %w", p.Name, err)
 	}
+	if after.callers, err = nextCallers(secret, p); err != nil {
+		return nil, Result{}, err
+	}
 	result := Result{after.rotation, event}
 	owns := slices.ContainsFunc(secret.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == p.UID })
-	if owns && event == "" && after.rotation == before.rotation {
+	if owns && event == "" && after.rotation == before.rotation && bytes.Equal(after.callers, before.callers) {
 		return nil, result, nil
 	}
 	data, err := after.data(p.Name)

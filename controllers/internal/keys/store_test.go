@@ -73,5 +73,19 @@ func TestFullSecretStillRotates(t *testing.T) {
 		_, _, err = plan(secret, producer(maxProducers), now)
 		require.ErrorIs(t, err, ErrFull)
 	}
-	require.Less(t, secret.Size(), corev1.MaxSecretSize*2/3)
+	require.Less(t, secret.Size()+maxCallersBytes, corev1.MaxSecretSize)
+}
+
+func TestFullSecretStillRemovesCallers(t *testing.T) {
+	p := &v1alpha1.Producer{ObjectMeta: metav1.ObjectMeta{Name: "jobs"}}
+	p.Spec.Intake.Auth = &v1alpha1.IntakeAuth{Callers: make([]v1alpha1.Caller, 2)}
+	secret, _, err := plan(&corev1.Secret{}, p, time.Now())
+	require.NoError(t, err)
+	secret.Data["mail.callers"] = make([]byte, maxCallersBytes)
+	for callers, want := range map[int]error{1: nil, 3: ErrFull} {
+		p.Spec.Intake.Auth.Callers = make([]v1alpha1.Caller, callers)
+		next, _, err := plan(secret, p, time.Now())
+		require.ErrorIs(t, err, want)
+		require.Equal(t, want == nil, next != nil)
+	}
 }

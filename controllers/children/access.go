@@ -1,0 +1,71 @@
+package children
+
+import (
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+// CallersEntry follows a Producer's name in the entry of KeysSecret with its callers. They are not in the pod template, from
+// which a restarted pod would admit a removed caller.
+const CallersEntry = ".callers"
+
+const (
+	callersVolume = "workpull-callers"
+	httpsVolume   = "workpull-https"
+	apiKeysVolume = "workpull-api-keys"
+	callersFile   = "callers.json"
+)
+
+// HasCallers reports whether the operator gave a producer's pod authentication.
+func HasCallers(pod *corev1.PodSpec) bool { return secretOf(pod, callersVolume) == KeysSecret }
+
+// HasHTTPS reports whether the operator gave a producer's pod a certificate for the intake.
+func HasHTTPS(pod *corev1.PodSpec) bool { return secretOf(pod, httpsVolume) != "" }
+
+// mountAccess gives the producer's container what intake.tls and intake.auth need.
+func mountAccess(p *v1alpha1.Producer, pod *corev1.PodSpec, main *corev1.Container) {
+	if tls := p.Spec.Intake.TLS; tls != nil {
+		folder := mountSecret(pod, main, httpsVolume, tls.SecretName,
+			corev1.KeyToPath{Key: corev1.TLSCertKey, Path: corev1.TLSCertKey}, corev1.KeyToPath{Key: corev1.TLSPrivateKeyKey, Path: corev1.TLSPrivateKeyKey})
+		requireSetting(main, podenv.IntakeTLSDir, httpsFlag, folder)
+	}
+	auth := p.Spec.Intake.Auth
+	if auth == nil {
+		return
+	}
+	folder := mountSecret(pod, main, callersVolume, KeysSecret, corev1.KeyToPath{Key: p.Name + CallersEntry, Path: callersFile})
+	requireSetting(main, podenv.CallersFile, callersFlag, folder+"/"+callersFile)
+	if auth.APIKeysSecretName != "" { // with all entries, so that a new caller replaces no pod
+		setEnv(main, []corev1.EnvVar{{Name: podenv.APIKeysDir, Value: mountSecret(pod, main, apiKeysVolume, auth.APIKeysSecretName)}})
+	}
+}
+
+// accessChanges names the fields whose difference shows in mountAccess.
+func accessChanges(before, after *v1alpha1.Intake) (fields []string) {
+	switch a, b := before.Auth, after.Auth; {
+	case (a == nil) != (b == nil):
+		fields = append(fields, "spec.intake.auth")
+	case a != nil && a.APIKeysSecretName != b.APIKeysSecretName:
+		fields = append(fields, "spec.intake.auth.apiKeysSecretName")
+	}
+	if a, b := before.TLS, after.TLS; (a == nil) != (b == nil) || a != nil && *a != *b {
+		fields = append(fields, "spec.intake.tls")
+	}
+	return fields
+}
+
+// IntakeURL is Endpoint with the scheme that the Producer asks for.
+func IntakeURL(p *v1alpha1.Producer) string {
+	port := p.Spec.Intake.Service.Port
+	switch {
+	case p.Spec.Intake.TLS == nil:
+		return Endpoint(p.Namespace, p.Name, port)
+	case port == 443:
+		return fmt.Sprintf("https://%s.%s.svc", p.Name, p.Namespace)
+	}
+	return fmt.Sprintf("https://%s.%s.svc:%d", p.Name, p.Namespace, port)
+}

@@ -1,0 +1,46 @@
+package producer
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/elastic"
+)
+
+func TestSecuredGoesByWhatThePodsReport(t *testing.T) {
+	const mutual = v1alpha1.TransportMutualTLS
+	podWith := func(s *state, auth *v1alpha1.IntakeAuth) corev1.Pod {
+		p := s.producer.DeepCopy()
+		p.Spec.Security.Transport, p.Spec.Intake.Auth = mutual, auth
+		return corev1.Pod{Spec: children.ProducerTemplate(p, children.StockImage{}).Spec, Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
+			{Name: v1alpha1.ProducerContainer, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}},
+		}}}
+	}
+	for name, c := range map[string]struct {
+		change func(*state)
+		want   string
+	}{
+		"all is set":              {func(*state) {}, "True Verified"},
+		"no answer yet":           {func(s *state) { s.jobs.Pod = "an earlier one" }, "False NotVerified"},
+		"auth is being removed":   {func(s *state) { s.producer.Spec.Intake.Auth = nil }, "False IntakeOpen"},
+		"a standby is still open": {func(s *state) { s.pods = append(s.pods, podWith(s, nil)) }, "False IntakeOpen"},
+		"the active pod is open":  {func(s *state) { s.pods[0].Spec, s.jobs.Authenticates = podWith(s, nil).Spec, false }, "False IntakeOpen"},
+		"only auth is set":        {func(s *state) { s.transport.asked = "" }, "False NotConfigured"},
+		"the program ignores it":  {func(s *state) { s.transport.asked, s.jobs.Authenticates = "", false }, "False ProgramTooOld"},
+		"the program exits": {func(s *state) {
+			s.pods[0].Status.ContainerStatuses[0].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: "unknown flag: --callers-file"}}
+		}, "False ProgramTooOld"},
+	} {
+		s := testState(func(*state) {})
+		s.producer.Spec.Intake.Auth, s.transport.asked = &v1alpha1.IntakeAuth{}, mutual
+		s.pods = []corev1.Pod{podWith(&s, s.producer.Spec.Intake.Auth)}
+		s.pods[0].UID, s.jobs = "active", elastic.Jobs{Pod: "active", Authenticates: true}
+		c.change(&s)
+		got := secured(s, mutual)
+		require.Equal(t, c.want, string(got.Status)+" "+got.Reason, name)
+	}
+}
