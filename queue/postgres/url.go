@@ -118,6 +118,9 @@ func whyNoURL(text string) string {
 // isEncoded reports whether a text is a URL of PostgreSQL in base64.
 func isEncoded(text string) bool {
 	text = strings.TrimRight(strings.Join(strings.Fields(text), ""), "=")
+	if text == "" { // any other text is shorter when decoded, so the recursion ends
+		return false
+	}
 	for _, encoding := range []*base64.Encoding{base64.RawStdEncoding, base64.RawURLEncoding} {
 		if plain, err := encoding.DecodeString(text); err == nil {
 			inner := tidy(strings.ReplaceAll(string(plain), "\x00", "")) // from UTF-16 or not
