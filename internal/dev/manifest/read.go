@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	yamltree "go.yaml.in/yaml/v3"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
@@ -93,7 +94,11 @@ func (s *Set) read(name string, from io.Reader) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
+	size := 0
 	for i, document := range documents {
+		if size += expandedSize(document); size > maxFileBytes {
+			return fmt.Errorf("%s is too large with its YAML aliases expanded: want at most %d MiB", name, maxFileBytes>>20)
+		}
 		origin := name
 		if len(documents) > 1 {
 			origin = fmt.Sprintf("%s, document %d", name, i+1)
@@ -134,6 +139,28 @@ func collect(next func() ([]byte, error)) (documents [][]byte, err error) {
 		}
 		documents = append(documents, document)
 	}
+}
+
+// expandedSize estimates the bytes of a document with its aliases expanded, without expanding them. The library
+// bounds the number of values that aliases repeat, but not their length. It may return 0 without aliases.
+func expandedSize(document []byte) int {
+	var root yamltree.Node
+	if !bytes.ContainsRune(document, '&') || yamltree.Unmarshal(document, &root) != nil { // parse reports the error
+		return 0
+	}
+	anchored := map[*yamltree.Node]int{}
+	var measure func(*yamltree.Node) int
+	measure = func(n *yamltree.Node) int {
+		size := len(n.Value) + anchored[n.Alias]
+		for _, child := range n.Content {
+			size = min(size+measure(child), maxFileBytes+1)
+		}
+		if n.Anchor != "" {
+			anchored[n] = size
+		}
+		return size
+	}
+	return measure(&root)
 }
 
 func parse(document []byte) (value any, err error) {
