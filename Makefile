@@ -367,12 +367,12 @@ bench-elastic: $(KWOK) build ## Measure scaling on a real cluster and with kwok 
 sim-scaling: ## Simulate elasticity beside HPA+KEDA and an oracle: a table, .bench/scaling.jsonl and a plot
 	go run ./controllers/scaling/sim -out .bench/scaling.jsonl -plot evidence/scaling.svg
 
-# Each fuzz target, as folder:name.
-FUZZ_TARGETS = $(shell grep -roE '^func Fuzz[A-Za-z]+' --include='*_test.go' workpull internal/trust runtime | sed -E 's|/[^/]*:func |:|' | sort)
+# Each fuzz target of the root module, as folder:name.
+FUZZ_TARGETS = $(shell git grep --untracked --no-line-number -oE '^func Fuzz[A-Za-z0-9_]+' -- '*_test.go' ':!bench' ':!test/cluster' ':!tools' | sed -E 's|/[^/]*:func |:|' | sort)
 FUZZTIME ?= 30s
 
 .PHONY: fuzz
-fuzz: ## Fuzz each decoder of the wire format, of gossip packets and of TLS keys: make fuzz FUZZTIME=5m
+fuzz: ## Fuzz each parser of requests, answers, messages and files: make fuzz FUZZTIME=5m
 	for target in $(FUZZ_TARGETS); do \
 	  go test -run '^$$' -fuzz "^$${target#*:}$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 100x "./$${target%%:*}"; \
 	done
