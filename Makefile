@@ -70,7 +70,7 @@ export KUBEBUILDER_ASSETS := $(or $(KUBEBUILDER_ASSETS),$(CACHED_ASSETS))
 CONDA := $(firstword $(shell command -v micromamba mamba conda))
 
 # The newest release. No program or manifest that was written against it may break.
-RELEASED := e271c26
+export RELEASED := e271c26
 
 # Prometheus tests the alerts and the dashboard: the one in PATH, or else Debian's.
 export PROMTOOL := $(or $(shell command -v promtool),$(BIN)/prometheus/promtool)
@@ -462,12 +462,12 @@ E2E_RELEASE := $(CURDIR)/build/e2e-release/v0.0.0-e2e
 export E2E_RELEASE
 
 # What the gate runs: installations from the checkout and from a release, jobs, the death and the removal of workers,
-# the plug-in and NetworkPolicies.
+# the plug-in, NetworkPolicies and authentication.
 SMOKE := TestInstallByChart TestInvalidManifestsAreRefused TestJobsAreDoneOnce TestRejectedJobIsTriedAgain \
   TestKilledWorkerLosesNothing TestDeletedWorkerFinishesItsJob TestPoolRisesFromZeroAndReturns \
   TestNewTemplateStopsNoLongJob TestDrainWaitsForALongJob TestRelease TestImageWithoutRegistryIsFound \
   TestDeletedHandlerFinishesItsJob TestCrashedHandlerGetsItsJobAgain TestExitCodesDecideAndOrphansAreReaped \
-  TestDeadJobsAreRedrivenByReason TestNetworkPoliciesKeepStrangersOut
+  TestDeadJobsAreRedrivenByReason TestNetworkPoliciesKeepStrangersOut TestOnlyCallersUseTheIntake
 empty :=
 space := $(empty) $(empty)
 

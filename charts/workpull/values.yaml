@@ -31,6 +31,10 @@ producerFSGroup: auto
 # a single leader.
 watchNamespaces: []
 
+# Installs a ValidatingAdmissionPolicy that refuses a Producer without mutual TLS
+# or without intake.auth in those namespaces. Existing open Producers can stay open.
+requireSecurity: false
+
 # Operator pods. The elected leader is active and the others stand by.
 # More than one replica requires leaderElection.
 replicas: 1

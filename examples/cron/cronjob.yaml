@@ -1,4 +1,6 @@
-# Submits a job to the Producer "jobs" every hour. To try it now:
+# Submits a job to the Producer "jobs" every hour. Put its namespace into the audience below, and add this to its spec:
+#   intake: {auth: {callers: [{serviceAccount: {name: report}, roles: [Submit]}]}}
+# To try it now:
 #   kubectl create job report-1 --from=cronjob/report
 apiVersion: batch/v1
 kind: CronJob
@@ -16,6 +18,7 @@ spec:
       template:
         spec:
           restartPolicy: Never
+          serviceAccountName: report
           automountServiceAccountToken: false
           securityContext:
             runAsNonRoot: true
@@ -25,20 +28,18 @@ spec:
             - name: submit
               image: curlimages/curl:8.11.1
               command:
-                - curl
-                - --no-progress-meter
-                - --fail-with-body
-                - --max-time
-                - "30"
-                - --header
-                - "Workpull-Id: $(JOB_NAME)"
-                - --header
-                - "Workpull-Deadline: 50m" # an unfinished job is dropped before the next one comes
-                - --header
-                - "Content-Type: application/json"
-                - --data-binary
-                - '{"name": "Ann"}'
-                - http://jobs/v1/jobs
+                - sh
+                - -c
+                # The deadline drops an unfinished job before the next one comes.
+                - >-
+                  exec curl --no-progress-meter --fail-with-body --max-time 30 --retry 3 --retry-connrefused
+                  --header "Authorization: Bearer $(cat /var/run/jobs/token)"
+                  --header "Workpull-Id: $JOB_NAME"
+                  --header "Workpull-Deadline: 50m"
+                  --header "Content-Type: application/json"
+                  --data-binary '{"name": "Ann"}'
+                  http://jobs/v1/jobs
+              volumeMounts: [{name: jobs, mountPath: /var/run/jobs}]
               env:
                 # The name of the Kubernetes Job differs for each hour, and is the same in each retry.
                 - name: JOB_NAME
@@ -49,3 +50,12 @@ spec:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true
                 capabilities: {drop: [ALL]}
+          volumes:
+            - name: jobs
+              projected:
+                sources: [{serviceAccountToken: {audience: workpull.dev/default/jobs, path: token}}]
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: report

@@ -14,6 +14,8 @@ spec:
               storage: 10Gi # can be increased later
       persistentVolumeClaimRetentionPolicy:
         whenDeleted: Retain # the default: a recreated Producer reuses the volume
+  security: {transport: MutualTLS, networkPolicy: {}}
+  intake: {auth: {}} # only kubectl workpull may submit, until you add callers
   delivery:
     maxAttempts: 25 # retries for about 12 hours
     jobTimeout: 1h

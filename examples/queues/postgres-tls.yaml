@@ -17,6 +17,8 @@ spec:
       urlSecretKeyRef:
         name: invoices-database
         key: url
+  security: {transport: MutualTLS, networkPolicy: {}}
+  intake: {auth: {}} # only kubectl workpull may submit, until you add callers
   delivery:
     maxAttempts: 25 # retries for about 12 hours
     backoff: {initial: 1s, max: 1h}

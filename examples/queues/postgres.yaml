@@ -17,6 +17,8 @@ spec:
       urlSecretKeyRef:
         name: orders-database
         key: url
+  security: {transport: MutualTLS, networkPolicy: {}}
+  intake: {auth: {}} # only kubectl workpull may submit, until you add callers
   delivery:
     jobTimeout: 1h
     maxAttempts: 25 # retries for about 12 hours

@@ -1,6 +1,7 @@
 package stock
 
 import (
+	"crypto/rand"
 	"os"
 	"os/exec"
 	"strings"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testchild"
+	"github.com/workpull/operator/internal/testing/testkeys"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -22,18 +24,22 @@ func TestRetryOfTheExampleCronJobAddsNoJob(t *testing.T) {
 	require.NoError(t, yaml.UnmarshalStrict(text, &cron))
 	submit := cron.Spec.JobTemplate.Spec.Template.Spec.Containers[0]
 	require.Contains(t, submit.Env[0].ValueFrom.FieldRef.FieldPath, batchv1.JobNameLabel)
-	require.Contains(t, submit.Command, "http://jobs/v1/jobs")
+	require.Contains(t, submit.Command[2], "http://jobs/v1/jobs")
 
 	producer := newContainer(t, "jobs")
+	folder, key := t.TempDir(), rand.Text()+rand.Text() // a key stands in for the token, which needs a cluster
+	testkeys.Replace(t, folder, cron.Spec.JobTemplate.Spec.Template.Spec.Volumes[0].Projected.Sources[0].ServiceAccountToken.Path, []byte(key))
+	producer.environment[podenv.APIKeysDir] = folder
+	producer.environment[podenv.CallersFile] = testkeys.Replace(t, folder, "callers", []byte(`[{"apiKey": "token", "roles": ["Submit", "Read"]}]`))
 	producer.start()
 	intake := "http://127.0.0.1:" + producer.environment[podenv.IntakePort]
 	runPod := func(jobName string, words ...string) string {
-		expand := strings.NewReplacer("$("+submit.Env[0].Name+")", jobName, "http://jobs", intake)
+		expand := strings.NewReplacer(submit.VolumeMounts[0].MountPath, folder, "http://jobs", intake)
 		command := exec.CommandContext(await.Context(t), words[0])
 		for _, word := range words[1:] {
 			command.Args = append(command.Args, expand.Replace(word))
 		}
-		command.Env = []string{} // no proxy
+		command.Env = []string{"PATH=" + os.Getenv("PATH"), submit.Env[0].Name + "=" + jobName} // no proxy
 		testchild.EndWithParent(command)
 		out, err := command.CombinedOutput()
 		require.NoError(t, err, "%s", out)
@@ -42,5 +48,5 @@ func TestRetryOfTheExampleCronJobAddsNoJob(t *testing.T) {
 	require.JSONEq(t, `{"id":"report-1","state":"waiting"}`, runPod("report-1", submit.Command...))
 	require.Contains(t, runPod("report-1", submit.Command...), `"known":true`)
 	require.JSONEq(t, `{"id":"report-2","state":"waiting"}`, runPod("report-2", submit.Command...))
-	require.Contains(t, runPod("", "curl", "--silent", intake+"/v1/jobs/report-1"), `"deadline":`)
+	require.Contains(t, runPod("", "curl", "--silent", "--oauth2-bearer", key, intake+"/v1/jobs/report-1"), `"deadline":`)
 }

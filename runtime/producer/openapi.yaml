@@ -238,6 +238,7 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
         "503":
           description: The producer has no counts now. `accepting` says why. A token that cannot be checked gets a `Problem`.
+          headers: {Retry-After: {schema: {type: integer, minimum: 1}, description: The seconds to wait after a `Problem`.}}
           content: {application/json: {schema: {oneOf: [{$ref: "#/components/schemas/Status"}, {$ref: "#/components/schemas/Problem"}]}}}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}

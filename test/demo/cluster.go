@@ -25,7 +25,6 @@ import (
 type cluster struct {
 	*machine
 	objects client.Client
-	http    *http.Client
 	server  string // URL of the API server
 	// kubeconfig has the demo's namespace.
 	kubeconfig clientcmd.ClientConfig
@@ -71,23 +70,28 @@ func (m *machine) connectTo(config *rest.Config) (*cluster, error) {
 		return nil, fmt.Errorf("read the kubeconfig: %w", err)
 	}
 	c := &cluster{machine: m, server: strings.TrimSuffix(server.String(), "/")}
-	if c.http, err = rest.HTTPClientFor(config); err != nil {
-		return nil, fmt.Errorf("make a client of the API server: %w", err)
-	}
 	kinds := runtime.NewScheme()
 	if err := errors.Join(scheme.AddToScheme(kinds), v1alpha1.AddToScheme(kinds)); err != nil {
 		return nil, fmt.Errorf("register the API types: %w", err)
 	}
-	if c.objects, err = client.New(config, client.Options{Scheme: kinds, HTTPClient: c.http}); err != nil {
+	if c.objects, err = client.New(config, client.Options{Scheme: kinds}); err != nil {
 		return nil, fmt.Errorf("reach the API server at %s: %w", c.server, err)
 	}
 	m.out.say("the cluster is at %s", c.server)
 	return c, nil
 }
 
-// services goes through the API server's proxy, which needs no port of this machine and survives the end of a pod.
-func (c *cluster) services() services {
-	return services{client: c.http, producer: fmt.Sprintf("%s/api/v1/namespaces/%s/services/http:%s:80/proxy", c.server, demoNamespace, producerName)}
+// services goes to the admin port as the plug-in does, because the example's intake admits no client.
+func (c *cluster) services(ctx context.Context) (services, error) {
+	where, err := site.OpenCluster(c.kubeconfig)
+	if err != nil {
+		return services{}, err
+	}
+	p, err := where.Producer(ctx, producerName)
+	if err != nil {
+		return services{}, err
+	}
+	return services{client: &http.Client{Transport: p.Transport}, producer: p.URL}, nil
 }
 
 func (c *cluster) pool(ctx context.Context) (pool, error) {

@@ -66,7 +66,11 @@ func (m *machine) deploy(ctx context.Context) (*demo, error) {
 	if err != nil {
 		return nil, errors.Join(err, c.close())
 	}
-	return &demo{machine: m, platform: c, services: c.services(), page: address}, nil
+	producer, err := c.services(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &demo{machine: m, platform: c, services: producer, page: address}, nil
 }
 
 func (c *cluster) install(ctx context.Context, objects []object) error {

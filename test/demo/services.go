@@ -48,7 +48,7 @@ func (s services) post(ctx context.Context, j *job) error {
 	return nil
 }
 
-// retry repeats a request that may have failed on its way through the API server's proxy.
+// retry repeats a request that may have failed on its way through the API server.
 func retry(ctx context.Context, tries int, request func() error) error {
 	for try := 1; ; try++ {
 		err := request()

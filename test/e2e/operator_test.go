@@ -60,12 +60,18 @@ func awaitOperator(t testing.TB) {
 // on the node that no test breaks.
 func installChart(ctx context.Context, t testing.TB) {
 	t.Helper()
-	charts := filepath.Join(env.root, "charts")
+	installChartOf(ctx, t, env.root, env.tag)
+}
+
+// installChartOf is installChart with the charts of a checkout and the images of a tag.
+func installChartOf(ctx context.Context, t testing.TB, root, tag string) {
+	t.Helper()
+	charts := filepath.Join(root, "charts")
 	for _, args := range [][]string{
 		{"upgrade", "--install", "workpull-crds", filepath.Join(charts, "workpull-crds"), "--wait", patience, "-n", operatorNamespace, "--create-namespace"},
 		{"upgrade", "--install", "workpull", filepath.Join(charts, "workpull"), "--wait", patience, "-n", operatorNamespace,
-			"--set", "image.registry=,image.repository=" + env.prefix + "/operator,image.tag=" + env.tag,
-			"--set", "workpullImage.registry=,workpullImage.repository=" + env.prefix + "/workpull,workpullImage.tag=" + env.tag,
+			"--set", "image.registry=,image.repository=" + env.prefix + "/operator,image.tag=" + tag,
+			"--set", "workpullImage.registry=,workpullImage.repository=" + env.prefix + "/workpull,workpullImage.tag=" + tag,
 			"--set", `nodeSelector.kubernetes\.io/hostname=` + safeNode},
 	} {
 		if _, err := run(ctx, env.helm, args...); err != nil {

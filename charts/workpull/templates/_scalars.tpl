@@ -4,7 +4,7 @@
 {{- include "workpull.integer" (list $values "" "replicas" 0 10 2) -}}
 {{- include "workpull.integer" (list $metrics "metrics." "port" 1024 65535 8080) -}}
 
-{{- include "workpull.switch" (list $values "" "leaderElection") -}}
+{{- range list "leaderElection" "requireSecurity" }}{{ include "workpull.switch" (list $values "" .) }}{{ end -}}
 {{- range list "userRoles" "serviceAccount" }}{{ include "workpull.switch" (list (get $values .) (print . ".") "create") }}{{ end -}}
 {{- include "workpull.switch" (list $metrics "metrics." "enabled") -}}
 {{- include "workpull.switch" (list $metrics.podMonitor "metrics.podMonitor." "workers") -}}

@@ -1,0 +1,76 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/api/v1alpha1"
+)
+
+// buildReleased loads the images of the newest release into the cluster, and returns its sources and their tag.
+func buildReleased(t *testing.T) (root, tag string) {
+	t.Helper()
+	root, tag = t.TempDir(), os.Getenv("RELEASED")
+	require.NotEmpty(t, tag, "RELEASED is not set: run the tests with `make e2e`")
+	archive := filepath.Join(root, "sources.tar")
+	succeed(t.Context(), t, "git", "-C", env.root, "archive", "-o", archive, tag)
+	succeed(t.Context(), t, "tar", "-xf", archive, "-C", root)
+	succeed(t.Context(), t, "make", "-C", root, "images", "IMAGE_PREFIX="+env.prefix, "IMAGE_TAG="+tag,
+		"IMAGES=operator:./cmd/operator workpull:./cmd/workpull e2e-worker:./test/e2e/worker")
+	for _, name := range []string{"operator", "workpull", "e2e-worker"} {
+		succeed(t.Context(), t, env.cluster, "load-image", filepath.Join(root, "build", "images", name+".tar"))
+	}
+	return root, tag
+}
+
+func TestUpgradeFromTheNewestReleaseReplacesNoPod(t *testing.T) {
+	root, tag := buildReleased(t)
+	removeChart(t.Context(), t)
+	t.Cleanup(func() { removeChart(context.WithoutCancel(t.Context()), t) })
+	installChartOf(t.Context(), t, root, tag)
+	w := newWorld(t, "upgrade")
+	released := func(p *v1alpha1.WorkerPool) {
+		p.Spec.Template.Spec.Containers[0].Image = env.prefix + "/e2e-worker:" + tag
+	}
+	other := w.start(w.producer("memory", plain))
+	other.submit("kept", work{})
+	in := w.start(w.producer("jobs", onVolume(w.volume()), plain), w.pool("workers", "jobs", 1, released), w.pool("members", "jobs", 1, released, asMembers))
+	in.submit("long", work{Hold: "long"})
+	w.awaitRun("long", 1)
+	pods := func(selector string) string {
+		return w.kubectl("get", "pods", "-l", selector, "-o", "custom-columns=:.metadata.uid,:.metadata.deletionTimestamp,:..restartCount")
+	}
+	all, workers := pods(v1alpha1.LabelProducer), pods(v1alpha1.LabelPool)
+
+	installChart(t.Context(), t)
+	w.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonNotConfigured, "")
+	ids := append(in.submitMany("after", 20, work{Sleep: "100ms"}), "long")
+	w.release("long")
+	in.awaitDone(ids...)
+	w.awaitPool("workers")
+	w.awaitPool("members")
+	other.awaitWaiting(1)
+	require.Equal(t, all, pods(v1alpha1.LabelProducer))
+
+	// The producer gets the new image with its first change, and the released workers go on.
+	before := w.producerPod("jobs").UID
+	update(w, "jobs", &v1alpha1.Producer{}, func(p *v1alpha1.Producer) { p.Spec.Intake.Auth = &v1alpha1.IntakeAuth{} })
+	w.eventually("the intake refuses a stranger", func() error {
+		if answer := in.call("GET", "/v1/status", nil); answer.code != 401 {
+			return errors.New(answer.body)
+		}
+		return nil
+	})
+	require.NotEqual(t, before, w.producerPod("jobs").UID)
+	_, err := w.plugin().try(`{"id":"closed","json":{}}`, "submit", "jobs", "-f", "-", "--wait")
+	w.must(err, "submit with the plug-in")
+	w.ranOnce(append(ids, "closed")...)
+	require.Equal(t, workers, pods(v1alpha1.LabelPool))
+}
