@@ -41,6 +41,25 @@ func TestManifestsAreValid(t *testing.T) {
 	})
 }
 
+func TestExampleProducersAreClosed(t *testing.T) {
+	check := func(t *testing.T, code string) {
+		if !strings.Contains(code, "kind: Producer") {
+			return
+		}
+		set, err := manifest.Read([]string{"-"}, strings.NewReader(code))
+		require.NoError(t, err)
+		for _, p := range set.Producers {
+			require.EqualValues(t, "MutualTLS", p.Spec.Security.Transport)
+			require.NotNil(t, p.Spec.Security.NetworkPolicy)
+			require.NotNil(t, p.Spec.Intake.Auth)
+		}
+	}
+	eachExample(t, "yaml", "apiVersion: workpull.dev/", check)
+	for _, file := range files(t, "examples/*.yaml", "config/samples/*.yaml") {
+		t.Run(file, func(t *testing.T) { check(t, read(t, file)) })
+	}
+}
+
 func TestProgramsCompile(t *testing.T) {
 	eachExample(t, "go", "package main", func(t *testing.T, code string) {
 		file := filepath.Join(t.TempDir(), "main.go")
