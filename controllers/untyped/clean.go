@@ -130,7 +130,7 @@ func fieldTypes(t reflect.Type) map[string]reflect.Type {
 
 // reads reports whether the decoder reads the value into the type.
 func reads(t reflect.Type, value any) bool {
-	if text, ok := value.(string); ok && t == reflect.TypeFor[resource.Quantity]() && hugeExponent.MatchString(text) {
+	if text, ok := value.(string); ok && t == reflect.TypeFor[resource.Quantity]() && hugeExponent.MatchString(strings.TrimSpace(text)) {
 		return false
 	}
 	data, err := json.Marshal(value)

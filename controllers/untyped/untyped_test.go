@@ -38,6 +38,7 @@ func read(t *testing.T, spec string) (*v1alpha1.WorkerPool, []string) {
 func TestUnreadableFieldsAreNamedWithWhatTheyHaveToBe(t *testing.T) {
 	tests := map[string]struct{ spec, want string }{
 		"quantity":      {"{template: {spec: {overhead: {cpu: 1e1.5}}}}", `spec.template.spec.overhead[cpu]: Invalid value: "1e1.5": must be a quantity such as 500m or 1Gi`},
+		"with a space":  {"{template: {spec: {overhead: {cpu: '1e-9999999 '}}}}", `spec.template.spec.overhead[cpu]: Invalid value: "1e-9999999 ": must be a quantity such as 500m or 1Gi`},
 		"huge quantity": {"{template: {spec: {overhead: {cpu: '1e-999999999'}}}}", `spec.template.spec.overhead[cpu]: Invalid value: "1e-999999999": must be a quantity such as 500m or 1Gi`},
 		"port":          {"{template: {spec: {containers: [{}, {livenessProbe: {tcpSocket: {port: 4294967296}}}]}}}", `spec.template.spec.containers[1].livenessProbe.tcpSocket.port: Invalid value: "4294967296": must be a string or a 32-bit integer`},
 		"duration":      {"{drain: {timeout: later}}", `spec.drain.timeout: Invalid value: "later": must be a duration such as 30s or 10m`},

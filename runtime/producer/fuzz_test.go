@@ -68,6 +68,7 @@ func FuzzRequest(f *testing.F) {
 	f.Add("//v1/./jobs?id=a%2Fb&wait=3s", "Content-Type: text/plain; a=\"b\"\nWorkpull-Header-To: ann\nTraceparent: 00-1\nTracestate: a=b")
 	f.Add("/v1/jobs?id=a;b&ttl=1", "Idempotency-Key: \"a\"\nWorkpull-Run-At: 2026-01-31 09:00:00+01\nWorkpull-Deadline: 2h\nX-Workpull-Prio: 1")
 	f.Add("/v1/jobs?reason=a+b&limit=5&until=2026-01-31T09:00:00Z", "Workpull-Timeout: 90s\nWorkpull-Priority: HIGH\nWorkpull-Group: ä")
+	f.Add("/v1/jobs", "Content-Type: text/plain; name=\"\xe4\"")
 	f.Fuzz(func(t *testing.T, target, header string) {
 		require.Equal(t, []string{"v1", "jobs", target}, appendSegments(nil, "/v1/jobs/"+url.PathEscape(target)))
 		r, err := http.ReadRequest(bufio.NewReader(strings.NewReader("POST " + target + " HTTP/1.1\n" + header + "\n\n")))

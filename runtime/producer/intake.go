@@ -200,8 +200,8 @@ func checkEncoding(header http.Header) *reply {
 // jobOf returns the job that the headers describe, without its body, or refuses it.
 func jobOf(header http.Header) (*jobpb.Job, *reply) {
 	kind := header.Get("Content-Type")
-	if _, _, err := mime.ParseMediaType(kind); kind != "" && (err != nil || len(kind) > maxTypeBytes) {
-		return nil, refusal(http.StatusBadRequest, "the Content-Type header is invalid", fmt.Sprintf("a media type of at most %d bytes, or none", maxTypeBytes))
+	if _, _, err := mime.ParseMediaType(kind); kind != "" && (err != nil || len(kind) > maxTypeBytes || !utf8.ValidString(kind)) {
+		return nil, refusal(http.StatusBadRequest, "the Content-Type header is invalid", fmt.Sprintf("a media type of at most %d bytes in UTF-8, or none", maxTypeBytes))
 	}
 	fields, err := fieldsOf(header)
 	if err != nil {
