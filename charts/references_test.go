@@ -85,16 +85,16 @@ func TestKustomizeTransformsProducersAndPools(t *testing.T) {
 
 // referenceFields maps the ends of paths to the kind that they refer to.
 var referenceFields = map[string]*regexp.Regexp{
-	"Secret":                regexp.MustCompile(`([sS]ecret(s|Ref|KeyRef)?\.name|\.secretName)$`),
+	"Secret":                regexp.MustCompile(`([sS]ecret(s|Ref|KeyRef)?\.name|[sS]ecretName)$`),
 	"ConfigMap":             regexp.MustCompile(`configMap(Ref|KeyRef)?\.name$`),
-	"ServiceAccount":        regexp.MustCompile(`\.serviceAccount(Name)?$`),
+	"ServiceAccount":        regexp.MustCompile(`\.serviceAccount(Name|\.name)?$`),
 	"PersistentVolumeClaim": regexp.MustCompile(`\.(claimName|dataSource(Ref)?\.name)$`),
 }
 
 // references returns a value of the schema that has only its references, each to an object "old", or "".
 func references(schema *apiextensionsv1.JSONSchemaProps, path string) string {
 	for kind, field := range referenceFields {
-		if field.MatchString(path) {
+		if field.MatchString(path) && schema.Properties == nil {
 			return "old-" + strings.ToLower(kind)
 		}
 	}

@@ -137,8 +137,11 @@ func TestRequireSecurityRefusesOpenProducers(t *testing.T) {
 		return nil
 	})
 	require.ErrorContains(t, apply("jobs", auth, ""), refusal)
+	require.ErrorContains(t, apply("jobs", transport+"intake: {auth: null}", "--server-side"), refusal)
+	require.ErrorContains(t, apply("jobs", transport+"intake: null", "--server-side"), refusal)
 	require.NoError(t, apply("jobs", transport+auth, ""))
 	require.ErrorContains(t, apply("jobs", transport, ""), refusal)
-	require.NoError(t, apply("earlier", "replicas: 2", ""))
+	require.NoError(t, apply("earlier", "replicas: 2, security: null, intake: null", "--server-side --force-conflicts"))
+	require.NoError(t, apply("earlier", "replicas: 3", "--server-side --force-conflicts"))
 	require.NoError(t, apply("unwatched", "", "-n kube-public"))
 }

@@ -13,6 +13,8 @@ nameReference:
   - version: v1
     kind: Secret
     fieldSpecs:
+      - {group: workpull.dev, kind: Producer, path: spec/intake/tls/secretName}
+      - {group: workpull.dev, kind: Producer, path: spec/intake/auth/apiKeysSecretName}
       - {group: workpull.dev, kind: Producer, path: spec/queue/postgres/urlSecretKeyRef/name}
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/containers/env/valueFrom/secretKeyRef/name}
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/containers/env/valueFrom/secretKeyRef/name}
@@ -64,6 +66,8 @@ nameReference:
   - version: v1
     kind: ServiceAccount
     fieldSpecs:
+      # With /name, a caller of another namespace would be renamed too.
+      - {group: workpull.dev, kind: Producer, path: spec/intake/auth/callers/serviceAccount}
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/serviceAccountName}
       - {group: workpull.dev, kind: WorkerPool, path: spec/template/spec/serviceAccountName}
       - {group: workpull.dev, kind: Producer, path: spec/template/spec/serviceAccount}
