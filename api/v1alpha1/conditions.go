@@ -107,6 +107,7 @@ const (
 	ReasonPlain = "Plain"
 
 	// ReasonNotVerified: The pods should have mutual TLS, and the active one has not answered the operator over it yet.
+	// Or the operator cannot update the callers.
 	//
 	// Producer: Secured=False
 	ReasonNotVerified = "NotVerified"

@@ -71,8 +71,8 @@ type Intake struct {
 	// +optional
 	TLS *IntakeTLS `json:"tls,omitempty"`
 
-	// If set, the intake serves only the listed callers. `auth: {}` admits none, and leaves the admin port and the kubectl
-	// plug-in. Adding or removing it replaces the producer's pods, so that needs a queue on a volume or in PostgreSQL.
+	// If set, the intake serves only the listed callers. `auth: {}` admits none. The admin port and the kubectl plug-in
+	// still work. Adding or removing it replaces the producer's pods, so that needs a queue on a volume or in PostgreSQL.
 	// +optional
 	Auth *IntakeAuth `json:"auth,omitempty"`
 }

@@ -47,7 +47,25 @@ func AdoptRendering(p *v1alpha1.Producer, workload Child, live client.Object) (*
 	if template == nil || err != nil {
 		return nil, err
 	}
-	return &Rendering{Spec: *p.Spec.DeepCopy(), Template: template}, nil
+	r := &Rendering{Spec: *p.Spec.DeepCopy(), Template: template}
+	r.dropIgnoredSecurity()
+	return r, nil
+}
+
+// dropIgnoredSecurity removes the fields that the template's operator did not know. Otherwise the pods would stay open.
+func (r *Rendering) dropIgnoredSecurity() {
+	lacks := func(name string) bool {
+		return r.Template.Spec == nil || !slices.ContainsFunc(r.Template.Spec.Volumes, func(v corev1ac.VolumeApplyConfiguration) bool { return *v.Name == name })
+	}
+	if lacks(keysVolume) {
+		r.Spec.Security.Transport = ""
+	}
+	if lacks(httpsVolume) {
+		r.Spec.Intake.TLS = nil
+	}
+	if lacks(callersVolume) {
+		r.Spec.Intake.Auth = nil
+	}
 }
 
 // Same reports whether both were read from the same annotation.

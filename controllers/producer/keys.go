@@ -58,9 +58,8 @@ func hasKeys(pod corev1.Pod) bool {
 func hasCallers(pod corev1.Pod) bool { return children.HasCallers(&pod.Spec) }
 
 // awaitsSecret reports whether the workload must stay as it is, because new pods would lack their keys or their current callers.
-func (s *state) awaitsSecret() bool {
-	t := &s.transport
-	return t.asked == v1alpha1.TransportMutualTLS && t.rendered == "" || s.producer.Spec.Intake.Auth != nil && t.keysErr != nil
+func (t *transport) awaitsSecret() bool {
+	return t.asked == v1alpha1.TransportMutualTLS && t.rendered == "" || t.needsCallers && t.keysErr != nil
 }
 
 // keysReason returns the reason of Degraded for an error about the keys, and "" if the user has nothing to fix.

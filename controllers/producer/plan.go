@@ -43,7 +43,7 @@ func makePlan(s state) plan {
 			p.conflicts = append(p.conflicts, child.Kind+" "+child.Name)
 		case s.rival != "" && isWorkload(child):
 			p.conflicts = append(p.conflicts, s.rival)
-		case isWorkload(child) && s.awaitsSecret():
+		case isWorkload(child) && s.transport.awaitsSecret():
 		case again != nil:
 			p.recreate = again
 		case !child.Wanted():

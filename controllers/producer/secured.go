@@ -34,6 +34,8 @@ func secured(s state, rendered v1alpha1.Transport) metav1.Condition {
 		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "the pods have mutual TLS, but the intake has no authentication; set spec.intake.auth"
 	case !answered(hasCallers) || slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool { return runs(pod) && !hasCallers(pod) }):
 		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "not all producer pods have authentication yet; see the Ready condition"
+	case len(s.invalid) > 0 || keysReason(t.keysErr) != "":
+		c.Reason, c.Message = v1alpha1.ReasonNotVerified, "the operator cannot update the callers, so removed ones may still be admitted; see the Degraded condition"
 	default:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonVerified, "the pods have mutual TLS, and the intake authenticates its clients"
 		if intake.TLS == nil && len(intake.Auth.Callers) > 0 {

@@ -9,6 +9,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/internal/keys"
 )
 
 func TestSecuredGoesByWhatThePodsReport(t *testing.T) {
@@ -29,6 +30,7 @@ func TestSecuredGoesByWhatThePodsReport(t *testing.T) {
 		"auth is being removed":   {func(s *state) { s.producer.Spec.Intake.Auth = nil }, "False IntakeOpen"},
 		"a standby is still open": {func(s *state) { s.pods = append(s.pods, podWith(s, nil)) }, "False IntakeOpen"},
 		"the active pod is open":  {func(s *state) { s.pods[0].Spec, s.jobs.Authenticates = podWith(s, nil).Spec, false }, "False IntakeOpen"},
+		"the callers are stale":   {func(s *state) { s.transport.keysErr = keys.ErrFull }, "False NotVerified"},
 		"only auth is set":        {func(s *state) { s.transport.asked = "" }, "False NotConfigured"},
 		"the program ignores it":  {func(s *state) { s.transport.asked, s.jobs.Authenticates = "", false }, "False ProgramTooOld"},
 		"the program exits": {func(s *state) {

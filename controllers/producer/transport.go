@@ -35,8 +35,9 @@ type transport struct {
 	oldWorkers, oldProducers []string
 	deadline                 time.Time // when the first of them stops counting; zero for never
 
-	rotation keys.Rotation // zero without keys
-	keysErr  error         // why the keys cannot be read or written, or nil
+	needsCallers bool          // so new producer pods need the Secret with either transport
+	rotation     keys.Rotation // zero without keys
+	keysErr      error         // why the keys cannot be read or written, or nil
 }
 
 // prepareTransport decides on the transport of the workload, and sets it in the spec that is rendered. It writes the keys first,
@@ -51,7 +52,8 @@ func (r *Reconciler) prepareTransport(ctx context.Context, s *state) error {
 	if err != nil {
 		return err
 	}
-	if t.asked == v1alpha1.TransportMutualTLS || current == v1alpha1.TransportMutualTLS || s.producer.Spec.Intake.Auth != nil {
+	t.needsCallers = s.producer.Spec.Intake.Auth != nil
+	if t.asked == v1alpha1.TransportMutualTLS || current == v1alpha1.TransportMutualTLS || t.needsCallers {
 		r.ensureKeys(ctx, s, slices.ContainsFunc(pods, hasKeys))
 	} else {
 		t.keysErr = r.removeKeys(ctx, key, pods)
@@ -72,7 +74,7 @@ func (t *transport) wanted() v1alpha1.Transport {
 // the stored status has already suspended the pools.
 func (t *transport) decide(current v1alpha1.Transport, suspended bool, pods []corev1.Pod, now time.Time) {
 	target := t.wanted()
-	lacksKeys := target == v1alpha1.TransportMutualTLS && t.keysErr != nil
+	lacksKeys := (target == v1alpha1.TransportMutualTLS || t.needsCallers) && t.keysErr != nil
 	if lacksKeys && (!suspended || keysReason(t.keysErr) != "") { // a temporary error delays a switch, and does not revert it
 		target = current
 	}

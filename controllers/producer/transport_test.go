@@ -58,6 +58,12 @@ func TestSwitchToPlainNeedsNoKeys(t *testing.T) {
 	require.Equal(t, v1alpha1.TransportPlain, got.rendered)
 }
 
+func TestNoSwitchBeginsWhileTheCallersCannotBeWritten(t *testing.T) {
+	got := transport{keysErr: keys.ErrForeign, needsCallers: true}
+	got.decide(v1alpha1.TransportMutualTLS, false, nil, time.Now())
+	require.False(t, got.switching)
+}
+
 func TestSwitchDoesNotWaitForALostNode(t *testing.T) {
 	pods := make([]corev1.Pod, 2)
 	for i, ready := range []corev1.ConditionStatus{corev1.ConditionTrue, corev1.ConditionFalse} {

@@ -415,8 +415,8 @@ spec:
                         maxProperties: 0
                         minProperties: 1
                     description: 'If set, the intake serves only the listed callers.
-                      `auth: {}` admits none, and leaves the admin port and the kubectl
-                      plug-in. Adding or removing it replaces the producer''s pods,
+                      `auth: {}` admits none. The admin port and the kubectl plug-in
+                      still work. Adding or removing it replaces the producer''s pods,
                       so that needs a queue on a volume or in PostgreSQL.'
                     nullable: true
                     properties:
