@@ -38,3 +38,14 @@ func FuzzBatchAnswer(f *testing.F) {
 		}
 	})
 }
+
+func FuzzToken(f *testing.F) {
+	f.Add("\ufeff# since May\r\n key \r\nother")
+	f.Fuzz(func(t *testing.T, text string) {
+		if token, err := parseToken("the token", text); err == nil {
+			require.Contains(t, text, token)
+			require.Regexp(t, `^[!-~]+$`, token, "it must fit into a header")
+			require.LessOrEqual(t, len(token), maxToken)
+		}
+	})
+}

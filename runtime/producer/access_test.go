@@ -81,13 +81,15 @@ func (r *running) eachRoute(t *testing.T, credential string, check func(route, c
 	}
 }
 
-var servedCodes = []int{200, 202, 404, 410}
-
 func (r *running) checkRoles(t *testing.T, caller, credential string) {
 	t.Helper()
 	r.eachRoute(t, credential, func(route, callers string, a answered) {
 		if strings.Contains(callers, caller) {
-			require.Contains(t, servedCodes, a.code, "%s of %s: %s", route, caller, a.body)
+			served := []int{200, 202}
+			if strings.Contains(route, "{id}") { // the job is unknown, and no results are kept
+				served = []int{404, 410}
+			}
+			require.Contains(t, served, a.code, "%s of %s: %s", route, caller, a.body)
 			return
 		}
 		require.Equal(t, 403, a.code, "%s of %s", route, caller)

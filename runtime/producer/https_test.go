@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -97,7 +98,8 @@ func TestProxyMayMakeItsHandshakeLongBeforeItsRequest(t *testing.T) {
 		secure, err := loadHTTPS(folder, slog.New(slog.DiscardHandler))
 		require.NoError(t, err)
 		p, l := serveOnPipes(secure)
-		defer p.endIntake()
+		end := sync.OnceFunc(p.endIntake)
+		defer end()
 
 		connection := tls.Client(l.dial(), config)
 		require.NoError(t, connection.Handshake())
@@ -112,5 +114,13 @@ func TestProxyMayMakeItsHandshakeLongBeforeItsRequest(t *testing.T) {
 		_, err = io.WriteString(stalled, "\x16")
 		require.NoError(t, err)
 		require.Equal(t, readHeaderTimeout, untilClosed(stalled))
+
+		last := tls.Client(l.dial(), config)
+		require.NoError(t, last.Handshake())
+		synctest.Wait()
+		go end()
+		synctest.Wait()
+		postSlowly(t, last, 0) // although the intake is stopping
+		require.Zero(t, untilClosed(last))
 	})
 }

@@ -52,6 +52,7 @@ func (l *lobby) admit() {
 
 // wait passes a connection on when its request begins. When ctx ends, it also passes on a new
 // connection, whose request is probably on its way. An older one would only delay the stop.
+// One that lacks its TLS handshake is closed, because its client knows that it has sent no request.
 func (l *lobby) wait(ctx context.Context, connection net.Conn) {
 	accepted := time.Now()
 	_ = connection.SetReadDeadline(accepted.Add(idleTimeout)) // if it fails, so does the read

@@ -39,11 +39,11 @@ func (i *intake) routes() []route {
 	}
 }
 
-// handler routes the requests that a port admits.
+// handler routes the requests that a policy admits.
 //
 // It does not use http.ServeMux, which redirects a path such as //v1/jobs. Many clients neither
 // follow a redirect nor report it, so the job would be lost.
-func (i *intake) handler(port access) http.Handler {
+func (i *intake) handler(policy access) http.Handler {
 	routes := i.routes()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path := appendSegments(make([]string, 0, 4), r.URL.EscapedPath())
@@ -51,13 +51,13 @@ func (i *intake) handler(port access) http.Handler {
 			return to.matches(path) && (r.Method == to.method || r.Method == http.MethodHead && to.method == http.MethodGet)
 		})
 		if at < 0 {
-			if port.admit(w, r, nil) {
-				denyRoute(w, r, routes, path, port.servesAdmin())
+			if policy.admit(w, r, nil) {
+				denyRoute(w, r, routes, path, policy.servesAdmin())
 			}
 			return
 		}
 		to := &routes[at]
-		if !port.admit(w, r, to) {
+		if !policy.admit(w, r, to) {
 			return
 		}
 		if len(path) > 2 {

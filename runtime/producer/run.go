@@ -115,7 +115,7 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	if p.https, err = loadHTTPS(s.IntakeTLSDir, logger); err != nil {
 		return nil, err
 	}
-	port, err := p.intakeAccess()
+	policy, err := p.intakeAccess()
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +143,7 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 		return nil, err
 	}
 	p.health.Handle("GET "+podenv.SummaryPath, p.intake.summary)
-	p.serveIntake(metrics.measure(p.intake.handler(port)))
+	p.serveIntake(metrics.measure(p.intake.handler(policy)))
 	p.control = p.startControl()
 	return p, nil
 }

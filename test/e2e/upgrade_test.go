@@ -50,7 +50,7 @@ func TestUpgradeFromTheNewestReleaseReplacesNoPod(t *testing.T) {
 	all, workers := pods(v1alpha1.LabelProducer), pods(v1alpha1.LabelPool)
 
 	installChart(t.Context(), t)
-	w.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonNotConfigured, "")
+	w.kubectl("wait", "producers", "--all", "--for=condition=Secured=False", patience) // the new operator has reconciled them
 	ids := append(in.submitMany("after", 20, work{Sleep: "100ms"}), "long")
 	w.release("long")
 	in.awaitDone(ids...)

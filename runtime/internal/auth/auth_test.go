@@ -169,7 +169,7 @@ func TestTokens(t *testing.T) {
 	r := newRig(t)
 	const tooLong = "401 the token is valid for more than 24 hours"
 	r.expect("ServiceAccount other/web []", r.token(func(c *jwt.Claims) { c.Subject = "system:serviceaccount:other:web" }))
-	r.expect("401 the token is not of a ServiceAccount", r.token(func(c *jwt.Claims) { c.Subject = "shop:web" }))
+	r.expect("401 the token does not belong to a ServiceAccount", r.token(func(c *jwt.Claims) { c.Subject = "shop:web" }))
 	r.expect("401 the token is for another audience", r.token(func(c *jwt.Claims) { c.Audience = jwt.Audience{"workpull.dev/shop/mail"} }))
 	r.expect(tooLong, r.token(func(c *jwt.Claims) { *c.Expiry++ }))
 	r.expect(tooLong, r.token(func(c *jwt.Claims) { c.Expiry = nil }))
@@ -180,7 +180,7 @@ func TestTokens(t *testing.T) {
 	good := r.token()
 	for _, algorithm := range []string{"none", "HS256"} {
 		header := base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"` + algorithm + `","kid":"1"}`))
-		r.expect("401 the token is malformed or unsigned", header+good[strings.Index(good, "."):])
+		r.expect("401 the token is malformed or unsigned", header+"."+strings.SplitN(good, ".", 2)[1])
 	}
 	r.newKey("1")
 	forged := r.token()

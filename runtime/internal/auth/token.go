@@ -18,7 +18,7 @@ const (
 	maxLifetime = 24 * time.Hour
 )
 
-// verified is a token that is right in all but the time.
+// verified is a token that has passed every check except that of its validity period.
 type verified struct {
 	name        string // as in Caller
 	from, until time.Time
@@ -82,7 +82,7 @@ func (g *Guard) checkClaims(c jwt.Claims) (verified, *Refusal) {
 	namespace, name, _ := strings.Cut(account, ":")
 	switch {
 	case !isAccount:
-		return verified{}, g.unauthorized("the token is not of a ServiceAccount")
+		return verified{}, g.unauthorized("the token does not belong to a ServiceAccount")
 	case !c.Audience.Contains(g.audience):
 		return verified{}, g.unauthorized("the token is for another audience")
 	case c.Expiry == nil || c.IssuedAt == nil || c.Expiry.Time().Sub(c.IssuedAt.Time()) > maxLifetime:
