@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/clock"
 
@@ -29,7 +30,7 @@ type https struct {
 }
 
 // loadHTTPS returns nil without a folder, and a *node.SettingError for bad files.
-func loadHTTPS(folder string, logger *slog.Logger) (*https, error) {
+func loadHTTPS(folder string, registry prometheus.Registerer, logger *slog.Logger) (*https, error) {
 	if folder == "" {
 		return nil, nil
 	}
@@ -38,6 +39,9 @@ func loadHTTPS(folder string, logger *slog.Logger) (*https, error) {
 	if err != nil {
 		return nil, &node.SettingError{Setting: podenv.IntakeTLSDir, Cause: err.Error()}
 	}
+	registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "workpull_intake_certificate_expiry_timestamp_seconds", Help: "When the certificate that the intake serves expires, in seconds since 1970. Absent without `intake.tls`.",
+	}, func() float64 { return float64(certificate.Get().Leaf.NotAfter.Unix()) }))
 	return &https{logger: logger, refusals: pace.New(clock.RealClock{}), config: &tls.Config{
 		MinVersion:     tls.VersionTLS12,
 		NextProtos:     []string{"http/1.1", "http/1.0"}, // the type connections expects one request at a time
@@ -54,17 +58,18 @@ func loadCertificate(folder string, read reread.ReadFile, logger *slog.Logger) (
 	byteOrderMark := []byte("\ufeff")
 	pair, err := tls.X509KeyPair(bytes.ReplaceAll(chain, byteOrderMark, nil), bytes.ReplaceAll(key, byteOrderMark, nil))
 	if err != nil {
-		return nil, fmt.Errorf("tls.crt and tls.key must be a certificate and its unencrypted key, as PEM in UTF-8: %w", err)
+		return nil, fmt.Errorf("tls.crt and tls.key must be PEM in UTF-8, with the server's certificate first and its key unencrypted: %w", err)
 	}
-	logger.Info("loaded the intake's certificate", "names", pair.Leaf.DNSNames, "expires", pair.Leaf.NotAfter)
+	logger.Info("loaded the intake's certificate", "names", fmt.Sprint(pair.Leaf.DNSNames, pair.Leaf.IPAddresses), "expires", pair.Leaf.NotAfter)
+	if time.Now().After(pair.Leaf.NotAfter) {
+		logger.Warn("the intake's certificate has expired, so clients refuse it")
+	}
 	return &pair, nil
 }
 
 // accept makes the handshake of a connection whose first byte has come. It returns nil for one that the caller should close.
 func (h *https) accept(connection *begunConnection) net.Conn {
 	secured := tls.Server(connection, h.config)
-	timeout := time.AfterFunc(readHeaderTimeout, func() { _ = connection.Close() }) // the lobby owns the deadline
-	defer timeout.Stop()
 	err := secured.Handshake()
 	if err == nil {
 		return secured
@@ -76,7 +81,7 @@ func (h *https) accept(connection *begunConnection) net.Conn {
 		_ = connection.CloseWrite()
 		_, _ = io.CopyN(io.Discard, connection, lingerBytes) // see linger.go
 	} else if strings.Contains(err.Error(), "tls: ") { // crypto/tls has no types for these
-		h.logRefusal("the TLS handshake failed; the client may not trust the certificate", connection, err)
+		h.logRefusal("the TLS handshake failed; the certificate may have expired, or the client does not trust it", connection, err)
 	}
 	return nil
 }

@@ -15,6 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/await"
@@ -95,11 +96,9 @@ func TestProxyMayMakeItsHandshakeLongBeforeItsRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		folder := t.TempDir()
 		config := trusting(testkeys.ServerCertificate(t, folder))
-		secure, err := loadHTTPS(folder, slog.New(slog.DiscardHandler))
+		secure, err := loadHTTPS(folder, prometheus.NewRegistry(), slog.New(slog.DiscardHandler))
 		require.NoError(t, err)
 		p, l := serveOnPipes(secure)
-		end := sync.OnceFunc(p.endIntake)
-		defer end()
 
 		connection := tls.Client(l.dial(), config)
 		require.NoError(t, connection.Handshake())
@@ -115,12 +114,31 @@ func TestProxyMayMakeItsHandshakeLongBeforeItsRequest(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, readHeaderTimeout, untilClosed(stalled))
 
-		last := tls.Client(l.dial(), config)
-		require.NoError(t, last.Handshake())
+		before, after := tls.Client(l.dial(), config), tls.Client(l.dial(), config)
+		require.NoError(t, after.Handshake())
+		stalled = l.dial()
+		var ending sync.WaitGroup
+		ending.Go(p.endIntake)
+		defer ending.Wait()
 		synctest.Wait()
-		go end()
-		synctest.Wait()
-		postSlowly(t, last, 0) // although the intake is stopping
-		require.Zero(t, untilClosed(last))
+		for _, last := range []*tls.Conn{before, after} {
+			postSlowly(t, last, 0) // although the intake is stopping
+			go untilClosed(last)
+		}
+		require.Equal(t, lastHandshakes, untilClosed(stalled))
+	})
+}
+
+func TestExpiredCertificateIsReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		folder, registry, log := t.TempDir(), prometheus.NewRegistry(), &logs{}
+		testkeys.ServerCertificate(t, folder)
+		time.Sleep(25 * time.Hour)
+		_, err := loadHTTPS(folder, registry, slog.New(slog.NewTextHandler(log, nil)))
+		require.NoError(t, err)
+		require.Contains(t, log.String(), "certificate has expired")
+		families, err := registry.Gather()
+		require.NoError(t, err)
+		require.Equal(t, time.Now().Add(-time.Hour).Unix(), int64(families[0].GetMetric()[0].GetGauge().GetValue()))
 	})
 }

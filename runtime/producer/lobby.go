@@ -8,6 +8,9 @@ import (
 	"time"
 )
 
+// lastHandshakes is how long TLS handshakes may delay the stop.
+const lastHandshakes = time.Second
+
 // lobby is a listener that keeps each connection until its first byte, for up to idleTimeout.
 // Proxies open connections ahead of a request. http.Server counts the time-outs of a first
 // request from Accept, so it would close those connections after readHeaderTimeout.
@@ -50,46 +53,59 @@ func (l *lobby) admit() {
 	}
 }
 
-// wait passes a connection on when its request begins. When ctx ends, it also passes on a new
-// connection, whose request is probably on its way. An older one would only delay the stop.
-// One that lacks its TLS handshake is closed, because its client knows that it has sent no request.
+// wait passes a connection on when its request begins.
 func (l *lobby) wait(ctx context.Context, connection net.Conn) {
-	accepted := time.Now()
-	_ = connection.SetReadDeadline(accepted.Add(idleTimeout)) // if it fails, so does the read
-	interrupted := make(chan struct{})
-	stop := context.AfterFunc(ctx, func() {
-		stopReading(connection)
-		close(interrupted)
-	})
-	l.idle.note(connection, true)
-	begun := l.begin(connection)
-	l.idle.note(connection, false)
-	if !stop() {
-		<-interrupted // the server's deadlines must come after that one
+	begun := l.awaitByte(ctx, connection)
+	if begun != nil && l.https != nil {
+		begun = l.awaitByteOverTLS(ctx, begun)
 	}
-	if begun == nil || len(begun.first) == 0 && (ctx.Err() == nil || time.Since(accepted) > readHeaderTimeout) {
+	if begun == nil {
 		_ = connection.Close()
 		return
 	}
 	l.arrivals <- arrival{connection: begun}
 }
 
-// begin waits for the first byte of a request. It returns nil if there is no TLS handshake where one is needed.
-func (l *lobby) begin(connection net.Conn) *begunConnection {
-	begun := readFirst(connection)
-	if l.https == nil {
-		return begun
-	}
-	if secured := l.https.accept(begun); secured != nil {
-		return readFirst(secured)
-	}
-	return nil
-}
-
-func readFirst(connection net.Conn) *begunConnection {
+// awaitByte returns nil if no byte comes. When ctx ends, it also returns a new connection without one,
+// whose request is probably on its way. An older one would only delay the stop.
+func (l *lobby) awaitByte(ctx context.Context, connection net.Conn) *begunConnection {
+	began := time.Now()
+	defer limitTime(ctx, connection, idleTimeout, 0)()
+	l.idle.note(connection, true)
+	defer l.idle.note(connection, false)
 	first := make([]byte, 1)
 	n, _ := connection.Read(first) // an error shows in n
+	if n == 0 && (ctx.Err() == nil || time.Since(began) > readHeaderTimeout) {
+		return nil
+	}
 	return &begunConnection{Conn: connection, first: first[:n]}
+}
+
+// awaitByteOverTLS lets the handshake go on briefly after the end of ctx, because a client sends its request with the last message.
+func (l *lobby) awaitByteOverTLS(ctx context.Context, connection *begunConnection) *begunConnection {
+	lift := limitTime(ctx, connection, readHeaderTimeout, lastHandshakes)
+	secured := l.https.accept(connection)
+	lift()
+	if secured == nil {
+		return nil
+	}
+	return l.awaitByte(ctx, secured)
+}
+
+// limitTime gives a connection a deadline, and another one when ctx ends. After lift, it has none.
+func limitTime(ctx context.Context, connection net.Conn, limit, afterEnd time.Duration) (lift func()) {
+	_ = connection.SetDeadline(time.Now().Add(limit)) // if it fails, so does the next read
+	interrupted := make(chan struct{})
+	stop := context.AfterFunc(ctx, func() {
+		_ = connection.SetDeadline(time.Now().Add(afterEnd))
+		close(interrupted)
+	})
+	return func() {
+		if !stop() {
+			<-interrupted
+		}
+		_ = connection.SetDeadline(time.Time{})
+	}
 }
 
 // Accept returns the next connection that has a request.

@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"crypto/tls"
 	"net/http"
 	"strconv"
 	"strings"
@@ -10,13 +11,19 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/reftest"
+	"github.com/workpull/operator/internal/testing/testkeys"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 
 func TestServedMetricsAreDocumented(t *testing.T) {
-	r := start(t, nil)
-	r.answers(t, http.StatusAccepted, http.MethodPost, "/v1/jobs", "a job")
+	folder := t.TempDir()
+	ca := testkeys.ServerCertificate(t, folder)
+	r := start(t, map[string]string{podenv.IntakeTLSDir: folder})
+	connection, err := tls.Dial("tcp", strings.TrimPrefix(r.base, "http://"), trusting(ca))
+	require.NoError(t, err)
+	defer connection.Close()
+	require.NoError(t, postOverTLS(connection, "ignored", 1, http.StatusAccepted))
 	var metrics string
 	await.True(t, "the request and the job are counted", func() bool {
 		_, metrics = r.get(t, podenv.MetricsPath)

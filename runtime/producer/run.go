@@ -112,7 +112,8 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	if p.tls, err = node.LoadTLS(&s.Settings, logger); err != nil {
 		return nil, err
 	}
-	if p.https, err = loadHTTPS(s.IntakeTLSDir, logger); err != nil {
+	registry := node.NewRegistry()
+	if p.https, err = loadHTTPS(s.IntakeTLSDir, registry, logger); err != nil {
 		return nil, err
 	}
 	policy, err := p.intakeAccess()
@@ -121,7 +122,6 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	}
 	p.inbox, p.source = newInbox(), newSource()
 	p.newQueue = p.openQueue
-	registry := node.NewRegistry()
 	p.watch = newQueueWatch(registry)
 	p.intake = &intake{
 		inbox: p.inbox, history: workpull.NewHistory(maxFinished, s.historyAge()), seed: maphash.MakeSeed(), endpoint: p.source,

@@ -5,7 +5,6 @@ package auth
 import (
 	"context"
 	"crypto/sha256"
-	"fmt"
 	"log/slog"
 	"net/http"
 	"strings"
@@ -101,6 +100,9 @@ func isVisibleASCII(text string) bool {
 }
 
 func (g *Guard) unauthorized(problem string) *Refusal {
-	return &Refusal{http.StatusUnauthorized, problem,
-		fmt.Sprintf("the header Authorization: Bearer with an API key, or with a ServiceAccount token for the audience %s", g.audience)}
+	wanted := "the header Authorization: Bearer with an API key"
+	if g.Cluster != nil {
+		wanted += ", or with a ServiceAccount token for the audience " + g.audience
+	}
+	return &Refusal{http.StatusUnauthorized, problem, wanted}
 }

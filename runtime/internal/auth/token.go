@@ -32,7 +32,7 @@ func parseToken(token string) (*jwt.JSONWebToken, error) {
 // checkToken returns the name of a token's caller.
 func (g *Guard) checkToken(ctx context.Context, token string, sum digest) (string, *Refusal) {
 	if g.Cluster == nil {
-		return "", &Refusal{http.StatusUnauthorized, "a producer outside Kubernetes accepts no tokens", "an API key"}
+		return "", g.unauthorized("a producer outside Kubernetes accepts no tokens")
 	}
 	v, refused := g.verify(ctx, token, sum)
 	switch now := g.Clock.Now(); {
