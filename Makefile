@@ -369,7 +369,8 @@ sim-scaling: ## Simulate elasticity beside HPA+KEDA and an oracle: a table, .ben
 
 # Each fuzz target of the root module, as folder:name.
 FUZZ_TARGETS = $(shell git grep --untracked --no-line-number -oE '^func Fuzz[A-Za-z0-9_]+' -- '*_test.go' ':!bench' ':!test/cluster' ':!tools' | sed -E 's|/[^/]*:func |:|' | sort)
-FUZZTIME ?= 30s
+# A number of inputs. With a duration, Go's fuzzer sometimes reports its own deadline as a failure.
+FUZZTIME ?= 20000x
 
 .PHONY: fuzz
 fuzz: ## Fuzz each parser of requests, answers, messages and files: make fuzz FUZZTIME=5m
