@@ -54,9 +54,16 @@ func TestCallersChangeWithoutAPodBeingReplaced(t *testing.T) {
 	require.Equal(t, closed, waitForTemplate(t, ns, plain))
 	require.Equal(t, "https://jobs."+ns+".svc:80", p.Status.Endpoint)
 
+	for kind, bare := range map[types.PatchType]string{
+		types.MergePatchType: `{"spec":{"intake":{"auth":null}}}`, types.JSONPatchType: `[{"op":"replace","path":"/spec/intake/auth","value":null}]`,
+	} {
+		require.ErrorContains(t, api.Patch(t.Context(), p, client.RawPatch(kind, []byte(bare))), "write auth: {} to admit none")
+	}
+	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Intake.Auth.Callers = nil })
+	waitFor("[]", true)
 	change(t, p, func(p *v1alpha1.Producer) { p.Spec.Intake.Auth, p.Spec.Intake.TLS = nil, nil })
-	require.Equal(t, open, waitFor(callers, false))
-	require.Contains(t, waitForEvent(t, p, v1alpha1.EventPodsReplaced), "a change to spec.intake.auth, spec.intake.tls;")
+	require.Equal(t, open, waitFor("[]", false))
+	require.Contains(t, waitForEvent(t, p, v1alpha1.EventPodsReplaced), "a change to spec.intake.auth (its removal opens the intake to all clients), spec.intake.tls;")
 	end(t, pod)
 	waitForKeys(t, ns)
 }
@@ -89,13 +96,20 @@ func TestInvalidAccessIsRefused(t *testing.T) {
 	}
 	open, closed := newProducer(ns, "open"), newProducer(ns, "closed")
 	closed.Spec.Intake.Auth = &v1alpha1.IntakeAuth{}
-	create(t, open, closed)
+	named := newProducer(ns, "named")
+	named.Spec.Intake.Auth, named.Spec.Intake.TLS = &v1alpha1.IntakeAuth{APIKeysSecretName: "a"}, &v1alpha1.IntakeTLS{SecretName: "a"}
+	create(t, open, closed, named)
 	set := func(p *v1alpha1.Producer, intake string) error {
 		return api.Patch(t.Context(), p, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"intake":`+intake+`}}`)))
 	}
 	require.ErrorContains(t, set(open, `{"auth":{}}`), "create a second Producer")
 	require.ErrorContains(t, set(open, `{"tls":{"secretName":"a"}}`), "create a second Producer")
 	require.ErrorContains(t, set(closed, `null`), "create a second Producer")
+	require.ErrorContains(t, set(closed, `{"auth":{"apiKeysSecretName":"keys"}}`), "create a second Producer")
+	for _, patch := range []string{`{"tls":null}`, `{"tls":{"secretName":"b"}}`, `{"auth":{"apiKeysSecretName":null}}`, `{"auth":{"apiKeysSecretName":"b"}}`} {
+		require.ErrorContains(t, set(named, patch), "create a second Producer", patch)
+	}
+	require.NoError(t, set(named, `{"maxPending":5}`))
 	require.Empty(t, closed.Warnings())
 	require.NoError(t, set(closed, `{"auth":{"callers":[{"serviceAccount":{"name":"web"},"roles":["Read"]}]}}`))
 	require.Contains(t, closed.Warnings()[0], "clear text")

@@ -9,8 +9,9 @@ import (
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.replicas) || self.replicas <= 1 || has(self.queue.postgres)",message="replicas above 1 need queue.postgres, because a standby must be able to read the jobs that the active producer stored"
 // +kubebuilder:validation:XValidation:rule="self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue() || (self.?security.?transport.orValue('Plain') == 'MutualTLS') == (oldSelf.?security.?transport.orValue('Plain') == 'MutualTLS')",message="security.transport cannot be changed with a memory or ephemeral queue, whose jobs would be lost with the producer's pod; create a second Producer, and delete this one when its jobs are done"
-// +kubebuilder:validation:XValidation:rule="self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue() || self.?intake.?auth.hasValue() == oldSelf.?intake.?auth.hasValue() && self.?intake.?tls.hasValue() == oldSelf.?intake.?tls.hasValue()",message="intake.auth and intake.tls cannot be added or removed with a memory or ephemeral queue, whose jobs would be lost with the producer's pod; create a second Producer, and delete this one when its jobs are done"
+// +kubebuilder:validation:XValidation:rule="self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue() || self.?intake.?auth.hasValue() == oldSelf.?intake.?auth.hasValue() && (self.?intake.?auth.?apiKeysSecretName.hasValue() ? oldSelf.?intake.?auth.?apiKeysSecretName.hasValue() && self.intake.auth.apiKeysSecretName == oldSelf.intake.auth.apiKeysSecretName : !oldSelf.?intake.?auth.?apiKeysSecretName.hasValue()) && (self.?intake.?tls.?secretName.hasValue() ? oldSelf.?intake.?tls.?secretName.hasValue() && self.intake.tls.secretName == oldSelf.intake.tls.secretName : !oldSelf.?intake.?tls.?secretName.hasValue())",message="of intake.auth and intake.tls, only the callers can be changed with a memory or ephemeral queue, whose jobs would be lost with the producer's pod; create a second Producer, and delete this one when its jobs are done"
 // +kubebuilder:validation:XValidation:rule="!self.?intake.?auth.hasValue() || !self.?template.?spec.?hostNetwork.orValue(false)",message="intake.auth cannot be used with hostNetwork, which opens the admin port to the node; remove one of the fields"
+// +kubebuilder:validation:XValidation:rule="self.?intake.?auth.hasValue() || oldSelf.?intake.?auth.?callers.orValue([]).size() == 0",message="removing intake.auth would open the intake to all clients; write auth: {} to admit none, and remove it in a second change if you want it open"
 type ProducerSpec struct {
 	// Number of producer pods. One pod is active. The others are standbys that take over if it fails. More than
 	// one pod requires queue.postgres.
@@ -66,13 +67,13 @@ type Intake struct {
 	// +kubebuilder:default={}
 	Service IntakeService `json:"service,omitzero"`
 
-	// If set, the intake serves only HTTPS. Adding or removing it replaces the producer's pods, so that needs a queue on a
+	// If set, the intake serves only HTTPS. A change replaces the producer's pods, so that needs a queue on a
 	// volume or in PostgreSQL.
 	// +optional
 	TLS *IntakeTLS `json:"tls,omitempty"`
 
 	// If set, the intake serves only the listed callers. `auth: {}` admits none. The admin port and the kubectl plug-in
-	// still work. Adding or removing it replaces the producer's pods, so that needs a queue on a volume or in PostgreSQL.
+	// still work. Any change but that of the callers replaces the producer's pods, so that needs a queue on a volume or in PostgreSQL.
 	// +optional
 	Auth *IntakeAuth `json:"auth,omitempty"`
 }

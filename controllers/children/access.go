@@ -47,7 +47,9 @@ func mountAccess(p *v1alpha1.Producer, pod *corev1.PodSpec, main *corev1.Contain
 // accessChanges names the fields whose difference shows in mountAccess.
 func accessChanges(before, after *v1alpha1.Intake) (fields []string) {
 	switch a, b := before.Auth, after.Auth; {
-	case (a == nil) != (b == nil):
+	case a != nil && b == nil:
+		fields = append(fields, "spec.intake.auth (its removal opens the intake to all clients)")
+	case a == nil && b != nil:
 		fields = append(fields, "spec.intake.auth")
 	case a != nil && a.APIKeysSecretName != b.APIKeysSecretName:
 		fields = append(fields, "spec.intake.auth.apiKeysSecretName")

@@ -29,7 +29,7 @@ func secured(s state, rendered v1alpha1.Transport) metav1.Condition {
 	case t.switching || rendered != v1alpha1.TransportMutualTLS:
 		c.Reason, c.Message = v1alpha1.ReasonPlain, "not all pods have mutual TLS yet; see the Ready condition"
 	case !answered(hasKeys):
-		c.Reason, c.Message = v1alpha1.ReasonNotVerified, "no producer pod has answered the operator over TLS yet; if this lasts, check its control port"
+		c.Reason, c.Message = v1alpha1.ReasonNotVerified, "no producer pod has answered the operator over TLS yet; if a pod is ready, check its control port"
 	case intake.Auth == nil:
 		c.Reason, c.Message = v1alpha1.ReasonIntakeOpen, "the pods have mutual TLS, but the intake has no authentication; set spec.intake.auth"
 	case !answered(hasCallers) || slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool { return runs(pod) && !hasCallers(pod) }):

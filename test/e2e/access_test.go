@@ -93,9 +93,10 @@ func TestOnlyCallersUseTheIntake(t *testing.T) {
 	require.NotRegexp(t, "0123456789abcdef|eyJ", w.kubectl("logs", pod.Name))
 
 	// The operator counts the jobs without credentials.
-	update(w, "jobs", &v1alpha1.Producer{}, func(p *v1alpha1.Producer) { p.Spec.Intake.TLS.SecretName = "missing" })
+	w.kubectl("delete", "secret", "https")
+	update(w, "jobs", &v1alpha1.Producer{}, func(p *v1alpha1.Producer) { p.Spec.Delivery.Results = &v1alpha1.Results{} })
 	w.eventually("an event counts the lost jobs, and the status names the Secret", func() error {
-		if text := w.kubectl("describe", "producer/jobs"); !strings.Contains(text, "will be lost (currently") || !strings.Contains(text, `"missing"`) {
+		if text := w.kubectl("describe", "producer/jobs"); !strings.Contains(text, "will be lost (currently") || !strings.Contains(text, `"https" not found`) {
 			return fmt.Errorf("got %s", text)
 		}
 		return nil

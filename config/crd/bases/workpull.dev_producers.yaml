@@ -416,8 +416,8 @@ spec:
                         minProperties: 1
                     description: 'If set, the intake serves only the listed callers.
                       `auth: {}` admits none. The admin port and the kubectl plug-in
-                      still work. Adding or removing it replaces the producer''s pods,
-                      so that needs a queue on a volume or in PostgreSQL.'
+                      still work. Any change but that of the callers replaces the
+                      producer''s pods, so that needs a queue on a volume or in PostgreSQL.'
                     nullable: true
                     properties:
                       apiKeysSecretName:
@@ -798,9 +798,9 @@ spec:
                     - not:
                         maxProperties: 0
                         minProperties: 1
-                    description: If set, the intake serves only HTTPS. Adding or removing
-                      it replaces the producer's pods, so that needs a queue on a
-                      volume or in PostgreSQL.
+                    description: If set, the intake serves only HTTPS. A change replaces
+                      the producer's pods, so that needs a queue on a volume or in
+                      PostgreSQL.
                     nullable: true
                     properties:
                       secretName:
@@ -7751,16 +7751,25 @@ spec:
               rule: self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue()
                 || (self.?security.?transport.orValue('Plain') == 'MutualTLS') ==
                 (oldSelf.?security.?transport.orValue('Plain') == 'MutualTLS')
-            - message: intake.auth and intake.tls cannot be added or removed with
-                a memory or ephemeral queue, whose jobs would be lost with the producer's
-                pod; create a second Producer, and delete this one when its jobs are
-                done
-              rule: self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue()
+            - message: of intake.auth and intake.tls, only the callers can be changed
+                with a memory or ephemeral queue, whose jobs would be lost with the
+                producer's pod; create a second Producer, and delete this one when
+                its jobs are done
+              rule: 'self.?queue.?postgres.hasValue() || self.?queue.?embedded.?volumeClaimTemplate.hasValue()
                 || self.?intake.?auth.hasValue() == oldSelf.?intake.?auth.hasValue()
-                && self.?intake.?tls.hasValue() == oldSelf.?intake.?tls.hasValue()
+                && (self.?intake.?auth.?apiKeysSecretName.hasValue() ? oldSelf.?intake.?auth.?apiKeysSecretName.hasValue()
+                && self.intake.auth.apiKeysSecretName == oldSelf.intake.auth.apiKeysSecretName
+                : !oldSelf.?intake.?auth.?apiKeysSecretName.hasValue()) && (self.?intake.?tls.?secretName.hasValue()
+                ? oldSelf.?intake.?tls.?secretName.hasValue() && self.intake.tls.secretName
+                == oldSelf.intake.tls.secretName : !oldSelf.?intake.?tls.?secretName.hasValue())'
             - message: intake.auth cannot be used with hostNetwork, which opens the
                 admin port to the node; remove one of the fields
               rule: '!self.?intake.?auth.hasValue() || !self.?template.?spec.?hostNetwork.orValue(false)'
+            - message: 'removing intake.auth would open the intake to all clients;
+                write auth: {} to admit none, and remove it in a second change if
+                you want it open'
+              rule: self.?intake.?auth.hasValue() || oldSelf.?intake.?auth.?callers.orValue([]).size()
+                == 0
           status:
             default:
               observedGeneration: -1

@@ -99,14 +99,11 @@ func (e entries) advance(p *v1alpha1.Producer, now time.Time) (next entries, eve
 	return e, "", nil
 }
 
-// nextCallers returns the entry with a Producer's callers. When intake.auth is removed, the last ones stay for the pods that
-// are not replaced yet.
+// nextCallers returns the entry with a Producer's callers.
 func nextCallers(secret *corev1.Secret, p *v1alpha1.Producer) ([]byte, error) {
 	before, callers := secret.Data[p.Name+callersEntry], []v1alpha1.Caller{}
 	if auth := p.Spec.Intake.Auth; auth != nil {
 		callers = append(callers, auth.Callers...)
-	} else if len(before) > 0 {
-		return before, nil
 	}
 	after, err := json.Marshal(callers)
 	if err != nil || len(callers) == 0 || len(after) <= len(before) {
