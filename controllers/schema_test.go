@@ -44,7 +44,8 @@ var oddStrings = strings.Fields(`
 // valuesFor returns the values that a schema or a Go type can tell apart. A schema of another type refuses all
 // numbers or all strings, and a plain string of Go reads all strings.
 func valuesFor(t reflect.Type, schema object) []string {
-	values := slices.Clone(everyType)
+	smallest, _ := json.Marshal(least(schema)) // for an enum, which takes no other
+	values := append(slices.Clone(everyType), string(smallest))
 	kind := schema["type"]
 	if kind == nil || kind == "integer" || kind == "number" {
 		values = append(values, oddNumbers...)
@@ -208,6 +209,7 @@ func objectWith(t *testing.T, spec object, at place, value string) []byte {
 	body := build(spec, at.path[1:]).(object)
 	completeQueue(body)
 	completeService(body)
+	completeCallers(body)
 	completeTemplate(body)
 	completeSchedules(body)
 	data, err := json.Marshal(object{
@@ -236,6 +238,19 @@ func completeService(spec object) {
 	intake, _ := spec["intake"].(object)
 	if service, ok := intake["service"].(object); ok && service["type"] == nil {
 		service["type"] = "LoadBalancer"
+	}
+}
+
+// completeCallers gives each caller an identity, and the API keys their Secret.
+func completeCallers(spec object) {
+	intake, _ := spec["intake"].(object)
+	auth, _ := intake["auth"].(object)
+	callers, _ := auth["callers"].([]any)
+	for _, item := range callers {
+		if caller, ok := item.(object); ok && caller["serviceAccount"] == nil && caller["apiKey"] == nil {
+			caller["apiKey"] = "partner"
+		}
+		auth["apiKeysSecretName"] = "keys"
 	}
 }
 
