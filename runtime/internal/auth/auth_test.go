@@ -173,7 +173,9 @@ func TestTokens(t *testing.T) {
 	r.expect("401 the token is for another audience", r.token(func(c *jwt.Claims) { c.Audience = jwt.Audience{"workpull.dev/shop/mail"} }))
 	r.expect(tooLong, r.token(func(c *jwt.Claims) { *c.Expiry++ }))
 	r.expect(tooLong, r.token(func(c *jwt.Claims) { c.Expiry = nil }))
-	r.expect(foreign, r.token(func(c *jwt.Claims) { c.Issuer = "https://other.example.com" }))
+	other := r.token(func(c *jwt.Claims) { c.Issuer = "https://other.example.com" })
+	r.clock.Step(fetchPause)
+	r.expect(foreign, other)
 	r.expect(web, r.token(func(c *jwt.Claims) { c.NotBefore = r.in(leeway) }))
 	r.expect("401 the token is not valid yet", r.token(func(c *jwt.Claims) { c.NotBefore = r.in(leeway + time.Second) }))
 
@@ -217,6 +219,22 @@ func TestSigningKeysAndIssuerChange(t *testing.T) {
 	r.expect(foreign, old)
 }
 
+func TestTokenOfAKeyThatIsNewerThanTheLastFetchCanBeRetried(t *testing.T) {
+	r := newRig(t)
+	r.expect(web, r.token())
+	r.published.Store(r.newKey("2"))
+	early := r.token()
+	r.newKey("3")
+	unpublished := r.token()
+	for _, token := range []string{early, unpublished} {
+		r.expect("503 the token's signing key is not known yet", token)
+	}
+	r.clock.Step(fetchPause)
+	r.expect(web, early)
+	r.expect(foreign, unpublished)
+	require.EqualValues(t, 2, r.fetches.Load())
+}
+
 func TestKeysAreFetchedWithoutARequest(t *testing.T) {
 	r := newRig(t)
 	key := r.published.Swap(nil)
@@ -243,7 +261,7 @@ func FuzzAuthorization(f *testing.F) {
 		if _, refused := r.Authenticate(t.Context(), http.Header{"Authorization": {value}}); refused == nil {
 			require.Equal(t, []string{firstKey}, strings.Fields(value)[1:])
 		} else {
-			require.Equal(t, http.StatusUnauthorized, refused.Status)
+			require.Contains(t, []int{http.StatusUnauthorized, http.StatusServiceUnavailable}, refused.Status)
 		}
 	})
 }

@@ -51,7 +51,8 @@ type Cluster struct {
 type signingKeys struct {
 	set      jose.JSONWebKeySet
 	issuers  map[string]bool // that the producer's own tokens have had; a cluster can change its issuer
-	verified *lru.Cache      // by the token's digest; it ends with these keys
+	verified *lru.Cache      // by the token's digest; each fetch empties it
+	asked    time.Time       // when the fetch began
 }
 
 func (k *signingKeys) find(issuer, id string) []jose.JSONWebKey {
@@ -107,6 +108,7 @@ func (c *Cluster) refresh(ctx context.Context) error {
 }
 
 func (c *Cluster) fetch(ctx context.Context) (*signingKeys, error) {
+	asked := c.clock.Now()
 	issuer, err := c.issuer()
 	if err != nil {
 		return nil, err
@@ -124,7 +126,7 @@ func (c *Cluster) fetch(ctx context.Context) (*signingKeys, error) {
 		return nil, fmt.Errorf("GET %s: %s; the API server needs an https issuer, and the producer's ServiceAccount needs the ClusterRole system:service-account-issuer-discovery",
 			keysPath, response.Status)
 	}
-	keys := &signingKeys{issuers: map[string]bool{issuer: true}, verified: lru.New(cachedTokens)}
+	keys := &signingKeys{issuers: map[string]bool{issuer: true}, verified: lru.New(cachedTokens), asked: asked}
 	maps.Copy(keys.issuers, c.keys.Load().issuers)
 	if err := json.NewDecoder(io.LimitReader(response.Body, maxKeysBytes)).Decode(&keys.set); err != nil {
 		return nil, fmt.Errorf("GET %s: %w", keysPath, err)
@@ -135,7 +137,7 @@ func (c *Cluster) fetch(ctx context.Context) (*signingKeys, error) {
 	return keys, nil
 }
 
-// issuer returns that of the producer's own token.
+// issuer returns the issuer of the producer's own token.
 func (c *Cluster) issuer() (string, error) {
 	text, err := os.ReadFile(c.tokenFile)
 	if err != nil {

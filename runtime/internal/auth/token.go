@@ -69,6 +69,9 @@ func (g *Guard) verify(ctx context.Context, token string, sum digest) (verified,
 	case len(candidates) == 0 && err != nil:
 		return verified{}, &Refusal{http.StatusServiceUnavailable, "the producer cannot get the token's signing key from the API server",
 			"the same request later; the producer's log has the cause"}
+	case len(candidates) == 0 && keys.asked.Before(claims.IssuedAt.Time().Add(time.Second)): // a token's times are rounded down
+		// The key may be newer than the last fetch. Clients do not retry a 401.
+		return verified{}, &Refusal{http.StatusServiceUnavailable, "the token's signing key is not known yet", "the same request in 10 seconds"}
 	case !slices.ContainsFunc(candidates, func(key jose.JSONWebKey) bool { return parsed.Claims(key) == nil }):
 		return verified{}, g.unauthorized("the token is not signed by this cluster")
 	}
