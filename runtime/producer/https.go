@@ -55,8 +55,7 @@ func loadCertificate(folder string, read reread.ReadFile, logger *slog.Logger) (
 	if err := errors.Join(chainErr, keyErr); err != nil {
 		return nil, err
 	}
-	byteOrderMark := []byte("\ufeff")
-	pair, err := tls.X509KeyPair(bytes.ReplaceAll(chain, byteOrderMark, nil), bytes.ReplaceAll(key, byteOrderMark, nil))
+	pair, err := tls.X509KeyPair(bytes.ReplaceAll(chain, []byte(byteOrderMark), nil), bytes.ReplaceAll(key, []byte(byteOrderMark), nil))
 	if err != nil {
 		return nil, fmt.Errorf("tls.crt and tls.key must be PEM in UTF-8, with the server's certificate first and its key unencrypted: %w", err)
 	}
