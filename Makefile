@@ -374,6 +374,7 @@ FUZZTIME ?= 20000x
 
 .PHONY: fuzz
 fuzz: ## Fuzz each parser of requests, answers, messages and files: make fuzz FUZZTIME=5m
+	@[ -n "$(firstword $(FUZZ_TARGETS))" ] || { echo "found no fuzz target: run this in a Git checkout" >&2; exit 1; }
 	for target in $(FUZZ_TARGETS); do \
 	  go test -run '^$$' -fuzz "^$${target#*:}$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 100x "./$${target%%:*}"; \
 	done

@@ -309,13 +309,13 @@ func TestJobThatGrowsTooLargeAsJSON(t *testing.T) {
 
 func FuzzJobsAreBatchLines(f *testing.F) {
 	for _, c := range files {
-		f.Add(c.file, c.o.Format, c.o.ID)
+		f.Add(c.file, c.o.Format, c.o.ID, c.o.GroupBy, c.o.Encoding, c.o.Delimiter, c.o.HeaderLine)
 	}
 	for _, c := range refusals {
-		f.Add(c.file, c.o.Format, c.o.ID)
+		f.Add(c.file, c.o.Format, c.o.ID, c.o.GroupBy, c.o.Encoding, c.o.Delimiter, c.o.HeaderLine)
 	}
-	f.Fuzz(func(t *testing.T, file, format, id string) {
-		r, err := NewReader(strings.NewReader(file), Options{Format: format, ID: id})
+	f.Fuzz(func(t *testing.T, file, format, id, group, encoding, delimiter string, header int) {
+		r, err := NewReader(strings.NewReader(file), Options{Format: format, ID: id, GroupBy: group, Encoding: encoding, Delimiter: delimiter, HeaderLine: header})
 		if err != nil {
 			return
 		}

@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/runtime/node"
+	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/worker"
 )
 
@@ -62,4 +64,20 @@ func requireReason(t *testing.T, err error) {
 	require.Error(t, err)
 	require.True(t, utf8.ValidString(err.Error()) && !strings.ContainsAny(err.Error(), "\r\n\x00"), "%q", err)
 	require.LessOrEqual(t, len(err.Error()), 2*maxReasonBytes)
+}
+
+// FuzzEnvironment checks that an agent or a worker takes any value of a variable, or names a setting in its refusal.
+func FuzzEnvironment(f *testing.F) {
+	for _, s := range append(node.Describe(new(settings)), node.Describe(new(worker.Settings))...) {
+		f.Add(s.Name, " 1\r\n")
+	}
+	f.Fuzz(func(t *testing.T, name, value string) {
+		environment := map[string]string{podenv.Producer: "jobs", podenv.ProducerHost: "jobs"}
+		environment[name] = value
+		for _, into := range []any{new(settings), new(worker.Settings)} {
+			if err := node.Parse(into, environment); err != nil {
+				require.ErrorAs(t, err, new(*node.SettingError))
+			}
+		}
+	})
 }
