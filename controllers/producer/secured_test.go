@@ -46,3 +46,9 @@ func TestSecuredGoesByWhatThePodsReport(t *testing.T) {
 		require.Equal(t, c.want, string(got.Status)+" "+got.Reason, name)
 	}
 }
+
+func TestDegradedNamesAFullSecret(t *testing.T) {
+	got := degraded(testState(func(s *state) { s.transport.keysErr = keys.ErrFull }), outcome{}, trouble{})
+	require.Equal(t, "True SecretFull", string(got.Status)+" "+got.Reason)
+	require.Contains(t, got.Message, "create this Producer in another namespace")
+}

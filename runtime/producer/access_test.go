@@ -101,7 +101,10 @@ func TestEveryRouteWithEveryAPIKey(t *testing.T) {
 	t.Parallel()
 	set := guarded(t)
 	r := withEcho(t, set)
-	r.eachRoute(t, keyOf("stranger"), func(route, _ string, a answered) { require.Equal(t, 401, a.code, route) })
+	r.eachRoute(t, keyOf("stranger"), func(route, _ string, a answered) {
+		require.Equal(t, 401, a.code, route)
+		require.Equal(t, `Bearer realm="workpull"`, a.header.Get("WWW-Authenticate"), route)
+	})
 	for _, request := range []string{"GET /", "HEAD /v1/status", "PUT /v1/jobs", "POST //v1/x/../jobs"} {
 		method, path, _ := strings.Cut(request, " ")
 		require.Equal(t, 401, r.call(t, method, path, "").code, request)
