@@ -34,7 +34,7 @@ func TestQuickstartRunsAndKeepsStrangersOut(t *testing.T) {
 	steps := regexp.MustCompile("(?s)## 3.*?```sh\n(.*?)kubectl workpull ui\n```").FindStringSubmatch(read("docs/quickstart.md"))
 	require.NotNil(t, steps)
 	shell := fmt.Sprintf(`cd %q; export PATH="$PWD:$PATH" XDG_CACHE_HOME="$PWD"; kubectl() { %q kubectl "$@" -n %s; }; `, folder, env.cluster, w.ns)
-	succeed(w.ctx, t, "bash", "-ec", shell+strings.Replace(steps[1], "kubectl wait", "kubectl wait "+patience, 1))
+	succeed(w.ctx, t, "bash", "-ec", shell+steps[1])
 	w.awaitReason(v1alpha1.ConditionSecured, v1alpha1.ReasonVerified, "")
 	w.eventually("a worker greets", func() error {
 		out, err := env.kubectl(w.ctx, "-n", w.ns, "logs", "-l", "workpull.dev/pool=greeters")
