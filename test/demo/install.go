@@ -68,7 +68,7 @@ func (m *machine) deploy(ctx context.Context) (*demo, error) {
 	}
 	producer, err := c.services(ctx)
 	if err != nil {
-		return nil, err
+		return nil, errors.Join(err, c.close())
 	}
 	return &demo{machine: m, platform: c, services: producer, page: address}, nil
 }
