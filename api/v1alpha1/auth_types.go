@@ -9,7 +9,8 @@ type IntakeTLS struct {
 	SecretName string `json:"secretName"`
 }
 
-// IntakeAuth is atomic for the same reason as NetworkPolicy.
+// IntakeAuth is atomic, because server-side apply turns other objects into null when it removes their last field.
+// Applying `auth: {}` would then open the intake.
 
 // IntakeAuth lists the clients that may use the intake.
 //

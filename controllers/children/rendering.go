@@ -131,7 +131,7 @@ func (r *Rendering) Changes(p *v1alpha1.Producer) (others, settings []string, er
 		return nil, nil, err
 	}
 	before := r.producer(p)
-	// The name of each of these fields stands for its volume, mount, variable and flag.
+	// Report these fields by name, and not the volume, mount, variable and flag that each adds.
 	others = accessChanges(&before.Spec.Intake, &p.Spec.Intake)
 	before.Spec.Intake.Auth, before.Spec.Intake.TLS = p.Spec.Intake.Auth, p.Spec.Intake.TLS
 	if cmp.Or(before.Spec.Security.Transport, v1alpha1.TransportPlain) != cmp.Or(p.Spec.Security.Transport, v1alpha1.TransportPlain) {

@@ -35,7 +35,7 @@ type transport struct {
 	oldWorkers, oldProducers []string
 	deadline                 time.Time // when the first of them stops counting; zero for never
 
-	needsCallers bool          // so new producer pods need the Secret with either transport
+	needsCallers bool          // the Producer has intake.auth, so its pods mount the Secret with either transport
 	rotation     keys.Rotation // zero without keys
 	keysErr      error         // why the keys cannot be read or written, or nil
 }

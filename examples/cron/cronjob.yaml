@@ -1,4 +1,4 @@
-# Submits a job to the Producer "jobs" every hour. Put its namespace into the audience below, and add this to its spec:
+# Submits a job to the Producer "jobs" every hour. Put its namespace into the audience below, and set this in its spec:
 #   intake: {auth: {callers: [{serviceAccount: {name: report}, roles: [Submit]}]}}
 # To try it now:
 #   kubectl create job report-1 --from=cronjob/report

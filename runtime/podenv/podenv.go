@@ -174,7 +174,7 @@ func Identity(podName, podUID string) string { return podName + "_" + podUID }
 const (
 	// DefaultIntakePort: HTTP on the producer. Clients submit jobs here.
 	DefaultIntakePort = 8080
-	// DefaultHealthPort: HTTP on producers and workers: /healthz, /readyz and /metrics.
+	// DefaultHealthPort: HTTP on producers and workers: /healthz, /readyz and /metrics. A producer also serves /summary, for the operator.
 	DefaultHealthPort = 8081
 	// DefaultAdminPort: HTTP on the producer, on 127.0.0.1 only. It serves the intake's routes, and those that list and repair jobs.
 	DefaultAdminPort = 8082

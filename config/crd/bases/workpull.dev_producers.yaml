@@ -416,8 +416,9 @@ spec:
                         minProperties: 1
                     description: 'If set, the intake serves only the listed callers.
                       `auth: {}` admits none. The admin port and the kubectl plug-in
-                      still work. Any change but that of the callers replaces the
-                      producer''s pods, so that needs a queue on a volume or in PostgreSQL.'
+                      still work. A change of the callers replaces no pod. Any other
+                      change replaces the producer''s pods, so that needs a queue
+                      on a volume or in PostgreSQL.'
                     nullable: true
                     properties:
                       apiKeysSecretName:
