@@ -51,7 +51,7 @@ func experiments(at folders) []series.Experiment {
 		add("submit to done, "+l.name+", PostgreSQL", "jobs/s", series.Higher, setup{postgres: true}, l.submitToDone)
 	}
 	add("producer's memory, a million waiting, embedded", "B/job", series.Lower, setup{}, memoryOfAJob)
-	all = append(all, listExperiment(at), tlsExperiment(at))
+	all = append(all, listExperiment(at), closedExperiment(at, loads[0]), closedExperiment(at, loads[1]))
 	for _, h := range handlers {
 		add("HTTP handler: "+h.name, "jobs/s", series.Higher, setup{handler: h.command}, func(ctx context.Context, s *system) (float64, error) {
 			return fromBacklog(ctx, s, h.body)
@@ -69,20 +69,20 @@ func measureOnce(ctx context.Context, at folders, s setup, measure func(context.
 	return value, errors.Join(err, system.stop())
 }
 
-// tlsExperiment runs the fastest load without and then with mutual TLS.
-func tlsExperiment(at folders) series.Experiment {
+// closedExperiment runs a load on an open producer, and then with mutual TLS, HTTPS and an API key.
+func closedExperiment(at folders, l load) series.Experiment {
 	return series.Experiment{
-		Name: "mutual TLS",
+		Name: "TLS and authentication, " + l.name,
 		Measures: []series.Measure{
-			{Name: "submit to done with mutual TLS, batches of 1,000, embedded", Unit: "jobs/s", Better: series.Higher},
-			{Name: "rate with mutual TLS, of that without", Unit: "%", Better: series.Higher},
+			{Name: "submit to done with TLS and authentication, " + l.name + ", embedded", Unit: "jobs/s", Better: series.Higher},
+			{Name: "rate with TLS and authentication, of that without, " + l.name, Unit: "%", Better: series.Higher},
 		},
 		Once: func(ctx context.Context, _ *series.Run) ([]float64, error) {
-			plain, err := measureOnce(ctx, at, setup{}, loads[0].submitToDone)
+			plain, err := measureOnce(ctx, at, setup{}, l.submitToDone)
 			if err != nil {
 				return nil, err
 			}
-			secured, err := measureOnce(ctx, at, setup{tls: true}, loads[0].submitToDone)
+			secured, err := measureOnce(ctx, at, setup{closed: true}, l.submitToDone)
 			return []float64{secured, 100 * secured / plain}, err
 		},
 	}

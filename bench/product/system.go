@@ -13,10 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/workpull/operator/bench/internal/testbed"
-	"github.com/workpull/operator/internal/trust"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -45,7 +43,7 @@ type folders struct{ programs, examples, stores string }
 // setup chooses the queue and the worker.
 type setup struct {
 	postgres bool
-	tls      bool
+	closed   bool   // mutual TLS, HTTPS and an API key
 	handler  string // the command of an HTTP handler; empty for the Go SDK
 }
 
@@ -92,12 +90,11 @@ func start(ctx context.Context, at folders, s setup) (_ *system, err error) {
 	if s.handler != "" {
 		worker, handler = s.handler+" >/dev/null", "handler: {http: {}}"
 	}
-	if s.tls { // local mode itself has no keys, so the producer refuses its control connection
-		if err := writeKeys(sys.dir); err != nil {
+	if s.closed { // local mode itself has no keys, so the producer refuses its control connection
+		if err := sys.writeCredentials(); err != nil {
 			return nil, err
 		}
-		keys := podenv.TLSDir + `="$BENCH_DIR" `
-		producer, worker = keys+producer, "env "+keys+worker
+		producer, worker = closedProducer+producer, "env "+mutualTLS+worker
 	}
 	dev := exec.Command(filepath.Join(programs, "kubectl-workpull"), "dev", "-f", "-", "--data-dir", sys.dir, "--port", port,
 		"--run", `producer/jobs=echo $$ >"$BENCH_DIR/pid"; `+producer,
@@ -111,14 +108,6 @@ func start(ctx context.Context, at folders, s setup) (_ *system, err error) {
 	sys.cleanups = append(sys.cleanups, func() error { return errors.Join(dev.Process.Signal(os.Interrupt), dev.Wait()) })
 	_, err = sys.await(ctx, "the producer accepts jobs", func(now status) bool { return now.Accepting == "yes" })
 	return sys, err
-}
-
-func writeKeys(dir string) error {
-	ring, err := trust.NewRing("bench", time.Now())
-	if err != nil {
-		return err
-	}
-	return errors.Join(os.WriteFile(filepath.Join(dir, trust.IdentityFile), ring.Producer, 0o600), os.WriteFile(filepath.Join(dir, trust.CAFile), ring.Trust, 0o600))
 }
 
 func freePort() (string, error) {

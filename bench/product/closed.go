@@ -1,0 +1,54 @@
+package main
+
+import (
+	"crypto/rand"
+	"crypto/tls"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/internal/trust"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+// These are the variables of a shell command for the files of writeCredentials.
+const (
+	mutualTLS      = podenv.TLSDir + `="$BENCH_DIR" `
+	closedProducer = mutualTLS + podenv.IntakeTLSDir + `="$BENCH_DIR" ` + podenv.APIKeysDir + `="$BENCH_DIR" ` + podenv.CallersFile + `="$BENCH_DIR/callers" `
+)
+
+// writeCredentials writes the files of a closed producer, and makes the client use HTTPS and the API key.
+func (s *system) writeCredentials() error {
+	ring, err := trust.NewRing("bench", time.Now())
+	if err != nil {
+		return err
+	}
+	key := rand.Text() + rand.Text()
+	for name, content := range map[string][]byte{
+		trust.IdentityFile: ring.Producer, trust.CAFile: ring.Trust, "tls.crt": ring.Producer, "tls.key": ring.Producer,
+		"key": []byte(key), "callers": []byte(`[{"apiKey": "key", "roles": ["Submit", "Read"]}]`),
+	} {
+		if err := os.WriteFile(filepath.Join(s.dir, name), content, 0o600); err != nil {
+			return err
+		}
+	}
+	s.url = strings.Replace(s.url, "http:", "https:", 1)
+	transport := s.client.Transport.(*http.Transport)
+	transport.TLSClientConfig = &tls.Config{InsecureSkipVerify: true} // the certificate names no host
+	s.client.Transport = bearer{transport, "Bearer " + key}
+	return nil
+}
+
+// bearer adds credentials to each request.
+type bearer struct {
+	next          http.RoundTripper
+	authorization string
+}
+
+func (b bearer) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Set("Authorization", b.authorization)
+	return b.next.RoundTrip(r)
+}
