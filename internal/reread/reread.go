@@ -71,6 +71,14 @@ func (v *Value[T]) Get() T {
 	return v.value
 }
 
+// Stale reports whether the files are bad, so that Get returns an earlier value and Open would fail.
+func (v *Value[T]) Stale() bool {
+	v.Get()
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.broken
+}
+
 func (v *Value[T]) changed() bool {
 	for path, before := range v.files {
 		if data, err := readFile(path); !bytes.Equal(data, before.data) || (err != nil) != before.missing {

@@ -42,6 +42,15 @@ func loadHTTPS(folder string, registry prometheus.Registerer, logger *slog.Logge
 	registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "workpull_intake_certificate_expiry_timestamp_seconds", Help: "When the certificate that the intake serves expires, in seconds since 1970. Absent without `intake.tls`.",
 	}, func() float64 { return float64(certificate.Get().Leaf.NotAfter.Unix()) }))
+	registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "workpull_intake_certificate_invalid",
+		Help: "1 if the Secret's certificate or key is invalid. The intake serves the last good one, and cannot restart. Absent without `intake.tls`.",
+	}, func() float64 {
+		if certificate.Stale() {
+			return 1
+		}
+		return 0
+	}))
 	return &https{logger: logger, refusals: pace.New(clock.RealClock{}), config: &tls.Config{
 		MinVersion:     tls.VersionTLS12,
 		NextProtos:     []string{"http/1.1", "http/1.0"}, // the type connections expects one request at a time
@@ -80,7 +89,7 @@ func (h *https) accept(connection *begunConnection) net.Conn {
 		_ = connection.CloseWrite()
 		_, _ = io.CopyN(io.Discard, connection, lingerBytes) // see linger.go
 	} else if strings.Contains(err.Error(), "tls: ") { // crypto/tls has no types for these
-		h.logRefusal("the TLS handshake failed; the certificate may have expired, or the client does not trust it", connection, err)
+		h.logRefusal("the TLS handshake failed; the client may not trust the certificate, or may lack TLS 1.2", connection, err)
 	}
 	return nil
 }

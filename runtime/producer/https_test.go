@@ -129,6 +129,28 @@ func TestProxyMayMakeItsHandshakeLongBeforeItsRequest(t *testing.T) {
 	})
 }
 
+func TestInvalidRenewalIsReportedUntilItIsRepaired(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		folder, registry := t.TempDir(), prometheus.NewRegistry()
+		testkeys.ServerCertificate(t, folder)
+		_, err := loadHTTPS(folder, registry, slog.New(slog.DiscardHandler))
+		require.NoError(t, err)
+		invalid := func() float64 { // without a client
+			time.Sleep(time.Second)
+			families, err := registry.Gather()
+			require.NoError(t, err)
+			require.Equal(t, "workpull_intake_certificate_invalid", families[1].GetName())
+			return families[1].GetMetric()[0].GetGauge().GetValue()
+		}
+		require.Zero(t, invalid())
+		testkeys.Replace(t, folder, "tls.key", []byte("encrypted"))
+		require.EqualValues(t, 1, invalid())
+		require.EqualValues(t, 1, invalid())
+		testkeys.ServerCertificate(t, folder)
+		require.Zero(t, invalid())
+	})
+}
+
 func TestExpiredCertificateIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		folder, registry, log := t.TempDir(), prometheus.NewRegistry(), &logs{}
