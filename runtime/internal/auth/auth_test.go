@@ -165,6 +165,11 @@ func TestCallersAndKeysAreRevoked(t *testing.T) {
 	r.expect("ServiceAccount shop/web []", token)
 }
 
+func TestRefusalSaysWhetherTheCallerIsListed(t *testing.T) {
+	require.Equal(t, "web does not have the role Submit", Caller{"web", []Role{Read}}.Require(Submit).Problem)
+	require.Equal(t, "web does not have the role Submit, because it is not among the callers", Caller{Name: "web"}.Require(Submit).Problem)
+}
+
 func TestTokens(t *testing.T) {
 	r := newRig(t)
 	const tooLong = "401 the token is valid for more than 24 hours"

@@ -44,7 +44,11 @@ func (c Caller) Require(role Role) *Refusal {
 	if slices.ContainsFunc(c.Roles, func(has Role) bool { return has == role || has == Operate || role == AnyRole }) {
 		return nil
 	}
-	return &Refusal{http.StatusForbidden, fmt.Sprintf("%s does not have the role %s", c.Name, role),
+	problem := fmt.Sprintf("%s does not have the role %s", c.Name, role)
+	if len(c.Roles) == 0 {
+		problem += ", because it is not among the callers"
+	}
+	return &Refusal{http.StatusForbidden, problem,
 		"a caller with that role in spec.intake.auth.callers; a change there takes up to two minutes"}
 }
 
