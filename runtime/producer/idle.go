@@ -39,7 +39,7 @@ type idleConnection struct {
 // at most one other, which keeps their number from growing.
 func (c *idleConnections) note(connection net.Conn, idle bool) {
 	if surplus := c.move(connection, idle); surplus != nil {
-		go surplus.Close() // it has no request; with TLS, Close writes and can wait for the peer
+		go func() { _ = surplus.Close() }() // it has no request; with TLS, Close writes and can wait for the peer
 	}
 }
 
