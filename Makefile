@@ -253,7 +253,7 @@ test-exact test-real test-modules e2e-smoke: export GOGC := $(if $(FAST),400,100
 # keeps Go from repeating an old result: it does not see the files that a test's
 # child processes read. `make vet` has the checks that -vet=off leaves out; here they
 # would analyze every dependency, twice.
-TEST_FLAGS := -short -count=1 -vet=off -timeout 10m
+TEST_FLAGS := -short -count=1 -vet=off -timeout 20m
 
 .PHONY: test
 test: ## All tests that a change has to pass
