@@ -247,6 +247,8 @@ SLOWEST := ./controllers ./runtime/producer ./runtime/worker ./cmd/kubectl-workp
 
 # Like the compiler, the tests and their servers collect garbage less often.
 test-exact test-real test-modules e2e-smoke: export GOGC := $(if $(FAST),400,100)
+# By default the race detector sleeps for a second at the end of each package.
+test-exact: export GORACE := atexit_sleep_ms=0
 
 # Tests that need luck or minutes are left out by -short. RAPID_SEED gives
 # property tests the same values in each run; `make race` draws others. -count=1
