@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/client-go/transport"
+
 	"github.com/workpull/operator/internal/trust"
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -35,20 +37,7 @@ func (s *system) writeCredentials() error {
 		}
 	}
 	s.url = strings.Replace(s.url, "http:", "https:", 1)
-	transport := s.client.Transport.(*http.Transport)
-	transport.TLSClientConfig = &tls.Config{InsecureSkipVerify: true} // the certificate names no host
-	s.client.Transport = bearer{transport, "Bearer " + key}
+	s.client.Transport.(*http.Transport).TLSClientConfig = &tls.Config{InsecureSkipVerify: true} // the certificate names no host
+	s.client.Transport = transport.NewBearerAuthRoundTripper(key, s.client.Transport)
 	return nil
-}
-
-// bearer adds credentials to each request.
-type bearer struct {
-	next          http.RoundTripper
-	authorization string
-}
-
-func (b bearer) RoundTrip(r *http.Request) (*http.Response, error) {
-	r = r.Clone(r.Context())
-	r.Header.Set("Authorization", b.authorization)
-	return b.next.RoundTrip(r)
 }
