@@ -135,8 +135,8 @@ func TestInvalidRenewalIsReportedUntilItIsRepaired(t *testing.T) {
 		testkeys.ServerCertificate(t, folder)
 		_, err := loadHTTPS(folder, registry, slog.New(slog.DiscardHandler))
 		require.NoError(t, err)
-		invalid := func() float64 { // without a client
-			time.Sleep(time.Second)
+		invalid := func() float64 {
+			time.Sleep(time.Second) // virtual; the files are read at most once a second
 			families, err := registry.Gather()
 			require.NoError(t, err)
 			require.Equal(t, "workpull_intake_certificate_invalid", families[1].GetName())

@@ -83,6 +83,27 @@ func postSlowly(t *testing.T, connection net.Conn, pause time.Duration) {
 	require.Equal(t, http.StatusOK, response.StatusCode)
 }
 
+// slowToClose is a connection whose Close waits until its channel is read, as that of TLS waits for the peer.
+type slowToClose struct {
+	net.Conn
+	closing chan struct{}
+}
+
+func (c slowToClose) Close() error { c.closing <- struct{}{}; return nil }
+
+func TestClosingASurplusConnectionDelaysNoOther(t *testing.T) {
+	synctest.Test(t, func(*testing.T) {
+		var idle idleConnections
+		oldest := slowToClose{closing: make(chan struct{})}
+		idle.note(oldest, true)
+		time.Sleep(crowdedIdleTimeout)
+		for range maxIdle {
+			idle.note(&net.TCPConn{}, true)
+		}
+		<-oldest.closing // synctest reports a deadlock if note waits for Close, or never calls it
+	})
+}
+
 // untilClosed returns the time until the server closes a connection.
 func untilClosed(connection net.Conn) time.Duration {
 	begun := time.Now()

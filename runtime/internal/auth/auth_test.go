@@ -265,8 +265,8 @@ func FuzzAuthorization(f *testing.F) {
 	f.Fuzz(func(t *testing.T, value string) {
 		if _, refused := r.Authenticate(t.Context(), http.Header{"Authorization": {value}}); refused == nil {
 			require.Equal(t, []string{firstKey}, strings.Fields(value)[1:])
-		} else {
-			require.Contains(t, []int{http.StatusUnauthorized, http.StatusServiceUnavailable}, refused.Status)
+		} else if refused.Problem != "the token's signing key is not known yet" {
+			require.Equal(t, http.StatusUnauthorized, refused.Status)
 		}
 	})
 }
