@@ -27,6 +27,8 @@ type Command struct {
 	Flags func(flags *flag.FlagSet)
 	// Experiments lists them all, once the flags are read.
 	Experiments func() []Experiment
+	// Report gets the rows after a series in which no run failed, if it is set.
+	Report func([]Row) error
 	// Roles are what else the program starts itself for, by its first argument.
 	Roles map[string]func(ctx context.Context, args []string) error
 }
@@ -96,7 +98,11 @@ func (c *Command) Start(ctx context.Context, args []string) error {
 		return fmt.Errorf("-run %s: selects no measure", *pattern)
 	}
 	failed := s.Run(ctx)
-	return errors.Join(failed, Publish(s.Rows(wanted), s.Notes(), *out))
+	rows := s.Rows(wanted)
+	if err := errors.Join(failed, Publish(rows, s.Notes(), *out)); err != nil || c.Report == nil {
+		return err
+	}
+	return c.Report(rows)
 }
 
 // own are the program's own flags.

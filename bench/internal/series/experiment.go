@@ -17,12 +17,15 @@ const (
 	Lower  = "lower"
 )
 
+// Ratio is the unit of a measure whose value is a multiple of another, and no percentage.
+const Ratio = "×"
+
 // Measure is one line of the table, before it has a value.
 type Measure struct {
 	Name, Unit, Better string
 	// Bar is what is to be reached; 0 is none.
 	Bar float64
-	// Of is set where the value is not measured but the percentage that the
+	// Of is set where the value is not measured but the percentage or Ratio that the
 	// experiment's first value is of another measure's, in the same round.
 	Of string
 }
@@ -64,7 +67,11 @@ func (e *Experiment) enter(round map[string]float64, values []float64) {
 			round[m.Name] = values[next]
 			next++
 		} else if whole, ok := round[m.Of]; ok {
-			round[m.Name] = 100 * values[0] / whole
+			scale := 100.0
+			if m.Unit == Ratio {
+				scale = 1
+			}
+			round[m.Name] = scale * values[0] / whole
 		}
 	}
 }

@@ -15,6 +15,7 @@ func TestPercentagesAreOfTheSameRound(t *testing.T) {
 	many := Experiment{Name: "many", Measures: []Measure{
 		{Name: "many", Unit: "jobs/s", Better: Higher},
 		{Name: "share", Unit: "%", Better: Higher, Bar: 60, Of: "four"},
+		{Name: "ratio", Unit: Ratio, Better: Higher, Of: "four"},
 	}}
 	s := Series{Experiments: []Experiment{four, many}}
 	for _, rates := range [][2]float64{{100, 90}, {200, 100}, {50, 40}} { // the machine drifts
@@ -27,15 +28,18 @@ func TestPercentagesAreOfTheSameRound(t *testing.T) {
 	many.enter(failed, []float64{1000})
 	s.rounds = append(s.rounds, failed)
 
-	rows := s.Rows(regexp.MustCompile("four|share"))
-	if len(rows) != 2 {
-		t.Fatalf("rows %+v, want two", rows)
+	rows := s.Rows(regexp.MustCompile("four|share|ratio"))
+	if len(rows) != 3 {
+		t.Fatalf("rows %+v, want three", rows)
 	}
 	if r := rows[0]; r.Value != 100 || r.Spread != 150 || r.Runs != 3 || !r.met() {
 		t.Errorf("four: %+v, want a median of 100 and a spread of 150 in 3 runs, met", r)
 	}
 	if r := rows[1]; r.Value != 80 || r.Spread != 40 || r.Runs != 3 || *r.Bar != 60 {
 		t.Errorf("share: %+v, want a median of 80%% and a spread of 40 in 3 runs", r)
+	}
+	if r := rows[2]; r.Value != 0.8 {
+		t.Errorf("ratio: %+v, want a median of 0.8", r)
 	}
 }
 

@@ -43,7 +43,11 @@ func (s *Series) Run(ctx context.Context) error {
 			}
 			s.said[e.Name] = o.Notes
 			e.enter(values, o.Values)
-			fmt.Fprintf(os.Stderr, "run %d of %d, %s: %s %s\n", round, s.Runs, e.Name, figure(o.Values[0]), e.Measures[0].Unit)
+			for _, m := range e.Measures {
+				if v, ok := values[m.Name]; ok {
+					fmt.Fprintf(os.Stderr, "run %d of %d, %s: %s %s\n", round, s.Runs, m.Name, figure(v), m.Unit)
+				}
+			}
 		}
 		s.rounds = append(s.rounds, values)
 	}
