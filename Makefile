@@ -32,7 +32,7 @@ GO_BUILD := CGO_ENABLED=0 go build -trimpath -tags grpcnotrace -ldflags "-s -w"
 CLUSTER_TOOL := cd test/cluster && go run ./cmd/cluster
 
 # Modules of this repository that hold code of ours.
-MODULES := . test/cluster test/cluster/modules/kube-router tools bench
+MODULES := . test/cluster test/cluster/modules/kube-router tools bench bench/peers
 # Modules that share Kubernetes' libraries. Their dependencies have the same versions (tools/README.md).
 ALIGNED := . bench tools tools/helm tools/kustomize $(wildcard test/cluster/modules/*)
 
@@ -190,7 +190,7 @@ lint-go: $(GOLANGCI_LINT)
 
 .PHONY: lint-js
 lint-js: $(JS_TOOLS)
-	NODE_PATH=$(JS_TOOLS) $(JS_TOOLS)/.bin/eslint --config tools/js/eslint.config.cjs internal/page/static client
+	NODE_PATH=$(JS_TOOLS) $(JS_TOOLS)/.bin/eslint --config tools/js/eslint.config.cjs internal/page/static client bench/peers
 	$(JS_TOOLS)/.bin/tsc --project tools/js
 	$(JS_TOOLS)/.bin/tsc --project client/typescript --noEmit
 	$(JS_TOOLS)/.bin/tsc --project tools/js/tsconfig.node.json --typeRoots $(JS_TOOLS)/@types
@@ -326,13 +326,33 @@ verify-mutants: ## Fail if a mutant survives, or evidence/mutants.md is out of d
 .PHONY: bench
 bench: bench-product bench-workpull bench-queue ## All benchmarks that need no root, one after the other
 
-# BENCH selects rows by a regular expression.
+# BENCH selects rows by a regular expression. bench-product also takes BENCH_FLAGS, such as '-runs 1'.
 BENCH ?= .
 
+BULLMQ := $(BIN)/bench-js-$(firstword $(shell cksum bench/peers/package-lock.json))/node_modules
+
 .PHONY: bench-product
-bench-product: build postgres-setup languages-setup ## Measure jobs from submission over HTTP to done, memory and HTTP handlers: a table, and .bench/product.jsonl
+bench-product: build postgres-setup languages-setup redis-setup $(BULLMQ) ## Measure jobs from submission over HTTP to done beside other job queues, memory and HTTP handlers: a table, and .bench/product.jsonl
 	mkdir -p .bench
-	cd bench && go run ./product -dir $(CURDIR)/.bench -run '$(BENCH)' -out $(CURDIR)/.bench/product.jsonl
+	cd bench/peers && $(GO_BUILD) -o $(CURDIR)/build/bench/peers .
+	cd bench && NODE_PATH=$(BULLMQ) go run ./product -dir $(CURDIR)/.bench -run '$(BENCH)' -out $(CURDIR)/.bench/product.jsonl $(BENCH_FLAGS)
+
+.PHONY: bench-headline
+bench-headline: ## Measure only the headline rows of bench-product, and plot the ratios in docs/benchmarks.svg
+	$(MAKE) bench-product BENCH=headline BENCH_FLAGS='-plot $(CURDIR)/docs/benchmarks.svg $(BENCH_FLAGS)'
+
+$(BULLMQ): | languages-setup
+	mkdir -p $(@D) && cp bench/peers/package*.json $(@D) && cd $(@D) && { npm ci --ignore-scripts --no-audit --no-fund || { rm -rf $@; exit 1; }; }
+
+# The package redis-server would start a service. Its program is only a link to one of redis-tools.
+.PHONY: redis-setup
+redis-setup:
+	@if ! command -v redis-server > /dev/null; then \
+	  echo "asynq and BullMQ need Redis: installing Debian's, without its service"; \
+	  [ "$$(id -u)" = 0 ] || { echo "not root: install redis-server yourself" >&2; exit 1; }; \
+	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends redis-tools; \
+	  ln -sf /usr/bin/redis-check-rdb /usr/local/bin/redis-server; \
+	fi
 
 .PHONY: bench-submit
 bench-submit: ## Measure the time and the memory of kubectl workpull submit for large files

@@ -1,63 +1,81 @@
 package main
 
 import (
-	"bytes"
+	"bufio"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
-	"sync"
 	"time"
+
+	"github.com/workpull/operator/bench/internal/load"
 )
 
 // poll is longer than the time for which the producer reuses a status.
-const poll = 110 * time.Millisecond
+const poll = 55 * time.Millisecond
 
 type status struct {
-	Accepting           string
-	Confirmed, Rejected int
-	Workers             []struct{}
+	Accepting                    string
+	Waiting, Confirmed, Rejected int
+	Workers                      []struct{}
 }
 
-// submit returns when the producer has accepted all jobs of a load.
-func (s *system) submit(ctx context.Context, l load, body func() string) error {
-	var group sync.WaitGroup
-	errs := make([]error, l.clients)
-	for i := range l.clients {
-		group.Go(func() {
-			for sent := 0; sent < l.jobs/l.clients && errs[i] == nil; sent += l.batch {
-				if l.batch == 1 {
-					errs[i] = s.post(ctx, "/v1/jobs", []byte(body()), http.StatusAccepted)
-					continue
-				}
-				var lines []byte
-				for range l.batch {
-					lines = fmt.Appendf(lines, "{\"text\":%q}\n", body())
-				}
-				errs[i] = s.post(ctx, "/v1/batch", lines, http.StatusOK)
+// submit returns the time of the first request, when the producer has accepted all jobs of a load. A batch of 1 is a request to /v1/jobs.
+// The clients share the processors with what they measure, so each only writes prepared requests to its own connection.
+func (s *system) submit(ctx context.Context, l load.Load, payload func() string) (time.Time, error) {
+	connections, answers := make([]net.Conn, l.Clients), make([]*bufio.Reader, l.Clients)
+	for i := range connections {
+		connection, err := net.Dial("tcp", s.address)
+		if err != nil {
+			return time.Time{}, err
+		}
+		defer connection.Close()
+		defer context.AfterFunc(ctx, func() { _ = connection.Close() })()
+		if connections[i] = connection; s.key != "" {
+			connections[i] = tls.Client(connection, anyCertificate())
+		}
+		answers[i] = bufio.NewReader(connections[i])
+	}
+	path, header, want := "/v1/batch", "Host: "+s.address, http.StatusOK
+	if l.Batch == 1 {
+		path, want = "/v1/jobs", http.StatusAccepted
+	}
+	if s.key != "" {
+		header += "\r\nAuthorization: Bearer " + s.key
+	}
+	return load.Submit(l, payload, func(payloads []string) []byte {
+		body := []byte(payloads[0])
+		if l.Batch > 1 {
+			body = nil
+			for _, text := range payloads {
+				body = fmt.Appendf(body, "{\"text\":%q}\n", text)
 			}
-		})
-	}
-	group.Wait()
-	return errors.Join(errs...)
+		}
+		return fmt.Appendf(nil, "POST %s HTTP/1.1\r\n%s\r\nContent-Length: %d\r\n\r\n%s", path, header, len(body), body)
+	}, func(client int, request []byte) error {
+		if _, err := connections[client].Write(request); err != nil {
+			return err
+		}
+		response, err := http.ReadResponse(answers[client], nil)
+		if err != nil {
+			return err
+		}
+		return expect(response, want)
+	})
 }
 
-func (s *system) post(ctx context.Context, path string, body []byte, want int) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.url+path, bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	response, err := s.client.Do(request)
-	if err != nil {
-		return err
-	}
+// expect reads an answer to its end, and checks its status.
+func expect(response *http.Response, want int) error {
 	defer response.Body.Close()
-	answer, err := io.ReadAll(response.Body)
 	if response.StatusCode != want {
-		return fmt.Errorf("POST %s: %s: %.300s", path, response.Status, answer)
+		answer, _ := io.ReadAll(response.Body)
+		return fmt.Errorf("submit: %s: %.300s", response.Status, answer)
 	}
+	_, err := io.Copy(io.Discard, response.Body)
 	return err
 }
 

@@ -27,17 +27,20 @@ func (s *system) writeCredentials() error {
 	if err != nil {
 		return err
 	}
-	key := rand.Text() + rand.Text()
+	s.key = rand.Text() + rand.Text()
 	for name, content := range map[string][]byte{
 		trust.IdentityFile: ring.Producer, trust.CAFile: ring.Trust, "tls.crt": ring.Producer, "tls.key": ring.Producer,
-		"key": []byte(key), "callers": []byte(`[{"apiKey": "key", "roles": ["Submit", "Read"]}]`),
+		"key": []byte(s.key), "callers": []byte(`[{"apiKey": "key", "roles": ["Submit", "Read"]}]`),
 	} {
 		if err := os.WriteFile(filepath.Join(s.dir, name), content, 0o600); err != nil {
 			return err
 		}
 	}
 	s.url = strings.Replace(s.url, "http:", "https:", 1)
-	s.client.Transport.(*http.Transport).TLSClientConfig = &tls.Config{InsecureSkipVerify: true} // the certificate names no host
-	s.client.Transport = transport.NewBearerAuthRoundTripper(key, s.client.Transport)
+	s.client.Transport.(*http.Transport).TLSClientConfig = anyCertificate()
+	s.client.Transport = transport.NewBearerAuthRoundTripper(s.key, s.client.Transport)
 	return nil
 }
+
+// anyCertificate accepts the producer's, which names no host.
+func anyCertificate() *tls.Config { return &tls.Config{InsecureSkipVerify: true} }

@@ -2,28 +2,20 @@ package main
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
+	"github.com/workpull/operator/bench/internal/load"
 	"github.com/workpull/operator/bench/internal/series"
-	"github.com/workpull/operator/bench/internal/testbed"
 )
 
-// load is how jobs are submitted. A batch of 1 is a request to /v1/jobs.
-type load struct {
-	name                 string
-	jobs, clients, batch int
-}
-
-// Each load lasts about ten seconds, so that the error of poll is about a hundredth.
-var loads = []load{
-	{"batches of 1,000", 100_000, 1, 1000},
-	{"64 clients", 64_000, 64, 1},
-	{"1 client", 8000, 1, 1},
-}
+// Each load lasts several seconds, so that the error of poll is about a hundredth.
+var (
+	batches     = load.Load{Jobs: 200_000, Clients: 1, Batch: 1000}
+	manyClients = load.Load{Jobs: 64_000, Clients: 64, Batch: 1}
+	oneClient   = load.Load{Jobs: 10_000, Clients: 1, Batch: 1}
+)
 
 // handlers run in the folder of the examples.
 var handlers = []struct{ name, command, body string }{
@@ -35,109 +27,88 @@ var handlers = []struct{ name, command, body string }{
 }
 
 func experiments(at folders) []series.Experiment {
-	var all []series.Experiment
-	add := func(name, unit, better string, s setup, measure func(context.Context, *system) (float64, error)) {
-		all = append(all, series.Experiment{
-			Name:     name,
-			Measures: []series.Measure{{Name: name, Unit: unit, Better: better}},
-			Once: func(ctx context.Context, _ *series.Run) ([]float64, error) {
-				value, err := measureOnce(ctx, at, s, measure)
-				return []float64{value}, err
-			},
-		})
-	}
-	for _, l := range loads {
-		add("submit to done, "+l.name+", embedded", "jobs/s", series.Higher, setup{}, l.submitToDone)
-		add("submit to done, "+l.name+", PostgreSQL", "jobs/s", series.Higher, setup{postgres: true}, l.submitToDone)
-	}
-	add("producer's memory, a million waiting, embedded", "B/job", series.Lower, setup{}, memoryOfAJob)
-	all = append(all, listExperiment(at), closedExperiment(at, loads[0]), closedExperiment(at, loads[1]))
+	all := append(headlineExperiments(at),
+		single(at, "submit to done, 1 client, PostgreSQL", setup{postgres: true}, submitToDone(oneClient)),
+		listExperiment(at), closedExperiment(at, "batches of 1,000", batches), closedExperiment(at, "64 clients", manyClients))
 	for _, h := range handlers {
-		add("HTTP handler: "+h.name, "jobs/s", series.Higher, setup{handler: h.command}, func(ctx context.Context, s *system) (float64, error) {
-			return fromBacklog(ctx, s, h.body)
-		})
+		all = append(all, single(at, "HTTP handler: "+h.name, setup{handler: h.command}, fromBacklog(h.body)))
 	}
 	return all
 }
 
-func measureOnce(ctx context.Context, at folders, s setup, measure func(context.Context, *system) (float64, error)) (float64, error) {
-	system, err := start(ctx, at, s)
-	if err != nil {
-		return 0, err
+// measurement gives the values of a run, on a system that accepts jobs.
+type measurement func(context.Context, *system) ([]float64, error)
+
+// on returns a run that starts a system, measures it and stops it.
+func on(at folders, s setup, measure measurement) func(context.Context, *series.Run) ([]float64, error) {
+	return func(ctx context.Context, _ *series.Run) ([]float64, error) {
+		system, err := start(ctx, at, s)
+		if err != nil {
+			return nil, err
+		}
+		values, err := measure(ctx, system)
+		return values, errors.Join(err, system.stop())
 	}
-	value, err := measure(ctx, system)
-	return value, errors.Join(err, system.stop())
+}
+
+// single returns an experiment that measures one rate.
+func single(at folders, name string, s setup, measure measurement) series.Experiment {
+	return series.Experiment{Name: name, Measures: []series.Measure{{Name: name, Unit: "jobs/s", Better: series.Higher}}, Once: on(at, s, measure)}
 }
 
 // closedExperiment runs a load on an open producer, and then with mutual TLS, HTTPS and an API key.
-func closedExperiment(at folders, l load) series.Experiment {
+func closedExperiment(at folders, name string, l load.Load) series.Experiment {
 	return series.Experiment{
-		Name: "TLS and authentication, " + l.name,
+		Name: "TLS and authentication, " + name,
 		Measures: []series.Measure{
-			{Name: "submit to done with TLS and authentication, " + l.name + ", embedded", Unit: "jobs/s", Better: series.Higher},
-			{Name: "rate with TLS and authentication, of that without, " + l.name, Unit: "%", Better: series.Higher},
+			{Name: "submit to done with TLS and authentication, " + name + ", embedded", Unit: "jobs/s", Better: series.Higher},
+			{Name: "rate with TLS and authentication, of that without, " + name, Unit: "%", Better: series.Higher},
 		},
-		Once: func(ctx context.Context, _ *series.Run) ([]float64, error) {
-			plain, err := measureOnce(ctx, at, setup{}, l.submitToDone)
+		Once: func(ctx context.Context, r *series.Run) ([]float64, error) {
+			plain, err := on(at, setup{}, submitToDone(l))(ctx, r)
 			if err != nil {
 				return nil, err
 			}
-			secured, err := measureOnce(ctx, at, setup{closed: true}, l.submitToDone)
-			return []float64{secured, 100 * secured / plain}, err
+			secured, err := on(at, setup{closed: true}, submitToDone(l))(ctx, r)
+			if err != nil {
+				return nil, err
+			}
+			return append(secured, 100*secured[0]/plain[0]), nil
 		},
 	}
 }
 
-// payload returns random text, which no queue or connection compresses much.
-func payload() string {
-	var text strings.Builder
-	for text.Len() < testbed.PayloadBytes {
-		text.WriteString(rand.Text())
+// submitToDone measures the rate from the first submission to the last confirmation.
+func submitToDone(l load.Load) measurement {
+	return func(ctx context.Context, s *system) ([]float64, error) {
+		if err := s.startWorker(ctx); err != nil {
+			return nil, err
+		}
+		begun, err := s.submit(ctx, l, load.Payloads())
+		if err != nil {
+			return nil, err
+		}
+		_, err = s.await(ctx, "all jobs are confirmed", func(now status) bool { return now.Confirmed >= l.Jobs })
+		return []float64{float64(l.Jobs) / time.Since(begun).Seconds()}, err
 	}
-	return text.String()[:testbed.PayloadBytes]
 }
 
-// submitToDone returns the rate from the first submission to the last confirmation.
-func (l load) submitToDone(ctx context.Context, s *system) (float64, error) {
-	if err := s.startWorker(ctx); err != nil {
-		return 0, err
+// fromBacklog starts the worker when all jobs are submitted, and measures the rate at which they are confirmed.
+func fromBacklog(body string) measurement {
+	l := load.Load{Jobs: 20_000, Clients: 1, Batch: 1000}
+	return func(ctx context.Context, s *system) ([]float64, error) {
+		if _, err := s.submit(ctx, l, func() string { return body }); err != nil {
+			return nil, err
+		}
+		if err := s.startWorker(ctx); err != nil {
+			return nil, err
+		}
+		first, err := s.await(ctx, "a job is confirmed", func(now status) bool { return now.Confirmed > 0 })
+		if err != nil {
+			return nil, err
+		}
+		begun := time.Now()
+		_, err = s.await(ctx, fmt.Sprint(l.Jobs, " jobs are confirmed"), func(now status) bool { return now.Confirmed >= l.Jobs })
+		return []float64{float64(l.Jobs-first.Confirmed) / time.Since(begun).Seconds()}, err
 	}
-	begun := time.Now()
-	if err := s.submit(ctx, l, payload); err != nil {
-		return 0, err
-	}
-	_, err := s.await(ctx, "all jobs are confirmed", func(now status) bool { return now.Confirmed >= l.jobs })
-	return float64(l.jobs) / time.Since(begun).Seconds(), err
-}
-
-// memoryOfAJob returns the growth of the producer's peak resident memory for each waiting job.
-func memoryOfAJob(ctx context.Context, s *system) (float64, error) {
-	l := load{jobs: maxPending, clients: 1, batch: 1000}
-	before, err := s.peakMemory()
-	if err != nil {
-		return 0, err
-	}
-	if err := s.submit(ctx, l, payload); err != nil {
-		return 0, err
-	}
-	after, err := s.peakMemory()
-	return float64(after-before) / float64(l.jobs), err
-}
-
-// fromBacklog starts the worker when all jobs are submitted, and returns the rate at which they are confirmed.
-func fromBacklog(ctx context.Context, s *system, body string) (float64, error) {
-	l := load{jobs: 20_000, clients: 1, batch: 1000}
-	if err := s.submit(ctx, l, func() string { return body }); err != nil {
-		return 0, err
-	}
-	if err := s.startWorker(ctx); err != nil {
-		return 0, err
-	}
-	first, err := s.await(ctx, "a job is confirmed", func(now status) bool { return now.Confirmed > 0 })
-	if err != nil {
-		return 0, err
-	}
-	begun := time.Now()
-	_, err = s.await(ctx, fmt.Sprint(l.jobs, " jobs are confirmed"), func(now status) bool { return now.Confirmed >= l.jobs })
-	return float64(l.jobs-first.Confirmed) / time.Since(begun).Seconds(), err
 }

@@ -3,11 +3,11 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"time"
 
+	"github.com/workpull/operator/bench/internal/load"
 	"github.com/workpull/operator/bench/internal/series"
 	"github.com/workpull/operator/job"
 )
@@ -27,24 +27,16 @@ const (
 )
 
 func listExperiment(at folders) series.Experiment {
-	e := series.Experiment{Name: "dispatch during a list, a million waiting"}
+	e := series.Experiment{Name: "dispatch during a list, a million waiting", Once: on(at, setup{}, dispatchDuringLists)}
 	for _, l := range listings[1:] {
 		e.Measures = append(e.Measures, series.Measure{Name: e.Name + ", " + l.name, Unit: "%", Better: series.Higher})
-	}
-	e.Once = func(ctx context.Context, _ *series.Run) (_ []float64, err error) {
-		s, err := start(ctx, at, setup{})
-		if err != nil {
-			return nil, err
-		}
-		defer func() { err = errors.Join(err, s.stop()) }()
-		return dispatchDuringLists(ctx, s)
 	}
 	return e
 }
 
 // dispatchDuringLists returns the rate of confirmations during each listing, in percent of that without one.
 func dispatchDuringLists(ctx context.Context, s *system) ([]float64, error) {
-	if err := s.submit(ctx, load{jobs: maxPending, clients: 1, batch: 1000}, payload); err != nil {
+	if _, err := s.submit(ctx, load.Load{Jobs: maxPending, Clients: 1, Batch: 1000}, load.Payloads()); err != nil {
 		return nil, err
 	}
 	if err := s.startWorker(ctx); err != nil {

@@ -38,25 +38,28 @@ spec:
   template: {spec: {containers: [{name: worker, image: unused}]}}
 `
 
-type folders struct{ programs, examples, stores string }
+type folders struct{ programs, examples, stores, peers string }
 
 // setup chooses the queue and the worker.
 type setup struct {
 	postgres bool
 	closed   bool   // mutual TLS, HTTPS and an API key
+	waits    bool   // the Go worker records the time from submit to start
 	handler  string // the command of an HTTP handler; empty for the Go SDK
+	http     string // the fields of the pool's handler.http
 }
 
 // system is a producer and one worker in local mode.
 type system struct {
-	dir, url string
-	client   *http.Client
-	cleanups []func() error
+	dir, address, url string
+	key               string // the API key of a closed producer
+	client            *http.Client
+	cleanups          []func() error
 }
 
 // start returns when the producer accepts jobs. The worker waits for startWorker.
 func start(ctx context.Context, at folders, s setup) (_ *system, err error) {
-	sys := &system{client: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64}}}
+	sys := &system{client: &http.Client{Transport: &http.Transport{}}}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, sys.stop())
@@ -72,7 +75,8 @@ func start(ctx context.Context, at folders, s setup) (_ *system, err error) {
 	if sys.dir, err = os.MkdirTemp(stores, "product-"); err != nil {
 		return nil, err
 	}
-	sys.url = "http://127.0.0.1:" + port
+	sys.address = "127.0.0.1:" + port
+	sys.url = "http://" + sys.address
 	sys.cleanups = append(sys.cleanups, func() error { return os.RemoveAll(sys.dir) })
 
 	env := append(os.Environ(), "BENCH_DIR="+sys.dir, "BENCH_PROGRAMS="+programs, "BENCH_SELF="+self)
@@ -87,8 +91,11 @@ func start(ctx context.Context, at folders, s setup) (_ *system, err error) {
 		producer = fmt.Sprintf(`%s=postgres %s="$BENCH_URL" %s= %s`, podenv.Queue, podenv.QueueURL, podenv.QueueDir, producer)
 	}
 	worker, handler := `"$BENCH_SELF" `+workerRole, ""
+	if s.waits {
+		worker += ` "$BENCH_DIR"`
+	}
 	if s.handler != "" {
-		worker, handler = s.handler+" >/dev/null", "handler: {http: {}}"
+		worker, handler = s.handler+" >/dev/null", "handler: {http: {"+s.http+"}}"
 	}
 	if s.closed { // local mode itself has no keys, so the producer refuses its control connection
 		if err := sys.writeCredentials(); err != nil {
@@ -135,20 +142,22 @@ func (s *system) startWorker(ctx context.Context) error {
 	return err
 }
 
-// peakMemory returns the most bytes that the producer's process has had resident.
-func (s *system) peakMemory() (int, error) {
-	pid, err := os.ReadFile(filepath.Join(s.dir, "pid"))
+// producer returns the id of the producer's process, and the most megabytes that it has had resident.
+func (s *system) producer() (pid int, peak float64, err error) {
+	text, err := os.ReadFile(filepath.Join(s.dir, "pid"))
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
-	text, err := os.ReadFile(filepath.Join("/proc", strings.TrimSpace(string(pid)), "status"))
-	if err != nil {
-		return 0, err
+	if pid, err = strconv.Atoi(strings.TrimSpace(string(text))); err != nil {
+		return 0, 0, err
+	}
+	if text, err = os.ReadFile(fmt.Sprintf("/proc/%d/status", pid)); err != nil {
+		return 0, 0, err
 	}
 	_, rest, _ := strings.Cut(string(text), "VmHWM:")
-	var kibibytes int
+	var kibibytes float64
 	if _, err := fmt.Sscan(rest, &kibibytes); err != nil {
-		return 0, fmt.Errorf("read the producer's VmHWM: %w", err)
+		return 0, 0, fmt.Errorf("read the producer's VmHWM: %w", err)
 	}
-	return kibibytes * 1024, nil
+	return pid, kibibytes * 1024 / 1e6, nil
 }

@@ -1,0 +1,183 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/workpull/operator/bench/internal/load"
+	"github.com/workpull/operator/bench/internal/series"
+	"github.com/workpull/operator/bench/internal/stats"
+	"github.com/workpull/operator/bench/internal/testbed"
+)
+
+// headline begins the name of each measure in this file, so that one expression selects them.
+const headline = "headline: "
+
+// emptyNode is the Node.js example's server with an empty handler.
+const emptyNode = `node --input-type=module -e "$(cat node/worker.mjs; echo 'handle = async () => {};')"`
+
+// nodeHTTP has the fields of that pool's handler.http.
+const nodeHTTP = ""
+
+// peer is another job queue, which the program in ../peers runs.
+type peer struct{ name, argument string }
+
+var (
+	nats       = peer{"NATS unsynced", "nats"}
+	natsSynced = peer{"NATS synced", "nats-synced"}
+	river      = peer{"River", "river"}
+	asynq      = peer{"asynq", "asynq"}
+	bullMQ     = peer{"BullMQ", "bullmq"}
+)
+
+// rival is a peer in a comparison.
+type rival struct {
+	peer
+	jobs int     // a slow peer gets fewer than Workpull
+	goal float64 // of Workpull's rate over the peer's; 0 is none
+}
+
+var comparisons = []struct {
+	name   string
+	setup  setup
+	load   load.Load
+	rivals []rival
+}{
+	{"batches, embedded", setup{}, batches, []rival{{natsSynced, 15_000, 0}, {nats, batches.Jobs, 1}}},
+	{"batches, PostgreSQL", setup{postgres: true}, load.Load{Jobs: 100_000, Clients: 1, Batch: 1000}, []rival{{river, 100_000, 2}}},
+	{"64 clients, embedded", setup{}, manyClients, []rival{{asynq, manyClients.Jobs, 2}}},
+	{"64 clients, PostgreSQL", setup{postgres: true}, manyClients, []rival{{river, 16_000, 5}}},
+	{"1 client, embedded", setup{}, oneClient, []rival{{natsSynced, oneClient.Jobs, 1}}},
+	{"Node.js handler", setup{handler: emptyNode, http: nodeHTTP}, load.Load{Jobs: 30_000, Clients: 1, Batch: 1000}, []rival{{bullMQ, 30_000, 1.5}}},
+}
+
+// lowLoad is fewer than 200 jobs a second.
+var lowLoad = load.Load{Jobs: 1000, Clients: 1, Batch: 1, Pause: 5 * time.Millisecond}
+
+func headlineExperiments(at folders) (all []series.Experiment) {
+	for _, c := range comparisons {
+		ours := single(at, headline+c.name+", Workpull", c.setup, submitToDone(c.load))
+		for _, r := range c.rivals {
+			name, l := headline+c.name+", "+r.name, c.load
+			l.Jobs = r.jobs
+			all = append(all, series.Experiment{
+				Name: name, Measures: []series.Measure{{Name: name, Unit: "jobs/s", Better: series.Higher}},
+				Once: func(ctx context.Context, _ *series.Run) ([]float64, error) { return r.measure(ctx, at, l) },
+			})
+			ours.Measures = append(ours.Measures, series.Measure{
+				Name: headline + c.name + " ÷ " + r.name, Unit: series.Ratio, Better: series.Higher, Bar: r.goal, Of: name,
+			})
+		}
+		all = append(all, ours)
+	}
+	return append(all,
+		waitExperiment("embedded", on(at, setup{waits: true}, submitToStart)),
+		waitExperiment(natsSynced.name, func(ctx context.Context, _ *series.Run) ([]float64, error) {
+			return natsSynced.measure(ctx, at, lowLoad)
+		}),
+		waitExperiment("PostgreSQL", on(at, setup{waits: true, postgres: true}, submitToStart)),
+		waitExperiment(river.name, func(ctx context.Context, _ *series.Run) ([]float64, error) { return river.measure(ctx, at, lowLoad) }),
+		series.Experiment{
+			Name: headline + "a million waiting",
+			Measures: []series.Measure{
+				{Name: headline + "a million waiting, producer's peak memory", Unit: "MB", Better: series.Lower, Bar: 400},
+				{Name: headline + "a million waiting, restart to accepting", Unit: "s", Better: series.Lower, Bar: 2},
+				{Name: headline + "a million waiting, peak memory after the restart", Unit: "MB", Better: series.Lower},
+			},
+			Once: on(at, setup{}, millionWaiting),
+		})
+}
+
+// measure returns the peer's rate, or the percentiles of its waits if the load has a pause.
+func (p peer) measure(ctx context.Context, at folders, l load.Load) (_ []float64, err error) {
+	dir, err := os.MkdirTemp(at.stores, "peer-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	args := []string{"-dir", dir, "-jobs", strconv.Itoa(l.Jobs), "-clients", strconv.Itoa(l.Clients), "-batch", strconv.Itoa(l.Batch), "-pause", l.Pause.String()}
+	if p == river {
+		url, stop, failed := testbed.Postgres()
+		if failed != nil {
+			return nil, failed
+		}
+		defer func() { err = errors.Join(err, stop()) }()
+		args = append(args, "-postgres", url)
+	}
+	command := exec.CommandContext(ctx, at.peers, append(args, p.argument)...)
+	command.Stderr, command.SysProcAttr = os.Stderr, series.Orphaned
+	output, err := command.Output()
+	if err != nil {
+		return nil, fmt.Errorf("run %s (make bench-product builds the peers): %w", p.name, err)
+	}
+	if l.Pause > 0 {
+		return percentiles(dir)
+	}
+	seconds, err := strconv.ParseFloat(strings.TrimSpace(string(output)), 64)
+	return []float64{float64(l.Jobs) / seconds}, err
+}
+
+func waitExperiment(system string, once func(context.Context, *series.Run) ([]float64, error)) series.Experiment {
+	e := series.Experiment{Name: headline + "submit to start, " + system, Once: once}
+	for _, percentile := range []string{"p50", "p99"} {
+		e.Measures = append(e.Measures, series.Measure{Name: e.Name + ", " + percentile, Unit: "ms", Better: series.Lower})
+	}
+	return e
+}
+
+func submitToStart(ctx context.Context, s *system) ([]float64, error) {
+	if _, err := submitToDone(lowLoad)(ctx, s); err != nil {
+		return nil, err
+	}
+	return percentiles(s.dir)
+}
+
+// percentiles returns p50 and p99 of the waits of lowLoad.
+func percentiles(dir string) ([]float64, error) {
+	waits, err := load.Waits(dir)
+	if err != nil {
+		return nil, err
+	}
+	if len(waits) != lowLoad.Jobs {
+		return nil, fmt.Errorf("%d jobs started, wanted %d", len(waits), lowLoad.Jobs)
+	}
+	return []float64{stats.Milliseconds(stats.Quantile(waits, 0.5)), stats.Milliseconds(stats.Quantile(waits, 0.99))}, nil
+}
+
+// millionWaiting fills the backlog except for one job, and kills the producer. The next producer is ready when it accepts that job.
+func millionWaiting(ctx context.Context, s *system) ([]float64, error) {
+	if _, err := s.submit(ctx, load.Load{Jobs: maxPending - 1, Clients: 1, Batch: 999}, load.Payloads()); err != nil {
+		return nil, err
+	}
+	pid, before, err := s.producer()
+	if err != nil {
+		return nil, err
+	}
+	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
+		return nil, err
+	}
+	for payload := load.Payloads()(); ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+		if response, err := s.client.Post(s.url+"/v1/jobs", "", strings.NewReader(payload)); err == nil && expect(response, http.StatusAccepted) == nil {
+			break
+		}
+	}
+	ready := time.Now()
+	started, err := os.Stat(filepath.Join(s.dir, "pid")) // written after local mode's pause, just before the producer starts
+	if err != nil {
+		return nil, err
+	}
+	if _, err := s.await(ctx, "all jobs wait again", func(now status) bool { return now.Waiting == maxPending }); err != nil {
+		return nil, err
+	}
+	_, after, err := s.producer()
+	return []float64{before, ready.Sub(started.ModTime()).Seconds(), after}, err
+}
