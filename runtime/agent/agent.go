@@ -20,16 +20,19 @@ import (
 
 // settings are those that the agent of an HTTP or pull handler has besides the settings of a worker.
 type settings struct {
-	Kind     string `env:"WORKPULL_HANDLER" envDefault:"http" oneof:"http,pull" from:"spec.worker.handler" usage:"whether the agent posts jobs to the handler, or the handler asks for them"`
-	Port     int    `env:"WORKPULL_HANDLER_PORT" envDefault:"8080" min:"1" max:"65535" from:"spec.worker.handler.http.port" usage:"port on which an HTTP handler listens"`
-	Path     string `env:"WORKPULL_HANDLER_PATH" envDefault:"/" from:"spec.worker.handler.http.path" usage:"path, with an optional query, to which jobs are posted"`
-	PullPort int    `env:"WORKPULL_PULL_PORT" envDefault:"8082" min:"1" max:"65535" from:"operator" usage:"port of 127.0.0.1 on which a pull handler asks for jobs"`
-	HungFile string `env:"WORKPULL_HUNG_FILE" from:"operator" usage:"file in which the agent records a hung handler; while it exists, the agent exits at its start"`
+	Kind      string `env:"WORKPULL_HANDLER" envDefault:"http" oneof:"http,pull" from:"spec.worker.handler" usage:"whether the agent posts jobs to the handler, or the handler asks for them"`
+	Port      int    `env:"WORKPULL_HANDLER_PORT" envDefault:"8080" min:"1" max:"65535" from:"spec.worker.handler.http.port" usage:"port on which an HTTP handler listens"`
+	Path      string `env:"WORKPULL_HANDLER_PATH" envDefault:"/" from:"spec.worker.handler.http.path" usage:"path, with an optional query, to which jobs are posted"`
+	KeepAlive bool   `env:"WORKPULL_HANDLER_KEEP_ALIVE" envDefault:"false" from:"spec.worker.handler.http.keepAlive" usage:"whether a connection to an HTTP handler is used for several jobs"`
+	PullPort  int    `env:"WORKPULL_PULL_PORT" envDefault:"8082" min:"1" max:"65535" from:"operator" usage:"port of 127.0.0.1 on which a pull handler asks for jobs"`
+	HungFile  string `env:"WORKPULL_HUNG_FILE" from:"operator" usage:"file in which the agent records a hung handler; while it exists, the agent exits at its start"`
+
+	target *url.URL // Path, parsed
 }
 
 // Complete checks the path.
-func (s *settings) Complete() error {
-	if _, err := url.ParseRequestURI(s.Path); err != nil || !strings.HasPrefix(s.Path, "/") || strings.ContainsAny(s.Path, " #") {
+func (s *settings) Complete() (err error) {
+	if s.target, err = url.ParseRequestURI(s.Path); err != nil || !strings.HasPrefix(s.Path, "/") || strings.ContainsAny(s.Path, " #") {
 		return &node.SettingError{Setting: podenv.HandlerPath, Value: s.Path, Want: "a URL path such as /jobs"}
 	}
 	return nil
@@ -60,7 +63,8 @@ func runHTTP(ctx context.Context, s *settings, environment map[string]string, op
 	defer exit(nil)
 	dog := &watchdog{clock: clock.RealClock{}, exit: exit}
 	own := []worker.Option{worker.WithEnvironment(environment), worker.WithReadyCheck(dog.watch(server.find))}
-	err := worker.Run(ctx, dog.count(newPoster(server, s.Path).post), append(own, options...)...)
+	poster := newPoster(server, s.target, s.KeepAlive, clock.RealClock{})
+	err := worker.Run(ctx, dog.count(poster.post), append(own, options...)...)
 	if cause := context.Cause(ctx); errors.As(cause, new(*connectError)) {
 		return errors.Join(cause, err)
 	}

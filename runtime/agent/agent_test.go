@@ -59,6 +59,7 @@ func TestInvalidSettingsAreRefused(t *testing.T) {
 	for _, c := range []struct{ name, value, want string }{
 		{podenv.HandlerPort, "http", "a whole number from 1 to 65535"},
 		{podenv.HandlerPort, "0", "a whole number from 1 to 65535"},
+		{podenv.HandlerKeepAlive, "on", "true or false"},
 		{podenv.HandlerPath, "jobs", "a URL path such as /jobs"},
 		{podenv.HandlerPath, "http://localhost/", "a URL path such as /jobs"},
 		{podenv.HandlerPath, "/100%", "a URL path such as /jobs"},

@@ -25,7 +25,7 @@ func FuzzHandlerResponse(f *testing.F) {
 	f.Add("HTTP/1.1 503 \nRetry-After: Sat, 31 Jan 2026 09:00:00 -0000\n\n")
 	f.Add("HTTP/1.1 302 \nLocation: /a\n\n")
 	f.Fuzz(func(t *testing.T, text string) {
-		response, err := readResponse(strings.NewReader(text), nil)
+		response, err := newResponseReader(strings.NewReader(text)).next()
 		if err != nil {
 			return
 		}

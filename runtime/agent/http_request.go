@@ -1,23 +1,22 @@
 package agent
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"context"
 	"fmt"
-	"io"
-	"math"
 	"net/http"
+	"net/url"
 	"strconv"
+	"sync/atomic"
 	"time"
+
+	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/runtime/worker"
 )
 
 const (
-	// maxHeaderBytes bounds the header of a handler's response.
-	maxHeaderBytes = 1 << 20
 	// crashPause is how long a slot waits after a run without a response. A dying process may close its
 	// connections before its port, and the slot's next job would spend an attempt in the listen queue.
 	crashPause = 250 * time.Millisecond
@@ -25,69 +24,128 @@ const (
 	refusedPause = time.Second
 )
 
-// poster sends jobs to the handler, each on a connection of its own. It does not use http.Transport,
-// which may drop a response that arrives before the whole body of the request is written.
+// poster sends jobs to the handler. It does not use http.Transport, which may drop a response that
+// arrives before the whole body of the request is written, and cannot close one side of a connection.
 type poster struct {
-	server *server
-	url    string
+	server    *server
+	clock     clock.WithDelayedExecution
+	start     string // the lines that all requests begin with
+	keepAlive bool
+	kept      keptConnections
+	pausing   atomic.Int32 // slots in their crashPause
 }
 
-func newPoster(s *server, path string) *poster {
-	return &poster{server: s, url: "http://localhost:" + strconv.Itoa(s.port) + path}
+func newPoster(s *server, target *url.URL, keepAlive bool, c clock.WithDelayedExecution) *poster {
+	start := fmt.Sprintf("POST %s HTTP/1.1\r\nHost: localhost:%d\r\nUser-Agent: workpull\r\n", target.RequestURI(), s.port)
+	if !keepAlive {
+		start += "Connection: close\r\n"
+	}
+	return &poster{server: s, clock: c, start: start, keepAlive: keepAlive, kept: keptConnections{clock: c}}
 }
 
 // post is a worker.Handler. The end of ctx closes only the agent's side of the connection. The job has
 // stopped when the server answers or closes its side. That answer does not confirm the job, because
 // many servers send 200 when a route returns early.
 func (p *poster) post(ctx context.Context, job *worker.Job) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, p.url, bytes.NewReader(job.Body))
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if c := p.kept.take(job.ID); c != nil {
+		if answered, err := p.send(ctx, c, job); answered || ctx.Err() != nil {
+			return cmp.Or(ctx.Err(), err)
+		}
+		return p.postAgain(ctx, job)
+	}
+	c, err := p.server.dial(ctx)
 	if err != nil {
-		return fmt.Errorf("build the request: %w", err)
+		return cmp.Or(ctx.Err(), fmt.Errorf("%w; %w", err, worker.Unavailable(refusedPause)))
 	}
-	request.Header, request.Close = headerOf(job, worker.DeliveryOf(ctx)), true
-	request.Header.Set("User-Agent", "workpull")
-	connection, err := p.server.dial(ctx)
-	if err != nil && ctx.Err() != nil {
-		return ctx.Err()
-	} else if err != nil {
-		return fmt.Errorf("%w; %w", err, worker.Unavailable(refusedPause))
+	answered, err := p.send(ctx, newConnection(c), job)
+	if !answered {
+		err = p.unanswered(ctx, err)
 	}
-	defer connection.Close()
-	defer context.AfterFunc(ctx, func() { _ = connection.CloseWrite() })()
-	err = roundTrip(ctx, connection, request)
 	return cmp.Or(ctx.Err(), err)
 }
 
-// roundTrip sends the request, and returns the outcome of the response.
-func roundTrip(ctx context.Context, connection io.ReadWriter, request *http.Request) error {
-	// The handler may answer without reading the body, so only the response decides.
-	go func() { _ = request.Write(connection) }()
-	response, err := readResponse(connection, request) //nolint:bodyclose // closing the body would read all of it; the connection is closed instead
-	if err != nil {
-		select {
-		case <-ctx.Done():
-		case <-time.After(crashPause):
-		}
-		// The error may quote a whole line of the response.
-		return worker.Unanswered(fmt.Errorf("the handler sent no HTTP response (it may have crashed, have a full listen queue, or expect TLS): %.200s", err.Error()))
+// postAgain sends a job that got no answer on a kept connection. The server has either closed that
+// connection as idle, or crashed. A new connection shows which.
+func (p *poster) postAgain(ctx context.Context, job *worker.Job) error {
+	answered := false
+	c, err := p.server.dial(ctx)
+	if err == nil {
+		answered, err = p.send(ctx, newConnection(c), job)
 	}
-	return outcomeOf(ctx, response)
+	if err != nil {
+		// A job that crashes the server and is then snoozed would otherwise never spend an attempt.
+		p.kept.exclude(job.ID)
+	}
+	if !answered {
+		err = p.unanswered(ctx, err)
+	}
+	err = cmp.Or(ctx.Err(), err)
+	if answered && p.pausing.Load() > 0 {
+		// This job may have caused the crash that others are about to report. They are charged if they seem to be alone.
+		p.pause(ctx, 2*crashPause)
+	}
+	return err
 }
 
-// readResponse returns the final response, and skips informational ones.
-func readResponse(connection io.Reader, request *http.Request) (*http.Response, error) {
-	limited := &io.LimitedReader{R: connection, N: maxHeaderBytes}
-	reader := bufio.NewReader(limited)
-	for {
-		response, err := http.ReadResponse(reader, request)
-		switch {
-		case limited.N == 0:
-			return nil, fmt.Errorf("the header is larger than %d bytes", maxHeaderBytes)
-		case err != nil:
-			return nil, err
-		case response.StatusCode >= http.StatusOK:
-			limited.N = math.MaxInt64
-			return response, nil
+// send runs a job on c, and then keeps or closes c. It returns the outcome, or why there was no answer.
+func (p *poster) send(ctx context.Context, c *connection, job *worker.Job) (answered bool, err error) {
+	p.writeHeader(ctx, &c.request, job)
+	stop := context.AfterFunc(ctx, func() { _ = c.CloseWrite() })
+	reusable := false
+	defer func() {
+		if stop() && reusable {
+			p.kept.put(c)
+		} else {
+			c.close()
 		}
+	}()
+	c.write(job.Body)
+	response, err := c.responses.next() //nolint:bodyclose // closing the body would read all of it; the connection is closed instead
+	if err != nil {
+		return false, err
+	}
+	if c.wasKept() && refusesConnection(response) {
+		return false, nil
+	}
+	err = outcomeOf(ctx, response)
+	// Only a body that confirms is read to its end.
+	reusable = p.keepAlive && err == nil && !response.Close && !c.writing.Load()
+	return true, err
+}
+
+func (p *poster) writeHeader(ctx context.Context, to *bytes.Buffer, job *worker.Job) {
+	to.Reset()
+	to.WriteString(p.start)
+	_ = headerOf(job, worker.DeliveryOf(ctx)).Write(to) // a buffer takes everything
+	to.WriteString("Content-Length: " + strconv.Itoa(len(job.Body)) + "\r\n\r\n")
+}
+
+// refusesConnection reports whether a response may be about the past of a kept connection, and not about
+// the job. Servers send 408 when they close an idle one. The others come from a server that has left the
+// previous job's body unread, and takes it for the start of this request.
+func refusesConnection(response *http.Response) bool {
+	switch response.StatusCode {
+	case http.StatusRequestTimeout, http.StatusBadRequest, http.StatusRequestURITooLong, http.StatusNotImplemented:
+		return response.Close
+	}
+	return false
+}
+
+// unanswered waits for crashPause, and returns the outcome of a job without a response.
+func (p *poster) unanswered(ctx context.Context, cause error) error {
+	p.pausing.Add(1)
+	defer p.pausing.Add(-1)
+	p.pause(ctx, crashPause)
+	// The error may quote a whole line of the response.
+	return worker.Unanswered(fmt.Errorf("the handler sent no HTTP response (it may have crashed, have a full listen queue, or expect TLS): %.200s", cause.Error()))
+}
+
+func (p *poster) pause(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-p.clock.After(d):
 	}
 }

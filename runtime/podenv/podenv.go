@@ -79,6 +79,8 @@ const (
 	// HandlerPort and HandlerPath tell the agent where to post jobs.
 	HandlerPort = "WORKPULL_HANDLER_PORT"
 	HandlerPath = "WORKPULL_HANDLER_PATH"
+	// HandlerKeepAlive is "true" if the agent uses a connection for several jobs.
+	HandlerKeepAlive = "WORKPULL_HANDLER_KEEP_ALIVE"
 
 	// MaxPending is the number of accepted jobs that may wait before the
 	// intake answers 429.

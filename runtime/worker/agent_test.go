@@ -296,6 +296,30 @@ func TestJobThatCrashesItsServerIsTheOnlyDeadOne(t *testing.T) {
 	require.Contains(t, f.becomes("bad", producer.Dead).Reason, "the handler sent no HTTP response")
 }
 
+// Each job has one attempt here, so a charged attempt would make it dead.
+func TestKeptConnectionThatClosesChargesOnlyTheJobThatCausesIt(t *testing.T) {
+	parallel(t)
+	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
+	environment, _ := f.agent(map[string]string{podenv.HandlerKeepAlive: "true"})
+	var clients sync.Map
+	var closed atomic.Int32
+	serve(t, environment, func(_ http.ResponseWriter, r *http.Request) {
+		if _, kept := clients.Swap(r.RemoteAddr, true); kept {
+			closed.Add(1)
+			panic(http.ErrAbortHandler)
+		} else if r.Header.Get("Workpull-Id") == "bad" {
+			panic(http.ErrAbortHandler)
+		}
+	})
+	for i := 0; closed.Load() == 0; i++ { // on a stalled machine, a connection expires before the next job
+		f.post(strconv.Itoa(i), "")
+		f.becomes(strconv.Itoa(i), producer.Done)
+	}
+	f.post("bad", "")
+	require.Contains(t, f.becomes("bad", producer.Dead).Reason, "the handler sent no HTTP response")
+	require.EqualValues(t, 1, f.status().Rejected)
+}
+
 // A dying process may close its connections before its port.
 func TestSlotWaitsAfterABrokenConnection(t *testing.T) {
 	parallel(t)
