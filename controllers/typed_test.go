@@ -58,6 +58,7 @@ func TestValuesAsPeopleTypeThem(t *testing.T) {
 		{typedPool("worker: {handler: @}"), "worker.handler", "http: {port: 8080}", "{pull: {}}", "http | [http] | {pull: }"},
 		{typedPool("worker: {handler: {http: {port: @}}}"), "http.port", "such as 8080", "80", `"8080" | http | ":8080"`},
 		{typedPool("worker: {handler: {http: {path: @}}}"), "http.path", "such as /jobs", "/jobs", `jobs | "http://localhost/jobs" | 1`},
+		{typedPool("worker: {handler: {http: {keepAlive: @}}}"), "http.keepAlive", "true or false", "true", "5s"},
 		{typedPool("worker: {handler: {exec: {command: @}}}"), "exec.command", "[python3, job.py]", "[./job]", "python job.py | []"},
 		{typedPool("worker: {handler: {exec: {command: [sleep, @]}}}"), "command[1]", "put it in quotes", `"5"`, "5 | true"},
 		{typedPool("autoscaling: {maxReplicas: 2, schedules: [{name: @, start: 0 8 * * *, end: 0 9 * * *, minReplicas: 1}]}"),

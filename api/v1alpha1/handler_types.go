@@ -35,6 +35,11 @@ type HTTPHandler struct {
 	// +kubebuilder:validation:MaxLength=1024
 	// +kubebuilder:validation:XValidation:rule="self.matches('^/([-A-Za-z0-9._~!&()*+,;=:@/?]|%[0-9A-Fa-f]{2})*$')",message="path must be a URL path that begins with a slash, such as /jobs, with special characters percent-encoded"
 	Path string `json:"path,omitempty"`
+
+	// Uses a connection for several jobs, which makes short jobs faster. The server must read the whole body of each
+	// request. A job that gets no answer on such a connection is sent again at once, and spends no attempt for that.
+	// +optional
+	KeepAlive bool `json:"keepAlive,omitempty"`
 }
 
 // ExecHandler is a command that runs once for each job.

@@ -36,7 +36,11 @@ func addAgent(pod *corev1.PodSpec, handler *v1alpha1.Handler, concurrency int32)
 			mainEnv = append(mainEnv, intEnv(podenv.Port, handler.HTTP.Port))
 		}
 		setEnv(main, mainEnv)
-		return addAgentBeside(pod, main, intEnv(podenv.HandlerPort, handler.HTTP.Port), corev1.EnvVar{Name: podenv.HandlerPath, Value: handler.HTTP.Path})
+		agentEnv := []corev1.EnvVar{intEnv(podenv.HandlerPort, handler.HTTP.Port), {Name: podenv.HandlerPath, Value: handler.HTTP.Path}}
+		if handler.HTTP.KeepAlive {
+			agentEnv = append(agentEnv, corev1.EnvVar{Name: podenv.HandlerKeepAlive, Value: "true"})
+		}
+		return addAgentBeside(pod, main, agentEnv...)
 	}
 	return main
 }

@@ -31,6 +31,12 @@ func podWith(handler v1alpha1.Handler, change func(*corev1.PodSpec)) corev1.PodS
 	return pod.Spec
 }
 
+func TestAgentKeepsConnectionsOnlyIfAsked(t *testing.T) {
+	require.NotContains(t, env(handlerPod(func(*corev1.PodSpec) {}).Containers[1]), podenv.HandlerKeepAlive)
+	pod := podWith(v1alpha1.Handler{HTTP: &v1alpha1.HTTPHandler{KeepAlive: true}}, func(*corev1.PodSpec) {})
+	require.Equal(t, "true", env(pod.Containers[1])[podenv.HandlerKeepAlive])
+}
+
 func TestAgentGetsTheSettingsOfAWorker(t *testing.T) {
 	pod := handlerPod(func(*corev1.PodSpec) {})
 	handler, agent, install := pod.Containers[0], pod.Containers[1], pod.InitContainers[0]

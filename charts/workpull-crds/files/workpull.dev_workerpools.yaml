@@ -6867,6 +6867,20 @@ spec:
                           "worker". The status code of the response decides the outcome.
                         nullable: true
                         properties:
+                          keepAlive:
+                            anyOf:
+                            - enum:
+                              - true or false, without quotes
+                            - enum:
+                              - true
+                              - false
+                            description: Uses a connection for several jobs, which
+                              makes short jobs faster. The server must read the whole
+                              body of each request. A job that gets no answer on such
+                              a connection is sent again at once, and spends no attempt
+                              for that.
+                            nullable: true
+                            type: boolean
                           path:
                             anyOf:
                             - enum:

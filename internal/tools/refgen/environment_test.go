@@ -33,7 +33,7 @@ func TestSetByMatchesTheOperatorsPods(t *testing.T) {
 	pool.Spec.Template.Spec.Containers = []corev1.Container{{Name: v1alpha1.WorkerContainer}}
 	pool.SetDefaults()
 	pods = append(pods, children.WorkerPod(pool, 0, "revision").Spec)
-	for _, handler := range []v1alpha1.Handler{{HTTP: &v1alpha1.HTTPHandler{}}, {Pull: &v1alpha1.PullHandler{}}} {
+	for _, handler := range []v1alpha1.Handler{{HTTP: &v1alpha1.HTTPHandler{KeepAlive: true}}, {Pull: &v1alpha1.PullHandler{}}} {
 		pool.Spec.Worker.Handler = &handler
 		pool.SetDefaults()
 		pods = append(pods, children.WorkerPod(pool, 0, "revision").Spec)
