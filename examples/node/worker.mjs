@@ -3,7 +3,6 @@
 // A job is an HTTP request with a body such as {"name": "Ann", "seconds": 20}. Replace handle() with your own work.
 
 import { createServer } from "node:http";
-import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 
 // Runs one job. A return confirms the job, and an exception fails the attempt.
@@ -26,7 +25,9 @@ async function handle(job) {
 
   // If the job cannot run yet, for example because of a rate limit: throw new Snooze(60);
 
-  await sleep(seconds * 1000, null, { signal: job.signal }); // stands in for real work
+  if (seconds > 0) {
+    await sleep(seconds * 1000, null, { signal: job.signal }); // stands in for real work
+  }
   console.log(`Hello, ${name}!`);
   console.log(`job ${job.id} attempt ${job.attempt} done`);
   return { greeting: `Hello, ${name}!` };
@@ -46,7 +47,7 @@ class Snooze extends Error {
 async function serve(request, response) {
   // The agent cancels a job by closing the connection. The request's own "close" only means that the body was read.
   const cancel = new AbortController();
-  response.on("close", () => cancel.abort());
+  response.on("close", () => response.writableEnded || cancel.abort());
 
   // Node.js decodes headers as Latin-1, but clients send UTF-8.
   const headers = Object.fromEntries(
@@ -55,7 +56,11 @@ async function serve(request, response) {
   const id = headers["workpull-id"] ?? "";
   const attempt = Number(headers["workpull-attempt"] ?? 1);
   try {
-    const result = await handle({ id, attempt, headers, body: await buffer(request), signal: cancel.signal });
+    const chunks = [];
+    for await (const chunk of request) {
+      chunks.push(chunk);
+    }
+    const result = await handle({ id, attempt, headers, body: Buffer.concat(chunks), signal: cancel.signal });
     response.setHeader("Content-Type", "application/json").end(JSON.stringify(result));
   } catch (error) {
     if (cancel.signal.aborted) {

@@ -15,7 +15,7 @@ spec:
   autoscaling: {maxReplicas: 5, targetDrainSeconds: 5, idleTimeoutSeconds: 5}
   worker:
     concurrency: 8
-    handler: {http: {}}
+    handler: {http: {keepAlive: true}}
   template:
     spec:
       containers:

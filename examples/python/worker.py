@@ -3,6 +3,7 @@
 A job is an HTTP request with a body such as {"name": "Ann", "seconds": 20}. Replace handle() with your own work.
 """
 
+import contextlib
 import json
 import logging
 import os
@@ -63,12 +64,20 @@ class Job:
     def cancelled(self, wait=0):
         """Reports whether the agent has closed the connection, or closes it within `wait` seconds."""
         with selectors.DefaultSelector() as selector:
-            # The agent sends nothing after the body, so only a closed connection is readable.
+            # The agent sends nothing more before the answer, so only a closed connection is readable.
             selector.register(self._connection, selectors.EVENT_READ)
             return bool(selector.select(wait))
 
 
 class Handler(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"  # Keeps the connection for the next job. Each answer then needs a Content-Length.
+    disable_nagle_algorithm = True  # Otherwise an answer's body waits 40 ms behind its header.
+
+    def handle(self):
+        # The agent has closed the connection: the job is canceled, or runs again.
+        with contextlib.suppress(ConnectionError):
+            super().handle()
+
     def do_POST(self):
         try:
             result = handle(Job(self))
@@ -85,16 +94,13 @@ class Handler(BaseHTTPRequestHandler):
 
     def answer(self, status, text="", content_type="text/plain", retry_after=None):
         body = text.encode(errors="replace")
-        try:
-            self.send_response_only(status)
-            if retry_after is not None:
-                self.send_header("Retry-After", retry_after)
-            self.send_header("Content-Type", content_type)
-            self.send_header("Content-Length", len(body))
-            self.end_headers()
-            self.wfile.write(body)
-        except ConnectionError:
-            pass  # The agent has closed the connection: the job is canceled, or runs again.
+        self.send_response_only(status)
+        if retry_after is not None:
+            self.send_header("Retry-After", retry_after)
+        self.send_header("Content-Type", content_type)
+        self.send_header("Content-Length", len(body))
+        self.end_headers()
+        self.wfile.write(body)
 
 
 # Not http.server.ThreadingHTTPServer: it looks up the host's name at the start, which can take many seconds.
