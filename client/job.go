@@ -3,22 +3,23 @@ package client
 import (
 	"bytes"
 	"cmp"
-	"crypto/rand"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/jobid"
 	"github.com/workpull/operator/job"
 )
 
 // Job is a job to submit.
 type Job struct {
-	// ID names the job. An id that the producer knows creates no second job. Empty means a random one.
+	// ID names the job. An id that the producer knows creates no second job. Empty means a generated one.
 	ID string
 	// Body reaches the handler unchanged.
 	Body []byte
@@ -35,7 +36,7 @@ type Job struct {
 // the ranges of values to the producer.
 func (j Job) complete() (Job, error) {
 	if j.ID == "" {
-		j.ID = strings.ToLower(rand.Text())
+		j.ID = strings.ToLower(jobid.New(time.Now()))
 	}
 	if j.JSON != nil {
 		if j.Body != nil {

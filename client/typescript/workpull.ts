@@ -2,7 +2,7 @@
 
 /** A job to submit, with either `json` or `body`. */
 export type Job = ({ json: unknown; body?: undefined } | { body: string | Uint8Array; json?: undefined }) & {
-  /** The default is a random id. */
+  /** The default is a generated id. */
   id?: string;
   contentType?: string;
   /** Headers for the job's handler. */
@@ -356,7 +356,7 @@ class Submission {
     const body = job.body === undefined ? JSON.stringify(job.json) : job.body;
     need(body !== undefined, "json must be a value that JSON can represent");
     need(typeof body === "string" || is(body, "Uint8Array"), "body must be a string or a Uint8Array; use json for other values");
-    this.id = job.id === undefined ? crypto.randomUUID() : checkId(job.id);
+    this.id = job.id === undefined ? newId() : checkId(job.id);
     this.kind = job.body === undefined ? "json" : typeof body === "string" ? "text" : "base64";
     this.body = typeof body === "string" ? encode(body) : new Uint8Array(body);
     const usual = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" }[this.kind];
@@ -520,6 +520,12 @@ function signalOf(options: CallOptions = {}): AbortSignal | undefined {
   checkFields("the call's options", options, ["signal"]);
   need(!options.signal || is(options.signal, "AbortSignal"), "signal must be an AbortSignal");
   return options.signal;
+}
+
+/** Returns a UUID of version 7. It begins with the time, which keeps the queue's index fast. */
+function newId(): string {
+  const now = Date.now().toString(16).padStart(12, "0");
+  return `${now.slice(0, 8)}-${now.slice(8)}-7${crypto.randomUUID().slice(15)}`;
 }
 
 function checkId(id: string): string {

@@ -294,7 +294,7 @@ class _Submission:
             raise TypeError("body must be str or bytes; use json for other values")
         if job.max_attempts is not None and type(job.max_attempts) is not int:
             raise TypeError("max_attempts must be an int")
-        self.id = str(uuid.uuid4()) if job.id is None else _id(job.id)
+        self.id = _new_id() if job.id is None else _id(job.id)
         self.content_type = _value("content_type", job.content_type or content_type)
         self.header = _headers(job.headers)
         options = {
@@ -347,6 +347,12 @@ def _fail(jobs: list[_Submission], error: WorkpullError) -> None:
 
 def _dump(value: object) -> bytes:
     return json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode()
+
+
+def _new_id() -> str:
+    """Returns a UUID of version 7. It begins with the time, which keeps the queue's index fast."""
+    now = f"{time.time_ns() // 1_000_000:012x}"
+    return f"{now[:8]}-{now[8:]}-7{str(uuid.uuid4())[15:]}"
 
 
 def _id(id: str) -> str:

@@ -6,7 +6,7 @@ export type Job = ({
     body: string | Uint8Array;
     json?: undefined;
 }) & {
-    /** The default is a random id. */
+    /** The default is a generated id. */
     id?: string;
     contentType?: string;
     /** Headers for the job's handler. */

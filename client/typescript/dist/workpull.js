@@ -289,7 +289,7 @@ class Submission {
         const body = job.body === undefined ? JSON.stringify(job.json) : job.body;
         need(body !== undefined, "json must be a value that JSON can represent");
         need(typeof body === "string" || is(body, "Uint8Array"), "body must be a string or a Uint8Array; use json for other values");
-        this.id = job.id === undefined ? crypto.randomUUID() : checkId(job.id);
+        this.id = job.id === undefined ? newId() : checkId(job.id);
         this.kind = job.body === undefined ? "json" : typeof body === "string" ? "text" : "base64";
         this.body = typeof body === "string" ? encode(body) : new Uint8Array(body);
         const usual = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" }[this.kind];
@@ -448,6 +448,11 @@ function signalOf(options = {}) {
     checkFields("the call's options", options, ["signal"]);
     need(!options.signal || is(options.signal, "AbortSignal"), "signal must be an AbortSignal");
     return options.signal;
+}
+/** Returns a UUID of version 7. It begins with the time, which keeps the queue's index fast. */
+function newId() {
+    const now = Date.now().toString(16).padStart(12, "0");
+    return `${now.slice(0, 8)}-${now.slice(8)}-7${crypto.randomUUID().slice(15)}`;
 }
 function checkId(id) {
     need(typeof id === "string", `an id must be a string, not ${typeof id}`);
