@@ -37,7 +37,7 @@ type binding struct {
 	progressed time.Duration // when it last confirmed, or began to hold a job
 	service    time.Duration // how long a job takes there; 0 is not known
 	depth      int           // how many jobs it should hold
-	stuck      bool          // no progress for RecallDelay
+	stuck      bool          // no progress within its patience
 	recalls    []recall      // asked for and not answered
 	recallNext uint64        // next sequence to ask for
 	expecting  bool          // a recalled job is on its way to this one

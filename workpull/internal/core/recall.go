@@ -49,7 +49,16 @@ func (p *Producer) RecallDue(now time.Duration) {
 	}
 }
 
-// findStuck finds the workers whose running job has taken RecallDelay so far.
+// patience is how long a worker may show no progress until it counts as stuck. A worker with short jobs confirms
+// many in one message, so it is silent for FlushDelay, and for longer on a busy machine.
+func (b *binding) patience() time.Duration {
+	if b.service > 0 && b.service < FlushDelay {
+		return 4 * FlushDelay
+	}
+	return RecallDelay
+}
+
+// findStuck finds the workers that have shown no progress for too long.
 func (p *Producer) findStuck(now time.Duration) {
 	for range recallsPerTurn {
 		slot, ok := p.fresh.next(p.recallTurn)
@@ -57,7 +66,7 @@ func (p *Producer) findStuck(now time.Duration) {
 			break
 		}
 		p.recallTurn = slot + 1
-		if b := p.slots[slot]; now-b.progressed >= RecallDelay {
+		if b := p.slots[slot]; now-b.progressed >= b.patience() {
 			b.stuck = true
 			p.index(b)
 		}
