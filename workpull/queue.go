@@ -211,15 +211,13 @@ type WorkQueueState struct {
 // stay at or below the cursor, MessageIDs are unique; there may be holes.
 // Anything else is ErrQueueConflict. The slice is copied.
 func NewWorkQueueState(cursor uint64, messages []UnconfirmedMessage) (WorkQueueState, error) {
-	s := WorkQueueState{cursor: cursor, messages: append([]UnconfirmedMessage(nil), messages...)}
-	check := core.NewStateCheck(cursor, len(messages))
-	for i := range s.messages {
-		m := &s.messages[i]
-		if err := check.Next(m.id, m.sequence, m.paged || m.payload.payload.TypeURL != ""); err != nil {
-			return WorkQueueState{}, fmt.Errorf("queue state: %w", err)
-		}
+	if err := core.CheckState(cursor, len(messages), func(i int) (string, uint64, bool) {
+		m := &messages[i]
+		return m.id, m.sequence, m.paged || m.payload.payload.TypeURL != ""
+	}); err != nil {
+		return WorkQueueState{}, fmt.Errorf("queue state: %w", err)
 	}
-	return s, nil
+	return WorkQueueState{cursor: cursor, messages: append([]UnconfirmedMessage(nil), messages...)}, nil
 }
 
 // Cursor is the last sequence that was given, 0 when there was none.

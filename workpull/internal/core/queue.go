@@ -3,6 +3,8 @@ package core
 import (
 	"errors"
 	"fmt"
+	"hash/maphash"
+	"slices"
 	"time"
 
 	"github.com/workpull/operator/job"
@@ -68,42 +70,39 @@ type QueueState struct {
 
 // Validate checks the order, ids and payloads of the jobs (rule 67).
 func (s *QueueState) Validate() error {
-	check := NewStateCheck(s.Cursor, len(s.Jobs))
-	for i := range s.Jobs {
+	return CheckState(s.Cursor, len(s.Jobs), func(i int) (string, uint64, bool) {
 		j := &s.Jobs[i]
-		if err := check.Next(j.ID, j.Sequence, j.Paged || j.Payload.TypeURL != ""); err != nil {
-			return err
+		return j.ID, j.Sequence, j.Paged || j.Payload.TypeURL != ""
+	})
+}
+
+// CheckState validates the n jobs of a state (rule 67). Payload is set if a job has one, in memory or in the queue.
+func CheckState(cursor uint64, n int, job func(i int) (id string, sequence uint64, payload bool)) error {
+	// Sorted hashes show which ids may repeat. A map of a million ids would take five times as long.
+	seed, hashes := maphash.MakeSeed(), make([]uint64, n)
+	var last uint64
+	for i := range n {
+		id, sequence, payload := job(i)
+		switch {
+		case id == "":
+			return fmt.Errorf("job %d has no MessageID: %w", sequence, ErrQueueConflict)
+		case sequence <= last || sequence > cursor:
+			return fmt.Errorf("sequence %d of %q comes after %d, the cursor is %d: %w", sequence, id, last, cursor, ErrQueueConflict)
+		case !payload:
+			return fmt.Errorf("job %q has no payload: %w", id, ErrQueueConflict)
 		}
+		last, hashes[i] = sequence, maphash.String(seed, id)
 	}
-	return nil
-}
-
-// StateCheck validates the jobs of a state one at a time (rule 67).
-type StateCheck struct {
-	cursor, last uint64
-	seen         map[string]struct{}
-}
-
-// NewStateCheck returns a check for a state with that cursor and about that many jobs.
-func NewStateCheck(cursor uint64, jobs int) *StateCheck {
-	return &StateCheck{cursor: cursor, seen: make(map[string]struct{}, jobs)}
-}
-
-// Next validates the next job. payload is set if the job has one, in memory or in the queue.
-func (c *StateCheck) Next(id string, sequence uint64, payload bool) error {
-	switch {
-	case id == "":
-		return fmt.Errorf("job %d has no MessageID: %w", sequence, ErrQueueConflict)
-	case sequence <= c.last || sequence > c.cursor:
-		return fmt.Errorf("sequence %d of %q comes after %d, the cursor is %d: %w", sequence, id, c.last, c.cursor, ErrQueueConflict)
-	case !payload:
-		return fmt.Errorf("job %q has no payload: %w", id, ErrQueueConflict)
+	if slices.Sort(hashes); len(slices.Compact(hashes)) == n {
+		return nil
 	}
-	before := len(c.seen)
-	c.seen[id] = struct{}{}
-	c.last = sequence
-	if len(c.seen) == before {
-		return fmt.Errorf("MessageID %q is there twice: %w", id, ErrQueueConflict)
+	seen := make(map[string]bool, n)
+	for i := range n {
+		id, _, _ := job(i)
+		if seen[id] {
+			return fmt.Errorf("MessageID %q is there twice: %w", id, ErrQueueConflict)
+		}
+		seen[id] = true
 	}
 	return nil
 }
