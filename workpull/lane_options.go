@@ -91,6 +91,20 @@ func WithReliableDeduplicationWindow(window time.Duration) ProducerOption {
 	}
 }
 
+// WithReliableOneCommit makes a job cost a BatchWorkQueue one commit, where it would cost up to three. The commit
+// that stores a job also accepts it. Confirmations wait to ride in a later commit, until 2 ms after the last
+// store or 10 ms after the last commit of confirmations.
+//
+// The price is that a finished job is not kept until its StoredAck. If the producer actor sends a job again
+// after a crash, only the deduplication window and the history recognize it. That suits a program which forgets its
+// unacknowledged jobs in a crash. The option does not move with a relocated endpoint.
+func WithReliableOneCommit() ProducerOption {
+	return func(s *spec) error {
+		s.oneCommit = true
+		return nil
+	}
+}
+
 // WithReliableAdoption lets an attempt that outlives the producer's controller
 // go on under the next one (B15): a worker that registers says what it runs.
 // Jobs that the next controller finds in the queue are held back for the

@@ -61,6 +61,7 @@ type spec struct {
 	producer     core.ProducerConfig
 	queue        DurableWorkQueue // nil is none
 	retry        queueRetry
+	oneCommit    bool
 	history      *core.History          // nil is none
 	backlogWatch func(Full)             // nil without a limit
 	endWatch     func(messageID string) // nil is none

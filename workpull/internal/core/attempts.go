@@ -142,7 +142,7 @@ func (p *Producer) Drop(now time.Duration, id string) bool {
 	}
 	p.dead.remove(j)
 	p.drop(now, j)
-	p.pumpLane()
+	p.pumpLane(now)
 	return true
 }
 

@@ -159,7 +159,7 @@ func (p *Producer) Produced(now time.Duration, from Peer, session, token uint64,
 	case p.lane.durable:
 		h.state = storing
 		p.lane.stores = append(p.lane.stores, token)
-		p.pumpLane()
+		p.pumpLane(now)
 	case p.cursor == math.MaxUint64: // rule 19
 		p.fail(StageProtocol, ErrExhausted)
 	default:

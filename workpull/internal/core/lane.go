@@ -38,6 +38,8 @@ type lane struct {
 	// committed tells that the last operation was no save.
 	committed bool
 	under     commit // what is under way
+	// rideUntil is the time until which confirmations wait for company. See ride.go.
+	rideUntil time.Duration
 
 	// dropped are the MessageIDs of dropped jobs. The queue has them as confirmed, but a resubmission must
 	// not get a confirmation.
@@ -127,7 +129,7 @@ func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) 
 }
 
 // pumpLane begins the next operation when none is under way.
-func (p *Producer) pumpLane() {
+func (p *Producer) pumpLane(now time.Duration) {
 	l := &p.lane
 	if !l.durable || l.loading || l.closed || l.under.operation != nil || p.stopped {
 		return
@@ -139,7 +141,7 @@ func (p *Producer) pumpLane() {
 			return
 		}
 	}
-	if !waits {
+	if !waits || p.awaitsRide(now) {
 		return
 	}
 	l.committed = true
@@ -182,6 +184,7 @@ func (p *Producer) pumpLane() {
 			o.Finished = append(o.Finished, a.job.ID)
 		}
 	}
+	p.acceptWithStores(o)
 	for _, j := range c.confirms {
 		o.Confirms = append(o.Confirms, j.ID)
 	}
@@ -233,6 +236,7 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 	for i, token := range c.stores {
 		p.stored(now, p.handshakes.find(token), &outcomes[i])
 	}
+	p.committedAsOne(now, &c)
 	for _, a := range c.accepts {
 		p.acceptedJob(now, a)
 	}
@@ -299,8 +303,11 @@ func (p *Producer) stored(now time.Duration, h *handshake, s *StoreOutcome) {
 // part of any later commit, because a stored job is not lost (B1).
 func (p *Producer) accept(now time.Duration, h *handshake) {
 	job, a := h.job, h.acceptance()
-	if job.accepted || job.accepting { // a resubmission
+	if job.accepted || job.accepting { // by its store, or by an earlier submission
 		p.handshakes.complete(h)
+		if job.accepted {
+			p.admit(now, job)
+		}
 		p.repeat(a)
 		return
 	}

@@ -73,6 +73,8 @@ type Local struct {
 	History *History
 	// Limited makes StoreAhead a limit of the waiting and delayed jobs, whatever the demand is.
 	Limited bool
+	// OneCommit makes one commit of a job, if the queue takes batches. See ride.go.
+	OneCommit bool
 	// ReportsFinished asks for the effect Finished.
 	ReportsFinished bool
 	// Jitter varies backoffs.
@@ -384,7 +386,7 @@ func (p *Producer) pump(now time.Duration) {
 	}
 	p.openCredits()
 	p.page()
-	p.pumpLane()
+	p.pumpLane(now)
 	p.considerRecall(now)
 }
 

@@ -146,6 +146,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		if err != nil {
 			return err.Error()
 		}
+		p.OneCommit = a.has("one-commit")
 		if p.Limited = a.has("limited"); a.has("history") {
 			p.History = NewHistory(int(a.num("history", 0)), a.duration("age", 0))
 		}
@@ -331,6 +332,8 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		return fmt.Sprintf("%d jobs, payloads of %d bytes", len(h.byID), bytes)
 	case "hold":
 		s.p.Hold(s.now, a.duration("for", 0))
+	case "alarm-due":
+		s.p.AlarmDue(s.now)
 	case "recall-due":
 		s.p.RecallDue(s.now)
 	case "late":

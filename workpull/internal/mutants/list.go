@@ -159,7 +159,7 @@ var mutants = append([]mutant{
 	{"13", "a known job moves the cursor down", "lane.go", "p.cursor = max(p.cursor, s.Sequence)", "p.cursor = s.Sequence"},
 	{"16", "a finished job that is resubmitted runs again", "lane.go", "case s.Already:", "case false:"},
 	{"16", "what was dropped is told to be done when it is submitted again", "handshake.go", "job.state == jobFinished && !job.dropped", "job.state == jobFinished"},
-	{"16", "a resubmission of a loaded job is not accepted", "lane.go", "if job.accepted || job.accepting { // a resubmission", "if job.accepted || job.accepting || job.state != jobStored { // a resubmission"},
+	{"16", "a resubmission of a loaded job is not accepted", "lane.go", "if job.accepted || job.accepting {", "if job.accepted || job.accepting || job.state != jobStored {"},
 	{"B1", "what is loaded counts as accepted", "lane.go", "accepted: s.Accepted, loaded", "accepted: true, loaded"},
 	{"B1", "only accepted jobs are loaded", "lane.go", "\t\ts := &state.Jobs[i]\n", "\t\ts := &state.Jobs[i]\n\t\tif !s.Accepted {\n\t\t\tcontinue\n\t\t}\n"},
 	{"B8", "one store a commit", "lane.go", "\t\tn = maxBatch\n", ""},

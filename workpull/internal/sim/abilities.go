@@ -17,6 +17,8 @@ type Abilities struct {
 	Known, Settle time.Duration
 	// History keeps finished jobs for the time Known across sessions. Limited makes the store-ahead a limit.
 	History, Limited bool
+	// OneCommit accepts a job with its store, and lets confirmations wait.
+	OneCommit bool
 	// Timeouts gives most jobs a time-out of their own. JobTimeout is that of the others, or 0.
 	Timeouts   bool
 	JobTimeout time.Duration
@@ -54,6 +56,7 @@ func abilitiesFor(seed uint64, mode queueMode, storeAhead int) Abilities {
 		return a
 	}
 	a.Pages, a.Keeps, a.Remembers, a.Reloads = d.below(2) == 0, d.below(2) == 0, d.below(2) == 0, d.below(2) == 0
+	a.OneCommit = mode == inBatches && local.below(2) == 0
 	a.Settle = []time.Duration{0, 2, 5}[d.below(3)] * time.Second
 	return a
 }

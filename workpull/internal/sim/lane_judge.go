@@ -43,6 +43,10 @@ func (w *World) noteAck(t *token, j *job) {
 		w.mayTellAgain(t, j)
 		return
 	}
+	if w.opt.OneCommit && t.finished && !t.ofMemory { // its store has accepted it
+		w.mayTellAgain(t, j)
+		return
+	}
 	if !t.finished || t.ofMemory {
 		if w.opt.Queue == inBatches && j.state == jobStored {
 			j.state = jobHeld
@@ -112,6 +116,9 @@ func (w *World) judgeCommit(e *core.Effect) {
 	o := e.Operation
 	w.judgeEpoch(o)
 	stores := len(o.Stores)
+	if w.opt.OneCommit {
+		o = w.withoutOwnAccepts(o)
+	}
 	if n := stores + len(o.Accepts) + len(o.Confirms); n == 0 || n > 1 && w.opt.Queue == inQueue {
 		w.fail("one operation at a time", "operation %d is %d in one", o.Number, n)
 	}
@@ -148,6 +155,17 @@ func (w *World) judgeCommit(e *core.Effect) {
 	w.toStore = w.toStore[stores:]
 	w.accepting = append(w.accepting[:0], w.toAccept[:len(o.Accepts)]...)
 	w.toAccept = w.toAccept[len(o.Accepts):]
+}
+
+// withoutOwnAccepts checks that a commit accepts the jobs that it stores, and returns the rest of it.
+func (w *World) withoutOwnAccepts(o *core.QueueOperation) *core.QueueOperation {
+	rest := *o
+	others := max(0, len(o.Accepts)-len(o.Stores))
+	if !slices.EqualFunc(o.Stores, o.Accepts[others:], func(s core.StoredJob, id string) bool { return s.ID == id }) {
+		w.fail("a store is accepted with it", "operation %d: %+v", o.Number, *o)
+	}
+	rest.Accepts = o.Accepts[:others]
+	return &rest
 }
 
 // overtakes reports whether a confirmation has to wait for an earlier one. The books do not
@@ -198,6 +216,9 @@ func (w *World) noteCommitted(o *operation) {
 		}
 	}
 	w.accepting = w.accepting[:0]
+	for i := 0; w.opt.OneCommit && i < len(o.Stores); i++ {
+		w.jobs[jobNumber(o.Stores[i].ID)].accepted = true
+	}
 	for _, id := range o.Confirms {
 		j := &w.jobs[jobNumber(id)]
 		j.completing = false

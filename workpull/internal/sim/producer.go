@@ -149,7 +149,7 @@ func (w *World) startProducer() error {
 		p.History = core.NewHistory(0, w.opt.Known)
 	}
 	w.core, w.session, w.address = p, 1<<40, "controller0"
-	p.Jitter = true
+	p.Jitter, p.OneCommit = true, w.opt.OneCommit
 	p.SetClock(0, wall(0))
 	p.Start(0, w.session, w.openQueue())
 	w.settleProducer()
