@@ -22,7 +22,6 @@ const (
 // touched is a job that a commit has to do with.
 type touched struct {
 	id        string
-	digest    digest
 	knowledge knowledge
 	sequence  uint64
 	payload   workpull.ReliablePayload // of a fresh one
@@ -49,6 +48,8 @@ type change struct {
 	bytes   int // of new payloads and options
 	options []newOptions
 	results []newResult
+	// unfinished is a range of MessageIDs in which the disk has no completed job.
+	unfinished idRange
 }
 
 // commit carries out all of a batch or nothing. Proposed tells that the stores
@@ -61,8 +62,11 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 		return nil, err
 	}
 	stores, accepts, confirms := batch.Stores(), batch.Accepts(), batch.Confirms()
-	most := len(stores) + len(accepts) + len(confirms)
+	most := max(len(stores), len(accepts)) + len(confirms) // a store is often accepted with it
 	c := change{store: s, cursor: s.cursor, jobs: make([]touched, 0, most), byID: make(map[string]int, most)}
+	if err := c.probeCompleted(stores); err != nil {
+		return nil, err
+	}
 	results := make([]workpull.StoreResult, 0, len(stores))
 	for _, request := range stores {
 		result, err := c.add(request, proposed)
@@ -127,8 +131,7 @@ func (c *change) find(id string) (*touched, error) {
 // look fills in what was known before the commit.
 func (c *change) look(t *touched) error {
 	var ok bool
-	t.digest = digestOf(t.id)
-	if t.sequence, ok = c.live.jobs[t.digest]; !ok { // it has the turn
+	if t.sequence, ok = c.live.jobs[t.id]; !ok { // it has the turn
 		if t.row, ok = c.done.get(t.id); ok {
 			t.knowledge, t.sequence, t.dropped = compacted, t.row.sequence, t.row.dropped
 			return nil
@@ -278,7 +281,7 @@ func (c *change) note(w *writer, t *touched) {
 	if t.knowledge == fresh {
 		w.set(idKey(tagIndex, t.id), appendNumber(nil, t.sequence))
 		w.setPayload(t.sequence, t.payload)
-		c.live.jobs[t.digest] = t.sequence
+		c.live.jobs[t.id] = t.sequence
 		m := c.span(t.sequence)
 		m.live++
 		m.present.set(t.sequence, true)

@@ -24,7 +24,7 @@ func (c *change) complete(w *writer, t *touched, now uint64) {
 		if m.options != nil && m.options.has(t.sequence) {
 			w.remove(numberKey(tagOptions, t.sequence))
 		}
-		delete(c.live.jobs, t.digest)
+		delete(c.live.jobs, t.id)
 		m.present.set(t.sequence, false)
 		if m.live--; m.exact && m.live == 0 {
 			w.dirty[t.sequence/span] = m
@@ -44,9 +44,34 @@ func (s *store) keep(w *writer, id string, row completed) {
 	s.due = min(s.due, row.at)
 }
 
+// idRange holds the MessageIDs from first to last. The zero value holds none that is valid.
+type idRange struct{ first, last string }
+
+func (r idRange) has(id string) bool { return r.first <= id && id <= r.last }
+
+// probeCompleted saves the look-up of each store if one look-up shows that no completed job lies between
+// their MessageIDs. That is the usual case for MessageIDs that begin with a time.
+func (c *change) probeCompleted(stores []workpull.StoreRequest) error {
+	if !c.remembers || len(stores) < leastProbed {
+		return nil
+	}
+	r := idRange{stores[0].MessageID(), stores[0].MessageID()}
+	for i := range stores {
+		r = idRange{min(r.first, stores[i].MessageID()), max(r.last, stores[i].MessageID())}
+	}
+	c.unfinished = r
+	return c.between(idKey(tagDone, r.first), append(idKey(tagDone, r.last), 0), func(_, _ []byte) (bool, error) {
+		c.unfinished = idRange{}
+		return false, nil
+	})
+}
+
+// leastProbed is the number of stores from which a probe costs less than their look-ups.
+const leastProbed = 8
+
 // lookCompleted fills in a job that is not in the index: it may be completed.
 func (c *change) lookCompleted(t *touched) error {
-	if !c.remembers {
+	if !c.remembers || c.unfinished.has(t.id) {
 		return nil
 	}
 	found, err := c.get(idKey(tagDone, t.id), func(v []byte) (err error) {

@@ -37,6 +37,8 @@ func (s *store) load(ctx context.Context, owner *workpull.QueueEpoch) (loaded, e
 	if err != nil {
 		return loaded{}, err
 	}
+	byID := make(chan map[string]uint64, 1)
+	go func() { byID <- sequencesByID(jobs) }() // it takes as long as the rest
 	messages, err := s.messages(jobs)
 	if err != nil {
 		return loaded{}, err
@@ -75,7 +77,7 @@ func (s *store) load(ctx context.Context, owner *workpull.QueueEpoch) (loaded, e
 		return loaded{}, err
 	}
 	hit("after-load")
-	s.take(jobs)
+	s.take(<-byID)
 	s.header = next
 	s.remembers = s.remembers && !forget
 	s.epochs.Store(next.epoch)
@@ -93,6 +95,9 @@ func (s *store) index(ctx context.Context) ([]indexed, error) {
 		}
 		if sequence == 0 || sequence > s.cursor {
 			return false, fmt.Errorf("job %q has sequence %d, the cursor is %d: %w", key[1:], sequence, s.cursor, workpull.ErrQueueConflict)
+		}
+		if len(jobs) == cap(jobs) {
+			jobs = slices.Grow(jobs, len(jobs)) // append alone would leave five times as much garbage
 		}
 		jobs = append(jobs, indexed{string(key[1:]), sequence})
 		if len(jobs)%4096 == 0 {

@@ -55,8 +55,8 @@ func WithLogger(log logr.Logger) Option { return func(s *settings) { s.log = log
 func WithCache(bytes int64) Option { return func(s *settings) { s.cache = bytes } }
 
 // WithMemory sets how much is collected in memory before it is written to a
-// table, in bytes, instead of DefaultMemory. Jobs that are stored and done
-// within it never get to a table.
+// table, in bytes, instead of DefaultMemory. A small volume lowers it as well. Jobs that are
+// stored and done within it never get to a table.
 func WithMemory(bytes uint64) Option { return func(s *settings) { s.memory = bytes } }
 
 // WithReserve sets how much has to be free on the volume for a job to be stored,

@@ -64,7 +64,7 @@ func (s *store) readPayloads(ids []string) (all []workpull.ReliablePayload, err 
 	sequences := make([]uint64, len(ids))
 	s.live.mu.RLock()
 	for i, id := range ids {
-		sequences[i] = s.live.jobs[digestOf(id)]
+		sequences[i] = s.live.jobs[id]
 	}
 	s.live.mu.RUnlock()
 	rows, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{tagPayload}, UpperBound: after(tagPayload)})

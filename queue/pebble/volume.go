@@ -1,6 +1,7 @@
 package pebble
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -40,11 +41,8 @@ func (s settings) reserveOf(usage vfs.DiskUsage) uint64 {
 
 // sizeMemtables sets how much is collected in memory, and in a log.
 func (s *store) sizeMemtables() error {
-	if s.memory > 0 {
-		return nil
-	}
 	usage, err := s.usageOf(s.dir)
-	s.memory = min(DefaultMemory, max(leastMemory, usage.TotalBytes/logShare))
+	s.memory = min(cmp.Or(s.memory, DefaultMemory), max(leastMemory, usage.TotalBytes/logShare))
 	return err
 }
 
