@@ -2,12 +2,12 @@ package producer
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"net/http"
 	"time"
 
+	"github.com/workpull/operator/internal/jobid"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
@@ -37,18 +37,19 @@ type ticket struct {
 	deadline  time.Time
 }
 
-// newSubmission replaces an empty id by a random one.
+// newSubmission replaces an empty id by a generated one.
 func (i *intake) newSubmission(id string, posted posting) submission {
+	now := time.Now()
 	if id == "" {
-		id = rand.Text()
+		id = jobid.New(now)
 	}
-	return submission{id: id, posting: posted, digest: i.digest(posted.payload.GetBody()), received: time.Now()}
+	return submission{id: id, posting: posted, digest: i.digest(posted.payload.GetBody()), received: now}
 }
 
 // post gives a job to the inbox. Held is nil for a job that is not in a batch.
 func (i *intake) post(ctx context.Context, own submission, held heldGroups) *ticket {
 	t := &ticket{queueFull: i.watch.isFull(), deadline: time.Now().Add(i.acceptWithin), submission: i.inbox.submit(&own, held)}
-	if t.joined = t.submission != &own; !t.joined && !t.noRoom() {
+	if t.joined = t.submission != &own; !t.joined && !t.noRoom() && i.inbox.takeWake() {
 		if err := i.endpoint.wake(ctx); err != nil {
 			i.logger.Error("failed to notify the dispatcher of a new job", "error", err)
 		}
@@ -57,6 +58,11 @@ func (i *intake) post(ctx context.Context, own submission, held heldGroups) *tic
 }
 
 func (t *ticket) noRoom() bool { return isClosed(t.settled) && errors.Is(t.err, errNoRoom) }
+
+// created reports whether the ticket's own submission has become a job.
+func (t *ticket) created() bool {
+	return isClosed(t.settled) && t.err == nil && t.known == nil && !t.joined
+}
 
 // accept returns the answer for a single job, which does not wait for room in the backlog.
 func (i *intake) accept(ctx context.Context, id string, posted posting) *reply {

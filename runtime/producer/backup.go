@@ -30,9 +30,13 @@ type restore struct {
 	checked bool
 }
 
+// These are the bytes of the embedded queue's memtable and of its cache. Without cgo they are on Go's heap, where
+// each costs up to twice as much.
+const embeddedMemory, embeddedCache = 16 << 20, 16 << 20
+
 func (p *process) openEmbedded() *embeddedQueue {
 	q := &embeddedQueue{restore: &p.restore, dir: p.settings.QueueDir, watch: p.watch, logger: p.logger}
-	q.Queue = pebble.New(q.dir, q.logging())
+	q.Queue = pebble.New(q.dir, q.logging(), pebble.WithMemory(embeddedMemory), pebble.WithCache(embeddedCache))
 	return q
 }
 

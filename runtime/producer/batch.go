@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -25,7 +26,7 @@ const (
 	maxBatches = 8
 	// A batch has at most pipelineLines lines waiting to be stored. It submits no further line
 	// while their bodies have pipelineBytes.
-	pipelineLines = 4 * credits
+	pipelineLines = credits
 	pipelineBytes = 4 << 20
 	// batchLookups is how long a batch waits in total for the queue to return bodies, and to
 	// look up the ids that find no room. A slow queue must not use up the time for the upload.
@@ -73,6 +74,9 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), i.batches.upload+i.acceptWithin)
 	defer cancel()
 	b := &batch{intake: i, request: r, options: options, answers: newBatchAnswers(i.batches.lines), lookups: batchLookups, held: heldGroups{}}
+	if parent := r.Header["Traceparent"]; parent != nil {
+		b.trace = http.Header{"Traceparent": parent, "Tracestate": r.Header["Tracestate"]}
+	}
 	defer func() {
 		if b.grouped {
 			i.batches.grouped.Add(-1)
@@ -144,9 +148,10 @@ type batch struct {
 	intake  *intake
 	request *http.Request
 	options job.Options // of the request, for lines without their own
+	trace   http.Header // of the request, for all lines; nil if it has none
 	answers *batchAnswers
 
-	pipeline    []batchLine   // the lines whose answers are not noted yet, in order
+	pipeline    []*batchLine  // the lines whose answers are not noted yet, in order
 	bytes       int           // of their bodies
 	waited      time.Duration // for room in the backlog
 	lookups     time.Duration // what is left of batchLookups
@@ -212,11 +217,11 @@ func (b *batch) whyUnread(err error) *reply {
 
 // add submits a line. It waits for earlier lines only while the pipeline is full.
 func (b *batch) add(ctx context.Context, text inputLine) {
-	line := batchLine{number: text.number}
+	line := &batchLine{number: text.number}
 	var posted posting
 	if line.id, posted, line.reply = b.read(ctx, text); line.reply == nil {
 		line.body = posted.payload.GetBody()
-		b.post(ctx, &line, posted)
+		b.post(ctx, line, posted)
 	}
 	if line.reply != nil {
 		b.haltAfter(line.reply)
@@ -237,10 +242,12 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, posting, *rep
 		return post.id, posting{}, refused
 	}
 	early := b.intake.screen(post.id)
-	for _, name := range []string{"Traceparent", "Tracestate"} {
-		post.header[name] = b.request.Header[name]
+	header := b.trace
+	if post.header != nil {
+		header = post.header
+		maps.Copy(header, b.trace)
 	}
-	payload, refused := jobOf(post.header)
+	payload, refused := jobOf(post.kind, header)
 	if maxBytes := b.intake.maxBytes.Load(); refused == nil && int64(len(post.body)) > maxBytes {
 		refused = tooLarge(maxBytes)
 	}
@@ -296,8 +303,8 @@ func (b *batch) waitForRoom(ctx context.Context, first *batchLine) {
 			return
 		}
 		i.inbox.release(b.held)
-		for n := range b.pipeline {
-			if line := &b.pipeline[n]; line.ticket != nil && line.ticket.noRoom() {
+		for _, line := range b.pipeline {
+			if line.ticket != nil && line.ticket.noRoom() {
 				line.ticket = i.post(ctx, line.posted, b.held)
 			}
 		}
@@ -333,11 +340,17 @@ func (b *batch) haltAfter(r *reply) {
 
 // answerFirst waits for the oldest line of the pipeline, and notes its answer.
 func (b *batch) answerFirst(ctx context.Context) {
-	line := &b.pipeline[0]
+	line := b.pipeline[0]
 	if line.ticket != nil {
 		if b.intake.wait(ctx, line.ticket); line.ticket.noRoom() && b.halt == nil && !b.doneWaiting {
 			b.waitForRoom(ctx, line)
 		}
+	}
+	switch {
+	case line.ticket == nil:
+		b.answers.add(line)
+	case line.ticket.created() && b.answers.addCreated(line):
+	default:
 		b.answer(ctx, line, func(ctx context.Context) *reply {
 			if line.ticket.noRoom() && b.halt != nil {
 				return b.halt
@@ -345,10 +358,10 @@ func (b *batch) answerFirst(ctx context.Context) {
 			return b.intake.outcome(ctx, line.id, line.ticket)
 		})
 		b.haltAfter(line.reply)
+		b.answers.add(line)
 	}
-	b.answers.add(*line)
 	b.bytes -= len(line.body)
-	b.pipeline[0], b.pipeline = batchLine{}, b.pipeline[1:]
+	b.pipeline[0], b.pipeline = nil, b.pipeline[1:]
 }
 
 func (b *batch) drain(ctx context.Context) {

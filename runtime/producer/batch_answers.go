@@ -24,6 +24,14 @@ type lineAnswer struct {
 	remarks
 }
 
+// createdAnswer is the lineAnswer of a new job, which is much cheaper to encode.
+type createdAnswer struct {
+	Line   int    `json:"line"`
+	Status int    `json:"status"`
+	ID     string `json:"id"`
+	State  State  `json:"state"`
+}
+
 // batchTotals is the last line of the answer to a batch.
 type batchTotals struct {
 	Accepted int `json:"accepted"`
@@ -55,7 +63,23 @@ func newBatchAnswers(counted *prometheus.CounterVec) *batchAnswers {
 	return a
 }
 
-func (a *batchAnswers) add(line batchLine) {
+// addCreated answers a line that has become a new job. It reports false if the answer needs a remark, which add makes.
+func (a *batchAnswers) addCreated(line *batchLine) bool {
+	switch {
+	case line.id == "":
+		a.unnamed = true
+	case a.first[line.id] > 0 || missingValue(line.id):
+		return false
+	default:
+		a.first[line.id] = line.number
+	}
+	a.totals.Accepted++
+	a.counted.WithLabelValues("202").Inc()
+	_ = a.encoder.Encode(createdAnswer{line.number, http.StatusAccepted, line.ticket.id, line.ticket.state()})
+	return true
+}
+
+func (a *batchAnswers) add(line *batchLine) {
 	r := line.reply
 	told := lineAnswer{Line: line.number, Status: r.code, ID: line.id, Info: r.job, Problem: r.problem, remarks: r.remarks}
 	told.Warnings.checkID(line.id)
@@ -85,7 +109,7 @@ func (a *batchAnswers) add(line batchLine) {
 // addUnread notes one answer for a line and all that follow it.
 func (a *batchAnswers) addUnread(number int, why *reply) {
 	a.totals.UnreadFrom = number
-	a.add(batchLine{number: number, reply: refusal(why.code, why.problem.Error+"; this line and all later lines were not submitted", why.problem.Wanted)})
+	a.add(&batchLine{number: number, reply: refusal(why.code, why.problem.Error+"; this line and all later lines were not submitted", why.problem.Wanted)})
 }
 
 // code is 200 only if every line is accepted, so that a client that reads nothing else loses no job.

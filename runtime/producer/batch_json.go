@@ -63,21 +63,32 @@ func valueEnd(text []byte) int {
 	if text[0] != '"' && text[0] != '{' && text[0] != '[' {
 		return bytes.IndexAny(text, jsonSpace+",}")
 	}
-	depth, quoted := 0, false
-	for at := 0; ; at++ {
-		switch c := text[at]; {
-		case c == '\\':
-			at++
-		case c == '"':
-			quoted = !quoted
-		case quoted:
-		case c == '{', c == '[':
+	for at, depth := 0, 0; ; at++ {
+		switch text[at] {
+		case '"':
+			at = closingQuote(text, at)
+		case '{', '[':
 			depth++
-		case c == '}', c == ']':
+		case '}', ']':
 			depth--
 		}
-		if depth == 0 && !quoted {
+		if depth == 0 {
 			return at + 1
+		}
+	}
+}
+
+// closingQuote returns the position of the quote that ends the string which begins at a position. It returns
+// the length of text if the string has no end, so it needs no valid JSON.
+func closingQuote(text []byte, at int) int {
+	for {
+		next := bytes.IndexByte(text[at+1:], '"')
+		if next < 0 {
+			return len(text)
+		}
+		at += 1 + next
+		if backslashes := at - len(bytes.TrimRight(text[:at], `\`)); backslashes%2 == 0 {
+			return at
 		}
 	}
 }
@@ -96,7 +107,7 @@ func stringOf(what string, raw []byte) (string, *reply) {
 		return "", badInput(what+" is "+kindOf(raw), "a string")
 	}
 	text := unquote(raw)
-	if strings.ContainsRune(text, utf8.RuneError) && hasLoneSurrogate(raw) {
+	if strings.Contains(text, "\uFFFD") && hasLoneSurrogate(raw) {
 		return "", badInput(what+` has half of a surrogate pair, such as \ud83d`, `whole Unicode characters, and binary payloads in "base64"`)
 	}
 	return text, nil

@@ -21,6 +21,12 @@ const (
 	wantedHeader  = `an object of strings, such as "header":{"language":"en"}`
 )
 
+// These are the default content types of a line.
+const (
+	jsonType = "application/json"
+	textType = "text/plain; charset=utf-8"
+)
+
 // badInput refuses with 400. It shortens the problem, which may quote the input.
 func badInput(problem, wanted string) *reply {
 	return refusal(http.StatusBadRequest, fmt.Sprintf("%.300s", problem), wanted)
@@ -28,8 +34,9 @@ func badInput(problem, wanted string) *reply {
 
 // post is the request to POST /v1/jobs that a line stands for.
 type post struct {
-	id      string // "" means none
-	header  http.Header
+	id      string      // "" means none
+	kind    string      // the content type
+	header  http.Header // nil if the line has none
 	body    []byte
 	options job.Options
 }
@@ -39,7 +46,8 @@ func parseLine(line inputLine, defaults job.Options) (p post, refused *reply) {
 	if refused = checkSyntax(line); refused != nil {
 		return p, refused
 	}
-	fields, misnamed := fieldsOfLine(line.text)
+	fields := map[string][]byte{}
+	misnamed := addFields(fields, line.text)
 	if raw, ok := fields["id"]; ok {
 		p.id, refused = idOf(raw)
 	}
@@ -52,17 +60,16 @@ func parseLine(line inputLine, defaults job.Options) (p post, refused *reply) {
 	if p.options, refused = optionsOfLine(fields, defaults); refused != nil {
 		return p, refused
 	}
-	var kind string
-	if p.body, kind, refused = bodyOf(fields); refused != nil {
+	if p.body, p.kind, refused = bodyOf(fields); refused != nil {
 		return p, refused
 	}
 	if raw := fields["contentType"]; present(raw) {
-		if kind, refused = headerValue(`"contentType"`, raw); refused != nil {
+		if p.kind, refused = headerValue(`"contentType"`, raw); refused != nil {
 			return p, refused
 		}
 	}
-	p.header = http.Header{"Content-Type": {kind}}
 	if raw := fields["header"]; present(raw) {
+		p.header = http.Header{}
 		refused = addHeaders(p.header, raw)
 	}
 	return p, refused
@@ -87,10 +94,9 @@ func checkSyntax(line inputLine) *reply {
 	return nil
 }
 
-// fieldsOfLine returns the known fields of an object, and refuses the first that is unknown or repeated.
+// addFields adds the known fields of an object, and refuses the first that is unknown or repeated.
 // Decoding into a struct would accept a field twice, and in any case of letters.
-func fieldsOfLine(object []byte) (fields map[string][]byte, refused *reply) {
-	fields = map[string][]byte{}
+func addFields(fields map[string][]byte, object []byte) (refused *reply) {
 	for name, value := range members(object) {
 		switch _, repeated := fields[name]; {
 		case !repeated && joboption.IsBatchField(name):
@@ -102,7 +108,7 @@ func fieldsOfLine(object []byte) (fields map[string][]byte, refused *reply) {
 			refused = badInput(fmt.Sprintf("unknown field %.64q", name), `only the fields "id", "contentType", "header"`+optionFields()+`, and `+wantedBody)
 		}
 	}
-	return fields, refused
+	return refused
 }
 
 // present reports whether a field has a value. Many encoders write null for a field that is not set.
@@ -137,14 +143,14 @@ func bodyOf(fields map[string][]byte) (body []byte, kind string, refused *reply)
 	case len(given) == 0 && fields["json"] == nil:
 		return nil, "", badInput("the line has no payload", wantedBody)
 	case len(given) == 0, given[0] == "json":
-		return bytes.Clone(fields["json"]), "application/json", nil
+		return bytes.Clone(fields["json"]), jsonType, nil
 	}
 	text, refused := stringOf(`"`+given[0]+`"`, fields[given[0]])
 	if refused != nil {
 		return nil, "", refused
 	}
 	if given[0] == "text" {
-		return []byte(text), "text/plain; charset=utf-8", nil
+		return []byte(text), textType, nil
 	}
 	alphabet := base64.RawStdEncoding
 	if strings.ContainsAny(text, "-_") {

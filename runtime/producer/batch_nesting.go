@@ -17,15 +17,15 @@ func (n *nesting) follow(text []byte, indent int) (continues bool) {
 	}
 	quoted := false
 	for at := 0; at < len(text); at++ {
-		switch c := text[at]; {
-		case c == '"':
-			quoted = !quoted
-		case c == '\\':
+		switch text[at] {
+		case '"':
+			at = closingQuote(text, at)
+			quoted = at == len(text)
+		case '\\':
 			at++
-		case quoted:
-		case c == '{', c == '[':
+		case '{', '[':
 			n.depth++
-		case c == '}', c == ']':
+		case '}', ']':
 			n.depth--
 		}
 	}

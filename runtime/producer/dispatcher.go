@@ -1,7 +1,9 @@
 package producer
 
 import (
+	"cmp"
 	"log/slog"
+	"slices"
 
 	"github.com/tochemey/goakt/v3/actor"
 
@@ -64,12 +66,10 @@ func (d *dispatcher) request(ctx *actor.ReceiveContext, m *workpull.RequestNext)
 		d.again(ctx, m, s)
 		return
 	}
-	for _, c := range d.credits {
-		if c.request.Token() == m.Token() {
-			return
-		}
+	at, open := slices.BinarySearchFunc(d.credits, m.Token(), func(c credit, token uint64) int { return cmp.Compare(c.request.Token(), token) })
+	if !open {
+		d.credits = slices.Insert(d.credits, at, credit{request: m, from: ctx.Sender()})
 	}
-	d.credits = append(d.credits, credit{request: m, from: ctx.Sender()})
 	d.serve(ctx)
 }
 
@@ -113,6 +113,7 @@ func (d *dispatcher) stored(ctx *actor.ReceiveContext, m *workpull.Stored) {
 		known = new(info)
 	}
 	d.inbox.endOffer(m.Token(), known, nil)
+	d.serve(ctx) // a job may have waited for these bytes
 }
 
 // produce returns the answer to a credit.

@@ -56,7 +56,7 @@ func FuzzBatchLines(f *testing.F) {
 			} else if want.Base64 == nil {
 				require.Equal(t, string(want.JSON), string(p.body))
 			}
-			requireStorable(t, p.id, p.header, p.options)
+			requireStorable(t, p.id, p.kind, p.header, p.options)
 		}
 		_, err := reader.next()
 		require.ErrorIs(t, err, io.EOF)
@@ -87,13 +87,13 @@ func FuzzRequest(f *testing.F) {
 		}
 		id, _, _ := jobID(r)
 		if options, refused := optionsOf(r.Header); refused == nil {
-			requireStorable(t, id, r.Header, options)
+			requireStorable(t, id, r.Header.Get("Content-Type"), r.Header, options)
 		}
 	})
 }
 
 // requireStorable checks that what the intake accepts can be encoded for a queue.
-func requireStorable(t *testing.T, id string, header http.Header, options job.Options) {
+func requireStorable(t *testing.T, id, kind string, header http.Header, options job.Options) {
 	t.Helper()
 	require.True(t, utf8.ValidString(id) && utf8.RuneCountInString(id) <= maxIDLength, id)
 	stored, err := joboption.Encode(options)
@@ -101,7 +101,7 @@ func requireStorable(t *testing.T, id string, header http.Header, options job.Op
 	loaded, err := joboption.Decode(stored)
 	require.NoError(t, err)
 	require.Equal(t, options, loaded)
-	if payload, refused := jobOf(header); refused == nil {
+	if payload, refused := jobOf(kind, header); refused == nil {
 		_, err := proto.Marshal(payload)
 		require.NoError(t, err)
 	}

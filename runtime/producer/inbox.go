@@ -24,6 +24,9 @@ var (
 	errAbandoned = errors.New("another producer took over before the job was accepted")
 )
 
+// offerBytes bounds the bodies that are on offer, beside one more job. The controller and the queue make copies of them.
+const offerBytes = 32 << 20
+
 // posting is a job as its client sent it, without the id.
 type posting struct {
 	payload *jobpb.Job
@@ -84,6 +87,8 @@ type inbox struct {
 	byID      map[string]*submission
 	queue     list.List              // of *submission
 	offers    map[uint64]*submission // by token
+	bytes     int                    // of the bodies on offer
+	wakeDue   bool                   // the dispatcher has found nothing to offer, and was not woken since
 	session   uint64
 	answered  uint64         // highest token of the session that got a job
 	created   uint64         // jobs that were stored and had no known id
@@ -95,7 +100,7 @@ type inbox struct {
 }
 
 func newInbox() *inbox {
-	return &inbox{byID: map[string]*submission{}, offers: map[uint64]*submission{}, byGroup: map[string]int{}, changed: make(chan struct{})}
+	return &inbox{byID: map[string]*submission{}, offers: map[uint64]*submission{}, byGroup: map[string]int{}, changed: make(chan struct{}), wakeDue: true}
 }
 
 func isClosed(c <-chan struct{}) bool {
@@ -163,6 +168,16 @@ func (b *inbox) submit(s *submission, held heldGroups) *submission {
 		b.settle(s, errNoRoom)
 	}
 	return s
+}
+
+// takeWake reports whether the caller has to wake the dispatcher for a job that it has queued. A
+// dispatcher that lacks credits looks for jobs when it gets the next one.
+func (b *inbox) takeWake() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	due := b.wakeDue
+	b.wakeDue = false
+	return due
 }
 
 // join adds a request that waits for the submission.
@@ -247,6 +262,7 @@ func (b *inbox) enter(session uint64) bool {
 		s.place = b.queue.PushFront(s)
 	}
 	clear(b.offers)
+	b.bytes = 0
 	return true
 }
 
@@ -258,6 +274,7 @@ func (b *inbox) abandon() {
 		b.settle(s, errAbandoned)
 	}
 	clear(b.offers)
+	b.bytes = 0
 }
 
 // repeated returns the submission that is on offer for a credit, or nil. It also reports whether
@@ -273,11 +290,12 @@ func (b *inbox) repeated(token uint64) (s *submission, answered bool) {
 func (b *inbox) offer(token uint64) *submission {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.queue.Len() == 0 {
+	if b.wakeDue = b.queue.Len() == 0; b.wakeDue || b.bytes >= offerBytes {
 		return nil
 	}
 	s := b.queue.Remove(b.queue.Front()).(*submission)
 	s.place, s.offered, b.offers[token], b.answered = nil, true, s, token
+	b.bytes += len(s.payload.GetBody())
 	return s
 }
 
@@ -297,6 +315,7 @@ func (b *inbox) endOffer(token uint64, known *job.Info, err error) {
 		b.created++
 	}
 	delete(b.offers, token)
+	b.bytes -= len(s.payload.GetBody())
 	s.known = known
 	b.settle(s, err)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -132,4 +133,29 @@ func TestOffersKeepTheirOrderInANewSession(t *testing.T) {
 	for token := range uint64(credits) {
 		require.Equal(t, fmt.Sprint("job-", token), b.offer(token+1).id)
 	}
+}
+
+func TestOffersAreBoundedInBytes(t *testing.T) {
+	b, _ := inboxOf()
+	half := posting{payload: &jobpb.Job{Body: make([]byte, offerBytes/2)}}
+	for _, id := range []string{"a", "b", "c", "d"} {
+		b.submit(&submission{id: id, posting: half}, nil)
+	}
+	require.NotNil(t, b.offer(1))
+	require.NotNil(t, b.offer(2))
+	require.Nil(t, b.offer(3))
+	b.endOffer(1, nil, nil)
+	require.Equal(t, "c", b.offer(3).id)
+	b.enter(2)
+	require.Equal(t, "b", b.offer(1).id, "a new session has nothing on offer")
+}
+
+func TestTheDispatcherIsWokenOnceAfterItFoundNoJob(t *testing.T) {
+	b, _ := inboxOf("first")
+	require.True(t, b.takeWake())
+	require.False(t, b.takeWake())
+	b.offer(1)
+	require.False(t, b.takeWake(), "it looks again, or waits for a credit")
+	require.Nil(t, b.offer(2))
+	require.True(t, b.takeWake())
 }

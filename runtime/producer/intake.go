@@ -170,7 +170,7 @@ func (i *intake) read(w http.ResponseWriter, r *http.Request) (*jobpb.Job, *repl
 	if refused := checkEncoding(r.Header); refused != nil {
 		return nil, refused
 	}
-	payload, refused := jobOf(r.Header)
+	payload, refused := jobOf(r.Header.Get("Content-Type"), r.Header)
 	if refused != nil {
 		return nil, refused
 	}
@@ -198,9 +198,8 @@ func checkEncoding(header http.Header) *reply {
 }
 
 // jobOf returns the job that the headers describe, without its body, or refuses it.
-func jobOf(header http.Header) (*jobpb.Job, *reply) {
-	kind := header.Get("Content-Type")
-	if _, _, err := mime.ParseMediaType(kind); kind != "" && (err != nil || len(kind) > maxTypeBytes || !utf8.ValidString(kind)) {
+func jobOf(kind string, header http.Header) (*jobpb.Job, *reply) {
+	if !validType(kind) {
 		return nil, refusal(http.StatusBadRequest, "the Content-Type header is invalid", fmt.Sprintf("a media type of at most %d bytes in UTF-8, or none", maxTypeBytes))
 	}
 	fields, err := fieldsOf(header)
@@ -209,6 +208,14 @@ func jobOf(header http.Header) (*jobpb.Job, *reply) {
 	}
 	parent, state := traceOf(header)
 	return &jobpb.Job{ContentType: kind, Header: fields, TraceParent: parent, TraceState: state}, nil
+}
+
+func validType(kind string) bool {
+	if kind == "" || kind == jsonType || kind == textType {
+		return true
+	}
+	_, _, err := mime.ParseMediaType(kind)
+	return err == nil && len(kind) <= maxTypeBytes && utf8.ValidString(kind)
 }
 
 func tooLarge(maxBytes int64) *reply {
@@ -225,7 +232,7 @@ func (i *intake) brokenUpload(wanted string) *reply {
 
 // fieldsOf are the header fields for the worker.
 func fieldsOf(header http.Header) (map[string]string, error) {
-	fields := map[string]string{}
+	var fields map[string]string
 	size := 0
 	for name, values := range header {
 		field, ok := strings.CutPrefix(name, FieldPrefix)
@@ -240,6 +247,9 @@ func fieldsOf(header http.Header) (map[string]string, error) {
 		}
 		if !utf8.ValidString(values[0]) {
 			return nil, fmt.Errorf("header %s is not UTF-8", name)
+		}
+		if fields == nil {
+			fields = map[string]string{}
 		}
 		fields[strings.ToLower(field)] = values[0]
 		size += len(field) + len(values[0])

@@ -80,6 +80,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 	}
 	return append(options,
 		workpull.WithReliableDurableWorkQueue(queue),
+		workpull.WithReliableOneCommit(),
 		workpull.WithReliableAdoption(settle),
 		workpull.WithReliableQueueRetry(s.QueueAttempts, s.QueueBackoff),
 		workpull.WithReliableQueueWatch(p.watch.note),

@@ -25,9 +25,8 @@ import (
 )
 
 const (
-	// credits is how many jobs the endpoint asks for at once: a post costs a
-	// round trip of the handshake, and posts come side by side.
-	credits = 64
+	// credits is how many jobs the endpoint asks for at once, and so the most that one commit stores.
+	credits = 1024
 	// farewell is how long new jobs are answered with 503 after SIGTERM, until
 	// clients are sent here no more; answerTimeout is what requests that are
 	// then in flight get, and the endpoint after them. Requests that are not done

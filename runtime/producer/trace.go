@@ -11,6 +11,9 @@ const maxTraceBytes = 512
 // traceOf returns the W3C trace context of a request. An unusable header is dropped and does not
 // refuse the job, because proxies and libraries add these headers without the client's knowledge.
 func traceOf(header http.Header) (parent, state string) {
+	if len(header) == 0 {
+		return "", ""
+	}
 	prefix := ""
 	if header.Get(FieldPrefix+"Traceparent") != "" { // the client's own choice, which no proxy rewrites
 		prefix = FieldPrefix
