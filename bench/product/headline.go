@@ -26,7 +26,7 @@ const headline = "headline: "
 const emptyNode = `node --input-type=module -e "$(cat node/worker.mjs; echo 'handle = async () => {};')"`
 
 // nodeHTTP has the fields of that pool's handler.http.
-const nodeHTTP = ""
+const nodeHTTP = "keepAlive: true"
 
 // peer is another job queue, which the program in ../peers runs.
 type peer struct{ name, argument string }
