@@ -18,20 +18,16 @@ var (
 )
 
 // handlers run in the folder of the examples.
-var handlers = []struct{ name, command, body string }{
-	{"Python on bare sockets, empty jobs", "python3 ../bench/product/empty.py", ""},
-	{"Python example's server, empty jobs", `python3 -B -c 'import os; from python import worker; worker.handle = lambda job: None; ` +
-		`worker.Server(("127.0.0.1", int(os.environ["PORT"])), worker.Handler).serve_forever()'`, ""},
-	{"Python example, a greeting", "python3 python/worker.py", `{"name":"Ann"}`},
-	{"Node.js example, a greeting", "node node/worker.mjs", `{"name":"Ann"}`},
-}
+var handlers = []struct{ name, command string }{{"Python", "python3 python/worker.py"}, {"Node.js", "node node/worker.mjs"}}
 
 func experiments(at folders) []series.Experiment {
 	all := append(headlineExperiments(at),
 		single(at, "submit to done, 1 client, PostgreSQL", setup{postgres: true}, submitToDone(oneClient)),
 		listExperiment(at), closedExperiment(at, "batches of 1,000", batches), closedExperiment(at, "64 clients", manyClients))
 	for _, h := range handlers {
-		all = append(all, single(at, "HTTP handler: "+h.name, setup{handler: h.command}, fromBacklog(h.body)))
+		for _, http := range []string{"keepAlive: false", keepAlive} {
+			all = append(all, single(at, "HTTP handler: "+h.name+" example, "+http, setup{handler: h.command, http: http}, fromBacklog(`{"name":"Ann"}`)))
+		}
 	}
 	return all
 }

@@ -25,8 +25,8 @@ const headline = "headline: "
 // emptyNode is the Node.js example's server with an empty handler.
 const emptyNode = `node --input-type=module -e "$(cat node/worker.mjs; echo 'handle = async () => {};')"`
 
-// nodeHTTP has the fields of that pool's handler.http.
-const nodeHTTP = "keepAlive: true"
+// keepAlive is the examples' setting in handler.http.
+const keepAlive = "keepAlive: true"
 
 // peer is another job queue, which the program in ../peers runs.
 type peer struct{ name, argument string }
@@ -57,7 +57,7 @@ var comparisons = []struct {
 	{"64 clients, embedded", setup{}, manyClients, []rival{{asynq, manyClients.Jobs, 2}}},
 	{"64 clients, PostgreSQL", setup{postgres: true}, manyClients, []rival{{river, 16_000, 5}}},
 	{"1 client, embedded", setup{}, oneClient, []rival{{natsSynced, oneClient.Jobs, 1}}},
-	{"Node.js handler", setup{handler: emptyNode, http: nodeHTTP}, load.Load{Jobs: 30_000, Clients: 1, Batch: 1000}, []rival{{bullMQ, 30_000, 1.5}}},
+	{"Node.js handler", setup{handler: emptyNode, http: keepAlive}, load.Load{Jobs: 30_000, Clients: 1, Batch: 1000}, []rival{{bullMQ, 30_000, 1.5}}},
 }
 
 // lowLoad is fewer than 200 jobs a second.
