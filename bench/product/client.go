@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"encoding/json"
 	"errors"
@@ -52,7 +53,11 @@ func (s *system) submit(ctx context.Context, l load.Load, payload func() string)
 		if l.Batch > 1 {
 			body = nil
 			for _, text := range payloads {
-				body = fmt.Appendf(body, "{\"text\":%q}\n", text)
+				id := ""
+				if s.ownIDs {
+					id = fmt.Sprintf(`"id":%q,`, rand.Text())
+				}
+				body = fmt.Appendf(body, "{%s\"text\":%q}\n", id, text)
 			}
 		}
 		return fmt.Appendf(nil, "POST %s HTTP/1.1\r\n%s\r\nContent-Length: %d\r\n\r\n%s", path, header, len(body), body)

@@ -80,6 +80,7 @@ func headlineExperiments(at folders) (all []series.Experiment) {
 		all = append(all, ours)
 	}
 	return append(all,
+		single(at, headline+"batches with random ids, embedded", setup{ownIDs: true}, submitToDone(batches)),
 		waitExperiment("embedded", on(at, setup{waits: true}, submitToStart)),
 		waitExperiment(natsSynced.name, func(ctx context.Context, _ *series.Run) ([]float64, error) {
 			return natsSynced.measure(ctx, at, lowLoad)

@@ -44,6 +44,7 @@ type folders struct{ programs, examples, stores, peers string }
 type setup struct {
 	postgres bool
 	closed   bool   // mutual TLS, HTTPS and an API key
+	ownIDs   bool   // each line of a batch has a random id
 	waits    bool   // the Go worker records the time from submit to start
 	handler  string // the command of an HTTP handler; empty for the Go SDK
 	http     string // the fields of the pool's handler.http
@@ -53,13 +54,14 @@ type setup struct {
 type system struct {
 	dir, address, url string
 	key               string // the API key of a closed producer
+	ownIDs            bool
 	client            *http.Client
 	cleanups          []func() error
 }
 
 // start returns when the producer accepts jobs. The worker waits for startWorker.
 func start(ctx context.Context, at folders, s setup) (_ *system, err error) {
-	sys := &system{client: &http.Client{Transport: &http.Transport{}}}
+	sys := &system{ownIDs: s.ownIDs, client: &http.Client{Transport: &http.Transport{}}}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, sys.stop())

@@ -1,4 +1,4 @@
-// Package load submits the same jobs in the same way to Workpull and to its peers.
+// Package load submits the same jobs to Workpull and to its peers.
 package load
 
 import (
