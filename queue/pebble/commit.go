@@ -48,8 +48,8 @@ type change struct {
 	bytes   int // of new payloads and options
 	options []newOptions
 	results []newResult
-	// unfinished is a range of MessageIDs in which the disk has no completed job.
-	unfinished idRange
+	// noneCompleted is a range of MessageIDs in which the disk has no completed job.
+	noneCompleted idRange
 }
 
 // commit carries out all of a batch or nothing. Proposed tells that the stores

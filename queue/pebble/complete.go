@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/workpull/operator/workpull"
 )
 
@@ -59,11 +61,17 @@ func (c *change) probeCompleted(stores []workpull.StoreRequest) error {
 	for i := range stores {
 		r = idRange{min(r.first, stores[i].MessageID()), max(r.last, stores[i].MessageID())}
 	}
-	c.unfinished = r
-	return c.between(idKey(tagDone, r.first), append(idKey(tagDone, r.last), 0), func(_, _ []byte) (bool, error) {
-		c.unfinished = idRange{}
-		return false, nil
-	})
+	rows, err := c.db.NewIter(&pebble.IterOptions{LowerBound: idKey(tagDone, r.first), UpperBound: append(idKey(tagDone, r.last), 0)})
+	if err == nil {
+		if !rows.Last() { // from the end, because the tombstones of expired jobs lie before later jobs
+			c.noneCompleted = r
+		}
+		err = rows.Close()
+	}
+	if err != nil {
+		return fmt.Errorf("read: %w", corrupt(err))
+	}
+	return nil
 }
 
 // leastProbed is the number of stores from which a probe costs less than their look-ups.
@@ -71,7 +79,7 @@ const leastProbed = 8
 
 // lookCompleted fills in a job that is not in the index: it may be completed.
 func (c *change) lookCompleted(t *touched) error {
-	if !c.remembers || c.unfinished.has(t.id) {
+	if !c.remembers || c.noneCompleted.has(t.id) {
 		return nil
 	}
 	found, err := c.get(idKey(tagDone, t.id), func(v []byte) (err error) {
