@@ -2,17 +2,18 @@ package main
 
 import (
 	"cmp"
-	"crypto/rand"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"io"
 	"os"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/jobfile"
+	"github.com/workpull/operator/internal/jobid"
 	"github.com/workpull/operator/internal/submit"
 )
 
@@ -76,7 +77,7 @@ func (f *submitFlags) readOne(data string) (*submit.Spool, error) {
 		}
 	}
 	mediaType, _ := json.Marshal(cmp.Or(f.mediaType, mediaTypeOf(payload))) // a string has a JSON form
-	f.options.ID = cmp.Or(f.options.ID, strings.ToLower(rand.Text()))
+	f.options.ID = cmp.Or(f.options.ID, strings.ToLower(jobid.New(time.Now())))
 	jobs := []jobfile.Job{{
 		ID:      f.options.ID,
 		Members: fmt.Appendf(nil, `"contentType":%s,"base64":%q`, mediaType, base64.StdEncoding.EncodeToString(payload)),
