@@ -51,6 +51,7 @@ func (i *intake) post(ctx context.Context, own submission, held heldGroups) *tic
 	t := &ticket{queueFull: i.watch.isFull(), deadline: time.Now().Add(i.acceptWithin), submission: i.inbox.submit(&own, held)}
 	if t.joined = t.submission != &own; !t.joined && !t.noRoom() && i.inbox.takeWake() {
 		if err := i.endpoint.wake(ctx); err != nil {
+			i.inbox.missWake()
 			i.logger.Error("failed to notify the dispatcher of a new job", "error", err)
 		}
 	}

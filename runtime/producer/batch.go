@@ -24,9 +24,9 @@ const (
 	maxBatchBytes = 64 << 20
 	// maxBatches bounds the batches in progress, and so their memory.
 	maxBatches = 8
-	// A batch has at most pipelineLines lines waiting to be stored. It submits no further line
-	// while their bodies have pipelineBytes.
-	pipelineLines = credits
+	// A batch may have pipelineLines lines waiting to be stored, and more while the backlog has room. It submits
+	// no further line while their bodies have pipelineBytes.
+	pipelineLines = 256
 	pipelineBytes = 4 << 20
 	// batchLookups is how long a batch waits in total for the queue to return bodies, and to
 	// look up the ids that find no room. A slow queue must not use up the time for the upload.
@@ -228,9 +228,21 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 	}
 	b.pipeline = append(b.pipeline, line)
 	b.bytes += len(line.body)
-	for len(b.pipeline) > 0 && (len(b.pipeline) >= pipelineLines || b.bytes >= pipelineBytes || b.pipeline[0].decided()) {
+	for len(b.pipeline) > 0 && (b.pipelineFull() || b.pipeline[0].decided()) {
 		b.answerFirst(ctx)
 	}
+}
+
+// pipelineFull reports whether the batch has to wait for its oldest line. A long pipeline fills the commits. All of them together
+// stay within half of maxPending, so that single jobs find room. A full backlog stores few jobs in a commit, so
+// there a long pipeline would let its last lines time out.
+func (b *batch) pipelineFull() bool {
+	if lines := len(b.pipeline); lines >= pipelineLines {
+		if lines >= min(credits, int(b.intake.maxPending.Load())/(2*maxBatches)) || b.waited > 0 || b.intake.inbox.backlogFull() {
+			return true
+		}
+	}
+	return b.bytes >= pipelineBytes
 }
 
 func (l *batchLine) decided() bool { return l.reply != nil || isClosed(l.ticket.settled) }
@@ -349,7 +361,8 @@ func (b *batch) answerFirst(ctx context.Context) {
 	switch {
 	case line.ticket == nil:
 		b.answers.add(line)
-	case line.ticket.created() && b.answers.addCreated(line):
+	case line.ticket.created() && b.answers.unremarkable(line):
+		b.answers.addCreated(line)
 	default:
 		b.answer(ctx, line, func(ctx context.Context) *reply {
 			if line.ticket.noRoom() && b.halt != nil {

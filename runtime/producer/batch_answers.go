@@ -63,20 +63,23 @@ func newBatchAnswers(counted *prometheus.CounterVec) *batchAnswers {
 	return a
 }
 
-// addCreated answers a line that has become a new job. It reports false if the answer needs a remark, which add makes.
-func (a *batchAnswers) addCreated(line *batchLine) bool {
-	switch {
-	case line.id == "":
+// unremarkable reports whether a line's id gets no warning, and is on no earlier line.
+func (a *batchAnswers) unremarkable(line *batchLine) bool {
+	var notes warnings
+	notes.checkID(line.id)
+	return len(notes) == 0 && a.first[line.id] == 0
+}
+
+// addCreated is add for an unremarkable line that has become a new job.
+func (a *batchAnswers) addCreated(line *batchLine) {
+	if line.id == "" {
 		a.unnamed = true
-	case a.first[line.id] > 0 || missingValue(line.id):
-		return false
-	default:
+	} else {
 		a.first[line.id] = line.number
 	}
 	a.totals.Accepted++
 	a.counted.WithLabelValues("202").Inc()
 	_ = a.encoder.Encode(createdAnswer{line.number, http.StatusAccepted, line.ticket.id, line.ticket.state()})
-	return true
 }
 
 func (a *batchAnswers) add(line *batchLine) {

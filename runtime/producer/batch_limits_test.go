@@ -138,6 +138,7 @@ func TestTroubleDuringABatchAnswersEveryLine(t *testing.T) {
 			p, r := patient(t, nil)
 			defer p.end()
 			p.intake.open()
+			p.intake.maxPending.Store(2 * maxBatches * pipelineLines) // so that the pipeline gets no longer
 			file := jobLines(1, pipelineLines+10)
 			connection := r.beginBatch(t, len(file), file)
 			await.True(t, "the pipeline is full", func() bool { _, all := p.inbox.find(""); return all == pipelineLines })

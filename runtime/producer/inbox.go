@@ -119,6 +119,12 @@ func (b *inbox) room(group string) (has bool, changed <-chan struct{}) {
 	return b.full.HasRoom(group), b.changed
 }
 
+func (b *inbox) backlogFull() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.full.Backlog
+}
+
 // wakeBatches makes the batches that wait for room look again.
 func (b *inbox) wakeBatches() {
 	b.mu.Lock()
@@ -178,6 +184,13 @@ func (b *inbox) takeWake() bool {
 	due := b.wakeDue
 	b.wakeDue = false
 	return due
+}
+
+// missWake undoes takeWake after a wake-up that failed.
+func (b *inbox) missWake() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.wakeDue = true
 }
 
 // join adds a request that waits for the submission.

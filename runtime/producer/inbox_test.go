@@ -154,6 +154,8 @@ func TestTheDispatcherIsWokenOnceAfterItFoundNoJob(t *testing.T) {
 	b, _ := inboxOf("first")
 	require.True(t, b.takeWake())
 	require.False(t, b.takeWake())
+	b.missWake()
+	require.True(t, b.takeWake())
 	b.offer(1)
 	require.False(t, b.takeWake(), "it looks again, or waits for a credit")
 	require.Nil(t, b.offer(2))
