@@ -14,7 +14,7 @@ import (
 //
 // The caller retries the operations, so an error here is final (rule 60).
 
-// maxBatch bounds the operations of one commit, of each kind.
+// maxBatch bounds the operations of one commit, of each kind. The accepts that go with stores do not count.
 const maxBatch = 1024
 
 // lane is the producer controller's side of its queue.
@@ -99,7 +99,7 @@ func (p *Producer) Loaded(now time.Duration, session, number uint64, state Queue
 }
 
 // takeOver holds the jobs of a loaded queue. Jobs that are stored and not accepted run too. Only a
-// StoredAck accepts them, so that a resubmission still finds its first write (B1).
+// resubmission accepts them, so that it still finds its first write (B1).
 func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) {
 	p.lane.epoch, p.cursor = epoch, state.Cursor
 	p.pauseStarts(now)
