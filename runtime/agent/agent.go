@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"net/url"
+	"os"
 	"strings"
 
 	"k8s.io/utils/clock"
@@ -64,6 +65,7 @@ func runHTTP(ctx context.Context, s *settings, environment map[string]string, op
 	dog := &watchdog{clock: clock.RealClock{}, exit: exit}
 	own := []worker.Option{worker.WithEnvironment(environment), worker.WithReadyCheck(dog.watch(server.find))}
 	poster := newPoster(server, s.target, s.KeepAlive, clock.RealClock{})
+	poster.logger = node.NewLogger(os.Stderr, (&node.Settings{LogLevel: environment[node.LogLevel]}).Level())
 	err := worker.Run(ctx, dog.count(poster.post), append(own, options...)...)
 	if cause := context.Cause(ctx); errors.As(cause, new(*connectError)) {
 		return errors.Join(cause, err)

@@ -159,6 +159,14 @@ func newResponseReader(from io.Reader) *responseReader {
 func (r *responseReader) next() (*http.Response, error) {
 	r.limited.N = maxHeaderBytes
 	for {
+		switch next, err := r.buffered.Peek(1); {
+		case errors.Is(err, io.EOF): // ReadResponse reports it
+		case err != nil:
+			return nil, err
+		case next[0] == '\r', next[0] == '\n':
+			_, _ = r.buffered.Discard(1) // a server's surplus line break after its last response
+			continue
+		}
 		response, err := http.ReadResponse(r.buffered, nil)
 		switch {
 		case r.limited.N == 0:

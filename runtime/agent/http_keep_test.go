@@ -214,6 +214,14 @@ func TestJobThatMeetsAClosingConnectionIsSentAgain(t *testing.T) {
 	}
 }
 
+func TestLateLineBreakAfterAnAnswerRepeatsNoJob(t *testing.T) {
+	k := newKeeper(t)
+	p := k.used(answerOK)
+	ended := k.start(t.Context(), "a", "body")
+	p.gets("a", "body").says("\r\n" + answerOK)
+	require.NoError(t, k.outcome(ended))
+}
+
 func TestAnswerOnTheNewConnectionCounts(t *testing.T) {
 	for answer, want := range map[string]string{
 		"HTTP/1.1 408 \r\nConnection: close\r\n\r\n": "408: Request Timeout",

@@ -5,12 +5,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"net/url"
 	"strconv"
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
 	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/runtime/worker"
@@ -33,6 +35,8 @@ type poster struct {
 	keepAlive bool
 	kept      keptConnections
 	pausing   atomic.Int32 // slots in their crashPause
+	logger    *slog.Logger
+	warnings  rate.Sometimes // of jobs that are sent again
 }
 
 func newPoster(s *server, target *url.URL, keepAlive bool, c clock.WithDelayedExecution) *poster {
@@ -40,7 +44,10 @@ func newPoster(s *server, target *url.URL, keepAlive bool, c clock.WithDelayedEx
 	if !keepAlive {
 		start += "Connection: close\r\n"
 	}
-	return &poster{server: s, clock: c, start: start, keepAlive: keepAlive, kept: keptConnections{clock: c}}
+	return &poster{
+		server: s, clock: c, start: start, keepAlive: keepAlive, kept: keptConnections{clock: c},
+		logger: slog.New(slog.DiscardHandler), warnings: rate.Sometimes{Interval: time.Minute},
+	}
 }
 
 // post is a worker.Handler. The end of ctx closes only the agent's side of the connection. The job has
@@ -70,6 +77,9 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 // postAgain sends a job that got no answer on a kept connection. The server has either closed that
 // connection as idle, or crashed. A new connection shows which.
 func (p *poster) postAgain(ctx context.Context, job *worker.Job) error {
+	p.warnings.Do(func() {
+		p.logger.Warn("a job got no response on a kept connection, and is sent again; if this repeats, turn spec.worker.handler.http.keepAlive off", "id", job.ID)
+	})
 	answered := false
 	c, err := p.server.dial(ctx)
 	if err == nil {
