@@ -235,10 +235,10 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 
 // pipelineFull reports whether the batch has to wait for its oldest line. A long pipeline fills the commits. All of them together
 // stay within half of maxPending, so that single jobs find room. A full backlog stores few jobs in a commit, so
-// there a long pipeline would let its last lines time out.
+// there a long pipeline would let its last lines time out. One of a group would delay the other groups.
 func (b *batch) pipelineFull() bool {
 	if lines := len(b.pipeline); lines >= pipelineLines {
-		if lines >= min(credits, int(b.intake.maxPending.Load())/(2*maxBatches)) || b.waited > 0 || b.intake.inbox.backlogFull() {
+		if lines >= min(credits, int(b.intake.maxPending.Load())/(2*maxBatches)) || b.grouped || b.waited > 0 || b.intake.inbox.backlogFull() {
 			return true
 		}
 	}

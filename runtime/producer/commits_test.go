@@ -43,16 +43,17 @@ func TestOneCommitStoresAndAcceptsAJob(t *testing.T) {
 func TestAPipelineIsLongOnlyWhileThereIsRoom(t *testing.T) {
 	for name, c := range map[string]struct {
 		maxPending, lines int
-		full              bool
+		full, grouped     bool
 		waited            time.Duration
 	}{
 		"a small backlog":       {maxPending: 1000, lines: 256},
 		"the default":           {maxPending: 10_000, lines: 625},
 		"a large backlog":       {maxPending: 1_000_000, lines: 1024},
 		"a full backlog":        {maxPending: 1_000_000, full: true, lines: 256},
+		"a group":               {maxPending: 1_000_000, grouped: true, lines: 256},
 		"after a wait for room": {maxPending: 1_000_000, waited: 1, lines: 256},
 	} {
-		b := &batch{intake: &intake{inbox: newInbox()}, waited: c.waited}
+		b := &batch{intake: &intake{inbox: newInbox()}, waited: c.waited, grouped: c.grouped}
 		b.intake.maxPending.Store(int64(c.maxPending))
 		b.intake.inbox.setFull(workpull.Full{Backlog: c.full})
 		for !b.pipelineFull() {

@@ -24,8 +24,9 @@ var (
 	errAbandoned = errors.New("another producer took over before the job was accepted")
 )
 
-// offerBytes bounds the bodies that are on offer, beside one more job. The controller and the queue make copies of them.
-const offerBytes = 32 << 20
+// More than fewOffers jobs are on offer only while their bodies have less than offerBytes. They become one commit, and
+// the embedded queue's log keeps the size of its largest commit. Large ones would use up a small volume.
+const fewOffers, offerBytes = 64, 512 << 10
 
 // posting is a job as its client sent it, without the id.
 type posting struct {
@@ -303,7 +304,7 @@ func (b *inbox) repeated(token uint64) (s *submission, answered bool) {
 func (b *inbox) offer(token uint64) *submission {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.wakeDue = b.queue.Len() == 0; b.wakeDue || b.bytes >= offerBytes {
+	if b.wakeDue = b.queue.Len() == 0; b.wakeDue || len(b.offers) >= fewOffers && b.bytes >= offerBytes {
 		return nil
 	}
 	s := b.queue.Remove(b.queue.Front()).(*submission)

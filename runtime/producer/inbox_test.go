@@ -136,18 +136,23 @@ func TestOffersKeepTheirOrderInANewSession(t *testing.T) {
 }
 
 func TestOffersAreBoundedInBytes(t *testing.T) {
-	b, _ := inboxOf()
-	half := posting{payload: &jobpb.Job{Body: make([]byte, offerBytes/2)}}
-	for _, id := range []string{"a", "b", "c", "d"} {
-		b.submit(&submission{id: id, posting: half}, nil)
+	for size, want := range map[int]int{offerBytes: fewOffers, offerBytes / 128: 128} {
+		b, _ := inboxOf()
+		posted := posting{payload: &jobpb.Job{Body: make([]byte, size)}}
+		for n := range 200 {
+			b.submit(&submission{id: fmt.Sprint(n), posting: posted}, nil)
+		}
+		for session := range uint64(2) {
+			b.enter(2 + session)
+			token := uint64(1)
+			for b.offer(token) != nil {
+				token++
+			}
+			require.Len(t, b.offers, want)
+			b.endOffer(1, nil, nil)
+			require.NotNil(t, b.offer(token))
+		}
 	}
-	require.NotNil(t, b.offer(1))
-	require.NotNil(t, b.offer(2))
-	require.Nil(t, b.offer(3))
-	b.endOffer(1, nil, nil)
-	require.Equal(t, "c", b.offer(3).id)
-	b.enter(2)
-	require.Equal(t, "b", b.offer(1).id, "a new session has nothing on offer")
 }
 
 func TestTheDispatcherIsWokenOnceAfterItFoundNoJob(t *testing.T) {
