@@ -103,11 +103,12 @@ linters:
             - $gostd
         client:
           list-mode: strict
-          files: ["${base-path}/client/**", "${base-path}/internal/httpapi/**", "${base-path}/internal/joboption/**", "!$test"]
+          files: ["${base-path}/client/**", "${base-path}/internal/httpapi/**", "${base-path}/internal/jobid/**", "${base-path}/internal/joboption/**", "!$test"]
           allow:
             - $gostd
             - github.com/workpull/operator/job
             - github.com/workpull/operator/internal/httpapi
+            - github.com/workpull/operator/internal/jobid
             - github.com/workpull/operator/internal/joboption
         podenv:
           # Both sides import it, so that it must bring nothing along.

@@ -53,7 +53,7 @@ type DurableWorkQueue interface {
 	Store(ctx context.Context, epoch QueueEpoch, request StoreRequest) (StoreResult, error)
 
 	// Accept notes that the producer actor knows that the job is stored, or with
-	// WithReliableOneCommit that nobody waits for that. It may
+	// WithReliableOneCommit that the job needs no such note. It may
 	// be repeated, also for a job that was compacted in this epoch; a MessageID
 	// that was never stored is ErrQueueConflict (rule 70). A queue whose memory
 	// is bounded remembers the latest that were compacted, more of them than

@@ -11,7 +11,7 @@ const (
 	digits = "234567ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 	// An id has the time in its first 50 bits, in units of 2^14 ns. It wraps around in the year 2554.
 	timeDigits, timeShift = 10, 14
-	// The other 80 bits are random, so that nobody can guess an id.
+	// The other 80 bits are random, so that an id cannot be guessed.
 	randomDigits = 16
 )
 

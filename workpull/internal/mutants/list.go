@@ -121,7 +121,7 @@ var mutants = append([]mutant{
 	{"B4", "a late copy of a recalled job is taken", "consumer.go", "if _, skipped := c.skips[d.Sequence]; skipped {", "if false {"},
 	{"B4", "a lost recall acknowledgement is not repeated", "consumer_control.go", "\t\tm.Exceptions = append(m.Exceptions, r.Exception)\n", "\t\tif r.Kind != Recalled || r.control == c.control {\n\t\t\tm.Exceptions = append(m.Exceptions, r.Exception)\n\t\t}\n"},
 	{"B4", "a recall's answer is lost for good", "recall.go", "now-r.at > recallTimeout", "false"},
-	{"B4", "a worker with short jobs is stuck between its reports", "recall.go", "return 4 * FlushDelay", "return RecallDelay"},
+	{"recall", "a worker with short jobs is stuck between its reports", "recall.go", "return 4 * FlushDelay", "return RecallDelay"},
 	{"B4", "short jobs are recalled at once", "recall.go", "now-b.progressed >= b.patience() {", "true {"},
 	{"B5", "the lease never ends", "producer.go", "if p.leaseClock(now)-b.heard > p.cfg.Lease {", "if false {"},
 	{"B5", "our own pause is the workers' silence", "producer.go", "\t\tp.paused += late // B5", "\t\t_ = late // B5"},

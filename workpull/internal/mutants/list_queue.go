@@ -56,12 +56,12 @@ var queueMutants = []mutant{
 	{"B9", "a resubmission of what is done runs", "handshake.go", "p.known(now, id)", "p.jobs[id]"},
 	{"B9, 53", "a resubmission is not told that it is done", "handshake.go", "\t\tp.repeat(a)\n", ""},
 	{"B9, 53", "a resubmission of what is accepted is not told that it is done", "lane.go", "\t\t}\n\t\tp.repeat(a)\n", "\t\t}\n"},
-	{"B8", "one commit: a store is not accepted with it", "ride.go", "o.Accepts = append(o.Accepts, o.Stores[i].ID)", "_ = i"},
-	{"B8", "one commit: a job is accepted again", "ride.go", "job.accepted = true", "job.accepted = false"},
-	{"B8", "one commit: an accepted job is not admitted", "lane.go", "\t\tif job.accepted {\n", "\t\tif false {\n"},
-	{"B8", "one commit: a store waits too", "ride.go", "len(l.stores)+len(l.saves) > 0", "len(l.saves) > 0"},
-	{"B8", "one commit: no alarm ends the wait", "ride.go", "p.setAlarm(now, p.wall(l.rideUntil))", ""},
-	{"B8", "one commit: a drop waits after its save", "ride.go", "l.rideUntil = now\n", "l.rideUntil = now + confirmWait\n"},
+	{"one commit", "a store is not accepted with it", "ride.go", "o.Accepts = append(o.Accepts, o.Stores[i].ID)", "_ = i"},
+	{"one commit", "a job is accepted again", "ride.go", "job.accepted = true", "job.accepted = false"},
+	{"one commit", "an accepted job is not admitted", "lane.go", "\t\tif job.accepted {\n", "\t\tif false {\n"},
+	{"one commit", "a store waits too", "ride.go", "len(l.stores)+len(l.saves) > 0", "len(l.saves) > 0"},
+	{"one commit", "no alarm ends the wait", "ride.go", "p.setAlarm(now, p.wall(l.rideUntil))", ""},
+	{"one commit", "a drop waits after its save", "ride.go", "l.rideUntil = now\n", "l.rideUntil = now + confirmWait\n"},
 	{"B9", "what is done keeps its payload", "flow.go", "j.Payload, j.runs = nil, nil", "j.runs = nil"},
 
 	// Reload.
