@@ -18,6 +18,8 @@ type settings struct {
 	memory  uint64
 	page    int
 	reserve uint64
+	// maxMemory bounds the memory that follows from the volume's size.
+	maxMemory uint64
 	// noMerges keeps Pebble from merging tables while a restore checks the store.
 	noMerges bool
 	// What tests put in place of the real ones.
@@ -55,9 +57,12 @@ func WithLogger(log logr.Logger) Option { return func(s *settings) { s.log = log
 func WithCache(bytes int64) Option { return func(s *settings) { s.cache = bytes } }
 
 // WithMemory sets how much is collected in memory before it is written to a
-// table, in bytes, instead of DefaultMemory. A small volume lowers it as well. Jobs that are
-// stored and done within it never get to a table.
+// table, in bytes, instead of DefaultMemory. Jobs that are stored and done
+// within it never get to a table.
 func WithMemory(bytes uint64) Option { return func(s *settings) { s.memory = bytes } }
+
+// WithMaxMemory replaces DefaultMemory, in bytes. Unlike WithMemory, it lets a small volume lower the size.
+func WithMaxMemory(bytes uint64) Option { return func(s *settings) { s.maxMemory = bytes } }
 
 // WithReserve sets how much has to be free on the volume for a job to be stored,
 // in bytes, instead of DefaultReserve.

@@ -9,8 +9,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// What a store takes of its volume follows from the volume's size, up to the defaults. A reserve
-// that was set is kept. Pebble keeps up to six logs of a memtable each, also when
+// What a store takes of its volume follows from the volume's size, unless it was set
+// and up to the defaults. Pebble keeps up to six logs of a memtable each, also when
 // there are no jobs, and a small volume would be full of them.
 const (
 	logShare     = 64 // a memtable is that part of the volume
@@ -41,8 +41,11 @@ func (s settings) reserveOf(usage vfs.DiskUsage) uint64 {
 
 // sizeMemtables sets how much is collected in memory, and in a log.
 func (s *store) sizeMemtables() error {
+	if s.memory > 0 {
+		return nil
+	}
 	usage, err := s.usageOf(s.dir)
-	s.memory = min(cmp.Or(s.memory, DefaultMemory), max(leastMemory, usage.TotalBytes/logShare))
+	s.memory = min(cmp.Or(s.maxMemory, DefaultMemory), max(leastMemory, usage.TotalBytes/logShare))
 	return err
 }
 

@@ -36,7 +36,7 @@ const embeddedMemory, embeddedCache = 16 << 20, 16 << 20
 
 func (p *process) openEmbedded() *embeddedQueue {
 	q := &embeddedQueue{restore: &p.restore, dir: p.settings.QueueDir, watch: p.watch, logger: p.logger}
-	q.Queue = pebble.New(q.dir, q.logging(), pebble.WithMemory(embeddedMemory), pebble.WithCache(embeddedCache))
+	q.Queue = pebble.New(q.dir, q.logging(), pebble.WithMaxMemory(embeddedMemory), pebble.WithCache(embeddedCache))
 	return q
 }
 
