@@ -233,16 +233,21 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 	}
 }
 
-// pipelineFull reports whether the batch has to wait for its oldest line. A long pipeline fills the commits. All of them together
-// stay within half of maxPending, so that single jobs find room. A full backlog stores few jobs in a commit, so
-// there a long pipeline would let its last lines time out. One of a group would delay the other groups.
+// pipelineFull reports whether the batch has to wait for its oldest line.
 func (b *batch) pipelineFull() bool {
-	if lines := len(b.pipeline); lines >= pipelineLines {
-		if lines >= min(credits, int(b.intake.maxPending.Load())/(2*maxBatches)) || b.grouped || b.waited > 0 || b.intake.inbox.backlogFull() {
-			return true
-		}
+	lines := len(b.pipeline)
+	return b.bytes >= pipelineBytes || lines >= pipelineLines && lines >= b.longestPipeline()
+}
+
+// longestPipeline returns how many lines may wait. Beyond pipelineLines, they only serve to fill the commits.
+func (b *batch) longestPipeline() int {
+	switch {
+	case b.grouped: // other groups would wait behind them
+		return pipelineLines
+	case b.waited > 0 || b.intake.inbox.backlogFull(): // a commit then stores few jobs, and the last lines would time out
+		return pipelineLines
 	}
-	return b.bytes >= pipelineBytes
+	return min(credits, int(b.intake.maxPending.Load())/(2*maxBatches)) // single jobs keep half of maxPending
 }
 
 func (l *batchLine) decided() bool { return l.reply != nil || isClosed(l.ticket.settled) }

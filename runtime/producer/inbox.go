@@ -304,7 +304,9 @@ func (b *inbox) repeated(token uint64) (s *submission, answered bool) {
 func (b *inbox) offer(token uint64) *submission {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.wakeDue = b.queue.Len() == 0; b.wakeDue || len(b.offers) >= fewOffers && b.bytes >= offerBytes {
+	empty, commitFull := b.queue.Len() == 0, len(b.offers) >= fewOffers && b.bytes >= offerBytes
+	b.wakeDue = empty
+	if empty || commitFull {
 		return nil
 	}
 	s := b.queue.Remove(b.queue.Front()).(*submission)
