@@ -91,7 +91,7 @@ func WithReliableDeduplicationWindow(window time.Duration) ProducerOption {
 	}
 }
 
-// WithReliableOneCommit makes a job cost a BatchWorkQueue one commit, where it would cost up to three. The commit
+// WithReliableOneCommit makes a job cost a busy BatchWorkQueue one commit, and an idle one two, in place of three. The commit
 // that stores a job also accepts it. Confirmations wait to ride in a later commit, until 2 ms after the last
 // store or 10 ms after the last commit of confirmations.
 //

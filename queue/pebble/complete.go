@@ -74,7 +74,7 @@ func (c *change) probeCompleted(stores []workpull.StoreRequest) error {
 	return nil
 }
 
-// leastProbed is the number of stores from which a probe costs less than their look-ups.
+// leastProbed is the fewest stores that get a probe. A probe that finds a job is wasted, so it must be able to save several look-ups.
 const leastProbed = 8
 
 // lookCompleted fills in a job that is not in the index: it may be completed.

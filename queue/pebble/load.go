@@ -38,7 +38,7 @@ func (s *store) load(ctx context.Context, owner *workpull.QueueEpoch) (loaded, e
 		return loaded{}, err
 	}
 	byID := make(chan map[string]uint64, 1)
-	go func() { byID <- sequencesByID(jobs) }() // it takes as long as the rest
+	go func() { byID <- sequencesByID(jobs) }() // beside the reads below
 	messages, err := s.messages(jobs)
 	if err != nil {
 		return loaded{}, err

@@ -38,7 +38,7 @@ type lane struct {
 	// committed tells that the last operation was no save.
 	committed bool
 	under     commit // what is under way
-	// rideUntil is the time until which confirmations wait for company. See ride.go.
+	// rideUntil is the time until which confirmations wait for another write. See ride.go.
 	rideUntil time.Duration
 
 	// dropped are the MessageIDs of dropped jobs. The queue has them as confirmed, but a resubmission must

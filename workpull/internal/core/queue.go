@@ -78,7 +78,7 @@ func (s *QueueState) Validate() error {
 
 // CheckState validates the n jobs of a state (rule 67). Payload is set if a job has one, in memory or in the queue.
 func CheckState(cursor uint64, n int, job func(i int) (id string, sequence uint64, payload bool)) error {
-	// Sorted hashes show which ids may repeat. A map of a million ids would take five times as long.
+	// Sorted hashes show which ids may repeat. They take less memory than a map of all ids.
 	seed, hashes := maphash.MakeSeed(), make([]uint64, n)
 	var last uint64
 	for i := range n {

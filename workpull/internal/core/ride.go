@@ -2,8 +2,8 @@ package core
 
 import "time"
 
-// With OneCommit, a job costs the queue at most one commit. That commit stores and accepts the job. Its confirmation
-// rides in the commit of a later job, which would otherwise wait for two syncs.
+// With OneCommit, one commit stores and accepts a job. Its confirmation waits briefly for the commit of a later
+// job, which would otherwise wait for two syncs. Without a later job, it gets a second commit.
 
 const (
 	// storeWait is how long after a store the confirmations wait for the next one. A client that submits jobs one
