@@ -37,8 +37,8 @@ type measurement func(context.Context, *system) ([]float64, error)
 
 // on returns a run that starts a system, measures it and stops it.
 func on(at folders, s setup, measure measurement) func(context.Context, *series.Run) ([]float64, error) {
-	return func(ctx context.Context, _ *series.Run) ([]float64, error) {
-		system, err := start(ctx, at, s)
+	return func(ctx context.Context, run *series.Run) ([]float64, error) {
+		system, err := start(ctx, at, s, run)
 		if err != nil {
 			return nil, err
 		}
@@ -80,12 +80,19 @@ func submitToDone(l load.Load) measurement {
 		if err := s.startWorker(ctx); err != nil {
 			return nil, err
 		}
+		before, err := readCosts()
+		if err != nil {
+			return nil, err
+		}
 		begun, err := s.submit(ctx, l, load.Payloads())
 		if err != nil {
 			return nil, err
 		}
 		_, err = s.await(ctx, "all jobs are confirmed", func(now status) bool { return now.Confirmed >= l.Jobs })
-		return []float64{float64(l.Jobs) / time.Since(begun).Seconds()}, err
+		rate := float64(l.Jobs) / time.Since(begun).Seconds()
+		after, unread := readCosts()
+		s.run.Note("%s", after.perJob(before, l.Jobs))
+		return []float64{rate}, errors.Join(err, unread)
 	}
 }
 

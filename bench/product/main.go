@@ -10,16 +10,28 @@ package main
 import (
 	"context"
 	"flag"
+	"fmt"
 	"os"
+	"os/signal"
+	"syscall"
+
+	"github.com/caarlos0/env/v11"
 
 	"github.com/workpull/operator/bench/internal/load"
 	"github.com/workpull/operator/bench/internal/series"
+	"github.com/workpull/operator/internal/stock"
 	"github.com/workpull/operator/runtime/worker"
 )
 
 // workerRole is the argument with which this program is a worker of the Go SDK, with an empty handler.
 // With a folder as the next argument, the handler records the jobs' waits there.
 const workerRole = "worker"
+
+// producerRole is the argument with which this program is the stock producer. Only runs with -profile use it.
+const producerRole = "producer"
+
+// profileVariable has the beginning of the names of a run's profiles, or nothing.
+const profileVariable = "BENCH_PROFILE"
 
 func main() {
 	var at folders
@@ -41,17 +53,36 @@ func main() {
 			}
 			return writePlot(plot, rows)
 		},
-		Roles: map[string]func(context.Context, []string) error{workerRole: work},
+		Roles: map[string]func(context.Context, []string) error{workerRole: work, producerRole: produce},
 	}).Main()
 }
 
-func work(_ context.Context, args []string) (err error) {
+func work(ctx context.Context, args []string) (err error) {
 	handle := func([]byte) error { return nil }
 	if len(args) > 0 {
 		if handle, err = load.RecordWaits(args[0]); err != nil {
 			return err
 		}
 	}
-	worker.Main(func(_ context.Context, job *worker.Job) error { return handle(job.Body) })
-	return nil
+	return profiled(workerRole, func() error {
+		return worker.Run(ctx, func(_ context.Context, job *worker.Job) error { return handle(job.Body) })
+	})
+}
+
+func produce(ctx context.Context, _ []string) error {
+	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM)
+	defer stop()
+	return profiled(producerRole, func() error {
+		if status := stock.Run(ctx, []string{producerRole}, env.ToMap(os.Environ()), os.Stdin, os.Stdout, os.Stderr); status != 0 {
+			return fmt.Errorf("the producer ended with status %d", status)
+		}
+		return nil
+	})
+}
+
+func profiled(role string, run func() error) error {
+	if beginning := os.Getenv(profileVariable); beginning != "" {
+		return series.Profiled(beginning+"."+role, run)
+	}
+	return run()
 }

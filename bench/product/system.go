@@ -14,6 +14,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/workpull/operator/bench/internal/series"
 	"github.com/workpull/operator/bench/internal/testbed"
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -56,12 +57,13 @@ type system struct {
 	key               string // the API key of a closed producer
 	ownIDs            bool
 	client            *http.Client
+	run               *series.Run
 	cleanups          []func() error
 }
 
 // start returns when the producer accepts jobs. The worker waits for startWorker.
-func start(ctx context.Context, at folders, s setup) (_ *system, err error) {
-	sys := &system{ownIDs: s.ownIDs, client: &http.Client{Transport: &http.Transport{}}}
+func start(ctx context.Context, at folders, s setup, run *series.Run) (_ *system, err error) {
+	sys := &system{run: run, ownIDs: s.ownIDs, client: &http.Client{Transport: &http.Transport{}}}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, sys.stop())
@@ -83,6 +85,13 @@ func start(ctx context.Context, at folders, s setup) (_ *system, err error) {
 
 	env := append(os.Environ(), "BENCH_DIR="+sys.dir, "BENCH_PROGRAMS="+programs, "BENCH_SELF="+self)
 	producer := `exec "$BENCH_PROGRAMS/workpull" producer`
+	if run.Profile != "" {
+		profile, err := filepath.Abs(run.Profile)
+		if err != nil {
+			return nil, err
+		}
+		env, producer = append(env, profileVariable+"="+profile), `exec "$BENCH_SELF" `+producerRole
+	}
 	if s.postgres { // local mode itself always uses the embedded queue
 		url, stop, err := testbed.Postgres()
 		if err != nil {
