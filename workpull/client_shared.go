@@ -3,24 +3,19 @@ package workpull
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"time"
 
 	"github.com/tochemey/goakt/v3/address"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/workpull/operator/workpull/internal/bundle"
 	"github.com/workpull/operator/workpull/internal/connpool"
 )
 
 // sharedTimeout bounds a handshake, and the wait for an answer whose caller has given up.
 const sharedTimeout = 5 * time.Second
-
-// caller is a client or a sharedClient.
-type caller interface {
-	tell(ctx context.Context, from, to *address.Address, messages ...proto.Message) error
-	ask(ctx context.Context, from, to *address.Address, question proto.Message, timeout time.Duration) (*anypb.Any, error)
-	close()
-}
 
 // sharedClient makes the calls of all endpoints to one other system. With a TLS connection for each, the handshakes after
 // a producer's restart would take longer than the workers' leases (docs/decisions/031-mutual-tls.md).
@@ -28,21 +23,18 @@ type sharedClient struct {
 	node  *node
 	host  string
 	pool  *connpool.Pool[client]
+	tells *bundle.Sender[envelope]
 	users int // guarded by node.mu
 }
 
-// callerOf returns a caller of the system at an address, which must be closed once. Plain connections are cheap, and are not shared.
-func (n *node) callerOf(to *address.Address) caller {
-	own := n.client()
-	if own.remoting.TLSConfig() == nil {
-		return own
-	}
-	own.close()
+// clientOf returns the client of the system at an address, which must be closed once.
+func (n *node) clientOf(to *address.Address) *sharedClient {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	s := n.shared[to.HostPort()]
 	if s == nil {
 		s = &sharedClient{node: n, host: to.HostPort(), pool: connpool.New(func() (client, error) { return n.connectedClient(to) }, client.close)}
+		s.tells = bundle.New(s.tellAll)
 		n.shared[s.host] = s
 	}
 	s.users++
@@ -80,18 +72,27 @@ func (s *sharedClient) close() {
 	})
 }
 
-func (s *sharedClient) tell(ctx context.Context, from, to *address.Address, messages ...proto.Message) error {
+// tell returns when the messages are in the mailbox of the actor. They may arrive twice.
+func (s *sharedClient) tell(ctx context.Context, e envelope) error {
+	bytes := 0
+	for _, m := range e.messages {
+		bytes += len(e.from.String()) + len(e.to.String()) + proto.Size(m)
+	}
+	return s.tells.Send(ctx, e, bytes)
+}
+
+func (s *sharedClient) tellAll(ctx context.Context, envelopes []envelope) error {
 	c, err := s.pool.Take(ctx)
 	if err != nil {
 		return err
 	}
-	err = c.tell(ctx, from, to, messages...)
+	err = c.tellAll(ctx, envelopes)
 	s.finish(c, err)
 	return err
 }
 
 // ask lets the call go on when ctx ends, because to interrupt it would cost the connection. The question must be harmless to repeat.
-func (s *sharedClient) ask(ctx context.Context, from, to *address.Address, question proto.Message, _ time.Duration) (*anypb.Any, error) {
+func (s *sharedClient) ask(ctx context.Context, from, to *address.Address, question proto.Message) (*anypb.Any, error) {
 	for again := true; ; again = false {
 		c, err := s.pool.Take(ctx)
 		if err != nil {
@@ -128,4 +129,6 @@ func (s *sharedClient) finish(c client, err error) {
 
 // isBroken reports whether an error may be about more than one actor. A system that has stopped keeps its connections open,
 // and answers them with errors also after another has taken its port.
-func isBroken(err error) bool { return err != nil && !isGone(err) }
+func isBroken(err error) bool {
+	return err != nil && !isGone(err) && !errors.Is(err, bundle.ErrRefused)
+}

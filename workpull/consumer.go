@@ -330,7 +330,7 @@ func (c *consumerController) do(now time.Duration, e *core.Effect) {
 	case core.Resolve:
 		c.resolve(now)
 	case core.SetFlush:
-		c.setFlush()
+		c.setFlush(now)
 	case core.Drained:
 		c.drained = true
 		for _, done := range c.waiting {
@@ -352,13 +352,15 @@ func (c *consumerController) send(peer core.Peer, local protoMessage, encoded fu
 	}
 }
 
-func (c *consumerController) setFlush() {
+// setFlush sets the timer to a multiple of FlushDelay on the system's clock, so that its workers report in one send.
+func (c *consumerController) setFlush(now time.Duration) {
+	delay := core.FlushDelay - now%core.FlushDelay
 	if c.flush != nil {
-		c.flush.Reset(core.FlushDelay)
+		c.flush.Reset(delay)
 		return
 	}
 	self := c.self
-	c.flush = time.AfterFunc(core.FlushDelay, func() { _ = self.Tell(context.Background(), self, &flush{}) })
+	c.flush = time.AfterFunc(delay, func() { _ = self.Tell(context.Background(), self, &flush{}) })
 }
 
 // deliver decodes the job afresh (rule 80) and tells the worker actor. One

@@ -132,10 +132,10 @@ func (n *node) now() time.Duration { return time.Since(n.origin) }
 // outbox returns one toward a controller on another node. A producer passes no uplinks,
 // because a send that misses its turn would suspend the worker.
 func (n *node) outbox(from *actor.PID, to *address.Address, uplinks *outbox.Uplinks, failed func(bindings []uint64)) *outbox.Outbox {
-	client, sender := n.callerOf(to), from.Address()
+	client, sender := n.clientOf(to), from.Address()
 	return outbox.New(outbox.Config{
 		Send: func(ctx context.Context, messages []proto.Message) error {
-			return client.tell(ctx, sender, to, messages...)
+			return client.tell(ctx, envelope{sender, to, messages})
 		},
 		Failed:  failed,
 		Closed:  client.close,
@@ -334,19 +334,14 @@ func (n *node) self() *address.Address {
 	return n.directoryAt(n.system.Host(), n.system.Port())
 }
 
-// lookup asks a node's directory. Without TLS it uses a connection of its own: a pooled one
-// may have died unnoticed, and only a fresh one can be refused.
+// lookup asks a node's directory.
 func (n *node) lookup(ctx context.Context, host string, port int, question *wire.Lookup) (*wire.LookupReply, error) {
-	client := n.callerOf(n.directoryAt(host, port))
+	client := n.clientOf(n.directoryAt(host, port))
 	defer client.close()
-	left := lookupTimeout
-	if deadline, ok := ctx.Deadline(); ok {
-		left = time.Until(deadline)
+	if err := ctx.Err(); err != nil {
+		return nil, err
 	}
-	if left <= 0 {
-		return nil, context.DeadlineExceeded
-	}
-	answer, err := client.ask(ctx, n.self(), n.directoryAt(host, port), question, left)
+	answer, err := client.ask(ctx, n.self(), n.directoryAt(host, port), question)
 	if err != nil {
 		return nil, fmt.Errorf("query the endpoint directory at %s: %w", net.JoinHostPort(host, strconv.Itoa(port)), err)
 	}

@@ -1,0 +1,94 @@
+// Package bundle joins concurrent small sends to one host, so that they share a round trip.
+package bundle
+
+import (
+	"context"
+	"errors"
+	"runtime"
+	"sync"
+	"time"
+)
+
+const (
+	// patience is how long a bundle waits for the one before it. So a lost packet or a distant host delays later sends no further.
+	patience = 2 * time.Millisecond
+	// maxBytes bounds a bundle, which has only the time of its first item.
+	maxBytes = 64 << 10
+	// largeBytes is the size from which an item is sent alone.
+	largeBytes = 16 << 10
+)
+
+// ErrRefused reports that the host has refused an item of a bundle. It may have taken others.
+var ErrRefused = errors.New("the host has refused a part of a bundle")
+
+// Sender is safe for concurrent use. It has no goroutine: the first caller of each bundle sends it.
+type Sender[T any] struct {
+	send func(context.Context, []T) error
+
+	mu   sync.Mutex
+	open *bundle[T]    // takes further items; nil if there is none
+	sent chan struct{} // of the latest bundle, while that is not sent
+}
+
+type bundle[T any] struct {
+	items []T
+	bytes int
+	sent  chan struct{} // closed when err is set
+	err   error
+}
+
+// New returns a sender. It may call send concurrently, and send must return when its context ends.
+func New[T any](send func(context.Context, []T) error) *Sender[T] { return &Sender[T]{send: send} }
+
+// Send returns when the item is sent. After ErrRefused it sends the item again alone, so the item may arrive twice.
+// A bundle has the context of its first item, so all small items must have about the same time-out.
+func (s *Sender[T]) Send(ctx context.Context, item T, bytes int) error {
+	if bytes < largeBytes {
+		if err := s.join(ctx, item, bytes); !errors.Is(err, ErrRefused) {
+			return err
+		}
+	}
+	return s.send(ctx, []T{item})
+}
+
+// join adds an item to the open bundle, or begins one. It returns the bundle's error.
+func (s *Sender[T]) join(ctx context.Context, item T, bytes int) error {
+	s.mu.Lock()
+	if b := s.open; b != nil && b.bytes+bytes <= maxBytes {
+		b.items, b.bytes = append(b.items, item), b.bytes+bytes
+		s.mu.Unlock()
+		<-b.sent
+		return b.err
+	}
+	b, before := &bundle[T]{items: []T{item}, bytes: bytes, sent: make(chan struct{})}, s.sent
+	s.open, s.sent = b, b.sent
+	s.mu.Unlock()
+	if before != nil {
+		select {
+		case <-before:
+		case <-time.After(patience):
+		}
+	}
+	runtime.Gosched() // one turn of an actor often starts several sends
+	s.seal(b)
+	s.finish(b, s.send(ctx, b.items))
+	return b.err
+}
+
+func (s *Sender[T]) seal(b *bundle[T]) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.open == b {
+		s.open = nil
+	}
+}
+
+func (s *Sender[T]) finish(b *bundle[T], err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.sent == b.sent {
+		s.sent = nil
+	}
+	b.err = err
+	close(b.sent)
+}
