@@ -50,16 +50,17 @@ async function serve(request, response) {
   response.on("close", () => response.writableEnded || cancel.abort());
 
   // Node.js decodes headers as Latin-1, but clients send UTF-8.
-  const headers = Object.fromEntries(
-    Object.entries(request.headers).map(([name, value]) => [name, Buffer.from(value, "latin1").toString()]),
-  );
+  const { headers } = request;
+  for (const name in headers) {
+    if (/[\x80-\xff]/.test(headers[name])) {
+      headers[name] = Buffer.from(headers[name], "latin1").toString();
+    }
+  }
   const id = headers["workpull-id"] ?? "";
   const attempt = Number(headers["workpull-attempt"] ?? 1);
   try {
     const chunks = [];
-    for await (const chunk of request) {
-      chunks.push(chunk);
-    }
+    await new Promise((resolve, reject) => request.on("data", (chunk) => chunks.push(chunk)).on("end", resolve).on("error", reject));
     const result = await handle({ id, attempt, headers, body: Buffer.concat(chunks), signal: cancel.signal });
     response.setHeader("Content-Type", "application/json").end(JSON.stringify(result));
   } catch (error) {
