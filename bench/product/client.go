@@ -43,7 +43,7 @@ func (s *system) submit(ctx context.Context, l load.Load, payload func() string)
 	}
 	path, header, want := "/v1/batch", "Host: "+s.address, http.StatusOK
 	if l.Batch == 1 {
-		path, want = "/v1/jobs", http.StatusAccepted
+		path, want = "/v1/jobs", s.accepted
 	}
 	if s.key != "" {
 		header += "\r\nAuthorization: Bearer " + s.key

@@ -38,7 +38,7 @@ func readCosts() (costs, error) {
 
 func partOf(p procfs.Proc, program string) string {
 	args, _ := p.CmdLine() // none if it has ended
-	for _, role := range []string{producerRole, workerRole, "agent"} {
+	for _, role := range []string{producerRole, workerRole, "dev-agent"} {
 		if slices.Contains(args, role) {
 			return role
 		}

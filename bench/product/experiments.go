@@ -49,7 +49,11 @@ func on(at folders, s setup, measure measurement) func(context.Context, *series.
 
 // single returns an experiment that measures one rate.
 func single(at folders, name string, s setup, measure measurement) series.Experiment {
-	return series.Experiment{Name: name, Measures: []series.Measure{{Name: name, Unit: "jobs/s", Better: series.Higher}}, Once: on(at, s, measure)}
+	return rate(name, on(at, s, measure))
+}
+
+func rate(name string, once func(context.Context, *series.Run) ([]float64, error)) series.Experiment {
+	return series.Experiment{Name: name, Measures: []series.Measure{{Name: name, Unit: "jobs/s", Better: series.Higher}}, Once: once}
 }
 
 // closedExperiment runs a load on an open producer, and then with mutual TLS, HTTPS and an API key.
@@ -89,10 +93,10 @@ func submitToDone(l load.Load) measurement {
 			return nil, err
 		}
 		_, err = s.await(ctx, "all jobs are confirmed", func(now status) bool { return now.Confirmed >= l.Jobs })
-		rate := float64(l.Jobs) / time.Since(begun).Seconds()
+		perSecond := float64(l.Jobs) / time.Since(begun).Seconds()
 		after, unread := readCosts()
 		s.run.Note("%s", after.perJob(before, l.Jobs))
-		return []float64{rate}, errors.Join(err, unread)
+		return []float64{perSecond}, errors.Join(err, unread)
 	}
 }
 

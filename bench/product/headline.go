@@ -60,6 +60,12 @@ var comparisons = []struct {
 	{"Node.js handler", setup{handler: emptyNode, http: keepAlive}, load.Load{Jobs: 30_000, Clients: 1, Batch: 1000}, []rival{{bullMQ, 30_000, 1.5}}},
 }
 
+// bounds has the bound of a comparison, by its name.
+var bounds = map[string]*bound{
+	"1 client, embedded": {"only HTTP and a sync", `"$BENCH_SELF" ` + syncRole, oneClient},
+	"Node.js handler":    {"only its server", emptyNode, load.Load{Jobs: 30_000, Clients: slots, Batch: 1}},
+}
+
 // lowLoad is fewer than 200 jobs a second.
 var lowLoad = load.Load{Jobs: 1000, Clients: 1, Batch: 1, Pause: 5 * time.Millisecond}
 
@@ -69,15 +75,15 @@ func headlineExperiments(at folders) (all []series.Experiment) {
 		for _, r := range c.rivals {
 			name, l := headline+c.name+", "+r.name, c.load
 			l.Jobs = r.jobs
-			all = append(all, series.Experiment{
-				Name: name, Measures: []series.Measure{{Name: name, Unit: "jobs/s", Better: series.Higher}},
-				Once: func(ctx context.Context, _ *series.Run) ([]float64, error) { return r.measure(ctx, at, l) },
-			})
+			all = append(all, rate(name, func(ctx context.Context, _ *series.Run) ([]float64, error) { return r.measure(ctx, at, l) }))
 			ours.Measures = append(ours.Measures, series.Measure{
 				Name: headline + c.name + " ÷ " + r.name, Unit: series.Ratio, Better: series.Higher, Bar: r.goal, Of: name,
 			})
 		}
 		all = append(all, ours)
+		if b := bounds[c.name]; b != nil {
+			all = append(all, rate(headline+c.name+", "+b.name, func(ctx context.Context, _ *series.Run) ([]float64, error) { return b.measure(ctx, at) }))
+		}
 	}
 	return append(all,
 		single(at, headline+"batches with random ids, embedded", setup{ownIDs: true}, submitToDone(batches)),
@@ -93,6 +99,7 @@ func headlineExperiments(at folders) (all []series.Experiment) {
 				{Name: headline + "a million waiting, producer's peak memory", Unit: "MB", Better: series.Lower, Bar: 400},
 				{Name: headline + "a million waiting, restart to accepting", Unit: "s", Better: series.Lower, Bar: 2},
 				{Name: headline + "a million waiting, peak memory after the restart", Unit: "MB", Better: series.Lower},
+				{Name: headline + "a million waiting, time to submit them", Unit: "s", Better: series.Lower},
 			},
 			Once: on(at, setup{}, millionWaiting),
 		})
@@ -156,9 +163,11 @@ func percentiles(dir string) ([]float64, error) {
 
 // millionWaiting fills the backlog except for one job, and kills the producer. The next producer is ready when it accepts that job.
 func millionWaiting(ctx context.Context, s *system) ([]float64, error) {
-	if _, err := s.submit(ctx, load.Load{Jobs: maxPending - 1, Clients: 1, Batch: 999}, load.Payloads()); err != nil {
+	begun, err := s.submit(ctx, load.Load{Jobs: maxPending - 1, Clients: 1, Batch: 999}, load.Payloads())
+	if err != nil {
 		return nil, err
 	}
+	submitted := time.Since(begun)
 	pid, before, err := s.producer()
 	if err != nil {
 		return nil, err
@@ -180,5 +189,5 @@ func millionWaiting(ctx context.Context, s *system) ([]float64, error) {
 		return nil, err
 	}
 	_, after, err := s.producer()
-	return []float64{before, ready.Sub(started.ModTime()).Seconds(), after}, err
+	return []float64{before, ready.Sub(started.ModTime()).Seconds(), after, submitted.Seconds()}, err
 }

@@ -53,7 +53,7 @@ func main() {
 			}
 			return writePlot(plot, rows)
 		},
-		Roles: map[string]func(context.Context, []string) error{workerRole: work, producerRole: produce},
+		Roles: map[string]func(context.Context, []string) error{workerRole: work, producerRole: produce, syncRole: serveSyncs},
 	}).Main()
 }
 
