@@ -57,22 +57,23 @@ func storeRequest(j *core.StoredJob) (StoreRequest, error) {
 }
 
 // loadOptions decodes the options of loaded jobs. Neighbours with the same options share one value.
-func loadOptions(s *WorkQueueState, state *core.QueueState) error {
+func loadOptions(messages []UnconfirmedMessage) ([]*job.Options, error) {
+	all := make([]*job.Options, len(messages))
 	var last string
 	var decoded *job.Options
-	for i := range s.messages {
-		m := &s.messages[i]
-		if m.options == "" {
+	for i, m := range messages {
+		encoded := m.readDetails().options
+		if encoded == "" {
 			continue
 		}
-		if m.options != last {
+		if encoded != last {
 			options, err := joboption.Decode(m.Options())
 			if err != nil {
-				return fmt.Errorf("job %q: %w: %w", m.id, err, ErrQueueConflict)
+				return nil, fmt.Errorf("job %q: %w: %w", m.id, err, ErrQueueConflict)
 			}
-			last, decoded = m.options, &options
+			last, decoded = encoded, &options
 		}
-		state.Jobs[i].Options = decoded
+		all[i] = decoded
 	}
-	return nil
+	return all, nil
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/workpull/operator/internal/growstack"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -84,14 +85,8 @@ func (l queueLane) load(ctx context.Context, own uint64) (state core.QueueState,
 			loaded, e, err = l.queue.Load(ctx)
 		}
 		if err == nil {
-			state, epoch = loaded.state(), e.Value()
-			if l.producer.Keeps {
-				l.resume(&loaded, &state)
-			}
-			err = loadOptions(&loaded, &state)
-			if !l.producer.Pages && slices.ContainsFunc(loaded.messages, func(m UnconfirmedMessage) bool { return m.paged }) {
-				err = fmt.Errorf("the queue loaded a job without its payload but does not implement PagingWorkQueue: %w", ErrQueueConflict)
-			}
+			epoch = e.Value()
+			state, err = l.stateOf(loaded)
 		}
 		return notFull(err)
 	})
@@ -277,6 +272,7 @@ func (c *producerController) fetch(e *core.Effect) {
 func (c *producerController) commit(e *core.Effect) {
 	ctx, lane, self, session, o := c.laneCtx, c.node.laneOf(c.endpoint.spec), c.self, e.Session, e.Operation
 	go func() {
+		growstack.Now()
 		outcomes, err := lane.commit(ctx, o)
 		_ = self.Tell(context.Background(), self, &committed{session: session, number: o.Number, outcomes: outcomes, err: err})
 	}()

@@ -21,27 +21,20 @@ func (c clock) now() (time.Duration, time.Time) {
 // passed is when something happened, for people to read.
 func (c clock) passed(at time.Duration) time.Time { return c.origin.Round(0).Add(at) }
 
-// resume puts what a queue kept of the jobs' attempts into the core's form.
-func (c clock) resume(s *WorkQueueState, state *core.QueueState) {
-	now, wall := c.now()
-	for i := range s.messages {
-		m := &s.messages[i]
-		if m.progress == nil {
-			continue
-		}
-		v := &m.progress.values
-		k := &core.Progress{
-			Attempt: v.Attempt, Interruptions: v.Interruptions, Deaths: v.Deaths,
-			Dead: v.Fate == FateDead, Dropped: v.Fate == FateDropped, Canceled: v.Canceled, Done: v.Done,
-		}
-		for _, f := range v.Failures {
-			k.Failures = append(k.Failures, core.Failure{Attempt: uint32(f.Attempt), Worker: f.Worker, At: f.Time.Sub(c.origin.Round(0)), Reason: f.Reason})
-		}
-		if v.RetryAt != nil {
-			k.Delayed, k.Snoozed, k.Due = true, v.Snoozed, now+v.RetryAt.Sub(wall)
-		}
-		state.Jobs[i].Progress = k
+// resume puts what a queue kept of a job's attempts into the core's form.
+func (c clock) resume(kept *JobProgress, now time.Duration, wall time.Time) *core.Progress {
+	v := &kept.values
+	k := &core.Progress{
+		Attempt: v.Attempt, Interruptions: v.Interruptions, Deaths: v.Deaths,
+		Dead: v.Fate == FateDead, Dropped: v.Fate == FateDropped, Canceled: v.Canceled, Done: v.Done,
 	}
+	for _, f := range v.Failures {
+		k.Failures = append(k.Failures, core.Failure{Attempt: uint32(f.Attempt), Worker: f.Worker, At: f.Time.Sub(c.origin.Round(0)), Reason: f.Reason})
+	}
+	if v.RetryAt != nil {
+		k.Delayed, k.Snoozed, k.Due = true, v.Snoozed, now+v.RetryAt.Sub(wall)
+	}
+	return k
 }
 
 // progress is what a queue shall keep, in the public form.

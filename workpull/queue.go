@@ -171,11 +171,22 @@ func (r StoreResult) AlreadyStored() bool { return r.already }
 type UnconfirmedMessage struct {
 	id       string
 	sequence uint64
-	payload  ReliablePayload
+	details  *messageDetails // nil for most jobs of a long backlog; copies share it, so it never changes
 	accepted bool
 	paged    bool
+}
+
+type messageDetails struct {
+	payload  ReliablePayload
 	progress *JobProgress
 	options  string
+}
+
+func (m UnconfirmedMessage) readDetails() messageDetails {
+	if m.details == nil {
+		return messageDetails{}
+	}
+	return *m.details
 }
 
 // NewUnconfirmedMessage returns a job as it is stored. The error is a
@@ -187,7 +198,7 @@ func NewUnconfirmedMessage(messageID string, sequence uint64, payload ReliablePa
 	if sequence == 0 {
 		return UnconfirmedMessage{}, &MessageError{Message: "UnconfirmedMessage", Field: "sequence", Reason: "is zero"}
 	}
-	return UnconfirmedMessage{id: messageID, sequence: sequence, payload: payload, accepted: accepted}, nil
+	return UnconfirmedMessage{id: messageID, sequence: sequence, details: &messageDetails{payload: payload}, accepted: accepted}, nil
 }
 
 // MessageID of the job.
@@ -197,7 +208,7 @@ func (m UnconfirmedMessage) MessageID() string { return m.id }
 func (m UnconfirmedMessage) Sequence() uint64 { return m.sequence }
 
 // Payload of the job, the zero value where it is Paged.
-func (m UnconfirmedMessage) Payload() ReliablePayload { return m.payload }
+func (m UnconfirmedMessage) Payload() ReliablePayload { return m.readDetails().payload }
 
 // Accepted tells whether Accept was called for it (B1).
 func (m UnconfirmedMessage) Accepted() bool { return m.accepted }
@@ -212,13 +223,15 @@ type WorkQueueState struct {
 // stay at or below the cursor, MessageIDs are unique; there may be holes.
 // Anything else is ErrQueueConflict. The slice is copied.
 func NewWorkQueueState(cursor uint64, messages []UnconfirmedMessage) (WorkQueueState, error) {
+	copied := make([]UnconfirmedMessage, len(messages))
 	if err := core.CheckState(cursor, len(messages), func(i int) (string, uint64, bool) {
 		m := &messages[i]
-		return m.id, m.sequence, m.paged || m.payload.payload.TypeURL != ""
+		copied[i] = *m // one large copy would hold up the garbage collector
+		return m.id, m.sequence, m.paged || m.Payload().TypeURL() != ""
 	}); err != nil {
 		return WorkQueueState{}, fmt.Errorf("queue state: %w", err)
 	}
-	return WorkQueueState{cursor: cursor, messages: append([]UnconfirmedMessage(nil), messages...)}, nil
+	return WorkQueueState{cursor: cursor, messages: copied}, nil
 }
 
 // Cursor is the last sequence that was given, 0 when there was none.
@@ -230,15 +243,6 @@ func (s WorkQueueState) Len() int { return len(s.messages) }
 // Messages is a copy of the jobs, in ascending order of their sequence.
 func (s WorkQueueState) Messages() []UnconfirmedMessage {
 	return append([]UnconfirmedMessage(nil), s.messages...)
-}
-
-// state is the core's form.
-func (s WorkQueueState) state() core.QueueState {
-	state := core.QueueState{Cursor: s.cursor, Jobs: make([]core.StoredJob, len(s.messages)), Valid: true} // there is no other way to make one
-	for i, m := range s.messages {
-		state.Jobs[i] = core.StoredJob{ID: m.id, Sequence: m.sequence, Payload: m.payload.payload, Accepted: m.accepted, Paged: m.paged}
-	}
-	return state
 }
 
 // WorkBatch is one commit of a BatchWorkQueue.

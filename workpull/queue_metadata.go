@@ -80,12 +80,13 @@ func (m UnconfirmedMessage) WithOptions(options []byte) (UnconfirmedMessage, err
 	if err := checkOptions("UnconfirmedMessage", options); err != nil {
 		return m, err
 	}
-	m.options = string(options)
+	m.details = new(m.readDetails())
+	m.details.options = string(options)
 	return m, nil
 }
 
 // Options returns a copy of the job's options, or nil.
-func (m UnconfirmedMessage) Options() []byte { return bytesOrNil(m.options) }
+func (m UnconfirmedMessage) Options() []byte { return bytesOrNil(m.readDetails().options) }
 
 // JobResult is a result as a queue stores it.
 type JobResult struct {

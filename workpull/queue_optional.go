@@ -104,7 +104,8 @@ func (m UnconfirmedMessage) WithProgress(progress JobProgress) (UnconfirmedMessa
 	if progress.id != m.id {
 		return m, &MessageError{Message: "UnconfirmedMessage", Field: "progress", Reason: fmt.Sprintf("belongs to job %q, wanted job %q", progress.id, m.id)}
 	}
-	m.progress = &progress
+	m.details = new(m.readDetails())
+	m.details.progress = &progress
 	return m, nil
 }
 
@@ -113,10 +114,10 @@ func (m UnconfirmedMessage) Paged() bool { return m.paged }
 
 // Progress is what is kept of the job's attempts, if anything is.
 func (m UnconfirmedMessage) Progress() (progress JobProgress, ok bool) {
-	if m.progress == nil {
+	if m.readDetails().progress == nil {
 		return JobProgress{}, false
 	}
-	return *m.progress, true
+	return *m.details.progress, true
 }
 
 // AsDropped is the same result for a job that was given up before it was

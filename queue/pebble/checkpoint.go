@@ -42,7 +42,7 @@ func (q *Queue) Checkpoint(ctx context.Context, token string) (jobs int, remove 
 		if err := errors.Join(s.learn(), s.fits(s.dir, s.db.Metrics().WAL.PhysicalSize)); err != nil {
 			return 0, err
 		}
-		return len(s.live.jobs), s.backup(ctx, s.settings.fs.PathJoin(home, checkpointName))
+		return s.live.jobs.Len(), s.backup(ctx, s.settings.fs.PathJoin(home, checkpointName))
 	})
 	remove = func() error { return s.discard(home) }
 	if err != nil {

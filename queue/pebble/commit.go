@@ -1,10 +1,10 @@
 package pebble
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
-
-	"github.com/cockroachdb/pebble/v2"
+	"slices"
 
 	"github.com/workpull/operator/workpull"
 )
@@ -130,8 +130,8 @@ func (c *change) find(id string) (*touched, error) {
 
 // look fills in what was known before the commit.
 func (c *change) look(t *touched) error {
-	var ok bool
-	if t.sequence, ok = c.live.jobs[t.id]; !ok { // it has the turn
+	if t.sequence = c.live.jobs.Get(t.id).sequence; t.sequence == 0 { // it has the turn
+		var ok bool
 		if t.row, ok = c.done.get(t.id); ok {
 			t.knowledge, t.sequence, t.dropped = compacted, t.row.sequence, t.row.dropped
 			return nil
@@ -227,13 +227,12 @@ func (c *change) confirm(t *touched, now uint64) error {
 func (c *change) apply(now uint64) error {
 	b := c.db.NewBatchWithSize(c.bytes + 64*len(c.jobs) + 1024)
 	defer b.Close()
-	w := writer{batch: b, dirty: map[uint64]*marks{}}
+	w := c.newWriter(b)
 	c.writeOptions(&w)
 	c.writeResults(&w)
 	finished := 0
 	c.live.mu.Lock()
-	for i := range c.jobs {
-		t := &c.jobs[i]
+	for _, t := range c.bySequence() {
 		if t.stale && t.knowledge == fresh {
 			w.remove(idKey(tagDone, t.id))
 			w.remove(timeKey(tagExpiry, t.row.at, t.row.sequence))
@@ -252,7 +251,7 @@ func (c *change) apply(now uint64) error {
 		c.header.cursor = c.cursor
 		w.failed(c.setHeader(b, c.header))
 	}
-	if !b.Empty() || len(w.dirty) > 0 {
+	if !w.empty() || len(w.dirty) > 0 {
 		c.expire(&w, c.byID, 256+2*finished, now)
 	}
 	c.writeMarks(&w)
@@ -260,8 +259,8 @@ func (c *change) apply(now uint64) error {
 	if raises {
 		w.failed(c.setFormat(b, metadataFormat))
 	}
-	if w.err != nil {
-		return c.disk.freeze("build a batch", w.err)
+	if err := w.flush(); err != nil {
+		return c.disk.freeze("build a batch", err)
 	}
 	c.done.trim(2 * finished)
 	if err := c.write(b); err != nil {
@@ -276,12 +275,22 @@ func (c *change) apply(now uint64) error {
 	return nil
 }
 
+// bySequence returns the jobs in the order of most of their keys. Several workers confirm them in another order.
+func (c *change) bySequence() []*touched {
+	jobs := make([]*touched, len(c.jobs))
+	for i := range c.jobs {
+		jobs[i] = &c.jobs[i]
+	}
+	slices.SortFunc(jobs, func(a, b *touched) int { return cmp.Compare(a.sequence, b.sequence) })
+	return jobs
+}
+
 // note writes what is new of a job that is not finished.
 func (c *change) note(w *writer, t *touched) {
 	if t.knowledge == fresh {
 		w.set(idKey(tagIndex, t.id), appendNumber(nil, t.sequence))
 		w.setPayload(t.sequence, t.payload)
-		c.live.jobs[t.id] = t.sequence
+		c.live.jobs.Put(indexed{t.id, t.sequence})
 		m := c.span(t.sequence)
 		m.live++
 		m.present.set(t.sequence, true)
@@ -313,36 +322,6 @@ func (s *store) span(sequence uint64) *marks {
 	return m
 }
 
-// writer collects the rows of a batch, and the first error.
-type writer struct {
-	batch *pebble.Batch
-	dirty map[uint64]*marks
-	err   error
-	// metadata reports that the batch has options or a result.
-	metadata bool
-}
-
-func (w *writer) failed(err error) {
-	if w.err == nil {
-		w.err = err
-	}
-}
-
-func (w *writer) set(key, value []byte) { w.failed(w.batch.Set(key, value, nil)) }
-
-// remove is for a row that was written once since it was removed last.
-func (w *writer) remove(key []byte) { w.failed(w.batch.SingleDelete(key, nil)) }
-
-func (w *writer) setPayload(sequence uint64, p workpull.ReliablePayload) {
-	url, value := p.TypeURL(), p.Value()
-	n := appendNumber(make([]byte, 0, binary.MaxVarintLen64), uint64(len(url)))
-	op := w.batch.SetDeferred(9, len(n)+len(url)+len(value))
-	op.Key[0] = tagPayload
-	binary.BigEndian.PutUint64(op.Key[1:], sequence)
-	copy(op.Value[copy(op.Value[copy(op.Value, n):], url)+len(n):], value)
-	w.failed(op.Finish())
-}
-
 func appendNumber(b []byte, n uint64) []byte { return binary.AppendUvarint(b, n) }
 
 // writeMarks writes the marks that changed, and removes the rows of spans whose
@@ -352,7 +331,7 @@ func (c *change) writeMarks(w *writer) {
 		key := numberKey(tagMarks, n)
 		if m.exact && m.live == 0 && n < c.header.cursor/span {
 			delete(c.spans, n)
-			w.failed(w.batch.Delete(key, nil))
+			w.removeRewritten(key)
 			continue
 		}
 		w.set(key, m.encode())

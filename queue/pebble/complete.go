@@ -20,13 +20,13 @@ func (c *change) complete(w *writer, t *touched, now uint64) {
 			w.remove(numberKey(tagFinish, t.sequence))
 		}
 		m := c.span(t.sequence)
-		if m.progress.has(t.sequence) { // it may have been written many times
-			w.failed(w.batch.Delete(numberKey(tagProgress, t.sequence), nil))
+		if m.progress.has(t.sequence) {
+			w.removeRewritten(numberKey(tagProgress, t.sequence))
 		}
 		if m.options != nil && m.options.has(t.sequence) {
 			w.remove(numberKey(tagOptions, t.sequence))
 		}
-		delete(c.live.jobs, t.id)
+		c.live.jobs.Delete(t.id)
 		m.present.set(t.sequence, false)
 		if m.live--; m.exact && m.live == 0 {
 			w.dirty[t.sequence/span] = m
@@ -147,7 +147,7 @@ func (s *store) keepCompleted(epoch workpull.QueueEpoch, window time.Duration) e
 	}
 	b := s.db.NewBatch()
 	defer b.Close()
-	w := writer{batch: b}
+	w := s.newWriter(b)
 	if s.window == 0 {
 		for id, n := range s.done.known {
 			found, err := s.get(idKey(tagDone, id), func([]byte) error { return nil })
@@ -162,8 +162,8 @@ func (s *store) keepCompleted(epoch workpull.QueueEpoch, window time.Duration) e
 	next := s.header
 	next.window = window
 	w.failed(s.setHeader(b, next))
-	if w.err != nil {
-		return s.disk.freeze("build a batch", w.err)
+	if err := w.flush(); err != nil {
+		return s.disk.freeze("build a batch", err)
 	}
 	if err := s.write(b); err != nil {
 		return err

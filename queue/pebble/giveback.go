@@ -43,7 +43,7 @@ func (s *store) makeRoom() {
 	}
 	g.next = now.Add(givesBack)
 	s.expireResults()
-	if g.untold*toldShare > len(s.live.jobs) {
+	if g.untold*toldShare > s.live.jobs.Len() {
 		if err := s.tellGaps(); err != nil {
 			s.log.Error(err, "Cannot free the disk space of finished jobs", "directory", s.dir)
 			return
@@ -61,7 +61,7 @@ func (s *store) makeRoom() {
 		g.unmerged -= g.merging
 	default:
 	}
-	if g.merge == nil && g.unmerged > len(s.live.jobs) && !s.mostlyResults() {
+	if g.merge == nil && g.unmerged > s.live.jobs.Len() && !s.mostlyResults() {
 		g.merging = g.unmerged
 		s.beginMerge()
 	}
@@ -85,18 +85,18 @@ func (s *store) mostlyResults() bool {
 func (s *store) tellGaps() error {
 	b := s.db.NewBatch()
 	defer b.Close()
-	w := writer{batch: b}
+	w := s.newWriter(b)
 	for _, gap := range s.largestGaps() {
 		w.failed(b.DeleteRange(numberKey(tagPayload, gap.from), numberKey(tagPayload, gap.to), nil))
 		if s.hasMetadata {
 			w.failed(b.DeleteRange(numberKey(tagOptions, gap.from), numberKey(tagOptions, gap.to), nil))
 		}
 	}
-	if len(s.live.jobs) == 0 {
+	if s.live.jobs.Len() == 0 {
 		w.failed(b.DeleteRange([]byte{tagIndex}, after(tagIndex), nil))
 	}
-	if w.err != nil {
-		return w.err
+	if err := w.flush(); err != nil {
+		return err
 	}
 	if err := s.write(b); err != nil {
 		return err

@@ -4,16 +4,18 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
+
+	"github.com/workpull/operator/internal/idindex"
 )
 
 // live is the index in memory: the sequence of each job that is not compacted.
 // It is there because nearly all look-ups are of new MessageIDs, which no table
-// has, and those cost more than the writes of their jobs. Each job takes some 50
+// has, and those cost more than the writes of their jobs. Each job takes some 40
 // bytes. Its MessageID is the controller's string.
 type live struct {
 	known atomic.Bool  // it was read from the store
 	mu    sync.RWMutex // of what follows, which changes only in turn
-	jobs  map[string]uint64
+	jobs  idindex.Index[indexed]
 }
 
 // learn takes the index from the store, where that was not done. It needs the
@@ -30,16 +32,16 @@ func (s *store) learn() error {
 	return nil
 }
 
-func sequencesByID(jobs []indexed) map[string]uint64 {
-	m := make(map[string]uint64, len(jobs))
+func sequencesByID(jobs []indexed) idindex.Index[indexed] {
+	m := idindex.WithRoom[indexed](len(jobs))
 	for _, j := range jobs {
-		m[j.id] = j.sequence
+		m.Put(j)
 	}
 	return m
 }
 
 // take replaces the index. It needs the turn.
-func (s *store) take(m map[string]uint64) {
+func (s *store) take(m idindex.Index[indexed]) {
 	s.live.mu.Lock()
 	defer s.live.mu.Unlock()
 	s.live.jobs = m

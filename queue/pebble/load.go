@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/workpull/operator/internal/idindex"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -24,6 +25,9 @@ type indexed struct {
 	sequence uint64
 }
 
+// Key implements idindex.Keyed.
+func (i indexed) Key() string { return i.id }
+
 // load begins an epoch. It reads all that it returns before it writes
 // anything, so that a load that fails changes nothing. Owner is the
 // epoch that has to be the queue's, if any.
@@ -37,7 +41,7 @@ func (s *store) load(ctx context.Context, owner *workpull.QueueEpoch) (loaded, e
 	if err != nil {
 		return loaded{}, err
 	}
-	byID := make(chan map[string]uint64, 1)
+	byID := make(chan idindex.Index[indexed], 1)
 	go func() { byID <- sequencesByID(jobs) }() // beside the reads below
 	messages, err := s.messages(jobs)
 	if err != nil {
@@ -87,7 +91,7 @@ func (s *store) load(ctx context.Context, owner *workpull.QueueEpoch) (loaded, e
 
 // index reads which jobs there are, in the order of their sequences.
 func (s *store) index(ctx context.Context) ([]indexed, error) {
-	var jobs []indexed
+	jobs := make([]indexed, 0, min(len(s.spans)*span, 1<<20)) // a guess, which is too high if few jobs are left in each span
 	err := s.each(tagIndex, nil, func(key, value []byte) (bool, error) {
 		sequence, err := decodeSequence(value)
 		if err != nil {

@@ -31,7 +31,7 @@ func (s *store) saveProgress(epoch workpull.QueueEpoch, progress []workpull.JobP
 	}
 	b := s.db.NewBatch()
 	defer b.Close()
-	w := writer{batch: b, dirty: map[uint64]*marks{}}
+	w := s.newWriter(b)
 	for i, p := range progress {
 		t := &c.jobs[c.byID[p.MessageID()]]
 		if t.knowledge != stored || t.wasConfirmed {
@@ -44,8 +44,8 @@ func (s *store) saveProgress(epoch workpull.QueueEpoch, progress []workpull.JobP
 		}
 	}
 	c.writeMarks(&w)
-	if w.err != nil {
-		return s.disk.freeze("build a batch", w.err)
+	if err := w.flush(); err != nil {
+		return s.disk.freeze("build a batch", err)
 	}
 	return s.write(b)
 }
@@ -64,7 +64,7 @@ func (s *store) readPayloads(ids []string) (all []workpull.ReliablePayload, err 
 	sequences := make([]uint64, len(ids))
 	s.live.mu.RLock()
 	for i, id := range ids {
-		sequences[i] = s.live.jobs[id]
+		sequences[i] = s.live.jobs.Get(id).sequence
 	}
 	s.live.mu.RUnlock()
 	rows, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{tagPayload}, UpperBound: after(tagPayload)})

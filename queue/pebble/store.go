@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/workpull/operator/internal/growstack"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -88,6 +89,7 @@ func inTurn[T any](ctx context.Context, s *store, operation func() (T, error)) (
 	}
 	over := make(chan answer[T], 1)
 	go func() {
+		growstack.Now()
 		var a answer[T]
 		defer func() {
 			<-s.turn

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/time/rate"
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/internal/growstack"
 	"github.com/workpull/operator/runtime/worker"
 )
 
@@ -54,6 +55,7 @@ func newPoster(s *server, target *url.URL, keepAlive bool, c clock.WithDelayedEx
 // stopped when the server answers or closes its side. That answer does not confirm the job, because
 // many servers send 200 when a route returns early.
 func (p *poster) post(ctx context.Context, job *worker.Job) error {
+	growstack.Now()
 	if err := ctx.Err(); err != nil {
 		return err
 	}

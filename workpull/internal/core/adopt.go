@@ -72,7 +72,7 @@ func (p *Producer) takeUp(now time.Duration, b *binding) {
 	if h == nil || p.cfg.Settle == 0 || h.Epoch == 0 || h.Epoch >= p.lane.epoch {
 		return
 	}
-	j := p.jobs[h.ID]
+	j := p.jobs.Get(h.ID)
 	if j == nil || j.state != jobWaiting || !h.of(j) {
 		return
 	}

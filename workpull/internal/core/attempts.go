@@ -136,7 +136,7 @@ func (p *Producer) markDead(j *Job) {
 
 // Drop forgets a dead letter. It reports whether there was one with that id.
 func (p *Producer) Drop(now time.Duration, id string) bool {
-	j := p.jobs[id]
+	j := p.jobs.Get(id)
 	if p.stopped || j == nil || j.state != jobDead {
 		return false
 	}

@@ -23,7 +23,7 @@ const maxCanceled = 10_000
 
 // wasCanceled reports whether the latest job with that MessageID was canceled.
 func (p *Producer) wasCanceled(id string) bool {
-	if j := p.jobs[id]; j != nil {
+	if j := p.jobs.Get(id); j != nil {
 		return j.canceled
 	}
 	return p.lastCanceled.find(p.Origin, id) != nil
@@ -32,14 +32,14 @@ func (p *Producer) wasCanceled(id string) bool {
 // HeldBack reports whether a job was loaded, and waits for the workers to say whether they
 // run it or have finished it. Only a later Cancel can tell how such a job ends.
 func (p *Producer) HeldBack(now time.Duration, id string) bool {
-	j := p.jobs[id]
+	j := p.jobs.Get(id)
 	return j != nil && j.state == jobWaiting && j.loaded && now < p.settled
 }
 
 // Cancel cancels a job and returns it. It returns nil if the controller does not hold the job,
 // or has not accepted it yet. A job that is already ending does not change.
 func (p *Producer) Cancel(now time.Duration, id string) *Job {
-	j := p.jobs[id]
+	j := p.jobs.Get(id)
 	if p.stopped || j == nil || j.state == jobStored {
 		return nil
 	}

@@ -74,8 +74,8 @@ func (p *Producer) checkCatalog() error {
 			return fmt.Errorf("catalog: %s has sequence %d in place %d, in state %d", j.ID, j.StoreSequence, i, j.state)
 		}
 	}
-	if finished != c.finished || len(c.jobs)-finished != len(p.jobs) || finished > len(p.jobs) {
-		return fmt.Errorf("catalog: %d jobs, %d of them finished, counted %d; %d are held", len(c.jobs), c.finished, finished, len(p.jobs))
+	if finished != c.finished || len(c.jobs)-finished != p.jobs.Len() || finished > p.jobs.Len() {
+		return fmt.Errorf("catalog: %d jobs, %d of them finished, counted %d; %d are held", len(c.jobs), c.finished, finished, p.jobs.Len())
 	}
 	return nil
 }
@@ -97,7 +97,7 @@ func (p *Producer) checkResults() error {
 // checkAges checks that the cohorts count the waiting and buffered jobs, and no others.
 func (p *Producer) checkAges() error {
 	counted := make([]int, len(p.ages.cohorts))
-	for _, j := range p.jobs {
+	for j := range p.jobs.All() {
 		unstarted := j.state == jobWaiting || j.state == jobDispatched && j.sequence > j.binding.started
 		if unstarted != (j.cohort != 0) {
 			return fmt.Errorf("job %s is in state %d and in cohort %d", j.ID, j.state, j.cohort)
@@ -252,7 +252,7 @@ func (p *Producer) checkCredits() error {
 // time in proportion to the jobs, and is for tests.
 func (p *Producer) WaitingPayloads() int {
 	n := 0
-	for _, j := range p.jobs {
+	for j := range p.jobs.All() {
 		if (j.state == jobScheduled || j.state == jobWaiting || j.state == jobDelayed) && j.Payload != nil {
 			n++
 		}
@@ -262,10 +262,10 @@ func (p *Producer) WaitingPayloads() int {
 
 func (p *Producer) checkJobs() error {
 	var count [jobFinished + 1]int
-	for id, j := range p.jobs {
+	for j := range p.jobs.All() {
 		count[j.state]++
-		if j.ID != id || (j.state == jobDispatched) != (j.binding != nil) {
-			return fmt.Errorf("job %s is under %s, in state %d, at a binding: %v", j.ID, id, j.state, j.binding != nil)
+		if p.jobs.Get(j.ID) != j || (j.state == jobDispatched) != (j.binding != nil) {
+			return fmt.Errorf("job %s is not found by its id, or is in state %d, at a binding: %v", j.ID, j.state, j.binding != nil)
 		}
 		if j.canceled && !j.dropped && (j.binding == nil || !slices.Contains(j.binding.canceled, j.sequence)) {
 			return fmt.Errorf("job %s is canceled and in state %d, but is neither dropped nor being stopped", j.ID, j.state)
@@ -293,7 +293,7 @@ func (p *Producer) checkJobs() error {
 			if j.covered == beyond || j.covered && p.paged(j) && !j.fetching && j.state == jobWaiting { // B11
 				return fmt.Errorf("%s: %s is covered: %v, at or beyond the first that is not: %v, its payload is asked for: %v", l.name, j.ID, j.covered, beyond, j.fetching)
 			}
-			if n++; j.state != l.state || p.jobs[j.ID] != j || n > l.list.length {
+			if n++; j.state != l.state || p.jobs.Get(j.ID) != j || n > l.list.length {
 				return fmt.Errorf("%s: %s is among the %d, in state %d", l.name, j.ID, l.list.length, j.state)
 			}
 		}
@@ -305,7 +305,7 @@ func (p *Producer) checkJobs() error {
 		}
 	}
 	for i, j := range p.delayed {
-		if j.state != jobDelayed || j.runs.heapIndex != i || p.jobs[j.ID] != j {
+		if j.state != jobDelayed || j.runs.heapIndex != i || p.jobs.Get(j.ID) != j {
 			return fmt.Errorf("delayed: %s is at %d, in state %d", j.ID, i, j.state)
 		}
 	}
@@ -332,7 +332,7 @@ func (p *Producer) checkBinding(slot int, b *binding) error {
 		if j == nil {
 			continue
 		}
-		if held++; j.binding != b || j.state != jobDispatched || j.sequence != b.confirmed+1+uint64(i) || p.jobs[j.ID] != j {
+		if held++; j.binding != b || j.state != jobDispatched || j.sequence != b.confirmed+1+uint64(i) || p.jobs.Get(j.ID) != j {
 			return fmt.Errorf("%s is in place %d with sequence %d, in state %d", j.ID, i, j.sequence, j.state)
 		}
 	}

@@ -5,7 +5,7 @@ import "fmt"
 // checkGroups recounts the groups, their lines, and the starts that are not reported.
 func (p *Producer) checkGroups() error {
 	all, recounts := &p.groups, map[*group]*group{&p.groups.none: {}}
-	for _, j := range p.jobs {
+	for j := range p.jobs.All() {
 		if g := all.of(j); 1<<j.state&inGroup != 0 {
 			if recounts[g] == nil {
 				recounts[g] = &group{}

@@ -5,7 +5,7 @@ import "fmt"
 // checkOptions recounts the timetable and the sums that depend on jobs' options.
 func (p *Producer) checkOptions() error {
 	recount, scheduled := Producer{cfg: p.cfg}, 0
-	for _, j := range p.jobs {
+	for j := range p.jobs.All() {
 		recount.book(j, 1)
 		if j.cohort != 0 {
 			recount.ages.byPriority[j.priority()]++

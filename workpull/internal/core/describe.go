@@ -7,11 +7,11 @@ import (
 )
 
 // Job returns the job that the controller holds under an id, or nil.
-func (p *Producer) Job(id string) *Job { return p.jobs[id] }
+func (p *Producer) Job(id string) *Job { return p.jobs.Get(id) }
 
 // Lookup describes a job that the controller holds or remembers.
 func (p *Producer) Lookup(now time.Duration, id string) (job.Info, bool) {
-	if j := p.jobs[id]; j != nil {
+	if j := p.jobs.Get(id); j != nil {
 		return p.Describe(j), true
 	}
 	if p.history == nil {

@@ -46,7 +46,7 @@ func (j *Job) Phase() string {
 
 // Explain returns the internal fields of a job that the controller holds. It is for tests.
 func (p *Producer) Explain(id string) (Explanation, bool) {
-	j := p.jobs[id]
+	j := p.jobs.Get(id)
 	if j == nil {
 		return Explanation{}, false
 	}

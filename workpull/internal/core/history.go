@@ -150,7 +150,7 @@ func (p *Producer) sessionHistory() *History {
 
 // known returns the job that is held or remembered under an id, or nil.
 func (p *Producer) known(now time.Duration, id string) *Job {
-	if j := p.jobs[id]; j != nil || p.history == nil {
+	if j := p.jobs.Get(id); j != nil || p.history == nil {
 		return j
 	}
 	if f := p.history.find(p.Origin.Add(now), id); f != nil {

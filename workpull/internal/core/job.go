@@ -37,6 +37,9 @@ type Job struct {
 	prev, next    *Job // while scheduled, waiting or dead
 }
 
+// Key implements idindex.Keyed.
+func (j *Job) Key() string { return j.ID }
+
 type jobState uint8
 
 const (

@@ -37,7 +37,7 @@ func (p *Producer) saving(n int) []*Job {
 		j := l.saves[0]
 		l.saves = l.saves[1:]
 		j.unsaved = false
-		if p.jobs[j.ID] == j && j.state != jobConfirming {
+		if p.jobs.Get(j.ID) == j && j.state != jobConfirming {
 			taken = append(taken, j)
 		}
 	}
@@ -75,7 +75,7 @@ func (p *Producer) Kept(id string) bool {
 	if p.stopped || p.lane.loading {
 		return false
 	}
-	j := p.jobs[id]
+	j := p.jobs.Get(id)
 	if j == nil || !p.lane.durable {
 		return true
 	}

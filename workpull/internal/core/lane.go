@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/workpull/operator/internal/idindex"
 )
 
 // The lane runs the controller's operations on its queue, one at a time (rules 55-63). The operations
@@ -103,17 +105,16 @@ func (p *Producer) Loaded(now time.Duration, session, number uint64, state Queue
 func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) {
 	p.lane.epoch, p.cursor = epoch, state.Cursor
 	p.pauseStarts(now)
-	if p.cfg.Settle > 0 && len(state.Jobs) > 0 {
+	if p.cfg.Settle > 0 && state.Len > 0 {
 		p.settled = now + p.cfg.Settle
 	}
-	p.jobs, p.catalog.jobs = make(map[string]*Job, len(state.Jobs)), make([]*Job, 0, len(state.Jobs))
+	p.jobs, p.catalog.jobs = idindex.WithRoom[*Job](state.Len), make([]*Job, 0, state.Len)
 	var scheduled []timed
-	for i := range state.Jobs {
-		s := &state.Jobs[i]
+	for i := range state.Len {
+		s := state.Job(i)
 		j := &Job{ID: s.ID, StoreSequence: s.Sequence, Attempt: 1, accepted: s.Accepted, loaded: true}
 		if !s.Paged {
-			payload := s.Payload // not the slice's, which is as large as the backlog
-			j.Payload = &payload
+			j.Payload = new(s.Payload)
 			p.weigh(j.Payload)
 		}
 		p.setOptions(j, s.Options)
@@ -270,7 +271,7 @@ func (p *Producer) askAgain() {
 // knows the job in both cases, and the controller holds it in neither.
 func (p *Producer) unclear(o *QueueOperation, outcomes []StoreOutcome) bool {
 	for i := range outcomes {
-		if outcomes[i].Unclear && p.jobs[o.Stores[i].ID] == nil {
+		if outcomes[i].Unclear && p.jobs.Get(o.Stores[i].ID) == nil {
 			return true
 		}
 	}
@@ -280,7 +281,7 @@ func (p *Producer) unclear(o *QueueOperation, outcomes []StoreOutcome) bool {
 // stored continues with what the queue returned, never with what was proposed (rules 12, 13).
 func (p *Producer) stored(now time.Duration, h *handshake, s *StoreOutcome) {
 	p.cursor = max(p.cursor, s.Sequence)
-	switch job := p.jobs[h.id]; {
+	switch job := p.jobs.Get(h.id); {
 	case job != nil:
 		p.answer(h, job, true)
 	case s.Already: // and not held: it is done, whether or not it was accepted, and runs no more (rule 16, B1)
@@ -341,7 +342,7 @@ func (p *Producer) repeat(a acceptance) {
 
 // admit adds an accepted job to the backlog or the schedule, once (rule 16).
 func (p *Producer) admit(now time.Duration, j *Job) {
-	if j.state == jobStored && p.jobs[j.ID] == j {
+	if j.state == jobStored && p.jobs.Get(j.ID) == j {
 		p.accepted++
 		p.deadlines.watch(j)
 		if p.schedule(now, j) {

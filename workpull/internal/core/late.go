@@ -54,7 +54,7 @@ func (p *Producer) forgetEnded(now time.Duration) {
 // job (B6). Only the worker that had the attempt can confirm it, and not if its binding ended for a
 // violation (rule 49). An attempt under an earlier controller of the same queue counts too (B15).
 func (p *Producer) Late(now time.Duration, from Peer, session uint64, h HeldAttempt, result *Result) {
-	j := p.jobs[h.ID]
+	j := p.jobs.Get(h.ID)
 	if p.stopped || j == nil || !h.of(j) || j.state == jobConfirming || j.state == jobStored || j.state == jobEnding {
 		return
 	}

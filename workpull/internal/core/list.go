@@ -20,14 +20,14 @@ type catalog struct {
 
 // hold adds a new job, whose store sequence is above all others.
 func (p *Producer) hold(j *Job) {
-	p.jobs[j.ID] = j
+	p.jobs.Put(j)
 	p.book(j, 1)
 	p.catalog.jobs = append(p.catalog.jobs, j)
 }
 
 // release removes a job that has finished.
 func (p *Producer) release(j *Job) {
-	delete(p.jobs, j.ID)
+	p.jobs.Delete(j.ID)
 	c := &p.catalog
 	for c.finished++; len(c.jobs) > 0 && c.jobs[0].state == jobFinished; c.finished-- {
 		c.jobs[0], c.jobs = nil, c.jobs[1:]

@@ -16,7 +16,7 @@ func started(t *testing.T, cfg ProducerConfig, loaded []StoredJob) *Producer {
 	cfg.Name, cfg.Actor, cfg.RetryInterval, cfg.StoreAhead = "jobs", self, time.Second, MaxScheduled
 	p, err := NewProducer(cfg)
 	require.NoError(t, err)
-	p.Start(0, session1, &LoadedQueue{Epoch: 1, State: QueueState{Jobs: loaded}})
+	p.Start(0, session1, &LoadedQueue{Epoch: 1, State: StateOf(0, loaded)})
 	return p
 }
 
@@ -72,7 +72,7 @@ func TestManyJobsWithOneTimeTakeSeveralTurns(t *testing.T) {
 	require.Equal(t, 1, p.demand)
 	require.Equal(t, 1, p.backlog(), "the expired job that is left is not dispatched")
 	p.AlarmDue(2 * time.Second)
-	require.Empty(t, p.jobs)
+	require.Zero(t, p.jobs.Len())
 }
 
 func TestDueJobsStillCountTowardsTheLimitOfTheSchedule(t *testing.T) {

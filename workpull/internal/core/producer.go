@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/workpull/operator/internal/idindex"
+
 	"github.com/workpull/operator/job"
 )
 
@@ -105,7 +107,7 @@ type Producer struct {
 	lane       lane
 	cursor     uint64 // last store sequence
 
-	jobs       map[string]*Job // every job held, by MessageID
+	jobs       idindex.Index[*Job] // every job held, by MessageID
 	waiting    lines
 	retries    lines // reached the head of waiting when only pods that had failed them were free
 	loaded     lines // loaded jobs, until the time settled (B15)
@@ -252,7 +254,6 @@ func (p *Producer) Start(now time.Duration, session uint64, queue *LoadedQueue) 
 		Local: p.Local, cfg: p.cfg, out: p.out[:0], taken: p.taken,
 		session:      session,
 		generation:   p.generation + 1,
-		jobs:         map[string]*Job{},
 		bindings:     map[uint64]*binding{},
 		byPeer:       map[Peer]*binding{},
 		byIdentity:   map[string]*binding{},

@@ -60,18 +60,25 @@ type Progress struct {
 
 // QueueState is what a queue holds when it is loaded.
 type QueueState struct {
-	// Jobs that are not confirmed, in ascending order of their sequence.
-	Jobs []StoredJob
+	// Len counts the jobs that are not confirmed. Job returns each, in ascending order of their sequence.
+	// A slice would be one more copy of the backlog.
+	Len int
+	Job func(i int) StoredJob
 	// Cursor is the last sequence that was given.
 	Cursor uint64
 	// Valid is set if Validate has passed. It takes a while for a long backlog.
 	Valid bool
 }
 
+// StateOf returns the state that has a list of jobs.
+func StateOf(cursor uint64, jobs []StoredJob) QueueState {
+	return QueueState{Cursor: cursor, Len: len(jobs), Job: func(i int) StoredJob { return jobs[i] }}
+}
+
 // Validate checks the order, ids and payloads of the jobs (rule 67).
 func (s *QueueState) Validate() error {
-	return CheckState(s.Cursor, len(s.Jobs), func(i int) (string, uint64, bool) {
-		j := &s.Jobs[i]
+	return CheckState(s.Cursor, s.Len, func(i int) (string, uint64, bool) {
+		j := s.Job(i)
 		return j.ID, j.Sequence, j.Paged || j.Payload.TypeURL != ""
 	})
 }

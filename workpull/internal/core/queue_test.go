@@ -11,7 +11,8 @@ import (
 // star, and the cursor. What is kept of a job is id.attempt=, .deaths=, .fate= and
 // .due=.
 func (a args) state() QueueState {
-	s := QueueState{Cursor: a.num("cursor", 0)}
+	var jobs []StoredJob
+	cursor := a.num("cursor", 0)
 	for _, arg := range a.d.CmdArgs {
 		id, seq, ok := strings.Cut(arg.Key, "@")
 		if !ok {
@@ -27,10 +28,10 @@ func (a args) state() QueueState {
 		if paged || a.has("no-payload") {
 			payload = Payload{}
 		}
-		s.Jobs = append(s.Jobs, StoredJob{ID: id, Sequence: n, Payload: payload, Accepted: !open, Paged: paged, Progress: a.progress(id), Options: a.options(id + ".")})
-		s.Cursor = max(s.Cursor, a.num("cursor", n))
+		jobs = append(jobs, StoredJob{ID: id, Sequence: n, Payload: payload, Accepted: !open, Paged: paged, Progress: a.progress(id), Options: a.options(id + ".")})
+		cursor = max(cursor, a.num("cursor", n))
 	}
-	return s
+	return StateOf(cursor, jobs)
 }
 
 // progress reads what a queue kept of a job, if anything.

@@ -195,7 +195,7 @@ func (p *Producer) requeueDue(now time.Duration) {
 // Redrive puts a dead, delayed or scheduled job at the end of the backlog, and reports whether there was
 // one. A dead job gets all its attempts again. A job whose deadline has passed does not change.
 func (p *Producer) Redrive(now time.Duration, id string) bool {
-	j := p.jobs[id]
+	j := p.jobs.Get(id)
 	if p.stopped || j == nil || j.state != jobDead && j.state != jobDelayed && j.state != jobScheduled || p.pastDeadline(now, j) {
 		return false
 	}

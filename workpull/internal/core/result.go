@@ -180,7 +180,7 @@ type Finding struct {
 
 // FindResult looks for a job's result without the queue.
 func (p *Producer) FindResult(now time.Duration, id string) (found Finding) {
-	if j := p.jobs[id]; j != nil {
+	if j := p.jobs.Get(id); j != nil {
 		found.State, _ = j.State()
 	} else if p.history != nil {
 		found = p.history.findResult(p.Origin.Add(now), id)

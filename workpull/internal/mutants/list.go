@@ -16,7 +16,7 @@ var mutants = append([]mutant{
 	{"9", "a token that was never granted is taken", "handshake.go", "return token > 0 && h.first > 0 && token <= h.last()", "return h.first > 0 && token <= h.last()+1"},
 	{"9", "another MessageID for an answered token is taken", "handshake.go", "case h.state != granted && h.id != id: // rule 9", "case false: // rule 9"},
 	{"15", "an acknowledgement before Stored completes", "handshake.go", "case h.state == granted || h.state == storing:\n", "case h.state == storing:\n"},
-	{"16", "a MessageID that is held joins again", "lane.go", "if j.state == jobStored && p.jobs[j.ID] == j {", "if p.jobs[j.ID] == j {"},
+	{"16", "a MessageID that is held joins again", "lane.go", "if j.state == jobStored && p.jobs.Get(j.ID) == j {", "if p.jobs.Get(j.ID) == j {"},
 	{"19", "worker sequences wrap", "dispatch.go", "if b.dispatched == math.MaxUint64 {", "if b.dispatched == math.MaxUint64-1 {"},
 	{"91", "a failed controller goes on", "producer.go", "\tp.stopped = true\n", ""},
 
@@ -161,7 +161,7 @@ var mutants = append([]mutant{
 	{"16", "what was dropped is told to be done when it is submitted again", "handshake.go", "job.state == jobFinished && !job.dropped", "job.state == jobFinished"},
 	{"16", "a resubmission of a loaded job is not accepted", "lane.go", "if job.accepted || job.accepting {", "if job.accepted || job.accepting || job.state != jobStored {"},
 	{"B1", "what is loaded counts as accepted", "lane.go", "accepted: s.Accepted, loaded", "accepted: true, loaded"},
-	{"B1", "only accepted jobs are loaded", "lane.go", "\t\ts := &state.Jobs[i]\n", "\t\ts := &state.Jobs[i]\n\t\tif !s.Accepted {\n\t\t\tcontinue\n\t\t}\n"},
+	{"B1", "only accepted jobs are loaded", "lane.go", "\t\ts := state.Job(i)\n", "\t\ts := state.Job(i)\n\t\tif !s.Accepted {\n\t\t\tcontinue\n\t\t}\n"},
 	{"B8", "one store a commit", "lane.go", "\t\tn = maxBatch\n", ""},
 	{"B10", "confirmed is told before it is durable", "flow.go", "\t\tp.setState(j, jobConfirming)\n", "\t\tp.setState(j, jobConfirming)\n\t\tp.tellConfirmed(j)\n"},
 	{"B7", "store-ahead is one more", "handshake.go", "max(0, p.cfg.StoreAhead-", "max(0, 1+p.cfg.StoreAhead-"},

@@ -53,7 +53,7 @@ var queueMutants = []mutant{
 	{"B9", "a window ends late", "history.go", "-f.at >= age", "-f.at > age"},
 	{"B9", "what the queue remembers takes memory", "history.go", " && !p.cfg.Remembers", ""},
 	{"B9", "what is done is not remembered", "flow.go", "\t\tp.history.add(f)\n", ""},
-	{"B9", "a resubmission of what is done runs", "handshake.go", "p.known(now, id)", "p.jobs[id]"},
+	{"B9", "a resubmission of what is done runs", "handshake.go", "p.known(now, id)", "p.jobs.Get(id)"},
 	{"B9, 53", "a resubmission is not told that it is done", "handshake.go", "\t\tp.repeat(a)\n", ""},
 	{"B9, 53", "a resubmission of what is accepted is not told that it is done", "lane.go", "\t\t}\n\t\tp.repeat(a)\n", "\t\t}\n"},
 	{"one commit", "a store is not accepted with it", "ride.go", "o.Accepts = append(o.Accepts, o.Stores[i].ID)", "_ = i"},

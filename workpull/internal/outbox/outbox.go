@@ -14,6 +14,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/workpull/operator/internal/growstack"
 	"github.com/workpull/operator/workpull/internal/wire"
 )
 
@@ -173,6 +174,7 @@ func (o *Outbox) clear() {
 }
 
 func (o *Outbox) run() {
+	growstack.Now()
 	for {
 		messages, bindings, bytes, closed := o.next()
 		if messages == nil {

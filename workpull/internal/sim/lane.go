@@ -255,7 +255,7 @@ func (w *World) reachQueue(n int) {
 // load is what the queue holds that is not confirmed.
 func (w *World) load() (core.QueueState, uint64) {
 	epoch, cursor, jobs := w.queue.load()
-	state := core.QueueState{Cursor: cursor}
+	var loaded []core.StoredJob
 	d, _ := w.roll(placeQueue)
 	first := int(d.below(6))
 	for i, s := range jobs {
@@ -266,7 +266,7 @@ func (w *World) load() (core.QueueState, uint64) {
 		if w.opt.Pages && i >= first {
 			job.Payload, job.Paged = core.Payload{}, true
 		}
-		state.Jobs = append(state.Jobs, job)
+		loaded = append(loaded, job)
 	}
 	held := 0
 	for i := range w.jobs {
@@ -277,7 +277,7 @@ func (w *World) load() (core.QueueState, uint64) {
 	if held != len(jobs) {
 		w.fail("no stored job is lost", "%d jobs are loaded, the books have %d", len(jobs), held)
 	}
-	return state, epoch
+	return core.StateOf(cursor, loaded), epoch
 }
 
 // carryOut does what a commit asks for, in the order of its fields.

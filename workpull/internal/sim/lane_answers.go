@@ -114,9 +114,10 @@ func (w *World) answerStale(o *operation) {
 // life, since what earlier sessions began is no concern of this one, but for what
 // the queue kept of it.
 func (w *World) takeOverQueue(state *core.QueueState) {
-	w.loadedAt, w.resuming = w.now, state.Jobs
-	for i := range state.Jobs {
-		s := &state.Jobs[i]
+	w.loadedAt, w.resuming = w.now, make([]core.StoredJob, state.Len)
+	for i := range state.Len {
+		w.resuming[i] = state.Job(i)
+		s := &w.resuming[i]
 		n := jobNumber(s.ID)
 		j := &w.jobs[n]
 		if !s.Accepted {

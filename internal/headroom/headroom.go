@@ -1,0 +1,36 @@
+// Package headroom keeps the garbage of a large heap small. By default, Go lets a heap grow to twice its live size.
+package headroom
+
+import (
+	"context"
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+)
+
+const (
+	// garbageBytes is how much garbage a heap may have, if that is between these percentages of its live size.
+	garbageBytes                 = 48 << 20
+	leastPercent, defaultPercent = 15, 100
+)
+
+// Limit sets the process's GOGC after each collection, until ctx ends. It does nothing if the environment tunes the collector.
+func Limit(ctx context.Context, environment map[string]string) {
+	if environment["GOGC"] == "" && environment["GOMEMLIMIT"] == "" {
+		adjust(ctx)
+	}
+}
+
+func adjust(ctx context.Context) {
+	if ctx.Err() != nil {
+		return
+	}
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(live)
+	debug.SetGCPercent(percent(live[0].Value.Uint64()))
+	runtime.AddCleanup(new(*byte), adjust, ctx) // the next collection frees this value
+}
+
+func percent(liveBytes uint64) int {
+	return int(min(defaultPercent, max(leastPercent, 100*garbageBytes/max(1, liveBytes))))
+}

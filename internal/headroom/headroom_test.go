@@ -1,0 +1,43 @@
+package headroom
+
+import (
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/await"
+)
+
+func gogc() int {
+	sample := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+	metrics.Read(sample)
+	return int(sample[0].Value.Uint64())
+}
+
+func TestAHeapNeverGetsMoreGarbageThanByDefault(t *testing.T) {
+	for live, want := range map[uint64]int{0: 100, 10 << 20: 100, 48 << 20: 100, 96 << 20: 50, 320 << 20: 15, 1 << 40: 15} {
+		require.Equal(t, want, percent(live), "%d live bytes", live)
+	}
+}
+
+func TestTheEnvironmentsSettingStays(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(300))
+	Limit(t.Context(), map[string]string{"GOGC": "300"})
+	Limit(t.Context(), map[string]string{"GOMEMLIMIT": "1GiB"})
+	require.Equal(t, 300, gogc())
+}
+
+func TestTheSettingFollowsTheHeap(t *testing.T) {
+	becomes := func(want int) {
+		require.Eventually(t, func() bool { runtime.GC(); return gogc() == want }, await.Patience, time.Millisecond, "GOGC=%d", want)
+	}
+	Limit(t.Context(), nil)
+	backlog := make([]byte, 400<<20)
+	becomes(leastPercent)
+	runtime.KeepAlive(backlog)
+	becomes(defaultPercent)
+}

@@ -1,0 +1,74 @@
+package pebble
+
+import (
+	"encoding/binary"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/workpull/operator/workpull"
+)
+
+// writer collects the rows of a batch, and the first error. It keeps the rows of each tag together and in their order,
+// because Pebble inserts a key without a search if it comes right after the key before.
+type writer struct {
+	batch *pebble.Batch // has the payloads and results, and after flush all rows
+	db    *pebble.DB
+	byTag ['z' - 'a' + 1]*pebble.Batch
+	dirty map[uint64]*marks
+	err   error
+	// metadata reports that the batch has options or a result.
+	metadata bool
+}
+
+func (s *store) newWriter(b *pebble.Batch) writer {
+	return writer{batch: b, db: s.db, dirty: map[uint64]*marks{}}
+}
+
+func (w *writer) failed(err error) {
+	if w.err == nil {
+		w.err = err
+	}
+}
+
+func (w *writer) rowsOf(tag byte) *pebble.Batch {
+	if tag == tagPayload || tag == tagResult { // they are too large to copy
+		return w.batch
+	}
+	rows := &w.byTag[tag-'a']
+	if *rows == nil {
+		*rows = w.db.NewBatch()
+	}
+	return *rows
+}
+
+func (w *writer) empty() bool { return w.batch.Empty() && w.byTag == [len(w.byTag)]*pebble.Batch{} }
+
+// flush adds all rows to the batch, and returns the first error.
+func (w *writer) flush() error {
+	for _, rows := range w.byTag {
+		if rows != nil {
+			w.failed(w.batch.Apply(rows, nil))
+			w.failed(rows.Close())
+		}
+	}
+	clear(w.byTag[:])
+	return w.err
+}
+
+func (w *writer) set(key, value []byte) { w.failed(w.rowsOf(key[0]).Set(key, value, nil)) }
+
+// remove is for a row that was written once since it was removed last.
+func (w *writer) remove(key []byte) { w.failed(w.rowsOf(key[0]).SingleDelete(key, nil)) }
+
+// removeRewritten is for a row that may have been written many times.
+func (w *writer) removeRewritten(key []byte) { w.failed(w.rowsOf(key[0]).Delete(key, nil)) }
+
+func (w *writer) setPayload(sequence uint64, p workpull.ReliablePayload) {
+	url, value := p.TypeURL(), p.Value()
+	n := appendNumber(make([]byte, 0, binary.MaxVarintLen64), uint64(len(url)))
+	op := w.batch.SetDeferred(9, len(n)+len(url)+len(value))
+	op.Key[0] = tagPayload
+	binary.BigEndian.PutUint64(op.Key[1:], sequence)
+	copy(op.Value[copy(op.Value[copy(op.Value, n):], url)+len(n):], value)
+	w.failed(op.Finish())
+}
