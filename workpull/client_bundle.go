@@ -5,11 +5,13 @@ import (
 	"fmt"
 
 	"github.com/tochemey/goakt/v3/address"
+	"github.com/tochemey/goakt/v3/remote"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/workpull/operator/internal/hidden"
 	"github.com/workpull/operator/workpull/internal/bundle"
 )
 
@@ -26,11 +28,14 @@ type envelope struct {
 	messages []proto.Message
 }
 
-// tellAll sends envelopes to one system in one request. If that system refuses one of several, the error is bundle.ErrRefused.
+// tellAll sends envelopes to one system in one request. The error is bundle.ErrRefused if they have to be sent one by one.
 func (c client) tellAll(ctx context.Context, envelopes []envelope) error {
 	first := envelopes[0]
 	if len(envelopes) == 1 {
 		return c.tell(ctx, first.from, first.to, first.messages...)
+	}
+	if c.propagates() {
+		return bundle.ErrRefused
 	}
 	if err := c.connect(ctx, first.to); err != nil {
 		return err
@@ -44,6 +49,12 @@ func (c client) tellAll(ctx context.Context, envelopes []envelope) error {
 		return bundle.ErrRefused
 	}
 	return err
+}
+
+// propagates reports whether the user adds headers to requests. Only GoAkt's own calls can carry them.
+func (c client) propagates() bool {
+	propagator, known := hidden.Address(c.remoting, "contextPropagator").(*remote.ContextPropagator)
+	return !known || *propagator != nil
 }
 
 func requestOf(envelopes []envelope) (proto.Message, error) {

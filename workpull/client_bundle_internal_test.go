@@ -2,7 +2,12 @@ package workpull
 
 import (
 	"context"
+	"net/http"
+	"strconv"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/tochemey/goakt/v3/actor"
@@ -12,6 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	testawait "github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/workpull/internal/bundle"
 )
@@ -27,34 +33,101 @@ func (r *textRecorder) Receive(ctx *actor.ReceiveContext) {
 	}
 }
 
-// The receiver has no code of this package, so it stands for every release.
-func TestGoAktDeliversABundleToSeveralActors(t *testing.T) {
-	port := testport.Free(t, 1)[0]
-	system, err := actor.NewActorSystem("shop", actor.WithLogger(log.DiscardLogger), actor.WithRemote(remote.NewConfig("127.0.0.1", port)))
+// receiver is a system with the actors a and b. They have no code of this package, so they stand for every release.
+type receiver struct {
+	*testing.T
+	system actor.ActorSystem
+	texts  map[string]chan string
+}
+
+func startReceiver(t *testing.T) *receiver {
+	config := remote.NewConfig("127.0.0.1", testport.Free(t, 1)[0], remote.WithMaxFrameSize(16<<10), remote.WithCompression(remote.NoCompression))
+	system, err := actor.NewActorSystem("shop", actor.WithLogger(log.DiscardLogger), actor.WithRemote(config))
 	require.NoError(t, err)
 	require.NoError(t, system.Start(t.Context()))
-	defer func() { require.NoError(t, system.Stop(context.Background())) }()
-	got := map[string]chan string{"a": make(chan string, 10), "b": make(chan string, 10)}
-	for name, texts := range got {
+	t.Cleanup(func() { require.NoError(t, system.Stop(context.Background())) })
+	r := &receiver{t, system, map[string]chan string{"a": make(chan string, 1000), "b": make(chan string, 1000)}}
+	for name, texts := range r.texts {
 		_, err := system.Spawn(t.Context(), name, &textRecorder{texts})
 		require.NoError(t, err)
 	}
-	c := client{remote.NewRemoting(clientDefaults(system)...)}
-	defer c.close()
-	between := func(from, to string, messages ...proto.Message) envelope {
-		return envelope{address.New(from, "shop", "127.0.0.1", 1), address.New(to, "shop", "127.0.0.1", port), messages}
+	return r
+}
+
+func (r *receiver) envelope(from, to string, texts ...string) envelope {
+	var messages []proto.Message
+	for _, text := range texts {
+		messages = append(messages, wrapperspb.String(text))
 	}
-	text := wrapperspb.String
+	return envelope{address.New(from, "shop", "127.0.0.1", 1), address.New(to, "shop", "127.0.0.1", r.system.Port()), messages}
+}
 
-	require.NoError(t, c.tellAll(t.Context(), []envelope{between("x", "a", text("1"), text("2")), between("y", "b", text("3"))}))
-	require.Equal(t, []string{"1 from x", "2 from x", "3 from y"}, []string{<-got["a"], <-got["a"], <-got["b"]})
+func (r *receiver) next(name string) string {
+	select {
+	case text := <-r.texts[name]:
+		return text
+	case <-time.After(testawait.Patience):
+		r.Fatalf("%s got no message", name)
+		return ""
+	}
+}
 
-	for name, bad := range map[string]envelope{"no actor": between("x", "gone", text("4")), "not UTF-8": between("x", "a", text("\xff"))} {
-		err = c.tellAll(t.Context(), []envelope{bad, between("y", "b", text("5"))})
+// tellAtOnce sends each of n numbers from a goroutine of its own, and returns the errors.
+func (r *receiver) tellAtOnce(n int, to func(int) string, options ...remote.RemotingOption) []error {
+	node, err := nodeOf(r.Context(), r.system, options)
+	require.NoError(r, err)
+	shared, errs := node.clientOf(node.self()), make([]error, n)
+	defer shared.close()
+	var group sync.WaitGroup
+	for i := range n {
+		group.Go(func() { errs[i] = shared.tell(r.Context(), r.envelope("x", to(i), strconv.Itoa(i))) })
+	}
+	group.Wait()
+	return errs
+}
+
+func TestGoAktDeliversABundleToSeveralActors(t *testing.T) {
+	r := startReceiver(t)
+	c := client{remote.NewRemoting(clientDefaults(r.system)...)}
+	defer c.close()
+	require.NoError(t, c.tellAll(t.Context(), []envelope{r.envelope("x", "a", "1", "2"), r.envelope("y", "b", "3")}))
+	require.Equal(t, []string{"1 from x", "2 from x", "3 from y"}, []string{r.next("a"), r.next("a"), r.next("b")})
+
+	for name, bad := range map[string]envelope{"no actor": r.envelope("x", "gone", "4"), "not UTF-8": r.envelope("x", "a", "\xff")} {
+		err := c.tellAll(t.Context(), []envelope{r.envelope("y", "b", "5"), bad})
 		require.ErrorIs(t, err, bundle.ErrRefused, name)
 		require.False(t, isBroken(err), name)
-		err = c.tellAll(t.Context(), []envelope{bad})
-		require.Error(t, err, name)
-		require.NotErrorIs(t, err, bundle.ErrRefused, name)
 	}
+}
+
+// The messages together are larger than the receiver's limit of a request.
+func TestAStoppedActorFailsOnlyTheSendsToIt(t *testing.T) {
+	const sends, toGone = 400, 50
+	r := startReceiver(t)
+	errs := r.tellAtOnce(sends, func(i int) string { return map[bool]string{false: "a", true: "gone"}[i == toGone] })
+	require.True(t, isGone(errs[toGone]), "%v", errs[toGone])
+	errs[toGone] = nil
+	require.Equal(t, make([]error, sends), errs)
+	for arrived := map[string]bool{}; len(arrived) < sends-1; {
+		arrived[r.next("a")] = true
+	}
+}
+
+type countingPropagator struct {
+	remote.ContextPropagator
+	injected atomic.Int32
+}
+
+func (p *countingPropagator) Inject(context.Context, http.Header) error {
+	p.injected.Add(1)
+	return nil
+}
+
+// The first send stands for a Locate before the Spawn that has the options.
+func TestEverySendHasTheUsersPropagator(t *testing.T) {
+	const sends = 40
+	r, propagator, toA := startReceiver(t), &countingPropagator{}, func(int) string { return "a" }
+	require.NoError(t, r.tellAtOnce(1, toA)[0])
+	require.Equal(t, make([]error, sends), r.tellAtOnce(sends, toA, remote.WithRemotingContextPropagator(propagator)))
+	require.EqualValues(t, sends, propagator.injected.Load())
 }

@@ -17,8 +17,11 @@ import (
 // sharedTimeout bounds a handshake, and the wait for an answer whose caller has given up.
 const sharedTimeout = 5 * time.Second
 
-// sharedClient makes the calls of all endpoints to one other system. With a TLS connection for each, the handshakes after
-// a producer's restart would take longer than the workers' leases (docs/decisions/031-mutual-tls.md).
+// wrapperBytes bounds what a request adds to a message and its addresses: a type URL and the headers of fields.
+const wrapperBytes = 80
+
+// sharedClient makes the calls of all endpoints to one other system, and bundles their messages. With a TLS connection for each,
+// the handshakes after a producer's restart would take longer than the workers' leases (docs/decisions/031-mutual-tls.md).
 type sharedClient struct {
 	node  *node
 	host  string
@@ -65,10 +68,13 @@ func (s *sharedClient) close() {
 	time.AfterFunc(sharedTimeout, func() {
 		s.node.mu.Lock()
 		defer s.node.mu.Unlock()
-		if s.users--; s.users == 0 {
-			delete(s.node.shared, s.host)
-			s.pool.Close()
+		if s.users--; s.users > 0 {
+			return
 		}
+		if s.node.shared[s.host] == s {
+			delete(s.node.shared, s.host)
+		}
+		s.pool.Close()
 	})
 }
 
@@ -76,7 +82,7 @@ func (s *sharedClient) close() {
 func (s *sharedClient) tell(ctx context.Context, e envelope) error {
 	bytes := 0
 	for _, m := range e.messages {
-		bytes += len(e.from.String()) + len(e.to.String()) + proto.Size(m)
+		bytes += wrapperBytes + len(e.from.String()) + len(e.to.String()) + proto.Size(m)
 	}
 	return s.tells.Send(ctx, e, bytes)
 }

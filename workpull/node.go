@@ -121,8 +121,9 @@ func nodeOf(ctx context.Context, system actor.ActorSystem, options []remote.Remo
 func (n *node) configure(options []remote.RemotingOption) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.remote == nil {
+	if n.remote == nil && options != nil {
 		n.remote = options
+		clear(n.shared) // their connections lack the options
 	}
 }
 
@@ -176,6 +177,10 @@ func (n *node) PostStop(*actor.Context) error {
 	n.mu.Lock()
 	stop := n.stop
 	n.stop = nil
+	for _, s := range n.shared {
+		s.pool.Close() // a farewell still gets a connection
+	}
+	clear(n.shared)
 	n.mu.Unlock()
 	if stop != nil {
 		stop()

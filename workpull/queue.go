@@ -3,6 +3,7 @@ package workpull
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/tochemey/goakt/v3/extension"
 
@@ -223,13 +224,15 @@ type WorkQueueState struct {
 // stay at or below the cursor, MessageIDs are unique; there may be holes.
 // Anything else is ErrQueueConflict. The slice is copied.
 func NewWorkQueueState(cursor uint64, messages []UnconfirmedMessage) (WorkQueueState, error) {
-	copied := make([]UnconfirmedMessage, len(messages))
 	if err := core.CheckState(cursor, len(messages), func(i int) (string, uint64, bool) {
 		m := &messages[i]
-		copied[i] = *m // one large copy would hold up the garbage collector
 		return m.id, m.sequence, m.paged || m.Payload().TypeURL() != ""
 	}); err != nil {
 		return WorkQueueState{}, fmt.Errorf("queue state: %w", err)
+	}
+	copied := make([]UnconfirmedMessage, 0, len(messages))
+	for part := range slices.Chunk(messages, 4096) { // one large copy would hold up the garbage collector
+		copied = append(copied, part...)
 	}
 	return WorkQueueState{cursor: cursor, messages: copied}, nil
 }

@@ -14,9 +14,10 @@ const (
 	leastPercent, defaultPercent = 15, 100
 )
 
-// Limit sets the process's GOGC after each collection, until ctx ends. It does nothing if the environment tunes the collector.
+// Limit sets the process's GOGC after each collection, unless the environment has it. When ctx ends the last value stays,
+// so that the heap does not double during a shutdown.
 func Limit(ctx context.Context, environment map[string]string) {
-	if environment["GOGC"] == "" && environment["GOMEMLIMIT"] == "" {
+	if environment["GOGC"] == "" {
 		adjust(ctx)
 	}
 }

@@ -27,7 +27,6 @@ func TestAHeapNeverGetsMoreGarbageThanByDefault(t *testing.T) {
 func TestTheEnvironmentsSettingStays(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(300))
 	Limit(t.Context(), map[string]string{"GOGC": "300"})
-	Limit(t.Context(), map[string]string{"GOMEMLIMIT": "1GiB"})
 	require.Equal(t, 300, gogc())
 }
 

@@ -74,7 +74,7 @@ type Node struct {
 }
 
 // compression between pods: none. GoAkt's default sets up zstd for each
-// connection, and look-ups have a connection each; both sides have to agree.
+// connection. Both sides have to agree.
 // Whoever has large payloads compresses them.
 const compression = remote.NoCompression
 

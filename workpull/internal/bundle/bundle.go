@@ -12,14 +12,14 @@ import (
 const (
 	// patience is how long a bundle waits for the one before it. So a lost packet or a distant host delays later sends no further.
 	patience = 2 * time.Millisecond
-	// maxBytes bounds a bundle, which has only the time of its first item.
-	maxBytes = 64 << 10
+	// maxBytes bounds a bundle. A user can limit GoAkt's requests to 16 KiB.
+	maxBytes = 15 << 10
 	// largeBytes is the size from which an item is sent alone.
-	largeBytes = 16 << 10
+	largeBytes = maxBytes / 4
 )
 
-// ErrRefused reports that the host has refused an item of a bundle. It may have taken others.
-var ErrRefused = errors.New("the host has refused a part of a bundle")
+// ErrRefused reports that a bundle's items have to be sent one by one. The host may have taken some of them.
+var ErrRefused = errors.New("the bundle was refused")
 
 // Sender is safe for concurrent use. It has no goroutine: the first caller of each bundle sends it.
 type Sender[T any] struct {

@@ -124,7 +124,7 @@ const (
 	SendControl
 	// Deliver: send Delivery to the worker actor (Session, Binding).
 	Deliver
-	// SetFlush: call Flush after FlushDelay.
+	// SetFlush: call Flush within FlushDelay.
 	SetFlush
 	// SendLate: tell Peer that a job whose binding ended is done all the same
 	// (Session, Result, and Delivery without its payload).

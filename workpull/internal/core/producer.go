@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/idindex"
-
 	"github.com/workpull/operator/job"
 )
 

@@ -1,5 +1,5 @@
 // Package outbox sends messages to one peer beside the actor that has them: a
-// slow or hung peer delays nobody but itself.
+// slow or hung host delays no other host.
 //
 // Many jobs go in one message. One send is under way at a time, under a
 // deadline. After a failed send everything that waits is thrown away and the
