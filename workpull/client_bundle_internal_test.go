@@ -20,6 +20,7 @@ import (
 	testawait "github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/workpull/internal/bundle"
+	"github.com/workpull/operator/workpull/internal/connpool"
 )
 
 // textRecorder is an actor that notes each text with its sender.
@@ -111,6 +112,26 @@ func TestAStoppedActorFailsOnlyTheSendsToIt(t *testing.T) {
 	for arrived := map[string]bool{}; len(arrived) < sends-1; {
 		arrived[r.next("a")] = true
 	}
+}
+
+// The pool's own dial stands for a distant host, and does not end.
+func TestPlainCallsWaitForNoOtherDialAndReuseConnections(t *testing.T) {
+	r := startReceiver(t)
+	node, err := nodeOf(t.Context(), r.system, nil)
+	require.NoError(t, err)
+	shared := node.clientOf(node.self())
+	defer shared.close()
+	ctx, cancel := context.WithTimeout(t.Context(), testawait.Patience)
+	defer cancel()
+	shared.pool = connpool.New(func() (client, error) { <-ctx.Done(); return client{}, ctx.Err() }, client.close)
+
+	first, err := shared.take(ctx)
+	require.NoError(t, err)
+	require.NoError(t, shared.tell(ctx, r.envelope("x", "a", "1")))
+	shared.finish(first, nil)
+	again, err := shared.take(ctx)
+	require.NoError(t, err)
+	require.Same(t, first.remoting, again.remoting)
 }
 
 type countingPropagator struct {

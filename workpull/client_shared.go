@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/tochemey/goakt/v3/address"
@@ -27,7 +28,8 @@ type sharedClient struct {
 	host  string
 	pool  *connpool.Pool[client]
 	tells *bundle.Sender[envelope]
-	users int // guarded by node.mu
+	plain func() bool // reports that the connections have no TLS
+	users int         // guarded by node.mu
 }
 
 // clientOf returns the client of the system at an address, which must be closed once.
@@ -37,11 +39,26 @@ func (n *node) clientOf(to *address.Address) *sharedClient {
 	s := n.shared[to.HostPort()]
 	if s == nil {
 		s = &sharedClient{node: n, host: to.HostPort(), pool: connpool.New(func() (client, error) { return n.connectedClient(to) }, client.close)}
-		s.tells = bundle.New(s.tellAll)
+		s.tells, s.plain = bundle.New(s.tellAll), sync.OnceValue(n.isPlain)
 		n.shared[s.host] = s
 	}
 	s.users++
 	return s
+}
+
+func (n *node) isPlain() bool {
+	c := n.client()
+	defer c.close()
+	return c.remoting.TLSConfig() == nil
+}
+
+// take lends a client. A new plain one connects in its call, and waits for no other. With one dial in each round
+// trip, the slots of a distant worker would register too late to keep their jobs.
+func (s *sharedClient) take(ctx context.Context) (client, error) {
+	if s.plain() {
+		return s.pool.TakeOr(s.node.client), nil
+	}
+	return s.pool.Take(ctx)
 }
 
 // connectedClient returns a client whose connection has made its handshake.
@@ -88,7 +105,7 @@ func (s *sharedClient) tell(ctx context.Context, e envelope) error {
 }
 
 func (s *sharedClient) tellAll(ctx context.Context, envelopes []envelope) error {
-	c, err := s.pool.Take(ctx)
+	c, err := s.take(ctx)
 	if err != nil {
 		return err
 	}
@@ -100,7 +117,7 @@ func (s *sharedClient) tellAll(ctx context.Context, envelopes []envelope) error 
 // ask lets the call go on when ctx ends, because to interrupt it would cost the connection. The question must be harmless to repeat.
 func (s *sharedClient) ask(ctx context.Context, from, to *address.Address, question proto.Message) (*anypb.Any, error) {
 	for again := true; ; again = false {
-		c, err := s.pool.Take(ctx)
+		c, err := s.take(ctx)
 		if err != nil {
 			return nil, err
 		}

@@ -1,4 +1,4 @@
-// Package connpool lends the connections to one host. It opens one at a time, and only while a caller waits. So a burst of short
+// Package connpool lends the connections to one host. Take opens one at a time, and only while a caller waits. So a burst of short
 // calls needs few handshakes, and a long call still holds up no other.
 package connpool
 
@@ -49,13 +49,8 @@ func New[C any](dial func() (C, error), hangUp func(C)) *Pool[C] {
 // connection is lent, because a host may refuse new connections and serve old ones.
 func (p *Pool[C]) Take(ctx context.Context) (C, error) {
 	p.mu.Lock()
-	for len(p.idle) > 0 && time.Since(p.idle[0].since) > maxIdle {
-		p.dropIdle(1)
-	}
-	if last := len(p.idle) - 1; last >= 0 {
-		defer p.mu.Unlock()
-		connection := p.idle[last].connection
-		p.idle, p.lent = slices.Delete(p.idle, last, last+1), p.lent+1
+	if connection, ok := p.lendIdle(); ok {
+		p.mu.Unlock()
 		return connection, nil
 	}
 	turn := make(chan loan[C], 1)
@@ -80,6 +75,32 @@ func (p *Pool[C]) Take(ctx context.Context) (C, error) {
 	}
 	var none C
 	return none, ctx.Err()
+}
+
+// TakeOr is Take without a wait. If no connection is idle, it returns one from create, which must not block.
+func (p *Pool[C]) TakeOr(create func() C) C {
+	p.mu.Lock()
+	connection, ok := p.lendIdle()
+	if ok {
+		p.mu.Unlock()
+		return connection
+	}
+	p.lent++
+	p.mu.Unlock()
+	return create()
+}
+
+func (p *Pool[C]) lendIdle() (connection C, ok bool) {
+	for len(p.idle) > 0 && time.Since(p.idle[0].since) > maxIdle {
+		p.dropIdle(1)
+	}
+	last := len(p.idle) - 1
+	if last < 0 {
+		return connection, false
+	}
+	connection = p.idle[last].connection
+	p.idle, p.lent = slices.Delete(p.idle, last, last+1), p.lent+1
+	return connection, true
 }
 
 // Return makes a connection that works available again.
