@@ -10,8 +10,8 @@ import (
 
 const (
 	// garbageBytes is how much garbage a heap may have, if that is between these percentages of its live size.
-	garbageBytes                 = 48 << 20
-	leastPercent, defaultPercent = 15, 100
+	garbageBytes                 = 40 << 20
+	leastPercent, defaultPercent = 12, 100
 )
 
 // Limit sets the process's GOGC after each collection, unless the environment has it. When ctx ends the last value stays,

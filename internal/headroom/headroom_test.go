@@ -19,7 +19,7 @@ func gogc() int {
 }
 
 func TestAHeapNeverGetsMoreGarbageThanByDefault(t *testing.T) {
-	for live, want := range map[uint64]int{0: 100, 10 << 20: 100, 48 << 20: 100, 96 << 20: 50, 320 << 20: 15, 1 << 40: 15} {
+	for live, want := range map[uint64]int{0: 100, 10 << 20: 100, 40 << 20: 100, 80 << 20: 50, 400 << 20: 12, 1 << 40: 12} {
 		require.Equal(t, want, percent(live), "%d live bytes", live)
 	}
 }

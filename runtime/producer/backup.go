@@ -32,7 +32,7 @@ type restore struct {
 
 // These are the bytes of the embedded queue's memtable and of its cache. Without cgo they are on Go's heap, where
 // each costs up to twice as much.
-const embeddedMemory, embeddedCache = 12 << 20, 8 << 20
+const embeddedMemory, embeddedCache = 16 << 20, 8 << 20
 
 func (p *process) openEmbedded() *embeddedQueue {
 	q := &embeddedQueue{restore: &p.restore, dir: p.settings.QueueDir, watch: p.watch, logger: p.logger}
