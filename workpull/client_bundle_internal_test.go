@@ -7,7 +7,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/tochemey/goakt/v3/actor"
@@ -64,13 +63,7 @@ func (r *receiver) envelope(from, to string, texts ...string) envelope {
 }
 
 func (r *receiver) next(name string) string {
-	select {
-	case text := <-r.texts[name]:
-		return text
-	case <-time.After(testawait.Patience):
-		r.Fatalf("%s got no message", name)
-		return ""
-	}
+	return testawait.Value(r.T, "a message to "+name, r.texts[name])
 }
 
 // tellAtOnce sends each of n numbers from a goroutine of its own, and returns the errors.
@@ -121,8 +114,7 @@ func TestPlainCallsWaitForNoOtherDialAndReuseConnections(t *testing.T) {
 	require.NoError(t, err)
 	shared := node.clientOf(node.self())
 	defer shared.close()
-	ctx, cancel := context.WithTimeout(t.Context(), testawait.Patience)
-	defer cancel()
+	ctx := testawait.Context(t)
 	shared.pool = connpool.New(func() (client, error) { <-ctx.Done(); return client{}, ctx.Err() }, client.close)
 
 	first, err := shared.take(ctx)

@@ -1,11 +1,11 @@
 package headroom
 
 import (
+	"fmt"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -32,7 +32,7 @@ func TestTheEnvironmentsSettingStays(t *testing.T) {
 
 func TestTheSettingFollowsTheHeap(t *testing.T) {
 	becomes := func(want int) {
-		require.Eventually(t, func() bool { runtime.GC(); return gogc() == want }, await.Patience, time.Millisecond, "GOGC=%d", want)
+		await.True(t, fmt.Sprint("GOGC=", want), func() bool { runtime.GC(); return gogc() == want })
 	}
 	Limit(t.Context(), nil)
 	backlog := make([]byte, 400<<20)
