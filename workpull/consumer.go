@@ -352,7 +352,7 @@ func (c *consumerController) send(peer core.Peer, local protoMessage, encoded fu
 	}
 }
 
-// setFlush sets the timer to a multiple of FlushDelay on the system's clock, so that its workers report in one send.
+// setFlush sets the timer to a multiple of FlushDelay since the actor system's node started, so that all its workers report in one send.
 func (c *consumerController) setFlush(now time.Duration) {
 	delay := core.FlushDelay - now%core.FlushDelay
 	if c.flush != nil {

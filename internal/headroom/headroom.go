@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// garbageBytes is how much garbage a heap may have, if that is between these percentages of its live size.
+	// garbageBytes is how much garbage a heap may have. The two percentages of its live size bound that from below and above.
 	garbageBytes                 = 40 << 20
 	leastPercent, defaultPercent = 12, 100
 )

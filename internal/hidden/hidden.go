@@ -1,4 +1,4 @@
-// Package hidden reaches what GoAkt does not export. Decisions 1, 16 and 31 in docs/decisions give the reasons.
+// Package hidden reaches what GoAkt does not export. Decisions 1, 16, 31 and 33 in docs/decisions give the reasons.
 package hidden
 
 import "reflect"
