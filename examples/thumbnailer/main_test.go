@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/runtime/worker"
+	"github.com/workpull/operator/runtime/worker/workertest"
 )
 
 func TestTheThumbnailIsTheResult(t *testing.T) {
@@ -26,24 +27,23 @@ func TestTheThumbnailIsTheResult(t *testing.T) {
 	require.NoError(t, err)
 
 	begun := time.Now()
-	ctx, result := worker.RecordResult(t.Context(), 256<<10)
-	job := &worker.Job{Body: file, Header: map[string]string{"width": "30"}}
-	require.NoError(t, thumbnailer.do(ctx, job))
+	job := worker.Job{Body: file, Header: map[string]string{"width": "30"}}
+	got := workertest.Run(t.Context(), thumbnailer.do, job)
+	require.Equal(t, workertest.Confirmed, got.Outcome, got.Err)
 	require.GreaterOrEqual(t, time.Since(begun), 20*time.Millisecond)
-	small := result()
-	require.Equal(t, "image/png", small.ContentType)
-	picture, _, err := image.Decode(bytes.NewReader(small.Body))
+	require.Equal(t, "image/png", got.Result.ContentType)
+	picture, _, err := image.Decode(bytes.NewReader(got.Result.Body))
 	require.NoError(t, err)
 	require.Equal(t, 30, picture.Bounds().Dx())
 
 	begun, job.Header["min-duration"] = time.Now(), "100ms"
-	require.NoError(t, thumbnailer.do(t.Context(), job))
+	require.NoError(t, workertest.Run(t.Context(), thumbnailer.do, job).Err)
 	require.GreaterOrEqual(t, time.Since(begun), 100*time.Millisecond)
 
 	job.Header["width"] = "0"
-	require.ErrorContains(t, thumbnailer.do(t.Context(), job), `header width is "0"`)
+	require.ErrorContains(t, workertest.Run(t.Context(), thumbnailer.do, job).Err, `header width is "0"`)
 	job.Header["min-duration"] = "long"
-	require.ErrorContains(t, thumbnailer.do(t.Context(), job), `header min-duration is "long"`)
+	require.ErrorContains(t, workertest.Run(t.Context(), thumbnailer.do, job).Err, `header min-duration is "long"`)
 }
 
 // The manifests of v0.2.0 name a sink, and keep no results.

@@ -18,4 +18,6 @@
 //
 // A job can therefore run more than once, so handlers should be idempotent.
 // [Job.ID] is the same in every run.
+//
+// Package [github.com/workpull/operator/runtime/worker/workertest] runs a handler in a unit test.
 package worker

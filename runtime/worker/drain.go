@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/workpull/operator/runtime/internal/attempt"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -26,11 +27,11 @@ const (
 // Draining returns a channel that is closed when the worker of a handler's context begins to shut down.
 // The job may continue until the context ends. For other contexts, the channel is nil.
 func Draining(ctx context.Context) <-chan struct{} {
-	draining, _ := ctx.Value(drainingKey{}).(chan struct{})
-	return draining
+	if c, ok := attempt.Of(ctx); ok {
+		return c.Draining
+	}
+	return nil
 }
-
-type drainingKey struct{}
 
 // drain leaves in order: no more jobs, what has not started goes back at once,
 // what runs may go on for the drain time-out and not longer, with or without a

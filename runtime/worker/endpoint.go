@@ -3,13 +3,13 @@ package worker
 import (
 	"context"
 	"fmt"
-	"runtime/debug"
 	"sync"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/workpull/operator/runtime/internal/attempt"
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/workpull"
 )
@@ -43,11 +43,11 @@ type task struct {
 	job      delivery
 	begun    time.Time
 	canceled bool
-	deadline time.Time     // zero without a time-out
-	returned chan struct{} // of a task that is canceled or has a deadline; closed when Finished has come
-	watched  sync.Once     // awaitStop runs once
-	err      error         // valid once Finished has come
-	result   *result       // valid once Finished has come, if err is nil; a hung handler writes it later
+	deadline time.Time       // zero without a time-out
+	returned chan struct{}   // of a task that is canceled or has a deadline; closed when Finished has come
+	watched  sync.Once       // awaitStop runs once
+	err      error           // valid once Finished has come
+	result   *attempt.Result // valid once Finished has come, if err is nil; a hung handler writes it later
 
 	// Only the first call of each has an effect. A hung handler gets both before it returns.
 	uncount func()      // takes the task out of the gate's running jobs
@@ -152,22 +152,20 @@ func (e *endpoint) cancel(ctx *actor.ReceiveContext, id string) {
 
 // call runs the handler; a panic becomes an error.
 func (e *endpoint) call(ctx context.Context, r *task, d delivery) (err error) {
-	defer func() {
-		if cause := recover(); cause != nil {
-			err = fmt.Errorf("the handler panicked: %v", cause)
-			e.logger.Error("handler panicked", "id", d.MessageID(), "attempt", d.Attempt(), "panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
-		}
-	}()
 	payload, ok := d.Payload().(*jobpb.Job)
 	if !ok {
 		return fmt.Errorf("unexpected payload type %s, wanted %s", name(d.Payload()), name(&jobpb.Job{}))
 	}
-	run := &runContext{Context: ctx, delivery: d.Delivery, job: payload, result: recorder{limit: d.ResultLimit()}}
-	defer func() { r.result = run.result.close() }()
-	return e.handler(run, &Job{
+	c := &attempt.Context{
+		Context: ctx, Epoch: d.QueueEpoch(), Token: d.AttemptToken(), Draining: e.draining, ResultLimit: d.ResultLimit(),
+		TraceParent: payload.GetTraceParent(), TraceState: payload.GetTraceState(),
+	}
+	job := &Job{
 		ID: d.MessageID(), Attempt: d.Attempt(),
 		Body: payload.GetBody(), ContentType: payload.GetContentType(), Header: payload.GetHeader(),
-	})
+	}
+	r.result, err = c.Call(e.logger, job.ID, job.Attempt, func() error { return e.handler(c, job) })
+	return err
 }
 
 func name(m proto.Message) string {

@@ -5,8 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/workpull/operator/runtime/internal/jobpb"
-	"github.com/workpull/operator/workpull"
+	"github.com/workpull/operator/runtime/internal/attempt"
 )
 
 // Job is a job as the client submitted it.
@@ -54,32 +53,9 @@ type Delivery struct {
 
 // DeliveryOf returns the Delivery of a handler's context, and the zero value for other contexts.
 func DeliveryOf(ctx context.Context) Delivery {
-	c, ok := ctx.Value(deliveryKey{}).(*runContext)
+	c, ok := attempt.Of(ctx)
 	if !ok {
 		return Delivery{}
 	}
-	return Delivery{
-		Token:       fmt.Sprintf("%020d-%020d", c.delivery.QueueEpoch(), c.delivery.AttemptToken()),
-		TraceParent: c.job.GetTraceParent(), TraceState: c.job.GetTraceState(),
-	}
-}
-
-type deliveryKey struct{}
-
-// runContext is the context of one run of a job. It holds all values of the run in one allocation.
-type runContext struct {
-	context.Context
-	delivery *workpull.Delivery
-	job      *jobpb.Job
-	result   recorder
-}
-
-func (c *runContext) Value(key any) any {
-	switch key.(type) {
-	case deliveryKey:
-		return c
-	case resultKey:
-		return &c.result
-	}
-	return c.Context.Value(key)
+	return Delivery{Token: fmt.Sprintf("%020d-%020d", c.Epoch, c.Token), TraceParent: c.TraceParent, TraceState: c.TraceState}
 }

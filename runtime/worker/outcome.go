@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/workpull/operator/runtime/internal/attempt"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -25,7 +26,7 @@ const (
 // wraps several, the outermost one counts.
 type outcomeError struct {
 	error
-	outcome string        // snoozed, dead, or failed without an answer
+	outcome string        // its name in package attempt
 	after   time.Duration // of a snooze; 0 means the longest backoff
 	asked   time.Duration // the handler's time, before it was bounded
 	pause   bool          // the worker takes no jobs during the snooze
@@ -33,24 +34,29 @@ type outcomeError struct {
 
 func (e *outcomeError) Unwrap() error { return e.error }
 
+// Outcome tells [attempt.OutcomeOf] the handler's choice.
+func (e *outcomeError) Outcome() attempt.Outcome {
+	return attempt.Outcome{Name: e.outcome, After: e.after}
+}
+
 // Snooze returns an error with which a handler postpones its job by d. No attempt is counted, so
 // a job can be snoozed any number of times. A d below 1 s counts as 1 s, and one above 24 h as 24 h.
 // The latter is logged as a warning. The error may be wrapped.
-func Snooze(d time.Duration) error { return snooze("snoozed", d, false) }
+func Snooze(d time.Duration) error { return snooze(attempt.Snoozed, d) }
 
 // SnoozeForMaxBackoff is like [Snooze]. The time is spec.delivery.backoff.max of the Producer.
 func SnoozeForMaxBackoff() error {
-	return &outcomeError{error: errors.New("snoozed for the longest backoff"), outcome: snoozed}
+	return &outcomeError{error: errors.New("snoozed for the longest backoff"), outcome: attempt.Snoozed}
 }
 
 // Unavailable is like [Snooze], but for a cause that affects all jobs, such as a database that is
 // down. The worker also takes no jobs for d. Its other running jobs continue, and once they have
 // ended it is not ready.
-func Unavailable(d time.Duration) error { return snooze("unavailable", d, true) }
+func Unavailable(d time.Duration) error { return snooze(attempt.Unavailable, d) }
 
-func snooze(word string, asked time.Duration, pause bool) error {
+func snooze(outcome string, asked time.Duration) error {
 	d := min(max(asked, workpull.MinSnooze), workpull.MaxSnooze)
-	return &outcomeError{error: errors.New(word + " for " + d.String()), outcome: snoozed, after: d, asked: asked, pause: pause}
+	return &outcomeError{error: errors.New(outcome + " for " + d.String()), outcome: outcome, after: d, asked: asked, pause: outcome == attempt.Unavailable}
 }
 
 // warningInterval is the least time between two warnings of a process about a fault that every job can have.
@@ -66,8 +72,9 @@ func (w *lastWarning) due(now time.Time) bool {
 }
 
 // warnIfCut logs a handler's time that is above the longest snooze. A wrong unit affects every job.
-func (p *process) warnIfCut(id string, chosen *outcomeError, err error) {
-	if chosen.asked <= workpull.MaxSnooze || !p.cutWarned.due(p.clock.Now()) {
+func (p *process) warnIfCut(id string, err error) {
+	chosen, ok := errors.AsType[*outcomeError](err)
+	if !ok || chosen.asked <= workpull.MaxSnooze || !p.cutWarned.due(p.clock.Now()) {
 		return
 	}
 	p.logger.Warn("the handler asked to wait for more than 24 h, which counts as 24 h; check that it gives no milliseconds or Unix time in place of seconds",
@@ -80,7 +87,7 @@ func Dead(err error) error {
 	if err == nil {
 		err = errors.New("the handler declared the job dead")
 	}
-	return &outcomeError{error: err, outcome: dead}
+	return &outcomeError{error: err, outcome: attempt.Dead}
 }
 
 // Unanswered returns an error with which a handler reports that the process to which it passed
@@ -91,7 +98,7 @@ func Unanswered(err error) error {
 	if err == nil {
 		err = errors.New("the job got no answer")
 	}
-	return &outcomeError{error: err, outcome: failed}
+	return &outcomeError{error: err, outcome: attempt.Unanswered}
 }
 
 // stopped is the answer for a canceled job that was not completed. It is a snooze, which costs no
@@ -104,41 +111,40 @@ func stopped(job *workpull.Delivery) (proto.Message, error) {
 // fails after the drain has canceled it has no outcome: its job is requeued without an attempt.
 func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
 	job := r.job.Delivery
-	if r.err == nil {
+	outcome := attempt.OutcomeOf(r.err, attempt.Stops{Canceled: r.canceled, Deadline: r.deadline, Interrupted: e.handlers.Err() != nil})
+	switch outcome.Name {
+	case attempt.Confirmed:
 		reply, err := e.confirm(job, r.result)
 		return done, reply, err
-	}
-	chosen, ok := errors.AsType[*outcomeError](r.err)
-	switch {
-	case r.canceled:
+	case attempt.Canceled:
 		e.logger.Info("job canceled", "id", job.MessageID(), "attempt", job.Attempt())
 		reply, err := stopped(job)
 		return canceled, reply, err
-	case (!ok || chosen.outcome == failed) && !r.deadline.IsZero() && !time.Now().Before(r.deadline):
+	case attempt.TimedOut:
 		e.logger.Warn("job timed out", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
 		reply, err := workpull.NewRejected(job, r.err.Error()) // the controller names the time-out as the reason
 		return timedOut, reply, err
-	case e.handlers.Err() != nil:
+	case attempt.Interrupted:
 		return interrupted, nil, nil
-	case !ok:
+	case attempt.Failed:
 		e.logger.Warn("job failed", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
 		reply, err := workpull.NewRejected(job, r.err.Error())
 		return failed, reply, err
-	case chosen.outcome == failed:
+	case attempt.Unanswered:
 		e.logger.Warn("job got no answer", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
 		reply, err := workpull.NewUnanswered(job, r.err.Error())
 		return failed, reply, err
-	case chosen.outcome == dead:
+	case attempt.Dead:
 		e.logger.Warn("job failed permanently", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
 		reply, err := workpull.NewDead(job, r.err.Error())
 		return dead, reply, err
 	}
 	e.logger.Info("job snoozed", "id", job.MessageID(), "attempt", job.Attempt(), "reason", r.err)
-	e.warnIfCut(job.MessageID(), chosen, r.err)
-	if chosen.after == 0 {
+	e.warnIfCut(job.MessageID(), r.err)
+	if outcome.After == 0 {
 		reply, err := workpull.NewSnoozedForMaxBackoff(job)
 		return snoozed, reply, err
 	}
-	reply, err := workpull.NewSnoozed(job, chosen.after)
+	reply, err := workpull.NewSnoozed(job, outcome.After)
 	return snoozed, reply, err
 }

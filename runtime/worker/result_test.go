@@ -24,17 +24,6 @@ import (
 	"github.com/workpull/operator/runtime/worker"
 )
 
-func ExampleRecordResult() {
-	handler := func(ctx context.Context, job *worker.Job) error {
-		worker.SetResult(ctx, fmt.Appendf(nil, "Hello, %s!", job.Body), "text/plain")
-		return nil
-	}
-	ctx, result := worker.RecordResult(context.Background(), 1024)
-	err := handler(ctx, &worker.Job{Body: []byte("Ann")})
-	fmt.Println(string(result().Body), result().ContentType, err)
-	// Output: Hello, Ann! text/plain <nil>
-}
-
 func TestOtherContextsHaveNoResult(t *testing.T) {
 	worker.SetResult(t.Context(), []byte("a"), "")
 	require.Zero(t, worker.ResultLimit(t.Context()))

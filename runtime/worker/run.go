@@ -153,10 +153,9 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	ctx, leave := context.WithCancelCause(ctx)
 	defer leave(nil)
 	// Handlers go on after ctx has ended, for as long as the drain lets them.
-	draining := make(chan struct{})
-	handlers, interrupt := context.WithCancel(context.WithValue(context.WithoutCancel(ctx), drainingKey{}, draining))
+	handlers, interrupt := context.WithCancel(context.WithoutCancel(ctx))
 	defer interrupt()
-	p := &process{settings: s, logger: o.logger, clock: o.clock, id: processID(s), handlers: handlers, leave: leave, draining: draining}
+	p := &process{settings: s, logger: o.logger, clock: o.clock, id: processID(s), handlers: handlers, leave: leave, draining: make(chan struct{})}
 	p.gate = newGate(p, o.check)
 	registry := node.NewRegistry()
 	p.metrics = newMetrics(registry, p.registered, p.linked)

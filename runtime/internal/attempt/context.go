@@ -1,0 +1,85 @@
+// Package attempt is one call of a handler: its context, its result and its outcome.
+// The packages worker and workertest share it, so that a unit test sees what a worker does.
+package attempt
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"log/slog"
+	"runtime/debug"
+	"sync"
+
+	"github.com/workpull/operator/job"
+)
+
+// Context is a handler's context. It holds all values of the call in one allocation.
+type Context struct {
+	context.Context
+	Epoch, Token            uint64
+	TraceParent, TraceState string
+	Draining                <-chan struct{}
+	ResultLimit             int // in bytes
+
+	mu     sync.Mutex
+	last   *Result // nil for none
+	closed bool
+}
+
+// Result is what a handler has set.
+type Result struct {
+	job.Result     // zero if the body was above the limit
+	Exceeded   int // that limit, or 0
+}
+
+type key struct{}
+
+// Of returns the Context from which ctx is derived.
+func Of(ctx context.Context) (*Context, bool) {
+	c, ok := ctx.Value(key{}).(*Context)
+	return c, ok
+}
+
+// Value implements [context.Context].
+func (c *Context) Value(k any) any {
+	if _, ok := k.(key); ok {
+		return c
+	}
+	return c.Context.Value(k)
+}
+
+// Call runs the handler of a job's attempt, and returns its result, which may be nil.
+// A panic is logged and becomes an error.
+func (c *Context) Call(logger *slog.Logger, id string, attempt int, handler func() error) (result *Result, err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("the handler panicked: %v", cause)
+			logger.Error("handler panicked", "id", id, "attempt", attempt, "panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
+		}
+		result = c.Close()
+	}()
+	return nil, handler()
+}
+
+// SetResult replaces the result, unless the handler has returned.
+func (c *Context) SetResult(body []byte, contentType string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch {
+	case c.closed:
+	case len(body) == 0:
+		c.last = nil
+	case len(body) > c.ResultLimit:
+		c.last = &Result{Exceeded: c.ResultLimit}
+	default:
+		c.last = &Result{Result: job.Result{Body: bytes.Clone(body), ContentType: contentType}}
+	}
+}
+
+// Close returns the last result and releases it, because a handler may keep its context.
+func (c *Context) Close() (last *Result) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	last, c.last, c.closed = c.last, nil, true
+	return last
+}
