@@ -12,7 +12,6 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/remote"
 	goakttls "github.com/tochemey/goakt/v3/tls"
-	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/workpull"
@@ -197,26 +196,6 @@ func ensureHome() error {
 		return fmt.Errorf("create a home directory for the actor registry: %w", err)
 	}
 	return os.Setenv("HOME", dir)
-}
-
-// peersOf asks Kubernetes where the process runs in a pod that may, and goes
-// by the settings elsewhere.
-func peersOf(s *Settings, successor bool) (Peers, error) {
-	if os.Getenv("KUBERNETES_SERVICE_HOST") == "" {
-		return StaticPeers(s.Seeds), nil
-	}
-	config, err := KubernetesConfig()
-	if err != nil {
-		return nil, err
-	}
-	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		return nil, fmt.Errorf("create the Kubernetes client: %w", err)
-	}
-	return &PodPeers{
-		Client: client, Namespace: s.PodNamespace, Producer: s.Producer, Self: s.PodIP, GossipPort: s.GossipPort,
-		WorkersOnly: successor,
-	}, nil
 }
 
 // Stop leaves the cluster and stops the actor system, within stopTimeout.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/kubernetes"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -78,12 +80,39 @@ type PodPeers struct {
 	WorkersOnly bool
 }
 
+// peersOf asks Kubernetes where the process runs in a pod that may, and goes
+// by the settings elsewhere.
+func peersOf(s *Settings, successor bool) (Peers, error) {
+	if os.Getenv("KUBERNETES_SERVICE_HOST") == "" {
+		return StaticPeers(s.Seeds), nil
+	}
+	config, err := KubernetesConfig()
+	if err != nil {
+		return nil, err
+	}
+	client, err := corev1client.NewForConfig(config)
+	if err != nil {
+		return nil, fmt.Errorf("create the Kubernetes client: %w", err)
+	}
+	p := &PodPeers{Namespace: s.PodNamespace, Producer: s.Producer, Self: s.PodIP, GossipPort: s.GossipPort, WorkersOnly: successor}
+	// Client stays nil, because a clientset would link the clients of all API groups.
+	return peersFunc(func(ctx context.Context) ([]Peer, error) { return p.list(ctx, client) }), nil
+}
+
+type peersFunc func(context.Context) ([]Peer, error)
+
+func (f peersFunc) List(ctx context.Context) ([]Peer, error) { return f(ctx) }
+
 // List asks the API server, within listTimeout.
 func (p *PodPeers) List(ctx context.Context) ([]Peer, error) {
+	return p.list(ctx, p.Client.CoreV1())
+}
+
+func (p *PodPeers) list(ctx context.Context, client corev1client.PodsGetter) ([]Peer, error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	selector := labels.Set{producerLabel: p.Producer, membershipLabel: podenv.MembershipMember}
-	pods, err := p.Client.CoreV1().Pods(p.Namespace).List(ctx, metav1.ListOptions{LabelSelector: selector.String()})
+	pods, err := client.Pods(p.Namespace).List(ctx, metav1.ListOptions{LabelSelector: selector.String()})
 	if err != nil {
 		return nil, fmt.Errorf("list pods with labels %s in namespace %s: %w", selector, p.Namespace, err)
 	}

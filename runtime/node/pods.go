@@ -9,7 +9,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/utils/clock"
 
@@ -52,11 +51,11 @@ func FindPods(s *Settings, logger *slog.Logger) (*Pods, error) {
 		return nil, err
 	}
 	config.QPS, config.Burst = podQPS, podBurst
-	client, err := kubernetes.NewForConfig(config)
+	client, err := corev1client.NewForConfig(config)
 	if err != nil {
 		return nil, fmt.Errorf("create the Kubernetes client: %w", err)
 	}
-	return NewPods(client.CoreV1(), s.PodNamespace, logger), nil
+	return NewPods(client, s.PodNamespace, logger), nil
 }
 
 // Deleted reports whether the pod with that name and UID is being deleted. It
