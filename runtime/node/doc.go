@@ -6,6 +6,9 @@
 // of pools with membership Member) or attached to it: a system with remoting
 // alone, which holds no part of the cluster's registry.
 //
+// The build tag workpull_attached leaves out the files that use the Kubernetes API. They cannot move
+// to another package, because [PodPeers] and [NewPods] are released with client-go's types.
+//
 // This package is the operator's own, and is not meant for other programs.
 // They need only [Settings] and [SettingError], which the packages worker and producer use.
 package node

@@ -3,8 +3,6 @@ package node
 import (
 	"net/netip"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -31,16 +29,4 @@ func (s *Settings) chooseIP() error {
 		cause = "Workpull does not support IPv6. Use an IPv4 address. In a dual-stack cluster, upgrade the operator and then replace this pod, which gets " + podenv.PodIPs + "."
 	}
 	return &SettingError{Setting: podenv.PodIP, Cause: cause + " The address is " + s.PodIP}
-}
-
-// addressOf returns the address that the program in a pod has chosen, and "" if the pod has no IPv4 address.
-func addressOf(pod *corev1.Pod) string {
-	all := []string{pod.Status.PodIP}
-	for _, ip := range pod.Status.PodIPs {
-		all = append(all, ip.IP)
-	}
-	if found := IPv4(all...); len(found) > 0 {
-		return found[0]
-	}
-	return ""
 }

@@ -1,3 +1,5 @@
+//go:build !workpull_attached
+
 package node
 
 import (

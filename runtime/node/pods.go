@@ -1,3 +1,5 @@
+//go:build !workpull_attached
+
 package node
 
 import (
@@ -9,6 +11,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/utils/clock"
 
@@ -51,11 +54,11 @@ func FindPods(s *Settings, logger *slog.Logger) (*Pods, error) {
 		return nil, err
 	}
 	config.QPS, config.Burst = podQPS, podBurst
-	client, err := corev1client.NewForConfig(config)
+	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
 		return nil, fmt.Errorf("create the Kubernetes client: %w", err)
 	}
-	return NewPods(client, s.PodNamespace, logger), nil
+	return NewPods(client.CoreV1(), s.PodNamespace, logger), nil
 }
 
 // Deleted reports whether the pod with that name and UID is being deleted. It
