@@ -10,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/runtime/worker"
 	"github.com/workpull/operator/runtime/worker/workertest"
 )
@@ -98,7 +97,7 @@ func TestTheHandlerGetsDefaultsOrOptions(t *testing.T) {
 	var first worker.Delivery
 	require.NoError(t, workertest.Run(t.Context(), func(ctx context.Context, job *worker.Job) error {
 		require.Equal(t, &worker.Job{ID: "test", Attempt: 1}, job)
-		require.Equal(t, v1alpha1.DefaultMaxResultBytes, worker.ResultLimit(ctx))
+		require.Equal(t, 256<<10, worker.ResultLimit(ctx))
 		require.NotNil(t, worker.Draining(ctx))
 		first = worker.DeliveryOf(ctx)
 		return nil
