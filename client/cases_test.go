@@ -55,7 +55,7 @@ var cases = []clientCase{
 		}
 	}},
 	{"an id stays as it is", func(t *testing.T, u *user) {
-		for _, j := range named("müller-7 🎉", "https://a/..b", `R&D+50%;?#"\`, "%2e", " padded ", "...") {
+		for _, j := range named("müller-7 🎉", "https://a/..b", `R&D+50%;?#"\`, "%2e", " padded ", "...", "\ufeff👩\u200d💻\u2028\uf8ff\u3000") {
 			for _, receipt := range u.bothWays(j) {
 				require.Equal(t, j.ID, receipt.ok(t).ID)
 			}

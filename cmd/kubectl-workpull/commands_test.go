@@ -131,7 +131,9 @@ func (p *plugin) paste(status int, line string) (out, report string) {
 	command.Stdout, command.Stderr = &o, &e
 	err := command.Run()
 	require.Equal(p.t, status, command.ProcessState.ExitCode(), "%s: %v\n%s%s", line, err, &o, &e)
-	require.False(p.t, strings.ContainsFunc(o.String()+e.String(), func(r rune) bool { return r != '\n' && !unicode.IsPrint(r) }), "%q %q", &o, &e)
+	require.False(p.t, strings.ContainsFunc(o.String()+e.String(), func(r rune) bool {
+		return r != '\n' && unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Bidi_Control)
+	}), "%q %q", &o, &e)
 	return o.String(), e.String()
 }
 
@@ -262,7 +264,7 @@ func TestIDsAndReasonsStayText(t *testing.T) {
 	t.Parallel()
 	p := startMailers(t, "", "replicas: 1")
 	const quoted, controls = "it's $(touch pwned) `touch pwned`", "a\u009b2J\u202eb\u200b\x7f"
-	reasons := map[string]string{"..": quoted, "-a/b?c#d%20 $(touch pwned)'": quoted, "<img src=x>": controls}
+	reasons := map[string]string{"..": quoted, "-a/b?c#d%20 $(touch pwned)'": quoted, "<img src=x>\u00ad\uf8ff\u3000": controls}
 	var file bytes.Buffer
 	for id, reason := range reasons {
 		require.NoError(t, json.NewEncoder(&file).Encode(map[string]string{"name": id, "error": reason}))

@@ -12,20 +12,19 @@ import (
 )
 
 // Plain cuts a text after a number of characters, and makes it safe to print: nothing in it moves
-// the cursor or changes a colour.
+// the cursor, changes a colour or reverses the line.
 func Plain(text string, most int) string {
 	var b strings.Builder
-	n, before := 0, ' '
+	n := 0
 	for _, r := range text {
 		if n++; n > most {
 			b.WriteRune('…')
 			break
 		}
-		// Persian words and some emoji have an invisible joiner after a character of theirs.
-		if joins := unicode.Is(unicode.Join_Control, r) && before > unicode.MaxLatin1; !unicode.IsGraphic(r) && !joins {
+		// Other invisible or unknown characters stay, so that an id can be copied.
+		if unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Bidi_Control) {
 			r = '\uFFFD'
 		}
-		before = r
 		b.WriteRune(r)
 	}
 	return b.String()

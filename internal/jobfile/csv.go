@@ -98,7 +98,7 @@ func (t *table) next() (Job, error) {
 	}
 	job := Job{Line: line}
 	if t.id >= 0 {
-		job.ID = strings.Clone(strings.TrimSpace(row[t.id])) // Without the copy, a caller that keeps ids keeps whole rows.
+		job.ID = strings.Clone(strings.Trim(row[t.id], " \t\r\n")) // Without the copy, a caller that keeps ids keeps whole rows.
 		if err := checkName(line, "id", job.ID); err != nil {
 			return Job{}, err
 		}

@@ -133,6 +133,8 @@ var files = []struct {
 		"line 2: the id is empty; want one for every job",
 		`line 3: the id "1.23E+11" looks rounded by a spreadsheet; want all its digits: export the column as text`,
 		`4 <12e45> "json":{"a":" 12e45","b":"x"}`}},
+	{"a Unicode space is part of an id", "a,b\nx\u3000,y\n", Options{ID: "a"}, []string{commas + "a, b",
+		"2 <x\u3000> \"json\":{\"a\":\"x\u3000\",\"b\":\"y\"}"}},
 	{"only a header", "a,b\n", Options{}, []string{commas + "a, b", "stop: the file has no jobs; want at least one"}},
 	{"lines", "a, \"b\"\r\n \n\n{c", Options{Format: "lines"}, []string{"lines of text", `1 <> "text":"a, \"b\""`, `4 <> "text":"{c"`}},
 

@@ -133,7 +133,7 @@ func (i *intake) submit(w http.ResponseWriter, r *http.Request) {
 	id, notes, err := jobID(r)
 	wait, answered := waitOf(r.URL)
 	if err != nil {
-		answered = refusal(http.StatusBadRequest, err.Error(), fmt.Sprintf("one id of at most %d printable characters, in the %s header or the id query parameter", maxIDLength, IDHeader))
+		answered = refusal(http.StatusBadRequest, err.Error(), wantedID(err))
 	}
 	if answered == nil {
 		answered = i.take(w, r, id)
@@ -199,8 +199,9 @@ func checkEncoding(header http.Header) *reply {
 
 // jobOf returns the job that the headers describe, without its body, or refuses it.
 func jobOf(kind string, header http.Header) (*jobpb.Job, *reply) {
-	if !validType(kind) {
-		return nil, refusal(http.StatusBadRequest, "the Content-Type header is invalid", fmt.Sprintf("a media type of at most %d bytes in UTF-8, or none", maxTypeBytes))
+	if err := checkMediaType(kind); err != nil {
+		return nil, badInput(fmt.Sprintf("the Content-Type header is invalid: %.100q %s", kind, err),
+			fmt.Sprintf(`a media type of at most %d bytes in UTF-8, such as text/plain or multipart/mixed; boundary="--=_1", or none`, maxTypeBytes))
 	}
 	fields, err := fieldsOf(header)
 	if err != nil {
@@ -210,12 +211,22 @@ func jobOf(kind string, header http.Header) (*jobpb.Job, *reply) {
 	return &jobpb.Job{ContentType: kind, Header: fields, TraceParent: parent, TraceState: state}, nil
 }
 
-func validType(kind string) bool {
+// checkMediaType returns an error whose text continues the value.
+func checkMediaType(kind string) error {
 	if kind == "" || kind == jsonType || kind == textType {
-		return true
+		return nil
 	}
-	_, _, err := mime.ParseMediaType(kind)
-	return err == nil && len(kind) <= maxTypeBytes && utf8.ValidString(kind)
+	switch _, _, err := mime.ParseMediaType(kind); {
+	case len(kind) > maxTypeBytes:
+		return fmt.Errorf("has %d bytes", len(kind))
+	case !utf8.ValidString(kind):
+		return errors.New(notUTF8)
+	case errors.Is(err, mime.ErrInvalidMediaParameter):
+		return errors.New("has a malformed parameter: write name=value, with quotes around a value that has a character such as =, / or a space")
+	case err != nil:
+		return fmt.Errorf("cannot be parsed: %w", err)
+	}
+	return nil
 }
 
 func tooLarge(maxBytes int64) *reply {
@@ -246,7 +257,7 @@ func fieldsOf(header http.Header) (map[string]string, error) {
 			return nil, fmt.Errorf("header %s appears %d times", name, len(values))
 		}
 		if !utf8.ValidString(values[0]) {
-			return nil, fmt.Errorf("header %s is not UTF-8", name)
+			return nil, fmt.Errorf("header %s %s: pass value.encode() in Python, or Buffer.from(value).toString('latin1') in Node.js", name, notUTF8)
 		}
 		if fields == nil {
 			fields = map[string]string{}

@@ -43,19 +43,17 @@ func jobID(r *http.Request) (id string, notes warnings, err error) {
 		spares = append(spares, spare{"header " + keyHeader, unquoteKey(key)})
 	}
 	for _, value := range named {
+		if err := checkID(value); err != nil {
+			return "", notes, err
+		}
 		if id = named[0]; value != id {
 			return "", notes, errors.New("the request has two different ids")
-		}
-	}
-	if len(named) > 0 {
-		if err := checkID(id); err != nil {
-			return "", notes, err
 		}
 	}
 	for _, s := range spares {
 		switch err := checkID(s.id); {
 		case err != nil:
-			notes.add("the %s %.64q was ignored: %s", s.source, s.id, err)
+			notes.add("the %s %.64q was ignored: %s; wanted %s", s.source, s.id, err, wantedID(err))
 		case s.id == id:
 		case id != "":
 			notes.add("the %s %.64q was ignored: the job has another id", s.source, s.id)
@@ -87,7 +85,7 @@ func parameters(u *url.URL) iter.Seq2[string, string] {
 
 // unquoteKey removes the quotes of a structured field's string (RFC 8941). Most clients send none.
 func unquoteKey(key string) string {
-	if strings.HasPrefix(key, `"`) {
+	if strings.HasPrefix(key, `"`) && utf8.ValidString(key) { // Unquote replaces invalid bytes, so different keys would be equal
 		if text, err := strconv.Unquote(key); err == nil {
 			return text
 		}
@@ -104,14 +102,32 @@ func missingValue(id string) bool {
 	return false
 }
 
+// notUTF8 continues the name of a value that is not UTF-8.
+const notUTF8 = "is not UTF-8 (Python and Node.js send headers as Latin-1)"
+
+var errIDEncoding = errors.New("the id " + notUTF8)
+
+// wantedID returns the remedy for an error of jobID or checkID.
+func wantedID(err error) string {
+	if errors.Is(err, errIDEncoding) {
+		return "the id as percent-encoded UTF-8 in the query, such as ?id=m%C3%BCller-7"
+	}
+	return fmt.Sprintf("one id of at most %d printable characters, in the %s header or the id query parameter", maxIDLength, IDHeader)
+}
+
+// checkID refuses no characters but control characters, which headers and variables cannot all carry to a handler.
+// Names have invisible characters too, and some that are newer than Go's tables.
 func checkID(id string) error {
-	switch {
+	switch control := strings.IndexFunc(id, unicode.IsControl); {
+	case !utf8.ValidString(id):
+		return errIDEncoding
 	case strings.TrimSpace(id) == "":
 		return errors.New("the id is blank")
 	case utf8.RuneCountInString(id) > maxIDLength:
 		return fmt.Errorf("the id is too long: %d characters", utf8.RuneCountInString(id))
-	case !utf8.ValidString(id) || strings.ContainsFunc(id, func(r rune) bool { return !unicode.IsPrint(r) }):
-		return errors.New("the id contains unprintable characters")
+	case control >= 0:
+		r, _ := utf8.DecodeRuneInString(id[control:])
+		return fmt.Errorf("character %d of the id is the control character %U (%[2]q)", utf8.RuneCountInString(id[:control])+1, r)
 	case strings.HasPrefix(id, workpull.ReservedIDPrefix):
 		return fmt.Errorf("ids that begin with %q are reserved", workpull.ReservedIDPrefix)
 	}

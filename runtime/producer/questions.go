@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/control"
@@ -53,6 +54,8 @@ func (i *intake) describe(ctx context.Context, id string) (job.Info, *reply) {
 		return job.Info{}, unclear(id)
 	case posted != nil:
 		return job.Info{ID: id, State: posted.state(), Received: posted.received.UTC()}, nil
+	case !utf8.ValidString(id):
+		return job.Info{}, refusal(http.StatusNotFound, fmt.Sprintf("job %q not found: the id is not UTF-8", id), "the id as percent-encoded UTF-8, such as m%C3%BCller-7")
 	}
 	return job.Info{}, refusal(http.StatusNotFound, fmt.Sprintf("job %q not found", id), i.remembered())
 }

@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"net/url"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -20,6 +21,36 @@ func TestIDsThatLookLikePathsCanBeAddressed(t *testing.T) {
 	}
 	require.Equal(t, 200, r.call(t, "GET", "/v1/jobs/%2f", "").code)
 	require.Equal(t, 404, r.call(t, "GET", "/v1/jobs/", "").code)
+}
+
+func TestIDsFromUsersDataStayAsTheyAre(t *testing.T) {
+	t.Parallel()
+	_, r := ready(t, nil)
+	for name, id := range map[string]string{
+		"composed":           "müller-7",
+		"decomposed":         "mu\u0308ller-7",
+		"spaces at the ends": "\u3000müller-7\u00a0",
+		"byte-order mark":    "\ufeffmüller-7",
+		"macOS screenshot":   "Desktop/Screenshot at 9.41.00\u202fAM.png",
+		"Windows path":       "\u202aC:/Users/ann",
+		"Japanese":           "山田\u3000太郎",
+		"Persian":            "می\u200cروم",
+		"emoji":              "🏳\ufe0f\u200d🌈",
+		"soft hyphen":        "Rech\u00adnung",
+		"line separator":     "a\u2028b",
+		"unassigned":         "\U0001FAFF",
+		"private use":        "\uf8ff",
+	} {
+		created := r.call(t, "POST", "/v1/jobs", "x", IDHeader, id)
+		require.Equal(t, map[string]any{"id": id, "state": "waiting"}, created.fields(t), name)
+		require.Equal(t, true, r.call(t, "POST", "/v1/jobs?id="+url.QueryEscape(id), "x").fields(t)["known"], name)
+		require.Equal(t, true, r.call(t, "POST", "/v1/jobs", "x", keyHeader, id).fields(t)["known"], name)
+		require.Contains(t, r.batch(t, `{"text":"x","id":"`+id+`"}`).body, `"known":true`, name)
+		path := "/v1/jobs/" + url.PathEscape(id)
+		require.Equal(t, id, r.call(t, "GET", path, "").fields(t)["id"], name)
+		require.Equal(t, id, r.call(t, "POST", path+"/redrive", "").fields(t)["id"], name)
+		require.Equal(t, id, r.call(t, "POST", path+"/cancel", "").fields(t)["id"], name)
+	}
 }
 
 func TestNoPathIsRedirected(t *testing.T) {
@@ -44,6 +75,8 @@ func TestNoPathIsRedirected(t *testing.T) {
 		{"POST", "/v1/jobs//", 404, "%2F"},
 		{"GET", "/v1/jobs/invoices/2026/7", 404, "%2F"},
 		{"POST", "/v1/jobs/https://example.com/a/cancel", 404, "%2F"},
+		{"GET", "/v1/jobs/invoices/7/result", 404, "%2F"},
+		{"POST", "/v1/jobs/invoices/7/redrive", 404, "%2F"},
 		{"POST", "/v1/jobs//cancel", 404, "%2F"},
 		// Cleaning these would cancel the job "a", which is another job.
 		{"POST", "/v1/jobs//a/cancel", 404, "%2F"},
