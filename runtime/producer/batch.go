@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -177,6 +178,7 @@ type batchLine struct {
 // submitAll submits the lines and notes their answers. It returns a refusal instead if the
 // body has no line that could be a job.
 func (b *batch) submitAll(ctx context.Context, lines *lineReader) *reply {
+	hasObject := false
 	for count := 0; ; count++ {
 		line, err := lines.next()
 		if err == nil && count == 0 {
@@ -185,10 +187,12 @@ func (b *batch) submitAll(ctx context.Context, lines *lineReader) *reply {
 			}
 		}
 		if err == nil && count < maxBatchLines {
+			hasObject = hasObject || bytes.HasPrefix(line.text, []byte("{"))
 			b.add(ctx, line)
 			continue
 		}
 		b.drain(ctx)
+		allInvalid := b.answers.invalid == count
 		switch ended := errors.Is(err, io.EOF); {
 		case ended && count == 0:
 			return emptyBatch()
@@ -196,6 +200,9 @@ func (b *batch) submitAll(ctx context.Context, lines *lineReader) *reply {
 			return b.whyUnread(err)
 		case !ended:
 			b.answers.addUnread(line.number, b.whyUnread(err))
+		}
+		if allInvalid && (count > clientLines || !hasObject && count > shownLines+1) {
+			b.answers.shorten(count)
 		}
 		return nil
 	}

@@ -3,12 +3,20 @@ package producer
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/workpull/operator/job"
+)
+
+const (
+	// shownLines is how many lines keep their own answers if every line of a batch is invalid.
+	shownLines = 10
+	// A batch of up to clientLines objects keeps all its answers. The clients send such batches, and report on each job.
+	clientLines = 1000
 )
 
 // lineAnswer is the answer to one line of a batch.
@@ -38,7 +46,7 @@ type batchTotals struct {
 	Refused  int `json:"refused"`
 	// Duplicates counts the accepted lines that have DuplicateOf.
 	Duplicates int `json:"duplicates,omitempty"`
-	// UnreadFrom is the first line that was not read.
+	// UnreadFrom is the first line without an answer of its own.
 	UnreadFrom int `json:"unreadFrom,omitempty"`
 	// Warnings are those of the request as a whole.
 	Warnings warnings `json:"warnings,omitempty"`
@@ -54,6 +62,9 @@ type batchAnswers struct {
 	first   map[string]int // the first accepted line of each id
 	retry   int            // 503 if a line got it, else 429 if a line got that, else 0
 	unnamed bool           // a line without an id may have become a job
+
+	invalid            int // lines that got 400
+	cutLine, cutOffset int // the invalid line after shownLines others, and where its answer begins in text
 }
 
 func newBatchAnswers(counted *prometheus.CounterVec) *batchAnswers {
@@ -95,6 +106,11 @@ func (a *batchAnswers) add(line *batchLine) {
 	if temporary(r.code) {
 		a.retry = max(a.retry, r.code)
 	}
+	if r.code == http.StatusBadRequest {
+		if a.invalid++; a.invalid == shownLines+1 {
+			a.cutLine, a.cutOffset = line.number, a.text.Len()
+		}
+	}
 	if r.problem != nil {
 		a.totals.Refused++
 	} else {
@@ -109,10 +125,22 @@ func (a *batchAnswers) add(line *batchLine) {
 	_ = a.encoder.Encode(told) // the answers have no value that JSON lacks
 }
 
+const notSubmitted = "; this line and all later lines were not submitted"
+
 // addUnread notes one answer for a line and all that follow it.
 func (a *batchAnswers) addUnread(number int, why *reply) {
 	a.totals.UnreadFrom = number
-	a.add(&batchLine{number: number, reply: refusal(why.code, why.problem.Error+"; this line and all later lines were not submitted", why.problem.Wanted)})
+	a.add(&batchLine{number: number, reply: refusal(why.code, why.problem.Error+notSubmitted, why.problem.Wanted)})
+}
+
+// shorten replaces the answers after shownLines with one refusal. All lines that were read must be invalid.
+func (a *batchAnswers) shorten(read int) {
+	a.text.Truncate(a.cutOffset)
+	a.totals, a.retry = batchTotals{Refused: shownLines + 1, UnreadFrom: a.cutLine}, 0
+	_ = a.encoder.Encode(lineAnswer{Line: a.cutLine, Status: http.StatusBadRequest, Problem: &Problem{
+		Error:  fmt.Sprintf("all %d lines that were read are invalid", read) + notSubmitted,
+		Wanted: "the whole file again, corrected as the earlier answers say",
+	}})
 }
 
 // code is 200 only if every line is accepted, so that a client that reads nothing else loses no job.

@@ -40,6 +40,7 @@ func TestFilesOfBatches(t *testing.T) {
 			{`{"id":"unset","json":null,"text":"","base64":null,"contentType":null,"header":null}`, "unset", "", text, nil},
 			{`{"\u0069d":"é","text":"a\n\ud83d\ude00\ufffd\\ud83d"}`, "é", "a\n😀\ufffd\\ud83d", text, nil},
 			{`{"id":"standard","base64":"+/8=\n","contentType":"image/png"}`, "standard", "\xfb\xff", "image/png", nil},
+			{`{"id":"php","text":"","header":[ ]}`, "php", "", text, nil},
 			{`{"id":"url","base64":"-_8"}`, "url", "\xfb\xff", "", nil},
 			{`{"id":"header","text":"","header":{"Reply-To":" é\tx ","n":1.50,"b":true}}`, "header", "", text, map[string]string{"reply-to": "é\tx", "n": "1.50", "b": "true"}},
 		} {
@@ -73,6 +74,9 @@ func TestFilesOfBatches(t *testing.T) {
 			{"[" + a + "," + b + "]", nil, 400, "jq -c '.[]'"},
 			{"[\n" + a + ",\n" + b + "\n]", nil, 400, "JSON array"},
 			{"{\r\n\"json\":\n" + a + "\n}", nil, 400, "pretty-printed"},
+			{`[{"to":"ann"}]`, nil, 400, "jq -c '.[] | {json: .}'"},
+			{"PK\x03\x04", nil, 415, "workbook"},
+			{"\xd0\xcf\x11\xe0", nil, 415, "saved as CSV"},
 			{"\x1f\x8b\x08", nil, 415, "compressed"},
 			{a, []string{"Content-Encoding", "gzip"}, 415, "gzip"},
 			{a, []string{"Content-Type", "multipart/form-data; boundary=x"}, 415, "--data-binary"},
@@ -95,6 +99,9 @@ func TestFilesOfBatches(t *testing.T) {
 			{`{"id":"a",`, "cut off"},
 			{`{'text':'a'}`, "not JSON: invalid character '\\'' looking for beginning of object key string, at byte 2"},
 			{"jobs.ndjson", `it begins with "jobs.ndjson"`},
+			{"id,to", "looks like CSV"},
+			{`"id";"to"`, "kubectl workpull submit"},
+			{`{"text":"","header":[[]]}`, `"header" is an array`},
 			{`[1]`, "an array, not an object"},
 			{`{"to":"ann"}`, `unknown field "to"; only the fields "id", "contentType", "header", "timeout", "runAt", "deadline", "maxAttempts", "priority", "group", and the payload in`},
 			{`{"text":"a","delay":"1h"}`, `unknown field "delay"`},
@@ -122,6 +129,27 @@ func TestFilesOfBatches(t *testing.T) {
 			require.Equal(t, []int{400, 202}, got.statuses(), test[0])
 			require.Equal(t, 422, got.code)
 			require.Contains(t, got.lines[0].Error+"; "+got.lines[0].Wanted, test[1])
+		}
+	})
+
+	t.Run("a file without a valid line gets a short answer", func(t *testing.T) {
+		const row, export = "7,ann\n", `{"id":7,"to":"ann"}` + "\n"
+		short := batchTotals{Refused: 11, UnreadFrom: 11}
+		for name, test := range map[string]struct {
+			file string
+			want batchTotals
+		}{
+			"few rows":         {strings.Repeat(row, 11), batchTotals{Refused: 11}},
+			"more rows":        {strings.Repeat(row, 12), short},
+			"too many rows":    {strings.Repeat(row, maxBatchLines+1), short},
+			"a job at the end": {strings.Repeat(row, clientLines) + a, batchTotals{Accepted: 1, Refused: clientLines}},
+			"a client's batch": {strings.Repeat(export, clientLines), batchTotals{Refused: clientLines}},
+			"an export":        {strings.Repeat(export, clientLines+1), short},
+		} {
+			got := r.batch(t, test.file)
+			require.Equal(t, 422, got.code, name)
+			require.Equal(t, test.want, got.totals, name)
+			require.Len(t, got.lines, test.want.Accepted+test.want.Refused, name)
 		}
 	})
 

@@ -27,6 +27,8 @@ func checkJSON(line []byte) *reply {
 		return badInput("the line ends inside a JSON value: it is cut off, or the object has several lines", wantedCompact)
 	case errors.As(err, &syntax) && line[0] == '{':
 		return badInput(fmt.Sprintf("the line is not JSON: %s, at byte %d", err, syntax.Offset), wantedLine)
+	case !bytes.ContainsAny(line[:1], "{[<#/") && bytes.ContainsAny(line, ",;\t"):
+		return badInput(fmt.Sprintf("the line is not a JSON object, and looks like CSV: it begins with %.32q", line), wantedTable)
 	case line[0] != '{':
 		return badInput(fmt.Sprintf("the line is not a JSON object: it begins with %.32q", line), wantedLine)
 	}

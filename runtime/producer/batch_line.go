@@ -16,6 +16,7 @@ import (
 const (
 	wantedLine    = `one JSON object a line, such as {"id":"mail-7","json":{"to":"ann"}}`
 	wantedCompact = "one JSON object a line: convert the file with jq -c . FILE"
+	wantedTable   = "kubectl workpull submit PRODUCER -f FILE for a CSV file, or " + wantedLine
 	wantedBreaks  = "a line feed after each object: send the file with curl --data-binary, because curl -d removes line breaks"
 	wantedBody    = `the payload in exactly one of "json", "text" and "base64", such as {"id":"mail-7","json":{"to":"ann"}}`
 	wantedHeader  = `an object of strings, such as "header":{"language":"en"}`
@@ -166,6 +167,9 @@ func bodyOf(fields map[string][]byte) (body []byte, kind string, refused *reply)
 // addHeaders adds the members of "header" as a client would send them. It refuses what HTTP
 // could not carry, because the agent passes them on in HTTP headers and environment variables.
 func addHeaders(to http.Header, object []byte) *reply {
+	if object[0] == '[' && bytes.TrimLeft(object[1:], jsonSpace)[0] == ']' { // PHP writes an empty map as []
+		return nil
+	}
 	if object[0] != '{' {
 		return badInput(`"header" is `+kindOf(object), wantedHeader)
 	}

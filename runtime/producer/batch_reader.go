@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 )
@@ -92,15 +93,24 @@ func checkFormat(first []byte) *reply {
 	begins := func(prefix string) bool { return bytes.HasPrefix(first, []byte(prefix)) }
 	inArray := bytes.TrimLeft(bytes.TrimPrefix(first, []byte("[")), jsonSpace)
 	switch {
-	case begins("\x1f\x8b"), begins("PK\x03\x04"), begins("\x28\xb5\x2f\xfd"):
+	case begins("PK\x03\x04"), begins("\xd0\xcf\x11\xe0"):
+		return refusal(http.StatusUnsupportedMediaType, "the batch is a workbook or a compressed archive",
+			"the sheet saved as CSV and sent with kubectl workpull submit PRODUCER -f FILE, or the archive's unpacked file")
+	case begins("\x1f\x8b"), begins("\x28\xb5\x2f\xfd"):
 		return refusal(http.StatusUnsupportedMediaType, "the batch is a compressed file", "the unpacked file")
 	case begins("\xff\xfe"), begins("\xfe\xff"), bytes.IndexByte(first[:min(2, len(first))], 0) >= 0:
 		return badInput("the batch is UTF-16 or UTF-32, as > in Windows PowerShell writes it",
 			"UTF-8: use Set-Content -Encoding utf8, or iconv -f UTF-16 -t UTF-8 FILE")
 	case begins("[") && (len(inArray) == 0 || inArray[0] == '{' || inArray[0] == ']'):
-		return badInput("the batch is a JSON array", "one JSON object a line: convert the file with jq -c '.[]' FILE")
+		return badInput("the batch is a JSON array", wantedConversion(".[]"))
 	case string(first) == "{":
-		return badInput("the batch is pretty-printed: its first object has several lines", wantedCompact)
+		return badInput("the batch is pretty-printed: its first object has several lines", wantedConversion("."))
 	}
 	return nil
+}
+
+// wantedConversion says how to make a batch of the objects that a jq filter yields. Those of an export are bare payloads.
+func wantedConversion(filter string) string {
+	return fmt.Sprintf(`one JSON object a line: convert the file with jq -c '%s | {json: .}' FILE if its objects are payloads, `+
+		`or with jq -c '%[1]s' FILE if they already have the form {"id":"mail-7","json":{"to":"ann"}}`, filter)
 }

@@ -417,7 +417,7 @@ components:
       description: The body is too large.
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     UnsupportedMedia:
-      description: The body is compressed, or a batch is a multipart form.
+      description: The body is compressed, or a batch is a workbook or a multipart form.
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     TooMany:
       description: The backlog, the scheduled jobs, the groups or the waiting requests are at their limit.
@@ -433,7 +433,7 @@ components:
 
   schemas:
     Bytes: {type: string, format: binary}
-    JobId: {type: string, minLength: 1, maxLength: 256, example: mail-7, description: "Printable characters, not starting with `workpull:`."}
+    JobId: {type: string, minLength: 1, maxLength: 256, example: mail-7, description: "Text without control characters, not starting with `workpull:`."}
     TimeOrDuration: {type: string, example: 90s, description: "An RFC 3339 time, or a duration from now. It is at most 366 days ahead."}
     Priority: {type: string, enum: [high, normal, low], description: Which waiting jobs are dispatched first. The default is `normal`.}
     Group: {type: string, minLength: 1, maxLength: 128, description: "A tenant, customer or host, in up to 128 bytes. Groups take turns."}
