@@ -125,14 +125,15 @@ func describe(t reflect.Type, path []int) []Setting {
 }
 
 // Parse fills settings, a pointer to a struct, from the environment. An empty
-// value counts as unset, and line breaks at the ends of a value are left out. It
+// value counts as unset, and so does the address that Kubernetes sets for a
+// Service. Line breaks at the ends of a value are left out. It
 // returns a *SettingError for the first setting that is refused, in the order of
 // the fields.
 func Parse(settings any, environment map[string]string) error {
 	all := Describe(settings)
 	given := make(map[string]string, len(all))
 	for _, s := range all {
-		if value := s.tidy(environment[s.Name]); value != "" {
+		if value := s.tidy(environment[s.Name]); value != "" && !serviceLink(s.Name, value) {
 			given[s.Name] = value
 		}
 	}
@@ -150,6 +151,13 @@ func Parse(settings any, environment map[string]string) error {
 		return completer.Complete()
 	}
 	return nil
+}
+
+// serviceLink reports whether Kubernetes has set a variable. For a Service named workpull-producer, each pod of the
+// namespace gets WORKPULL_PRODUCER_PORT=tcp://10.0.0.7:80. The Service's other variables have names that no setting has.
+func serviceLink(name, value string) bool {
+	protocol, _, found := strings.Cut(value, "://")
+	return found && strings.HasSuffix(name, "_PORT") && slices.Contains([]string{"tcp", "udp", "sctp"}, protocol)
 }
 
 // tidy removes line breaks and byte-order marks from the ends of a value, and blanks

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -92,6 +93,24 @@ func TestSettingsFromTheOperator(t *testing.T) {
 	require.Equal(t, 50, s.FlowControlWindow)
 	require.Equal(t, 9100, s.ProducerPort, "the producer's port is this node's where nothing else is said")
 	require.Equal(t, podenv.MembershipAttached, s.Membership)
+}
+
+func TestNoServiceChangesASetting(t *testing.T) {
+	for _, settings := range []any{new(producer.Settings), new(worker.Settings)} {
+		environment := map[string]string{podenv.Producer: "jobs", podenv.ProducerHost: "jobs-producer", podenv.PodIP: "10.1.2.3", podenv.PodName: "a", podenv.PodUID: "b"}
+		require.NoError(t, node.Parse(settings, environment))
+		for _, link := range []string{"tcp://10.0.0.7:80", "udp://[fd00::7]:53", "sctp://10.0.0.7:80"} {
+			for _, s := range node.Describe(settings) {
+				require.NotRegexp(t, `_SERVICE_(HOST|PORT)|_PORT_\d`, s.Name, "Kubernetes sets such variables to plain hosts and numbers")
+				if strings.HasSuffix(s.Name, "_PORT") {
+					environment[s.Name] = link
+				}
+			}
+			linked := reflect.New(reflect.TypeOf(settings).Elem()).Interface()
+			require.NoError(t, node.Parse(linked, environment))
+			require.Equal(t, settings, linked)
+		}
+	}
 }
 
 // Values come from files and Secrets as well, which end with a line break.
