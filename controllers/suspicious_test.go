@@ -27,6 +27,16 @@ func TestAValueThatLostItsUnitGetsAnEvent(t *testing.T) {
 	}
 }
 
+func TestAnAccountWithoutItsTokenGetsAnEvent(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	operator(t, ns)
+	pool := newPool(ns, "pool", "jobs", 0)
+	pool.Spec.Template.Spec.ServiceAccountName = "shop"
+	create(t, pool)
+	waitForEvent(t, pool, v1alpha1.EventSuspiciousValue)
+}
+
 // The first release accepted references to names that no object can have.
 func TestAStoredReferenceWithAnImpossibleNameBlocksNoWrite(t *testing.T) {
 	t.Parallel()

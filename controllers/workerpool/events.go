@@ -1,12 +1,16 @@
 package workerpool
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/controllers/children"
 )
 
 // announce records events. It is called only after the status was written.
@@ -44,10 +48,33 @@ func (r *Reconciler) announce(s state, after v1alpha1.WorkerPoolStatus, out outc
 	r.announceWrites(pool, out)
 }
 
+// templateWarnings names what a Deployment's pods would get from the template, and a pool's pods do not.
+func templateWarnings(pool *v1alpha1.WorkerPool) (warnings []string) {
+	template := &pool.Spec.Template
+	var replaced []string
+	for name, value := range children.PoolLabels(pool.Name, pool.Spec.ProducerRef.Name) {
+		if own, set := template.Labels[name]; set && own != value {
+			replaced = append(replaced, name+"="+value)
+		}
+	}
+	if slices.Sort(replaced); len(replaced) > 0 {
+		warnings = append(warnings, fmt.Sprintf("the pods get %s in place of the values in spec.template.metadata.labels: select them by another label, such as %s=%s",
+			strings.Join(replaced, ", "), v1alpha1.LabelPool, pool.Name))
+	}
+	account := cmp.Or(template.Spec.ServiceAccountName, template.Spec.DeprecatedServiceAccount)
+	if account != "" && template.Spec.AutomountServiceAccountToken == nil && pool.Spec.Worker.Membership != v1alpha1.MembershipMember {
+		warnings = append(warnings, fmt.Sprintf("the pods get no token of the ServiceAccount %s: set automountServiceAccountToken: true in spec.template.spec if they need it, or false if not", account))
+	}
+	return warnings
+}
+
 // announceWrites records events about what was written. It is called also when the reconcile fails, because the next
 // one does not repeat these writes.
 func (r *Reconciler) announceWrites(pool *v1alpha1.WorkerPool, out outcome) {
 	apply.WarnOfOverrides(r.Recorder, pool, out.overridden)
+	if out.revised { // not for each generation, because scaling makes one
+		apply.WarnOfValues(r.Recorder, pool, templateWarnings(pool))
+	}
 	if out.markErr != nil {
 		apply.Record(r.Recorder, pool, corev1.EventTypeWarning, v1alpha1.EventAnnotationFailed, "Annotate",
 			"failed to update the eviction annotations of a worker pod: %.200s", out.markErr.Error())

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/yaml"
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/testing/await"
@@ -84,4 +85,28 @@ func TestScaledEventCountsFromTheFixedNumber(t *testing.T) {
 	s.pool.Status.DesiredReplicas = 1
 	r.announce(s, v1alpha1.WorkerPoolStatus{LastDecision: &s.order.Decision}, outcome{recorded: true}, book)
 	require.Contains(t, await.Value(t, "an event", recorder.Events), "from 1 to 4")
+}
+
+func TestATemplateThatThePodsDoNotFollowGetsOneWarning(t *testing.T) {
+	for name, test := range map[string]struct{ spec, want string }{
+		"replaced labels": {`template: {metadata: {labels: {app.kubernetes.io/name: shop, app.kubernetes.io/component: mail}}}`,
+			"get app.kubernetes.io/component=worker, app.kubernetes.io/name=workpull in place"},
+		"kept labels":      {`template: {metadata: {labels: {app: shop, app.kubernetes.io/component: worker}}}`, ""},
+		"account":          {`template: {spec: {serviceAccountName: shop}}`, "automountServiceAccountToken: true"},
+		"deprecated field": {`template: {spec: {serviceAccount: shop}}`, "automountServiceAccountToken: true"},
+		"token declined":   {`template: {spec: {serviceAccountName: shop, automountServiceAccountToken: false}}`, ""},
+		"member":           {`{worker: {membership: Member}, template: {spec: {serviceAccountName: shop}}}`, ""},
+	} {
+		recorder, s := events.NewFakeRecorder(5), testState(testPool(1))
+		require.NoError(t, yaml.Unmarshal([]byte(test.spec), &s.pool.Spec))
+		for generation := range int64(2) {
+			after := v1alpha1.WorkerPoolStatus{ObservedGeneration: generation + 1}
+			(&Reconciler{Recorder: recorder}).announce(s, after, outcome{revised: generation == 0}, &ledger{})
+			s.pool.Status = after
+		}
+		if test.want != "" {
+			require.Contains(t, await.Value(t, "a warning", recorder.Events), test.want, name)
+		}
+		require.Empty(t, recorder.Events, name)
+	}
 }

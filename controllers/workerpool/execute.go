@@ -37,6 +37,8 @@ type outcome struct {
 	overtaken bool
 	// recorded: spec.replicas has the number of workers that was decided.
 	recorded bool
+	// revised: the revision of a new template was created.
+	revised bool
 	// overridden are children that have other values than were written.
 	overridden []*apply.Override
 }
@@ -112,7 +114,11 @@ func (r *Reconciler) writeRevisions(ctx context.Context, s state, p plan, book *
 		}
 	default:
 		w := write{"create", "revision", p.revision.Name}
-		err := r.try(book, w, func() error { return w.wrap(r.Client.Create(ctx, p.revision.DeepCopy())) })
+		err := r.try(book, w, func() error {
+			err := r.Client.Create(ctx, p.revision.DeepCopy())
+			out.revised = err == nil
+			return w.wrap(err)
+		})
 		switch {
 		case namespaceTerminates(err):
 			book.closing = true
