@@ -19,7 +19,7 @@ type Handler struct {
 	Pull *PullHandler `json:"pull,omitempty"`
 }
 
-// HTTPHandler is the address of an HTTP server in the container "worker".
+// HTTPHandler describes an HTTP server in the container "worker".
 type HTTPHandler struct {
 	// Number of the port on which the server listens, such as 8080. The container gets it in the variable PORT,
 	// unless the template sets that.
@@ -40,6 +40,57 @@ type HTTPHandler struct {
 	// request. A job that gets no answer on such a connection is sent again at once, and spends no attempt for that.
 	// +optional
 	KeepAlive bool `json:"keepAlive,omitempty"`
+
+	// Path that shows whether the server is ready, such as `/health`. The server gets no job while a GET of it
+	// is not answered with 2xx. Without it, the server is ready when its port is open.
+	// +optional
+	// +kubebuilder:validation:MaxLength=1024
+	// +kubebuilder:validation:XValidation:rule="self.matches('^(/([-A-Za-z0-9._~!&()*+,;=:@/?]|%[0-9A-Fa-f]{2})*)?$')",message="readyPath must be a URL path that begins with a slash, such as /health, with special characters percent-encoded"
+	ReadyPath string `json:"readyPath,omitempty"`
+
+	// The list and the map are pointers, so that programs can compare two values of this type with ==.
+
+	// Status codes with which the server says that it is loading or busy, such as `[503, 409]`. The job spends no
+	// attempt. The worker takes no jobs for the time in Retry-After, or else for 1 s.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:XValidation:rule="self.all(code, code >= 400 && code <= 599)",message="each status code must be between 400 and 599, such as [503, 409]"
+	UnavailableOn *[]int32 `json:"unavailableOn,omitempty"`
+
+	// Fails the attempt if the JSON body of a 2xx reports a failure, such as `{field: status, value: failed}`.
+	// +optional
+	FailOn *FailOn `json:"failOn,omitempty"`
+
+	// Headers of each request, such as `{Host: shop.example.com, X-Forwarded-Proto: https}`. They replace those of the
+	// same name, including the job's Content-Type. The values are visible in the pool and in its pods.
+	// +optional
+	// +kubebuilder:validation:MaxProperties=16
+	// +kubebuilder:validation:XValidation:rule="self.all(name, name.matches('^[-A-Za-z0-9_.]{1,128}$'))",message="a name must be at most 128 letters, digits, hyphens, underscores and dots, such as X-Forwarded-Proto"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(name, name.matches('^(?i:connection|content-length|transfer-encoding|upgrade|workpull-.*)$'))",message="Connection, Content-Length, Transfer-Encoding, Upgrade and Workpull-* are reserved for the agent: remove the header"
+	// +kubebuilder:validation:XValidation:rule="self.all(a, self.exists_one(b, a.lowerAscii() == b.lowerAscii()))",message="two names differ only in case: remove one"
+	Headers *map[string]HeaderValue `json:"headers,omitempty"`
+}
+
+// HeaderValue is the value of an HTTP header.
+//
+// +kubebuilder:validation:MaxLength=1024
+// +kubebuilder:validation:XValidation:rule="!self.matches('[[:cntrl:]]')",message="a value must be one line without control characters"
+type HeaderValue string
+
+// FailOn names a field of a JSON response, and the value that means a failure.
+type FailOn struct {
+	// Name of the field, such as `status`. Dots lead into nested objects, as in `result.status`.
+	// +required
+	// +kubebuilder:validation:MaxLength=128
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[^.$/[][^.[]*([.][^.[]+)*$')",message="field must be a name such as status, or names with dots between them such as result.status"
+	Field string `json:"field"`
+
+	// The value, such as `failed`. Write a number or a boolean in quotes, such as `"false"`. Without a value,
+	// the attempt fails if the field is there and is not null, false, 0 or empty.
+	// +optional
+	// +kubebuilder:validation:MaxLength=128
+	Value string `json:"value,omitempty"`
 }
 
 // ExecHandler is a command that runs once for each job.

@@ -1,7 +1,6 @@
 package v1alpha1
 
 import (
-	"regexp"
 	"slices"
 	"unicode/utf8"
 
@@ -19,13 +18,9 @@ const (
 )
 
 const (
-	maxHandlerPath  = 1024
 	maxCommandWords = 256
 	maxCommandWord  = 32768 // characters; Linux limits an argument to 128 KiB
 )
-
-// handlerPath has no "$", because the kubelet would expand $(NAME) in the agent's environment.
-var handlerPath = regexp.MustCompile(`^/([-A-Za-z0-9._~!&()*+,;=:@/?]|%[0-9A-Fa-f]{2})*$`)
 
 // agentPorts are the agent's health port, its port for pull handlers, and its remoting port.
 var agentPorts = []int32{8081, 8082, 9000}
@@ -94,21 +89,6 @@ func (h *ExecHandler) validate(path *field.Path) field.ErrorList {
 		if utf8.RuneCountInString(word) > maxCommandWord {
 			errs = append(errs, field.TooLong(command.Index(i), "", maxCommandWord))
 		}
-	}
-	return errs
-}
-
-func (h *HTTPHandler) validate(path *field.Path) field.ErrorList {
-	errs := between(path.Child("port"), h.Port, 1, 65535)
-	if slices.Contains(agentPorts, h.Port) {
-		errs = append(errs, field.Invalid(path.Child("port"), h.Port, reservedPort))
-	}
-	switch {
-	case len(h.Path) > maxHandlerPath:
-		errs = append(errs, field.TooLong(path.Child("path"), "", maxHandlerPath))
-	case !handlerPath.MatchString(h.Path):
-		errs = append(errs, field.Invalid(path.Child("path"), h.Path,
-			"must be a URL path that begins with a slash, such as /jobs, with special characters percent-encoded"))
 	}
 	return errs
 }

@@ -30,6 +30,29 @@ func TestExecCommandIsExpandedAsInAPod(t *testing.T) {
 	p.awaitLog("| mailers body\n")
 }
 
+func TestServerGetsThePoolsHeadersAsWrittenAndItsPrintsAppear(t *testing.T) {
+	t.Parallel()
+	dir := projectWith(t, "delivery: {maxAttempts: 1}", `replicas: 1, worker: {handler: {http: {
+  readyPath: /ready, unavailableOn: [409], failOn: {field: status, value: failed},
+  headers: {host: shop.example.com, Content-Type: text/csv, X-Key: 'a$$b $(WORKPULL_POOL) "c"'}}}}`)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "app.py"), []byte(`
+import os
+from wsgiref.simple_server import make_server
+codes = ["200 OK", "409 Busy"]
+def app(request, respond):
+    print(request["PATH_INFO"], request["HTTP_HOST"], request["CONTENT_TYPE"], request["HTTP_X_KEY"])
+    respond(codes.pop() if request["REQUEST_METHOD"] == "POST" else "200 OK", [])
+    return [b'{"status": "failed", "error": "no GPU"}']
+make_server("127.0.0.1", int(os.environ["PORT"]), app).serve_forever()
+`), 0o600))
+	p := start(t, dir, "--run=mailers=python3 app.py")
+	p.submitJSON("a", "")
+	require.Equal(t, "200, but status is failed: no GPU", p.awaitJob("a", "dead").Reason)
+	for _, path := range []string{"/ready", "/"} {
+		p.awaitLog("| " + path + ` shop.example.com text/csv a$$b $(WORKPULL_POOL) "c"` + "\n")
+	}
+}
+
 // Each job has one attempt here. The loop exits after each job, while its agent offers the next.
 func TestExitOfAPullLoopCostsOtherJobsNoAttempt(t *testing.T) {
 	t.Parallel()

@@ -1,8 +1,10 @@
 package children
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -36,13 +38,30 @@ func addAgent(pod *corev1.PodSpec, handler *v1alpha1.Handler, concurrency int32)
 			mainEnv = append(mainEnv, intEnv(podenv.Port, handler.HTTP.Port))
 		}
 		setEnv(main, mainEnv)
-		agentEnv := []corev1.EnvVar{intEnv(podenv.HandlerPort, handler.HTTP.Port), {Name: podenv.HandlerPath, Value: handler.HTTP.Path}}
-		if handler.HTTP.KeepAlive {
-			agentEnv = append(agentEnv, corev1.EnvVar{Name: podenv.HandlerKeepAlive, Value: "true"})
-		}
-		return addAgentBeside(pod, main, agentEnv...)
+		return addAgentBeside(pod, main, httpEnv(handler.HTTP)...)
 	}
 	return main
+}
+
+// httpEnv returns the agent's settings for an HTTP handler.
+func httpEnv(h *v1alpha1.HTTPHandler) []corev1.EnvVar {
+	env := []corev1.EnvVar{intEnv(podenv.HandlerPort, h.Port), {Name: podenv.HandlerPath, Value: h.Path}}
+	if h.KeepAlive {
+		env = append(env, corev1.EnvVar{Name: podenv.HandlerKeepAlive, Value: "true"})
+	}
+	if h.ReadyPath != "" {
+		env = append(env, corev1.EnvVar{Name: podenv.HandlerReadyPath, Value: h.ReadyPath})
+	}
+	return slices.Concat(env, jsonEnv(podenv.HandlerUnavailableOn, h.UnavailableOn), jsonEnv(podenv.HandlerFailOn, h.FailOn), jsonEnv(podenv.HandlerHeaders, h.Headers))
+}
+
+// jsonEnv returns a variable with the value in JSON, or none for nil. It doubles each "$", so that the kubelet expands nothing.
+func jsonEnv[T any](name string, value *T) []corev1.EnvVar {
+	if value == nil {
+		return nil
+	}
+	text, _ := json.Marshal(value) // it has only strings and numbers
+	return []corev1.EnvVar{{Name: name, Value: strings.ReplaceAll(string(text), "$", "$$")}}
 }
 
 // addAgentBeside gives the agent a container of its own, and delays the SIGTERM of main until the agent has drained.

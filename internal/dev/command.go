@@ -42,8 +42,8 @@ func (m *machine) command(pod *corev1.Pod, p program, settings map[string]string
 	if err != nil {
 		return process.Command{}, err
 	}
-	// The runtime's own lines would bury those of the user's handler.
-	command := process.Command{Env: append([]string{node.LogLevel + "=warn"}, inheritedEnv()...)}
+	// The runtime's own lines would bury those of the user's handler. Python buffers its output in a pipe, and loses it on SIGTERM.
+	command := process.Command{Env: append([]string{node.LogLevel + "=warn", "PYTHONUNBUFFERED=1"}, inheritedEnv()...)}
 	for name, value := range env {
 		command.Env = append(command.Env, name+"="+value) // the last value of a name counts
 	}

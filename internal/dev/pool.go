@@ -152,6 +152,9 @@ func (p *pool) add(slot int, now time.Time) {
 		variables = append(variables, podenv.PullPort)
 	default:
 		w.readyHint = "listen on the port in the variable PORT, which differs for each worker, and not answer 503"
+		if path := handler.HTTP.ReadyPath; path != "" {
+			w.readyHint = "listen on the port in the variable PORT, which differs for each worker, and answer GET " + path + " with 2xx"
+		}
 		variables = append(variables, podenv.HandlerPort)
 	}
 	w.commands = func() (c commands, err error) {

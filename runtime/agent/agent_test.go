@@ -51,7 +51,7 @@ func TestRetryAfterSetsTheLengthOfTheSnooze(t *testing.T) {
 		http.StatusServiceUnavailable: "503: later; unavailable for 1m30s",
 	} {
 		response := &http.Response{StatusCode: code, Header: http.Header{"Retry-After": {"90"}}, Body: io.NopCloser(strings.NewReader("later"))}
-		require.EqualError(t, outcomeOf(t.Context(), response), want)
+		require.EqualError(t, offline(&settings{}).outcomeOf(t.Context(), &worker.Job{}, response), want)
 	}
 }
 
@@ -60,6 +60,11 @@ func TestInvalidSettingsAreRefused(t *testing.T) {
 		{podenv.HandlerPort, "http", "a whole number from 1 to 65535"},
 		{podenv.HandlerPort, "0", "a whole number from 1 to 65535"},
 		{podenv.HandlerKeepAlive, "on", "true or false"},
+		{podenv.HandlerReadyPath, "health", "a URL path such as /jobs"},
+		{podenv.HandlerUnavailableOn, "503,409", "a JSON list of status codes from 400 to 599"},
+		{podenv.HandlerUnavailableOn, "[200]", "a JSON list of status codes from 400 to 599"},
+		{podenv.HandlerFailOn, `{"status":"failed"}`, "a JSON object with the strings field and value"},
+		{podenv.HandlerHeaders, "Host: shop", "a JSON object of strings"},
 		{podenv.HandlerPath, "jobs", "a URL path such as /jobs"},
 		{podenv.HandlerPath, "http://localhost/", "a URL path such as /jobs"},
 		{podenv.HandlerPath, "/100%", "a URL path such as /jobs"},

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/runtime/worker"
 )
 
 func TestRetryAfterThatIsCutIsQuoted(t *testing.T) {
@@ -14,6 +16,6 @@ func TestRetryAfterThatIsCutIsQuoted(t *testing.T) {
 		"1798367400000": `429: Too Many Requests; Retry-After is "1798367400000"; snoozed for 24h0m0s`,
 	} {
 		response := &http.Response{StatusCode: http.StatusTooManyRequests, Header: http.Header{"Retry-After": {value}}, Body: http.NoBody}
-		require.EqualError(t, outcomeOf(t.Context(), response), want)
+		require.EqualError(t, offline(&settings{}).outcomeOf(t.Context(), &worker.Job{}, response), want)
 	}
 }

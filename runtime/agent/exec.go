@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -15,12 +14,6 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/worker"
 )
-
-// Exit codes with which a command chooses its outcome. They are EX_DATAERR and EX_TEMPFAIL of sysexits.h.
-const exitDead, exitSnoozed = 65, 75
-
-// exitKilled is the exit code with which a shell reports SIGKILL.
-const exitKilled = 128 + int(syscall.SIGKILL)
 
 // startPause is how long the agent takes no jobs after it has failed to start a process.
 const startPause = time.Second
@@ -118,7 +111,7 @@ func (r *runner) run(ctx context.Context, job *worker.Job) error {
 		return fmt.Errorf("read the command's standard output: %w", unread)
 	}
 	worker.SetResult(ctx, stdout, "")
-	return outcomeOfExit(status, p.stderr.tail())
+	return outcomeOfExit(status, p.stderr.end.String(), p.stdout.end.String())
 }
 
 // failedToStart snoozes the job, which has not run. A shortage may pass. Any other cause ends the
@@ -153,42 +146,4 @@ func withoutPath(err error) error {
 		return wrapper.Err
 	}
 	return err
-}
-
-// outcomeOfExit returns what a worker.Handler returns for a process that has ended with that standard error.
-func outcomeOfExit(status syscall.WaitStatus, stderr string) error {
-	if status.ExitStatus() == 0 {
-		return nil
-	}
-	reason := reasonOfExit(status, stderr)
-	if status.Signal() == syscall.SIGKILL || status.ExitStatus() == exitKilled {
-		return worker.Unanswered(errors.New(reason)) // another job may have used up the memory
-	}
-	switch status.ExitStatus() {
-	case exitDead:
-		return worker.Dead(errors.New(reason))
-	case exitSnoozed:
-		return fmt.Errorf("%s; %w", reason, worker.SnoozeForMaxBackoff())
-	}
-	return errors.New(reason)
-}
-
-// reasonOfExit returns the status and the end of stderr, where programs name the cause, in at most maxReasonBytes.
-func reasonOfExit(status syscall.WaitStatus, stderr string) string {
-	reason := fmt.Sprint("exit code ", status.ExitStatus())
-	if status.Signaled() {
-		reason = "signal: " + status.Signal().String()
-	}
-	var lines []string
-	for line := range strings.Lines(stderr) {
-		if line = oneLine(line); line != "" {
-			lines = append(lines, line)
-		}
-	}
-	if len(lines) == 0 {
-		return reason
-	}
-	reason += ": "
-	text, room := strings.Join(lines, " | "), maxReasonBytes-len(reason)
-	return reason + strings.ToValidUTF8(text[max(0, len(text)-room):], "")
 }

@@ -22,7 +22,7 @@ type process struct {
 	pid    int
 	exited <-chan syscall.WaitStatus
 	stdin  *os.File
-	stdout *stdoutCopy // nil if the producer keeps no results
+	stdout *stdoutCopy
 	stderr *stderrCopy
 }
 

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"slices"
-	"sync"
 	"time"
 )
 
@@ -19,9 +18,7 @@ const (
 // stderrCopy copies a job's standard error to the log, and keeps its end.
 type stderrCopy struct {
 	done chan struct{}
-
-	mu   sync.Mutex
-	last []byte // at most maxReasonBytes
+	end  tail // including a line that is not complete yet
 }
 
 // copyStderr copies whole lines, so that those of concurrent jobs do not mix. It closes from at its end.
@@ -30,7 +27,7 @@ func copyStderr(to io.Writer, from io.ReadCloser) *stderrCopy {
 	go func() {
 		defer close(c.done)
 		defer from.Close()
-		for lines, more := bufio.NewReaderSize(io.TeeReader(from, c), maxLineBytes), true; more; {
+		for lines, more := bufio.NewReaderSize(io.TeeReader(from, &c.end), maxLineBytes), true; more; {
 			line, err := lines.ReadSlice('\n')
 			more = err == nil || errors.Is(err, bufio.ErrBufferFull)
 			if len(line) == 0 {
@@ -45,15 +42,6 @@ func copyStderr(to io.Writer, from io.ReadCloser) *stderrCopy {
 	return c
 }
 
-// Write keeps the end of the text, including a line that is not complete yet.
-func (c *stderrCopy) Write(text []byte) (int, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.last = append(c.last, text[max(0, len(text)-maxReasonBytes):]...)
-	c.last = c.last[max(0, len(c.last)-maxReasonBytes):]
-	return len(text), nil
-}
-
 // await returns when the copy has ended, or after stderrGrace. It waits in steps, so that a time in which
 // the agent was throttled counts as one step, and the reason is not lost.
 func (c *stderrCopy) await() {
@@ -65,11 +53,4 @@ func (c *stderrCopy) await() {
 		case <-time.After(stderrGrace / steps):
 		}
 	}
-}
-
-// tail returns the last maxReasonBytes so far.
-func (c *stderrCopy) tail() string {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return string(c.last)
 }

@@ -8,21 +8,22 @@ import (
 	"time"
 )
 
-// stdoutCopy keeps the start of a job's standard output, and discards the rest.
+// maxPipeBytes is the most that a pipe holds with the default limits of Linux.
+const maxPipeBytes = 1 << 20
+
+// stdoutCopy keeps the start of a job's standard output for its result, and the end for a reason.
 type stdoutCopy struct {
 	pipe *os.File
 	done chan struct{} // closed when kept and err are valid
+	late int           // bytes that were read after the deadline
 	kept []byte
+	end  tail
 	err  error
 }
 
 // openStdout returns the standard output for a command, which the caller must close.
-// With a limit of 0, that is the null device, and the copy is nil.
+// With a limit of 0, no result is kept.
 func openStdout(limit int) (*os.File, *stdoutCopy, error) {
-	if limit == 0 {
-		discard, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
-		return discard, nil, err
-	}
 	pipe, childOut, err := os.Pipe()
 	if err != nil {
 		return nil, nil, err
@@ -30,7 +31,11 @@ func openStdout(limit int) (*os.File, *stdoutCopy, error) {
 	c := &stdoutCopy{pipe: pipe, done: make(chan struct{})}
 	go func() {
 		defer pipe.Close()
-		c.kept, c.err = readWithin(c, limit)
+		output := io.TeeReader(c, &c.end)
+		if limit > 0 {
+			c.kept, c.err = readWithin(output, limit)
+		}
+		_, _ = io.Copy(io.Discard, output) // only the reason needs the rest
 		close(c.done)
 		c.discard()
 	}()
@@ -42,6 +47,9 @@ func (c *stdoutCopy) Read(into []byte) (n int, err error) {
 	if n, err = c.pipe.Read(into); !errors.Is(err, os.ErrDeadlineExceeded) {
 		return n, err
 	}
+	if c.late >= maxPipeBytes { // a daemon keeps writing
+		return 0, io.EOF
+	}
 	raw, err := c.pipe.SyscallConn()
 	if err != nil {
 		return 0, err
@@ -52,6 +60,7 @@ func (c *stdoutCopy) Read(into []byte) (n int, err error) {
 	if n == 0 || errors.Is(err, syscall.EAGAIN) {
 		return 0, io.EOF
 	}
+	c.late += max(0, n)
 	return max(0, n), err
 }
 
@@ -68,9 +77,6 @@ func (c *stdoutCopy) discard() {
 // take returns what was written so far, up to one byte above the limit. It does not wait for the
 // end of the output, because a daemon may keep that open.
 func (c *stdoutCopy) take() ([]byte, error) {
-	if c == nil {
-		return nil, nil
-	}
 	_ = c.pipe.SetReadDeadline(time.Now()) // it fails if the output has ended
 	<-c.done
 	kept := c.kept

@@ -21,6 +21,7 @@ import (
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/worker"
+	"github.com/workpull/operator/runtime/worker/workertest"
 )
 
 // The tests with a producer are in runtime/worker/agent_exec_test.go.
@@ -81,9 +82,27 @@ func TestReasonIsTheEndOfStderr(t *testing.T) {
 		{2 << 8, strings.Repeat("é", 510) + "last", "exit code 2: " + strings.Repeat("é", 503) + "last"},
 		{75 << 8, "busy", "exit code 75: busy; snoozed for the longest backoff"},
 	} {
-		require.EqualError(t, outcomeOfExit(c.status, c.stderr), c.reason)
+		require.EqualError(t, outcomeOfExit(c.status, c.stderr, ""), c.reason)
 	}
-	require.NoError(t, outcomeOfExit(0, "a warning"))
+	require.NoError(t, outcomeOfExit(0, "a warning", ""))
+}
+
+func TestReasonOfACommandHasItsCause(t *testing.T) {
+	for script, reason := range map[string]string{
+		`echo "Fatal error: smtp"; exit 255`:           "exit code 255: Fatal error: smtp",
+		`yes "" | head -n 300000; echo last; exit 1`:   "exit code 1: last",
+		`echo half a result; echo smtp >&2; exit 1`:    "exit code 1: smtp",
+		`printf 'PNG\000'; exit 1`:                     "exit code 1",
+		`echo half a result; kill $$`:                  "signal: terminated",
+		`echo half a result; timeout 0.01 sleep 10000`: "exit code 124; the command timeout exits so when its time limit is reached",
+
+		`exec >&2; echo IOException: smtp; for i in $(seq 200); do printf '\tat a.b(C.java:1)\n'; done; exit 1`: "exit code 1: IOException: smtp",
+	} {
+		r, _ := shell(t, script)
+		for _, limit := range []int{0, 4} {
+			require.EqualError(t, workertest.Run(t.Context(), r.run, worker.Job{}, workertest.WithResultLimit(limit)).Err, reason)
+		}
+	}
 }
 
 func TestOnlyAKilledCommandIsUnanswered(t *testing.T) {
@@ -128,7 +147,7 @@ func TestLongStderrIsLoggedInPartsAndOnlyItsEndIsKept(t *testing.T) {
 	text := strings.Repeat("x", 2*maxLineBytes) + "\nthe cause\n"
 	c := copyStderr(log, io.NopCloser(strings.NewReader(text)))
 	<-c.done
-	require.Equal(t, text[len(text)-maxReasonBytes:], c.tail())
+	require.Equal(t, text[len(text)-maxTailBytes:], c.end.String())
 	require.Len(t, log, 4)
 	require.Equal(t, text, <-log+<-log+<-log+<-log)
 }

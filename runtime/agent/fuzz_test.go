@@ -3,6 +3,7 @@ package agent
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"errors"
 	"io"
 	"net/http"
@@ -16,6 +17,7 @@ import (
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/worker"
+	"github.com/workpull/operator/runtime/worker/workertest"
 )
 
 // FuzzHandlerResponse checks that only a 2xx confirms a job, and that a reason is short and valid text.
@@ -24,14 +26,23 @@ func FuzzHandlerResponse(f *testing.F) {
 	f.Add("HTTP/1.1 429 \nRetry-After: 99999999999.5\n\nslow\n\xffdown")
 	f.Add("HTTP/1.1 503 \nRetry-After: Sat, 31 Jan 2026 09:00:00 -0000\n\n")
 	f.Add("HTTP/1.1 302 \nLocation: /a\n\n")
+	f.Add("HTTP/1.1 422 \n\n<html><style>a</style><p>b&#0;</p>")
+	f.Add("HTTP/1.1 200 \nX-Powered-By: PHP\n\nFatal error{\"error\":\"a\\n\"}")
 	f.Fuzz(func(t *testing.T, text string) {
 		response, err := newResponseReader(strings.NewReader(text)).next()
 		if err != nil {
 			return
 		}
 		defer response.Body.Close()
-		ctx, _ := worker.RecordResult(t.Context(), 16)
-		if err := outcomeOf(ctx, response); err != nil {
+		p := offline(&settings{Path: "/", FailOn: failOn{Field: "error"}})
+		returned := false
+		workertest.Run(t.Context(), func(ctx context.Context, job *worker.Job) error {
+			err = p.outcomeOf(ctx, job, response)
+			returned = true
+			return err
+		}, worker.Job{}, workertest.WithResultLimit(16))
+		require.True(t, returned, "a panic")
+		if err != nil {
 			requireReason(t, err)
 		} else {
 			require.Equal(t, 2, response.StatusCode/100)

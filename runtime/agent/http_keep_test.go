@@ -6,7 +6,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/url"
 	"os"
 	"strconv"
 	"strings"
@@ -36,7 +35,7 @@ func newKeeper(t *testing.T) *keeper {
 	t.Cleanup(func() { _ = listener.Close() })
 	require.NoError(t, listener.SetDeadline(time.Now().Add(await.Patience)))
 	clock := clocktesting.NewFakeClock(time.Now())
-	return &keeper{newPoster(newServer(listener.Addr().(*net.TCPAddr).Port, ""), &url.URL{Path: "/"}, true, clock), t, clock, listener}
+	return &keeper{newPoster(newServer(listener.Addr().(*net.TCPAddr).Port, ""), &settings{Path: "/", KeepAlive: true}, clock), t, clock, listener}
 }
 
 func (k *keeper) start(ctx context.Context, id, body string) <-chan error {

@@ -4,10 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/http"
-	"net/url"
 	"strconv"
 	"sync/atomic"
 	"time"
@@ -23,32 +24,50 @@ const (
 	// crashPause is how long a slot waits after a run without a response. A dying process may close its
 	// connections before its port, and the slot's next job would spend an attempt in the listen queue.
 	crashPause = 250 * time.Millisecond
-	// refusedPause is the shortest time for which the agent takes no jobs after a failed connection attempt.
-	refusedPause = time.Second
+	// unavailablePause is the shortest time for which an unavailable server gets no jobs, unless it names a time.
+	unavailablePause = time.Second
+	// reasonTimeout bounds the wait for the body of a response that does not confirm.
+	reasonTimeout = 10 * time.Second
 )
 
 // poster sends jobs to the handler. It does not use http.Transport, which may drop a response that
 // arrives before the whole body of the request is written, and cannot close one side of a connection.
 type poster struct {
-	server    *server
-	clock     clock.WithDelayedExecution
-	start     string // the lines that all requests begin with
-	keepAlive bool
-	kept      keptConnections
-	pausing   atomic.Int32 // slots in their crashPause
-	logger    *slog.Logger
-	warnings  rate.Sometimes // of jobs that are sent again
+	server   *server
+	settings *settings
+	clock    clock.WithDelayedExecution
+	start    string // the lines that all jobs begin with
+	kept     keptConnections
+	pausing  atomic.Int32              // slots in their crashPause
+	readyAt  atomic.Pointer[time.Time] // when the ready path last answered 2xx; nil after a job that was not confirmed
+	logger   *slog.Logger
+
+	resendWarnings, phpWarnings rate.Sometimes
 }
 
-func newPoster(s *server, target *url.URL, keepAlive bool, c clock.WithDelayedExecution) *poster {
-	start := fmt.Sprintf("POST %s HTTP/1.1\r\nHost: localhost:%d\r\nUser-Agent: workpull\r\n", target.RequestURI(), s.port)
+func newPoster(to *server, s *settings, c clock.WithDelayedExecution) *poster {
+	p := &poster{
+		server: to, settings: s, clock: c, kept: keptConnections{clock: c}, logger: slog.New(slog.DiscardHandler),
+		resendWarnings: rate.Sometimes{Interval: time.Minute}, phpWarnings: rate.Sometimes{Interval: time.Minute},
+	}
+	p.start = p.requestStart(http.MethodPost, s.Path, s.KeepAlive)
+	return p
+}
+
+// requestStart returns the request line, and the headers that do not depend on a job.
+func (p *poster) requestStart(method, path string, keepAlive bool) string {
+	header := http.Header{"Host": {p.host()}, "User-Agent": {"workpull"}}
+	maps.Copy(header, p.settings.Headers)
 	if !keepAlive {
-		start += "Connection: close\r\n"
+		header.Set("Connection", "close")
 	}
-	return &poster{
-		server: s, clock: c, start: start, keepAlive: keepAlive, kept: keptConnections{clock: c},
-		logger: slog.New(slog.DiscardHandler), warnings: rate.Sometimes{Interval: time.Minute},
-	}
+	start := bytes.NewBufferString(method + " " + path + " HTTP/1.1\r\n")
+	_ = header.Write(start) // a buffer takes everything
+	return start.String()
+}
+
+func (p *poster) host() string {
+	return cmp.Or(http.Header(p.settings.Headers).Get("Host"), "localhost:"+strconv.Itoa(p.server.port))
 }
 
 // post is a worker.Handler. The end of ctx closes only the agent's side of the connection. The job has
@@ -59,6 +78,22 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+	if err := p.checkReady(ctx); err != nil {
+		return cmp.Or(ctx.Err(), unavailable(err))
+	}
+	err := p.postToReady(ctx, job)
+	if err != nil {
+		p.readyAt.Store(nil)
+	}
+	return err
+}
+
+// unavailable is the outcome of a job that the server has not run.
+func unavailable(cause error) error {
+	return fmt.Errorf("%w; %w", cause, worker.Unavailable(unavailablePause))
+}
+
+func (p *poster) postToReady(ctx context.Context, job *worker.Job) error {
 	if c := p.kept.take(job.ID); c != nil {
 		if answered, err := p.send(ctx, c, job); answered || ctx.Err() != nil {
 			return cmp.Or(ctx.Err(), err)
@@ -67,7 +102,7 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 	}
 	c, err := p.server.dial(ctx)
 	if err != nil {
-		return cmp.Or(ctx.Err(), fmt.Errorf("%w; %w", err, worker.Unavailable(refusedPause)))
+		return cmp.Or(ctx.Err(), unavailable(err))
 	}
 	answered, err := p.send(ctx, newConnection(c), job)
 	if !answered {
@@ -79,7 +114,7 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 // postAgain sends a job that got no answer on a kept connection. The server has either closed that
 // connection as idle, or crashed. A new connection shows which.
 func (p *poster) postAgain(ctx context.Context, job *worker.Job) error {
-	p.warnings.Do(func() {
+	p.resendWarnings.Do(func() {
 		p.logger.Warn("a job got no response on a kept connection, and is sent again; if this repeats, turn spec.worker.handler.http.keepAlive off", "id", job.ID)
 	})
 	answered := false
@@ -122,16 +157,26 @@ func (p *poster) send(ctx context.Context, c *connection, job *worker.Job) (answ
 	if c.wasKept() && refusesConnection(response) {
 		return false, nil
 	}
-	err = outcomeOf(ctx, response)
+	if !succeeded(response) {
+		_ = c.SetReadDeadline(time.Now().Add(reasonTimeout)) // the connection is open
+	}
+	err = p.outcomeOf(ctx, job, response)
+	if err == nil && response.ContentLength < 0 && len(response.TransferEncoding) == 0 && p.server.hasEnded(ctx) {
+		err = worker.Unanswered(fmt.Errorf("%d, but the server ended with the response, which may have broken off; a server that exits after a job must send Content-Length", response.StatusCode))
+	}
 	// Only a body that confirms is read to its end.
-	reusable = p.keepAlive && err == nil && !response.Close && !c.writing.Load()
+	reusable = p.settings.KeepAlive && err == nil && !response.Close && !c.writing.Load()
 	return true, err
 }
 
 func (p *poster) writeHeader(ctx context.Context, to *bytes.Buffer, job *worker.Job) {
 	to.Reset()
 	to.WriteString(p.start)
-	_ = headerOf(job, worker.DeliveryOf(ctx)).Write(to) // a buffer takes everything
+	header := headerOf(job, worker.DeliveryOf(ctx))
+	for name := range p.settings.Headers {
+		delete(header, name)
+	}
+	_ = header.Write(to) // a buffer takes everything
 	to.WriteString("Content-Length: " + strconv.Itoa(len(job.Body)) + "\r\n\r\n")
 }
 
@@ -151,6 +196,9 @@ func (p *poster) unanswered(ctx context.Context, cause error) error {
 	p.pausing.Add(1)
 	defer p.pausing.Add(-1)
 	p.pause(ctx, crashPause)
+	if p.server.failedToStart.Load() {
+		return unavailable(errors.New("the handler opened its port, and ended before it accepted a connection: see its log"))
+	}
 	// The error may quote a whole line of the response.
 	return worker.Unanswered(fmt.Errorf("the handler sent no HTTP response (it may have crashed, have a full listen queue, or expect TLS): %.200s", cause.Error()))
 }

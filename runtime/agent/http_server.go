@@ -2,12 +2,14 @@ package agent
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
 	"slices"
 	"strconv"
 	"sync/atomic"
+	"syscall"
 	"time"
 )
 
@@ -21,6 +23,11 @@ type server struct {
 	// and others bind to the pod's host name.
 	candidates []string
 	found      atomic.Pointer[string] // the candidate that last accepted a connection
+
+	// first is the connection of the last call of find. It is ahead of all later jobs in the listen queue.
+	first net.Conn
+	// failedToStart is true if the server ended before it accepted first. It has then read none of those jobs.
+	failedToStart atomic.Bool
 }
 
 func newServer(port int, podIP string) *server {
@@ -36,22 +43,65 @@ func newServer(port int, podIP string) *server {
 	return s
 }
 
-// find returns nil if the handler accepts a connection, and remembers the address.
+// find returns nil if the handler accepts a connection, and remembers the address. Calls must not overlap.
 func (s *server) find(ctx context.Context) error {
 	dialer := net.Dialer{Timeout: findTimeout}
-	var first error
+	var firstErr error
 	for i := range s.candidates {
 		connection, err := dialer.DialContext(ctx, "tcp", s.candidates[i])
 		if err == nil {
-			_ = connection.Close() // nothing was sent
 			s.found.Store(&s.candidates[i])
+			s.watchStart(ctx, connection.(*net.TCPConn))
 			return nil
 		}
-		if first == nil {
-			first = err
+		if firstErr == nil {
+			firstErr = err
 		}
 	}
-	return &connectError{port: s.port, cause: first}
+	return &connectError{port: s.port, cause: firstErr}
+}
+
+// watchStart sets failedToStart. gunicorn, for example, opens its port before it imports the app.
+func (s *server) watchStart(ctx context.Context, c *net.TCPConn) {
+	if s.first != nil {
+		_ = s.first.Close()
+	}
+	s.first = c
+	s.failedToStart.Store(false)
+	go func() {
+		if s.endsBeforeAccepting(ctx, c) {
+			s.failedToStart.Store(true)
+		}
+	}()
+}
+
+// hasEnded reports whether the server's process is gone. A dying process may close its connections before its port,
+// so an open port is not enough. A server that is too busy to accept a connection counts as alive after crashPause.
+func (s *server) hasEnded(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, crashPause)
+	defer cancel()
+	c, err := s.dial(ctx)
+	return portClosed(err) || err == nil && s.endsBeforeAccepting(ctx, c)
+}
+
+// endsBeforeAccepting sends no request on c, and waits until the server closes it or ctx ends.
+// The kernel resets the connections that are in the listen queue when a port closes.
+func (s *server) endsBeforeAccepting(ctx context.Context, c *net.TCPConn) bool {
+	defer c.Close()
+	defer context.AfterFunc(ctx, func() { _ = c.Close() })()
+	_ = c.CloseWrite() // the read reports a reset
+	if _, err := c.Read(make([]byte, 1)); !portClosed(err) {
+		return false
+	}
+	again, err := s.dial(ctx) // a living server may reset a connection too
+	if err == nil {
+		_ = again.Close()
+	}
+	return portClosed(err)
+}
+
+func portClosed(err error) bool {
+	return errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ECONNRESET)
 }
 
 // dial connects to the address that find has remembered.
@@ -69,6 +119,8 @@ type connectError struct {
 	port  int
 	cause error
 }
+
+func (e *connectError) Unwrap() error { return e.cause }
 
 func (e *connectError) Error() string {
 	return fmt.Sprintf("the handler does not accept connections on port %d: %v", e.port, e.cause)

@@ -6,7 +6,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/url"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -20,7 +19,7 @@ func TestCanceledJobLastsUntilTheServerEndsIt(t *testing.T) {
 	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	require.NoError(t, err)
 	defer listener.Close()
-	p := newPoster(newServer(listener.Addr().(*net.TCPAddr).Port, ""), &url.URL{Path: "/"}, false, clock.RealClock{})
+	p := newPoster(newServer(listener.Addr().(*net.TCPAddr).Port, ""), &settings{Path: "/"}, clock.RealClock{})
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	ended := make(chan error, 1)

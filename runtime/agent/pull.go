@@ -28,7 +28,7 @@ const (
 )
 
 var (
-	errNoHeartbeat = worker.Unanswered(errors.New("the handler sent no heartbeat and no answer for a minute"))
+	errNoHeartbeat = worker.Unanswered(errors.New("the handler sent no heartbeat and no answer for a minute, or for the time that it asked for; before a longer step, post heartbeat?extend=1h"))
 	errStopped     = fmt.Errorf("the handler stopped after a heartbeat got 410: %w", context.Canceled)
 	errAskedAgain  = worker.Unanswered(errors.New("the handler asked for the next job without answering this one: it has restarted, or it runs more loops than the concurrency of 1"))
 )
@@ -212,8 +212,9 @@ func (x *exchange) begin(ctx context.Context, job *worker.Job) *attempt {
 	return a
 }
 
-// heartbeat extends an attempt, unless its job was canceled. It reports whether the attempt goes on.
-func (x *exchange) heartbeat(token string) bool {
+// heartbeat lets an attempt last for d or heartbeatTimeout, whichever is longer, unless its job was canceled.
+// It reports whether the attempt goes on.
+func (x *exchange) heartbeat(token string, d time.Duration) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	a, open := x.attempts[token]
@@ -224,7 +225,7 @@ func (x *exchange) heartbeat(token string) bool {
 		a.told = true
 		return false
 	}
-	a.expiry.Reset(heartbeatTimeout)
+	a.expiry.Reset(max(d, heartbeatTimeout))
 	return true
 }
 
@@ -238,10 +239,11 @@ func (x *exchange) resultLimit(token string) int {
 	return 0
 }
 
-// answer ends an attempt.
+// answer ends or extends an attempt.
 type answer struct {
-	outcome error      // what a worker.Handler returns
-	result  job.Result // of a confirmation
+	outcome error         // what a worker.Handler returns
+	result  job.Result    // of a confirmation
+	extend  time.Duration // of a heartbeat
 }
 
 // end gives an attempt its answer. It reports whether that answer counts.

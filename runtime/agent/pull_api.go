@@ -22,6 +22,8 @@ const (
 	nextPath = "/v1/next"
 	// maxWait is the longest wait for a job, and the default.
 	maxWait = 30 * time.Second
+	// maxExtension is the longest time that a heartbeat may ask for.
+	maxExtension = 24 * time.Hour
 	// tokenSuffixLength is the number of random characters at the end of a token.
 	tokenSuffixLength = 10
 	// formType is the Content-Type that curl and Python's urllib give to any body that has none.
@@ -105,40 +107,50 @@ func (api pullAPI) serveAttempt(w http.ResponseWriter, r *http.Request, token, v
 	if p != nil {
 		return p
 	}
-	if verb == "heartbeat" && api.heartbeat(token) || verb != "heartbeat" && api.end(token, given) {
+	if verb == "heartbeat" && api.heartbeat(token, given.extend) || verb != "heartbeat" && api.end(token, given) {
 		w.WriteHeader(http.StatusNoContent)
 		return nil
 	}
 	return &problem{http.StatusGone, "the attempt is over: it was answered, was canceled, timed out, or had no heartbeat for a minute",
-		"no more work on this job, and a request for the next"}
+		"no more work on this job, and a request for the next; before a step of over a minute, heartbeat?extend=1h"}
 }
 
 // readAnswer returns the problem of a request on an attempt, or else its answer. It reads the whole body,
 // because a client may not read the response before it has sent all.
 func (api pullAPI) readAnswer(r *http.Request, token, verb string) (p *problem, given answer) {
 	var parameters []string
-	if verb == "reject" {
+	switch verb {
+	case "reject":
 		parameters = []string{"after", "dead"}
+	case "heartbeat":
+		parameters = []string{"extend"}
 	}
 	query, p := queryOf(r, parameters...)
 	if p != nil {
 		return p, answer{}
 	}
 	if verb == "confirm" {
-		result, err := readResult(r.Body, r.Header, api.resultLimit(token))
+		result, err := readResult(r.Body, r.Header, api.resultLimit(token), nil)
 		if result.ContentType == formType {
 			result.ContentType = ""
 		}
 		return brokenBody(err), answer{result: result}
 	}
-	start, err := io.ReadAll(io.LimitReader(r.Body, maxReasonBytes))
+	start, err := io.ReadAll(io.LimitReader(r.Body, maxRefusalBytes))
 	if err == nil {
 		_, err = io.Copy(io.Discard, r.Body)
 	}
-	if err != nil || verb != "reject" {
+	if err != nil {
 		return brokenBody(err), answer{}
 	}
-	p, given.outcome = rejection(query, errors.New(cmp.Or(oneLine(string(start)), "the handler rejected the job")))
+	if verb != "reject" {
+		extend, ok := parseDuration(query.Get("extend"))
+		if query.Has("extend") && (!ok || extend > maxExtension) {
+			return &problem{http.StatusBadRequest, fmt.Sprintf("extend is %.40q", query.Get("extend")), "a duration of up to 24h, such as 10m"}, answer{}
+		}
+		return nil, answer{extend: extend}
+	}
+	p, given.outcome = rejection(query, errors.New(cmp.Or(bothEndsOf(oneLine(string(start)), maxReasonBytes), "the handler rejected the job")))
 	return p, given
 }
 

@@ -74,7 +74,7 @@ func TestAnswerDecidesTheOutcome(t *testing.T) {
 			{"confirm", "a result", ""},
 			{"reject", "", "the handler rejected the job"},
 			{"reject?dead=false", "no\r\nluck\xff", "no luck"},
-			{"reject", strings.Repeat("x", 5000), strings.Repeat("x", 1024)},
+			{"reject", strings.Repeat("x", 5000) + "cause", strings.Repeat("x", 682) + " … " + strings.Repeat("x", 332) + "cause"},
 			{"reject?after=5m", "limit", "limit; snoozed for 5m0s"},
 			{"reject?after=90&dead=0", "limit", "limit; snoozed for 1m30s"},
 			{"reject?after=0", "limit", "limit; snoozed for 1s"},
@@ -91,6 +91,19 @@ func TestAnswerDecidesTheOutcome(t *testing.T) {
 				require.Equal(t, http.StatusGone, l.post(token, verb))
 			}
 		}
+	})
+}
+
+// A PHP or R loop has no thread for heartbeats.
+func TestHeartbeatCanAnnounceALongStep(t *testing.T) {
+	withLoop(t, 1, func(t *testing.T, l loop) {
+		token, outcome := l.take(t.Context())
+		require.Equal(t, http.StatusNoContent, l.post(token, "heartbeat?extend=10m"))
+		pass(10*time.Minute - time.Second)
+		require.Empty(t, outcome)
+		pass(time.Second)
+		require.Len(t, outcome, 1)
+		require.ErrorContains(t, <-outcome, "post heartbeat?extend=")
 	})
 }
 
@@ -111,6 +124,8 @@ func TestBadRequestLeavesTheAttemptOpen(t *testing.T) {
 			"POST /v1/attempts//confirm":      `400 {"error":"the token is \"\""`,
 			"POST /v1/attempts/None/confirm":  `400 {"error":"the token is \"None\""`,
 			at + "%0D/confirm":                `\\r\"","wanted":"the value of the job's Workpull-Token header"}`,
+			at + "/heartbeat?extend=25h":      `400 {"error":"extend is \"25h\"","wanted":"a duration of up to 24h, such as 10m"}`,
+			at + "/heartbeat?extend":          `400 {"error":"extend is \"\""`,
 			at + "/ack":                       `404 {"error":"there is no path`,
 			at + "/confirm?after=1s":          `"wanted":"no parameters"}`,
 			at + "/reject?delay=5m":           `400 {"error":"the parameter \"delay\" is unknown","wanted":"after or dead, at most once"}`,

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"crypto/rand"
 	"io"
 	"net/http"
 	"strings"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/worker"
+	"github.com/workpull/operator/runtime/worker/workertest"
 )
 
 // The tests with a producer are in runtime/worker/result_test.go.
@@ -42,7 +44,7 @@ func TestResultIsDecodedWithinItsLimit(t *testing.T) {
 		{"br", "a", 4, " a"},
 	} {
 		body := strings.NewReader(c.body)
-		result, err := readResult(body, http.Header{"Content-Type": {"text/csv"}, "Content-Encoding": {c.encoding}}, c.limit)
+		result, err := readResult(body, http.Header{"Content-Type": {"text/csv"}, "Content-Encoding": {c.encoding}}, c.limit, nil)
 		if err != nil {
 			require.EqualError(t, err, c.want)
 			continue
@@ -67,11 +69,14 @@ func TestStdoutThatStaysOpenIsTakenAndThenDiscarded(t *testing.T) {
 	}
 }
 
-func TestStdoutIsAPipeOnlyIfResultsAreKept(t *testing.T) {
-	r, _ := shell(t, `[ -p /dev/stdout ]`)
-	require.Error(t, r.run(t.Context(), &worker.Job{}))
-	ctx, _ := worker.RecordResult(t.Context(), 1)
-	require.NoError(t, r.run(ctx, &worker.Job{}))
+func TestStdoutIsTakenWhileADaemonWritesWithoutEnd(t *testing.T) {
+	daemon, c, err := openStdout(0)
+	require.NoError(t, err)
+	defer daemon.Close()
+	go func() { _, _ = io.Copy(daemon, rand.Reader) }()
+	got, err := c.take()
+	require.NoError(t, err)
+	require.Empty(t, got)
 }
 
 func TestFirstWholeConfirmGivesTheResult(t *testing.T) {
@@ -79,17 +84,17 @@ func TestFirstWholeConfirmGivesTheResult(t *testing.T) {
 		confirm := func(token string, body ...io.Reader) int {
 			return l.call(http.MethodPost, "/v1/attempts/"+token+"/confirm", io.MultiReader(body...)).Code
 		}
-		ctx, result := worker.RecordResult(t.Context(), 8)
-		token, outcome := l.take(ctx)
-		require.Equal(t, http.StatusBadRequest, confirm(token, strings.NewReader("half"), iotest.ErrReader(io.ErrUnexpectedEOF)))
-		require.Equal(t, http.StatusNoContent, confirm(token, strings.NewReader("first")))
-		require.Equal(t, http.StatusGone, confirm(token, strings.NewReader("second")))
-		require.NoError(t, <-outcome)
-		require.Equal(t, job.Result{Body: []byte("first")}, result())
+		got := workertest.Run(t.Context(), func(ctx context.Context, _ *worker.Job) error {
+			token, outcome := l.take(ctx)
+			require.Equal(t, http.StatusBadRequest, confirm(token, strings.NewReader("half"), iotest.ErrReader(io.ErrUnexpectedEOF)))
+			require.Equal(t, http.StatusNoContent, confirm(token, strings.NewReader("first")))
+			require.Equal(t, http.StatusGone, confirm(token, strings.NewReader("second")))
+			return <-outcome
+		}, worker.Job{})
+		require.Equal(t, job.Result{Body: []byte("first")}, got.Result)
 
-		ctx, _ = worker.RecordResult(t.Context(), 8)
-		ctx, cancel := context.WithCancel(ctx)
-		token, outcome = l.take(ctx)
+		ctx, cancel := context.WithCancel(t.Context())
+		token, outcome := l.take(ctx)
 		cancel()
 		require.Equal(t, http.StatusGone, l.post(token, "heartbeat"))
 		require.Equal(t, http.StatusGone, confirm(token, strings.NewReader("stopped")))

@@ -5,13 +5,14 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 	"unicode"
 
 	"github.com/workpull/operator/workpull"
 )
 
-// maxReasonBytes is how much of a handler's text is read as the reason of a failure. The producer keeps no more.
+// maxReasonBytes bounds the reason of a failure. The producer keeps no more.
 const maxReasonBytes = 1 << 10
 
 // oneLine drops invalid UTF-8, and replaces each run of spaces and control characters with one space.
@@ -19,6 +20,43 @@ func oneLine(text string) string {
 	return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(text, ""), func(r rune) bool {
 		return unicode.IsSpace(r) || unicode.IsControl(r)
 	}), " ")
+}
+
+// startOf, endOf and bothEndsOf shorten valid UTF-8 to at most n bytes.
+func startOf(text string, n int) string { return strings.ToValidUTF8(text[:min(n, len(text))], "") }
+
+func endOf(text string, n int) string { return strings.ToValidUTF8(text[max(0, len(text)-n):], "") }
+
+// bothEndsOf keeps the cause of a stack trace, which is last in Python and first in most other languages.
+func bothEndsOf(text string, n int) string {
+	if len(text) <= n {
+		return text
+	}
+	start := startOf(text, n*2/3) + " … "
+	return start + endOf(text, n-len(start))
+}
+
+// maxTailBytes is enough for a long stack trace.
+const maxTailBytes = 16 << 10
+
+// tail keeps the last maxTailBytes that are written to it. It is safe for concurrent use.
+type tail struct {
+	mu   sync.Mutex
+	last []byte
+}
+
+func (t *tail) Write(text []byte) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.last = append(t.last, text[max(0, len(text)-maxTailBytes):]...)
+	t.last = t.last[max(0, len(t.last)-maxTailBytes):]
+	return len(text), nil
+}
+
+func (t *tail) String() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return string(t.last)
 }
 
 // seconds allows a fraction. HTTP does not, but handlers compute the value.

@@ -81,6 +81,12 @@ const (
 	HandlerPath = "WORKPULL_HANDLER_PATH"
 	// HandlerKeepAlive is "true" if the agent uses a connection for several jobs.
 	HandlerKeepAlive = "WORKPULL_HANDLER_KEEP_ALIVE"
+	// HandlerReadyPath is the path that must answer 2xx before the agent posts a job.
+	HandlerReadyPath = "WORKPULL_HANDLER_READY_PATH"
+	// HandlerUnavailableOn, HandlerFailOn and HandlerHeaders are the fields of an HTTP handler with those names, in JSON.
+	HandlerUnavailableOn = "WORKPULL_HANDLER_UNAVAILABLE_ON"
+	HandlerFailOn        = "WORKPULL_HANDLER_FAIL_ON"
+	HandlerHeaders       = "WORKPULL_HANDLER_HEADERS"
 
 	// MaxPending is the number of accepted jobs that may wait before the
 	// intake answers 429.

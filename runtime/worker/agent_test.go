@@ -225,6 +225,43 @@ func TestAbsentHandlerSpendsNoAttempts(t *testing.T) {
 	becomesReady(t, environment)
 }
 
+// The job has one attempt here, so a charged attempt would make it dead.
+func TestServerThatLoadsForFiveMinutesSpendsNoAttempt(t *testing.T) {
+	parallel(t)
+	for setting, value := range map[string]string{podenv.HandlerReadyPath: "/health", podenv.HandlerUnavailableOn: "[503,409]"} {
+		t.Run(setting, func(t *testing.T) {
+			f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})
+			f.post("a", "")
+			virtual := clocktesting.NewFakeClock(time.Now())
+			loaded := virtual.Now().Add(5 * time.Minute)
+			environment, _ := f.agent(map[string]string{setting: value}, worker.WithClock(virtual))
+			var refused atomic.Int32
+			serve(t, environment, func(w http.ResponseWriter, _ *http.Request) {
+				if virtual.Now().Before(loaded) {
+					refused.Add(1)
+					http.Error(w, "loading", http.StatusServiceUnavailable)
+				}
+			})
+			step := time.Second // the longest time between two ready checks
+			if setting == podenv.HandlerUnavailableOn {
+				step = 100 * time.Second // each refusal snoozes the job for a real second
+			}
+			await.True(t, "the first refusal", func() bool {
+				virtual.Step(time.Millisecond)
+				return refused.Load() > 0
+			})
+			notReady(t, environment, "503: loading")
+			for virtual.Now().Before(loaded) {
+				await.True(t, "the agent waits", virtual.HasWaiters)
+				virtual.Step(step)
+			}
+			status := f.until("the job has ended", func(s producer.Status) bool { return int(s.Confirmed)+s.Dead == 1 })
+			require.Zero(t, status.Rejected)
+			require.Greater(t, refused.Load(), int32(2))
+		})
+	}
+}
+
 func TestHandlerThatAnswers503LeavesItsJobsToOthers(t *testing.T) {
 	parallel(t)
 	f := newFarm(t, map[string]string{podenv.MaxAttempts: "1"})

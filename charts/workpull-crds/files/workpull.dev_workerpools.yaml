@@ -6867,6 +6867,93 @@ spec:
                           "worker". The status code of the response decides the outcome.
                         nullable: true
                         properties:
+                          failOn:
+                            anyOf:
+                            - enum:
+                              - 'a map, such as failOn: {field: status, value: failed}'
+                            - not:
+                                maxProperties: 0
+                                minProperties: 1
+                            description: 'Fails the attempt if the JSON body of a
+                              2xx reports a failure, such as `{field: status, value:
+                              failed}`.'
+                            nullable: true
+                            properties:
+                              field:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as status: put it in quotes if
+                                    it is a number or a word like true, yes or off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
+                                description: Name of the field, such as `status`.
+                                  Dots lead into nested objects, as in `result.status`.
+                                maxLength: 128
+                                type: string
+                                x-kubernetes-validations:
+                                - message: field must be a name such as status, or
+                                    names with dots between them such as result.status
+                                  rule: self.matches('^[^.$/[][^.[]*([.][^.[]+)*$')
+                              value:
+                                anyOf:
+                                - enum:
+                                  - 'a string, such as failed or ''false'': put it
+                                    in quotes if it is a number or a word like true,
+                                    yes or off'
+                                - not:
+                                    maxLength: 0
+                                    minLength: 1
+                                description: The value, such as `failed`. Write a
+                                  number or a boolean in quotes, such as `"false"`.
+                                  Without a value, the attempt fails if the field
+                                  is there and is not null, false, 0 or empty.
+                                maxLength: 128
+                                nullable: true
+                                type: string
+                            required:
+                            - field
+                            type: object
+                          headers:
+                            additionalProperties:
+                              anyOf:
+                              - enum:
+                                - 'a string, such as ''1'': put it in quotes if it
+                                  is a number or a word like true, yes or off'
+                              - not:
+                                  maxLength: 0
+                                  minLength: 1
+                              description: HeaderValue is the value of an HTTP header.
+                              maxLength: 1024
+                              type: string
+                              x-kubernetes-validations:
+                              - message: a value must be one line without control
+                                  characters
+                                rule: '!self.matches(''[[:cntrl:]]'')'
+                            anyOf:
+                            - enum:
+                              - 'a map, such as headers: {Host: shop.example.com}'
+                            - not:
+                                maxProperties: 0
+                                minProperties: 1
+                            description: 'Headers of each request, such as `{Host:
+                              shop.example.com, X-Forwarded-Proto: https}`. They replace
+                              those of the same name, including the job''s Content-Type.
+                              The values are visible in the pool and in its pods.'
+                            maxProperties: 16
+                            nullable: true
+                            type: object
+                            x-kubernetes-validations:
+                            - message: a name must be at most 128 letters, digits,
+                                hyphens, underscores and dots, such as X-Forwarded-Proto
+                              rule: self.all(name, name.matches('^[-A-Za-z0-9_.]{1,128}$'))
+                            - message: 'Connection, Content-Length, Transfer-Encoding,
+                                Upgrade and Workpull-* are reserved for the agent:
+                                remove the header'
+                              rule: '!self.exists(name, name.matches(''^(?i:connection|content-length|transfer-encoding|upgrade|workpull-.*)$''))'
+                            - message: 'two names differ only in case: remove one'
+                              rule: self.all(a, self.exists_one(b, a.lowerAscii()
+                                == b.lowerAscii()))
                           keepAlive:
                             anyOf:
                             - enum:
@@ -6919,6 +7006,56 @@ spec:
                                 are reserved for the agent: use another port, such
                                 as 8080'
                               rule: '!(self in [8081, 8082, 9000])'
+                          readyPath:
+                            anyOf:
+                            - enum:
+                              - 'a string, such as /health: put it in quotes if it
+                                is a number or a word like true, yes or off'
+                            - not:
+                                maxLength: 0
+                                minLength: 1
+                            description: Path that shows whether the server is ready,
+                              such as `/health`. The server gets no job while a GET
+                              of it is not answered with 2xx. Without it, the server
+                              is ready when its port is open.
+                            maxLength: 1024
+                            nullable: true
+                            type: string
+                            x-kubernetes-validations:
+                            - message: readyPath must be a URL path that begins with
+                                a slash, such as /health, with special characters
+                                percent-encoded
+                              rule: self.matches('^(/([-A-Za-z0-9._~!&()*+,;=:@/?]|%[0-9A-Fa-f]{2})*)?$')
+                          unavailableOn:
+                            anyOf:
+                            - enum:
+                              - 'a list, such as unavailableOn: [503, 409]'
+                            - not:
+                                maxItems: 0
+                                minItems: 1
+                            description: Status codes with which the server says that
+                              it is loading or busy, such as `[503, 409]`. The job
+                              spends no attempt. The worker takes no jobs for the
+                              time in Retry-After, or else for 1 s.
+                            items:
+                              anyOf:
+                              - enum:
+                                - a whole number without a unit or quotes, such as
+                                  503
+                              - multipleOf: 1
+                                not:
+                                  maximum: 0
+                                  minimum: 1
+                              format: int32
+                              type: integer
+                            maxItems: 32
+                            nullable: true
+                            type: array
+                            x-kubernetes-list-type: atomic
+                            x-kubernetes-validations:
+                            - message: each status code must be between 400 and 599,
+                                such as [503, 409]
+                              rule: self.all(code, code >= 400 && code <= 599)
                         type: object
                       pull:
                         anyOf:

@@ -33,7 +33,10 @@ func TestSetByMatchesTheOperatorsPods(t *testing.T) {
 	pool.Spec.Template.Spec.Containers = []corev1.Container{{Name: v1alpha1.WorkerContainer}}
 	pool.SetDefaults()
 	pods = append(pods, children.WorkerPod(pool, 0, "revision").Spec)
-	for _, handler := range []v1alpha1.Handler{{HTTP: &v1alpha1.HTTPHandler{KeepAlive: true}}, {Pull: &v1alpha1.PullHandler{}}} {
+	server := &v1alpha1.HTTPHandler{
+		KeepAlive: true, ReadyPath: "/", UnavailableOn: &[]int32{}, FailOn: &v1alpha1.FailOn{}, Headers: &map[string]v1alpha1.HeaderValue{},
+	}
+	for _, handler := range []v1alpha1.Handler{{HTTP: server}, {Pull: &v1alpha1.PullHandler{}}} {
 		pool.Spec.Worker.Handler = &handler
 		pool.SetDefaults()
 		pods = append(pods, children.WorkerPod(pool, 0, "revision").Spec)
@@ -45,6 +48,7 @@ func TestSetByMatchesTheOperatorsPods(t *testing.T) {
 			set[e.Name] = e
 		}
 	}
+	delete(set, "WORKPULL_PRODUCER_PORT") // it is empty, and only hides the variable of a Service
 	kinds, err := readKinds(repo)
 	require.NoError(t, err)
 	page, err := readEnvironment(repo, kinds)
