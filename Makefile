@@ -78,7 +78,7 @@ export PROMETHEUS := $(or $(shell command -v prometheus),$(BIN)/prometheus/prome
 
 # Checks build without the paths of this folder, so that all clones share Go's
 # build cache.
-CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api testrun test test-exact test-real test-modules race conformance verify-conformance \
+CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api testrun test test-exact test-real test-modules test-servers race conformance verify-conformance \
   bench-elastic e2e e2e-smoke e2e-up e2e-images e2e-python-image e2e-shell-image e2e-run e2e-down chaos chaos-run cluster-build cluster-up cluster-down
 $(CHECKS): export GOFLAGS := -buildvcs=false -trimpath $(FAST)
 $(CHECKS): export CGO_ENABLED := 0
@@ -296,6 +296,28 @@ test-modules: testrun
 .PHONY: race
 race: test-setup ## All tests of this module with the race detector, including slow ones
 	CGO_ENABLED=1 go test -race -timeout 30m ./...
+
+# The servers of docs/guides/servers.md. Debian's gunicorn is too old, and Debian 12 has no llama.cpp.
+SERVER_PACKAGES := python=3.11 django=5 fastapi uvicorn flask=3 gunicorn=25 gguf 'llama.cpp=*=cpu*'
+SERVERS := $(BIN)/servers-$(firstword $(shell echo $(SERVER_PACKAGES) | cksum))
+
+.PHONY: test-servers
+test-servers: servers-setup ## Run the manual's table of servers with the real ones (needs micromamba or conda, and 1.5 GB)
+	PATH="$(SERVERS)/bin:$$PATH" go test -count 1 -vet=off -v -run '^TestServers' ./cmd/kubectl-workpull -args -servers $(SERVERS)
+
+.PHONY: servers-setup
+servers-setup: languages-setup
+	@if ! command -v php > /dev/null || ! command -v puma > /dev/null || ! command -v rails > /dev/null; then \
+	  echo "the tests run PHP, Rails and Puma: installing Debian's"; \
+	  [ "$$(id -u)" = 0 ] || { echo "not root: install php-cli, ruby-railties and puma yourself" >&2; exit 1; }; \
+	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends php-cli ruby-railties puma; \
+	fi
+	@if [ ! -d $(SERVERS)/node_modules/express ]; then \
+	  [ -n "$(CONDA)" ] || { echo "the Python servers and llama.cpp come from conda-forge: install micromamba or conda" >&2; exit 1; }; \
+	  rm -rf $(SERVERS); \
+	  $(CONDA) create --yes --quiet --prefix $(SERVERS) --override-channels --channel conda-forge $(SERVER_PACKAGES); \
+	  npm install --prefix $(SERVERS) --ignore-scripts --no-audit --no-fund express@5; \
+	fi
 
 KILLS ?= 500
 

@@ -1,0 +1,122 @@
+package main
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+var servers = flag.String("servers", "", "the folder in which make test-servers has installed the servers")
+
+// app is a row of the manual's table of servers, with its route from the reference.
+type app struct {
+	command, settings string
+	file, route       string
+	setup             string // a shell script that creates the rest of the project
+}
+
+// setups create projects with the guards of production. The model has random weights and a token for each byte.
+var setups = map[string]string{
+	"Django": `django-admin startproject shop . && cat >> shop/settings.py <<END
+DEBUG = False
+ALLOWED_HOSTS = ["shop.example.com"]
+SECURE_SSL_REDIRECT = True
+END`,
+	"Express": `ln -s "$SERVERS/node_modules" .`,
+	"Rails": `mkdir -p app/controllers && cat > config.ru <<END
+ENV["RAILS_ENV"] = "production"
+ENV["SECRET_KEY_BASE"] = "test"
+require "rails"
+require "action_controller/railtie"
+class Shop < Rails::Application
+  config.load_defaults 6.1
+  config.eager_load = true
+  config.consider_all_requests_local = false
+  config.force_ssl = true
+  config.hosts << "shop.example.com"
+  routes.append { post "/jobs", to: "jobs#create" }
+end
+run Shop.initialize!
+END`,
+	"llama.cpp": `python3 <<END
+import gguf, numpy
+size, tokens = 64, ["<unk>", "<s>", "</s>"] + [f"<0x{byte:02X}>" for byte in range(256)]
+model = gguf.GGUFWriter("model.gguf", "llama")
+model.add_context_length(512)
+model.add_embedding_length(size)
+model.add_feed_forward_length(size)
+model.add_block_count(1)
+model.add_head_count(1)
+model.add_layer_norm_rms_eps(1e-5)
+model.add_tokenizer_model("llama")
+model.add_token_list(tokens)
+model.add_token_types([gguf.TokenType.CONTROL] * 3 + [gguf.TokenType.BYTE] * 256)
+shapes = {"token_embd": (len(tokens), size), "output_norm": size, "blk.0.attn_norm": size, "blk.0.ffn_norm": size}
+shapes |= {"blk.0." + name: (size, size) for name in "attn_q attn_k attn_v attn_output ffn_gate ffn_up ffn_down".split()}
+for name, shape in shapes.items():
+    model.add_tensor(name + ".weight", numpy.random.default_rng(1).normal(0, 0.1, shape).astype("float32"))
+model.write_header_to_file()
+model.write_kv_data_to_file()
+model.write_tensors_to_file()
+END`,
+}
+
+// manualApps returns the table's rows by name. It skips the test if the servers are not installed.
+func manualApps(t *testing.T) map[string]app {
+	t.Helper()
+	if *servers == "" {
+		t.Skip("run make test-servers")
+	}
+	table, err := os.ReadFile("../../docs/guides/servers.md")
+	require.NoError(t, err)
+	reference, err := os.ReadFile("../../docs/reference/servers.md")
+	require.NoError(t, err)
+	apps := map[string]app{}
+	for _, row := range regexp.MustCompile("(?m)^\\| \\[(.+?)].*?`(.+?)` \\| `(.+?)`").FindAllStringSubmatch(string(table), -1) {
+		a := app{command: row[2], settings: row[3], setup: setups[row[1]]}
+		if section := regexp.MustCompile("(?s)## " + row[1] + "\n\nIn `(.+?)`.*?```\\w+\n(.*?)```").FindStringSubmatch(string(reference)); section != nil {
+			a.file, a.route = section[1], section[2]
+		}
+		apps[row[1]] = a
+	}
+	require.Len(t, apps, 7)
+	return apps
+}
+
+// with replaces text in all parts of the app. The arguments are pairs of a regular expression, which must match, and its replacement.
+func (a app) with(t *testing.T, pairs ...string) app {
+	t.Helper()
+	for i := 0; i < len(pairs); i += 2 {
+		before := a
+		for _, part := range []*string{&a.command, &a.settings, &a.route, &a.setup} {
+			*part = regexp.MustCompile(pairs[i]).ReplaceAllLiteralString(*part, pairs[i+1])
+		}
+		require.NotEqual(t, before, a, "nothing matches %s", pairs[i])
+	}
+	return a
+}
+
+// start runs the app in a pool without workers. Each job has one attempt, so a charged attempt makes it dead.
+func (a app) start(t *testing.T) *plugin {
+	t.Helper()
+	dir := t.TempDir()
+	setup := exec.CommandContext(t.Context(), "sh", "-c", a.setup)
+	setup.Dir, setup.Env = dir, append(os.Environ(), "SERVERS="+*servers)
+	output, err := setup.CombinedOutput()
+	require.NoError(t, err, "%s", output)
+	if a.file != "" {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, a.file), []byte(a.route), 0o600))
+	}
+	manifests := projectWith(t, "delivery: {maxAttempts: 1, results: {}}",
+		"autoscaling: {minReplicas: 0, maxReplicas: 1}, worker: {concurrency: 2, handler: {http: "+a.settings+"}}")
+	// -n leaves out Debian's php.ini, which PHP's own images lack.
+	p := start(t, manifests, "--env=APP="+dir, `--run=mailers=cd "$APP"; `+strings.Replace(a.command, "php ", "php -n ", 1))
+	p.workers(0, "")
+	return p
+}
