@@ -9,6 +9,7 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -152,6 +153,8 @@ type batch struct {
 	trace   http.Header // of the request, for all lines; nil if it has none
 	answers *batchAnswers
 
+	warnedOfNames bool
+
 	pipeline    []*batchLine  // the lines whose answers are not noted yet, in order
 	bytes       int           // of their bodies
 	waited      time.Duration // for room in the backlog
@@ -173,6 +176,7 @@ type batchLine struct {
 	posted submission // as it is posted, each time
 	reply  *reply
 	ticket *ticket
+	notes  warnings // of its header names
 }
 
 // submitAll submits the lines and notes their answers. It returns a refusal instead if the
@@ -228,6 +232,7 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 	var posted posting
 	if line.id, posted, line.reply = b.read(ctx, text); line.reply == nil {
 		line.body = posted.payload.GetBody()
+		line.notes = b.checkHeaderNames(posted.payload.GetHeader())
 		b.post(ctx, line, posted)
 	}
 	if line.reply != nil {
@@ -238,6 +243,19 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 	for len(b.pipeline) > 0 && (b.pipelineFull() || b.pipeline[0].decided()) {
 		b.answerFirst(ctx)
 	}
+}
+
+// checkHeaderNames returns warnings for only one line of a batch, because its lines usually have the same names.
+func (b *batch) checkHeaderNames(header map[string]string) (notes warnings) {
+	if b.warnedOfNames {
+		return nil
+	}
+	for name := range header {
+		notes.checkHeaderName(name)
+	}
+	slices.Sort(notes)
+	b.warnedOfNames = len(notes) > 0
+	return notes
 }
 
 // pipelineFull reports whether the batch has to wait for its oldest line.

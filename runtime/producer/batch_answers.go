@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -74,11 +75,11 @@ func newBatchAnswers(counted *prometheus.CounterVec) *batchAnswers {
 	return a
 }
 
-// unremarkable reports whether a line's id gets no warning, and is on no earlier line.
+// unremarkable reports whether a line gets no warning, and its id is on no earlier line.
 func (a *batchAnswers) unremarkable(line *batchLine) bool {
 	var notes warnings
 	notes.checkID(line.id)
-	return len(notes) == 0 && a.first[line.id] == 0
+	return len(notes)+len(line.notes) == 0 && a.first[line.id] == 0
 }
 
 // addCreated is add for an unremarkable line that has become a new job.
@@ -97,6 +98,7 @@ func (a *batchAnswers) add(line *batchLine) {
 	r := line.reply
 	told := lineAnswer{Line: line.number, Status: r.code, ID: line.id, Info: r.job, Problem: r.problem, remarks: r.remarks}
 	told.Warnings.checkID(line.id)
+	told.Warnings = slices.Concat(told.Warnings, line.notes).bounded()
 	if r.wantedOfLine != "" {
 		told.Problem = &Problem{Error: r.problem.Error, Wanted: r.wantedOfLine}
 	}

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // maxWarnings bounds the warnings of one answer. Each quotes at most 64 characters of a name or value.
@@ -34,6 +35,14 @@ func (w warnings) bounded() warnings {
 func (w *warnings) checkID(id string) {
 	if missingValue(id) {
 		w.add("the id %.64q looks like a missing value; of all jobs with this id, only the first runs", id)
+	}
+}
+
+// checkHeaderName warns of a name that may not reach an HTTP handler. The agent cannot also send it with hyphens,
+// because some servers would join the two values.
+func (w *warnings) checkHeaderName(name string) {
+	if strings.ContainsFunc(name, func(r rune) bool { return r != '-' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
+		w.add("the header %.64q may not reach an HTTP handler, because servers such as gunicorn drop such names; wanted only letters, digits and hyphens, and no underscore", strings.ToLower(name))
 	}
 }
 
@@ -84,7 +93,9 @@ func (in input) ignored(r *http.Request) (notes warnings) {
 	}
 	for name, values := range r.Header {
 		switch {
-		case in == jobInput && (name == IDHeader || name == keyHeader || strings.HasPrefix(name, FieldPrefix)):
+		case in == jobInput && (name == IDHeader || name == keyHeader):
+		case in == jobInput && strings.HasPrefix(name, FieldPrefix):
+			notes.checkHeaderName(name[len(FieldPrefix):])
 		case in.submits() && isOptionHeader(name):
 		case meantForWorkpull(name):
 			notes.add("the header %.64q was ignored; wanted %s", name, in.wantedHeader(name))

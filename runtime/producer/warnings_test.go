@@ -26,6 +26,7 @@ func TestWhatIsIgnoredIsNamed(t *testing.T) {
 	_, r := ready(t, nil)
 	t.Run("in a submission", r.warnsOfASubmission)
 	t.Run("on other routes", r.warnsOnOtherRoutes)
+	t.Run("once in a batch", r.warnsOfHeaderNamesOnce)
 	t.Run("within bounds", r.warnsWithinBounds)
 }
 
@@ -63,6 +64,7 @@ func (r *running) warnsOfASubmission(t *testing.T) {
 		"near the key":              {"", list{"X-Idempotency-Key", "f"}, generated, list{"wanted Idempotency-Key"}},
 		"unknown header":            {"", list{"Workpull-Delay", "1h", "Workpull-Order-Number", "7"}, generated, list{`"Workpull-Delay" was ignored; wanted Workpull-Run-At`, "Workpull-Header-Order-Number"}},
 		"near a header for workers": {"", list{"X-Workpull-Headers-Lang", "en"}, generated, list{"Workpull-Header-Lang"}},
+		"names that servers drop":   {"", list{FieldPrefix + "tenant_id", "7", FieldPrefix + "a.b", "7", FieldPrefix + "Utf-8", "7"}, generated, list{`"a.b" may not reach`, `"tenant_id" may not reach.*hyphens`}},
 		"batch file":                {"", list{"Content-Type", "application/X-NDJSON; charset=utf-8"}, generated, list{"one job.*/v1/batch"}},
 		"two types":                 {"", list{"Content-Type", "a/b", "Content-Type", "c/d"}, generated, list{"Content-Type"}},
 		"unusable trace":            {"", list{"Traceparent", strings.Repeat("0", 513)}, generated, list{`"Traceparent" was ignored`}},
@@ -78,6 +80,15 @@ func (r *running) warnsOfASubmission(t *testing.T) {
 			warns(t, a.body, test.warnings...)
 		})
 	}
+}
+
+func (r *running) warnsOfHeaderNamesOnce(t *testing.T) {
+	const line = `{"json":{},"header":{"tenant_id":"7","lang":"en"}}` + "\n"
+	response, err := http.Post(r.base+"/v1/batch", "", strings.NewReader(`{"json":{}}`+"\n"+line+line))
+	lines := strings.Split(readBatch(t, response, err).body, "\n")
+	warns(t, lines[0])
+	warns(t, lines[1], `"tenant_id" may not reach`)
+	warns(t, lines[2])
 }
 
 func (r *running) warnsOnOtherRoutes(t *testing.T) {
