@@ -110,8 +110,10 @@ func (r *runner) run(ctx context.Context, job *worker.Job) error {
 	if unread != nil {
 		return fmt.Errorf("read the command's standard output: %w", unread)
 	}
-	worker.SetResult(ctx, stdout, "")
-	return outcomeOfExit(status, p.stderr.end.String(), p.stdout.end.String())
+	if worker.ResultLimit(ctx) > 0 {
+		worker.SetResult(ctx, stdout, "")
+	}
+	return outcomeOfExit(status, p.stderr.end.String(), len(stdout) > 0)
 }
 
 // failedToStart snoozes the job, which has not run. A shortage may pass. Any other cause ends the

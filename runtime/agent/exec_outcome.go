@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -23,19 +24,14 @@ const exitTimedOut = 124
 var stackFrame = regexp.MustCompile(`(?m)^([ \t]+(at|from)|#[0-9]+) .*$`)
 
 // outcomeOfExit returns what a worker.Handler returns for a process that has ended with that output.
-func outcomeOfExit(status syscall.WaitStatus, stderr, stdout string) error {
+func outcomeOfExit(status syscall.WaitStatus, stderr string, wroteStdout bool) error {
 	if status.ExitStatus() == 0 {
 		return nil
 	}
+	reason := reasonOfExit(status, stderr, wroteStdout)
 	if status.Signal() == syscall.SIGKILL || status.ExitStatus() == exitKilled {
-		return worker.Unanswered(errors.New(reasonOfExit(status, stderr))) // another job may have used up the memory
+		return worker.Unanswered(errors.New(reason)) // another job may have used up the memory
 	}
-	output := stderr
-	// PHP writes its errors to stdout. Binary output, or that of a stopped command, is only a part of a result.
-	if oneLine(stderr) == "" && status.Exited() && status.ExitStatus() != exitTimedOut && !strings.Contains(stdout, "\x00") {
-		output = stdout
-	}
-	reason := reasonOfExit(status, output)
 	switch status.ExitStatus() {
 	case exitDead:
 		return worker.Dead(errors.New(reason))
@@ -45,17 +41,21 @@ func outcomeOfExit(status syscall.WaitStatus, stderr, stdout string) error {
 	return errors.New(reason)
 }
 
-// reasonOfExit returns the status and the end of the output, where programs name the cause, in at most maxReasonBytes.
-func reasonOfExit(status syscall.WaitStatus, output string) string {
-	reason, note := fmt.Sprint("exit code ", status.ExitStatus()), ""
-	if status.Signaled() {
+// reasonOfExit returns the status and the end of stderr, where programs name the cause, in at most maxReasonBytes.
+// It never quotes stdout, which may be private.
+func reasonOfExit(status syscall.WaitStatus, stderr string, wroteStdout bool) string {
+	reason, text, note := fmt.Sprint("exit code ", status.ExitStatus()), joinLines(stderr), ""
+	switch {
+	case status.Signaled():
 		reason = "signal: " + status.Signal().String()
-	} else if status.ExitStatus() == exitTimedOut {
-		note = "; the command timeout exits so when its time limit is reached"
+	case status.ExitStatus() == exitTimedOut:
+		note = "; the command timeout exits with this code at its time limit"
+	case text == "" && wroteStdout:
+		note = "; stderr is empty, and stdout was discarded: write errors to stderr, in PHP with -d display_errors=stderr"
 	}
-	text, room := joinLines(output), maxReasonBytes-len(reason+": "+note)
+	room := maxReasonBytes - len(reason+": "+note)
 	if len(text) > room {
-		text = joinLines(stackFrame.ReplaceAllString(output, ""))
+		text = cmp.Or(joinLines(stackFrame.ReplaceAllString(stderr, "")), text)
 	}
 	if text == "" {
 		return reason + note

@@ -8,21 +8,15 @@ import (
 	"time"
 )
 
-// maxPipeBytes is the most that a pipe holds with the default limits of Linux.
-const maxPipeBytes = 1 << 20
-
-// stdoutCopy keeps the start of a job's standard output for its result, and the end for a reason.
+// stdoutCopy keeps the start of a job's standard output, and discards the rest.
 type stdoutCopy struct {
 	pipe *os.File
 	done chan struct{} // closed when kept and err are valid
-	late int           // bytes that were read after the deadline
 	kept []byte
-	end  tail
 	err  error
 }
 
 // openStdout returns the standard output for a command, which the caller must close.
-// With a limit of 0, no result is kept.
 func openStdout(limit int) (*os.File, *stdoutCopy, error) {
 	pipe, childOut, err := os.Pipe()
 	if err != nil {
@@ -31,11 +25,7 @@ func openStdout(limit int) (*os.File, *stdoutCopy, error) {
 	c := &stdoutCopy{pipe: pipe, done: make(chan struct{})}
 	go func() {
 		defer pipe.Close()
-		output := io.TeeReader(c, &c.end)
-		if limit > 0 {
-			c.kept, c.err = readWithin(output, limit)
-		}
-		_, _ = io.Copy(io.Discard, output) // only the reason needs the rest
+		c.kept, c.err = readWithin(c, limit)
 		close(c.done)
 		c.discard()
 	}()
@@ -47,9 +37,6 @@ func (c *stdoutCopy) Read(into []byte) (n int, err error) {
 	if n, err = c.pipe.Read(into); !errors.Is(err, os.ErrDeadlineExceeded) {
 		return n, err
 	}
-	if c.late >= maxPipeBytes { // a daemon keeps writing
-		return 0, io.EOF
-	}
 	raw, err := c.pipe.SyscallConn()
 	if err != nil {
 		return 0, err
@@ -60,7 +47,6 @@ func (c *stdoutCopy) Read(into []byte) (n int, err error) {
 	if n == 0 || errors.Is(err, syscall.EAGAIN) {
 		return 0, io.EOF
 	}
-	c.late += max(0, n)
 	return max(0, n), err
 }
 

@@ -82,19 +82,17 @@ func TestReasonIsTheEndOfStderr(t *testing.T) {
 		{2 << 8, strings.Repeat("é", 510) + "last", "exit code 2: " + strings.Repeat("é", 503) + "last"},
 		{75 << 8, "busy", "exit code 75: busy; snoozed for the longest backoff"},
 	} {
-		require.EqualError(t, outcomeOfExit(c.status, c.stderr, ""), c.reason)
+		require.EqualError(t, outcomeOfExit(c.status, c.stderr, false), c.reason)
 	}
-	require.NoError(t, outcomeOfExit(0, "a warning", ""))
+	require.NoError(t, outcomeOfExit(0, "a warning", true))
 }
 
 func TestReasonOfACommandHasItsCause(t *testing.T) {
 	for script, reason := range map[string]string{
-		`echo "Fatal error: smtp"; exit 255`:           "exit code 255: Fatal error: smtp",
-		`yes "" | head -n 300000; echo last; exit 1`:   "exit code 1: last",
+		`echo "Fatal error: smtp"; exit 255`:           "exit code 255; stderr is empty, and stdout was discarded: write errors to stderr, in PHP with -d display_errors=stderr",
 		`echo half a result; echo smtp >&2; exit 1`:    "exit code 1: smtp",
-		`printf 'PNG\000'; exit 1`:                     "exit code 1",
 		`echo half a result; kill $$`:                  "signal: terminated",
-		`echo half a result; timeout 0.01 sleep 10000`: "exit code 124; the command timeout exits so when its time limit is reached",
+		`echo half a result; timeout 0.01 sleep 10000`: "exit code 124; the command timeout exits with this code at its time limit",
 
 		`exec >&2; echo IOException: smtp; for i in $(seq 200); do printf '\tat a.b(C.java:1)\n'; done; exit 1`: "exit code 1: IOException: smtp",
 	} {

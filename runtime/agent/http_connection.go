@@ -26,6 +26,8 @@ const (
 	// keepFor is how long a connection gets further jobs after its first answer. Usual servers close an idle one
 	// after 2 s or more. Jobs do not extend the time, because a server may serve one connection at a time.
 	keepFor = time.Second
+	// restTimeout keeps the endless body of a failure from holding a slot.
+	restTimeout = time.Second
 	// maxExcluded bounds the ids of jobs that get no kept connection.
 	maxExcluded = 1024
 )
@@ -57,6 +59,14 @@ func (c *connection) write(body []byte) {
 		_, err := (&net.Buffers{c.request.Bytes(), body}).WriteTo(c.TCPConn)
 		c.writing.Store(err != nil)
 	}()
+}
+
+// awaitReason waits for the end of a body, or for enough of it to fill a reason. The rest then has restTimeout.
+func (c *connection) awaitReason(body io.Reader) io.ReadCloser {
+	buffered := bufio.NewReader(body)
+	_, _ = buffered.Peek(maxReasonBytes) // the status decides, even if the body breaks off
+	_ = c.SetReadDeadline(time.Now().Add(restTimeout))
+	return io.NopCloser(buffered)
 }
 
 // quiet reports whether the server has neither closed the connection nor sent anything after its last response.

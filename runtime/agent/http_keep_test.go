@@ -17,6 +17,7 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/worker"
+	"github.com/workpull/operator/runtime/worker/workertest"
 )
 
 const answerOK = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
@@ -123,11 +124,13 @@ func TestConnectionIsKeptAfterAWholeAnswer(t *testing.T) {
 		{"HTTP/1.1 200 OK\r\nContent-Length: " + strconv.Itoa(large) + "\r\n\r\n" + strings.Repeat("x", large), ""},
 		{answerOK, "ok"},
 	} {
-		ctx, result := worker.RecordResult(t.Context(), 8)
-		ended := k.start(ctx, "next", "body")
-		p.gets("next", "body").says(c.answer)
-		require.NoError(t, k.outcome(ended))
-		require.Equal(t, c.result, string(result().Body))
+		got := workertest.Run(t.Context(), func(ctx context.Context, _ *worker.Job) error {
+			ended := k.start(ctx, "next", "body")
+			p.gets("next", "body").says(c.answer)
+			return k.outcome(ended)
+		}, worker.Job{}, workertest.WithResultLimit(8))
+		require.NoError(t, got.Err)
+		require.Equal(t, c.result, string(got.Result.Body))
 	}
 }
 

@@ -26,8 +26,6 @@ const (
 	crashPause = 250 * time.Millisecond
 	// unavailablePause is the shortest time for which an unavailable server gets no jobs, unless it names a time.
 	unavailablePause = time.Second
-	// reasonTimeout bounds the wait for the body of a response that does not confirm.
-	reasonTimeout = 10 * time.Second
 )
 
 // poster sends jobs to the handler. It does not use http.Transport, which may drop a response that
@@ -158,7 +156,7 @@ func (p *poster) send(ctx context.Context, c *connection, job *worker.Job) (answ
 		return false, nil
 	}
 	if !succeeded(response) {
-		_ = c.SetReadDeadline(time.Now().Add(reasonTimeout)) // the connection is open
+		response.Body = c.awaitReason(response.Body)
 	}
 	err = p.outcomeOf(ctx, job, response)
 	if err == nil && response.ContentLength < 0 && len(response.TransferEncoding) == 0 && p.server.hasEnded(ctx) {

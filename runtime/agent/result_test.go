@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
-	"crypto/rand"
 	"io"
 	"net/http"
 	"strings"
@@ -67,16 +66,6 @@ func TestStdoutThatStaysOpenIsTakenAndThenDiscarded(t *testing.T) {
 		require.NoError(t, err)
 		require.NoError(t, daemon.Close())
 	}
-}
-
-func TestStdoutIsTakenWhileADaemonWritesWithoutEnd(t *testing.T) {
-	daemon, c, err := openStdout(0)
-	require.NoError(t, err)
-	defer daemon.Close()
-	go func() { _, _ = io.Copy(daemon, rand.Reader) }()
-	got, err := c.take()
-	require.NoError(t, err)
-	require.Empty(t, got)
 }
 
 func TestFirstWholeConfirmGivesTheResult(t *testing.T) {
