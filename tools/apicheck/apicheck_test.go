@@ -16,6 +16,8 @@ const (
 
 type Options struct{ Attempts int }
 
+func (*Options) Check() {}
+
 type Queue interface{ Store() }
 
 func Run(name string) {}
@@ -74,6 +76,13 @@ func TestChangesSinceARelease(t *testing.T) {
 	inCRD := func(from, to string) map[string]string {
 		return map[string]string{crdFolder + "/pools.yaml": strings.Replace(releasedCRD, from, to, 1)}
 	}
+	moved := func(from, to string) map[string]string {
+		return map[string]string{
+			"jobs/internal/x/x.go": strings.NewReplacer("package jobs", "package x", from, to).Replace(releasedGo),
+			"jobs/jobs.go":         `package jobs; import "example.dev/m/jobs/internal/x"; type Options = x.Options; type Queue interface{ Store() }; func Run(string) {}`,
+			"accepted.txt":         "./jobs.Options: changed from Options to example.dev/m/jobs/internal/x.Options\n",
+		}
+	}
 	accepted := inCRD("replicas: {", "workers: {")
 	accepted["accepted.txt"] = "# The reason.\r\nPool.replicas: removed\r\n"
 	for name, c := range map[string]struct {
@@ -84,6 +93,9 @@ func TestChangesSinceARelease(t *testing.T) {
 		"a change of an internal name":  {map[string]string{"jobs/internal/x/x.go": "package x\n"}, ""},
 		"an accepted finding":           {accepted, ""},
 		"a list in a comparable struct": {inGo("Attempts int", "Attempts int; Tags []string"), "Options: old is comparable, new is not"},
+		"a new field behind an alias":   {moved("Attempts int", "Attempts, Slots int"), ""},
+		"a lost field behind an alias":  {moved("Attempts", "Tries"), "./jobs.Options.Attempts: removed"},
+		"a lost method behind an alias": {moved("Check", "check"), "./jobs.(*Options).Check: removed"},
 		"a variadic function":           {inGo("name string", "name string, more ...int"), "Run: changed"},
 		"a new method of an interface":  {inGo("Store()", "Store(); Load()"), "Queue.Load: added"},
 		"a package that is a command":   {map[string]string{"other/other.go": "package main\n\nfunc main() {}\n"}, "example.dev/m/other: removed"},

@@ -2,6 +2,8 @@ package main
 
 import (
 	"fmt"
+	"go/types"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -25,7 +27,43 @@ func compareModules(released, current string) ([]string, error) {
 			findings = append(findings, change.Message)
 		}
 	}
+	for _, old := range before.Packages {
+		if i := slices.IndexFunc(after.Packages, func(p *types.Package) bool { return p.Path() == old.Path() }); i >= 0 {
+			for _, message := range compareAliases(old, after.Packages[i]) {
+				findings = append(findings, "."+strings.TrimPrefix(old.Path(), before.Path)+"."+message)
+			}
+		}
+	}
 	return findings, nil
+}
+
+// compareAliases returns the incompatible changes of the types behind aliases into other packages.
+// apidiff compares only the names of such types. The type must have kept its name.
+func compareAliases(before, after *types.Package) []string {
+	var messages []string
+	for _, name := range before.Scope().Names() {
+		was, is := definition(before, name), definition(after, name)
+		if was == nil || is == nil || is.Pkg() == after || was.Name() != is.Name() {
+			continue
+		}
+		ofType := regexp.MustCompile(`^(\(\*)?` + was.Name() + `\b`) // T, T.Field or (*T).Method
+		for _, change := range apidiff.Changes(was.Pkg(), is.Pkg()).Changes {
+			if !change.Compatible && ofType.MatchString(change.Message) {
+				messages = append(messages, change.Message)
+			}
+		}
+	}
+	return messages
+}
+
+// definition returns the defined type that an exported name stands for, or nil.
+func definition(p *types.Package, name string) *types.TypeName {
+	if declared, ok := p.Scope().Lookup(name).(*types.TypeName); ok && declared.Exported() {
+		if named, ok := types.Unalias(declared.Type()).(*types.Named); ok && named.Obj().Pkg() != nil {
+			return named.Obj()
+		}
+	}
+	return nil
 }
 
 // importable returns the packages of a module that another module can import.
