@@ -2,7 +2,6 @@ package worker
 
 import (
 	"context"
-	"sync"
 
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/attempt"
@@ -29,19 +28,6 @@ func ResultLimit(ctx context.Context) int {
 		return c.ResultLimit
 	}
 	return 0
-}
-
-// RecordResult returns a context for one call of a handler in a unit test. Its [ResultLimit] is limit.
-// Call the returned function after the handler. It returns the result that the handler has set,
-// or the zero value if that was empty or above the limit.
-func RecordResult(ctx context.Context, limit int) (context.Context, func() job.Result) {
-	c := &attempt.Context{Context: ctx, ResultLimit: max(0, limit)}
-	return c, sync.OnceValue(func() job.Result {
-		if last := c.Close(); last != nil {
-			return last.Result
-		}
-		return job.Result{}
-	})
 }
 
 // confirm returns the confirmation of a job with its result, which may be nil. It logs a result that is not kept.
