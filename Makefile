@@ -218,8 +218,8 @@ OLRIC_MIN := v0.3.18
 lint-dependencies:
 	@if go list -deps ./cmd/operator | grep -E 'goakt|workpull/operator/workpull'; then echo "cmd/operator must not link GoAkt" >&2; exit 1; fi
 	@if go list -deps ./workpull/... | grep -E '^(k8s\.io|sigs\.k8s\.io)/'; then echo "workpull must not link Kubernetes" >&2; exit 1; fi
-	@if go list -tags workpull_attached -deps ./runtime/worker/... | grep -E '^(k8s\.io|sigs\.k8s\.io)/' | grep -vx k8s.io/utils/clock; then \
-	  echo "runtime/worker must not link Kubernetes with the tag workpull_attached" >&2; exit 1; fi
+	@if go list -deps ./runtime/worker/... | grep -E '^(k8s\.io|sigs\.k8s\.io)/' | grep -vx k8s.io/utils/clock; then \
+	  echo "runtime/worker must not link Kubernetes: import runtime/internal/node, not runtime/node" >&2; exit 1; fi
 	@olric="$$(go list -m -f '{{.Version}}' github.com/tochemey/olric)"; \
 	if [ "$$(printf '%s\n' $(OLRIC_MIN) "$$olric" | sort -V | head -n 1)" != $(OLRIC_MIN) ]; then \
 	  echo "github.com/tochemey/olric is $$olric, want $(OLRIC_MIN) or newer (docs/decisions/001)" >&2; exit 1; fi
@@ -241,11 +241,11 @@ TESTRUN := $(CURDIR)/build/bin/testrun
 # Packages whose tests meet real time, processes or servers. Most of them wait a lot, so
 # several run side by side. A test that fails runs again after them, at most twice. All other
 # packages are exact: their tests have the race detector and never run again.
-REAL := /operator/(client|cmd/.+|controllers|docs|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|node|producer|worker)|test/demo|workpull)$$
+REAL := /operator/(client|cmd/.+|controllers|docs|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|internal/node|node|producer|worker)|test/demo|workpull)$$
 SIDE_BY_SIDE ?= 6
 # The slowest packages start first, so that none of them runs alone at the end.
 SLOWEST := ./controllers ./runtime/producer ./runtime/worker ./cmd/kubectl-workpull ./queue/postgres ./workpull \
-  ./queue/pebble ./cmd/operator ./test/demo ./runtime/node
+  ./queue/pebble ./cmd/operator ./test/demo ./runtime/node ./runtime/internal/node
 
 # Like the compiler, the tests and their servers collect garbage less often.
 test-exact test-real test-modules e2e-smoke: export GOGC := $(if $(FAST),400,100)

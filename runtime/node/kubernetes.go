@@ -1,25 +1,25 @@
-//go:build !workpull_attached
-
 package node
 
 import (
-	"errors"
-	"fmt"
-	"io/fs"
+	"encoding/json"
 
 	"k8s.io/client-go/rest"
+
+	"github.com/workpull/operator/runtime/internal/node"
 )
 
 // KubernetesConfig returns the configuration with which this pod reaches the API server.
 func KubernetesConfig() (*rest.Config, error) {
 	config, err := rest.InClusterConfig()
-	if errors.Is(err, fs.ErrNotExist) {
-		// The pod's field overrides that of its ServiceAccount, so one remedy serves both.
-		return nil, fmt.Errorf("set spec.template.spec.automountServiceAccountToken: true, "+
-			"because producers and Member workers need the token of their ServiceAccount: %w", err)
-	}
 	if err != nil {
-		return nil, fmt.Errorf("load the in-cluster Kubernetes configuration: %w", err)
+		return nil, node.ExplainConfig(err)
 	}
 	return config, nil
+}
+
+// narrow copies a value of the Kubernetes API into a type that has some of its JSON fields, which cannot fail.
+func narrow[T []node.Pod | node.PodStatus](value any) (narrowed T) {
+	text, _ := json.Marshal(value)
+	_ = json.Unmarshal(text, &narrowed)
+	return narrowed
 }

@@ -2,22 +2,30 @@ package node_test
 
 import (
 	"context"
+	"net/url"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/workpull/operator/internal/testing/apitest"
+	"github.com/workpull/operator/internal/testing/await"
+	internal "github.com/workpull/operator/runtime/internal/node"
 	"github.com/workpull/operator/runtime/node"
 )
 
 // The members of a cluster, as a real API server tells of them (S19: a pod
 // that has finished is no member, whatever its address).
 func TestPodPeers(t *testing.T) {
-	client, err := kubernetes.NewForConfig(apitest.Start(t))
+	config := apitest.Start(t)
+	client, err := kubernetes.NewForConfig(config)
 	require.NoError(t, err)
 	ctx := context.Background()
 
@@ -108,4 +116,55 @@ func TestPodPeers(t *testing.T) {
 	cancel()
 	_, err = peers.List(canceled)
 	require.ErrorContains(t, err, "list pods with labels")
+
+	t.Run("a pod finds the same with the token of its ServiceAccount", func(t *testing.T) {
+		address, err := url.Parse(config.Host)
+		require.NoError(t, err)
+		t.Setenv("KUBERNETES_SERVICE_HOST", address.Hostname())
+		t.Setenv("KUBERNETES_SERVICE_PORT", address.Port())
+		account := t.TempDir()
+		mount := func(name, text string) {
+			require.NoError(t, os.WriteFile(filepath.Join(account, name), []byte(text), 0o600))
+		}
+		mount("token", "expired")
+		server, err := internal.FindAPIServer(account)
+		require.NoError(t, err)
+		peers := &internal.PodPeers{ListPods: server.ListPods, Namespace: "default", Producer: "thumbs", Self: "10.0.0.3", GossipPort: 9001}
+
+		_, err = peers.List(ctx)
+		require.ErrorContains(t, err, "failed to verify certificate")
+
+		mount("ca.crt", string(config.CAData))
+		_, err = peers.List(ctx)
+		require.ErrorContains(t, err, "401 Unauthorized")
+
+		mount("token", newAccount(t, client, "stranger"))
+		_, err = peers.List(ctx)
+		require.ErrorContains(t, err, `403 Forbidden: pods is forbidden: User "system:serviceaccount:default:stranger" cannot list`)
+
+		mount("token", newAccount(t, client, "member", rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"pods"}, Verbs: []string{"list"}}))
+		var same []node.Peer
+		await.Until(t, "the role takes effect", func() error {
+			same, err = peers.List(ctx)
+			return err
+		})
+		require.Equal(t, found, same)
+	})
+}
+
+// newAccount creates a ServiceAccount with permissions, and returns its token.
+func newAccount(t *testing.T, client kubernetes.Interface, name string, rules ...rbacv1.PolicyRule) string {
+	t.Helper()
+	ctx, meta, accounts := t.Context(), metav1.ObjectMeta{Name: name}, client.CoreV1().ServiceAccounts("default")
+	_, err := accounts.Create(ctx, &corev1.ServiceAccount{ObjectMeta: meta}, metav1.CreateOptions{})
+	require.NoError(t, err)
+	_, err = client.RbacV1().Roles("default").Create(ctx, &rbacv1.Role{ObjectMeta: meta, Rules: rules}, metav1.CreateOptions{})
+	require.NoError(t, err)
+	_, err = client.RbacV1().RoleBindings("default").Create(ctx, &rbacv1.RoleBinding{
+		ObjectMeta: meta, RoleRef: rbacv1.RoleRef{Kind: "Role", Name: name}, Subjects: []rbacv1.Subject{{Kind: "ServiceAccount", Name: name}},
+	}, metav1.CreateOptions{})
+	require.NoError(t, err)
+	token, err := accounts.CreateToken(ctx, name, &authenticationv1.TokenRequest{}, metav1.CreateOptions{})
+	require.NoError(t, err)
+	return token.Status.Token
 }

@@ -1,142 +1,41 @@
-//go:build !workpull_attached
-
 package node
 
 import (
-	"cmp"
 	"context"
-	"fmt"
-	"net"
-	"os"
-	"slices"
-	"strconv"
-	"strings"
-	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/internal/node"
 )
 
-// Labels by which members of a producer's cluster are found.
-const (
-	producerLabel   = "workpull.dev/producer"
-	membershipLabel = "workpull.dev/membership"
-	componentLabel  = "app.kubernetes.io/component"
-	componentValue  = "producer"
-)
-
-// listTimeout bounds one question to the API server.
-const listTimeout = 5 * time.Second
-
-// PodPeers finds members by the labels that the operator gives to their pods.
-// Unlike GoAkt's provider it lists every pod with an IPv4 address that is neither
-// terminating nor finished, Ready or not: a producer that restarts must find
-// the workers that live, and these are not Ready for just as long as they have
-// no producer (docs/decisions/002-discovery.md).
+// PodPeers finds the same members as [Start] does in a pod, but with the caller's client.
 type PodPeers struct {
 	// Client of the API server.
 	Client kubernetes.Interface
 	// Namespace and Producer choose the cluster.
 	Namespace, Producer string
-	// Self is this pod's IPv4 address, which is left out: a node that joins itself
-	// takes that for success.
+	// Self is this pod's IPv4 address, which is left out.
 	Self string
 	// GossipPort holds for pods that do not say theirs.
 	GossipPort int
-	// WorkersOnly leaves the producer's own pods out. A producer that takes
-	// over must not join the one that it takes over from, which may live, hold
-	// the endpoint's name, and not know yet.
+	// WorkersOnly leaves the producer's own pods out.
 	WorkersOnly bool
 }
 
-// peersOf asks Kubernetes where the process runs in a pod that may, and goes
-// by the settings elsewhere.
-func peersOf(s *Settings, successor bool) (Peers, error) {
-	if os.Getenv("KUBERNETES_SERVICE_HOST") == "" {
-		return StaticPeers(s.Seeds), nil
+// List asks the API server, within 5 s.
+func (p *PodPeers) List(ctx context.Context) ([]Peer, error) {
+	peers := node.PodPeers{
+		ListPods: p.listPods, Namespace: p.Namespace, Producer: p.Producer, Self: p.Self, GossipPort: p.GossipPort,
+		WorkersOnly: p.WorkersOnly,
 	}
-	config, err := KubernetesConfig()
+	return peers.List(ctx)
+}
+
+func (p *PodPeers) listPods(ctx context.Context, namespace, selector string) ([]node.Pod, error) {
+	list, err := p.Client.CoreV1().Pods(namespace).List(ctx, metav1.ListOptions{LabelSelector: selector})
 	if err != nil {
 		return nil, err
 	}
-	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		return nil, fmt.Errorf("create the Kubernetes client: %w", err)
-	}
-	return &PodPeers{
-		Client: client, Namespace: s.PodNamespace, Producer: s.Producer, Self: s.PodIP, GossipPort: s.GossipPort,
-		WorkersOnly: successor,
-	}, nil
-}
-
-// List asks the API server, within listTimeout.
-func (p *PodPeers) List(ctx context.Context) ([]Peer, error) {
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
-	selector := labels.Set{producerLabel: p.Producer, membershipLabel: podenv.MembershipMember}
-	pods, err := p.Client.CoreV1().Pods(p.Namespace).List(ctx, metav1.ListOptions{LabelSelector: selector.String()})
-	if err != nil {
-		return nil, fmt.Errorf("list pods with labels %s in namespace %s: %w", selector, p.Namespace, err)
-	}
-	peers := make([]Peer, 0, len(pods.Items))
-	for i := range pods.Items {
-		pod := &pods.Items[i]
-		producer := pod.Labels[componentLabel] == componentValue
-		address := addressOf(pod)
-		if address == "" || address == p.Self || !mayBeMember(pod) || producer && p.WorkersOnly {
-			continue
-		}
-		peers = append(peers, Peer{
-			Gossip:   net.JoinHostPort(address, strconv.Itoa(p.port(pod))),
-			Producer: producer,
-			Joined:   !producer && workerWasReady(pod),
-		})
-	}
-	return peers, nil
-}
-
-func mayBeMember(pod *corev1.Pod) bool {
-	return pod.DeletionTimestamp == nil &&
-		pod.Status.Phase != corev1.PodSucceeded && pod.Status.Phase != corev1.PodFailed
-}
-
-// port is that of a pod's gossip. The variable that the operator sets comes before
-// the ports that the container lists, whose names are the user's choice. A flag comes
-// before the variable, and the container lists its port.
-func (p *PodPeers) port(pod *corev1.Pod) int {
-	named, told := 0, 0
-	for i := range pod.Spec.Containers {
-		c := &pod.Spec.Containers[i]
-		for _, port := range c.Ports {
-			if port.Name == podenv.GossipPortName && named == 0 {
-				named = int(port.ContainerPort)
-			}
-		}
-		flag := "--" + FlagName(podenv.GossipPort)
-		if slices.ContainsFunc(slices.Concat(c.Command, c.Args), func(word string) bool { return strings.HasPrefix(word, flag) }) {
-			continue
-		}
-		for _, e := range c.Env {
-			if n, err := strconv.Atoi(e.Value); err == nil && e.Name == podenv.GossipPort {
-				told = n
-			}
-		}
-	}
-	return cmp.Or(told, named, p.GossipPort)
-}
-
-// addressOf returns the address that the program in a pod has chosen, and "" if the pod has no IPv4 address.
-func addressOf(pod *corev1.Pod) string {
-	all := []string{pod.Status.PodIP}
-	for _, ip := range pod.Status.PodIPs {
-		all = append(all, ip.IP)
-	}
-	if found := IPv4(all...); len(found) > 0 {
-		return found[0]
-	}
-	return ""
+	return narrow[[]node.Pod](list.Items), nil
 }

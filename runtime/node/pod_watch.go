@@ -1,5 +1,3 @@
-//go:build !workpull_attached
-
 package node
 
 import (
@@ -15,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/watch"
 
+	"github.com/workpull/operator/runtime/internal/node"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -71,11 +70,12 @@ func (p *Pods) Workers(ctx context.Context, producer string) (func() map[string]
 	go p.follow(ctx, "the workers", selector, podWatcher{
 		begin: func() { next = map[string]WorkerPod{} },
 		see: func(pod *corev1.Pod, gone bool) {
+			status := narrow[node.PodStatus](&pod.Status)
 			mu.Lock()
 			defer mu.Unlock()
 			delete(next, string(pod.UID))
-			if host := addressOf(pod); host != "" && !gone {
-				next[string(pod.UID)] = WorkerPod{Name: pod.Name, Host: host, Started: workerStarted(pod), Slots: slotsOf(pod)}
+			if host := status.Address(); host != "" && !gone {
+				next[string(pod.UID)] = WorkerPod{Name: pod.Name, Host: host, Started: status.WorkerStarted(), Slots: slotsOf(pod)}
 			}
 		},
 		listed: func() {

@@ -1,5 +1,3 @@
-//go:build !workpull_attached
-
 package node
 
 import (

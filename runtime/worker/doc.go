@@ -19,8 +19,5 @@
 // A job can therefore run more than once, so handlers should be idempotent.
 // [Job.ID] is the same in every run.
 //
-// The build tag workpull_attached leaves out the Kubernetes client, which makes the program
-// smaller. Such a program cannot run in a pool with the membership Member.
-//
 // Package [github.com/workpull/operator/runtime/worker/workertest] runs a handler in a unit test.
 package worker

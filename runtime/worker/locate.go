@@ -9,7 +9,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	gerrors "github.com/tochemey/goakt/v3/errors"
 
-	"github.com/workpull/operator/runtime/node"
+	"github.com/workpull/operator/runtime/internal/node"
 	"github.com/workpull/operator/workpull"
 )
 

@@ -18,7 +18,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	"k8s.io/utils/clock"
 
-	"github.com/workpull/operator/runtime/node"
+	"github.com/workpull/operator/runtime/internal/node"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
@@ -93,8 +93,8 @@ func Main(handler Handler) {
 // have not started to the producer, and waits up to the drain timeout for running
 // jobs. After the drain it returns nil. A second signal ends the process at once.
 //
-// If a setting is invalid, the error is a [*node.SettingError]. If the handler of a
-// canceled job does not return, Run finishes the other jobs and returns [ErrHung].
+// If a setting is invalid, the error is a [*github.com/workpull/operator/runtime/node.SettingError].
+// If the handler of a canceled job does not return, Run finishes the other jobs and returns [ErrHung].
 func Run(ctx context.Context, handler Handler, opts ...Option) error {
 	o := options{clock: clock.RealClock{}}
 	for _, option := range opts {

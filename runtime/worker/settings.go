@@ -8,11 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/workpull/operator/runtime/node"
+	"github.com/workpull/operator/runtime/internal/node"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
 // Settings of a worker's process. Run reads them from the environment.
+// The embedded type is [github.com/workpull/operator/runtime/node.Settings].
 type Settings struct {
 	node.Settings
 

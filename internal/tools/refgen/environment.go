@@ -29,7 +29,7 @@ func readEnvironment(repo fs.FS, kinds []*kind) (*environment, error) {
 	var page environment
 	var err error
 	for dir, to := range map[string]*[]variable{
-		"runtime/node": &page.Shared, "runtime/producer": &page.Producer, "runtime/worker": &page.Worker, "runtime/agent": &page.Agent,
+		"runtime/internal/node": &page.Shared, "runtime/producer": &page.Producer, "runtime/worker": &page.Worker, "runtime/agent": &page.Agent,
 	} {
 		if *to, err = readSettings(repo, dir, kinds); err != nil {
 			return nil, err

@@ -1,7 +1,9 @@
 package node_test
 
 import (
+	"bufio"
 	"context"
+	"encoding/json"
 	"io"
 	"log/slog"
 	"net"
@@ -15,7 +17,7 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testport"
-	"github.com/workpull/operator/runtime/node"
+	"github.com/workpull/operator/runtime/internal/node"
 )
 
 func quiet() *slog.Logger { return slog.New(slog.DiscardHandler) }
@@ -137,4 +139,86 @@ func TestLinkRefusesStrangers(t *testing.T) {
 	}
 	await.True(t, "no pod is known", func() bool { return len(server.Pods()) == 0 })
 	require.Empty(t, lost, "who was not greeted is not lost")
+}
+
+// A worker whose pod was deleted before it could be told by a signal hears of it
+// from the producer.
+func TestWorkerHearsThatItsPodIsDeleted(t *testing.T) {
+	defer noLeaks(t)()
+	asked, answers := make(chan node.Hello, 10), make(chan bool)
+	server, err := node.ServeLinks("127.0.0.1:0", node.LinkOptions{
+		System: "workpull-test", Lost: func(node.Hello) {}, Logger: quiet(),
+		Deleted: func(ctx context.Context, worker node.Hello) bool {
+			asked <- worker
+			select {
+			case answer := <-answers:
+				return answer
+			case <-ctx.Done():
+				return false
+			}
+		},
+	})
+	require.NoError(t, err)
+	defer server.Close()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	run := func(port int) (told <-chan struct{}, link *node.Link) {
+		deleted := make(chan struct{}, 10)
+		link = &node.Link{
+			Hello: hello, Port: port, Logger: quiet(), Deleted: func() { deleted <- struct{}{} },
+			Find: func(context.Context) (string, error) { return "127.0.0.1", nil },
+		}
+		go link.Run(ctx)
+		return deleted, link
+	}
+	told, link := run(portOf(t, server.Addr()))
+	question := await.Value(t, "the producer is asked", asked)
+	require.Equal(t, "thumbs-0", question.Pod)
+	require.Equal(t, "uid", question.PodUID())
+	held(t, server, link)
+	answers <- true
+	await.Value(t, "the worker hears that its pod is being deleted", told)
+
+	// A worker that does not ask gets no answer.
+	earlier, ended := hold(ctx, portOf(t, server.Addr()), hello)
+	await.True(t, "an earlier worker is linked", earlier.Up)
+	cancel()
+	await.Value(t, "its end returns", ended)
+	server.Close() // waits for the question, if there is one
+	require.Empty(t, asked)
+}
+
+// The answer may be lost with the link, so the worker asks again by the next one.
+// Once it has an answer it asks no more. Lines that it does not know are skipped.
+func TestWorkerAsksUntilItHasAnAnswer(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer listener.Close()
+	link := &node.Link{
+		Hello: hello, Port: portOf(t, listener.Addr().String()), Logger: quiet(),
+		Find:    func(context.Context) (string, error) { return "127.0.0.1", nil },
+		Deleted: func() { t.Error("the answer was false") },
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	go link.Run(ctx)
+	for _, c := range []struct {
+		answer string
+		asks   bool
+	}{
+		{"ok\n", true},
+		{"ok\n" + `{"weather":"fine"}` + "\n" + strings.Repeat("x", 8<<10) + "\n" + `{"deleted":false}` + "\n", true},
+		{"ok\n", false},
+	} {
+		connection, err := listener.Accept()
+		require.NoError(t, err)
+		line, err := bufio.NewReader(connection).ReadBytes('\n')
+		require.NoError(t, err)
+		var greeting node.Hello
+		require.NoError(t, json.Unmarshal(line, &greeting))
+		require.Equal(t, c.asks, greeting.AskDeleted)
+		_, err = io.WriteString(connection, c.answer)
+		require.NoError(t, err)
+		require.NoError(t, connection.Close())
+	}
 }

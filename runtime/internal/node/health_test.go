@@ -11,7 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/runtime/node"
+	"github.com/workpull/operator/runtime/internal/node"
 	"github.com/workpull/operator/runtime/podenv"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/runtime/node"
+	"github.com/workpull/operator/runtime/internal/node"
 )
 
 func TestPortOfAnotherServerIsNamedAsWorkpulls(t *testing.T) {
