@@ -15,7 +15,16 @@ const (
 	minCheckInterval, maxCheckInterval = 20 * time.Millisecond, time.Second
 	// A failing ready check is logged after firstCheckWarning, and then every checkWarningInterval.
 	firstCheckWarning, checkWarningInterval = 5 * time.Second, time.Minute
+	// trialTime is how long a handler that was unavailable for several jobs in a row must stay available, before the
+	// worker is ready. Otherwise probes would pass between short pauses, and the pod would never be replaced.
+	trialTime = 5 * time.Second
 )
+
+// trial is such a time. The worker takes jobs during it.
+type trial struct {
+	cause error
+	until time.Time
+}
 
 // gate keeps jobs away from a process whose handler is unavailable.
 type gate struct {
@@ -24,6 +33,9 @@ type gate struct {
 	wake    chan struct{}               // wakes reopen
 	reason  atomic.Pointer[error]       // nil while the gate is open
 	running atomic.Int32                // jobs in the handler, without hung ones
+
+	refusals atomic.Int32          // jobs in a row that ended as Unavailable
+	trial    atomic.Pointer[trial] // any other outcome ends it
 
 	mu     sync.Mutex // orders spawns, pauses and resumes
 	until  time.Time  // the end of the longest pause that a handler asked for
@@ -35,11 +47,14 @@ func newGate(p *process, check func(context.Context) error) *gate {
 	return &gate{process: p, check: check, wake: make(chan struct{}, 1)}
 }
 
-// notReady returns why the gate is closed, or nil. A worker stays ready while it runs a job:
+// notReady returns why the gate is closed or on trial, or nil. Outside a trial, a worker stays ready while it runs a job:
 // if no probe had seen it ready, it would be replaced at its startup deadline.
 func (g *gate) notReady() error {
 	if reason := g.reason.Load(); reason != nil && g.running.Load() == 0 {
 		return *reason
+	}
+	if t := g.trial.Load(); t != nil && g.process.clock.Now().Before(t.until) {
+		return t.cause
 	}
 	return nil
 }
@@ -50,7 +65,11 @@ func (g *gate) guard(handler Handler) Handler {
 	return func(ctx context.Context, job *Job) error {
 		err := handler(ctx, job)
 		if chosen, ok := errors.AsType[*outcomeError](err); ok && chosen.pause {
+			g.refusals.Add(1)
 			g.close(ctx, err, chosen.after)
+		} else if g.refusals.Load() > 0 {
+			g.refusals.Store(0)
+			g.trial.Store(nil)
 		}
 		return err
 	}
@@ -133,6 +152,9 @@ func (g *gate) open(ctx context.Context, until time.Time) {
 	defer g.mu.Unlock()
 	if g.until.After(until) || g.holds > 0 {
 		return
+	}
+	if cause := g.reason.Load(); cause != nil && g.refusals.Load() > 1 && g.running.Load() == 0 {
+		g.trial.Store(&trial{cause: *cause, until: g.process.clock.Now().Add(trialTime)})
 	}
 	g.setPaused(ctx, false)
 	if g.reason.Swap(nil) != nil {

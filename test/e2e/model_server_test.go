@@ -9,20 +9,20 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 )
 
-// loadingServer listens at once, and answers 503 for a number of seconds.
+// loadingServer listens at once, and answers 503 for a number of seconds after its first request.
 const loadingServer = `
-import http.server, os, time
+import functools, http.server, os, time
 
-loaded = time.monotonic() + %d
+loaded = functools.cache(lambda: time.monotonic() + %d)
 
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
-        self.send_response(200 if time.monotonic() > loaded else 503)
+        self.send_response(200 if time.monotonic() > loaded() else 503)
         self.end_headers()
 
     def do_POST(self):
         self.rfile.read(int(self.headers["Content-Length"]))
-        print("job attempt", self.headers["Workpull-Attempt"], time.monotonic() > loaded, self.headers["X-Key"], flush=True)
+        print("job attempt", self.headers["Workpull-Attempt"], time.monotonic() > loaded(), self.headers["X-Key"], flush=True)
         self.do_GET()
 
 http.server.HTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_forever()
