@@ -120,13 +120,6 @@ func TestProducerTemplateKeepsWhatTheUserSet(t *testing.T) {
 	require.Equal(t, []string{"Role", "RoleBinding"}, kinds, "a given ServiceAccount is bound, not made")
 }
 
-func TestAServiceCannotSetAWorkersPorts(t *testing.T) {
-	own := corev1.EnvVar{Name: podenv.PeersPort, Value: "7"}
-	pod := WorkerPod(pool(func(w *v1alpha1.WorkerPool) { w.Spec.Template.Spec.Containers[0].Env = []corev1.EnvVar{own} }), 0, "abc")
-	require.Subset(t, env(pod.Spec.Containers[0]), map[string]string{"WORKPULL_PRODUCER_PORT": "", podenv.GossipPort: "", own.Name: own.Value})
-	require.Nil(t, pod.Spec.EnableServiceLinks)
-}
-
 func TestAttachedWorkerPod(t *testing.T) {
 	pod := WorkerPod(pool(), 3, "abc")
 	require.Equal(t, "fast-3", pod.Name)
@@ -156,7 +149,7 @@ func TestAttachedWorkerPod(t *testing.T) {
 	} {
 		require.Equal(t, want, got[name], name)
 	}
-	require.Empty(t, got[podenv.GossipPort])
+	require.NotContains(t, got, podenv.GossipPort)
 	require.Len(t, main.Ports, 2)
 }
 

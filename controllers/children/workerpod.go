@@ -2,7 +2,6 @@ package children
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -48,24 +47,12 @@ func WorkerPod(w *v1alpha1.WorkerPool, slot int, revision string) *corev1.Pod {
 	}
 	if main != nil {
 		setEnv(main, workerEnv(w))
-		hideServiceLinks(main)
 		addPorts(main, workerPorts(w)...)
 		setStartupProbe(main, workerStartup(time.Duration(*w.Spec.StartupDeadlineSeconds)*time.Second))
 		setProbes(main)
 	}
 	secure(spec)
 	return pod
-}
-
-// hideServiceLinks gives an empty value, which means the default, to a worker's port settings that have none. Kubernetes
-// would set them to tcp://… for a Service such as workpull-producer, and the SDK up to v0.2.0 refuses that.
-// enableServiceLinks: false would also remove the variables that the user's program reads.
-func hideServiceLinks(c *corev1.Container) {
-	for _, name := range []string{"WORKPULL_PRODUCER_PORT", podenv.GossipPort, podenv.PeersPort} {
-		if !slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == name }) {
-			c.Env = append(c.Env, corev1.EnvVar{Name: name})
-		}
-	}
 }
 
 func workerPorts(w *v1alpha1.WorkerPool) []corev1.ContainerPort {

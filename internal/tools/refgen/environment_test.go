@@ -48,7 +48,6 @@ func TestSetByMatchesTheOperatorsPods(t *testing.T) {
 			set[e.Name] = e
 		}
 	}
-	delete(set, "WORKPULL_PRODUCER_PORT") // it is empty, and only hides the variable of a Service
 	kinds, err := readKinds(repo)
 	require.NoError(t, err)
 	page, err := readEnvironment(repo, kinds)
