@@ -27,6 +27,7 @@ var (
 	controlCharacter = regexp.MustCompile(`[[:cntrl:]]`)
 	// failOnField refuses the forms of jq, JSONPath and JSON Pointer. They would never match, so failed jobs would be confirmed.
 	failOnField = regexp.MustCompile(`^[^.$/[][^.[]*([.][^.[]+)*$`)
+	arrayIndex  = regexp.MustCompile(`(^|[.])[0-9*]+([.]|$)`)
 )
 
 func (h *HTTPHandler) validate(path *field.Path) field.ErrorList {
@@ -75,8 +76,8 @@ func (f *FailOn) validate(path *field.Path) field.ErrorList {
 	switch {
 	case utf8.RuneCountInString(f.Field) > maxFailOnText:
 		return field.ErrorList{field.TooLong(path.Child("field"), "", maxFailOnText)}
-	case !failOnField.MatchString(f.Field):
-		return field.ErrorList{field.Invalid(path.Child("field"), f.Field, "must be a name such as status, or names with dots between them such as result.status")}
+	case !failOnField.MatchString(f.Field), arrayIndex.MatchString(f.Field):
+		return field.ErrorList{field.Invalid(path.Child("field"), f.Field, "must be a name such as status, or names with dots between them such as result.status, with no index: all items of an array are searched")}
 	case utf8.RuneCountInString(f.Value) > maxFailOnText:
 		return field.ErrorList{field.TooLong(path.Child("value"), "", maxFailOnText)}
 	}
@@ -97,6 +98,8 @@ func validateHeaders(path *field.Path, headers map[string]HeaderValue) (errs fie
 			errs = append(errs, field.Invalid(path, name, "Connection, Content-Length, Transfer-Encoding, Upgrade and Workpull-* are reserved for the agent: remove the header"))
 		case seen[strings.ToLower(name)]:
 			errs = append(errs, field.Invalid(path, name, "two names differ only in case: remove one"))
+		case strings.EqualFold(name, "Host") && (value == "" || strings.ContainsAny(value, "/ ")):
+			errs = append(errs, field.Invalid(path, name, "Host must be a name without a scheme or path, such as shop.example.com"))
 		case utf8.RuneCountInString(value) > maxHeaderValue:
 			errs = append(errs, field.TooLong(path.Key(name), "", maxHeaderValue))
 		case controlCharacter.MatchString(value):

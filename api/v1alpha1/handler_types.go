@@ -69,6 +69,7 @@ type HTTPHandler struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(name, name.matches('^[-A-Za-z0-9_.]{1,128}$'))",message="a name must be at most 128 letters, digits, hyphens, underscores and dots, such as X-Forwarded-Proto"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(name, name.matches('^(?i:connection|content-length|transfer-encoding|upgrade|workpull-.*)$'))",message="Connection, Content-Length, Transfer-Encoding, Upgrade and Workpull-* are reserved for the agent: remove the header"
 	// +kubebuilder:validation:XValidation:rule="self.all(a, self.exists_one(b, a.lowerAscii() == b.lowerAscii()))",message="two names differ only in case: remove one"
+	// +kubebuilder:validation:XValidation:rule="self.all(name, name.lowerAscii() != 'host' || self[name].matches('^[^/ ]+$'))",message="Host must be a name without a scheme or path, such as shop.example.com"
 	Headers *map[string]HeaderValue `json:"headers,omitempty"`
 }
 
@@ -80,10 +81,10 @@ type HeaderValue string
 
 // FailOn names a field of a JSON response, and the value that means a failure.
 type FailOn struct {
-	// Name of the field, such as `status`. Dots lead into nested objects, as in `result.status`.
+	// Name of the field, such as `status`. Dots lead into nested objects and into all items of an array, as in `result.status`.
 	// +required
 	// +kubebuilder:validation:MaxLength=128
-	// +kubebuilder:validation:XValidation:rule="self.matches('^[^.$/[][^.[]*([.][^.[]+)*$')",message="field must be a name such as status, or names with dots between them such as result.status"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[^.$/[][^.[]*([.][^.[]+)*$') && !self.matches('(^|[.])[0-9*]+([.]|$)')",message="field must be a name such as status, or names with dots between them such as result.status, with no index: all items of an array are searched"
 	Field string `json:"field"`
 
 	// The value, such as `failed`. Write a number or a boolean in quotes, such as `"false"`. Without a value,

@@ -24,7 +24,7 @@ func TestServersRunAsTheManualSays(t *testing.T) {
 			t.Parallel()
 			p := apps[name].start(t)
 			p.submitJSON("müller-7", `{"name":"Zoë","filler":"`+strings.Repeat("x", 900_000)+`"}`)
-			p.submitWith("curl", `{"name":"Zoë"}`, map[string]string{"Content-Type": "application/x-www-form-urlencoded"})
+			p.submitWith("curl", `{"name":"Zoë","offer":"50% off"}`, map[string]string{"Content-Type": "application/x-www-form-urlencoded"})
 			for _, id := range []string{"müller-7", "curl"} {
 				require.JSONEq(t, `{"greeting":"Hello, Zoë!"}`, p.do("result jobs "+id+" --wait"))
 			}

@@ -20,8 +20,11 @@ const exitKilled = 128 + int(syscall.SIGKILL)
 // exitTimedOut is the exit code with which the command timeout reports its limit.
 const exitTimedOut = 124
 
+// exitPHPError is the exit code of an uncaught exception in PHP.
+const exitPHPError = 255
+
 // stackFrame matches a line of a stack trace in the languages that write the cause first: Java, JavaScript, C#, Ruby and PHP.
-var stackFrame = regexp.MustCompile(`(?m)^([ \t]+(at|from)|#[0-9]+) .*$`)
+var stackFrame = regexp.MustCompile(`(?m)^([ \t]+(at|from)|#[0-9]+) .*(:[0-9]|\().*$`)
 
 // outcomeOfExit returns what a worker.Handler returns for a process that has ended with that output.
 func outcomeOfExit(status syscall.WaitStatus, stderr string, wroteStdout bool) error {
@@ -49,9 +52,10 @@ func reasonOfExit(status syscall.WaitStatus, stderr string, wroteStdout bool) st
 	case status.Signaled():
 		reason = "signal: " + status.Signal().String()
 	case status.ExitStatus() == exitTimedOut:
-		note = "; the command timeout exits with this code at its time limit"
-	case text == "" && wroteStdout:
-		note = "; stderr is empty, and stdout was discarded: write errors to stderr, in PHP with -d display_errors=stderr"
+		note = "; timeout(1) exits with this code at its time limit"
+	case status.ExitStatus() == exitDead, status.ExitStatus() == exitSnoozed:
+	case wroteStdout && (text == "" || status.ExitStatus() == exitPHPError):
+		note = "; stdout was discarded: write errors to stderr, in PHP with -d display_errors=stderr"
 	}
 	room := maxReasonBytes - len(reason+": "+note)
 	if len(text) > room {

@@ -89,12 +89,12 @@ func TestReasonIsTheEndOfStderr(t *testing.T) {
 
 func TestReasonOfACommandHasItsCause(t *testing.T) {
 	for script, reason := range map[string]string{
-		`echo "Fatal error: smtp"; exit 255`:           "exit code 255; stderr is empty, and stdout was discarded: write errors to stderr, in PHP with -d display_errors=stderr",
+		`echo "Fatal error: smtp"; exit 255`:           "exit code 255; stdout was discarded: write errors to stderr, in PHP with -d display_errors=stderr",
 		`echo half a result; echo smtp >&2; exit 1`:    "exit code 1: smtp",
 		`echo half a result; kill $$`:                  "signal: terminated",
-		`echo half a result; timeout 0.01 sleep 10000`: "exit code 124; the command timeout exits with this code at its time limit",
+		`echo half a result; timeout 0.01 sleep 10000`: "exit code 124; timeout(1) exits with this code at its time limit",
 
-		`exec >&2; echo IOException: smtp; for i in $(seq 200); do printf '\tat a.b(C.java:1)\n'; done; exit 1`: "exit code 1: IOException: smtp",
+		`exec >&2; echo " at least one"; for i in $(seq 200); do printf '\tat a.b(C.java:1)\n'; done; exit 1`: "exit code 1: at least one",
 	} {
 		r, _ := shell(t, script)
 		for _, limit := range []int{0, 4} {

@@ -26,7 +26,7 @@ const (
 	// keepFor is how long a connection gets further jobs after its first answer. Usual servers close an idle one
 	// after 2 s or more. Jobs do not extend the time, because a server may serve one connection at a time.
 	keepFor = time.Second
-	// restTimeout keeps the endless body of a failure from holding a slot.
+	// restTimeout bounds the wait for a part of a body that the agent can do without.
 	restTimeout = time.Second
 	// maxExcluded bounds the ids of jobs that get no kept connection.
 	maxExcluded = 1024

@@ -34,7 +34,7 @@ func (f failOn) newSearch() *failureSearch {
 }
 
 func isSet(value []byte) bool {
-	return !slices.Contains([]string{"null", "false", "0", `""`, "[]", "{}"}, string(value))
+	return !slices.Contains([]string{"null", "false", "0", "0.0", `""`, "[]", "{}"}, string(value))
 }
 
 func (s *failureSearch) Write(body []byte) (int, error) {

@@ -9,22 +9,17 @@ import (
 	"time"
 )
 
-const (
-	// readyTimeout bounds one request for the ready path.
-	readyTimeout = 10 * time.Second
-	// readyFor is how long a 2xx of the ready path counts. A server can restart between two jobs, and load again.
-	readyFor = time.Second
-)
+// readyTimeout bounds one request for the ready path.
+const readyTimeout = 10 * time.Second
 
 // checkReady returns nil if the pool has no ready path, or that answers with 2xx.
 func (p *poster) checkReady(ctx context.Context) error {
-	if at := p.readyAt.Load(); p.settings.ReadyPath == "" || at != nil && p.clock.Since(*at) < readyFor {
+	if p.settings.ReadyPath == "" {
 		return nil
 	}
 	if err := p.getReadyPath(ctx); err != nil {
 		return fmt.Errorf("the handler's readyPath %.100s does not answer 2xx: %w", p.settings.ReadyPath, err)
 	}
-	p.readyAt.Store(new(p.clock.Now()))
 	return nil
 }
 
@@ -43,9 +38,12 @@ func (p *poster) getReadyPath(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%.200s", err.Error()) // it may quote a whole line of the response
 	}
-	// The body of a 2xx is read too, because servers log a connection that closes before its end.
-	if refused := readRefusal(response); !succeeded(response) {
+	if !succeeded(response) {
+		refused := readRefusal(response)
 		return errors.New(refused.reason(refused.adviceOnGuards(p.settings.ReadyPath, p.host())))
 	}
+	// Servers log a connection that closes before the end of the body.
+	_ = c.SetReadDeadline(time.Now().Add(restTimeout))
+	_, _ = io.Copy(io.Discard, response.Body)
 	return nil
 }

@@ -35,31 +35,32 @@ func readRefusal(response *http.Response) refusal {
 	if r.code/100 == 3 {
 		r.location = oneLine(response.Header.Get("Location"))
 	}
-	var body []byte
-	if decoded, err := decode(response.Body, response.Header); err == nil {
-		body, _ = io.ReadAll(io.LimitReader(decoded, maxRefusalBytes)) // the status decides, even if the body breaks off
+	decoded, err := decode(response.Body, response.Header)
+	if err != nil {
+		decoded = response.Body
 	}
+	body, _ := io.ReadAll(io.LimitReader(decoded, maxRefusalBytes)) // the status decides, even if the body breaks off
 	if r.page = (r.contentType == "" || strings.Contains(r.contentType, "html")) && markup.Match(body); r.page {
 		r.text = textOfPage(string(body))
 	} else {
-		r.text = oneLine(string(body))
+		r.text = lineOfEnds(body)
 	}
 	return r
 }
 
-// textOfPage returns the text of HTML in one line, without its styles and scripts.
+// textOfPage returns the start of the text of HTML in one line, without its styles and scripts.
 func textOfPage(page string) string {
 	var text strings.Builder
 	for tokens, hidden := html.NewTokenizer(strings.NewReader(page)), false; ; {
 		switch kind := tokens.Next(); {
-		case kind == html.ErrorToken:
-			return oneLine(text.String())
+		case kind == html.ErrorToken, text.Len() > maxTailBytes:
+			return oneLine(startOf(text.String(), maxTailBytes))
 		case kind != html.TextToken:
 			name, _ := tokens.TagName()
 			hidden = kind == html.StartTagToken && slices.Contains([]string{"style", "script", "noscript"}, string(name))
 			text.WriteByte(' ')
 		case !hidden:
-			text.Write(tokens.Text())
+			text.Write(bytes.TrimSpace(tokens.Text()))
 		}
 	}
 }
@@ -86,7 +87,7 @@ func (r refusal) generic() bool {
 	return r.page || r.text == "" || strings.Contains(r.text, name)
 }
 
-// adviceOnGuards returns the usual remedy if a web app seems to have refused the request as that of a stranger's browser.
+// adviceOnGuards returns the usual remedy if a web app seems to have refused the request in a host, HTTPS, CSRF or login check.
 func (r refusal) adviceOnGuards(path, host string) string {
 	switch to, err := url.Parse(r.location); {
 	case err == nil && to.Scheme == "https" && to.RequestURI() == path:
@@ -97,7 +98,7 @@ func (r refusal) adviceOnGuards(path, host string) string {
 	case r.code == http.StatusUnauthorized, r.code == http.StatusForbidden:
 		return "exempt the route from CSRF checks and logins, or set Host or Authorization in spec.worker.handler.http.headers"
 	case r.code == http.StatusUnprocessableEntity, r.code == 419: // Laravel's code
-		return "a framework answers so to a missing CSRF token: exempt the route, in Rails with skip_forgery_protection"
+		return "frameworks send this status for a missing CSRF token: exempt the route, in Rails with skip_forgery_protection"
 	}
 	return ""
 }
@@ -111,7 +112,7 @@ func (r refusal) adviceOnJob(body []byte, contentType string) string {
 		if r.generic() {
 			return "set spec.worker.handler.http.path to a route that takes a POST"
 		}
-	case http.StatusBadRequest, http.StatusUnsupportedMediaType, http.StatusUnprocessableEntity:
+	case http.StatusUnsupportedMediaType, http.StatusUnprocessableEntity:
 		wantsJSON := r.code == http.StatusUnsupportedMediaType || strings.Contains(r.contentType, "json")
 		if wantsJSON && !strings.Contains(strings.ToLower(contentType), "json") && bytes.ContainsAny(body, "{[") && json.Valid(body) {
 			return "the job is JSON, but its Content-Type is not: submit it as application/json, or set that in spec.worker.handler.http.headers"

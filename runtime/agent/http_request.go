@@ -36,8 +36,7 @@ type poster struct {
 	clock    clock.WithDelayedExecution
 	start    string // the lines that all jobs begin with
 	kept     keptConnections
-	pausing  atomic.Int32              // slots in their crashPause
-	readyAt  atomic.Pointer[time.Time] // when the ready path last answered 2xx; nil after a job that was not confirmed
+	pausing  atomic.Int32 // slots in their crashPause
 	logger   *slog.Logger
 
 	resendWarnings, phpWarnings rate.Sometimes
@@ -76,27 +75,15 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if err := p.checkReady(ctx); err != nil {
-		return cmp.Or(ctx.Err(), unavailable(err))
-	}
-	err := p.postToReady(ctx, job)
-	if err != nil {
-		p.readyAt.Store(nil)
-	}
-	return err
-}
-
-// unavailable is the outcome of a job that the server has not run.
-func unavailable(cause error) error {
-	return fmt.Errorf("%w; %w", cause, worker.Unavailable(unavailablePause))
-}
-
-func (p *poster) postToReady(ctx context.Context, job *worker.Job) error {
 	if c := p.kept.take(job.ID); c != nil {
 		if answered, err := p.send(ctx, c, job); answered || ctx.Err() != nil {
 			return cmp.Or(ctx.Err(), err)
 		}
 		return p.postAgain(ctx, job)
+	}
+	// A server can restart between two jobs, and load again. Only a kept connection shows that it has not.
+	if err := p.checkReady(ctx); err != nil {
+		return unavailable(err)
 	}
 	c, err := p.server.dial(ctx)
 	if err != nil {
@@ -107,6 +94,11 @@ func (p *poster) postToReady(ctx context.Context, job *worker.Job) error {
 		err = p.unanswered(ctx, err)
 	}
 	return cmp.Or(ctx.Err(), err)
+}
+
+// unavailable is the outcome of a job that the server has not run.
+func unavailable(cause error) error {
+	return fmt.Errorf("%w; %w", cause, worker.Unavailable(unavailablePause))
 }
 
 // postAgain sends a job that got no answer on a kept connection. The server has either closed that
@@ -152,6 +144,7 @@ func (p *poster) send(ctx context.Context, c *connection, job *worker.Job) (answ
 	if err != nil {
 		return false, err
 	}
+	p.server.failedToStart.Store(false) // a later start has worked
 	if c.wasKept() && refusesConnection(response) {
 		return false, nil
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"os"
 	"slices"
 	"strconv"
 	"sync/atomic"
@@ -15,6 +16,9 @@ import (
 
 // findTimeout bounds one connection attempt of the ready check. A firewall may drop it without an answer.
 const findTimeout = time.Second
+
+// endCheckTimeout bounds hasEnded, whose connections wait while the listen queue is full.
+const endCheckTimeout = 10 * time.Second
 
 // server is the address of the handler.
 type server struct {
@@ -78,22 +82,26 @@ func (s *server) watchStart(ctx context.Context, c *net.TCPConn) {
 // hasEnded reports whether the server's process is gone. A dying process may close its connections before its port,
 // so an open port is not enough. A server that is too busy to accept a connection counts as alive after crashPause.
 func (s *server) hasEnded(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, crashPause)
+	ctx, cancel := context.WithTimeout(ctx, endCheckTimeout)
 	defer cancel()
 	c, err := s.dial(ctx)
-	return portClosed(err) || err == nil && s.endsBeforeAccepting(ctx, c)
+	if err != nil {
+		return portClosed(err)
+	}
+	_ = c.SetReadDeadline(time.Now().Add(crashPause)) // the connection is open
+	return s.endsBeforeAccepting(ctx, c)
 }
 
-// endsBeforeAccepting sends no request on c, and waits until the server closes it or ctx ends.
+// endsBeforeAccepting sends no request on c, and waits until the server closes it, its deadline passes or ctx ends.
 // The kernel resets the connections that are in the listen queue when a port closes.
 func (s *server) endsBeforeAccepting(ctx context.Context, c *net.TCPConn) bool {
 	defer c.Close()
 	defer context.AfterFunc(ctx, func() { _ = c.Close() })()
 	_ = c.CloseWrite() // the read reports a reset
-	if _, err := c.Read(make([]byte, 1)); !portClosed(err) {
+	if _, err := c.Read(make([]byte, 1)); !portClosed(err) && !errors.Is(err, os.ErrDeadlineExceeded) {
 		return false
 	}
-	again, err := s.dial(ctx) // a living server may reset a connection too
+	again, err := s.dial(ctx) // a living server may reset a connection, and a stalled agent may miss a reset
 	if err == nil {
 		_ = again.Close()
 	}

@@ -1,15 +1,15 @@
 package agent
 
 import (
+	"context"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
-	clocktesting "k8s.io/utils/clock/testing"
+	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/worker"
@@ -86,31 +86,26 @@ func TestServerThatHasStartedChargesTheJobThatEndsIt(t *testing.T) {
 
 func TestServerThatLoadsAgainGetsNoJob(t *testing.T) {
 	var loading atomic.Bool
-	var checks atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method+" "+r.RequestURI == "GET /health" {
-			checks.Add(1)
-		}
-		if loading.Load() {
+		if loading.Load() && r.Method+" "+r.RequestURI == "GET /health" {
 			w.WriteHeader(http.StatusInternalServerError)
 		}
 	}))
 	defer server.Close()
-	clock := clocktesting.NewFakeClock(time.Now())
-	p := newPoster(newServer(server.Listener.Addr().(*net.TCPAddr).Port, ""), &settings{Path: "/", ReadyPath: "/health"}, clock)
-	run := func() workertest.Outcome { return workertest.Run(t.Context(), p.post, worker.Job{}).Outcome }
+	p := newPoster(newServer(server.Listener.Addr().(*net.TCPAddr).Port, ""), &settings{Path: "/", ReadyPath: "/health"}, clock.RealClock{})
+	for _, want := range []workertest.Outcome{workertest.Confirmed, workertest.Unavailable, workertest.Confirmed} {
+		loading.Store(want == workertest.Unavailable)
+		require.Equal(t, want, workertest.Run(t.Context(), p.post, worker.Job{}).Outcome)
+	}
+}
 
-	require.Equal(t, workertest.Confirmed, run())
-	require.Equal(t, workertest.Confirmed, run())
-	require.EqualValues(t, 1, checks.Load(), "jobs of one second share a check")
-
-	loading.Store(true)
-	clock.Step(readyFor)
-	require.Equal(t, workertest.Unavailable, run())
-
-	loading.Store(false)
-	require.Equal(t, workertest.Confirmed, run())
-	loading.Store(true)
-	require.Equal(t, workertest.Failed, run(), "this job may be the cause")
-	require.Equal(t, workertest.Unavailable, run())
+// The end of the context stands for a job's time-out that is shorter than readyTimeout.
+func TestJobThatEndsWhileTheReadyPathHangsIsNotCharged(t *testing.T) {
+	k := newKeeper(t)
+	k.settings.ReadyPath = "/health"
+	ctx, cancel := context.WithCancel(t.Context())
+	ended := k.start(ctx, "a", "")
+	k.accept()
+	cancel()
+	require.ErrorContains(t, k.outcome(ended), "unavailable for 1s")
 }

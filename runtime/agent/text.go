@@ -3,6 +3,7 @@ package agent
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -20,6 +21,14 @@ func oneLine(text string) string {
 	return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(text, ""), func(r rune) bool {
 		return unicode.IsSpace(r) || unicode.IsControl(r)
 	}), " ")
+}
+
+// lineOfEnds is oneLine for a long text, whose middle no reason keeps.
+func lineOfEnds(text []byte) string {
+	if len(text) > 2*maxTailBytes {
+		text = slices.Concat(text[:maxTailBytes], []byte(" … "), text[len(text)-maxTailBytes:])
+	}
+	return oneLine(string(text))
 }
 
 // startOf, endOf and bothEndsOf shorten valid UTF-8 to at most n bytes.

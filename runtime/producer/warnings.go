@@ -42,7 +42,7 @@ func (w *warnings) checkID(id string) {
 // because some servers would join the two values.
 func (w *warnings) checkHeaderName(name string) {
 	if strings.ContainsFunc(name, func(r rune) bool { return r != '-' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
-		w.add("the header %.64q may not reach an HTTP handler, because servers such as gunicorn drop such names; wanted only letters, digits and hyphens, and no underscore", strings.ToLower(name))
+		w.add("the header %.64q may not reach an HTTP handler, because some servers drop such names; wanted only letters, digits and hyphens, and no underscore", strings.ToLower(name))
 	}
 }
 

@@ -6888,13 +6888,16 @@ spec:
                                     maxLength: 0
                                     minLength: 1
                                 description: Name of the field, such as `status`.
-                                  Dots lead into nested objects, as in `result.status`.
+                                  Dots lead into nested objects and into all items
+                                  of an array, as in `result.status`.
                                 maxLength: 128
                                 type: string
                                 x-kubernetes-validations:
-                                - message: field must be a name such as status, or
-                                    names with dots between them such as result.status
+                                - message: 'field must be a name such as status, or
+                                    names with dots between them such as result.status,
+                                    with no index: all items of an array are searched'
                                   rule: self.matches('^[^.$/[][^.[]*([.][^.[]+)*$')
+                                    && !self.matches('(^|[.])[0-9*]+([.]|$)')
                               value:
                                 anyOf:
                                 - enum:
@@ -6954,6 +6957,10 @@ spec:
                             - message: 'two names differ only in case: remove one'
                               rule: self.all(a, self.exists_one(b, a.lowerAscii()
                                 == b.lowerAscii()))
+                            - message: Host must be a name without a scheme or path,
+                                such as shop.example.com
+                              rule: self.all(name, name.lowerAscii() != 'host' ||
+                                self[name].matches('^[^/ ]+$'))
                           keepAlive:
                             anyOf:
                             - enum:
