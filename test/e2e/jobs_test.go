@@ -116,10 +116,7 @@ func TestJobsWaitForTheFirstWorker(t *testing.T) {
 	w := newWorld(t, "first")
 	in := w.start(w.producer("jobs"))
 	ids := in.submitMany("early", 20, work{})
-	status := in.now()
-	if status.Waiting != len(ids) {
-		t.Errorf("want %d jobs waiting, got %+v", len(ids), status)
-	}
+	in.awaitWaiting(len(ids))
 	w.create(w.pool("workers", "jobs", 1))
 	in.awaitDone(ids...)
 	w.ranOnce(ids...)

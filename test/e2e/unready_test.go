@@ -66,7 +66,9 @@ func TestObjectsAppliedTogetherGiveNoWarning(t *testing.T) {
 				TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromInt32(podenv.DefaultHealthPort)}}}
 		}),
 		w.pool("reads", "jobs", 1, func(p *v1alpha1.WorkerPool) { p.Spec.Template.Spec.Containers[0].EnvFrom = fromSecret }),
-		w.pool("account", "jobs", 1, func(p *v1alpha1.WorkerPool) { p.Spec.Template.Spec.ServiceAccountName = late.Name }),
+		w.pool("account", "jobs", 1, func(p *v1alpha1.WorkerPool) {
+			p.Spec.Template.Spec.ServiceAccountName, p.Spec.Template.Spec.AutomountServiceAccountToken = late.Name, new(false)
+		}),
 		w.producer("account", onSafeNode, func(p *v1alpha1.Producer) { p.Spec.Template.Spec.ServiceAccountName = late.Name }),
 		w.producer("reads", onSafeNode, func(p *v1alpha1.Producer) {
 			p.Spec.Template.Spec.Containers[0].EnvFrom = []corev1.EnvFromSource{{ConfigMapRef: &corev1.ConfigMapEnvSource{LocalObjectReference: late}}}
