@@ -5,12 +5,22 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"time"
 )
 
 // readyTimeout bounds one request for the ready path.
 const readyTimeout = 10 * time.Second
+
+// dialReady returns a new connection for a job. It checks the ready path first, because a server can restart
+// between two jobs, and load again.
+func (p *poster) dialReady(ctx context.Context) (*net.TCPConn, error) {
+	if err := p.checkReady(ctx); err != nil {
+		return nil, err
+	}
+	return p.server.dial(ctx)
+}
 
 // checkReady returns nil if the pool has no ready path, or that answers with 2xx.
 func (p *poster) checkReady(ctx context.Context) error {

@@ -81,13 +81,9 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 		}
 		return p.postAgain(ctx, job)
 	}
-	// A server can restart between two jobs, and load again. Only a kept connection shows that it has not.
-	if err := p.checkReady(ctx); err != nil {
-		return unavailable(err)
-	}
-	c, err := p.server.dial(ctx)
+	c, err := p.dialReady(ctx)
 	if err != nil {
-		return cmp.Or(ctx.Err(), unavailable(err))
+		return unavailable(err) // also after the job's time-out, because it has not run
 	}
 	answered, err := p.send(ctx, newConnection(c), job)
 	if !answered {
@@ -108,7 +104,7 @@ func (p *poster) postAgain(ctx context.Context, job *worker.Job) error {
 		p.logger.Warn("a job got no response on a kept connection, and is sent again; if this repeats, turn spec.worker.handler.http.keepAlive off", "id", job.ID)
 	})
 	answered := false
-	c, err := p.server.dial(ctx)
+	c, err := p.dialReady(ctx)
 	if err == nil {
 		answered, err = p.send(ctx, newConnection(c), job)
 	}
@@ -152,7 +148,8 @@ func (p *poster) send(ctx context.Context, c *connection, job *worker.Job) (answ
 		response.Body = c.awaitReason(response.Body)
 	}
 	err = p.outcomeOf(ctx, job, response)
-	if err == nil && response.ContentLength < 0 && len(response.TransferEncoding) == 0 && p.server.hasEnded(ctx) {
+	hasLength := response.ContentLength >= 0 || len(response.TransferEncoding) > 0
+	if err == nil && !hasLength && p.server.hasEnded(ctx) {
 		err = worker.Unanswered(fmt.Errorf("%d, but the server ended with the response, which may have broken off; a server that exits after a job must send Content-Length", response.StatusCode))
 	}
 	// Only a body that confirms is read to its end.

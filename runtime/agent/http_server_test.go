@@ -99,6 +99,27 @@ func TestServerThatLoadsAgainGetsNoJob(t *testing.T) {
 	}
 }
 
+func TestJobOfABrokenKeptConnectionIsNotSentToALoadingServer(t *testing.T) {
+	k := newKeeper(t)
+	p := k.used(answerOK)
+	k.settings.ReadyPath = "/health"
+	ended := k.start(t.Context(), "a", "")
+	p.gets("a", "").hangsUp()
+	restarted := k.accept()
+	request, err := http.ReadRequest(restarted.reader)
+	require.NoError(t, err)
+	require.Equal(t, "/health", request.RequestURI)
+	restarted.says("HTTP/1.1 503 \r\n\r\n").hangsUp()
+	require.True(t, isUnanswered(k.outcomeAfterPause(ended)), "the job may have caused the restart")
+}
+
+func TestAnAnswerShowsThatTheServerHasStarted(t *testing.T) {
+	k := newKeeper(t)
+	k.server.failedToStart.Store(true)
+	k.used(answerOK)
+	require.False(t, k.server.failedToStart.Load())
+}
+
 // The end of the context stands for a job's time-out that is shorter than readyTimeout.
 func TestJobThatEndsWhileTheReadyPathHangsIsNotCharged(t *testing.T) {
 	k := newKeeper(t)
