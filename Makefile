@@ -302,7 +302,7 @@ SERVER_PACKAGES := python=3.11 django=5 fastapi uvicorn flask=3 gunicorn=25 gguf
 SERVERS := $(BIN)/servers-$(firstword $(shell echo $(SERVER_PACKAGES) | cksum))
 
 .PHONY: test-servers
-test-servers: servers-setup ## Run the manual's table of servers with the real ones (needs micromamba or conda, and 1.5 GB)
+test-servers: servers-setup ## Run the manual's table of servers with the real ones (needs micromamba or conda, and 1.3 GB)
 	PATH="$(SERVERS)/bin:$$PATH" go test -count 1 -vet=off -v -run '^TestServers' ./cmd/kubectl-workpull -args -servers $(SERVERS)
 
 .PHONY: servers-setup

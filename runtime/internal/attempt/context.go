@@ -56,7 +56,7 @@ func (c *Context) Call(logger *slog.Logger, id string, attempt int, handler func
 			err = fmt.Errorf("the handler panicked: %v", cause)
 			logger.Error("handler panicked", "id", id, "attempt", attempt, "panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
 		}
-		result = c.Close()
+		result = c.close()
 	}()
 	return nil, handler()
 }
@@ -76,8 +76,8 @@ func (c *Context) SetResult(body []byte, contentType string) {
 	}
 }
 
-// Close returns the last result and releases it, because a handler may keep its context.
-func (c *Context) Close() (last *Result) {
+// close returns the last result and releases it, because a handler may keep its context.
+func (c *Context) close() (last *Result) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	last, c.last, c.closed = c.last, nil, true

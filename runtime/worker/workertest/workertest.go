@@ -44,7 +44,7 @@ const (
 // Report describes a run that has ended.
 type Report struct {
 	Outcome Outcome
-	// Err is the handler's error, or one that describes its panic.
+	// Err is the error that the handler returned. After a panic, it contains the panic's value.
 	Err error
 	// After is the time of Snoozed and Unavailable, from 1 s to 24 h. It is 0 for [worker.SnoozeForMaxBackoff].
 	After time.Duration
