@@ -118,7 +118,7 @@ func (d *deciding) trim(slots float64) {
 	trimmed := make([]*view, len(d.views))
 	for i, v := range d.views {
 		t := *v
-		if t.cap = v.share; v.Autoscaling != nil {
+		if t.cap, t.ceiling = v.share, v.share; v.Autoscaling != nil {
 			t.floor = min(v.floor, v.bounds.min.pods)
 		}
 		trimmed[i] = &t

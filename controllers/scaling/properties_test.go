@@ -201,6 +201,14 @@ func TestUnknownDoesNotGrowByWhatIsThere(t *testing.T) {
 	})
 }
 
+// lacksSubstitutes reports whether a pool has stuck pods beside which it starts no others.
+func lacksSubstitutes(p *Pool) bool {
+	v := (&deciding{now: noon, producer: &ProducerState{}}).survey(p, true)
+	return v.broken > 0 || v.counts.Stuck > fewPods
+}
+
+// There is one exception, which stand-in.txt shows. Other pools run the jobs that a pool cannot run because of its stuck
+// pods. When that pool gains a pod, fewer of those jobs may be left.
 func TestMoreWorkNeverLeadsToFewerWorkers(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		pools := drawPools(t, everyPhase...)
@@ -214,6 +222,12 @@ func TestMoreWorkNeverLeadsToFewerWorkers(t *testing.T) {
 		}
 		producer.Snapshot = &more
 		after, _ := Decide(producer, pools, noon)
+		for i := range before {
+			if after[i].Numbers.Wanted > before[i].Numbers.Wanted && lacksSubstitutes(&pools[i]) {
+				require.GreaterOrEqual(t, after[i].Desired, before[i].Desired)
+				return
+			}
+		}
 		for i := range before {
 			require.GreaterOrEqual(t, after[i].Numbers.Wanted, before[i].Numbers.Wanted)
 			require.GreaterOrEqual(t, after[i].Desired, before[i].Desired)

@@ -90,9 +90,10 @@ func (a *allocation) fill(group []*view) {
 	}
 }
 
-// part is the part of the headroom that the pool uses with half a pod more.
+// part is the part of the headroom that the pool uses with half a pod more. The headroom must not depend on the
+// number of jobs, or more jobs would move pods from one pool to another.
 func (v *view) part() float64 {
-	return (float64(v.share-v.floor) + 0.5) / float64(v.cap-v.floor)
+	return (float64(v.share-v.floor) + 0.5) / float64(v.ceiling-v.floor)
 }
 
 // enough reports whether no jobs are left for the pool. All pools use the same sum, covered. Otherwise the

@@ -1,6 +1,7 @@
 package scaling
 
 import (
+	"math"
 	"slices"
 	"time"
 )
@@ -32,16 +33,9 @@ func (v *view) stuck(w *Worker, now time.Time) bool {
 	}
 }
 
-// mostPods is the greatest number of pods that the pool may have now, stuck ones included.
-//
-// A worker that is no longer ready gets another pod beside it. A pod that cannot start gets none, because the pool
-// replaces it. Neither depends on the pods that were added, so their start does not reverse the decision.
+// mostPods is the greatest number of pods that the pool may have now, stuck ones included, however many jobs there are.
 func (v *view) mostPods(now time.Time) int {
 	most, present := min(v.bounds.max.pods, v.growth), v.counts.Present
-	if v.counts.Stuck > 0 {
-		need, unready := max(v.all()+v.spare, v.bounds.min.pods), v.counts.Stuck-v.broken
-		most = min(most, need+min(unready, max(need, fewPods)))
-	}
 	switch {
 	case v.refused || v.unschedulable(now): // more pods would be stuck too
 		return min(most, present)
@@ -50,6 +44,18 @@ func (v *view) mostPods(now time.Time) int {
 	default:
 		return most
 	}
+}
+
+// mostForJobs is the greatest number of pods that the present jobs allow in a pool with stuck pods, those included.
+//
+// A worker that is no longer ready gets another pod beside it. A pod that cannot start gets none, because the pool
+// replaces it. Neither depends on the pods that were added, so their start does not reverse the decision.
+func (v *view) mostForJobs() int {
+	if v.counts.Stuck == 0 {
+		return math.MaxInt
+	}
+	need, unready := max(v.all()+v.spare, v.bounds.min.pods), v.counts.Stuck-v.broken
+	return need + min(unready, max(need, fewPods))
 }
 
 // offer sets the share that each pool with stuck or refused pods would have without that trouble. A pool that gets none if

@@ -38,6 +38,7 @@ type view struct {
 	sums       []int
 
 	floor, cap   int     // the least and the greatest capacity, in pods
+	ceiling      int     // the cap if there were any number of jobs
 	whole        float64 // slots that all jobs of the producer need
 	cappedBy     Limit   // what reduced whole: Jobs, RateLimit or GroupConcurrency
 	triesAnother bool    // whole includes one more pod, because no job succeeds
@@ -220,7 +221,10 @@ func (v *view) overdue(w *Worker, now time.Time) bool {
 func (v *view) setCaps(now time.Time, despite bool) {
 	working := v.counts.Present - v.counts.Stuck
 	v.cap = min(v.bounds.max.pods, v.growth)
-	if v.most = v.mostPods(now); !despite {
+	v.ceiling = v.cap
+	most := v.mostPods(now)
+	if v.most = min(most, v.mostForJobs()); !despite {
+		v.ceiling = max(most-v.counts.Stuck, min(working, v.cap))
 		v.cap = max(v.most-v.counts.Stuck, min(working, v.cap))
 	}
 	if v.Autoscaling == nil {
