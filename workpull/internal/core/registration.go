@@ -38,7 +38,7 @@ func (p *Producer) renew(now time.Duration, b *binding, r Registration) {
 
 func (p *Producer) acknowledge(b *binding) {
 	adopted := b.adopted
-	if b.confirmed > 0 { // it has heard of it
+	if b.confirmed > 0 || b.dispatched == 0 { // the worker has finished that attempt, or returned it in a drain
 		adopted = nil
 	}
 	p.emit(Effect{

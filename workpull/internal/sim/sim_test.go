@@ -71,6 +71,15 @@ func TestSeeds(t *testing.T) {
 	}
 }
 
+// Each of these seeds has broken an invariant, and is beyond those that TestSeeds plays by default.
+func TestSeedsThatFoundFaults(t *testing.T) {
+	for _, s := range []uint64{3379, 6555} {
+		if _, err := Run(OptionsFor(s)); err != nil {
+			t.Errorf("seed %d: %v", s, err)
+		}
+	}
+}
+
 // least is how often something has to happen in so many seeds, when the floor is for all. A
 // few seeds scatter: in those half as often will do.
 func least(floor, seeds int) int {
