@@ -59,6 +59,8 @@ type Snapshot struct {
 	Snoozed uint64
 	// Canceled counts the canceled jobs that were dropped. Expired counts the jobs that were dropped for their deadline.
 	Canceled, Expired uint64
+	// IllegalStateChanges counts the changes of a job's state that the protocol does not allow. Each is a bug in Workpull.
+	IllegalStateChanges uint64
 	// Timed counts the jobs whose time at their worker is known, and Worked is the sum of
 	// these times. A rejected attempt is not counted, nor one that began under an earlier
 	// controller or was confirmed after its worker had been given up.
@@ -115,7 +117,8 @@ func (c *producerController) snapshot(now time.Duration) Snapshot {
 		Running: state.Running, Buffered: state.Buffered, OldestAge: state.OldestAge, UnstartedAge: state.UnstartedAge, RunningAge: state.RunningAge,
 		Accepted: state.Accepted, Confirmed: state.Confirmed, Requeued: state.Requeued, Rejected: state.Rejected, Recalled: state.Recalled, Adopted: state.Adopted, Timed: state.Timed, Worked: state.Worked,
 		Scheduled: state.Scheduled, NextDue: state.NextDue, Arrived: state.Arrived, Expired: state.Expired,
-		Groups: state.Groups, FullGroups: state.FullGroups, FullGroupClasses: state.FullGroupClasses, Blocked: state.Blocked, ArrivedBlocked: state.ArrivedBlocked,
+		IllegalStateChanges: state.IllegalStateChanges,
+		Groups:              state.Groups, FullGroups: state.FullGroups, FullGroupClasses: state.FullGroupClasses, Blocked: state.Blocked, ArrivedBlocked: state.ArrivedBlocked,
 		GroupConcurrency: state.GroupConcurrency, RateLimit: RateLimit(state.RateLimit), RateWait: state.RateWait, DeclinedInARow: state.DeclinedInARow,
 		Snoozed: state.Snoozed, Canceled: state.Canceled, Workers: make([]WorkerSnapshot, len(state.Workers)),
 	}

@@ -420,6 +420,8 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 		c.reportEnd(e.Job.ID)
 	case core.Finished:
 		c.reportEnd(e.Job.ID)
+	case core.IllegalChange:
+		c.node.system.Logger().Errorf("%s: illegal change of state: %s; this is a bug in Workpull, please report it", c.endpoint.spec.name, e.Reason)
 	case core.Failed:
 		c.failed.Store(true)
 		c.node.publish(c.endpoint, ReliableDeliveryStage(e.Stage), e.Err)

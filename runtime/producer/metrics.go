@@ -19,7 +19,7 @@ type metrics struct {
 
 	endpoint endpoint
 	scheduled, waiting, inFlight, delayed, dead, running, workers, processes, active, unstartedAge, runningAge,
-	blocked, groups, rateWait, accepted, confirmed, requeued, rejected, snoozed, canceled, expired scraped
+	blocked, groups, rateWait, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, illegal scraped
 	jobTime *prometheus.Desc
 }
 
@@ -78,6 +78,8 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 		snoozed:   counter("workpull_jobs_snoozed_total", "Runs that ended with a snooze, also because the handler was unavailable."),
 		canceled:  counter("workpull_jobs_canceled_total", "Jobs that were dropped because a client canceled them."),
 		expired:   counter("workpull_jobs_expired_total", "Jobs that were dropped because their deadline had passed."),
+		illegal: counter("workpull_job_illegal_state_changes_total",
+			"Changes of a job's state that the protocol does not allow. Any value above 0 is a bug in Workpull. The producer logs the first change of each kind."),
 		unstartedAge: gauge("workpull_oldest_unstarted_job_age_seconds",
 			"How long the oldest waiting or buffered job has waited. 0 if there is none."),
 		runningAge: gauge("workpull_longest_running_job_age_seconds",
@@ -95,7 +97,7 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 // Describe implements prometheus.Collector.
 func (m *metrics) Describe(to chan<- *prometheus.Desc) {
 	for _, s := range []scraped{m.scheduled, m.expired, m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes,
-		m.blocked, m.groups, m.rateWait, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled, m.unstartedAge, m.runningAge} {
+		m.blocked, m.groups, m.rateWait, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled, m.illegal, m.unstartedAge, m.runningAge} {
 		to <- s.desc
 	}
 	to <- m.jobTime
@@ -141,6 +143,7 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 	to <- m.snoozed.sample(float64(s.Snoozed))
 	to <- m.canceled.sample(float64(s.Canceled))
 	to <- m.expired.sample(float64(s.Expired))
+	to <- m.illegal.sample(float64(s.IllegalStateChanges))
 	to <- prometheus.MustNewConstSummary(m.jobTime, s.Timed, s.Worked.Seconds(), nil)
 }
 

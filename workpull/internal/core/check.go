@@ -8,8 +8,8 @@ import (
 // Check recounts the controller's sums, sets and lists, and reports the first that is wrong. It takes
 // time in proportion to jobs and workers, and is for tests.
 func (p *Producer) Check() error {
-	if p.illegal != nil {
-		return p.illegal
+	if p.illegal.last != nil {
+		return p.illegal.last
 	}
 	if err := p.checkJobs(); err != nil {
 		return err

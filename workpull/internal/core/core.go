@@ -112,6 +112,8 @@ const (
 	Finished
 	// SetAlarm: call AlarmDue at the time that Alarm returns, in place of any other time.
 	SetAlarm
+	// IllegalChange: log that a job changed its state in a way that is not allowed. Reason describes it.
+	IllegalChange
 )
 
 // Effects of the consumer controller.

@@ -64,6 +64,10 @@ const (
 	jobFinished
 )
 
+func (s jobState) String() string {
+	return [len(transitions)]string{"stored", "scheduled", "waiting", "dispatched", "delayed", "dead", "ending", "confirming", "finished"}[s]
+}
+
 // ends are the steps by which a job ends. It skips those that its queue does not need.
 const ends = 1<<jobEnding | 1<<jobConfirming | 1<<jobFinished
 
@@ -81,11 +85,23 @@ var transitions = [...]uint16{
 	jobFinished:   0,
 }
 
+// illegalChanges records the changes of state that are not in transitions. Each is a bug.
+type illegalChanges struct {
+	count    uint64
+	reported [len(transitions)]uint16 // has the layout of transitions
+	last     error                    // the last one that was reported
+}
+
 // setState changes a job's state. A change that is not in the table is made all the same, because
-// a panic would lose the jobs of a producer without a queue. Check reports it.
+// a panic would lose the jobs of a producer without a queue. It is counted, and the first one between
+// any two states is reported, so that a bug that affects every job does not flood the log.
 func (p *Producer) setState(j *Job, to jobState) {
-	if transitions[j.state]&(1<<to) == 0 && p.illegal == nil {
-		p.illegal = fmt.Errorf("job %s went from state %d to %d", j.ID, j.state, to)
+	if transitions[j.state]&(1<<to) == 0 {
+		if p.illegal.count++; p.illegal.reported[j.state]&(1<<to) == 0 {
+			p.illegal.reported[j.state] |= 1 << to
+			p.illegal.last = fmt.Errorf("job %.200q went from the state %s to %s", j.ID, j.state, to)
+			p.emit(Effect{Kind: IllegalChange, Reason: Reason(p.illegal.last.Error())})
+		}
 	}
 	p.countInGroup(j, to)
 	j.state = to

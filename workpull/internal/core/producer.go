@@ -100,7 +100,7 @@ type Producer struct {
 	session    uint64
 	generation uint64
 	stopped    bool
-	illegal    error // the first change of a job's state that setState does not allow
+	illegal    illegalChanges
 
 	handshakes handshakes
 	lane       lane

@@ -42,6 +42,8 @@ type Snapshot struct {
 	// Arrived counts a scheduled job when it is due, and any other job when it is accepted.
 	// ArrivedBlocked counts those of them that were blocked then.
 	Arrived, ArrivedBlocked uint64
+	// IllegalStateChanges counts the changes of a job's state that the protocol does not allow. Each is a bug in Workpull.
+	IllegalStateChanges uint64
 	// Timed counts the jobs whose time at their worker is known, and Worked is the sum of
 	// these times. A rejected attempt is not counted, nor one that began under an earlier
 	// controller or was confirmed after its binding had ended.
@@ -125,7 +127,8 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 		Session: p.session, Epoch: p.lane.epoch, Waiting: p.backlog(), Delayed: len(p.delayed), Dead: p.dead.length,
 		Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued, Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked,
 		Scheduled: p.scheduled.length, NextDue: p.nextDue(now), Arrived: p.arrived, Expired: p.expired,
-		Groups: len(p.groups.byName), FullGroups: p.groups.full, FullGroupClasses: p.groups.classes, Blocked: p.groups.blocked, ArrivedBlocked: p.arrivedBlocked,
+		IllegalStateChanges: p.illegal.count,
+		Groups:              len(p.groups.byName), FullGroups: p.groups.full, FullGroupClasses: p.groups.classes, Blocked: p.groups.blocked, ArrivedBlocked: p.arrivedBlocked,
 		GroupConcurrency: p.cfg.GroupConcurrency, RateLimit: p.cfg.RateLimit, RateWait: p.rateWait(now), DeclinedInARow: p.declinedInARow,
 		Snoozed: p.snoozed, Canceled: p.canceled, UnstartedAge: p.ages.highest(now), Workers: make([]WorkerSnapshot, 0, len(p.bindings)),
 	}
