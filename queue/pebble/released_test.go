@@ -21,10 +21,13 @@ type sample struct {
 	// day is a time at which the queue still knows its ended jobs.
 	day    time.Time
 	cursor uint64
+	format uint64
 	// jobs are the unfinished jobs, as describe prints them.
 	jobs []string
 	// done and dropped have the sequences of the ended jobs, by MessageID.
 	done, dropped map[string]uint64
+	// results are encoded, by MessageID.
+	results map[string][]byte
 }
 
 var doneInSamples = map[string]uint64{"done-1": 1, "done-2": 2, "done-3": 3, "done-4": 4, "done-5": 5}
@@ -34,7 +37,7 @@ const tenant = "\x1a\x0c\n\x06tenant\x12\x02é"
 
 // firstSample has ten waiting jobs, two dead jobs and five done jobs.
 func firstSample() *sample {
-	s := &sample{file: "format-1.tar.gz", day: time.Date(2026, 12, 19, 0, 0, 0, 0, time.UTC), cursor: 17, done: doneInSamples}
+	s := &sample{file: "format-1.tar.gz", day: time.Date(2026, 12, 19, 0, 0, 0, 0, time.UTC), cursor: 17, format: 1, done: doneInSamples}
 	const refused = "the mail server refused it"
 	for i := range 2 {
 		s.add(6+i, fmt.Sprint("dead-", 1+i), "fail", "\x12!application/x-www-form-urlencoded", fmt.Sprintf("dead, attempt 3, %q", []string{refused, refused}))
@@ -48,7 +51,7 @@ func firstSample() *sample {
 // secondSample also has a snoozed job, a canceled job and a dropped job.
 func secondSample() *sample {
 	s := &sample{
-		file: "pebble-e271c26.tar.gz", day: time.Date(2026, 12, 27, 0, 0, 0, 0, time.UTC), cursor: 20,
+		file: "pebble-e271c26.tar.gz", day: time.Date(2026, 12, 27, 0, 0, 0, 0, time.UTC), cursor: 20, format: 1,
 		done: doneInSamples, dropped: map[string]uint64{"dead-3": 8, "waiting-11": 20},
 	}
 	const (
@@ -65,10 +68,38 @@ func secondSample() *sample {
 	return s
 }
 
+// thirdSample has the jobs of the first, their results, and two jobs with options.
+func thirdSample() *sample {
+	s := &sample{
+		file: "pebble-ea4bb45.tar.gz", day: time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), cursor: 19, format: 2,
+		done: doneInSamples, results: map[string][]byte{},
+	}
+	const (
+		refused = "exit code 1: the mail server refused it"
+		rest    = "\x12\ntext/plain" + tenant
+	)
+	for id, sequence := range s.done {
+		s.results[id] = fmt.Append(nil, "\x12\x0bresult of ", sequence)
+	}
+	for i := range 2 {
+		s.add(6+i, fmt.Sprint("dead-", 1+i), "fail", rest, fmt.Sprintf("dead, attempt 3, %q", []string{refused, refused}))
+	}
+	for i := range 10 {
+		s.add(8+i, fmt.Sprint("waiting-", 1+i), fmt.Sprint("body of ", 1+i), rest, "")
+	}
+	s.addWithOptions(18, "müller 7", "options", rest, `{"timeout":"1m30s","deadline":"2027-12-30T00:00:00Z","maxAttempts":7,"priority":"high","group":"acme"}`, "")
+	s.addWithOptions(19, "scheduled-1", "later", rest, `{"runAt":"2027-12-01T00:00:00Z"}`, "")
+	return s
+}
+
 // add adds an accepted job without options. Rest is the encoded job after its body.
 func (s *sample) add(sequence int, id, body, rest, progress string) {
+	s.addWithOptions(sequence, id, body, rest, "", progress)
+}
+
+func (s *sample) addWithOptions(sequence int, id, body, rest, options, progress string) {
 	value := fmt.Sprintf("\n%c%s%s", len(body), body, rest)
-	s.jobs = append(s.jobs, fmt.Sprintf(`%d %s true type.googleapis.com/workpull.job.v1.Job %q "" %s`, sequence, id, value, progress))
+	s.jobs = append(s.jobs, fmt.Sprintf(`%d %s true type.googleapis.com/workpull.job.v1.Job %q %q %s`, sequence, id, value, options, progress))
 }
 
 func describe(m workpull.UnconfirmedMessage) string {
@@ -117,20 +148,20 @@ func (s *sample) load(t *testing.T, q *pebble.Queue, wantEpoch int) workpull.Que
 			require.True(t, known, id)
 			require.Equal(t, sequence, m.Sequence(), id)
 			require.Equal(t, dropped, m.Dropped(), id)
-			requireResult(t, q, id, nil)
+			requireResult(t, q, id, s.results[id])
 		}
 	}
 	return epoch
 }
 
 func TestStoresOfReleases(t *testing.T) {
-	for release, s := range map[string]*sample{"v0.1.0": firstSample(), "v0.2.0": secondSample()} {
+	for release, s := range map[string]*sample{"v0.1.0": firstSample(), "v0.2.0": secondSample(), "v0.3.0": thirdSample()} {
 		t.Run(release, func(t *testing.T) {
 			dir := s.unpack(t)
 			q := pebble.New(dir, s.clock())
 			defer func() { closeQueue(t, q) }()
 			epoch := s.load(t, q, 2)
-			requireFormat(t, q, 1)
+			requireFormat(t, q, s.format)
 
 			var archive bytes.Buffer
 			_, err := maintain(t, dir).Backup(&archive, "default/sample", checkpointOf(t, q))
@@ -149,7 +180,7 @@ func TestStoresOfReleases(t *testing.T) {
 	}
 }
 
-// restore checks that an archive restores to the whole sample, in format 1.
+// restore checks that an archive restores to the whole sample, in its format.
 func (s *sample) restore(t *testing.T, archive []byte) pebble.BackupInfo {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "queue")
@@ -159,7 +190,7 @@ func (s *sample) restore(t *testing.T, archive []byte) pebble.BackupInfo {
 	restored := pebble.New(dir, s.clock())
 	defer closeQueue(t, restored)
 	s.load(t, restored, 1)
-	requireFormat(t, restored, 1)
+	requireFormat(t, restored, s.format)
 	return info
 }
 

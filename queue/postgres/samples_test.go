@@ -7,7 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -18,12 +20,14 @@ type sampleJob struct {
 	fate        workpull.JobFate
 	reasons     []string
 	snoozed     string // until when
+	options     job.Options
 }
 
 // endedJob is a completed job of a sample.
 type endedJob struct {
 	sequence uint64
 	dropped  bool
+	result   string // encoded
 }
 
 // sample is the dump of a database that a release wrote, with a deduplication window of a week.
@@ -34,7 +38,7 @@ type sample struct {
 	ended   map[string]endedJob
 }
 
-// samples returns what the dumps hold, by file. v0.1.0 wrote schema 2, and v0.2.0 schema 3.
+// samples returns what the dumps hold, by file. v0.1.0 wrote schema 2, v0.2.0 schema 3, and v0.3.0 schema 4.
 func samples() map[string]*sample {
 	const (
 		text   = "\x12\ntext/plain\x1a\x0c\n\x06tenant\x12\x02é"
@@ -43,23 +47,34 @@ func samples() map[string]*sample {
 	)
 	encode := func(body, rest string) string { return fmt.Sprintf("\n%c%s%s", len(body), body, rest) }
 	two := &sample{written: time.Date(2026, 12, 19, 0, 0, 0, 0, time.UTC), cursor: 17, ended: map[string]endedJob{}}
-	three := &sample{written: time.Date(2026, 12, 27, 0, 0, 0, 0, time.UTC), cursor: 20, ended: map[string]endedJob{"dead-3": {8, true}, "waiting-11": {20, true}}}
+	three := &sample{written: time.Date(2026, 12, 27, 0, 0, 0, 0, time.UTC), cursor: 20, ended: map[string]endedJob{"dead-3": {8, true, ""}, "waiting-11": {20, true, ""}}}
+	four := &sample{written: time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), cursor: 19, ended: map[string]endedJob{}}
 	for i := range uint64(5) {
 		id := fmt.Sprint("done-", 1+i)
+		four.ended[id] = endedJob{sequence: 1 + i, result: fmt.Sprint("\x12\x0bresult of ", 1+i)}
 		two.ended[id], three.ended[id] = endedJob{sequence: 1 + i}, endedJob{sequence: 1 + i}
 	}
 	for i := range uint64(2) {
-		id := fmt.Sprint("dead-", 1+i)
-		two.jobs = append(two.jobs, sampleJob{id, encode("fail", "\x12!application/x-www-form-urlencoded"), 6 + i, workpull.FateDead, []string{reason, reason}, ""})
-		three.jobs = append(three.jobs, sampleJob{id, encode("fail", traced), 6 + i, workpull.FateDead, []string{"exit code 1: " + reason, "exit code 1: " + reason}, ""})
+		dead := func(rest, reason string) sampleJob {
+			return sampleJob{id: fmt.Sprint("dead-", 1+i), payload: encode("fail", rest), sequence: 6 + i, fate: workpull.FateDead, reasons: []string{reason, reason}}
+		}
+		two.jobs = append(two.jobs, dead("\x12!application/x-www-form-urlencoded", reason))
+		three.jobs = append(three.jobs, dead(traced, "exit code 1: "+reason))
+		four.jobs = append(four.jobs, dead(text, "exit code 1: "+reason))
 	}
 	three.jobs = append(three.jobs, sampleJob{id: "snoozed-1", payload: encode("snooze", traced), sequence: 9, snoozed: "2026-12-27 15:21:46"})
 	for i := range uint64(10) {
 		id, body := fmt.Sprint("waiting-", 1+i), fmt.Sprint("body of ", 1+i)
 		two.jobs = append(two.jobs, sampleJob{id: id, payload: encode(body, text), sequence: 8 + i})
 		three.jobs = append(three.jobs, sampleJob{id: id, payload: encode(body, traced), sequence: 10 + i})
+		four.jobs = append(four.jobs, sampleJob{id: id, payload: encode(body, text), sequence: 8 + i})
 	}
-	return map[string]*sample{"schema-2.sql": two, "schema-3.sql": three}
+	four.jobs = append(four.jobs,
+		sampleJob{id: "müller 7", payload: encode("options", text), sequence: 18, options: job.Options{
+			Timeout: job.Duration(90 * time.Second), Deadline: time.Date(2027, 12, 30, 0, 0, 0, 0, time.UTC), MaxAttempts: 7, Priority: job.High, Group: "acme",
+		}},
+		sampleJob{id: "scheduled-1", payload: encode("later", text), sequence: 19, options: job.Options{RunAt: time.Date(2027, 12, 1, 0, 0, 0, 0, time.UTC)}})
+	return map[string]*sample{"schema-2.sql": two, "schema-3.sql": three, "schema-4.sql": four}
 }
 
 func TestStoresOfReleasesOpenWhole(t *testing.T) {
@@ -81,9 +96,8 @@ func TestStoresOfReleasesOpenWhole(t *testing.T) {
 				m, known, err := w.Completed(t.Context(), id)
 				require.NoError(t, err)
 				require.True(t, known, id)
-				require.Equal(t, ended, endedJob{m.Sequence(), m.Dropped()}, id)
+				require.Equal(t, ended, endedJob{m.Sequence(), m.Dropped(), w.result(id)}, id)
 				require.WithinRange(t, m.Time(), now.Add(-24*time.Hour), now, id)
-				require.Empty(t, w.result(id))
 			}
 
 			ids := []string{"new"}
@@ -102,12 +116,16 @@ func sampleJobs(t *testing.T, messages []workpull.UnconfirmedMessage) (jobs []sa
 	t.Helper()
 	for _, m := range messages {
 		require.True(t, m.Accepted(), m.MessageID())
-		require.Nil(t, m.Options(), m.MessageID())
 		require.Equal(t, "type.googleapis.com/workpull.job.v1.Job", m.Payload().TypeURL())
 		p, _ := m.Progress()
 		j := sampleJob{id: m.MessageID(), payload: string(m.Payload().Value()), sequence: m.Sequence(), fate: p.Fate()}
 		for _, f := range p.Failures() {
 			j.reasons = append(j.reasons, f.Reason)
+		}
+		if m.Options() != nil {
+			var err error
+			j.options, err = joboption.Decode(m.Options())
+			require.NoError(t, err, m.MessageID())
 		}
 		if p.Snoozed() {
 			j.snoozed = p.RetryAt().Format(time.DateTime)
