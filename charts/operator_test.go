@@ -63,10 +63,10 @@ func TestWatchNamespacesGivesRolesInThemAndNoClusterRole(t *testing.T) {
 func TestImageReferences(t *testing.T) {
 	digest := "sha256:" + strings.Repeat("ab", 32)
 	for name, test := range map[string]struct{ values, want string }{
-		"default":             {``, "workpull/operator:v0.2.0"},
-		"registry":            {`{registry: localhost}`, "localhost/workpull/operator:v0.2.0"},
-		"registry with port":  {`{registry: "example.com:5000"}`, "example.com:5000/workpull/operator:v0.2.0"},
-		"registry and folder": {`{registry: example.com/mirror/}`, "example.com/mirror/workpull/operator:v0.2.0"},
+		"default":             {``, "workpull/operator:v0.3.0"},
+		"registry":            {`{registry: localhost}`, "localhost/workpull/operator:v0.3.0"},
+		"registry with port":  {`{registry: "example.com:5000"}`, "example.com:5000/workpull/operator:v0.3.0"},
+		"registry and folder": {`{registry: example.com/mirror/}`, "example.com/mirror/workpull/operator:v0.3.0"},
 		"repository and tag":  {`{repository: wp, tag: dev}`, "wp:dev"},
 		"digest wins":         {`{tag: dev, digest: "` + digest + `"}`, "workpull/operator@" + digest},
 	} {

@@ -7,9 +7,12 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
 )
@@ -44,13 +47,27 @@ func TestUpgradeFromTheNewestReleaseReplacesNoPod(t *testing.T) {
 	in := w.start(w.producer("jobs", onVolume(w.volume()), plain), w.pool("workers", "jobs", 1, released), w.pool("members", "jobs", 1, released, asMembers))
 	in.submit("long", work{Hold: "long"})
 	w.awaitRun("long", 1)
+	secured := w.start(w.producer("secured", mutualTLS, func(p *v1alpha1.Producer) { p.Spec.Delivery.Results = &v1alpha1.Results{} }),
+		w.pool("handlers", "secured", 1, python(plainServer)))
 	pods := func(selector string) string {
 		return w.kubectl("get", "pods", "-l", selector, "-o", "custom-columns=:.metadata.uid,:.metadata.deletionTimestamp,:..restartCount")
 	}
 	all, workers := pods(v1alpha1.LabelProducer), pods(v1alpha1.LabelPool)
 
 	installChart(t.Context(), t)
-	w.kubectl("wait", "producers", "--all", "--for=condition=Secured=False", patience) // the new operator has reconciled them
+	w.eventually("the released operator has ended", func() error {
+		var list corev1.PodList
+		err := env.api.List(t.Context(), &list, client.InNamespace(operatorNamespace), operatorLabels)
+		if err == nil && slices.ContainsFunc(list.Items, func(p corev1.Pod) bool { return p.Spec.Containers[0].Image != env.image("operator") }) {
+			err = errors.New("its pod still exists")
+		}
+		return err
+	})
+	// The new operator reconciles the existing objects when it starts, so long before new ones are ready.
+	later := newWorld(t, "upgraded")
+	later.start(later.producer("jobs"), later.pool("workers", "jobs", 1))
+	secured.submit("greeted", greeting{Name: "Ada"})
+	secured.awaitDone("greeted")
 	ids := append(in.submitMany("after", 20, work{Sleep: "100ms"}), "long")
 	w.release("long")
 	in.awaitDone(ids...)
