@@ -70,7 +70,7 @@ export KUBEBUILDER_ASSETS := $(or $(KUBEBUILDER_ASSETS),$(CACHED_ASSETS))
 CONDA := $(firstword $(shell command -v micromamba mamba conda))
 
 # The newest release. No program or manifest that was written against it may break.
-export RELEASED := e271c26
+export RELEASED := ea4bb45
 
 # Prometheus tests the alerts and the dashboard: the one in PATH, or else Debian's.
 export PROMTOOL := $(or $(shell command -v promtool),$(BIN)/prometheus/promtool)
@@ -79,6 +79,7 @@ export PROMETHEUS := $(or $(shell command -v prometheus),$(BIN)/prometheus/prome
 # Checks build without the paths of this folder, so that all clones share Go's
 # build cache.
 CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api testrun test test-exact test-real test-modules test-servers race conformance verify-conformance \
+  check-all crash fuzz mutants sim sim-scaling soak soak-pools \
   bench-elastic e2e e2e-smoke e2e-up e2e-images e2e-python-image e2e-shell-image e2e-run e2e-down chaos chaos-run cluster-build cluster-up cluster-down
 $(CHECKS): export GOFLAGS := -buildvcs=false -trimpath $(FAST)
 $(CHECKS): export CGO_ENABLED := 0
@@ -293,9 +294,14 @@ test-modules: testrun
 	cd tools && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/tools.jsonl -again 2 ./... -- $(TEST_FLAGS)
 	cd bench && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/bench.jsonl -again 2 ./... -- $(TEST_FLAGS)
 
+.PHONY: check-all
+check-all: ## Run the checks that .ci/run leaves out, and print a table. ONLY=race,soaks selects parts
+	@cd tools && go build -o $(CURDIR)/build/bin/checkall ./checkall
+	@WORKPULL_REQUIRE_PROGRAMS=1 build/bin/checkall -make $(call quoted,$(MAKE_COMMAND)) -only $(call quoted,$(ONLY))
+
 .PHONY: race
 race: test-setup ## All tests of this module with the race detector, including slow ones
-	CGO_ENABLED=1 go test -race -timeout 30m ./...
+	CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 30m ./...
 
 # The servers of docs/guides/servers.md. Debian's gunicorn is too old, and Debian 12 has no llama.cpp.
 SERVER_PACKAGES := python=3.11 django=5 fastapi uvicorn flask=3 gunicorn=25 gguf 'llama.cpp=*=cpu*'
@@ -322,7 +328,7 @@ servers-setup: languages-setup
 KILLS ?= 500
 
 .PHONY: crash
-crash: ## Kill producers of each durable queue and check that no job is lost (KILLS=500)
+crash: postgres-setup ## Kill producers of each durable queue and check that no job is lost (KILLS=500)
 	KILLS=$(KILLS) go test -count 1 -timeout 60m -v ./queue/internal/crash
 	go test -count 1 -timeout 20m -tags failpoints -run '^TestS33Crash$$' ./queue/postgres
 
@@ -339,13 +345,12 @@ verify-rules:
 verify-conformance: ## Fail if a rule has no passing test, or evidence/conformance.md is out of date
 	go run ./workpull/internal/conformance -check
 
-.PHONY: mutants
-mutants: ## Inject faults into the state machines, and write the tests that detect them to evidence/mutants.md
-	go run ./workpull/internal/mutants
+.PHONY: mutants verify-mutants
+mutants: ## Inject faults into the state machines, and fail if no test detects one: a table in build/mutants.md
+	@mkdir -p build
+	go run ./workpull/internal/mutants > build/mutants.md
 
-.PHONY: verify-mutants
-verify-mutants: ## Fail if a mutant survives, or evidence/mutants.md is out of date
-	go run ./workpull/internal/mutants -check
+verify-mutants: mutants
 
 .PHONY: bench
 bench: bench-product bench-workpull bench-queue ## All benchmarks that need no root, one after the other
@@ -410,8 +415,13 @@ bench-elastic: $(KWOK) build ## Measure scaling on a real cluster and with kwok 
 
 # The same seeds give the same figures, so the plot is part of the docs.
 .PHONY: sim-scaling
-sim-scaling: ## Simulate elasticity beside HPA+KEDA and an oracle: a table, .bench/scaling.jsonl and a plot
-	go run ./controllers/scaling/sim -out .bench/scaling.jsonl -plot evidence/scaling.svg
+sim-scaling: ## Simulate elasticity beside HPA+KEDA and an oracle: a table, .bench/scaling.jsonl and evidence/scaling.*
+	go run ./controllers/scaling/sim -out .bench/scaling.jsonl -plot evidence/scaling.svg -page evidence/scaling.md
+
+.PHONY: verify-scaling
+verify-scaling:
+	before="$$(cksum evidence/scaling.*)"; $(MAKE) sim-scaling; \
+	[ "$$before" = "$$(cksum evidence/scaling.*)" ] || { echo "evidence/scaling.* was out of date: commit the result of make sim-scaling" >&2; exit 1; }
 
 # Each fuzz target of the root module, as folder:name.
 FUZZ_TARGETS = $(shell git grep --untracked --no-line-number -oE '^func Fuzz[A-Za-z0-9_]+' -- '*_test.go' ':!bench' ':!test/cluster' ':!tools' | sed -E 's|/[^/]*:func |:|' | sort)
@@ -422,7 +432,7 @@ FUZZTIME ?= 20000x
 fuzz: ## Fuzz each parser of requests, answers, messages and files: make fuzz FUZZTIME=5m
 	@[ -n "$(firstword $(FUZZ_TARGETS))" ] || { echo "found no fuzz target: run this in a Git checkout" >&2; exit 1; }
 	for target in $(FUZZ_TARGETS); do \
-	  go test -run '^$$' -fuzz "^$${target#*:}$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 100x "./$${target%%:*}"; \
+	  go test -vet=off -run '^$$' -fuzz "^$${target#*:}$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 100x "./$${target%%:*}"; \
 	done
 
 .PHONY: sim
@@ -636,13 +646,13 @@ release-tool:
 
 # The variables are checked first, because the first build of kustomize takes a while.
 .PHONY: release
-release: release-tool ## Write charts, install.yaml, images and the plug-in into build/release: make release VERSION=v0.2.0
+release: release-tool ## Write charts, install.yaml, images and the plug-in into build/release: make release VERSION=v0.3.0
 	@$(RELEASE_BUILD) --check
 	@test -x $(KUSTOMIZE) || $(MAKE) $(KUSTOMIZE)
 	@$(RELEASE_BUILD)
 
 .PHONY: release-push
-release-push: release-tool $(filter release,$(MAKECMDGOALS)) ## Push the images of a release to the registry of its IMAGE_PREFIX: make release-push VERSION=v0.2.0
+release-push: release-tool $(filter release,$(MAKECMDGOALS)) ## Push the images of a release to the registry of its IMAGE_PREFIX: make release-push VERSION=v0.3.0
 	@$(RELEASE_TOOL) push $(RELEASE_FLAGS)
 
 # The charts have a folder of their own, because a chart and an image are both named workpull.
@@ -650,7 +660,7 @@ release-push: release-tool $(filter release,$(MAKECMDGOALS)) ## Push the images 
 release-push-charts: $(HELM) $(filter release,$(MAKECMDGOALS)) ## Push the charts of a release to oci://IMAGE_PREFIX/charts
 	@$(if $(filter file,$(origin IMAGE_PREFIX)),echo "IMAGE_PREFIX is not set: want the registry's host and a path" >&2; exit 1)
 	@[ -f $(call quoted,$(RELEASE_DIR)/$(VERSION)/checksums.txt) ] || \
-	  { echo "VERSION must name a release that make release has written to RELEASE_DIR, such as VERSION=v0.2.0" >&2; exit 1; }
+	  { echo "VERSION must name a release that make release has written to RELEASE_DIR, such as VERSION=v0.3.0" >&2; exit 1; }
 	for chart in workpull-crds workpull; do \
 	  $(HELM) push $(HELM_PUSH_FLAGS) $(call quoted,$(RELEASE_DIR)/$(VERSION)/)"$$chart"$(call quoted,-$(VERSION:v%=%).tgz) $(call quoted,oci://$(IMAGE_PREFIX)/charts); \
 	done

@@ -13,14 +13,15 @@ import (
 func main() {
 	rows := flag.String("out", "", "write the rows of the table to this `file`, one JSON object a line")
 	plot := flag.String("plot", "", "draw the figures into this SVG `file`")
+	page := flag.String("page", "", "update the figures in this Markdown `file`")
 	flag.Parse()
-	if err := run(*rows, *plot); err != nil {
+	if err := run(*rows, *plot, *page); err != nil {
 		fmt.Fprintln(os.Stderr, "sim-scaling:", err)
 		os.Exit(1)
 	}
 }
 
-func run(rowsFile, plotFile string) error {
+func run(rowsFile, plotFile, pageFile string) error {
 	var all []comparison
 	for _, t := range traces() {
 		for _, start := range []time.Duration{time.Second, 10 * time.Second, time.Minute} {
@@ -32,6 +33,11 @@ func run(rowsFile, plotFile string) error {
 	report(os.Stdout, all, c, rows)
 	if rowsFile != "" {
 		if err := write(rowsFile, rows); err != nil {
+			return err
+		}
+	}
+	if pageFile != "" {
+		if err := updatePage(pageFile, all, c); err != nil {
 			return err
 		}
 	}

@@ -187,4 +187,12 @@ func TestReportAndPlot(t *testing.T) {
 	svg, err := os.ReadFile(filepath.Join(dir, "plot.svg"))
 	require.NoError(t, err)
 	require.Equal(t, 3+len(c.keda)+len(c.ours), strings.Count(string(svg), "<circle"))
+
+	page := filepath.Join(dir, "page.md")
+	require.NoError(t, os.WriteFile(page, []byte("# Method\n"+generatedBelow+"old figures"), 0o600))
+	require.NoError(t, updatePage(page, []comparison{c}, churn{victims: 3}))
+	text, err = os.ReadFile(page)
+	require.NoError(t, err)
+	require.Regexp(t, `(?s)^# Method\n.*\n\| short \| 1 s \|( [\d.]+ s, [\d.]+ \|){4}\n.*removed 3 workers`, string(text))
+	require.NotContains(t, string(text), "old figures")
 }

@@ -3,10 +3,11 @@
 // replacement, applied to a copy that the compiler sees through -overlay; the
 // tree is not touched.
 //
-//	go run ./workpull/internal/mutants             all of them; writes evidence/mutants.md
-//	go run ./workpull/internal/mutants -check      fails where the list in the tree has other mutants
-//	go run ./workpull/internal/mutants -only B4    those whose name or rules contain B4; writes nothing
-//	go run ./workpull/internal/mutants -by sim     what the simulation alone notices; writes nothing
+//	go run ./workpull/internal/mutants             all of them
+//	go run ./workpull/internal/mutants -only B4    those whose name or rules contain B4
+//	go run ./workpull/internal/mutants -by sim     what the simulation alone notices
+//
+// It prints a Markdown table of the mutants and the tests that detect them.
 package main
 
 import (
@@ -16,7 +17,6 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -31,13 +31,10 @@ type mutant struct {
 	new   string
 }
 
-const list = "evidence/mutants.md"
-
 // settings are what the command line says.
 type settings struct {
 	only, by        string
 	seeds, parallel int
-	check           bool
 }
 
 func main() {
@@ -46,7 +43,6 @@ func main() {
 	flag.StringVar(&s.by, "by", "", "tests to try: core or sim; empty is core, then sim")
 	flag.IntVar(&s.seeds, "seeds", 500, "seeds of the simulation")
 	flag.IntVar(&s.parallel, "parallel", runtime.NumCPU(), "how many at once")
-	flag.BoolVar(&s.check, "check", false, "compare with the list in the tree instead of writing it")
 	flag.Parse()
 	if err := run(s); err != nil {
 		fmt.Fprintln(os.Stderr, "mutants:", err)
@@ -72,10 +68,7 @@ func run(s settings) error {
 	if len(alive) > 0 {
 		return fmt.Errorf("not killed:\n  %s", strings.Join(alive, "\n  "))
 	}
-	if s.only != "" || s.by != "" {
-		return nil
-	}
-	return keep(text, s.check)
+	return nil
 }
 
 func choose(only string) []mutant {
@@ -117,7 +110,7 @@ func render(chosen []mutant, outcomes []string) (text []byte, alive []string) {
 Each row is one change to the controllers that `+"`make mutants`"+` makes, and the
 first test that fails because of it: a transcript under
 `+"`workpull/internal/core/testdata`"+`, or the invariant that the simulation found
-broken. Written by `+"`make mutants`"+`; do not edit.
+broken.
 
 | breaks | change | file | killed by |
 |---|---|---|---|
@@ -129,34 +122,4 @@ broken. Written by `+"`make mutants`"+`; do not edit.
 		}
 	}
 	return b.Bytes(), alive
-}
-
-// keep writes the list, or compares it: the same mutants, and all killed. By
-// whom first may differ, since a new transcript comes before an older one.
-func keep(text []byte, check bool) error {
-	if !check {
-		if err := os.WriteFile(list, text, 0o644); err != nil {
-			return fmt.Errorf("write the list: %w", err)
-		}
-		return nil
-	}
-	present, err := os.ReadFile(list)
-	if err != nil {
-		return fmt.Errorf("read the list: %w", err)
-	}
-	if !slices.Equal(withoutKillers(present), withoutKillers(text)) {
-		return fmt.Errorf("%s lists other mutants: run make mutants", list)
-	}
-	return nil
-}
-
-// withoutKillers is the list without its last column.
-func withoutKillers(text []byte) []string {
-	lines := strings.Split(string(text), "\n")
-	for i, line := range lines {
-		if cells := strings.Split(line, " | "); len(cells) > 1 {
-			lines[i] = strings.Join(cells[:len(cells)-1], " | ")
-		}
-	}
-	return lines
 }

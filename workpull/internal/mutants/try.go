@@ -31,7 +31,7 @@ func try(ctx context.Context, dir string, number int, m mutant, s settings) (str
 		return "", err
 	}
 	suites := []suite{
-		{"core", "./workpull/internal/core", []string{"-test.timeout=2m"}},
+		{"core", "./workpull/internal/core", []string{"-test.timeout=2m", "-test.failfast"}},
 		{"sim", "./workpull/internal/sim", []string{"-test.timeout=4m", "-test.run=TestSeeds", "-seeds", fmt.Sprint(s.seeds), "-minimise=0"}},
 	}
 	for _, suite := range suites {
@@ -77,7 +77,7 @@ func apply(dir string, number int, m mutant) (overlay string, err error) {
 // test builds and runs the suite with the overlay and names what failed first;
 // nothing did when by is empty.
 func (s suite) test(ctx context.Context, binary, overlay string) (by string, err error) {
-	build := exec.CommandContext(ctx, "go", "test", "-c", "-overlay", overlay, "-ldflags=-s -w", "-o", binary, s.pkg)
+	build := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-overlay", overlay, "-ldflags=-s -w", "-o", binary, s.pkg)
 	if out, err := build.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("does not compile: %w\n%s", err, out)
 	}

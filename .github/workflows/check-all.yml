@@ -1,0 +1,45 @@
+# The parts of `make check-all` that need no root.
+name: Check all
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  check:
+    name: ${{ matrix.part }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [race, soaks, crash, fuzz, mutants, servers, evidence]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache: false
+      - name: Install the programs that the tests start
+        if: matrix.part == 'race' || matrix.part == 'crash' || matrix.part == 'servers'
+        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends postgresql pgbouncer python3-pip python3-setuptools python3-wheel
+      - name: Install PHP and Rails
+        if: matrix.part == 'servers'
+        run: sudo apt-get install -y -q --no-install-recommends php-cli ruby-railties puma
+      # FIRST gives the simulations other seeds in each run.
+      - run: make check-all ONLY=${{ matrix.part }} FIRST=${{ github.run_number }}000000
+      - name: Keep the logs, the table of mutants and the fuzzer's findings
+        if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.part }}
+          path: |
+            build/check-all
+            build/mutants.md
+            **/testdata/fuzz
