@@ -53,7 +53,7 @@ func (w *World) turnProbe(v *process) {
 
 // judgeRetry checks a job that goes to the pod of its last failure. If another pod is healthy,
 // that is not its last attempt, and it has waited for that pod or its own is on trial. A job that has run
-// elsewhere since may have missed there too.
+// or was announced elsewhere since may have missed there too.
 func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 	if d.Attempt == 1 {
 		return
@@ -67,12 +67,13 @@ func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 		w.Seen[RetriedElsewhere]++
 		return
 	}
-	s, ran := w.core.Snapshot(w.now), w.jobs[jobNumber(d.ID)].last.binding
+	s, j := w.core.Snapshot(w.now), &w.jobs[jobNumber(d.ID)]
+	elsewhere := func(v *process) bool { return v != nil && podName(w.identities[v.identity].name) != name }
 	other := slices.IndexFunc(s.Workers, func(o core.WorkerSnapshot) bool {
 		return podName(o.Identity) != name && o.Since < w.now && !o.Suspended && !o.Draining && !o.Retired && !o.Unready && o.Pauses == 0
 	})
 	switch {
-	case other < 0, ran != nil && podName(w.identities[ran.identity].name) != name:
+	case other < 0, j.last.binding != nil && elsewhere(j.last.binding.process), elsewhere(j.announcedBy):
 	case int(d.Attempt) == w.attemptsOf(d.ID):
 		w.fail("no job dies by one pod", "%s has its last attempt at %s again, and %s is healthy", d.ID, name, s.Workers[other].Identity)
 	case w.now-last.At < lastBackoff && w.doneElsewhere(name) < evidence:

@@ -206,6 +206,9 @@ func (w *World) sendCancel(e *core.Effect) {
 		return
 	}
 	j := &w.jobs[b.entry(e.Sequence).job]
+	if b.stopped && j.pastDeadline(w.now) { // in this turn it was adopted, expired, and was dropped with its stopped worker
+		return
+	}
 	c := j.cancellation
 	if c == nil || c.ended || c.binding != b || c.seq != e.Sequence {
 		w.fail("only a canceled job is stopped", "binding %d is asked to stop %s", b.id, j.id)

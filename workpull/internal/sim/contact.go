@@ -47,7 +47,12 @@ func (v *process) unreachable(now time.Duration) bool { return now < max(v.cutUn
 // A late tick of the producer can extend each of the two leases.
 func (w *World) judgeReached() {
 	for i := range w.identities {
-		if b := w.identities[i].binding; b != nil && b.unreached && !w.away() && w.now-b.failedAt > 2*(lease+retryInterval+w.late-b.failedLate) {
+		b := w.identities[i].binding
+		if b == nil || !b.unreached {
+			continue
+		}
+		b.ignored = w.now-b.failedAt > lease+w.late-b.failedLate
+		if !w.away() && w.now-b.failedAt > 2*(lease+retryInterval+w.late-b.failedLate) {
 			w.fail("an unreachable worker loses its jobs", "%s is still bound %s after a send failed", w.identities[i].name, w.now-b.failedAt)
 		}
 	}

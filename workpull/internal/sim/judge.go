@@ -31,6 +31,7 @@ type binding struct {
 	suspended            bool          // a send failed and it has not answered since
 	unreached            bool          // a send failed, and it has sent only acks and registrations since
 	failedAt, failedLate time.Duration // when that was, and w.late at that time
+	ignored              bool          // it was unreached for a lease at the last tick, so its registrations do not count
 	drained              bool          // it said farewell
 	violated             bool
 	gone                 bool // a probe said so
@@ -314,6 +315,7 @@ func (w *World) judgeRun(v *process, d *core.Delivery, b *binding) {
 		j.ranBefore = false
 	}
 	j.starts++
+	j.announcedBy = nil
 	j.runsAt(v.identity)
 	if !b.ended || j.last.binding == nil || j.last.binding.ended {
 		j.last = lastRun{binding: b}

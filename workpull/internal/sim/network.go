@@ -161,7 +161,7 @@ func describe(m *message) string {
 // noteRegistration: of a worker that is bound it is a sign of life (rule 29).
 func (w *World) noteRegistration(address int32, r *core.Registration) {
 	b := w.bindingAt(address)
-	if b == nil || b.incarnation != r.Incarnation || r.Nonce < b.nonce {
+	if b == nil || b.incarnation != r.Incarnation || r.Nonce < b.nonce || b.ignored {
 		return
 	}
 	b.nonce, b.heard, b.late, b.suspended = r.Nonce, w.now, w.late, false
@@ -180,6 +180,7 @@ func (w *World) noteControl(m *message) (over bool, declined []core.Exception) {
 	}
 	b.number, b.heard, b.late, b.suspended = c.Number, w.now, w.late, false
 	b.unreached, b.started = b.unreached && c.Kind == core.Ack, max(b.started, c.Started)
+	b.ignored = b.ignored && b.unreached
 	for _, x := range c.Exceptions {
 		if x.Sequence > b.last {
 			continue

@@ -59,6 +59,7 @@ type job struct {
 	life         uint32    // counts submissions that found it not held
 	starts       int       // handler entries in this life, since it was last redriven
 	announced    int       // and starts that were announced
+	announcedBy  *process  // has announced a start since the last run, or is nil
 	done         bool      // a handler finished it in this life
 	everFinished bool      // in any life
 	harm         FaultKind // Poison, ServerPoison or Eviction, if each run does that until faults stop

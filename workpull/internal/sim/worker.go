@@ -252,6 +252,7 @@ func (w *World) announced(v *process, m *core.Control) {
 	}
 	j := &w.jobs[n]
 	j.announced++
+	j.announcedBy = v
 	j.runsAt(v.identity)
 }
 
@@ -291,6 +292,8 @@ func (w *World) handle(v *process, e *core.Effect) {
 	fate, ok := w.fate(&d, k, Hang, Rejection, Poison, ServerPoison, Eviction, Breakage, Snooze, Hopeless)
 	outcome := finished
 	j := &w.jobs[jobNumber(e.Delivery.ID)]
+	pod := w.podOf(v.identity)
+	pod.failed[jobNumber(e.Delivery.ID)]++ // until it is finished
 	if ok {
 		w.struck(k, fate)
 		switch fate {
@@ -311,8 +314,6 @@ func (w *World) handle(v *process, e *core.Effect) {
 			}
 		}
 	}
-	pod := w.podOf(v.identity)
-	pod.failed[jobNumber(e.Delivery.ID)]++ // until it is finished
 	switch {
 	case !w.faults:
 	case w.now < pod.brokenUntil:
