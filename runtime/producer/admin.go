@@ -2,19 +2,32 @@ package producer
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/workpull/operator/internal/loopback"
+	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
 // The admin port serves the routes that read or change many jobs, and all others. It listens on
 // loopback, so in Kubernetes the right to forward a port protects it
 // (docs/decisions/022-admin-port.md).
+
+const (
+	// sidecarHeadStart is how long ready sidecars have to open their ports. One without a probe is ready as soon as it runs.
+	sidecarHeadStart = 5 * time.Second
+	// sidecarTimeout bounds the wait for sidecars, because one may itself wait for the producer.
+	sidecarTimeout = time.Minute
+	sidecarPoll    = time.Second
+
+	listSidecarPort = "if a sidecar listens on that port, list it in spec.template.spec.containers[].ports, which moves the admin port"
+)
 
 // hasAdminPort reports whether the admin routes have a port of their own.
 func (s *Settings) hasAdminPort() bool {
@@ -27,7 +40,8 @@ func (p *process) adminElsewhere() *reply {
 	switch s := p.settings; {
 	case s.hasAdminPort() && s.PodName != "":
 		return refusal(http.StatusForbidden, problem, fmt.Sprintf(
-			"the admin port: run kubectl workpull jobs -n %s %s, or run kubectl port-forward -n %[1]s pod/%[3]s %d and send the request to localhost:%[4]d",
+			"the admin port: run kubectl workpull jobs -n %s %s, or run kubectl port-forward -n %[1]s pod/%[3]s %d and send the request to localhost:%[4]d"+
+				"; "+listSidecarPort,
 			s.PodNamespace, s.Producer, s.PodName, s.AdminPort))
 	case s.hasAdminPort():
 		return refusal(http.StatusForbidden, problem, fmt.Sprintf("the admin port: localhost:%d on the producer's machine", s.AdminPort))
@@ -40,6 +54,7 @@ func (p *process) adminElsewhere() *reply {
 }
 
 // startAdmin serves the admin port until closeAdmin is called. Its requests are not in the intake's metrics.
+// A sidecar may need the default port, so that one opens only in run, which can read the pod.
 func (p *process) startAdmin() {
 	routes := p.intake.handler(openAccess{})
 	p.admin = p.newServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -49,17 +64,70 @@ func (p *process) startAdmin() {
 		}
 		routes.ServeHTTP(w, r)
 	}))
-	ctx, cancel := context.WithCancel(context.Background())
-	if p.closeAdmin = cancel; !p.settings.hasAdminPort() {
-		return
+	p.closeAdmin = func() {}
+	switch {
+	case !p.settings.hasAdminPort():
+	case p.settings.AdminPort == podenv.DefaultAdminPort:
+		p.adminWaits.Store(true)
+	default:
+		p.openAdmin(nil)
 	}
-	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(p.settings.AdminPort))
+}
+
+// openAdmin listens on the admin port. If pods is not nil, the sidecars of this pod may take the port first.
+func (p *process) openAdmin(pods *node.Pods) {
+	ctx, cancel := context.WithCancel(context.Background())
+	p.closeAdmin = cancel
+	pod, address := p.settings.PodName, net.JoinHostPort("127.0.0.1", strconv.Itoa(p.settings.AdminPort))
+	serve := func(listener net.Listener) error {
+		defer context.AfterFunc(ctx, func() { _ = listener.Close() })()
+		return p.admin.Serve(newLobby(listener, nil, &p.intake.connections.idle))
+	}
 	p.serving.Go(func() {
-		keepServing(ctx, address, p.logger, "cannot serve the admin port; retrying. Jobs are still dispatched, but cannot be listed", func(listener net.Listener) error {
-			defer context.AfterFunc(ctx, func() { _ = listener.Close() })()
-			return p.admin.Serve(newLobby(listener, nil, &p.intake.connections.idle))
-		})
+		if pods == nil || !p.awaitSidecars(ctx, pods, pod) {
+			p.adminWaits.Store(false)
+			keepServing(ctx, address, p.logger, "cannot serve the admin port; retrying. Jobs are still dispatched, but cannot be listed", serve)
+			return
+		}
+		// A second attempt could take the port from a sidecar that restarts.
+		listener, err := net.Listen("tcp", address)
+		p.adminWaits.Store(false)
+		if err == nil {
+			err = serve(listener)
+		}
+		if ctx.Err() == nil {
+			p.logger.Warn("the admin port is off, so jobs cannot be listed; "+listSidecarPort, "address", address, "error", err)
+		}
 	})
+}
+
+// awaitSidecars gives the pod's sidecars time to open their ports. It returns false at once if there are none.
+// A pod that cannot be read counts as one whose sidecars are ready.
+func (p *process) awaitSidecars(ctx context.Context, pods *node.Pods, pod string) bool {
+	begun := p.clock.Now()
+	for lastUnready := begun; p.clock.Since(lastUnready) < sidecarHeadStart && p.clock.Since(begun) < sidecarTimeout; {
+		all, ready, err := pods.Sidecars(ctx, pod)
+		if err == nil && all == 0 {
+			return false
+		}
+		select {
+		case <-ctx.Done():
+			return true
+		case <-p.clock.After(sidecarPoll):
+		}
+		if ready < all {
+			lastUnready = p.clock.Now()
+		}
+	}
+	return true
+}
+
+// adminReady keeps the pod unready until the admin port is settled, because scripts forward it as soon as the pod is ready.
+func (p *process) adminReady() error {
+	if p.adminWaits.Load() {
+		return errors.New(starting + "; it waits up to a minute for its sidecars before it opens the admin port")
+	}
+	return nil
 }
 
 // checkLocal refuses a request that a web site has made.

@@ -43,6 +43,9 @@ func (p *process) run(ctx context.Context) error {
 		go p.endDeleted(ctx, stop, p.settings)
 		go p.followSettings(ctx, p.settings)
 	}
+	if p.adminWaits.Load() {
+		p.openAdmin(p.pods)
+	}
 	if p.cluster != nil {
 		go p.cluster.Run(ctx)
 	}

@@ -68,7 +68,7 @@ func Run(ctx context.Context, s *Settings, logger *slog.Logger) error {
 type process struct {
 	settings      *Settings
 	logger        *slog.Logger
-	clock         clock.Clock                 // times the farewell and the last answers
+	clock         clock.Clock                 // times the wait for sidecars, the farewell and the last answers
 	leases        coordinationv1.LeasesGetter // nil: of the cluster that the pod is in
 	lease         time.Duration               // 0: election.Duration
 	pods          *node.Pods                  // nil outside of Kubernetes
@@ -81,7 +81,8 @@ type process struct {
 	inbox         *inbox
 	watch         *queueWatch
 	server, admin *http.Server
-	closeAdmin    func() // ends its listener
+	closeAdmin    func()      // ends its listener
+	adminWaits    atomic.Bool // sidecars may still take the admin port
 	listener      net.Listener
 	served        chan error
 	serving       sync.WaitGroup // until no connection is accepted any more
@@ -179,7 +180,7 @@ func (p *process) lost(system actor.ActorSystem) func(node.Hello) {
 // turn, and nothing has to be done about it.
 func (p *process) ready(ctx context.Context) error {
 	if p.standby.Load() {
-		return nil
+		return p.adminReady()
 	}
 	if err := p.watch.trouble(); err != nil {
 		return err
@@ -193,7 +194,7 @@ func (p *process) ready(ctx context.Context) error {
 	if _, err := p.source.inspect(ctx); err != nil {
 		return fmt.Errorf("the dispatcher is not responding: %w", err)
 	}
-	return nil
+	return p.adminReady()
 }
 
 // endIntake returns when every request has its answer: its own, or 503 when that takes
