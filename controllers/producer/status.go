@@ -74,7 +74,7 @@ func available(s state) metav1.Condition {
 	if t := troubleOf(s); t.reason != "" {
 		c.Reason, c.Message = t.reason, t.message
 	} else {
-		c.Message = cmp.Or(whyUnready(s), awaits(s.pods), whyNoActive(s), c.Message)
+		c.Message = cmp.Or(whyUnready(s), awaits(s.pods), whyNoActive(s), unreadySidecar(s.pods), c.Message)
 	}
 	return c
 }
@@ -104,6 +104,21 @@ func awaits(pods []corev1.Pod) string {
 	for i := range pods {
 		if text := podstate.Awaits(&pods[i], v1alpha1.ProducerContainer); text != "" && pods[i].DeletionTimestamp == nil {
 			return text
+		}
+	}
+	return ""
+}
+
+// unreadySidecar names the first sidecar that runs and is not ready, or returns "".
+func unreadySidecar(pods []corev1.Pod) string {
+	for i := range pods {
+		pod := &pods[i]
+		statuses := slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses)
+		at := slices.IndexFunc(statuses, func(c corev1.ContainerStatus) bool {
+			return c.Name != v1alpha1.ProducerContainer && c.State.Running != nil && !c.Ready
+		})
+		if at >= 0 && pod.DeletionTimestamp == nil {
+			return "pod " + pod.Name + " is waiting for the probes of container " + statuses[at].Name + adminPortAdvice(pod, statuses[at].Name)
 		}
 	}
 	return ""

@@ -12,6 +12,7 @@ import (
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/runtime/podenv"
 )
 
 // trouble is why a producer's pod does not do its work. The zero value is none.
@@ -94,12 +95,37 @@ func heldBack(s *state, pod *corev1.Pod) trouble {
 		reason: o.Reason, acts: true,
 		message: fmt.Sprintf("pod %s %s: container %s: %s", pod.Name, what, o.Container, o.Message),
 	}
+	if o.Reason == v1alpha1.ReasonCrashLoopBackOff && !o.Blocks {
+		t.message += adminPortAdvice(pod, o.Container)
+	}
 	if q := s.producer.Spec.Queue.Postgres; q != nil && o.Container == v1alpha1.ProducerContainer && lacksSecret(o.Message, pod.Namespace, q.URLSecretKeyRef.Name) {
 		t.reason = v1alpha1.ReasonQueueSecretNotFound
 		t.message = fmt.Sprintf("spec.queue.postgres.urlSecretKeyRef refers to key %s of Secret %s: %s",
 			q.URLSecretKeyRef.Key, q.URLSecretKeyRef.Name, o.Message)
 	}
 	return t
+}
+
+// adminPortAdvice names the field for a failing sidecar that may have found its port taken by the producer.
+// It returns "" if the admin port has been moved.
+func adminPortAdvice(pod *corev1.Pod, sidecar string) string {
+	field := ""
+	for list, containers := range map[string][]corev1.Container{"containers": pod.Spec.Containers, "initContainers": pod.Spec.InitContainers} {
+		for i := range containers {
+			switch c := &containers[i]; c.Name {
+			case v1alpha1.ProducerContainer:
+				if slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == podenv.AdminPort }) {
+					return ""
+				}
+			case sidecar:
+				field = fmt.Sprintf("spec.template.spec.%s[%s].ports", list, sidecar)
+			}
+		}
+	}
+	if field == "" {
+		return ""
+	}
+	return fmt.Sprintf("; if it listens on port %d, list that in %s, which moves the producer's admin port", podenv.DefaultAdminPort, field)
 }
 
 // lacksSecret reports whether the kubelet says that a Secret does not exist or lacks a key.
