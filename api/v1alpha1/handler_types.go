@@ -71,6 +71,12 @@ type HTTPHandler struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(a, self.exists_one(b, a.lowerAscii() == b.lowerAscii()))",message="two names differ only in case: remove one"
 	// +kubebuilder:validation:XValidation:rule="self.all(name, name.lowerAscii() != 'host' || self[name].matches('^[^/ ]+$'))",message="Host must be a name without a scheme or path, such as shop.example.com"
 	Headers *map[string]HeaderValue `json:"headers,omitempty"`
+
+	// Treats a 2xx with neither Content-Length nor chunks as complete when its connection closes, even if the server
+	// ends then. Set it for a server that exits after a job, if the agent cannot read its exit code. A crash in the
+	// middle of such an answer then also confirms the job.
+	// +optional
+	ConfirmOnClose bool `json:"confirmOnClose,omitempty"`
 }
 
 // HeaderValue is the value of an HTTP header.

@@ -49,6 +49,9 @@ func httpEnv(h *v1alpha1.HTTPHandler) []corev1.EnvVar {
 	if h.KeepAlive {
 		env = append(env, corev1.EnvVar{Name: podenv.HandlerKeepAlive, Value: "true"})
 	}
+	if h.ConfirmOnClose {
+		env = append(env, corev1.EnvVar{Name: podenv.HandlerConfirmOnClose, Value: "true"})
+	}
 	if h.ReadyPath != "" {
 		env = append(env, corev1.EnvVar{Name: podenv.HandlerReadyPath, Value: h.ReadyPath})
 	}

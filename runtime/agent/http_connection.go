@@ -9,6 +9,7 @@ import (
 	"math"
 	"net"
 	"net/http"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -38,6 +39,7 @@ type connection struct {
 	request   bytes.Buffer
 	writing   atomic.Bool // a large request is not yet written in full
 	responses *responseReader
+	processes []*os.File  // those of the server when the connection was new
 	expiry    clock.Timer // nil until the connection is kept
 	expired   bool        // guarded by keptConnections.mu
 }

@@ -31,13 +31,15 @@ const (
 // poster sends jobs to the handler. It does not use http.Transport, which may drop a response that
 // arrives before the whole body of the request is written, and cannot close one side of a connection.
 type poster struct {
-	server   *server
-	settings *settings
-	clock    clock.WithDelayedExecution
-	start    string // the lines that all jobs begin with
-	kept     keptConnections
-	pausing  atomic.Int32 // slots in their crashPause
-	logger   *slog.Logger
+	server    *server
+	settings  *settings
+	clock     clock.WithDelayedExecution
+	start     string // the lines that all jobs begin with
+	kept      keptConnections
+	processes *serverProcesses
+	bodies    overlaps     // of the responses that are being read
+	pausing   atomic.Int32 // slots in their crashPause
+	logger    *slog.Logger
 
 	resendWarnings, phpWarnings rate.Sometimes
 }
@@ -45,6 +47,7 @@ type poster struct {
 func newPoster(to *server, s *settings, c clock.WithDelayedExecution) *poster {
 	p := &poster{
 		server: to, settings: s, clock: c, kept: keptConnections{clock: c}, logger: slog.New(slog.DiscardHandler),
+		processes:      &serverProcesses{port: to.port, clock: c},
 		resendWarnings: rate.Sometimes{Interval: time.Minute}, phpWarnings: rate.Sometimes{Interval: time.Minute},
 	}
 	p.start = p.requestStart(http.MethodPost, s.Path, s.KeepAlive)
@@ -135,6 +138,9 @@ func (p *poster) send(ctx context.Context, c *connection, job *worker.Job) (answ
 			c.close()
 		}
 	}()
+	if !c.wasKept() && !p.settings.ConfirmOnClose {
+		c.processes = p.processes.current() // after the answer, they may be gone
+	}
 	c.write(job.Body)
 	response, err := c.responses.next() //nolint:bodyclose // closing the body would read all of it; the connection is closed instead
 	if err != nil {
@@ -147,10 +153,12 @@ func (p *poster) send(ctx context.Context, c *connection, job *worker.Job) (answ
 	if !succeeded(response) {
 		response.Body = c.awaitReason(response.Body)
 	}
+	endBody := p.bodies.begin()
 	err = p.outcomeOf(ctx, job, response)
+	alone := endBody()
 	hasLength := response.ContentLength >= 0 || len(response.TransferEncoding) > 0
-	if err == nil && !hasLength && p.server.hasEnded(ctx) {
-		err = worker.Unanswered(fmt.Errorf("%d, but the server ended with the response, which may have broken off; a server that exits after a job must send Content-Length", response.StatusCode))
+	if err == nil && !hasLength && !p.settings.ConfirmOnClose && p.server.hasEnded(ctx) {
+		err = outcomeOfServerEnd(ctx, response.StatusCode, c.processes, alone)
 	}
 	// Only a body that confirms is read to its end.
 	reusable = p.settings.KeepAlive && err == nil && !response.Close && !c.writing.Load()

@@ -14,16 +14,17 @@ import (
 
 // settings are those that the agent of an HTTP or pull handler has besides the settings of a worker.
 type settings struct {
-	Kind          string      `env:"WORKPULL_HANDLER" envDefault:"http" oneof:"http,pull" from:"spec.worker.handler" usage:"whether the agent posts jobs to the handler, or the handler asks for them"`
-	Port          int         `env:"WORKPULL_HANDLER_PORT" envDefault:"8080" min:"1" max:"65535" from:"spec.worker.handler.http.port" usage:"port on which an HTTP handler listens"`
-	Path          string      `env:"WORKPULL_HANDLER_PATH" envDefault:"/" from:"spec.worker.handler.http.path" usage:"path, with an optional query, to which jobs are posted"`
-	KeepAlive     bool        `env:"WORKPULL_HANDLER_KEEP_ALIVE" envDefault:"false" from:"spec.worker.handler.http.keepAlive" usage:"whether a connection to an HTTP handler is used for several jobs"`
-	ReadyPath     string      `env:"WORKPULL_HANDLER_READY_PATH" from:"spec.worker.handler.http.readyPath" usage:"path that must answer a GET with 2xx before a job is posted"`
-	UnavailableOn statusCodes `env:"WORKPULL_HANDLER_UNAVAILABLE_ON" want:"a JSON list of status codes from 400 to 599" from:"spec.worker.handler.http.unavailableOn" usage:"answers that mean that an HTTP handler is unavailable"`
-	FailOn        failOn      `env:"WORKPULL_HANDLER_FAIL_ON" want:"a JSON object with the strings field and value" from:"spec.worker.handler.http.failOn" usage:"field of a 2xx that fails the attempt"`
-	Headers       poolHeader  `env:"WORKPULL_HANDLER_HEADERS" want:"a JSON object of strings" from:"spec.worker.handler.http.headers" usage:"headers of each request to an HTTP handler"`
-	PullPort      int         `env:"WORKPULL_PULL_PORT" envDefault:"8082" min:"1" max:"65535" from:"operator" usage:"port of 127.0.0.1 on which a pull handler asks for jobs"`
-	HungFile      string      `env:"WORKPULL_HUNG_FILE" from:"operator" usage:"file in which the agent records a hung handler; while it exists, the agent exits at its start"`
+	Kind           string      `env:"WORKPULL_HANDLER" envDefault:"http" oneof:"http,pull" from:"spec.worker.handler" usage:"whether the agent posts jobs to the handler, or the handler asks for them"`
+	Port           int         `env:"WORKPULL_HANDLER_PORT" envDefault:"8080" min:"1" max:"65535" from:"spec.worker.handler.http.port" usage:"port on which an HTTP handler listens"`
+	Path           string      `env:"WORKPULL_HANDLER_PATH" envDefault:"/" from:"spec.worker.handler.http.path" usage:"path, with an optional query, to which jobs are posted"`
+	KeepAlive      bool        `env:"WORKPULL_HANDLER_KEEP_ALIVE" envDefault:"false" from:"spec.worker.handler.http.keepAlive" usage:"whether a connection to an HTTP handler is used for several jobs"`
+	ReadyPath      string      `env:"WORKPULL_HANDLER_READY_PATH" from:"spec.worker.handler.http.readyPath" usage:"path that must answer a GET with 2xx before a job is posted"`
+	UnavailableOn  statusCodes `env:"WORKPULL_HANDLER_UNAVAILABLE_ON" want:"a JSON list of status codes from 400 to 599" from:"spec.worker.handler.http.unavailableOn" usage:"answers that mean that an HTTP handler is unavailable"`
+	FailOn         failOn      `env:"WORKPULL_HANDLER_FAIL_ON" want:"a JSON object with the strings field and value" from:"spec.worker.handler.http.failOn" usage:"field of a 2xx that fails the attempt"`
+	Headers        poolHeader  `env:"WORKPULL_HANDLER_HEADERS" want:"a JSON object of strings" from:"spec.worker.handler.http.headers" usage:"headers of each request to an HTTP handler"`
+	ConfirmOnClose bool        `env:"WORKPULL_HANDLER_CONFIRM_ON_CLOSE" envDefault:"false" from:"spec.worker.handler.http.confirmOnClose" usage:"whether a 2xx without a length is complete even if its server ends with it"`
+	PullPort       int         `env:"WORKPULL_PULL_PORT" envDefault:"8082" min:"1" max:"65535" from:"operator" usage:"port of 127.0.0.1 on which a pull handler asks for jobs"`
+	HungFile       string      `env:"WORKPULL_HUNG_FILE" from:"operator" usage:"file in which the agent records a hung handler; while it exists, the agent exits at its start"`
 }
 
 // Complete checks the paths, and encodes them for a request line.

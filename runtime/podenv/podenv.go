@@ -81,6 +81,8 @@ const (
 	HandlerPath = "WORKPULL_HANDLER_PATH"
 	// HandlerKeepAlive is "true" if the agent uses a connection for several jobs.
 	HandlerKeepAlive = "WORKPULL_HANDLER_KEEP_ALIVE"
+	// HandlerConfirmOnClose is "true" if a 2xx without a length is complete even if its server ends with it.
+	HandlerConfirmOnClose = "WORKPULL_HANDLER_CONFIRM_ON_CLOSE"
 	// HandlerReadyPath is the path that must answer 2xx before the agent posts a job.
 	HandlerReadyPath = "WORKPULL_HANDLER_READY_PATH"
 	// HandlerUnavailableOn, HandlerFailOn and HandlerHeaders are the fields of an HTTP handler with those names, in JSON.

@@ -6867,6 +6867,21 @@ spec:
                           "worker". The status code of the response decides the outcome.
                         nullable: true
                         properties:
+                          confirmOnClose:
+                            anyOf:
+                            - enum:
+                              - true or false, without quotes
+                            - enum:
+                              - true
+                              - false
+                            description: Treats a 2xx with neither Content-Length
+                              nor chunks as complete when its connection closes, even
+                              if the server ends then. Set it for a server that exits
+                              after a job, if the agent cannot read its exit code.
+                              A crash in the middle of such an answer then also confirms
+                              the job.
+                            nullable: true
+                            type: boolean
                           failOn:
                             anyOf:
                             - enum:
