@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/workpull/operator/internal/loopback"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
@@ -104,18 +106,21 @@ func (p *process) openAdmin(pods *node.Pods) {
 // awaitSidecars gives the pod's sidecars time to open their ports. It returns false at once if there are none.
 // A pod that cannot be read counts as one whose sidecars are ready.
 func (p *process) awaitSidecars(ctx context.Context, pods *node.Pods, pod string) bool {
+	isNew := func(s corev1.ContainerStatus) bool {
+		return s.State.Running == nil || p.clock.Since(s.State.Running.StartedAt.Time) < sidecarTimeout
+	}
 	begun := p.clock.Now()
 	for lastUnready := begun; p.clock.Since(lastUnready) < sidecarHeadStart && p.clock.Since(begun) < sidecarTimeout; {
-		all, ready, err := pods.Sidecars(ctx, pod)
-		if err == nil && all == 0 {
-			return false
+		sidecars, err := pods.Sidecars(ctx, pod)
+		if err == nil && !slices.ContainsFunc(sidecars, isNew) { // as when only the producer's container has restarted
+			return len(sidecars) > 0
 		}
 		select {
 		case <-ctx.Done():
 			return true
 		case <-p.clock.After(sidecarPoll):
 		}
-		if ready < all {
+		if slices.ContainsFunc(sidecars, func(s corev1.ContainerStatus) bool { return !s.Ready }) {
 			lastUnready = p.clock.Now()
 		}
 	}

@@ -36,18 +36,24 @@ func TestSidecarsMayTakeTheAdminPortFirst(t *testing.T) {
 	pods := client.CoreV1().Pods("default")
 	exporter := []corev1.Container{{Name: "exporter", Image: "none"}}
 	native := []corev1.Container{{Name: "exporter", Image: "none", RestartPolicy: new(corev1.ContainerRestartPolicyAlways)}}
-	ready := []corev1.ContainerStatus{{Name: "exporter", Ready: true}}
+	now := time.Now()
+	runningFor := func(d time.Duration) []corev1.ContainerStatus {
+		running := &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(now.Add(-d))}
+		return []corev1.ContainerStatus{{Name: "exporter", Ready: true, State: corev1.ContainerState{Running: running}}}
+	}
+	ready := runningFor(0)
 	for name, c := range map[string]struct {
 		spec    corev1.PodSpec
 		status  corev1.PodStatus
 		wait    time.Duration
 		listens bool // in the last second of the wait
 	}{
-		"no-sidecar":             {spec: corev1.PodSpec{InitContainers: exporter}},
-		"listens":                {corev1.PodSpec{Containers: exporter}, corev1.PodStatus{ContainerStatuses: ready}, 5 * time.Second, true},
-		"native-sidecar-listens": {corev1.PodSpec{InitContainers: native}, corev1.PodStatus{InitContainerStatuses: ready}, 5 * time.Second, true},
-		"uses-another-port":      {corev1.PodSpec{Containers: exporter}, corev1.PodStatus{ContainerStatuses: ready}, 5 * time.Second, false},
-		"is-never-ready":         {spec: corev1.PodSpec{Containers: exporter}, wait: time.Minute},
+		"no-sidecar":                 {spec: corev1.PodSpec{InitContainers: exporter}},
+		"listens":                    {corev1.PodSpec{Containers: exporter}, corev1.PodStatus{ContainerStatuses: ready}, 5 * time.Second, true},
+		"native-sidecar-listens":     {corev1.PodSpec{InitContainers: native}, corev1.PodStatus{InitContainerStatuses: ready}, 5 * time.Second, true},
+		"uses-another-port":          {corev1.PodSpec{Containers: exporter}, corev1.PodStatus{ContainerStatuses: ready}, 5 * time.Second, false},
+		"only-the-producer-restarts": {spec: corev1.PodSpec{Containers: exporter}, status: corev1.PodStatus{ContainerStatuses: runningFor(time.Hour)}},
+		"is-never-ready":             {spec: corev1.PodSpec{Containers: exporter}, wait: time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.spec.Containers = append(c.spec.Containers, corev1.Container{Name: "producer", Image: "none"})
@@ -60,7 +66,7 @@ func TestSidecarsMayTakeTheAdminPortFirst(t *testing.T) {
 			p, r := inProcess(t, settings(t, map[string]string{podenv.PodName: name, podenv.AdminPort: "8082"}))
 			p.settings.AdminPort = testport.Free(t, 1)[0] // this machine's 8082 may be in use
 			address := "127.0.0.1:" + strconv.Itoa(p.settings.AdminPort)
-			fake := clocktesting.NewFakeClock(time.Now())
+			fake := clocktesting.NewFakeClock(now)
 			p.pods, p.clock = node.NewPods(client.CoreV1(), "default", p.logger), pollClock{fake: fake}
 			r.runs(t, p)
 			r.answers(t, 202, "POST", "/v1/jobs?id=a", "x")
