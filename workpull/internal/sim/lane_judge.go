@@ -241,6 +241,7 @@ func (w *World) judgeStored(e *core.Effect) {
 	}
 	s, held := w.core.Explain(j.id)
 	switch {
+	case !held && j.confirmed && j.state == jobHeld: // the same commit has confirmed it, which a later effect of this turn tells
 	case !held:
 		known := w.queue.known[j.id]
 		t.finished, t.ofMemory = true, t.remembered
