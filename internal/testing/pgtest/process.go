@@ -16,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/testchild"
 )
 
 // process is a running server.
@@ -53,7 +54,8 @@ func (s *Server) start() error {
 	cmd.Dir, cmd.Stdout, cmd.Stderr = s.folder, log, log
 	// It ends at once if the tests do without ending it. Not by SIGKILL: it has to
 	// end its own processes.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.owner, Pdeathsig: syscall.SIGQUIT}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.owner}
+	testchild.SignalWithParent(cmd, syscall.SIGQUIT)
 	p := &process{ended: make(chan struct{})}
 	started := make(chan error)
 	go func() {

@@ -5,9 +5,9 @@ import (
 	"syscall"
 )
 
-func endWithParent(command *exec.Cmd) {
+func endWithParent(command *exec.Cmd, signal syscall.Signal) {
 	if command.SysProcAttr == nil {
 		command.SysProcAttr = &syscall.SysProcAttr{}
 	}
-	command.SysProcAttr.Pdeathsig = syscall.SIGKILL
+	command.SysProcAttr.Pdeathsig = signal
 }

@@ -2,6 +2,9 @@
 
 package testchild
 
-import "os/exec"
+import (
+	"os/exec"
+	"syscall"
+)
 
-func endWithParent(*exec.Cmd) {}
+func endWithParent(*exec.Cmd, syscall.Signal) {}
