@@ -1,3 +1,5 @@
+//go:build unix
+
 package main
 
 import (
@@ -9,8 +11,6 @@ import (
 	"github.com/workpull/operator/internal/dev/process"
 	"github.com/workpull/operator/runtime/agent"
 )
-
-const agentCommandName = "dev-agent"
 
 // agentCommand is the process that dev starts for a pool with a handler. Its arguments are the command of an exec handler.
 func agentCommand() *cobra.Command {

@@ -54,6 +54,9 @@ func (c *connection) backup(ctx context.Context, producer, path string) error {
 	if err := file.Sync(); err != nil {
 		return err
 	}
+	if err := file.Close(); err != nil { // Windows renames no open file
+		return err
+	}
 	return os.Rename(file.Name(), path)
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 
@@ -16,6 +17,10 @@ import (
 	"github.com/workpull/operator/internal/page"
 	"github.com/workpull/operator/internal/site"
 )
+
+const agentCommandName = "dev-agent"
+
+var errNoLocalMode = errors.New("local mode needs Linux or macOS: on Windows, run it in WSL")
 
 type devFlags struct {
 	files, run, env []string
@@ -84,6 +89,8 @@ stay in --data-dir for the next start.`,
 
 func (f *devFlags) check() error {
 	switch {
+	case runtime.GOOS == "windows":
+		return errNoLocalMode
 	case len(f.files) == 0:
 		return errors.New("-f is missing: want a file or a folder with Producer and WorkerPool manifests")
 	case f.dataDir == "":

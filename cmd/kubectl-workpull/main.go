@@ -27,7 +27,7 @@ var errReported = errors.New("reported")
 func main() {
 	klog.SetLogger(logr.Discard()) // client-go also returns the errors that it logs
 	arguments := os.Args[1:]
-	if filepath.Base(os.Args[0]) == completerName {
+	if strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe") == completerName {
 		arguments = append([]string{cobra.ShellCompRequestCmd}, arguments...)
 	}
 	os.Exit(run(context.Background(), arguments, os.Stdin, os.Stdout, os.Stderr))

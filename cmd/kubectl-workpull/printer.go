@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"strings"
 	"sync"
 	"time"
@@ -40,7 +41,9 @@ type printer struct {
 }
 
 func newPrinter(out, report io.Writer, asJSON bool) *printer {
-	return &printer{out: out, report: report, json: asJSON, terminal: isTerminal(report) && os.Getenv("TERM") != "dumb", drawnAt: time.Now()}
+	// A console of Windows may print escape sequences as text.
+	terminal := isTerminal(report) && os.Getenv("TERM") != "dumb" && runtime.GOOS != "windows"
+	return &printer{out: out, report: report, json: asJSON, terminal: terminal, drawnAt: time.Now()}
 }
 
 func isTerminal(stream any) bool {

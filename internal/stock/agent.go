@@ -1,3 +1,5 @@
+//go:build unix
+
 package stock
 
 import (
@@ -12,6 +14,11 @@ import (
 	"github.com/workpull/operator/runtime/agent"
 	"github.com/workpull/operator/runtime/podenv"
 )
+
+// agentCommands run in the pods of a pool with a handler.
+func agentCommands(environment map[string]string, logs io.Writer) []*cobra.Command {
+	return []*cobra.Command{agentCommand(environment, logs), installCommand(), drainedCommand()}
+}
 
 func agentCommand(environment map[string]string, logs io.Writer) *cobra.Command {
 	return &cobra.Command{

@@ -42,8 +42,9 @@ func Run(ctx context.Context, arguments []string, environment map[string]string,
 	root.AddCommand(
 		producerCommand(environment, errors), topCommand(environment, out), retireCommand(environment, out), releaseCommand(environment, out),
 		backupCommand(environment, out), restoreCommand(environment), migrateCommand(environment, out),
-		agentCommand(environment, errors), installCommand(), drainedCommand(), version.Command(),
+		version.Command(),
 	)
+	root.AddCommand(agentCommands(environment, errors)...)
 	command, err := root.ExecuteContextC(ctx)
 	if err != nil {
 		fmt.Fprintln(errors, "workpull:", strings.ReplaceAll(err.Error(), "\n", "; "))

@@ -36,15 +36,12 @@ type Spool struct {
 // from its number and its payload, so that it has the same id in the next run. The error names the
 // first bad lines.
 func NewSpool(next func() (jobfile.Job, error), prefix string) (*Spool, error) {
-	file, err := os.CreateTemp("", "workpull-")
+	file, err := temporaryFile()
 	if err != nil {
 		return nil, fmt.Errorf("create a temporary file: %w", err)
 	}
 	s := &Spool{file: file, digest: sha256.New(), seed: maphash.MakeSeed()}
-	if err = os.Remove(file.Name()); err == nil { // so that no end of the process leaves payloads behind
-		err = s.fill(next, prefix)
-	}
-	if err != nil {
+	if err := s.fill(next, prefix); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil

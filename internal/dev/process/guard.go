@@ -3,7 +3,6 @@ package process
 import (
 	"os/exec"
 	"strconv"
-	"syscall"
 )
 
 // otherGuardScript kills the process group $0 when its stdin closes, which happens however this program ends.
@@ -13,8 +12,8 @@ const otherGuardScript = `read line; kill -s KILL -- "-$0"`
 // made. If /bin/sh cannot be started, the group has no guard.
 func Guard(group int) (release func()) {
 	guard := exec.Command("/bin/sh", "-c", otherGuardScript, strconv.Itoa(group))
-	guard.Env = []string{}                                  // as in startGuard
-	guard.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that it outlives a kill of this program's group
+	guard.Env = []string{}         // as in startGuard
+	guard.SysProcAttr = inGroup(0) // so that it outlives a kill of this program's group
 	if _, err := guard.StdinPipe(); err != nil || guard.Start() != nil {
 		return func() {}
 	}

@@ -50,7 +50,7 @@ func Start(c Command, output func(line string)) (*Group, error) {
 	command.Env, command.Stdout, command.Stderr = c.Env, writer, writer
 	// The end of the output shows that all processes have ended. The extra copy covers those that redirect theirs.
 	command.ExtraFiles = []*os.File{writer}
-	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: guard.Process.Pid}
+	command.SysProcAttr = inGroup(guard.Process.Pid)
 	if err := command.Start(); err != nil {
 		_ = reader.Close()
 		g.release()
@@ -65,7 +65,7 @@ func Start(c Command, output func(line string)) (*Group, error) {
 func startGuard() (*exec.Cmd, error) {
 	guard := exec.Command("/bin/sh", "-c", guardScript)
 	guard.Env = []string{} // Bash would take TMOUT as a time limit for read
-	guard.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	guard.SysProcAttr = inGroup(0)
 	if _, err := guard.StdinPipe(); err != nil { // stays open until Wait
 		return nil, err
 	}
@@ -115,7 +115,7 @@ func (g *Group) release() {
 
 // Has reports whether a process belongs to the group.
 func (g *Group) Has(pid int) bool {
-	group, err := syscall.Getpgid(pid)
+	group, err := groupOf(pid)
 	return pid > 0 && err == nil && group == g.guard.Process.Pid
 }
 
@@ -127,10 +127,10 @@ func (g *Group) Terminate(mainPID int) {
 	switch {
 	case closed(g.killed):
 	case g.Has(mainPID):
-		_ = syscall.Kill(mainPID, syscall.SIGTERM) // it may just have ended
+		_ = kill(mainPID, syscall.SIGTERM) // it may just have ended
 	default:
 		g.allTerminated = true
-		_ = syscall.Kill(-g.guard.Process.Pid, syscall.SIGTERM)
+		_ = kill(-g.guard.Process.Pid, syscall.SIGTERM)
 	}
 }
 
@@ -140,7 +140,7 @@ func (g *Group) Kill() {
 	defer g.mu.Unlock()
 	if !closed(g.killed) {
 		close(g.killed)
-		_ = syscall.Kill(-g.guard.Process.Pid, syscall.SIGKILL) // they may all have ended
+		_ = kill(-g.guard.Process.Pid, syscall.SIGKILL) // they may all have ended
 		if g.first != nil {
 			_ = g.first.Kill()
 		}

@@ -1,0 +1,20 @@
+//go:build unix
+
+package submit
+
+import (
+	"errors"
+	"os"
+)
+
+// temporaryFile returns a file that disappears when it is closed, so that no end of the process leaves payloads behind.
+func temporaryFile() (*os.File, error) {
+	file, err := os.CreateTemp("", "workpull-")
+	if err != nil {
+		return nil, err
+	}
+	if err := os.Remove(file.Name()); err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return file, nil
+}
