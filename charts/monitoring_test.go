@@ -18,6 +18,7 @@ import (
 
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/internal/testing/dashboard"
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -58,7 +59,7 @@ func yamlFile(t *testing.T, content any) string {
 
 func promtool(t *testing.T, args ...string) {
 	t.Helper()
-	_, err := output(t, tool(t, "PROMTOOL", "promtool"), args...)
+	_, err := output(t, programs.Path(t, programs.Promtool), args...)
 	require.NoError(t, err)
 }
 

@@ -9,6 +9,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
+
+	"github.com/workpull/operator/internal/testing/programs"
 )
 
 func TestOperatorHasTheGeneratedRules(t *testing.T) {
@@ -183,7 +185,7 @@ podAnnotations: {kubectl.kubernetes.io/default-container: sidecar, note: one}
 
 // YAML reads such a name as a number, which no label may be.
 func TestReleaseMayBeNamedByANumber(t *testing.T) {
-	out, err := output(t, tool(t, "HELM", "helm"), "template", "42", operatorChart)
+	out, err := output(t, programs.Path(t, programs.Helm), "template", "42", operatorChart)
 	require.NoError(t, err)
 	workload := named[*appsv1.Deployment](t, decode(t, out), "42-workpull-operator")
 	require.Equal(t, "42", workload.Spec.Template.Labels["app.kubernetes.io/instance"])

@@ -14,6 +14,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/internal/testing/programs"
 )
 
 // overlay builds a kustomization over some manifests. config/references is in its folder "workpull".
@@ -23,7 +24,7 @@ func overlay(t *testing.T, kustomization, manifests string) []byte {
 	require.NoError(t, os.CopyFS(filepath.Join(folder, "workpull"), os.DirFS("../config/references")))
 	require.NoError(t, os.WriteFile(filepath.Join(folder, "jobs.yaml"), []byte(manifests), 0o600))
 	require.NoError(t, os.WriteFile(filepath.Join(folder, "kustomization.yaml"), []byte(kustomization), 0o600))
-	out, err := output(t, tool(t, "KUSTOMIZE", "kustomize"), "build", folder)
+	out, err := output(t, programs.Path(t, programs.Kustomize), "build", folder)
 	require.NoError(t, err)
 	return out
 }

@@ -27,6 +27,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testchild"
 )
 
@@ -47,7 +48,7 @@ func helmTemplate(t *testing.T, chart, values string) (objects, error) {
 	}
 	file := filepath.Join(t.TempDir(), "values.yaml")
 	require.NoError(t, os.WriteFile(file, []byte(values), 0o600))
-	out, err := output(t, tool(t, "HELM", "helm"), "template", "workpull", chart,
+	out, err := output(t, programs.Path(t, programs.Helm), "template", "workpull", chart,
 		"--namespace", "system", "--values", file)
 	if err != nil {
 		return nil, err
@@ -65,23 +66,9 @@ func mustTemplate(t *testing.T, chart, values string) objects {
 
 func kustomizeBuild(t *testing.T, folder string) objects {
 	t.Helper()
-	out, err := output(t, tool(t, "KUSTOMIZE", "kustomize"), "build", folder)
+	out, err := output(t, programs.Path(t, programs.Kustomize), "build", folder)
 	require.NoError(t, err)
 	return decode(t, out)
-}
-
-// tool is the binary named by the environment (make test sets it), else that in
-// PATH. Without either the test is skipped.
-func tool(t *testing.T, variable, name string) string {
-	t.Helper()
-	if path := os.Getenv(variable); path != "" {
-		return path
-	}
-	path, err := exec.LookPath(name)
-	if err != nil {
-		t.Skipf("neither %s is set nor %s in PATH; make test builds it", variable, name)
-	}
-	return path
 }
 
 func output(t *testing.T, name string, args ...string) ([]byte, error) {

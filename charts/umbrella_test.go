@@ -11,6 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/workpull/operator/internal/testing/programs"
 )
 
 // umbrella makes a chart that depends on both charts, packed as a parent has them.
@@ -28,7 +30,7 @@ dependencies:
   - {name: %s, version: ">=0.0.0-0", repository: "file://%s", %s}
   - {name: %s, version: ">=0.0.0-0", repository: "file://%s", %s}
 `, crdChart, filepath.Join(charts, crdChart), crds, operatorChart, filepath.Join(charts, operatorChart), operator), 0o600))
-	_, err = output(t, tool(t, "HELM", "helm"), "dependency", "update", "--skip-refresh", parent)
+	_, err = output(t, programs.Path(t, programs.Helm), "dependency", "update", "--skip-refresh", parent)
 	require.NoError(t, err)
 	return parent
 }

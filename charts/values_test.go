@@ -9,6 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/yaml"
+
+	"github.com/workpull/operator/internal/testing/programs"
 )
 
 // mapsAndLists returns values that set one map or list of values.yaml to null, by the path of that one.
@@ -145,7 +147,7 @@ func TestQuantitiesAreKept(t *testing.T) {
 func TestEveryReleaseNameGivesValidNames(t *testing.T) {
 	long := strings.Repeat("a", 50)
 	for _, release := range []string{"v1.2", "42", long + "aaa", long + "a.b", long + "--b", "1" + long + "aa"} {
-		out, err := output(t, tool(t, "HELM", "helm"), "template", release, operatorChart)
+		out, err := output(t, programs.Path(t, programs.Helm), "template", release, operatorChart)
 		require.NoError(t, err)
 		for _, object := range decode(t, out) {
 			valid := validation.IsDNS1123Subdomain

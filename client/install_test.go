@@ -6,11 +6,9 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testchild"
 )
-
-// debianPython has setuptools and wheel from `make languages-setup`, so pip needs no index.
-const debianPython = "/usr/bin/python3"
 
 func TestPythonPackage(t *testing.T) {
 	t.Parallel()
@@ -25,15 +23,17 @@ func TestTypeScriptPackage(t *testing.T) {
 // pythonScript installs the package, and returns the unstarted command of a script that imports it.
 func pythonScript(t *testing.T, script string) *exec.Cmd {
 	t.Helper()
+	python := programs.Path(t, programs.Pip)
 	source, project := copyProject(t, "python", script)
-	runToEnd(t, commandIn(project, debianPython, "-m", "pip", "--isolated", "install",
+	runToEnd(t, commandIn(project, python, "-m", "pip", "--isolated", "install",
 		"--no-build-isolation", "--no-index", "--no-cache-dir", "--target", project, source))
-	return commandIn(project, debianPython, filepath.Base(script))
+	return commandIn(project, python, filepath.Base(script))
 }
 
 // nodeScript is like pythonScript, with npm.
 func nodeScript(t *testing.T, script string) *exec.Cmd {
 	t.Helper()
+	programs.Need(t, programs.Node, programs.NPM)
 	source, project := copyProject(t, "typescript", script)
 	runToEnd(t, commandIn(project, "npm", "install", "--install-links",
 		"--offline", "--no-audit", "--no-update-notifier", "--cache", t.TempDir(), "--prefix", project, source))
@@ -73,6 +73,6 @@ func commandIn(folder, program string, args ...string) *exec.Cmd {
 func runToEnd(t *testing.T, command *exec.Cmd) {
 	t.Helper()
 	if output, err := command.CombinedOutput(); err != nil {
-		t.Fatalf("%s: %v (make languages-setup installs the programs)\n%s", command, err, output)
+		t.Fatalf("%s: %v\n%s", command, err, output)
 	}
 }

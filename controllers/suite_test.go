@@ -144,6 +144,7 @@ func newScheme() *runtime.Scheme {
 // namespace makes a namespace for a test.
 func namespace(t *testing.T) string {
 	t.Helper()
+	apitest.Need(t)
 	require.NoError(t, startAPIServer())
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "t-"}}
 	require.NoError(t, api.Create(t.Context(), ns))

@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/programs"
 )
 
 var (
@@ -26,7 +28,7 @@ var (
 // files returns the repository's files that match the patterns, relative to its root.
 func files(t *testing.T, patterns ...string) []string {
 	t.Helper()
-	list := exec.CommandContext(t.Context(), "git", append([]string{"ls-files", "-z", "--cached", "--others", "--exclude-standard", "--"}, patterns...)...)
+	list := exec.CommandContext(t.Context(), programs.Path(t, programs.Git), append([]string{"ls-files", "-z", "--cached", "--others", "--exclude-standard", "--"}, patterns...)...)
 	list.Dir = ".."
 	out, err := list.Output()
 	require.NoError(t, err)

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testchild"
 )
 
@@ -49,7 +50,7 @@ func TestPullExampleStopsAJobWhoseAttemptIsOver(t *testing.T) {
 	}))
 	defer agent.Close()
 
-	loop := exec.CommandContext(t.Context(), "python3", "-B", "-c",
+	loop := exec.CommandContext(t.Context(), programs.Path(t, programs.Python), "-B", "-c",
 		`import worker as w; w.logging.basicConfig(level="INFO"); w.HEARTBEAT_SECONDS = 0.01; w.run(w.next_job())`)
 	var log bytes.Buffer
 	loop.Dir, loop.Stderr = "../../examples/pull", &log

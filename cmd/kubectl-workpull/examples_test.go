@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -17,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/dev"
+	"github.com/workpull/operator/internal/testing/programs"
 )
 
 func TestExamplesGreet(t *testing.T) {
@@ -80,15 +80,18 @@ func TestExamplesFinishTheirJobAfterCtrlC(t *testing.T) {
 // eachExample runs check on each example that takes JSON jobs. A handler's process logs "handler <pid>" first.
 func eachExample(t *testing.T, check func(*testing.T, *plugin)) {
 	t.Helper()
-	for _, example := range []struct{ folder, interpreter, program string }{
-		{"python", "python3", "worker.py"},
-		{"node", "node", "worker.mjs"},
-		{"pull", "python3", "worker.py"},
+	for _, example := range []struct {
+		folder      string
+		interpreter programs.Program
+		program     string
+	}{
+		{"python", programs.Python, "worker.py"},
+		{"node", programs.Node, "worker.mjs"},
+		{"pull", programs.Python, "worker.py"},
 	} {
 		t.Run(example.folder, func(t *testing.T) {
 			t.Parallel()
-			_, err := exec.LookPath(example.interpreter)
-			require.NoError(t, err, "install %s to test examples/%s", example.interpreter, example.folder)
+			programs.Need(t, example.interpreter)
 			// With this timeout, a stalled machine cannot end a drain.
 			dir := copyExample(t, example.folder, "1h")
 			check(t, start(t, dir, fmt.Sprintf(`--run=greeters=echo "handler $$"; exec %s %s`, example.interpreter, example.program)))

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/programs"
 )
 
 // A job has a process group of its own, which a kill of its agent's group does not reach.
@@ -32,6 +33,7 @@ func TestExecCommandIsExpandedAsInAPod(t *testing.T) {
 
 func TestServerGetsThePoolsHeadersAsWrittenAndItsPrintsAppear(t *testing.T) {
 	t.Parallel()
+	programs.Need(t, programs.Python)
 	dir := projectWith(t, "delivery: {maxAttempts: 1}", `replicas: 1, worker: {handler: {http: {
   readyPath: /ready, unavailableOn: [409], failOn: {field: status, value: failed},
   headers: {host: shop.example.com, Content-Type: text/csv, X-Key: 'a$$b $(WORKPULL_POOL) "c"'}}}}`)
@@ -56,6 +58,7 @@ make_server("127.0.0.1", int(os.environ["PORT"]), app).serve_forever()
 // Each job has one attempt here. The loop exits after each job, while its agent offers the next.
 func TestExitOfAPullLoopCostsOtherJobsNoAttempt(t *testing.T) {
 	t.Parallel()
+	programs.Need(t, programs.Python)
 	dir := project(t, "replicas: 1, worker: {handler: {pull: {}}}")
 	manifest, err := os.ReadFile(filepath.Join(dir, "all.yaml"))
 	require.NoError(t, err)

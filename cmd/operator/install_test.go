@@ -15,26 +15,20 @@ import (
 
 	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testchild"
 )
 
 // terminal runs helm, kustomize and kubectl against an API server of its own, in a folder with the files of a release.
 type terminal struct {
 	*testing.T
-	folder   string
-	programs map[string]string
+	folder string
 }
 
 func newTerminal(t *testing.T) terminal {
 	t.Helper()
-	term := terminal{t, t.TempDir(), map[string]string{
-		"helm": os.Getenv("HELM"), "kustomize": os.Getenv("KUSTOMIZE"), "kubectl": filepath.Join(os.Getenv("KUBEBUILDER_ASSETS"), "kubectl"),
-	}}
-	for name, path := range term.programs {
-		if !filepath.IsAbs(path) {
-			t.Skipf("no %s: make test sets HELM, KUSTOMIZE and KUBEBUILDER_ASSETS", name)
-		}
-	}
+	programs.Need(t, programs.APIServer, programs.Etcd, programs.Kubectl, programs.Helm, programs.Kustomize)
+	term := terminal{t, t.TempDir()}
 	environment := &envtest.Environment{}
 	stop, err := apitest.Launch(environment)
 	require.NoError(t, err)
@@ -57,7 +51,7 @@ func (t terminal) write(name, content string) {
 
 func (t terminal) try(line string) (string, error) {
 	words := strings.Fields(line)
-	command := exec.CommandContext(await.Context(t), t.programs[words[0]], words[1:]...)
+	command := exec.CommandContext(await.Context(t), programs.Path(t, programs.Program(words[0])), words[1:]...)
 	testchild.EndWithParent(command)
 	command.Dir, command.Env = t.folder, []string{"HOME=" + t.folder, "KUBECONFIG=" + filepath.Join(t.folder, "kubeconfig")}
 	command.Env = append(command.Env, "GOGC="+os.Getenv("GOGC")) // the Makefile sets it to save time

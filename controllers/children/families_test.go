@@ -24,6 +24,7 @@ func TestTheHeadlessServiceHasEveryFamilyOfTheCluster(t *testing.T) {
 			if testing.Short() && len(want) == 1 {
 				t.Skip("each cluster needs an API server of its own")
 			}
+			apitest.Need(t)
 			environment := &envtest.Environment{}
 			environment.ControlPlane.GetAPIServer().Configure().
 				Set("service-cluster-ip-range", ranges).Set("advertise-address", "::1").Set("endpoint-reconciler-type", "none")

@@ -12,12 +12,14 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/internal/testing/testkeys"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
 func TestRetryOfTheExampleCronJobAddsNoJob(t *testing.T) {
+	programs.Need(t, programs.Curl)
 	text, err := os.ReadFile("../../examples/cron/cronjob.yaml")
 	require.NoError(t, err)
 	var cron batchv1.CronJob

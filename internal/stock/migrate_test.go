@@ -8,11 +8,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/queue/postgres"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
 func TestMigratePreparesADatabaseForAnotherRole(t *testing.T) {
+	programs.Need(t, programs.Postgres, programs.PgBouncer)
 	server := pgtest.New(t)
 	server.Exec(t, "postgres", `
 		CREATE ROLE dba LOGIN PASSWORD 's3cr3t'; CREATE ROLE "Shop-app" LOGIN PASSWORD 's3cr3t'; CREATE ROLE other`)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/queue/postgres"
 )
@@ -57,6 +58,7 @@ func check(t *testing.T, outcomes map[string]outcome) {
 }
 
 func TestErrorsBeginWithCauseAndRemedy(t *testing.T) {
+	programs.Need(t, programs.Postgres, programs.PgBouncer)
 	server := pgtest.Shared(t)
 	url, closed, migrated := server.Database(t), server.Database(t), server.Database(t)
 	if err := postgres.Migrate(t.Context(), migrated); err != nil {

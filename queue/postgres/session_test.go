@@ -9,6 +9,7 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/queue/postgres"
 	"github.com/workpull/operator/workpull"
 )
@@ -105,6 +106,7 @@ func TestOtherWarningsAreNoErrors(t *testing.T) {
 }
 
 func TestCanceledWaitForTheStandbyIsSeenWhereWarningsAreOff(t *testing.T) {
+	programs.Need(t, programs.Postgres, programs.PgBouncer)
 	// Only the queue's sessions wait for the standby, because they turn synchronous_commit on.
 	server := pgtest.New(t, "client_min_messages = error", "synchronous_commit = local", "synchronous_standby_names = 'nobody'")
 	url := server.Database(t)
@@ -131,6 +133,7 @@ func TestCanceledWaitForTheStandbyIsSeenWhereWarningsAreOff(t *testing.T) {
 }
 
 func TestSettingsHoldWithAndWithoutAPooler(t *testing.T) {
+	programs.Need(t, programs.Postgres, programs.PgBouncer)
 	server := pgtest.Shared(t)
 	url := server.Database(t)
 	seen := watch(t, server, url, "synchronous_commit", "transaction_isolation", "lock_timeout",
@@ -154,6 +157,7 @@ func TestSettingsHoldWithAndWithoutAPooler(t *testing.T) {
 
 // All clients of this pooler share one session of the server.
 func TestTransactionModeLeavesNothingInTheSession(t *testing.T) {
+	programs.Need(t, programs.Postgres, programs.PgBouncer)
 	server := pgtest.Shared(t)
 	url := server.Pooler(t, "pool_mode = transaction", "default_pool_size = 1").URL(server.Database(t))
 	state := func() string {
@@ -171,6 +175,7 @@ func TestTransactionModeLeavesNothingInTheSession(t *testing.T) {
 }
 
 func TestLargeCommitThroughAPooler(t *testing.T) {
+	programs.Need(t, programs.Postgres, programs.PgBouncer)
 	server := pgtest.Shared(t)
 	q := open(t, server.Pooler(t, "pool_mode = transaction").URL(server.Database(t)), "large")
 	large := requests(t, payload(t, strings.Repeat("x", 17<<20)), "a", "b")

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strconv"
@@ -19,6 +18,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/worker"
 	"github.com/workpull/operator/runtime/worker/workertest"
@@ -168,9 +168,7 @@ func TestChildrenDoNotOutliveTheJob(t *testing.T) {
 }
 
 func TestDaemonOutlivesTheJobWithoutHoldingItsSlot(t *testing.T) {
-	if _, err := exec.LookPath("setsid"); err != nil {
-		t.Skip(err)
-	}
+	programs.Need(t, programs.Setsid)
 	// The daemon holds stdin and stderr. The command exits once the daemon has left the group.
 	r, log := shell(t, `exec 3<&0; echo "$(setsid sh -c 'echo $$; exec sleep 100000 >/dev/null' <&3 &)" >&2; printf unfinished >&2; exit 1`)
 	ended := runAside(t.Context(), r, &worker.Job{Body: make([]byte, 1<<20)})

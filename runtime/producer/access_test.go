@@ -124,6 +124,7 @@ func TestEveryRouteWithEveryAPIKey(t *testing.T) {
 
 func TestEveryRouteWithEveryTokenOfAnAPIServer(t *testing.T) {
 	t.Parallel()
+	apitest.Need(t)
 	environment := &envtest.Environment{}
 	stop, err := apitest.Launch(environment)
 	require.NoError(t, err)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/queue/pebble"
 	"github.com/workpull/operator/runtime/node"
@@ -144,10 +145,9 @@ func TestACorruptQueueLeavesTimeForARestore(t *testing.T) {
 
 // These are the PostgreSQL commands of docs/operate/backup.md.
 func TestPostgreSQLDumpAndRestore(t *testing.T) {
-	programs, err := pgtest.Programs()
-	require.NoError(t, err)
+	folder := filepath.Dir(programs.Path(t, programs.Postgres))
 	run := func(program string, arguments ...string) {
-		command := exec.CommandContext(await.Context(t), filepath.Join(programs, program), arguments...)
+		command := exec.CommandContext(await.Context(t), filepath.Join(folder, program), arguments...)
 		testchild.EndWithParent(command)
 		output, err := command.CombinedOutput()
 		require.NoError(t, err, "%s", output)

@@ -4,6 +4,7 @@ go 1.26.0
 
 require (
 	github.com/spf13/cobra v1.10.2
+	github.com/workpull/operator v0.0.0
 	github.com/workpull/operator/tools v0.0.0
 	golang.org/x/mod v0.41.0
 	golang.org/x/sys v0.50.0
@@ -23,3 +24,5 @@ require (
 )
 
 replace github.com/workpull/operator/tools => ../../tools
+
+replace github.com/workpull/operator => ../../

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/workpull/operator/internal/testing/programs"
 )
 
 const (
@@ -60,7 +62,7 @@ func release(t *testing.T) string {
 		"accepted.txt":            "# none\n",
 	})
 	for _, args := range [][]string{{"init"}, {"add", "."}, {"-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "-m", "Release"}} {
-		git := exec.CommandContext(t.Context(), "git", append([]string{"-C", root}, args...)...)
+		git := exec.CommandContext(t.Context(), programs.Path(t, programs.Git), append([]string{"-C", root}, args...)...)
 		git.Env = append(os.Environ(), "GIT_CONFIG_GLOBAL="+os.DevNull, "GIT_CONFIG_NOSYSTEM=1")
 		if out, err := git.CombinedOutput(); err != nil {
 			t.Fatalf("git %v: %v: %s", args, err, out)

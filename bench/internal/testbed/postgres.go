@@ -66,5 +66,8 @@ func (s *stage) Errorf(format string, args ...any) {
 	s.failed = append(s.failed, fmt.Errorf(format, args...))
 }
 
+// Skipf implements testing.TB. A benchmark fails if PostgreSQL is missing.
+func (s *stage) Skipf(format string, args ...any) { s.Fatalf(format, args...) }
+
 // Fatalf implements testing.TB.
 func (s *stage) Fatalf(format string, args ...any) { panic(abort{fmt.Errorf(format, args...)}) }

@@ -2,7 +2,6 @@ package process
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/programs"
 )
 
 func shell(t *testing.T, script string, arguments ...string) (*Group, <-chan string) {
@@ -40,9 +40,7 @@ func TestChildDrainsAfterItsShellWasTerminated(t *testing.T) {
 }
 
 func TestKillEndsACommandThatLeftItsGroup(t *testing.T) {
-	if _, err := exec.LookPath("setsid"); err != nil {
-		t.Skip(err)
-	}
+	programs.Need(t, programs.Setsid)
 	g, lines := shell(t, "exec setsid sh -c 'echo left; exec sleep 1000'")
 	await.Value(t, "the start", lines)
 	g.Kill()

@@ -3,7 +3,6 @@
 package apitest
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -19,11 +18,19 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/programs"
 )
+
+// Need skips the test if the API server or etcd is missing.
+func Need(t testing.TB) {
+	t.Helper()
+	programs.Need(t, programs.APIServer, programs.Etcd)
+}
 
 // Start starts an API server with its etcd, and stops them with the test.
 func Start(t testing.TB) *rest.Config {
 	t.Helper()
+	Need(t)
 	environment := &envtest.Environment{}
 	stop, err := Launch(environment)
 	if err != nil {
@@ -38,11 +45,10 @@ func Start(t testing.TB) *rest.Config {
 }
 
 // Launch starts the API server and etcd of an environment, and returns what stops
-// them. It sets their programs, which are those of the folder KUBEBUILDER_ASSETS
-// or of the cache, and limits that a busy machine keeps: there an API server was
-// seen to take 23 s to start.
+// them. It sets their programs, and limits that a busy machine keeps: there an
+// API server was seen to take 23 s to start.
 //
-// It is for a test to call and not for TestMain, which cannot fail by name.
+// A test calls it after Need. It is not for TestMain, which cannot fail by name.
 func Launch(environment *envtest.Environment) (stop func() error, err error) {
 	log.SetLogger(logr.Discard())
 	scripts, err := os.MkdirTemp("", "workpull-apitest-")
@@ -64,11 +70,11 @@ func Launch(environment *envtest.Environment) (stop func() error, err error) {
 }
 
 func start(environment *envtest.Environment, scripts string) error {
-	etcd, err := program("etcd", scripts)
+	etcd, err := program(programs.Etcd, scripts)
 	if err != nil {
 		return err
 	}
-	apiServer, err := program("kube-apiserver", scripts)
+	apiServer, err := program(programs.APIServer, scripts)
 	if err != nil {
 		return err
 	}
@@ -94,7 +100,7 @@ func start(environment *envtest.Environment, scripts string) error {
 
 // Minor returns the minor version of the API server that Launch starts, such as 34.
 func Minor() (int, error) {
-	path, err := find("kube-apiserver")
+	path, err := programs.APIServer.Find()
 	if err != nil {
 		return 0, err
 	}
@@ -109,33 +115,19 @@ func Minor() (int, error) {
 	return minor, nil
 }
 
-func program(name, scripts string) (string, error) {
-	path, err := find(name)
+func program(p programs.Program, scripts string) (string, error) {
+	path, err := p.Find()
 	if err != nil {
 		return "", err
 	}
 	return endWithParent(path, scripts)
 }
 
-// find returns a program of KUBEBUILDER_ASSETS, or else of the folder that `make assets` fills.
-func find(name string) (string, error) {
-	folder := os.Getenv("KUBEBUILDER_ASSETS")
-	if folder == "" {
-		user := cmp.Or(os.Getenv("XDG_CACHE_HOME"), filepath.Join(os.Getenv("HOME"), ".cache")) // as in the Makefile, also on macOS
-		folder = filepath.Join(cmp.Or(os.Getenv("WORKPULL_CACHE"), filepath.Join(user, "workpull")), "bin", "assets")
-	}
-	path := filepath.Join(folder, name)
-	if _, err := os.Stat(path); err != nil {
-		return "", fmt.Errorf("%w: set KUBEBUILDER_ASSETS, or run make assets", err)
-	}
-	return path, nil
-}
-
 // endWithParent returns a script that runs a program so that the kernel ends it
 // with this process. testchild does that for commands of a test's own; these are
 // started by envtest. Where there is no setpriv, it returns the program.
 func endWithParent(path, scripts string) (string, error) {
-	setpriv, err := exec.LookPath("setpriv")
+	setpriv, err := programs.Setpriv.Find()
 	if err != nil {
 		return path, nil
 	}

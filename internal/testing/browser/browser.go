@@ -18,6 +18,7 @@ import (
 
 	"github.com/workpull/operator/internal/dev/process"
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/programs"
 )
 
 // Keys for Press.
@@ -35,11 +36,12 @@ type Browser struct {
 // Start starts a browser that ends with the test. The test fails if a script has failed or a policy was violated.
 func Start(t testing.TB) *Browser {
 	t.Helper()
+	chromedriver := programs.Path(t, programs.ChromeDriver)
 	// Chromium puts a socket there, whose path must be short.
 	home, err := os.MkdirTemp("", "browser")
 	require.NoError(t, err)
 	var port atomic.Pointer[string]
-	driver, err := process.Start(process.Command{Args: []string{"env", "HOME=" + home, "TMPDIR=" + home, "chromedriver", "--port=0"}}, func(line string) {
+	driver, err := process.Start(process.Command{Args: []string{"env", "HOME=" + home, "TMPDIR=" + home, chromedriver, "--port=0"}}, func(line string) {
 		if _, number, ok := strings.Cut(line, "started successfully on port "); ok {
 			port.Store(new(strings.TrimSuffix(number, ".")))
 		}
@@ -51,7 +53,7 @@ func Start(t testing.TB) *Browser {
 	})
 	await.True(t, "ChromeDriver listens", func() bool {
 		exit, ended := driver.Ended()
-		require.False(t, ended, "chromedriver has ended (%s): run make browser-setup", exit)
+		require.False(t, ended, "chromedriver has ended: %s", exit)
 		return port.Load() != nil
 	})
 

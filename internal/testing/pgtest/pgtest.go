@@ -9,7 +9,7 @@
 //	func TestQueue(t *testing.T) {
 //		url := pgtest.Shared(t).Database(t)
 //
-// A test that ends or changes its server starts one with New.
+// A test that ends or changes its server starts one with New. Without PostgreSQL, both skip the test.
 package pgtest
 
 import (
@@ -19,7 +19,6 @@ import (
 	"os/exec"
 	"os/user"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -29,6 +28,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/internal/testing/testport"
 )
@@ -48,23 +48,6 @@ type Server struct {
 	programs string
 	owner    *syscall.Credential // who it runs as, nil for who runs the tests
 	process  *process
-}
-
-// Programs is the folder of the newest PostgreSQL, 15 at least.
-func Programs() (string, error) {
-	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
-	if err != nil {
-		return "", err
-	}
-	version := func(path string) int {
-		n, _ := strconv.Atoi(filepath.Base(filepath.Dir(filepath.Dir(path))))
-		return n
-	}
-	slices.SortFunc(found, func(a, b string) int { return version(b) - version(a) })
-	if len(found) == 0 || version(found[0]) < 15 {
-		return "", fmt.Errorf("no PostgreSQL of version 15 or later in /usr/lib/postgresql: make test-setup installs Debian's postgresql-15")
-	}
-	return filepath.Dir(found[0]), nil
 }
 
 // New makes a server and starts it. Settings are lines of postgresql.conf. It
@@ -116,11 +99,8 @@ func create(t testing.TB, logFolder string, settings []string) (*Server, error) 
 
 // blank is a server without a data folder.
 func blank(t testing.TB) (*Server, error) {
-	programs, err := Programs()
-	if err != nil {
-		return nil, err
-	}
-	s := &Server{programs: programs, Port: testport.Free(t, 1)[0]}
+	s := &Server{programs: filepath.Dir(programs.Path(t, programs.Postgres)), Port: testport.Free(t, 1)[0]}
+	var err error
 	if os.Getuid() == 0 {
 		if s.owner, err = unprivileged(); err != nil {
 			return nil, err

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/internal/testing/testport"
 )
@@ -38,7 +39,7 @@ auth_file = %s
 `, s.Port, port, users, strings.Join(settings, "\n")))
 
 	var output strings.Builder // read only after the process has ended
-	cmd := exec.Command(pgbouncer(t), ini)
+	cmd := exec.Command(programs.Path(t, programs.PgBouncer), ini)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = s.folder, &output, &output
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.owner} // it refuses to run as root
 	testchild.EndWithParent(cmd)
@@ -71,18 +72,6 @@ auth_file = %s
 
 // URL returns a URL of the server with the pooler's address in its place.
 func (p *Pooler) URL(direct string) string { return strings.Replace(direct, p.server, p.own, 1) }
-
-// pgbouncer finds the program. The PATH of a user other than root often lacks its folder.
-func pgbouncer(t testing.TB) string {
-	t.Helper()
-	for _, name := range []string{"pgbouncer", "/usr/local/sbin/pgbouncer", "/usr/sbin/pgbouncer"} {
-		if path, err := exec.LookPath(name); err == nil {
-			return path
-		}
-	}
-	t.Fatal("no pgbouncer: make postgres-setup installs Debian's")
-	return ""
-}
 
 // write puts a file into the server's folder, for the server's user only, and returns its path.
 func (s *Server) write(t testing.TB, name, text string) string {

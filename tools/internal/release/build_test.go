@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"sigs.k8s.io/yaml"
 
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/tools/image"
 )
 
@@ -42,7 +43,7 @@ func TestFolderHoldsTheRelease(t *testing.T) {
 		if !maps.Equal(tree(t, o.Root), checkout) {
 			t.Error("the checkout was modified")
 		}
-		if got, want := string(read(t, o.folder(), checksumsFile)), run(t, o.folder(), nil, "sha256sum", want[1:]...); got != want {
+		if got, want := string(read(t, o.folder(), checksumsFile)), run(t, o.folder(), nil, programs.Path(t, programs.SHA256Sum), want[1:]...); got != want {
 			t.Errorf("checksums.txt is\n%swant\n%s", got, want)
 		}
 	})
@@ -96,13 +97,13 @@ func TestFolderHoldsTheRelease(t *testing.T) {
 	t.Run("charts have the files of helm package", func(t *testing.T) {
 		packaged := t.TempDir()
 		for _, chart := range []string{crdChart, operatorChart} {
-			run(t, o.Root, nil, tool(t, "helm"), "package", "charts/"+chart, "--version", "1.2.3-rc.1", "--destination", packaged)
+			run(t, o.Root, nil, programs.Path(t, programs.Helm), "package", "charts/"+chart, "--version", "1.2.3-rc.1", "--destination", packaged)
 			file := chart + "-1.2.3-rc.1.tgz"
 			got, want := slices.Sorted(maps.Keys(unpack(t, o.folder(), file))), slices.Sorted(maps.Keys(unpack(t, packaged, file)))
 			if !slices.Equal(got, want) {
 				t.Errorf("got %q, want %q", got, want)
 			}
-			run(t, o.folder(), nil, tool(t, "helm"), "lint", "--strict", file)
+			run(t, o.folder(), nil, programs.Path(t, programs.Helm), "lint", "--strict", file)
 		}
 	})
 
@@ -136,7 +137,7 @@ func TestArchivesChartAndManifestNameTheSameImages(t *testing.T) {
 					t.Errorf("the archive names %s, want %s", archive.Ref, ref)
 				}
 			}
-			chart := run(t, o.folder(), nil, tool(t, "helm"), "template", "workpull", "workpull-1.2.3-rc.1.tgz")
+			chart := run(t, o.folder(), nil, programs.Path(t, programs.Helm), "template", "workpull", "workpull-1.2.3-rc.1.tgz")
 			for text, lines := range map[string][]string{
 				chart: {"image: " + operator, "- --producer-image=" + producer, "helm.sh/chart: workpull-1.2.3-rc.1"},
 				string(read(t, o.folder(), installManifest)): {"image: " + operator, "value: " + producer},
@@ -230,12 +231,14 @@ func TestBadOptionsAreRefusedBeforeAnythingIsWritten(t *testing.T) {
 }
 
 func TestMakefileBuildsWithTheSameTags(t *testing.T) {
+	programs.Need(t, programs.Make)
 	if want := fmt.Sprintf(" -tags %s ", buildTags); !strings.Contains(run(t, repository, nil, "make", "-n", "build"), want) {
 		t.Errorf("make build does not use%s", want)
 	}
 }
 
 func TestMakefileQuotesTheVariables(t *testing.T) {
+	programs.Need(t, programs.Make)
 	for _, variable := range []string{"VERSION", "RELEASE_DIR", "IMAGE_PREFIX", "PLATFORMS", "DOWNLOAD_URL"} {
 		out := run(t, repository, nil, "env", "-u", "MAKEFLAGS", "make", "-n", "release", variable+"=Ann's files")
 		if want := `'Ann'\''s files'`; !strings.Contains(out, want) {
@@ -246,6 +249,7 @@ func TestMakefileQuotesTheVariables(t *testing.T) {
 
 // The Makefile's own default of IMAGE_PREFIX must reach neither a release nor a push.
 func TestMakefilePassesOnlyTheCallersPrefix(t *testing.T) {
+	programs.Need(t, programs.Make)
 	for _, target := range []string{"release", "release-push"} {
 		for _, prefix := range []string{"", "registry.example/a"} {
 			// The make that runs this test exports its own variables.

@@ -11,8 +11,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
+
+	"github.com/workpull/operator/internal/testing/programs"
 )
 
 const repository = "../../.."
@@ -58,23 +59,8 @@ func wholeRelease(t *testing.T) Options {
 	}
 	return Options{
 		Version: "v1.2.3-rc.1", Dir: t.TempDir(), Log: t.Output(), Root: root, Platforms: "linux/amd64",
-		Images: []string{"operator:./cmd/operator", "workpull:./cmd/workpull"}, Kustomize: tool(t, "kustomize"),
+		Images: []string{"operator:./cmd/operator", "workpull:./cmd/workpull"}, Kustomize: programs.Path(t, programs.Kustomize),
 	}
-}
-
-// toolPaths has what tool returned, by name.
-var toolPaths sync.Map
-
-// tool returns the path of a pinned tool, which make builds if the cache lacks it.
-func tool(t *testing.T, name string) string {
-	t.Helper()
-	if path, ok := toolPaths.Load(name); ok {
-		return path.(string)
-	}
-	out := strings.TrimSpace(run(t, repository, nil, "make", "-s", name))
-	path := out[strings.LastIndex(out, "\n")+1:]
-	toolPaths.Store(name, path)
-	return path
 }
 
 // run returns the standard output of a command that must succeed.

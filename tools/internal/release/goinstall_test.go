@@ -8,11 +8,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/workpull/operator/internal/testing/programs"
 )
 
 // TestGoInstallFromGit installs the real plug-in from a tag of a git repository. That fails if go.mod has a replace
 // directive, or if the plug-in needs a file that is not part of the module.
 func TestGoInstallFromGit(t *testing.T) {
+	programs.Need(t, programs.Git)
 	const version, downloads = "v0.0.1-test", "cache/download"
 	origin, outside := t.TempDir(), t.TempDir()
 	copyWorkingTree(t, origin)

@@ -22,6 +22,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/validate"
 
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/tools/image"
 )
 
@@ -131,6 +132,7 @@ func TestARefusedExampleDoesNotKeepTheInstalledImagesFromBeingPushed(t *testing.
 }
 
 func TestHelmPushesTheChartsWithDockersCredentials(t *testing.T) {
+	programs.Need(t, programs.Make, programs.Helm)
 	r, o := startRegistry(t), smallRelease(t)
 	r.logIn(t)
 	must(t, Build(t.Context(), o))
@@ -138,7 +140,7 @@ func TestHelmPushesTheChartsWithDockersCredentials(t *testing.T) {
 	env := []string{"HELM_CONFIG_HOME=" + home, "HELM_CACHE_HOME=" + home}
 	run(t, repository, env, "make", "release-push-charts", "VERSION="+o.Version, "RELEASE_DIR="+o.Dir, "IMAGE_PREFIX="+r.host+"/team", "HELM_PUSH_FLAGS=--plain-http")
 	for _, chart := range []string{crdChart, operatorChart} {
-		run(t, home, env, tool(t, "helm"), "pull", "--plain-http", "oci://"+r.host+"/team/charts/"+chart, "--version", strings.TrimPrefix(o.Version, "v"))
+		run(t, home, env, programs.Path(t, programs.Helm), "pull", "--plain-http", "oci://"+r.host+"/team/charts/"+chart, "--version", strings.TrimPrefix(o.Version, "v"))
 		if !bytes.Equal(read(t, home, o.chartFile(chart)), read(t, o.folder(), o.chartFile(chart))) {
 			t.Errorf("the registry has another %s than the release", chart)
 		}

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/test/cluster/internal/await"
 )
 
@@ -73,6 +74,7 @@ func needRoot(t *testing.T) {
 // A box of plain shell commands: what they see is the box's, and the machine keeps its own.
 func TestBoxIsSetUpAndKeepsItsProcesses(t *testing.T) {
 	needRoot(t)
+	programs.Need(t, programs.IP, programs.Nsenter)
 	cluster := t.TempDir()
 	out := func(file string) string { return filepath.Join(cluster, file) }
 	machineHost, err := os.Hostname()

@@ -13,6 +13,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/test/cluster/internal/box"
 )
 
@@ -229,10 +230,7 @@ func TestCoreDNSRunsOnEveryNode(t *testing.T) {
 
 // The real containerd reads what is rendered for it.
 func TestContainerdReadsItsConfiguration(t *testing.T) {
-	containerd, err := exec.LookPath("containerd")
-	if err != nil {
-		t.Skip("containerd is not installed")
-	}
+	containerd := programs.Path(t, programs.Containerd)
 	if version, _ := exec.Command(containerd, "--version").Output(); strings.Contains(strings.ReplaceAll(string(version), " v", " "), " 2.") {
 		t.Skip("containerd 2 prints the settings under other names than Debian's containerd 1")
 	}
