@@ -5,8 +5,8 @@
 //	testrun -summary build/test
 //
 // The first form fails when a test failed each time it ran, when a package does
-// not compile, and when a package that has test files has no test that passed. It
-// records the events of `go test -json`.
+// not compile, and when a package that has test files has no test that passed, unless
+// a program is missing. It records the events of `go test -json`.
 //
 // A test that failed runs again alone, without the other tests of its package and
 // without other packages. One that fails only together with others therefore counts
@@ -16,7 +16,7 @@
 // -most: that many are not bad luck.
 //
 // The second form prints the ten slowest packages, the tests that failed and then passed,
-// and the totals of all recorded runs.
+// the programs for which tests were skipped, and the totals of all recorded runs.
 package main
 
 import (

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testresult"
 )
 
@@ -15,10 +16,11 @@ type results map[string]*outcome
 
 // outcome is what became of one package.
 type outcome struct {
-	result   string            // pass, fail, or skip where there are no test files
-	tests    map[string]string // result of each top-level test; "" while it runs
-	noBuild  bool
-	finished bool // the test binary got to its end, and did not end early
+	result       string            // pass, fail, or skip where there are no test files
+	tests        map[string]string // result of each top-level test; "" while it runs
+	noBuild      bool
+	finished     bool // the test binary got to its end, and did not end early
+	lacksProgram bool // a test has reported a missing program
 }
 
 // unit is what can run by itself: a top-level test, or a whole package where test
@@ -35,6 +37,9 @@ func (r results) add(e testresult.Event) {
 	if o == nil {
 		o = &outcome{tests: map[string]string{}}
 		r[e.Package] = o
+	}
+	if _, found := programs.Reported(e.Output); found {
+		o.lacksProgram = true
 	}
 	switch {
 	case e.Test != "" && e.Test == e.Root():
@@ -89,7 +94,7 @@ func (r results) failures() (again []unit, final error) {
 			for _, test := range failed {
 				again = append(again, unit{pkg, test})
 			}
-		case o.result == "pass" && len(o.with("pass")) == 0:
+		case o.result == "pass" && len(o.with("pass")) == 0 && !o.lacksProgram:
 			wrong = append(wrong, fmt.Errorf("%s has test files, but no test passed", pkg))
 		}
 	}

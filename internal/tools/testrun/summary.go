@@ -88,8 +88,10 @@ func summarise(out io.Writer, folder string) error {
 		return fmt.Errorf("no results are recorded in %s", folder)
 	}
 	t := totals{last: map[unit]string{}, failures: map[unit]int{}, seconds: map[string]float64{}}
+	missing := newMissing()
 	err = testresult.ReadFiles(files, func(e testresult.Event) error {
 		t.add(e)
+		missing.add(e)
 		return nil
 	})
 	if err != nil {
@@ -105,6 +107,7 @@ func summarise(out io.Writer, folder string) error {
 			fmt.Fprintf(out, "  %s (failed %d of %d times)\n", u, t.failures[u], t.failures[u]+1)
 		}
 	}
+	missing.print(out)
 	fmt.Fprintf(out, "%d passed, %d failed, %d skipped\n", t.tests("pass"), t.tests("fail"), t.tests("skip"))
 	return nil
 }

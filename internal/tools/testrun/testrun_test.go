@@ -98,6 +98,24 @@ func TestTheSummaryHasTheTenSlowestPackages(t *testing.T) {
 	require.Contains(t, out.String(), "side by side.\n"+want+"Flaky")
 }
 
+func TestSkipsForMissingProgramsPassAndAreCounted(t *testing.T) {
+	module(t, `package x
+
+import "testing"
+
+func TestA(t *testing.T) { t.Skip("missing program npm: x\nmissing program curl: x") }
+
+func TestB(t *testing.T) {
+	t.Run("b", func(t *testing.T) { t.Skip("missing program curl: x") })
+	t.Skip("another reason")
+}`)
+	var out bytes.Buffer
+	require.NoError(t, runner{out: &out, flags: []string{"-count=2"}}.run("x.jsonl", []string{"./..."}))
+	require.NoError(t, summarise(&out, "."))
+	require.Contains(t, out.String(), "skipped.\n     2  curl: install curl\n     1  npm: install npm\nOn Debian")
+	require.True(t, strings.HasSuffix(out.String(), "\n0 passed, 0 failed, 2 skipped\n"), out.String())
+}
+
 // module makes a module of one package with these tests, and goes there.
 func module(t *testing.T, tests string) {
 	t.Chdir(t.TempDir())
