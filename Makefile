@@ -168,11 +168,13 @@ verify-format:
 	out="$$(git ls-files --cached --others --exclude-standard '*.go' | xargs gofmt -l)"; \
 	if [ -n "$$out" ]; then printf 'not formatted by gofmt:\n%s\n' "$$out" >&2; exit 1; fi
 
+# The plug-in for Windows is compiled without optimization and is not linked, which saves time.
 .PHONY: vet
-vet: ## Compile everything, tests too, and run go vet
+vet: ## Compile everything, tests too, and run go vet; also for macOS, and the plug-in for Windows
 	for m in $(MODULES); do (cd "$$m" && go vet -tags e2e,cluster ./...); done
 	go vet -tags failpoints ./queue/...
-	GOOS=darwin GOARCH=arm64 go vet ./cmd/kubectl-workpull ./examples/... ./test/demo
+	GOOS=darwin GOARCH=arm64 go vet ./...
+	GOOS=windows GOARCH=amd64 go list -export -gcflags 'all=-N -l -dwarf=false' ./cmd/kubectl-workpull > /dev/null
 
 .PHONY: lint
 lint: lint-words lint-go lint-js lint-python lint-dependencies lint-charts lint-workflows ## Wording, golangci-lint, ESLint and tsc, flake8 and mypy, dependency directions, helm lint, actionlint
@@ -261,11 +263,11 @@ test-exact: export GORACE := atexit_sleep_ms=0
 TEST_FLAGS := -short -count=1 -vet=off -timeout 20m
 
 .PHONY: test
-test: ## All tests that a change has to pass
+test: tools-setup ## All tests that a change has to pass; those whose program is missing are skipped
 	rm -rf $(RESULTS)
-	$(MAKE) test-exact
-	$(MAKE) test-modules
-	$(MAKE) test-real
+	$(MAKE) -o tools-setup test-exact
+	$(MAKE) -o tools-setup test-modules
+	$(MAKE) -o tools-setup test-real
 	$(TESTRUN) -summary $(RESULTS)
 
 .PHONY: testrun
@@ -276,23 +278,30 @@ testrun:
 # machines and the simulations have one goroutine, except one that runs again with it, and the charts have no Go.
 NO_RACE := ./charts ./controllers/internal/sim ./workpull/internal/sim ./workpull/internal/core ./controllers/scaling/sim
 
+# The race detector needs a C compiler. Go looks for only one name, which is gcc on Linux.
+GO_CC = $(shell go env CC)
+RACE_CC = $(if $(shell command -v $(firstword $(GO_CC))),$(GO_CC),$(firstword $(shell command -v cc clang gcc) $(GO_CC)))
+
 .PHONY: test-exact
-test-exact: testrun exact-setup ## State machines, codecs, simulation, scaling, validation, charts
-	CGO_ENABLED=1 RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/exact.jsonl $$(go list ./... | grep -vE '$(REAL)' | grep -vxF "$$(go list $(NO_RACE))") -- $(TEST_FLAGS) -race
+test-exact: testrun tools-setup ## State machines, codecs, simulation, scaling, validation, charts
+	CC='$(RACE_CC)' CGO_ENABLED=1 RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/exact.jsonl $$(go list ./... | grep -vE '$(REAL)' | grep -vxF "$$(go list $(NO_RACE))") -- $(TEST_FLAGS) -race
 	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/no-race.jsonl $(NO_RACE) -- $(TEST_FLAGS)
-	CGO_ENABLED=1 $(TESTRUN) -record $(RESULTS)/sweep.jsonl ./controllers/scaling/sim -- $(TEST_FLAGS) -race -run '^TestReportAndPlot$$'
+	CC='$(RACE_CC)' CGO_ENABLED=1 $(TESTRUN) -record $(RESULTS)/sweep.jsonl ./controllers/scaling/sim -- $(TEST_FLAGS) -race -run '^TestReportAndPlot$$'
 
 .PHONY: test-real
-test-real: testrun real-setup ## Actors, processes, queues on disk, and the controllers against a real API server
+test-real: testrun tools-setup ## Actors, processes, queues on disk, and the controllers against a real API server
 	go list -export -deps -test ./... > /dev/null # so that no compiler runs beside the tests
 	packages="$$(go list ./... | grep -E '$(REAL)')"; \
 	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/real.jsonl -again 2 $(SLOWEST) $$packages -- $(TEST_FLAGS) -p $(SIDE_BY_SIDE)
 
+# The cluster and the benchmarks are made for Linux.
 .PHONY: test-modules
-test-modules: testrun
-	cd test/cluster && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/test-cluster.jsonl -again 2 ./... -- $(TEST_FLAGS)
+test-modules: testrun tools-setup
 	cd tools && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/tools.jsonl -again 2 ./... -- $(TEST_FLAGS)
+ifeq ($(shell uname),Linux)
+	cd test/cluster && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/test-cluster.jsonl -again 2 ./... -- $(TEST_FLAGS)
 	cd bench && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/bench.jsonl -again 2 ./... -- $(TEST_FLAGS)
+endif
 
 .PHONY: check-all
 check-all: ## Run the checks that .ci/run leaves out, and print a table. ONLY=race,soaks selects parts
@@ -448,18 +457,29 @@ soak: ## Simulate with new seeds, for DURATION=1h or SEEDS=100000
 	go test -count 1 -timeout 0 ./workpull/internal/sim -run TestSeeds -v -args -parallel 0 -first $(or $(FIRST),100000) \
 	  $(if $(SEEDS),-seeds $(SEEDS),-duration $(or $(DURATION),10m))
 
-# Each part of the tests sets up only what it needs.
-.PHONY: test-setup exact-setup real-setup
-test-setup: exact-setup real-setup
+# The programs of the tests that Go can build. They need no root.
+TEST_TOOLS := $(HELM) $(KUSTOMIZE) assets
 
-exact-setup: $(HELM) $(KUSTOMIZE) $(PROMTOOL) assets
-	@if ! command -v gcc > /dev/null; then \
+.PHONY: tools-setup
+tools-setup:
+	@echo "Looking for Helm, kustomize and the API server. Their first build takes several minutes."
+	@$(MAKE) -s -k $(TEST_TOOLS) || echo "warning: a program could not be built, so its tests cannot run" >&2
+
+.PHONY: test-setup
+test-setup: $(TEST_TOOLS) $(PROMTOOL) compiler-setup postgres-setup languages-setup browser-setup containerd-setup ## Install the programs that the tests start (needs root on Debian)
+
+.PHONY: compiler-setup
+compiler-setup:
+	@if ! command -v $(firstword $(RACE_CC)) > /dev/null; then \
 	  echo "the race detector needs a C compiler: installing gcc and libc6-dev"; \
 	  [ "$$(id -u)" = 0 ] || { echo "not root: install gcc and libc6-dev yourself" >&2; exit 1; }; \
 	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends gcc libc6-dev; \
 	fi
 
-real-setup: $(HELM) $(KUSTOMIZE) assets postgres-setup languages-setup browser-setup
+# The tests of the cluster's own code start containerd and ip.
+.PHONY: containerd-setup
+containerd-setup:
+	@{ command -v containerd && command -v ip; } > /dev/null || { $(CLUSTER_TOOL) packages; }
 
 # Tests run PostgreSQL servers and PgBouncers of their own. PgBouncer's package would start and
 # enable a service, so only its program and its dependencies are installed.

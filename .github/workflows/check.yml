@@ -10,6 +10,9 @@ on:
 permissions:
   contents: read
 
+env:
+  WORKPULL_REQUIRE_PROGRAMS: "1" # a test whose program is missing fails, and is not skipped
+
 jobs:
   check:
     name: ${{ matrix.name }}
@@ -20,7 +23,7 @@ jobs:
       matrix:
         include:
           - {name: lint, targets: vet lint verify}
-          - {name: test, targets: test verify-conformance}
+          - {name: test, targets: test-setup test verify-conformance}
     steps:
       - uses: actions/checkout@v5
         with:

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/workpull/operator/test/cluster/internal/cluster"
+	"github.com/workpull/operator/test/cluster/internal/debian"
 	"github.com/workpull/operator/test/cluster/internal/layout"
 )
 
@@ -46,7 +47,7 @@ func command() *cobra.Command {
 	root.PersistentFlags().StringVar(&o.source, "source", "", "folder of this module (default: found from the working folder)")
 	root.AddCommand(
 		simple(&o, "build", "Build all binaries that the cache lacks", (*cluster.Cluster).Build),
-		up(&o),
+		packages(), up(&o),
 		simple(&o, "down", "Remove the cluster; leaves nothing behind", (*cluster.Cluster).Down),
 		status(&o), loadImage(&o), kubectl(&o), node(&o), assets(&o), kubeconfig(&o),
 	)
@@ -61,6 +62,11 @@ func simple(o *options, use, short string, do func(*cluster.Cluster, context.Con
 		}
 		return do(c, cmd.Context())
 	}}
+}
+
+func packages() *cobra.Command {
+	return &cobra.Command{Use: "packages", Short: "Install the Debian packages that a cluster needs, as up does", Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return debian.Ensure(cmd.Context(), cmd.OutOrStdout()) }}
 }
 
 func up(o *options) *cobra.Command {
