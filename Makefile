@@ -168,13 +168,12 @@ verify-format:
 	out="$$(git ls-files --cached --others --exclude-standard '*.go' | xargs gofmt -l)"; \
 	if [ -n "$$out" ]; then printf 'not formatted by gofmt:\n%s\n' "$$out" >&2; exit 1; fi
 
-# The plug-in for Windows is compiled without optimization and is not linked, which saves time.
 .PHONY: vet
-vet: ## Compile everything, tests too, and run go vet; also for macOS, and the plug-in for Windows
+vet: ## Compile everything, tests too, and run go vet; check the types for macOS, and the plug-in's for Windows
 	for m in $(MODULES); do (cd "$$m" && go vet -tags e2e,cluster ./...); done
 	go vet -tags failpoints ./queue/...
-	GOOS=darwin GOARCH=arm64 go vet ./...
-	GOOS=windows GOARCH=amd64 go list -export -gcflags 'all=-N -l -dwarf=false' ./cmd/kubectl-workpull > /dev/null
+	cd tools && GOGC=$(if $(FAST),400,100) go run ./crosscheck -root .. -tests darwin/arm64 ./...
+	cd tools && GOGC=$(if $(FAST),400,100) go run ./crosscheck -root .. windows/amd64 ./cmd/kubectl-workpull
 
 .PHONY: lint
 lint: lint-words lint-go lint-js lint-python lint-dependencies lint-charts lint-workflows ## Wording, golangci-lint, ESLint and tsc, flake8 and mypy, dependency directions, helm lint, actionlint
