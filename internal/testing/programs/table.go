@@ -3,7 +3,7 @@ package programs
 // Program is the name of an outside program, as a skipped test reports it.
 type Program string
 
-// The programs that tests start. Go, sh and the basic tools of a shell, such as sleep and tar, are taken for granted.
+// The programs that tests start. Go, sh and the basic tools of a shell, such as cmp and tar, are taken for granted.
 const (
 	APIServer    Program = "kube-apiserver"
 	ChromeDriver Program = "chromedriver"
