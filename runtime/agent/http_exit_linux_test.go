@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/worker"
@@ -39,7 +40,7 @@ server.handle_request()
 // runOnOneJobServer starts a server that sends its body with a line of Python, and posts a job to it.
 func runOnOneJobServer(t *testing.T, p *poster, line string) workertest.Report {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), "python3", "-c", oneJobServer, strconv.Itoa(p.server.port), line)
+	command := exec.CommandContext(t.Context(), programs.Path(t, programs.Python), "-c", oneJobServer, strconv.Itoa(p.server.port), line)
 	testchild.EndWithParent(command)
 	out, err := command.StdoutPipe()
 	require.NoError(t, err)
