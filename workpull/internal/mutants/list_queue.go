@@ -82,7 +82,7 @@ var queueMutants = []mutant{
 	{"B15, B3", "an adopted attempt is not known to run", "adopt.go", "\tp.started(now, b, b.dispatched)\n\tp.adopted++", "\tp.adopted++"},
 	{"B15, B3", "an adopted suspect gets company", "adopt.go", "b.alone, b.adopted, b.occupied = j.solo, h, false", "b.adopted, b.occupied = h, false"},
 	{"B15", "what was adopted is named for ever", "registration.go", "b.confirmed > 0 || b.dispatched == 0", "b.dispatched == 0"},
-	{"B15", "an adopted attempt is named after a drain has returned it", "registration.go", "b.confirmed > 0 || b.dispatched == 0", "b.confirmed > 0"},
+	{"adoption", "an adopted attempt is named after a drain has returned it", "registration.go", "b.confirmed > 0 || b.dispatched == 0", "b.confirmed > 0"},
 	{"B15", "who registers during a load runs nothing", "registration.go", "if ok && p.lane.loading && p.cfg.Settle > 0 {", "if false {"},
 	{"B15, B6", "who is not bound confirms what others gave it", "adopt.go", " && p.byPeer[from] != nil", ""},
 	{"B15, B6", "who is bound confirms what it was not given", "adopt.go", "epoch < p.lane.epoch && p.byPeer", "epoch <= p.lane.epoch && p.byPeer"},

@@ -241,7 +241,8 @@ func (w *World) judgeStored(e *core.Effect) {
 	}
 	s, held := w.core.Explain(j.id)
 	switch {
-	case !held && j.confirmed && j.state == jobHeld: // the same commit has confirmed it, which a later effect of this turn tells
+	case !held && w.handling.kind == answered && slices.Contains(w.operations[w.handling.arg].Confirms, j.id):
+		// It was held when Stored was told, and the same commit has ended it since.
 	case !held:
 		known := w.queue.known[j.id]
 		t.finished, t.ofMemory = true, t.remembered
