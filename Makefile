@@ -103,7 +103,7 @@ clean: ## Remove build/ (the cache folder stays)
 
 ##@ Code
 
-PROTO := $(shell git ls-files --cached --others --exclude-standard '*.proto' | grep -v testdata)
+PROTO = $(shell git ls-files --cached --others --exclude-standard '*.proto' | grep -v testdata)
 
 .PHONY: generate
 generate: $(CONTROLLER_GEN) generate-js ## Generate deepcopy, CRDs, RBAC, protobuf code, the charts' copies, the reference pages and the client's JavaScript

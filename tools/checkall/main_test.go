@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/programs"
 )
 
 // play runs checks against a Makefile in which only soak fails. It returns the table without times and padding.
@@ -17,7 +19,7 @@ func play(ctx context.Context, t *testing.T, only string) (string, error) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("Makefile", []byte("soak:\n\t@echo seed 7 >&2; false\nsoak-pools crash e2e:\n\t@true\n"), 0o600))
 	var out strings.Builder
-	err := (&runner{make: "make", logs: "logs", out: &out}).runAll(ctx, only)
+	err := (&runner{make: programs.Path(t, programs.Make), logs: "logs", out: &out}).runAll(ctx, only)
 	_, table, _ := strings.Cut(out.String(), "result\n")
 	return regexp.MustCompile(`  +(\d\w*s +)?`).ReplaceAllString(table, "|"), err
 }
