@@ -37,7 +37,7 @@ func freePort(t *testing.T) string { return strconv.Itoa(testport.Free(t, 1)[0])
 
 func newRig(t *testing.T, settings map[string]string) *rig {
 	r := &rig{runs: map[string][]worker.Job{}, environment: map[string]string{
-		podenv.Producer: "jobs", podenv.ControlPort: "0", podenv.AdminPort: "0", podenv.RetryInterval: "50ms",
+		podenv.Producer: "jobs", podenv.ControlPort: "0", podenv.AdminPort: "0",
 		podenv.Queue: podenv.QueueEmbedded, podenv.QueueDir: t.TempDir(), podenv.ResultRetention: "1h",
 	}}
 	for _, port := range []string{podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.LinkPort, podenv.IntakePort, podenv.HealthPort} {

@@ -38,7 +38,7 @@ func settings(t *testing.T, set map[string]string) *Settings {
 	t.Helper()
 	given := map[string]string{
 		podenv.Producer: "thumbs", podenv.RemotingPort: free(t), podenv.GossipPort: free(t), podenv.PeersPort: free(t),
-		podenv.LinkPort: free(t), podenv.IntakePort: free(t), podenv.HealthPort: free(t), podenv.RetryInterval: "50ms",
+		podenv.LinkPort: free(t), podenv.IntakePort: free(t), podenv.HealthPort: free(t),
 		podenv.ControlPort: "0", podenv.AdminPort: "0",
 	}
 	for name, value := range set {

@@ -64,7 +64,7 @@ func newLoggedFarm(t *testing.T, set map[string]string, logger *slog.Logger) *fa
 		}
 	}
 	maps.Copy(ports, set)
-	environment := map[string]string{podenv.Producer: "thumbs", podenv.RetryInterval: "50ms", podenv.ControlPort: "0", podenv.AdminPort: "0"}
+	environment := map[string]string{podenv.Producer: "thumbs", podenv.ControlPort: "0", podenv.AdminPort: "0"}
 	maps.Copy(environment, ports)
 	s := new(producer.Settings)
 	require.NoError(t, node.Parse(s, environment))
