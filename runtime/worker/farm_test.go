@@ -19,7 +19,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/await"
-	"github.com/workpull/operator/internal/testing/race"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
@@ -36,9 +35,7 @@ func free(t *testing.T) string {
 // free or to refuse: a process that another test forks holds all sockets for a moment.
 func parallel(t *testing.T) {
 	t.Helper()
-	if !race.Enabled { // each actor system of GoAkt writes the same global listener settings when it starts
-		t.Parallel()
-	}
+	t.Parallel()
 }
 
 // farm is a producer in this process, and its workers' settings.

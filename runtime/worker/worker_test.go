@@ -421,9 +421,6 @@ func TestMemberAndAttachedOnOneProducer(t *testing.T) {
 		node.Seeds: "127.0.0.1:" + f.ports[podenv.GossipPort],
 	})
 	attached := f.worker(map[string]string{podenv.PodUID: "attached"})
-	// One after the other: GoAkt v3.14.0 writes a variable of its package when a
-	// system begins to listen, which is a race between two in one process. A
-	// worker's process has one.
 	stop := f.run(handler("member"), member)
 	becomesReady(t, member)
 	f.run(handler("attached"), attached)

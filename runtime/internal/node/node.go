@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
@@ -106,6 +107,10 @@ func Start(ctx context.Context, s *Settings, o Options) (*Node, error) {
 	return n, err
 }
 
+// starting lets the actor systems of a process start one at a time. GoAkt v3.14.0 writes a global variable
+// without a lock when a system begins to listen.
+var starting sync.Mutex
+
 func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, error) {
 	options := []actor.Option{
 		actor.WithLogger(logger),
@@ -135,7 +140,9 @@ func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, e
 	serving, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{System: system, TLS: o.TLS, logger: o.Logger, fatals: logger.fatals, cancel: cancel}
 	started := context.AfterFunc(ctx, cancel)
+	starting.Lock()
 	err = system.Start(serving)
+	starting.Unlock()
 	n.fatals.guard(serverOf(system))
 	if err == nil && !started() {
 		n.Stop(ctx)
