@@ -89,7 +89,7 @@ var transitions = [...]uint16{
 type illegalChanges struct {
 	count    uint64
 	reported [len(transitions)]uint16 // has the layout of transitions
-	last     error                    // the last one that was reported
+	last     error                    // describes the latest reported change
 }
 
 // setState changes a job's state. A change that is not in the table is made all the same, because

@@ -46,6 +46,9 @@ func (w *World) judgeResumed() {
 		}
 		j := &w.jobs[jobNumber(l.ID)]
 		s, held := w.core.Explain(l.ID)
+		if n := len(k.Failures); len(s.Failures) == n+1 && s.Attempt == max(1, k.Attempt)+1 && s.Failures[n].Reason == string(core.ReasonReplaced)+" while it ran" {
+			continue // its worker and that worker's successor both registered during the load; judgeCharges checks the charge
+		}
 		if !held || s.Attempt != max(1, k.Attempt) || s.Interruptions != k.Interruptions || len(s.Failures) != len(k.Failures) {
 			w.fail("what was kept is not forgotten", "%s is loaded with %+v and is %+v", l.ID, *k, s)
 		}
