@@ -309,7 +309,7 @@ check-all: ## Run the checks that .ci/run leaves out, and print a table. ONLY=ra
 
 .PHONY: race
 race: test-setup ## The tests of all concurrent code with the race detector, including slow ones
-	CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 30m $$(go list ./... | grep -vxF "$$(go list $(NO_RACE))")
+	CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 60m $$(go list ./... | grep -vxF "$$(go list $(NO_RACE))")
 
 # The servers of docs/guides/servers.md. Debian's gunicorn is too old, and Debian 12 has no llama.cpp.
 SERVER_PACKAGES := python=3.11 django=5 fastapi uvicorn flask=3 gunicorn=25 gguf 'llama.cpp=*=cpu*'

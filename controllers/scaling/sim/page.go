@@ -44,7 +44,7 @@ func figures(all []comparison, removals churn) string {
 		oursInterrupted += c.ours[0].interrupted + c.within.interrupted
 		kedaInterrupted = max(kedaInterrupted, c.best.interrupted)
 	}
-	fmt.Fprintf(&b, "\n- With default settings, Workpull has no longer a wait and no more pod-hours in %d of %d rows. With both tuned, that holds in %d.\n",
+	fmt.Fprintf(&b, "\n- With default settings, Workpull is at least as good in both wait and pod-hours in %d of %d rows. With both tuned, that holds in %d.\n",
 		byDefault, len(all), tuned)
 	fmt.Fprintf(&b, "- Workpull interrupted %d jobs. Tuned HPA+KEDA, with its fixed grace period, interrupted up to %d in one row.\n", oursInterrupted, kedaInterrupted)
 	fmt.Fprintf(&b, "- In another run, the state of the producer was always %s old. Workpull removed %d workers during %d jobs, and interrupted %d jobs.\n",
