@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2"
 )
 
 // giveBack is what makes room on a full volume. Jobs that are done take room until
@@ -73,12 +75,24 @@ func (s *store) mostlyResults() bool {
 	if !s.hasMetadata {
 		return false
 	}
-	results, err := s.db.EstimateDiskUsage([]byte{tagResult}, after(tagResult))
+	results, err := s.tableBytes([]byte{tagResult}, after(tagResult))
 	if err != nil {
 		return false
 	}
-	all, err := s.db.EstimateDiskUsage([]byte{0}, []byte{0xff})
+	all, err := s.tableBytes([]byte{0}, []byte{0xff})
 	return err == nil && results > all/2
+}
+
+// tableBytes estimates the size of a range of keys in the tables. It avoids EstimateDiskUsage, which
+// has a data race with the choice of compactions in Pebble v2.1.7.
+func (s *store) tableBytes(from, to []byte) (size uint64, err error) {
+	levels, err := s.db.SSTables(pebble.WithKeyRangeFilter(from, to), pebble.WithApproximateSpanBytes())
+	for _, tables := range levels {
+		for i := range tables {
+			size += tables[i].ApproximateSpanBytes
+		}
+	}
+	return size, err
 }
 
 // tellGaps has Pebble write to a table which sequences have no jobs any more.
