@@ -33,11 +33,15 @@ var (
 // outcomeOfServerEnd returns the outcome of a 2xx without a length whose server has closed its port.
 // alone is false if the server sent another answer at the same time, after which it may have exited.
 func outcomeOfServerEnd(ctx context.Context, code int, processes []*os.File, alone bool) error {
+	advice := "; if it exits after a job on purpose, set spec.worker.handler.http.confirmOnClose: true, or send Content-Length"
 	status, err := awaitExit(ctx, processes)
 	switch {
 	case err != nil:
 	case status.Signaled():
 		err = fmt.Errorf("signal: %s", status.Signal())
+		if status.Signal() != syscall.SIGTERM && status.Signal() != syscall.SIGINT {
+			advice = "" // this is a crash, and the field would confirm its job
+		}
 	case status != 0:
 		err = fmt.Errorf("exit code %d", status.ExitStatus())
 	case !alone:
@@ -45,8 +49,7 @@ func outcomeOfServerEnd(ctx context.Context, code int, processes []*os.File, alo
 	default:
 		return nil
 	}
-	return worker.Unanswered(fmt.Errorf("%d, but the server ended with the response, which may have broken off (%w); "+
-		"if it exits after a job on purpose, set spec.worker.handler.http.confirmOnClose: true, or send Content-Length", code, err))
+	return worker.Unanswered(fmt.Errorf("%d, but the server ended with the response, which may have broken off (%w)%s", code, err, advice))
 }
 
 // awaitExit returns the status of the first process that fails, or 0 when all have exited with that code.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os/exec"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -79,6 +80,7 @@ func TestAnswerWithoutALengthConfirmsIfItsServerExitsCleanly(t *testing.T) {
 		{line: `os._exit(3)`, cause: "(exit code 3)"},
 		{line: `pass`},
 		{line: `self.wfile.write(b"{}\n"); os.kill(os.getpid(), 9)`, cause: "(signal: killed)"},
+		{line: `os.kill(os.getpid(), 15)`, cause: "(signal: terminated)"},
 		{line: `self.wfile.write(b"{}"); os._exit(0)`, result: "{}"},
 		{line: `self.wfile.write(b"half"); sys.exit("no memory")`, cause: "(exit code 1)"},
 	} {
@@ -90,6 +92,7 @@ func TestAnswerWithoutALengthConfirmsIfItsServerExitsCleanly(t *testing.T) {
 		}
 		require.ErrorContains(t, report.Err, c.cause, c.line)
 		require.True(t, isUnanswered(report.Err), c.line)
+		require.Equal(t, c.cause != "(signal: killed)", strings.Contains(report.Err.Error(), "confirmOnClose"), c.line)
 	}
 }
 

@@ -84,12 +84,16 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 		}
 		return p.postAgain(ctx, job)
 	}
+	ahead := p.server.waiting.Load()
 	c, err := p.dialReady(ctx)
 	if err != nil {
 		return unavailable(err) // also after the job's time-out, because it has not run
 	}
 	answered, err := p.send(ctx, newConnection(c), job)
 	if !answered {
+		if ahead != nil && ahead.serverEnded() {
+			return unavailable(errors.New("the handler ended before it accepted the job's connection"))
+		}
 		err = p.unanswered(ctx, err)
 	}
 	return cmp.Or(ctx.Err(), err)
@@ -157,7 +161,8 @@ func (p *poster) send(ctx context.Context, c *connection, job *worker.Job) (answ
 	err = p.outcomeOf(ctx, job, response)
 	alone := endBody()
 	hasLength := response.ContentLength >= 0 || len(response.TransferEncoding) > 0
-	if err == nil && !hasLength && !p.settings.ConfirmOnClose && p.server.hasEnded(ctx) {
+	// With ConfirmOnClose the check still runs, so that the next job spends no attempt on a server that is exiting.
+	if err == nil && !hasLength && p.server.hasEnded(ctx) && !p.settings.ConfirmOnClose {
 		err = outcomeOfServerEnd(ctx, response.StatusCode, c.processes, alone)
 	}
 	// Only a body that confirms is read to its end.

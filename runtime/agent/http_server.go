@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"os"
 	"slices"
 	"strconv"
 	"sync/atomic"
@@ -17,7 +16,7 @@ import (
 // findTimeout bounds one connection attempt of the ready check. A firewall may drop it without an answer.
 const findTimeout = time.Second
 
-// endCheckTimeout bounds hasEnded, whose connections wait while the listen queue is full.
+// endCheckTimeout bounds the connections of hasEnded, which wait until the server accepts them.
 const endCheckTimeout = 10 * time.Second
 
 // server is the address of the handler.
@@ -32,6 +31,20 @@ type server struct {
 	first net.Conn
 	// failedToStart is true if the server ended before it accepted first. It has then read none of those jobs.
 	failedToStart atomic.Bool
+	// waiting is the latest check of hasEnded, until the server accepts it or ends.
+	waiting atomic.Pointer[endCheck]
+}
+
+// endCheck is a connection without a request. It is ahead of all later jobs in the listen queue.
+type endCheck struct {
+	done  chan struct{}
+	ended bool
+}
+
+// serverEnded waits for the check, and reports whether the server ended before it accepted the connection.
+func (c *endCheck) serverEnded() bool {
+	<-c.done
+	return c.ended
 }
 
 func newServer(port int, podIP string) *server {
@@ -88,22 +101,39 @@ func (s *server) hasEnded(ctx context.Context) bool {
 	if err != nil {
 		return portClosed(err)
 	}
-	_ = c.SetReadDeadline(time.Now().Add(crashPause)) // the connection is open
-	return s.endsBeforeAccepting(ctx, c)
+	check := &endCheck{done: make(chan struct{})}
+	s.waiting.Store(check)
+	go func() {
+		// The check outlasts this job, because a server may keep its port open for seconds while it exits.
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), endCheckTimeout)
+		defer cancel()
+		check.ended = s.endsBeforeAccepting(ctx, c)
+		s.waiting.CompareAndSwap(check, nil)
+		close(check.done)
+	}()
+	select {
+	case <-check.done:
+		return check.ended
+	case <-time.After(crashPause):
+		return s.refuses(ctx) // a stalled agent may not have seen the reset yet
+	}
 }
 
-// endsBeforeAccepting sends no request on c, and waits until the server closes it, its deadline passes or ctx ends.
+// endsBeforeAccepting sends no request on c, and waits until the server closes it or ctx ends.
 // The kernel resets the connections that are in the listen queue when a port closes.
 func (s *server) endsBeforeAccepting(ctx context.Context, c *net.TCPConn) bool {
 	defer c.Close()
 	defer context.AfterFunc(ctx, func() { _ = c.Close() })()
 	_ = c.CloseWrite() // the read reports a reset
-	if _, err := c.Read(make([]byte, 1)); !portClosed(err) && !errors.Is(err, os.ErrDeadlineExceeded) {
-		return false
-	}
-	again, err := s.dial(ctx) // a living server may reset a connection, and a stalled agent may miss a reset
+	_, err := c.Read(make([]byte, 1))
+	return portClosed(err) && s.refuses(ctx) // a living server may reset a connection too
+}
+
+// refuses reports whether the port is closed.
+func (s *server) refuses(ctx context.Context) bool {
+	c, err := s.dial(ctx)
 	if err == nil {
-		_ = again.Close()
+		_ = c.Close()
 	}
 	return portClosed(err)
 }

@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"k8s.io/utils/clock"
@@ -82,6 +83,33 @@ func TestServerThatHasStartedChargesTheJobThatEndsIt(t *testing.T) {
 	require.NoError(t, k.listener.Close())
 	p.hangsUp()
 	require.True(t, isUnanswered(k.outcomeAfterPause(ended)))
+}
+
+// Python keeps its port open while the interpreter shuts down, which takes seconds with large libraries.
+func TestServerThatExitsSlowlyChargesOnlyAJobThatItHasAccepted(t *testing.T) {
+	for _, confirmOnClose := range []bool{false, true} {
+		for _, accepts := range []bool{false, true} {
+			k := newKeeper(t)
+			k.settings.ConfirmOnClose = confirmOnClose
+			ended := k.start(t.Context(), "a", "")
+			k.accept().gets("a", "").says("HTTP/1.0 200 OK\r\n\r\n").hangsUp()
+			require.NoError(t, k.outcome(ended))
+
+			ended = k.start(t.Context(), "b", "")
+			if !accepts {
+				time.Sleep(crashPause) // a job that connects later is refused, with the same outcome
+				require.NoError(t, k.listener.Close())
+				require.ErrorContains(t, k.outcomeAfterPause(ended), "unavailable for 1s")
+				continue
+			}
+			k.accept().hangsUp() // the two connections of hasEnded
+			k.accept().hangsUp()
+			p := k.accept().gets("b", "")
+			require.NoError(t, k.listener.Close())
+			p.hangsUp()
+			require.True(t, isUnanswered(k.outcomeAfterPause(ended)))
+		}
+	}
 }
 
 func TestServerThatLoadsAgainGetsNoJob(t *testing.T) {
