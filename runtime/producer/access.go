@@ -1,7 +1,6 @@
 package producer
 
 import (
-	"cmp"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -25,7 +24,7 @@ type access interface {
 }
 
 // openAccess needs no credentials. Admin routes are refused with adminRefusal, unless that is nil.
-type openAccess struct{ adminRefusal *reply }
+type openAccess struct{ adminRefusal func() *reply }
 
 func (a openAccess) servesAdmin() bool { return a.adminRefusal == nil }
 
@@ -33,7 +32,10 @@ func (a openAccess) admit(w http.ResponseWriter, r *http.Request, to *route) boo
 	if to == nil || !to.admin {
 		return true
 	}
-	refused := cmp.Or(a.adminRefusal, checkLocal(r))
+	refused := checkLocal(r)
+	if !a.servesAdmin() {
+		refused = a.adminRefusal()
+	}
 	if refused != nil {
 		refused.write(w)
 	}
@@ -71,7 +73,7 @@ func (a guardedAccess) admit(w http.ResponseWriter, r *http.Request, to *route) 
 func (p *process) intakeAccess() (access, error) {
 	s := p.settings
 	if s.CallersFile == "" {
-		return openAccess{p.adminElsewhere()}, nil
+		return p.openIntake(), nil
 	}
 	var err error
 	if p.cluster, err = findCluster(p.logger); err != nil {

@@ -36,21 +36,31 @@ func (s *Settings) hasAdminPort() bool {
 	return !slices.Contains([]int{0, s.RemotingPort, s.GossipPort, s.PeersPort, s.LinkPort, s.IntakePort, s.HealthPort, s.ControlPort}, s.AdminPort)
 }
 
-// adminElsewhere returns an open intake's answer to admin routes, or nil if it serves them.
-func (p *process) adminElsewhere() *reply {
+// openIntake returns the access to an intake without credentials. It serves the admin routes only if its port is the admin port.
+func (p *process) openIntake() openAccess {
+	s := p.settings
+	switch {
+	case s.AdminPort == 0 || s.hasAdminPort():
+	case s.AdminPort == s.IntakePort && loopback.Is(s.ListenIP):
+		return openAccess{}
+	default:
+		p.logger.Warn("the admin port is off, because another setting uses its port; jobs cannot be listed", "port", s.AdminPort, "setting", podenv.AdminPort)
+	}
+	return openAccess{func() *reply { return p.adminElsewhere(s) }}
+}
+
+// adminElsewhere returns an open intake's answer to admin routes.
+func (p *process) adminElsewhere(s *Settings) *reply {
 	const problem = "the intake does not list jobs, return bodies or change jobs by selection"
-	switch s := p.settings; {
+	switch {
+	case p.adminTaken.Load():
+		return refusal(http.StatusForbidden, problem, fmt.Sprintf("the admin port, which is off because port %d was in use: %s", s.AdminPort, listSidecarPort))
 	case s.hasAdminPort() && s.PodName != "":
 		return refusal(http.StatusForbidden, problem, fmt.Sprintf(
-			"the admin port: run kubectl workpull jobs -n %s %s, or run kubectl port-forward -n %[1]s pod/%[3]s %d and send the request to localhost:%[4]d"+
-				"; "+listSidecarPort,
+			"the admin port: run kubectl workpull jobs -n %s %s, or run kubectl port-forward -n %[1]s pod/%[3]s %d and send the request to localhost:%[4]d",
 			s.PodNamespace, s.Producer, s.PodName, s.AdminPort))
 	case s.hasAdminPort():
 		return refusal(http.StatusForbidden, problem, fmt.Sprintf("the admin port: localhost:%d on the producer's machine", s.AdminPort))
-	case s.AdminPort != 0 && s.AdminPort == s.IntakePort && loopback.Is(s.ListenIP):
-		return nil
-	case s.AdminPort != 0:
-		p.logger.Warn("the admin port is off, because another setting uses its port; jobs cannot be listed", "port", s.AdminPort, "setting", podenv.AdminPort)
 	}
 	return refusal(http.StatusForbidden, problem, "the admin port, which is off: set "+podenv.AdminPort+" to a free port")
 }
@@ -93,6 +103,7 @@ func (p *process) openAdmin(pods *node.Pods) {
 		}
 		// A second attempt could take the port from a sidecar that restarts.
 		listener, err := net.Listen("tcp", address)
+		p.adminTaken.Store(err != nil)
 		p.adminWaits.Store(false)
 		if err == nil {
 			err = serve(listener)

@@ -83,6 +83,7 @@ type process struct {
 	server, admin *http.Server
 	closeAdmin    func()      // ends its listener
 	adminWaits    atomic.Bool // sidecars may still take the admin port
+	adminTaken    atomic.Bool // one of them has
 	listener      net.Listener
 	served        chan error
 	serving       sync.WaitGroup // until no connection is accepted any more

@@ -88,7 +88,7 @@ func TestSidecarsMayTakeTheAdminPortFirst(t *testing.T) {
 				return
 			}
 			r.logged(t, "the admin port is off")
-			require.Contains(t, r.call(t, "GET", "/v1/jobs", "").problem(t).Wanted, "containers[].ports")
+			require.Regexp(t, `^the admin port, which is off .*containers\[\].ports`, r.call(t, "GET", "/v1/jobs", "").problem(t).Wanted)
 		})
 	}
 }
