@@ -21,7 +21,8 @@ const deadline = 5 * time.Minute
 // suite is a package whose tests are to notice.
 type suite struct {
 	name, pkg string
-	args      []string
+	gcflags   string
+	runs      [][]string // the arguments of each run of the test program, in order
 }
 
 // try applies a mutant and returns what killed it.
@@ -31,8 +32,14 @@ func try(ctx context.Context, dir string, number int, m mutant, s settings) (str
 		return "", err
 	}
 	suites := []suite{
-		{"core", "./workpull/internal/core", []string{"-test.timeout=2m", "-test.failfast"}},
-		{"sim", "./workpull/internal/sim", []string{"-test.timeout=4m", "-test.run=TestSeeds", "-seeds", fmt.Sprint(s.seeds), "-minimise=0"}},
+		// The transcripts detect most mutants within a second, so compiling takes most of the time. It is faster without inlining.
+		{"core", "./workpull/internal/core", "-l -dwarf=false", [][]string{
+			{"-test.timeout=2m", "-test.failfast", "-test.run=^TestTranscripts$"},
+			{"-test.timeout=2m", "-test.failfast", "-test.skip=^TestTranscripts$"},
+		}},
+		{"sim", "./workpull/internal/sim", "-dwarf=false", [][]string{
+			{"-test.timeout=4m", "-test.run=TestSeeds", "-seeds", fmt.Sprint(s.seeds), "-minimise=0"},
+		}},
 	}
 	for _, suite := range suites {
 		if s.by != "" && s.by != suite.name {
@@ -77,14 +84,24 @@ func apply(dir string, number int, m mutant) (overlay string, err error) {
 // test builds and runs the suite with the overlay and names what failed first;
 // nothing did when by is empty.
 func (s suite) test(ctx context.Context, binary, overlay string) (by string, err error) {
-	build := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-overlay", overlay, "-ldflags=-s -w", "-o", binary, s.pkg)
+	build := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-overlay", overlay, "-gcflags="+s.gcflags, "-ldflags=-s -w", "-o", binary, s.pkg)
 	if out, err := build.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("does not compile: %w\n%s", err, out)
 	}
 	defer os.Remove(binary)
+	for _, args := range s.runs {
+		if by, err := s.run(ctx, binary, args); err != nil || by != "" {
+			return by, err
+		}
+	}
+	return "", nil
+}
+
+// run runs the test program once, and returns the first failure.
+func (s suite) run(ctx context.Context, binary string, args []string) (by string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, deadline)
 	defer cancel()
-	test := exec.CommandContext(ctx, binary, s.args...)
+	test := exec.CommandContext(ctx, binary, args...)
 	test.Dir = filepath.FromSlash(s.pkg) // as go test does
 	out, err := test.CombinedOutput()
 	var failed *exec.ExitError
