@@ -136,7 +136,7 @@ func (f *forwarder) open(ctx context.Context, pod string, port int) (*tunnel, er
 	case needsCredentialsOrHTTPS(err): // not final, because a producer that is starting may yet open its admin port
 		t.close()
 		return nil, fmt.Errorf("the admin port does not answer, and the intake needs credentials or HTTPS: "+
-			"if a sidecar listens on the admin port, list it in spec.template.spec.containers[].ports; otherwise set %s to a free port, or use --url", podenv.AdminPort)
+			"if a sidecar listens on the admin port, list it in spec.template.spec.containers[].ports or initContainers[].ports; otherwise set %s to a free port, or use --url", podenv.AdminPort)
 	case status == nil || status.Producer != f.producer:
 		t.close()
 		return nil, fmt.Errorf("%w on port %d, but another server does", errNoProducer, port)

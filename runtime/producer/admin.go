@@ -28,7 +28,7 @@ const (
 	sidecarTimeout = time.Minute
 	sidecarPoll    = time.Second
 
-	listSidecarPort = "if a sidecar listens on that port, list it in spec.template.spec.containers[].ports, which moves the admin port"
+	listSidecarPort = "if a sidecar listens on that port, list it in spec.template.spec.containers[].ports or initContainers[].ports, which moves the admin port"
 )
 
 // hasAdminPort reports whether the admin routes have a port of their own.
