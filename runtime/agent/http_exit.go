@@ -31,8 +31,8 @@ var (
 )
 
 // outcomeOfServerEnd returns the outcome of a 2xx without a length whose server has closed its port.
-// alone is false if the server sent another answer at the same time, after which it may have exited.
-func outcomeOfServerEnd(ctx context.Context, code int, processes []*os.File, alone bool) error {
+// mayBeCut is true if the server may have exited after another response, in the middle of this one.
+func outcomeOfServerEnd(ctx context.Context, code int, processes []*os.File, mayBeCut bool) error {
 	advice := "; if it exits after a job on purpose, set spec.worker.handler.http.confirmOnClose: true, or send Content-Length"
 	status, err := awaitExit(ctx, processes)
 	switch {
@@ -44,8 +44,8 @@ func outcomeOfServerEnd(ctx context.Context, code int, processes []*os.File, alo
 		}
 	case status != 0:
 		err = fmt.Errorf("exit code %d", status.ExitStatus())
-	case !alone:
-		err = errors.New("it sent several responses at once")
+	case mayBeCut:
+		err = errors.New("it exited while the agent was reading several responses")
 	default:
 		return nil
 	}

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -104,6 +105,23 @@ func hasExited(process *os.File) bool {
 	defer runtime.KeepAlive(process)
 	n, _ := unix.Poll([]unix.PollFd{{Fd: int32(process.Fd()), Events: unix.POLLIN}}, 0) // an error costs one search
 	return n != 0
+}
+
+// isExiting is false only if the process has certainly not begun to exit. Linux closes the connections of a process
+// after it has set the flag PF_EXITING, and before hasExited is true.
+func isExiting(process *os.File) bool {
+	const flagsColumn, exiting = 6, 0x4 // the columns are counted after the program's name
+	var info unix.PidfdInfo
+	if unix.IoctlPidfdInfo(int(process.Fd()), &info) != nil {
+		return true
+	}
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", info.Pid)) // an error leaves no columns
+	columns := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	if len(columns) <= flagsColumn {
+		return true
+	}
+	flags, err := strconv.ParseUint(columns[flagsColumn], 10, 64)
+	return err != nil || flags&exiting != 0 || hasExited(process) // its pid may have been reused
 }
 
 // exitStatus returns errRunning until the parent of the process has waited for it. It needs Linux 6.15.

@@ -3,6 +3,7 @@ package agent
 import (
 	"bufio"
 	"fmt"
+	"os"
 	"os/exec"
 	"strconv"
 	"strings"
@@ -23,7 +24,7 @@ import (
 // oneJobServer answers one job without a length, and exits. It closes its port first, so that
 // a busy machine cannot make it look alive.
 const oneJobServer = `
-import http.server, os, sys
+import http.server, os, select, socket, sys
 
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
@@ -96,13 +97,39 @@ func TestAnswerWithoutALengthConfirmsIfItsServerExitsCleanly(t *testing.T) {
 	}
 }
 
-func TestCleanExitConfirmsNoAnswerThatOverlapsAnother(t *testing.T) {
+func TestCleanExitConfirmsNoAnswerThatItMayHaveCutOff(t *testing.T) {
 	needExitCodes(t)
 	p := posterOnAFreePort(t)
 	endOther := p.bodies.begin()
-	require.ErrorContains(t, runOnOneJobServer(t, p, "pass").Err, "several responses at once")
+	require.Regexp(t, "several responses.*confirmOnClose", runOnOneJobServer(t, p, "os._exit(0)").Err)
 	require.False(t, endOther())
-	require.NoError(t, runOnOneJobServer(t, p, "pass").Err)
+	require.NoError(t, runOnOneJobServer(t, p, "os._exit(0)").Err)
+}
+
+func TestAnswerThatEndsBeforeACleanExitConfirmsBesideOthers(t *testing.T) {
+	needExitCodes(t)
+	p := posterOnAFreePort(t)
+	defer p.bodies.begin()()
+	// The server ends its answer, and opens its port for a moment, so that it exits only after the agent has read that end.
+	report := runOnOneJobServer(t, p, `port = socket.create_server(server.server_address); self.wfile.write(b"done"); `+
+		`self.connection.shutdown(socket.SHUT_WR); select.select([port], [], []); os._exit(0)`)
+	require.NoError(t, report.Err)
+	require.Equal(t, "done", string(report.Result.Body))
+}
+
+func TestProcessIsExitingOnlyAfterItsEndHasBegun(t *testing.T) {
+	needExitCodes(t)
+	command := exec.CommandContext(t.Context(), programs.Path(t, programs.Python), "-c", "import signal; signal.pause()")
+	testchild.EndWithParent(command)
+	require.NoError(t, command.Start())
+	fd, err := unix.PidfdOpen(command.Process.Pid, 0)
+	require.NoError(t, err)
+	process := os.NewFile(uintptr(fd), "pidfd")
+	defer process.Close()
+	require.False(t, isExiting(process))
+	require.NoError(t, command.Process.Kill())
+	require.Error(t, command.Wait())
+	require.True(t, isExiting(process))
 }
 
 func TestConfirmOnCloseReplacesAnUnknownExitCode(t *testing.T) {

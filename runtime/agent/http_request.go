@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
+	"slices"
 	"strconv"
 	"sync/atomic"
 	"time"
@@ -161,9 +162,13 @@ func (p *poster) send(ctx context.Context, c *connection, job *worker.Job) (answ
 	err = p.outcomeOf(ctx, job, response)
 	alone := endBody()
 	hasLength := response.ContentLength >= 0 || len(response.TransferEncoding) > 0
-	// With ConfirmOnClose the check still runs, so that the next job spends no attempt on a server that is exiting.
-	if err == nil && !hasLength && p.server.hasEnded(ctx) && !p.settings.ConfirmOnClose {
-		err = outcomeOfServerEnd(ctx, response.StatusCode, c.processes, alone)
+	if err == nil && !hasLength {
+		// An exit after another response cannot have cut this one off if no exit has begun yet.
+		mayBeCut := !alone && slices.ContainsFunc(c.processes, isExiting)
+		// With ConfirmOnClose the check still runs, so that the next job spends no attempt on a server that is exiting.
+		if p.server.hasEnded(ctx) && !p.settings.ConfirmOnClose {
+			err = outcomeOfServerEnd(ctx, response.StatusCode, c.processes, mayBeCut)
+		}
 	}
 	// Only a body that confirms is read to its end.
 	reusable = p.settings.KeepAlive && err == nil && !response.Close && !c.writing.Load()
