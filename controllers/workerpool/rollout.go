@@ -163,7 +163,9 @@ func (s *state) chooseOlder(c *census, least, mayFinish int, makeRoom bool) []wo
 		if makeRoom {
 			byNode = compare.TrueFirst(s.makesRoom(a), s.makesRoom(b))
 		}
-		return cmp.Or(compare.TrueFirst(a.neverStarted(), b.neverStarted()), cmp.Compare(a.class, b.class),
+		// The producer may be retiring the last choice at this moment. Another choice would make both pods leave.
+		chosen := compare.TrueFirst(s.memory.toldToLeave[a.pod.UID], s.memory.toldToLeave[b.pod.UID])
+		return cmp.Or(compare.TrueFirst(a.neverStarted(), b.neverStarted()), chosen, cmp.Compare(a.class, b.class),
 			compare.TrueFirst(s.failsJobs(a), s.failsJobs(b)), byNode, s.recycledBefore(a, b), s.idleFirst(a, b), leavesBefore(a, b))
 	})
 	room, spare := c.staying-c.starting-least, c.available-least

@@ -61,6 +61,8 @@ func TestRollOut(t *testing.T) {
 			change: func(s *state) { s.pool.Spec.MinReadySeconds = 40 }},
 		"idle workers leave first": {desired: 3, pods: pods(older(0, isReady), older(1, isReady), older(2, isReady)), leave: uids(1),
 			change: bounds(0, 1)},
+		"the choice stands until its order arrives": {desired: 3, pods: pods(older(0, isReady), older(1, isReady), testPod(2, isReady), testPod(3, isReady)),
+			leave: uids(0), change: func(s *state) { s.memory.toldToLeave = uids(0) }},
 		"one that finishes its job counts as a pod": {desired: 1, pods: pods(older(0, isReady), testPod(2, isReady)), leave: uids(0),
 			change: func(s *state) { s.order.Leaving = uids(0) }},
 		"the next template waits for it": {desired: 1, pods: pods(older(0, isReady), older(2, isReady)), leave: uids(0),
@@ -160,6 +162,7 @@ type member struct {
 	older, ready, busy bool
 	fresh              bool   // ready for less than minReadySeconds
 	order              string // what the producer was told: "", leave or surplus
+	asked              bool   // a view that the scaler is still working on has it leave
 }
 
 // play is a pool without autoscaling, its producer and the scaler.
@@ -220,14 +223,14 @@ func (p *play) step(t require.TestingT) {
 		name := view.Workers[i].Name
 		switch {
 		case p.silent:
-		case view.Workers[i].Leaving:
+		case view.Workers[i].Leaving, m.asked && !m.busy:
 			m.order = "leave"
 		case slices.Contains(decisions[0].Victims, name), slices.Contains(decisions[0].Drain, name):
 			m.order = "surplus"
 		default:
 			m.order = ""
 		}
-		if m.order == "" || m.busy || p.silent {
+		if m.asked = false; m.order == "" || m.busy || p.silent {
 			rest = append(rest, m)
 		}
 	}
@@ -238,6 +241,14 @@ func (p *play) step(t require.TestingT) {
 		p.members = append(p.members, member{slot: slot})
 	}
 	slices.SortFunc(p.members, func(a, b member) int { return a.slot - b.slot })
+}
+
+// ask has the reconciler send a view whose order arrives only after the next view was sent.
+func (p *play) ask() {
+	s := p.state()
+	for i, w := range s.nextView(&p.memory, p.desired).Workers {
+		p.members[i].asked = w.Leaving
+	}
 }
 
 // getJobs is how many workers get jobs.
@@ -285,11 +296,15 @@ func (p *play) live(t *rapid.T, end bool) {
 	}
 }
 
-// Whenever pods start and jobs end, a rollout stays within its bounds, stops no job, and comes to its end.
+// Whenever pods start, jobs end and orders arrive, a rollout stays within its bounds, stops no job, and comes to its end.
 func TestRolloutStaysWithinItsBounds(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := begin(t)
 		for step := 0; !p.done(); step++ {
+			if rapid.Bool().Draw(t, "late order") {
+				p.ask()
+				p.live(t, step >= 50)
+			}
 			p.step(t)
 			if len(p.members) > p.desired+p.surge || p.getJobs() < p.desired-p.unavailable || step == 200 {
 				t.Fatalf("step %d: %d pods, %d workers get jobs: %+v", step, len(p.members), p.getJobs(), p.members)
