@@ -90,7 +90,7 @@ func SpawnOptions() []workpull.SpawnOption {
 // Start starts the actor system of a process. A worker that is to be a member
 // first waits for a producer, for at most three minutes. The end of ctx ends the
 // start, and not the system: a process that was told to end answers others until
-// Stop.
+// Stop. A system that is already starting then has 5 s to finish, and is stopped.
 func Start(ctx context.Context, s *Settings, o Options) (*Node, error) {
 	if o.TLS == nil {
 		var err error
@@ -119,7 +119,7 @@ func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, e
 		actor.WithShutdownTimeout(stopTimeout),
 		actor.WithoutRelocation(),
 	}
-	members := &membership{peers: o.Peers, tls: o.TLS, reach: o.TLS.reaches, clock: clock.RealClock{}, logger: o.Logger, ctx: ctx}
+	members := &membership{peers: o.Peers, tls: o.TLS, reach: o.TLS.reaches, clock: clock.RealClock{}, logger: o.Logger}
 	if o.TLS != nil {
 		options = append(options, actor.WithLogger(refusalLog{logger, o.TLS, members}),
 			actor.WithTLS(&goakttls.Info{ClientConfig: o.TLS.peers, ServerConfig: o.TLS.peers}))
@@ -139,7 +139,10 @@ func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, e
 	// GoAkt serves every request from others under the context of the start.
 	serving, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{System: system, TLS: o.TLS, logger: o.Logger, fatals: logger.fatals, cancel: cancel}
-	started := context.AfterFunc(ctx, cancel)
+	members.ctx = serving
+	// GoAkt answers a canceled start by shutting Olric down while it starts, which is a data race. So only a start
+	// that hangs is canceled.
+	started := context.AfterFunc(ctx, func() { time.AfterFunc(stopTimeout, cancel) })
 	starting.Lock()
 	err = system.Start(serving)
 	starting.Unlock()
