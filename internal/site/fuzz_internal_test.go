@@ -12,7 +12,7 @@ import (
 
 // FuzzAddress checks that --url gives an HTTP URL with a host, or an error without the password.
 func FuzzAddress(f *testing.F) {
-	for _, text := range []string{"8080", " :8080\n", "jobs.shop/v1/jobs", "https://[::1]:443/a%2Fb/", "jobs?x=@"} {
+	for _, text := range []string{"8080", " :8080\n", "jobs.shop/v1/jobs", "https://[::1]:443/a%2Fb/", "jobs?x=@", "://@"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

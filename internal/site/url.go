@@ -65,7 +65,7 @@ func needsCredentialsOrHTTPS(err error) bool {
 // Redact removes the user and the password from an address, which need not be valid. A user can be a token.
 func Redact(address string) string {
 	at := strings.LastIndexByte(address, '@')
-	if scheme, _, ok := strings.Cut(address[:at+1], "://"); ok {
+	if scheme, _, ok := strings.Cut(address[:at+1], "://"); ok && !strings.ContainsAny(scheme, ":@") {
 		return scheme + "://" + address[at+1:]
 	}
 	return address[at+1:]
