@@ -29,8 +29,11 @@ import (
 // here.
 type disk struct {
 	vfs.FS
-	dir string
-	log logr.Logger
+	dir        string
+	log        logr.Logger
+	usage      func() (vfs.DiskUsage, error) // of the volume
+	largestLog int64                         // that is reused, in bytes
+	ephemeral  bool
 
 	frozen atomic.Bool
 	ice    chan struct{} // closed when it is frozen
@@ -39,15 +42,19 @@ type disk struct {
 	// changing is read-locked by each operation that changes the disk.
 	changing sync.RWMutex
 
-	failures atomic.Int32  // of tables, in a row
-	kept     atomic.Uint64 // bytes that merges leave free, for the log and for flushes
-	starved  atomic.Bool   // the last merge had no more than that
-	left     chan struct{} // closed when the store closes
-	leaving  sync.Once
+	failures  atomic.Int32  // of tables, in a row
+	kept      atomic.Uint64 // bytes that merges leave free, for the log and for flushes
+	starved   atomic.Bool   // the last merge had no more than that
+	unchecked atomic.Uint64 // bytes that merges wrote to an ephemeral volume since it was measured
+	left      chan struct{} // closed when the store closes
+	leaving   sync.Once
 }
 
-func newDisk(inner vfs.FS, dir string, log logr.Logger) *disk {
-	return &disk{FS: inner, dir: dir, log: log, ice: make(chan struct{}), left: make(chan struct{})}
+func newDisk(s settings, dir string) *disk {
+	return &disk{
+		FS: s.fs, dir: dir, log: s.log, ice: make(chan struct{}), left: make(chan struct{}),
+		usage: func() (vfs.DiskUsage, error) { return s.usageOf(dir) }, largestLog: 2 * int64(s.memory), ephemeral: s.ephemeral > 0,
+	}
 }
 
 // errFrozen is what is told of writes that Pebble can do without.
@@ -195,10 +202,22 @@ type merged struct {
 	unchecked int // bytes
 }
 
+// due reports whether the free space is checked before a write. An ephemeral volume can shrink below
+// what the store has. So a short merge goes unchecked there, or finished jobs could stay forever.
+func (f *merged) due(bytes int) bool {
+	if d := f.disk; d.ephemeral {
+		return d.unchecked.Add(uint64(bytes)) > d.kept.Load()/4 && d.unchecked.Swap(0) > 0
+	}
+	if f.unchecked -= bytes; f.unchecked >= 0 {
+		return false
+	}
+	f.unchecked = 1 << 20
+	return true
+}
+
 func (f *merged) Write(p []byte) (int, error) {
-	if f.unchecked -= len(p); f.unchecked < 0 {
-		f.unchecked = 1 << 20
-		usage, err := f.disk.GetDiskUsage(f.disk.dir)
+	if f.due(len(p)) {
+		usage, err := f.disk.usage()
 		if err == nil && usage.AvailBytes < f.disk.kept.Load() {
 			f.disk.starved.Store(true)
 			return 0, fmt.Errorf("%d bytes are free: %w", usage.AvailBytes, syscall.ENOSPC)
@@ -207,8 +226,17 @@ func (f *merged) Write(p []byte) (int, error) {
 	return f.File.Write(p)
 }
 
+// ReuseForWrite replaces a log that a large commit has left. Pebble would keep its room forever.
 func (d *disk) ReuseForWrite(old, name string, category vfs.DiskWriteCategory) (vfs.File, error) {
-	return d.make(name, func() (vfs.File, error) { return d.FS.ReuseForWrite(old, name, category) })
+	return d.make(name, func() (vfs.File, error) {
+		if info, err := d.Stat(old); err != nil || info.Size() <= d.largestLog {
+			return d.FS.ReuseForWrite(old, name, category)
+		}
+		if err := d.FS.Remove(old); err != nil {
+			return nil, err
+		}
+		return d.FS.Create(name, category)
+	})
 }
 
 func (d *disk) OpenReadWrite(name string, category vfs.DiskWriteCategory, options ...vfs.OpenOption) (vfs.File, error) {

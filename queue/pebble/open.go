@@ -50,7 +50,7 @@ func (s *store) open() (err error) {
 	if err = s.sizeMemtables(); err != nil {
 		return err
 	}
-	s.disk = newDisk(s.settings.fs, dir, s.log)
+	s.disk = newDisk(s.settings, dir)
 	// Pebble takes the memory of what is not yet in tables off the cache.
 	s.cache = pebble.NewCache(s.settings.cache + 2*int64(s.memory))
 	if s.db, err = s.start(dir); err != nil {

@@ -20,6 +20,8 @@ type settings struct {
 	reserve uint64
 	// maxMemory bounds the memory that follows from the volume's size.
 	maxMemory uint64
+	// ephemeral is the limit of WithEphemeralLimit, in bytes.
+	ephemeral uint64
 	// noMerges keeps Pebble from merging tables while a restore checks the store.
 	noMerges bool
 	// What tests put in place of the real ones.

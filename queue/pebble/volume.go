@@ -22,6 +22,9 @@ const (
 // as unlimited.
 func (s settings) usageOf(dir string) (vfs.DiskUsage, error) {
 	usage, err := s.fs.GetDiskUsage(dir)
+	if err == nil && s.ephemeral > 0 {
+		usage, err = s.ephemeralUsage(dir, usage)
+	}
 	switch {
 	case errors.Is(err, vfs.ErrUnsupported):
 		return vfs.DiskUsage{AvailBytes: 1 << 62, TotalBytes: 1 << 62}, nil
@@ -76,6 +79,9 @@ func (s *store) look() error {
 // room refuses to store where less than the reserve would be free.
 func (s *store) room(bytes uint64) error {
 	s.free.written += bytes
+	if s.ephemeral > 0 {
+		bytes *= ephemeralCopies
+	}
 	if err := s.look(); err != nil {
 		return err
 	}

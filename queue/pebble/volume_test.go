@@ -3,11 +3,13 @@ package pebble_test
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"syscall"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/queue/pebble"
@@ -21,6 +23,7 @@ type volume struct {
 
 	mu        sync.Mutex
 	allocated map[string]uint64 // to files before they were written, by name
+	peak      uint64            // the most bytes that were used
 }
 
 func newVolume(size uint64) *volume {
@@ -41,6 +44,7 @@ func (v *volume) GetDiskUsage(string) (vfs.DiskUsage, error) {
 		}
 	}
 	used = min(used, v.size)
+	v.peak = max(v.peak, used)
 	return vfs.DiskUsage{TotalBytes: v.size, UsedBytes: used, AvailBytes: v.size - used}, nil
 }
 
@@ -144,4 +148,85 @@ func TestAVolumeThatFillsUp(t *testing.T) {
 			}
 		}
 	}
+}
+
+// The node's disk lets every write succeed, so only the store can keep the limit. The large commits
+// leave large logs, which must not keep the room of later jobs.
+func TestAnEphemeralStoreStaysBelowItsLimit(t *testing.T) {
+	t.Parallel()
+	const limit, jobBytes = 32 << 20, 100_000
+	node := newVolume(1 << 40)
+	q := pebble.New(storeDir, pebble.WithFS(node), pebble.WithEphemeralLimit(limit))
+	defer closeQueue(t, q)
+	epoch := loadNew(t, q)
+	next := 0
+	var stored []string
+	store := func(jobs int) error {
+		var requests []workpull.StoreRequest
+		var ids []string
+		for n := range jobs {
+			id := fmt.Sprint("job ", next+n)
+			request, err := workpull.NewStoreRequest(id, 0, payloadFor(id, jobBytes))
+			require.NoError(t, err)
+			requests, ids = append(requests, request), append(ids, id)
+		}
+		_, err := q.Commit(within(t), epoch, workpull.NewWorkBatch(requests, ids, nil))
+		if err == nil {
+			next, stored = next+jobs, append(stored, ids...)
+		}
+		return err
+	}
+	for _, largest := range []int{200, 1} {
+		for jobs := largest; jobs > 0; {
+			require.Less(t, len(stored)*jobBytes, limit)
+			if err := store(jobs); err != nil {
+				require.ErrorIs(t, err, workpull.ErrQueueFull)
+				jobs /= 2
+			}
+		}
+		_, err := q.Commit(within(t), epoch, workpull.NewWorkBatch(nil, nil, stored))
+		require.NoError(t, err)
+		for stored = nil; len(stored)*jobBytes < limit/3; {
+			await.Until(t, "there is room for a third of the limit", func() error { return store(1) })
+		}
+	}
+	names, err := node.List(storeDir)
+	require.NoError(t, err)
+	for _, name := range names {
+		if info, err := node.Stat(node.PathJoin(storeDir, name)); err == nil && strings.HasSuffix(name, ".log") {
+			require.Less(t, info.Size(), int64(limit/10), name)
+		}
+	}
+	node.mu.Lock()
+	defer node.mu.Unlock()
+	require.Less(t, node.peak, uint64(limit))
+}
+
+// Other pods can fill the node, so that the store has more than its share and no room for a merge.
+func TestAnEphemeralStoreAboveItsShareEmptiesItself(t *testing.T) {
+	t.Parallel()
+	node := newVolume(1 << 40)
+	q := pebble.New(storeDir, pebble.WithFS(node), pebble.WithEphemeralLimit(64<<20))
+	epoch := loadNew(t, q)
+	store := func(id string) error {
+		request, err := workpull.NewStoreRequest(id, 0, payloadFor(id, 100_000))
+		require.NoError(t, err)
+		_, err = q.Commit(within(t), epoch, workpull.NewWorkBatch([]workpull.StoreRequest{request}, []string{id}, nil))
+		return err
+	}
+	var ids []string
+	for n := range 300 {
+		ids = append(ids, fmt.Sprint("job ", n))
+		require.NoError(t, store(ids[n]))
+	}
+	closeQueue(t, q)
+
+	q = pebble.New(storeDir, pebble.WithFS(node), pebble.WithEphemeralLimit(16<<20))
+	defer closeQueue(t, q)
+	_, epoch, err := q.Load(within(t))
+	require.NoError(t, err)
+	require.ErrorIs(t, store("new"), workpull.ErrQueueFull)
+	_, err = q.Commit(within(t), epoch, workpull.NewWorkBatch(nil, nil, ids))
+	require.NoError(t, err)
+	await.Until(t, "there is room again", func() error { return store("new") })
 }
