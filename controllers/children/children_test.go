@@ -44,7 +44,7 @@ func env(c corev1.Container) map[string]string {
 		out[e.Name] = e.Value
 		if e.ValueFrom != nil && e.ValueFrom.SecretKeyRef != nil {
 			out[e.Name] = "secret " + e.ValueFrom.SecretKeyRef.Name + "/" + e.ValueFrom.SecretKeyRef.Key
-		} else if e.ValueFrom != nil {
+		} else if e.ValueFrom != nil && e.ValueFrom.FieldRef != nil {
 			out[e.Name] = e.ValueFrom.FieldRef.FieldPath
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
@@ -219,7 +220,13 @@ func queueEnv(q *v1alpha1.Queue) []corev1.EnvVar {
 	kind := func(value string) corev1.EnvVar { return corev1.EnvVar{Name: podenv.Queue, Value: value} }
 	switch {
 	case q.Embedded != nil:
-		return []corev1.EnvVar{kind(podenv.QueueEmbedded), {Name: podenv.QueueDir, Value: podenv.DefaultQueueDir}}
+		env := []corev1.EnvVar{kind(podenv.QueueEmbedded), {Name: podenv.QueueDir, Value: podenv.DefaultQueueDir}}
+		if q.Embedded.Ephemeral { // the downward API also has a limit that admission adds
+			env = append(env, corev1.EnvVar{Name: podenv.EphemeralStorage, ValueFrom: &corev1.EnvVarSource{
+				ResourceFieldRef: &corev1.ResourceFieldSelector{Resource: "limits.ephemeral-storage", Divisor: resource.MustParse("1")},
+			}})
+		}
+		return env
 	case q.Postgres != nil:
 		return []corev1.EnvVar{kind(podenv.QueuePostgres), {
 			Name: podenv.QueueURL,

@@ -95,6 +95,8 @@ func TestEmbeddedQueueIsMounted(t *testing.T) {
 				volumes[v.Name] = v.EmptyDir != nil
 			}
 			require.Equal(t, name == "ephemeral", volumes["workpull-queue"], "a claim's volume comes from the StatefulSet")
+			_, limited := env(main)[podenv.EphemeralStorage]
+			require.Equal(t, name == "ephemeral", limited, "a claim does not count as ephemeral storage")
 		})
 	}
 	p := producer(onVolume(), func(p *v1alpha1.Producer) {

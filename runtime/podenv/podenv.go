@@ -102,6 +102,9 @@ const (
 	Queue = "WORKPULL_QUEUE"
 	// QueueDir is the folder of an embedded queue.
 	QueueDir = "WORKPULL_QUEUE_DIR"
+	// EphemeralStorage is the container's ephemeral-storage limit in bytes, or else what its node
+	// can allocate. It is set only if QueueDir is in an emptyDir.
+	EphemeralStorage = "WORKPULL_EPHEMERAL_STORAGE"
 	// QueueURL is the URL of a PostgreSQL database. It holds a password.
 	QueueURL = "WORKPULL_QUEUE_URL"
 	// QueueAttempts is how often an operation of the queue is tried, and

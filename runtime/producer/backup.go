@@ -36,7 +36,8 @@ const embeddedMemory, embeddedCache = 16 << 20, 8 << 20
 
 func (p *process) openEmbedded() *embeddedQueue {
 	q := &embeddedQueue{restore: &p.restore, dir: p.settings.QueueDir, watch: p.watch, logger: p.logger}
-	q.Queue = pebble.New(q.dir, q.logging(), pebble.WithMaxMemory(embeddedMemory), pebble.WithCache(embeddedCache))
+	q.Queue = pebble.New(q.dir, q.logging(), pebble.WithMaxMemory(embeddedMemory), pebble.WithCache(embeddedCache),
+		pebble.WithEphemeralLimit(uint64(p.settings.EphemeralStorage)))
 	return q
 }
 

@@ -39,6 +39,7 @@ type Settings struct {
 
 	Queue               string        `env:"WORKPULL_QUEUE" envDefault:"memory" oneof:"memory,embedded,postgres" from:"spec.queue" usage:"kind of queue that stores accepted jobs"`
 	QueueDir            string        `env:"WORKPULL_QUEUE_DIR" folder:"true" want:"a folder on a disk that outlives this process" from:"operator" usage:"folder of the embedded queue; required with that queue"`
+	EphemeralStorage    int64         `env:"WORKPULL_EPHEMERAL_STORAGE" envDefault:"0" min:"0" from:"pod" usage:"bytes of ephemeral storage that the pod may use; set only for an ephemeral queue, which then refuses jobs before its pod is evicted"`
 	QueueURL            string        `env:"WORKPULL_QUEUE_URL" want:"postgres://user:password@host:port/database" from:"spec.queue.postgres.urlSecretKeyRef" usage:"URL of the PostgreSQL database; required with that queue, and never logged"`
 	QueueAttempts       int           `env:"WORKPULL_QUEUE_ATTEMPTS" envDefault:"3" min:"1" max:"100" from:"spec.delivery.queueRetry.attempts" usage:"attempts of one queue operation"`
 	QueueBackoff        time.Duration `env:"WORKPULL_QUEUE_BACKOFF" envDefault:"100ms" min:"1ms" max:"1m" from:"spec.delivery.queueRetry.backoff" usage:"delay between two attempts of a queue operation"`

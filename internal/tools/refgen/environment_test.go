@@ -55,7 +55,7 @@ func TestSetByMatchesTheOperatorsPods(t *testing.T) {
 	for _, v := range slices.Concat(page.Shared, page.Producer, page.Worker, page.Agent) {
 		e, isSet := set[v.Name]
 		require.Equal(t, isSet, v.SetBy != "you", "%s is set by %s", v.Name, v.SetBy)
-		require.Equal(t, e.ValueFrom != nil && e.ValueFrom.FieldRef != nil, v.SetBy == "downward API", "%s is set by %s", v.Name, v.SetBy)
+		require.Equal(t, e.ValueFrom != nil && e.ValueFrom.SecretKeyRef == nil, v.SetBy == "downward API", "%s is set by %s", v.Name, v.SetBy)
 		delete(set, v.Name)
 	}
 	require.Empty(t, set, "the operator sets variables that the page lacks")
