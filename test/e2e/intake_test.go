@@ -32,9 +32,12 @@ type reply struct {
 	body   string
 }
 
+func (i intake) url() string {
+	return fmt.Sprintf("%s/api/v1/namespaces/%s/services/http:%s:80/proxy", env.config.Host, i.ns, i.name)
+}
+
 func (i intake) do(ctx context.Context, method, path string, body []byte, header ...string) (reply, error) {
-	base := fmt.Sprintf("%s/api/v1/namespaces/%s/services/http:%s:80/proxy", env.config.Host, i.ns, i.name)
-	request, err := http.NewRequestWithContext(ctx, method, base+path, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, method, i.url()+path, bytes.NewReader(body))
 	if err != nil {
 		return reply{}, err
 	}
@@ -80,6 +83,7 @@ type work struct {
 	Sleep string `json:"sleep,omitempty"` // how long it takes
 	Hold  string `json:"hold,omitempty"`  // it lasts until release(Hold)
 	Fail  int    `json:"fail,omitempty"`  // attempts that are rejected
+	Pad   string `json:"pad,omitempty"`   // only makes the job larger
 }
 
 // text is the body of a job that is sent as it is. Other bodies are sent as JSON.
