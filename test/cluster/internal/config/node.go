@@ -95,9 +95,10 @@ func (c Cluster) kubelet(name, dir string) ([]byte, error) {
 		"evictionHard": map[string]string{
 			"memory.available": "100Mi", "nodefs.available": "1%", "nodefs.inodesFree": "1%", "imagefs.available": "1%",
 		},
-		"maxPods":             200,
-		"serializeImagePulls": false,
-		"volumePluginDir":     filepath.Join(dir, "volume-plugins"), // else it is made below /usr/libexec
+		"volumeStatsAggPeriod": "5s", // a test waits for the size of an emptyDir, by default for up to two minutes
+		"maxPods":              200,
+		"serializeImagePulls":  false,
+		"volumePluginDir":      filepath.Join(dir, "volume-plugins"), // else it is made below /usr/libexec
 	}
 	if c.Machine.CgroupV1 {
 		config["failCgroupV1"] = false // since 1.35 kubelet refuses v1 unless told so
