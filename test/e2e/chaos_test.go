@@ -15,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/workpull/operator/api/v1alpha1"
@@ -66,6 +65,15 @@ func TestChaos(t *testing.T) {
 	for _, violation := range violations {
 		t.Error(violation)
 	}
+	kills := 0
+	for _, fault := range outcome.Faults {
+		if fault.Kind == chaos.KillProducer {
+			kills++
+		}
+	}
+	if err := w.history.producerHarm(int32(kills)); err != nil {
+		t.Error(err)
+	}
 	t.Logf("summary:\n%s", summary)
 }
 
@@ -73,9 +81,7 @@ func TestChaos(t *testing.T) {
 func (w *world) openForChaos(maxReplicas int) intake {
 	w.Helper()
 	w.create(
-		w.producer("jobs", onSafeNode, onVolume(w.volume()), closed, mutualTLS, func(p *v1alpha1.Producer) {
-			// The producer can report the state of each job at the end.
-			p.Spec.Delivery.DeduplicationWindow = &metav1.Duration{Duration: 168 * time.Hour}
+		w.producer("jobs", recommendedMemory, onVolume(w.volume()), closed, mutualTLS, remembering, func(p *v1alpha1.Producer) {
 			// Ten attempts take 75 s, so a worker is broken for long enough to use them up.
 			p.Spec.Delivery.Backoff.Max.Duration = 10 * time.Second
 		}),
@@ -102,7 +108,7 @@ func (i intake) submitLoad(ctx context.Context, seed uint64) (accepted []chaos.J
 	for jobs := range chaos.Load(seed) {
 		var batch []byte
 		for _, job := range jobs {
-			batch = fmt.Appendf(batch, `{"id":%q,"json":{"sleep":%q}}`+"\n", job.ID, job.Length)
+			batch = fmt.Appendf(batch, `{"id":%q,"json":{"sleep":%q,"pad":%q}}`+"\n", job.ID, job.Length, padding(job.Bytes))
 		}
 		i.eventually("a batch accepted", func() error {
 			brief, cancel := context.WithTimeout(i.ctx, briefTimeout)

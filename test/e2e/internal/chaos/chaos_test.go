@@ -14,7 +14,7 @@ func second(s int) time.Time { return time.Unix(int64(s), 0) }
 func sound() Outcome {
 	o := Outcome{
 		Duration: wave, MaxReplicas: 2, Drain: 25 * time.Second,
-		Accepted: []Job{{"j", 10 * time.Second}},
+		Accepted: []Job{{ID: "j", Length: 10 * time.Second}},
 		States:   map[string]string{"j": "confirmed"},
 		Attempts: []Attempt{
 			{Job: "j", Pod: "a", Node: "node2", Start: second(100), End: second(110), Completed: true},

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -99,6 +100,7 @@ func Plan(seed uint64, duration time.Duration) []Step {
 type Job struct {
 	ID     string
 	Length time.Duration
+	Bytes  int
 }
 
 // ShortPrefix starts the ids of jobs that take less than a second.
@@ -127,13 +129,15 @@ func Load(seed uint64) iter.Seq[[]Job] {
 }
 
 func newJob(random *rand.Rand, n int) Job {
+	// Sizes range from 100 B to 1 MB. Half of the jobs have less than 200 bytes, and one in 15 has more than 100 kB.
+	bytes := int(100 * math.Pow(10_000, math.Pow(random.Float64(), 4)))
 	switch percent := random.IntN(100); {
 	case percent < 90:
-		return Job{fmt.Sprint(ShortPrefix, n), between(random, 0, 300*time.Millisecond)}
+		return Job{fmt.Sprint(ShortPrefix, n), between(random, 0, 300*time.Millisecond), bytes}
 	case percent < 98:
-		return Job{fmt.Sprint("medium-", n), between(random, time.Second, 5*time.Second)}
+		return Job{fmt.Sprint("medium-", n), between(random, time.Second, 5*time.Second), bytes}
 	default: // some outlast a lease, and some a drain
-		return Job{fmt.Sprint("long-", n), between(random, 10*time.Second, 40*time.Second)}
+		return Job{fmt.Sprint("long-", n), between(random, 10*time.Second, 40*time.Second), bytes}
 	}
 }
 
