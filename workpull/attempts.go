@@ -41,8 +41,10 @@ func (n *node) deadLetter(j *core.Job) DeadLetter {
 	}
 }
 
-// reportDead logs and publishes a new dead letter.
-func (n *node) reportDead(e *endpoint, j *core.Job) {
+// reportDead logs and publishes a new dead letter. If its payload was freed, it reads that from the queue
+// first. It does not under a memory limit, because any number of jobs can die at once.
+func (c *producerController) reportDead(j *core.Job) {
+	n, e := c.node, c.endpoint
 	letter := n.deadLetter(j)
 	last := ""
 	if len(letter.History) > 0 {
@@ -53,7 +55,19 @@ func (n *node) reportDead(e *endpoint, j *core.Job) {
 		attempts = "attempt"
 	}
 	n.system.Logger().Warnf("%s: job %s is a dead letter after %d %s: %s", e.spec.name, j.ID, letter.Attempts, attempts, last)
-	n.events.publishDead(DeadLettered{endpoint: e.spec.name, job: letter})
+	if letter.TypeURL != "" || e.spec.memoryLimit != 0 {
+		n.events.publishDead(DeadLettered{endpoint: e.spec.name, job: letter})
+		return
+	}
+	ctx, epoch := c.laneCtx, QueueEpoch{c.core.Epoch()}
+	go func() {
+		ctx, cancel := context.WithTimeout(ctx, queueTimeout)
+		defer cancel()
+		if payload, err := stored(ctx, e.spec.queue.(PagingWorkQueue), epoch, letter.MessageID); err == nil {
+			letter.TypeURL, letter.Payload = payload.TypeURL, payload.Value
+		}
+		n.events.publishDead(DeadLettered{endpoint: e.spec.name, job: letter})
+	}()
 }
 
 // order carries a command out on the turn of a producer endpoint's controller.

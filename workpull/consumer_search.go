@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
+
+	"github.com/workpull/operator/workpull/internal/outbox"
 )
 
 // resolve looks for the producer beside the turn, and caches nothing (rule 74).
@@ -74,5 +76,7 @@ func (c *consumerController) move(to place) {
 	}
 	c.place = to
 	self := c.self
-	c.outbox = c.node.outbox(self, remote, c.node.uplinks, func([]uint64) { _ = self.Tell(context.Background(), self, &sendFailed{}) })
+	c.outbox = c.node.outbox(self, remote, outbox.Config{
+		Uplinks: c.node.uplinks, Failed: func([]uint64) { _ = self.Tell(context.Background(), self, &sendFailed{}) },
+	})
 }

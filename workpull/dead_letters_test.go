@@ -140,3 +140,14 @@ func TestNoJobIsDeniedWhileTheQueueIsLoaded(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "dead", state.State, "an order that was given up meanwhile is not carried out")
 }
+
+func TestADeadLetterEventHasAPayloadThatWasFreed(t *testing.T) {
+	system := startSystem(t)
+	events, err := workpull.Subscribe(t.Context(), system)
+	require.NoError(t, err)
+	defer events.Close()
+	pid := spawnProducer(t, system, newDispatcher("a"), durable(newQueue(t), workpull.WithReliableRetryPolicy(1, time.Millisecond))...)
+	require.NoError(t, workpull.KeepNoPayloads(t.Context(), pid))
+	spawnWorker(t, system, "w", &reject{after: 1})
+	require.NotEmpty(t, await.Value(t, "the job is a dead letter", events.DeadLetters()).Job().Payload)
+}

@@ -203,7 +203,7 @@ func TestPayloadsOfALongBacklogStayInTheQueue(t *testing.T) {
 	const jobs = 6000
 	system := startSystem(t)
 	q := &counting{Queue: newQueue(t)}
-	options := durable(q, workpull.WithReliableStoreAhead(jobs), workpull.WithReliableCredits(64))
+	options := durable(q, workpull.WithReliableStoreAhead(jobs), workpull.WithReliableCredits(64), workpull.WithReliableMemoryLimit(128<<20))
 	names := make([]string, jobs)
 	for i, name := range jobNames(jobs) {
 		names[i] = name + strings.Repeat("x", 2000)

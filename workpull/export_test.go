@@ -9,6 +9,7 @@ import (
 	"github.com/tochemey/goakt/v3/address"
 
 	"github.com/workpull/operator/workpull/internal/core"
+	"github.com/workpull/operator/workpull/internal/outbox"
 	"github.com/workpull/operator/workpull/internal/wire"
 )
 
@@ -22,7 +23,7 @@ func LookupsUnderWay(system actor.ActorSystem) int {
 func SendUntilFailure(from *actor.PID, to *address.Address) error {
 	n, _ := runningNode(from.ActorSystem())
 	failed := make(chan []uint64, 1)
-	o := n.outbox(from, to, nil, func(bindings []uint64) { failed <- bindings })
+	o := n.outbox(from, to, outbox.Config{Failed: func(bindings []uint64) { failed <- bindings }})
 	defer o.Close()
 	o.Message(1, &wire.Lookup{})
 	return fmt.Errorf("bindings %v failed", <-failed)
@@ -48,3 +49,8 @@ func AcceptFinished(ctx context.Context, queue DurableWorkQueue, epoch QueueEpoc
 
 // MaxPatterns bounds the groups of CountReasons.
 const MaxPatterns = maxPatterns
+
+// KeepNoPayloads makes a producer's controller free each payload after its dispatch.
+func KeepNoPayloads(ctx context.Context, producer *actor.PID) error {
+	return order(ctx, producer, func(p *core.Producer, _ time.Duration) { p.Budget.Payloads = 0 })
+}

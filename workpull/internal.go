@@ -121,6 +121,9 @@ type (
 		binding uint64
 	}
 
+	// sendsEnded wakes a producer controller for its endedSends.
+	sendsEnded struct{ internal }
+
 	// loaded, fetched and committed are a queue's answers.
 	loaded struct {
 		internal

@@ -74,9 +74,9 @@ func Payload(ctx context.Context, producer *actor.PID, messageID string) (Reliab
 		if epoch = p.Epoch(); j == nil {
 			return nil, ErrUnknownJob
 		}
-		return j.Payload, nil
+		return new(j.Body()), nil
 	})
-	if err == nil && held == nil {
+	if err == nil && held.TypeURL == "" {
 		e, _ := endpointOf(producer)
 		held, err = stored(ctx, e.spec.queue.(PagingWorkQueue), QueueEpoch{epoch}, messageID)
 	}

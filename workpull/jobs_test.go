@@ -33,13 +33,12 @@ func (q *unreadable) Payloads(ctx context.Context, epoch workpull.QueueEpoch, id
 func TestPayloadReadsAPagedJobFromTheQueue(t *testing.T) {
 	q := &unreadable{Queue: newQueue(t)}
 	pid := spawnProducer(t, startSystem(t), newDispatcher("dead"), durable(q, workpull.WithReliableRetryPolicy(1, time.Second))...)
+	require.NoError(t, workpull.KeepNoPayloads(t.Context(), pid))
 	spawnWorker(t, pid.ActorSystem(), "w", &reject{after: 1})
 	session := awaitProducer(t, pid, "the job is dead", func(s workpull.Snapshot) bool { return s.Dead == 1 }).Session
 	q.fails.Store(true)
-	await.True(t, "only the queue has the payload", func() bool {
-		_, err := workpull.Payload(t.Context(), pid, "dead")
-		return err != nil
-	})
+	_, err := workpull.Payload(t.Context(), pid, "dead")
+	require.ErrorContains(t, err, "the connection was lost")
 	q.fails.Store(false)
 	payload, err := workpull.Payload(t.Context(), pid, "dead")
 	require.NoError(t, err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -179,14 +180,14 @@ func (l queueLane) operateOn(ctx context.Context, o *core.QueueOperation, accept
 	return nil, nil // a forgotten job's accept
 }
 
-// fetch has the queue give out payloads (B11).
-func (l queueLane) fetch(ctx context.Context, epoch uint64, ids []string) (payloads []core.Payload, err error) {
+// fetch reads payloads from the queue (B11). It may leave out those after maxBytes.
+func (l queueLane) fetch(ctx context.Context, epoch uint64, ids []string, maxBytes int) (payloads []core.Payload, err error) {
 	queue, ok := l.queue.(PagingWorkQueue)
 	if !ok {
 		return nil, fmt.Errorf("queue %s does not implement PagingWorkQueue: %w", l.queue.ID(), ErrQueueConflict)
 	}
 	err = l.retry.do(ctx, func(ctx context.Context) error {
-		pages, err := queue.Payloads(ctx, QueueEpoch{epoch}, ids)
+		pages, err := queue.Payloads(WithPayloadsLimit(ctx, maxBytes), QueueEpoch{epoch}, ids)
 		if err == nil {
 			payloads = make([]core.Payload, len(pages))
 			for i := range pages {
@@ -239,7 +240,7 @@ func (l queueLane) fill(ctx context.Context, epoch uint64, letters []DeadLetter,
 	for n, i := range places {
 		ids[n] = letters[i].MessageID
 	}
-	payloads, err := l.fetch(ctx, epoch, ids)
+	payloads, err := l.fetch(ctx, epoch, ids, math.MaxInt)
 	if err != nil {
 		return err
 	}
@@ -264,7 +265,7 @@ func (c *producerController) load(e *core.Effect) {
 func (c *producerController) fetch(e *core.Effect) {
 	ctx, lane, self, session, o := c.laneCtx, c.node.laneOf(c.endpoint.spec), c.self, e.Session, e.Operation
 	go func() {
-		payloads, err := lane.fetch(ctx, o.Epoch, o.Fetches)
+		payloads, err := lane.fetch(ctx, o.Epoch, o.Fetches, o.FetchBytes)
 		_ = self.Tell(context.Background(), self, &fetched{session: session, number: o.Number, payloads: payloads, err: err})
 	}()
 }

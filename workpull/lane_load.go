@@ -8,14 +8,11 @@ import (
 
 // stateOf returns the core's view of a loaded queue.
 func (l queueLane) stateOf(loaded WorkQueueState) (core.QueueState, error) {
-	messages, progress := loaded.messages, map[int]*core.Progress{}
+	messages := loaded.messages
 	now, wall := l.now()
-	for i, m := range messages {
+	for _, m := range messages {
 		if m.paged && !l.producer.Pages {
 			return core.QueueState{}, fmt.Errorf("the queue loaded a job without its payload but does not implement PagingWorkQueue: %w", ErrQueueConflict)
-		}
-		if kept := m.readDetails().progress; kept != nil && l.producer.Keeps {
-			progress[i] = l.resume(kept, now, wall)
 		}
 	}
 	options, err := loadOptions(messages)
@@ -26,10 +23,11 @@ func (l queueLane) stateOf(loaded WorkQueueState) (core.QueueState, error) {
 		Cursor: loaded.cursor, Len: len(messages), Valid: true, // NewWorkQueueState has checked it
 		Job: func(i int) core.StoredJob {
 			m := &messages[i]
-			return core.StoredJob{
-				ID: m.id, Sequence: m.sequence, Payload: m.Payload().payload, Accepted: m.accepted, Paged: m.paged,
-				Progress: progress[i], Options: options[i],
+			j := core.StoredJob{ID: m.id, Sequence: m.sequence, Payload: m.Payload().payload, Accepted: m.accepted, Paged: m.paged, Options: options[i]}
+			if kept := m.readDetails().progress; kept != nil && l.producer.Keeps {
+				j.Progress = l.resume(kept, now, wall)
 			}
+			return j
 		},
 	}, nil
 }

@@ -209,16 +209,12 @@ func TestAFullQueueRefusesAnOperationWithoutJobs(t *testing.T) {
 	system := startSystem(t)
 	q := &crowded{Queue: newQueue(t)}
 	pid := spawnProducer(t, system, newDispatcher("job"), durable(q, workpull.WithReliableRetryPolicy(1, time.Millisecond))...)
+	require.NoError(t, workpull.KeepNoPayloads(t.Context(), pid))
 	spawnWorker(t, system, "w", &reject{after: 1})
 	awaitProducer(t, pid, "the job is dead", func(s workpull.Snapshot) bool { return s.Dead == 1 })
-	await.Until(t, "its payload is left with the queue", func() error {
-		letters, err := workpull.DeadLetters(t.Context(), pid, 1)
-		require.NoError(t, err)
-		require.Len(t, letters, 1)
-		require.NotEmpty(t, letters[0].TypeURL)
-		if q.pages.Load() == 0 {
-			return errors.New("it is in memory still")
-		}
-		return nil
-	})
+	letters, err := workpull.DeadLetters(t.Context(), pid, 1)
+	require.NoError(t, err)
+	require.Len(t, letters, 1)
+	require.NotEmpty(t, letters[0].TypeURL)
+	require.Greater(t, int(q.pages.Load()), 1)
 }

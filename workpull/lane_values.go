@@ -1,6 +1,7 @@
 package workpull
 
 import (
+	"slices"
 	"time"
 
 	"github.com/workpull/operator/workpull/internal/core"
@@ -28,6 +29,7 @@ func (c clock) resume(kept *JobProgress, now time.Duration, wall time.Time) *cor
 		Attempt: v.Attempt, Interruptions: v.Interruptions, Deaths: v.Deaths,
 		Dead: v.Fate == FateDead, Dropped: v.Fate == FateDropped, Canceled: v.Canceled, Done: v.Done,
 	}
+	k.Failures = slices.Grow(k.Failures, len(v.Failures))
 	for _, f := range v.Failures {
 		k.Failures = append(k.Failures, core.Failure{Attempt: uint32(f.Attempt), Worker: f.Worker, At: f.Time.Sub(c.origin.Round(0)), Reason: f.Reason})
 	}

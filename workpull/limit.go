@@ -22,6 +22,8 @@ type Full struct {
 	Backlog bool
 	// Schedule is set if there is no room for a job whose run-at time is in the future.
 	Schedule bool
+	// Memory is set if the jobs have used up their part of WithReliableMemoryLimit. There is no room for any job then.
+	Memory bool
 
 	large  []string
 	groups *core.GroupNames // nil below MaxGroups
@@ -30,7 +32,7 @@ type Full struct {
 // HasRoom reports whether the backlog takes a job of a group. If larger groups have filled it, a group
 // still has room for a tenth of the limit. The jobs without a group are the group "".
 func (f Full) HasRoom(group string) bool {
-	return !f.Backlog || len(f.large) > 0 && !slices.Contains(f.large, group)
+	return !f.Memory && (!f.Backlog || len(f.large) > 0 && !slices.Contains(f.large, group))
 }
 
 // TooManyGroups reports whether a job of a group would exceed MaxGroups.
@@ -39,7 +41,7 @@ func (f Full) TooManyGroups(group string) bool {
 }
 
 func (f Full) equal(other Full) bool {
-	return f.Backlog == other.Backlog && f.Schedule == other.Schedule && f.groups == other.groups && slices.Equal(f.large, other.large)
+	return f.Backlog == other.Backlog && f.Schedule == other.Schedule && f.Memory == other.Memory && f.groups == other.groups && slices.Equal(f.large, other.large)
 }
 
 // WithReliableBacklogLimit makes the store-ahead a limit of the waiting and delayed jobs. It must be
@@ -65,7 +67,7 @@ func (c *producerController) reportBacklog(always bool) {
 	if watch == nil {
 		return
 	}
-	full := Full{Backlog: c.core.Full(), Schedule: c.core.ScheduleFull(), groups: c.core.GroupsAtLimit()}
+	full := Full{Backlog: c.core.Full(), Schedule: c.core.ScheduleFull(), Memory: c.core.MemoryFull(), groups: c.core.GroupsAtLimit()}
 	if full.Backlog {
 		full.large = c.core.LargeGroups()
 	}

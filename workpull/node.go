@@ -132,17 +132,13 @@ func (n *node) now() time.Duration { return time.Since(n.origin) }
 
 // outbox returns one toward a controller on another node. A producer passes no uplinks,
 // because a send that misses its turn would suspend the worker.
-func (n *node) outbox(from *actor.PID, to *address.Address, uplinks *outbox.Uplinks, failed func(bindings []uint64)) *outbox.Outbox {
+func (n *node) outbox(from *actor.PID, to *address.Address, cfg outbox.Config) *outbox.Outbox {
 	client, sender := n.clientOf(to), from.Address()
-	return outbox.New(outbox.Config{
-		Send: func(ctx context.Context, messages []proto.Message) error {
-			return client.tell(ctx, envelope{sender, to, messages})
-		},
-		Failed:  failed,
-		Closed:  client.close,
-		Uplinks: uplinks,
-		Host:    to.HostPort(),
-	})
+	cfg.Send = func(ctx context.Context, messages []proto.Message) error {
+		return client.tell(ctx, envelope{sender, to, messages})
+	}
+	cfg.Closed, cfg.Host = client.close, to.HostPort()
+	return outbox.New(cfg)
 }
 
 func (n *node) warnOfSlowNetwork(host string, bytes int) {

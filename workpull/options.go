@@ -62,6 +62,7 @@ type spec struct {
 	queue        DurableWorkQueue // nil is none
 	retry        queueRetry
 	oneCommit    bool
+	memoryLimit  int                    // 0 is none
 	history      *core.History          // nil is none
 	backlogWatch func(Full)             // nil without a limit
 	endWatch     func(messageID string) // nil is none

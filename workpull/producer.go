@@ -10,6 +10,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/goaktpb"
 
+	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/codec"
 	"github.com/workpull/operator/workpull/internal/core"
@@ -28,6 +29,7 @@ type producerController struct {
 	actor     *actor.PID // the producer endpoint
 	actorPeer core.Peer  // its ID, which GoAkt reads under a lock
 	failed    atomic.Bool
+	sends     endedSends
 
 	// mu guards the turns against PostStop, which GoAkt runs beside them.
 	mu           sync.Mutex
@@ -70,7 +72,7 @@ func newProducerController(e *endpoint, self *actor.PID) (*producerController, e
 	if err != nil {
 		return nil, err
 	}
-	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil, OneCommit: e.spec.oneCommit}
+	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, Budget: budget.Of(e.spec.memoryLimit), History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil, OneCommit: e.spec.oneCommit}
 	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, actorPeer: cfg.Actor, core: machine}
 	c.mailbox.ours, c.mailbox.at, c.mailbox.handle = c.frequent, c.fromActor, c.here
 	return c, nil
@@ -177,7 +179,8 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 		}
 	case *tick:
 		c.core.SetClock(clock{c.node.origin}.now())
-		c.obey(now) // a job that was held back is canceled before the tick dispatches it
+		c.obey(now)                 // a job that was held back is canceled before the tick dispatches it
+		c.sends.report(now, c.core) // a restart of the actor loses the notice
 		c.core.Tick(now, m.generation)
 		if m.generation == c.core.Generation() {
 			c.arm()
@@ -216,6 +219,8 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 		c.core.Probed(now, m.binding, m.result)
 	case *sendFailed:
 		c.core.SendFailed(now, m.binding)
+	case *sendsEnded:
+		c.sends.report(now, c.core)
 	case *peerLost:
 		c.lost(now, m)
 	case *goaktpb.Terminated:
@@ -416,7 +421,7 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 	case core.Restarted:
 		c.arm()
 	case core.DeadLettered:
-		c.node.reportDead(c.endpoint, e.Job)
+		c.reportDead(e.Job)
 		c.reportEnd(e.Job.ID)
 	case core.Finished:
 		c.reportEnd(e.Job.ID)
@@ -462,8 +467,10 @@ func (c *producerController) dispatch(e *core.Effect) {
 	if to.outdated != "" {
 		c.warnOfOutdatedWorker(to, e.Delivery)
 	}
-	if o := c.outbox(to); o != nil {
-		o.Job(e.Session, e.Binding, codec.EncodeJob(e.Delivery))
+	if o, bytes := c.outbox(to), e.Delivery.Payload.SendingBytes(); o != nil {
+		o.Job(e.Session, e.Binding, codec.EncodeJob(e.Delivery), bytes)
+	} else {
+		c.sends.end(c.self, to.host, bytes)
 	}
 }
 
@@ -494,11 +501,14 @@ func (c *producerController) outbox(to *carrier) *outbox.Outbox {
 	if err != nil {
 		return nil
 	}
-	self := c.self
-	to.outbox = c.node.outbox(self, address, nil, func(bindings []uint64) {
-		for _, b := range bindings {
-			_ = self.Tell(context.Background(), self, &sendFailed{binding: b})
-		}
+	self, host := c.self, to.host
+	to.outbox = c.node.outbox(self, address, outbox.Config{
+		Failed: func(bindings []uint64) {
+			for _, b := range bindings {
+				_ = self.Tell(context.Background(), self, &sendFailed{binding: b})
+			}
+		},
+		Released: func(bytes int) { c.sends.end(self, host, bytes) },
 	})
 	return to.outbox
 }

@@ -4,7 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"math"
+	"slices"
 	"time"
+	"unique"
 )
 
 // What a queue may offer beyond DurableWorkQueue. Each interface stands alone;
@@ -36,11 +39,31 @@ type PagingWorkQueue interface {
 	// Payloads returns the payloads of stored jobs that are not compacted, in
 	// the order of the MessageIDs, of which there are at most MaxPage. One that
 	// is not stored is ErrQueueConflict, an older epoch ErrQueueFenced.
+	//
+	// The answer may end early, with a payload at which the sizes add up to
+	// PayloadsLimit or more. That bounds the memory of the controller, which does
+	// not know the sizes beforehand.
 	Payloads(ctx context.Context, epoch QueueEpoch, messageIDs []string) ([]ReliablePayload, error)
 }
 
 // MaxPage is how many payloads a controller asks for at once.
 const MaxPage = 1024
+
+type payloadsLimitKey struct{}
+
+// PayloadsLimit returns the bytes after which PagingWorkQueue.Payloads may end its answer. Without
+// WithPayloadsLimit, it returns math.MaxInt. The limit is in the context so that it passes through a queue that wraps another.
+func PayloadsLimit(ctx context.Context) int {
+	if bytes, ok := ctx.Value(payloadsLimitKey{}).(int); ok {
+		return bytes
+	}
+	return math.MaxInt
+}
+
+// WithPayloadsLimit returns a context with a PayloadsLimit of at least 1.
+func WithPayloadsLimit(ctx context.Context, bytes int) context.Context {
+	return context.WithValue(ctx, payloadsLimitKey{}, max(1, bytes))
+}
 
 // AttemptWorkQueue is a DurableWorkQueue that keeps what happened to a job, so
 // that charged attempts, the backoff and dead letters outlive the controller
@@ -226,6 +249,11 @@ func DecodeJobProgress(messageID string, data []byte) (JobProgress, error) {
 	}
 	if err := p.check(); err != nil {
 		return JobProgress{}, err
+	}
+	p.values.Failures = slices.Clone(p.values.Failures) // without the decoder's spare room
+	for i := range p.values.Failures {                  // a load decodes the same texts for many jobs
+		f := &p.values.Failures[i]
+		f.Worker, f.Reason = unique.Make(f.Worker).Value(), unique.Make(f.Reason).Value()
 	}
 	return p, nil
 }

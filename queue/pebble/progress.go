@@ -52,15 +52,15 @@ func (s *store) saveProgress(epoch workpull.QueueEpoch, progress []workpull.JobP
 
 // payloads are those of stored jobs. They never change, so that this needs
 // no turn: what counts is that the epoch is still the queue's in the end.
-func (s *store) payloads(epoch workpull.QueueEpoch, ids []string) ([]workpull.ReliablePayload, error) {
-	all, err := s.readPayloads(ids)
+func (s *store) payloads(epoch workpull.QueueEpoch, ids []string, maxBytes int) ([]workpull.ReliablePayload, error) {
+	all, err := s.readPayloads(ids, maxBytes)
 	if latest := s.epochs.Load(); epoch.Value() == 0 || epoch.Value() != latest {
 		return nil, fenced(epoch, latest)
 	}
 	return all, err
 }
 
-func (s *store) readPayloads(ids []string) (all []workpull.ReliablePayload, err error) {
+func (s *store) readPayloads(ids []string, maxBytes int) (all []workpull.ReliablePayload, err error) {
 	sequences := make([]uint64, len(ids))
 	s.live.mu.RLock()
 	for i, id := range ids {
@@ -94,6 +94,9 @@ func (s *store) readPayloads(ids []string) (all []workpull.ReliablePayload, err 
 			return nil, fmt.Errorf("job %q: %w", id, err)
 		}
 		all = append(all, payload)
+		if maxBytes -= payload.Size(); maxBytes <= 0 {
+			break
+		}
 	}
 	return all, nil
 }

@@ -118,7 +118,9 @@ func (q *Queue) Payloads(ctx context.Context, epoch workpull.QueueEpoch, message
 		_, err = inTurn(ctx, s, func() (none, error) { return none{}, s.learn() })
 	}
 	if err == nil {
-		payloads, err = read(ctx, s, func() ([]workpull.ReliablePayload, error) { return s.payloads(epoch, messageIDs) })
+		payloads, err = read(ctx, s, func() ([]workpull.ReliablePayload, error) {
+			return s.payloads(epoch, messageIDs, workpull.PayloadsLimit(ctx))
+		})
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read payloads from queue in %s: %w", q.dir, err)

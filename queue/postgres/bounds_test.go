@@ -205,6 +205,9 @@ func TestLongBacklog(t *testing.T) {
 	if err != nil || len(payloads) != len(page) || payloads[0].Size() != size {
 		t.Errorf("%d payloads: %v", len(payloads), err)
 	}
+	if payloads, err := q.Payloads(workpull.WithPayloadsLimit(ctx, 2*size+1), epoch, page); err != nil || len(payloads) != 3 {
+		t.Errorf("%d payloads within a limit, wanted 3: %v", len(payloads), err)
+	}
 	if _, err := q.Payloads(ctx, epoch, append(page, "one more")); !errors.Is(err, postgres.ErrPage) {
 		t.Errorf("payloads of %d jobs: %v, wanted %v", len(page)+1, err, postgres.ErrPage)
 	}

@@ -157,7 +157,7 @@ func (q *Queue) read(ctx context.Context, tx pgx.Tx, writer *int64) (state workp
 type indexed struct {
 	sequence int64
 	id       string
-	progress []byte
+	progress *workpull.JobProgress
 	options  []byte
 	size     int64 // of the payload, in bytes
 	accepted bool
@@ -187,7 +187,11 @@ func index(ctx context.Context, tx pgx.Tx, flow int32, withOptions bool) ([]inde
 		}
 		j.progress = nil
 		if len(progress) > 0 {
-			j.progress = append([]byte(nil), progress...)
+			decoded, err := workpull.DecodeJobProgress(j.id, progress) // it is smaller than its JSON
+			if err != nil {
+				return fmt.Errorf("job %q: %w: %w", j.id, workpull.ErrQueueConflict, err)
+			}
+			j.progress = &decoded
 		}
 		j.accepted = state&stateAccepted != 0
 		jobs = append(jobs, j)
@@ -249,11 +253,7 @@ func (j indexed) describe(m workpull.UnconfirmedMessage) (workpull.UnconfirmedMe
 	if err != nil || j.progress == nil {
 		return m, err
 	}
-	p, err := workpull.DecodeJobProgress(j.id, j.progress)
-	if err != nil {
-		return m, err
-	}
-	return m.WithProgress(p)
+	return m.WithProgress(*j.progress)
 }
 
 // collect reads a page of n payloads. One that is missing is the zero value.

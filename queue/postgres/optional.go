@@ -31,12 +31,19 @@ func (q *Queue) page(ctx context.Context, epoch workpull.QueueEpoch, ids []strin
 	for i, id := range ids {
 		keys[i], _ = keyOf(id)
 	}
+	// The server knows the length of a payload without reading it.
+	const query = `
+		SELECT place, type_url, payload FROM (
+			SELECT *, sum(octet_length(payload)) OVER (ORDER BY place) - octet_length(payload) AS before
+			FROM workpull.payloads_1($1, $2, $3)) page
+		WHERE before < $4`
 	var payloads []workpull.ReliablePayload
+	maxBytes := workpull.PayloadsLimit(ctx)
 	err := q.run(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 		return alone{conn}.query(ctx, func(rows pgx.Rows) (err error) {
 			payloads, err = collect(rows, len(ids))
 			return err
-		}, "SELECT place, type_url, payload FROM workpull.payloads_1($1, $2, $3)", q.address.flow, number(epoch), keys)
+		}, query, q.address.flow, number(epoch), keys, int64(maxBytes))
 	})
 	if err != nil {
 		return nil, err
@@ -44,6 +51,9 @@ func (q *Queue) page(ctx context.Context, epoch workpull.QueueEpoch, ids []strin
 	for i, p := range payloads {
 		if p.TypeURL() == "" {
 			return nil, fmt.Errorf("job %q is not stored: %w", ids[i], workpull.ErrQueueConflict)
+		}
+		if maxBytes -= p.Size(); maxBytes <= 0 {
+			return payloads[:i+1], nil
 		}
 	}
 	return payloads, nil

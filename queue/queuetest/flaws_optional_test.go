@@ -3,6 +3,7 @@ package queuetest_test
 import (
 	"context"
 	"errors"
+	"math"
 	"runtime"
 	"slices"
 	"strings"
@@ -304,4 +305,14 @@ func (q *ajar) Reload(ctx context.Context, epoch workpull.QueueEpoch) (workpull.
 		runtime.Gosched()
 	}
 	return q.Load(ctx)
+}
+
+// sparing returns one payload under any limit.
+type sparing struct{ whole }
+
+func (q *sparing) Payloads(ctx context.Context, epoch workpull.QueueEpoch, ids []string) ([]workpull.ReliablePayload, error) {
+	if workpull.PayloadsLimit(ctx) != math.MaxInt {
+		ids = ids[:1]
+	}
+	return q.whole.Payloads(ctx, epoch, ids)
 }

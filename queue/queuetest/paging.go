@@ -1,6 +1,7 @@
 package queuetest
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -74,6 +75,30 @@ func payloadsFenced(s *store) {
 	old.want(fenced, old.payloads("never"))
 	old.want(fenced, old.payloads())
 	young.wantPage(young.payloads("a"), text("a"))
+}
+
+// payloadsLimited: an answer has the first payloads, and ends early only at the limit (B11).
+func payloadsLimited(s *store) {
+	h := s.paged()
+	jobs := backlog(5, 100)
+	var ids []string
+	for i, j := range jobs {
+		h.want(done, h.put(j.id, uint64(i+1), j.payload))
+		ids = append(ids, j.id)
+	}
+	epoch, _ := workpull.NewQueueEpoch(h.epoch) // the load has checked it
+	for limit, least := range map[int]int{1: 1, 100: 1, 101: 2, 500: 5, 501: 5} {
+		ctx := workpull.WithPayloadsLimit(context.Background(), limit)
+		page, err := h.queue.(workpull.PagingWorkQueue).Payloads(ctx, epoch, ids)
+		if err != nil || len(page) < least || len(page) > len(ids) {
+			s.Fatalf("with a limit of %d bytes: %d payloads and the error %v, wanted %d to %d", limit, len(page), err, least, len(ids))
+		}
+		for i, p := range page {
+			if payloadOf(p) != jobs[i].payload {
+				s.Fatalf("with a limit of %d bytes: payload %d is not that of %s", limit, i+1, ids[i])
+			}
+		}
+	}
 }
 
 // longBacklog: of more jobs than are worth loading at once every payload is to

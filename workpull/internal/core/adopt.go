@@ -58,7 +58,6 @@ func (p *Producer) settle(now time.Duration) {
 func (p *Producer) prepend(loaded, waiting *sublist) {
 	for j := waiting.head; j != nil; j = waiting.head {
 		waiting.remove(j)
-		p.leave(loaded, j)
 		loaded.pushBack(j)
 	}
 	waiting.pool, loaded.pool = loaded.pool, pool{}

@@ -45,8 +45,7 @@ func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 }
 
 func (p *Producer) charge(now time.Duration, b *binding, j *Job, reason string) {
-	t := j.editRuns()
-	t.failures = keepLast(append(t.failures, Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason}))
+	j.editRuns().addFailure(Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason}, p.memoryScarce())
 	b.failed++
 	j.Attempt++
 	p.unsaved(j)
@@ -102,9 +101,6 @@ func (p *Producer) snooze(now time.Duration, j *Job, after time.Duration) {
 // delay lets a job wait until it is due.
 func (p *Producer) delay(j *Job) {
 	p.setState(j, jobDelayed)
-	if p.cfg.Pages && len(p.delayed) >= 2*p.pageSize() { // B11
-		j.Payload = nil
-	}
 	heap.Push(&p.delayed, j)
 }
 
@@ -125,12 +121,10 @@ func (p *Producer) jitter(j *Job, backoff time.Duration) time.Duration {
 
 // markDead makes a job a dead letter.
 func (p *Producer) markDead(j *Job) {
+	j.editRuns().misses = nil // a redrive forgets them
 	p.setState(j, jobDead)
 	p.dead.pushBack(j)
 	p.unsaved(j)
-	if p.cfg.Pages {
-		p.newlyDead = append(p.newlyDead, j)
-	}
 	p.emit(Effect{Kind: DeadLettered, Session: p.session, Job: j})
 }
 

@@ -32,6 +32,7 @@ type binding struct {
 	requested  uint64 // granted demand: nothing beyond is sent (rule 41)
 	jobs       ring   // confirmed+1 … dispatched; nil where an exception left nothing
 	held       int    // jobs that are not nil
+	bytes      int    // of their payloads, each rounded up to a power of two
 	counted    int    // free demand as it is in the producer's sum
 
 	progressed time.Duration // when it last confirmed, or began to hold a job
@@ -105,7 +106,7 @@ func (b *binding) holds() int {
 
 // free is the demand that is not used up.
 func (b *binding) free() int {
-	if !b.takes() || b.requested <= b.dispatched {
+	if !b.takes() || b.process.congested || b.requested <= b.dispatched {
 		return 0
 	}
 	return int(b.requested - b.dispatched)
@@ -154,10 +155,22 @@ func (b *binding) take(sequence uint64) *Job {
 	j := b.job(sequence)
 	if j != nil {
 		*b.jobs.at(int(sequence - b.confirmed - 1)) = nil
-		b.held--
-		j.binding = nil
+		b.release(j)
 	}
 	return j
+}
+
+// release stops counting a job that has left its place.
+func (b *binding) release(j *Job) {
+	b.held--
+	b.bytes -= 1 << j.sizeBits
+	j.binding = nil
+}
+
+// hasRoom reports whether the worker should hold another job. Beyond the running job and the next one, the
+// payloads must be below a limit in bytes.
+func (b *binding) hasRoom(limit int) bool {
+	return b.held < b.depth && (b.held < minDepth || b.bytes < limit)
 }
 
 // loaded tells whether a buffered job might be recalled from here. The job

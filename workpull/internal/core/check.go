@@ -29,6 +29,9 @@ func (p *Producer) Check() error {
 	if err := p.checkGroups(); err != nil {
 		return err
 	}
+	if err := p.checkMemory(); err != nil {
+		return err
+	}
 	demand := 0
 	for slot, b := range p.slots {
 		if b == nil {
@@ -42,13 +45,12 @@ func (p *Producer) Check() error {
 		}
 		demand += b.free()
 	}
-	fetches := slices.ContainsFunc(p.waiting[:], func(l line) bool { return l.open > 0 && p.paged(l.head()) })
 	switch {
 	case demand != p.demand:
 		return fmt.Errorf("demand is %d, counted %d", p.demand, demand)
 	case len(p.bindings) != len(p.byPeer) || len(p.bindings) != len(p.byIdentity):
 		return fmt.Errorf("%d bindings, %d peers, %d identities", len(p.bindings), len(p.byPeer), len(p.byIdentity))
-	case !p.stopped && !p.results.full() && !p.expiring && !p.atRateLimit && p.waiting.open() > 0 && !fetches && !p.eligible.empty() && (p.unbuffered == 0 || p.unused.first(nil) != nil): // rules 42, 51
+	case !p.stopped && !p.resultsFull() && !p.expiring && !p.atRateLimit && p.waiting.open() > 0 && !p.awaitsMemory() && !p.eligible.empty() && (p.unbuffered == 0 || p.unused.first(nil) != nil): // rules 42, 51
 		return fmt.Errorf("%d jobs wait and there is demand for %d", p.waiting.length(), demand)
 	}
 	if err := p.checkProcesses(); err != nil {
@@ -70,7 +72,7 @@ func (p *Producer) checkCatalog() error {
 		if j.state == jobFinished {
 			finished++
 		}
-		if i > 0 && j.StoreSequence <= c.jobs[i-1].StoreSequence || j.state == jobFinished && j.Payload != nil {
+		if i > 0 && j.StoreSequence <= c.jobs[i-1].StoreSequence || j.state == jobFinished && j.payload != nil {
 			return fmt.Errorf("catalog: %s has sequence %d in place %d, in state %d", j.ID, j.StoreSequence, i, j.state)
 		}
 	}
@@ -248,18 +250,6 @@ func (p *Producer) checkCredits() error {
 	return nil
 }
 
-// WaitingPayloads counts the scheduled, waiting and delayed jobs whose payloads are in memory (B11). It takes
-// time in proportion to the jobs, and is for tests.
-func (p *Producer) WaitingPayloads() int {
-	n := 0
-	for j := range p.jobs.All() {
-		if (j.state == jobScheduled || j.state == jobWaiting || j.state == jobDelayed) && j.Payload != nil {
-			n++
-		}
-	}
-	return n
-}
-
 func (p *Producer) checkJobs() error {
 	var count [jobFinished + 1]int
 	for j := range p.jobs.All() {
@@ -284,21 +274,11 @@ func (p *Producer) checkJobs() error {
 		}
 	}
 	for _, l := range lists {
-		n, covered, beyond := 0, 0, false
+		n := 0
 		for j := l.list.head; j != nil; j = j.next {
-			beyond = beyond || j == l.list.rest
-			if j.covered {
-				covered++
-			}
-			if j.covered == beyond || j.covered && p.paged(j) && !j.fetching && j.state == jobWaiting { // B11
-				return fmt.Errorf("%s: %s is covered: %v, at or beyond the first that is not: %v, its payload is asked for: %v", l.name, j.ID, j.covered, beyond, j.fetching)
-			}
 			if n++; j.state != l.state || p.jobs.Get(j.ID) != j || n > l.list.length {
 				return fmt.Errorf("%s: %s is among the %d, in state %d", l.name, j.ID, l.list.length, j.state)
 			}
-		}
-		if covered != l.list.covered {
-			return fmt.Errorf("%s: %d jobs are covered, counted %d", l.name, l.list.covered, covered)
 		}
 		if n != l.list.length || l.all != count[l.state] {
 			return fmt.Errorf("%s: %d jobs, counted %d, %d are in that state", l.name, l.list.length, n, count[l.state])
@@ -326,25 +306,26 @@ func (p *Producer) checkBinding(slot int, b *binding) error {
 	if uint64(b.jobs.length) != b.dispatched-b.confirmed {
 		return fmt.Errorf("%d places for sequences %d to %d", b.jobs.length, b.confirmed+1, b.dispatched)
 	}
-	held := 0
+	held, bytes := 0, 0
 	for i := range b.jobs.length {
 		j := *b.jobs.at(i)
 		if j == nil {
 			continue
 		}
+		bytes += 1 << j.sizeBits
 		if held++; j.binding != b || j.state != jobDispatched || j.sequence != b.confirmed+1+uint64(i) || p.jobs.Get(j.ID) != j {
 			return fmt.Errorf("%s is in place %d with sequence %d, in state %d", j.ID, i, j.sequence, j.state)
 		}
 	}
 	free := b.free() > 0
 	switch {
-	case held != b.held:
-		return fmt.Errorf("holds %d, counted %d", b.held, held)
+	case held != b.held || bytes != b.bytes:
+		return fmt.Errorf("holds %d jobs of %d bytes, counted %d of %d", b.held, b.bytes, held, bytes)
 	case b.counted != b.free():
 		return fmt.Errorf("counts for a demand of %d, which is %d", b.counted, b.free())
 	case b.retired != p.retired.has(b.reg.Identity):
 		return fmt.Errorf("is retired: %v", b.retired)
-	case p.eligible.has(slot) != (free && held < b.depth) || b.stacked != (free && held == 0):
+	case p.eligible.has(slot) != (free && b.hasRoom(p.Budget.Slot)) || b.stacked != (free && held == 0):
 		return fmt.Errorf("is in the wrong sets: demand %d, held %d", b.free(), held)
 	case p.idle.has(slot) != (free && held == 0 && !b.expecting) || p.fresh.has(slot) != (b.loaded() && !b.stuck) || p.stuck.has(slot) != (b.loaded() && b.stuck):
 		return fmt.Errorf("is in the wrong sets of recall: demand %d, held %d", b.free(), held)

@@ -41,18 +41,15 @@ func (p *Producer) checkGroups() error {
 }
 
 func (l *line) check() error {
-	open, fetched, beyond := 0, 0, false
+	open := 0
 	for s := l.turns.head; s != nil; s = s.beside.below {
-		g := s.group
-		if beyond = beyond || s == l.rest; s.fetched == beyond || s.length == 0 || g.limit > 0 && g.dispatched >= g.limit {
-			return fmt.Errorf("group %q has a turn with %d jobs, while %d are dispatched; fetched: %v", g.name, s.length, g.dispatched, s.fetched)
+		if g := s.group; s.length == 0 || g.limit > 0 && g.dispatched >= g.limit {
+			return fmt.Errorf("group %q has a turn with %d jobs, while %d are dispatched", g.name, s.length, g.dispatched)
 		}
-		if open += s.length; s.fetched {
-			fetched++
-		}
+		open += s.length
 	}
-	if open != l.open || fetched != l.fetched {
-		return fmt.Errorf("a line has %d open jobs and %d fetched groups, counted %d and %d", l.open, l.fetched, open, fetched)
+	if open != l.open {
+		return fmt.Errorf("a line has %d open jobs, counted %d", l.open, open)
 	}
 	return nil
 }

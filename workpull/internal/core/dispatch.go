@@ -3,6 +3,7 @@ package core
 import (
 	"fmt"
 	"math"
+	"math/bits"
 	"slices"
 	"time"
 )
@@ -14,8 +15,13 @@ func (p *Producer) dispatch(now time.Duration) {
 		p.dispatchSolos(now)
 	}
 	for p.rateWait(now) == 0 {
+		preferred := p.preferred
 		j, b := p.next(now)
 		if b == nil {
+			return
+		}
+		if !p.sendable(j) {
+			p.preferred = preferred // it keeps its turn
 			return
 		}
 		if b.dispatched == math.MaxUint64 {
@@ -36,7 +42,7 @@ func (p *Producer) dispatch(now time.Duration) {
 // otherwise, because it would be recalled for the idle one that it avoids.
 func (p *Producer) match(now time.Duration, priority int) (*Job, *binding) {
 	for {
-		retry, j := p.ready(p.retries[priority].head()), p.ready(p.waiting[priority].head())
+		retry, j := p.retries[priority].head(), p.waiting[priority].head()
 		if retry != nil && j != nil && p.hasTurnBefore(j, retry) {
 			retry = nil
 		}
@@ -65,14 +71,6 @@ func (p *Producer) match(now time.Duration, priority int) (*Job, *binding) {
 		}
 		p.setAside(now, j)
 	}
-}
-
-// ready returns a job if its payload is there, or nil.
-func (p *Producer) ready(j *Job) *Job {
-	if j == nil || p.paged(j) {
-		return nil
-	}
-	return j
 }
 
 // choose returns the next worker with free demand, in registration order. With packed dispatch, idle
@@ -109,6 +107,8 @@ func (p *Producer) place(now time.Duration, b *binding, j *Job) {
 	j.binding, j.sequence, j.token = b, b.dispatched, p.tokens
 	b.jobs.push(j)
 	b.held++
+	j.sizeBits = uint8(bits.Len(uint(len(j.Body().Value))))
+	b.bytes += 1 << j.sizeBits
 	if b.held == 1 {
 		b.progressed = now
 	}
@@ -122,4 +122,5 @@ func (p *Producer) send(b *binding, j *Job) {
 			Payload: j.Body(), Announce: j.solo, Timeout: p.timeout(j), ResultLimit: p.cfg.Results.MaxBytes,
 		},
 	})
+	p.countSending(b.reg.Host, j.payload.SendingBytes())
 }

@@ -22,7 +22,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 		p.pump(now)
 		return
 	}
-	if len(m.Results) > 0 && m.Kind != Stop && p.results.bytes > refuseUnstored { // the worker repeats the message
+	if len(m.Results) > 0 && m.Kind != Stop && p.results.bytes > refusedResults*p.Budget.Results { // the worker repeats the message
 		b.hear(p.leaseClock(now))
 		return
 	}
@@ -135,9 +135,8 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 		if j == nil {
 			continue
 		}
-		b.held--
+		b.release(j)
 		b.done++
-		j.binding = nil
 		b.process.demoted, p.declinedInARow = false, 0
 		p.excuseMisses(b, j)
 		p.confirmedAt(now, b.pod, j)
@@ -165,9 +164,10 @@ func (p *Producer) complete(now time.Duration, j *Job) {
 // done finishes a job.
 func (p *Producer) done(now time.Duration, j *Job) {
 	f := finished{job: j, origin: p.Origin, at: now, expired: p.hasExpired(now, j)}
-	p.setState(j, jobFinished)
 	p.book(j, -1)
-	j.Payload, j.runs = nil, nil
+	p.records.count(j, !p.cfg.Pages, -1)
+	p.setState(j, jobFinished)
+	j.runs = nil
 	p.release(j)
 	if r := p.results.of[j]; r != nil {
 		p.results.set(j, nil)
@@ -227,7 +227,7 @@ func (p *Producer) resend(now time.Duration, b *binding, received []Range) {
 			p.sendCancel(b, s)
 		case p.pastDeadline(now, j): // it is about to be canceled
 		default:
-			p.send(b, j)
+			p.sendAgain(j)
 		}
 	}
 }

@@ -198,6 +198,7 @@ func (p *Producer) sublist(g *group, l *line) *sublist {
 func (p *Producer) takeTurn(j *Job) {
 	from, priority := p.line(j), j.priority()
 	from.remove(j)
+	from.line.lead--
 	from.group.lastTurn[priority] = p.tokens + 1
 	for _, s := range from.group.sublists {
 		if s == from || s.line == &p.waiting[priority] || s.line == &p.retries[priority] {

@@ -28,7 +28,8 @@ func (p *Producer) answer(h *handshake, job *Job, known bool) {
 
 // newJob returns the job that a handshake has stored.
 func (p *Producer) newJob(now time.Duration, h *handshake, sequence uint64) *Job {
-	j := &Job{ID: h.id, StoreSequence: sequence, Attempt: 1, Payload: new(h.payload), storedOrRunAt: int64(now), receipt: h.receipt}
+	j := &Job{ID: h.id, StoreSequence: sequence, Attempt: 1, storedOrRunAt: int64(now), receipt: h.receipt}
+	p.payloads.set(j, h.payload)
 	p.setOptions(j, h.receipt.options())
 	return j
 }

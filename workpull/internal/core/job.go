@@ -12,8 +12,7 @@ type Job struct {
 	ID string
 	// StoreSequence is the number that Stored carried.
 	StoreSequence uint64
-	// Payload is nil while only the queue has it, and when the job is finished.
-	Payload *Payload
+	payload       *resident // nil while only the queue has it, and when the job is finished
 	// Attempt is the number of the current or next attempt. It is one more than the charged attempts.
 	Attempt uint32
 
@@ -24,9 +23,9 @@ type Job struct {
 	canceled      bool     // is never dispatched again
 	solo          bool     // goes to a worker that holds nothing else
 	loaded        bool     // came from the queue when this session began
-	covered       bool     // is counted in pool.covered
 	fetching      bool     // its payload is being fetched
 	unsaved       bool     // its progress waits to be kept
+	sizeBits      uint8    // its payload has less than 1<<sizeBits bytes, while it is dispatched
 	cohort        uint16   // number of its cohort from 1, while it is waiting or buffered; else 0
 	binding       *binding // while dispatched
 	sequence      uint64   // while dispatched
@@ -104,6 +103,11 @@ func (p *Producer) setState(j *Job, to jobState) {
 		}
 	}
 	p.countInGroup(j, to)
+	p.payloads.move(j, to)
+	if t := j.runs; t != nil {
+		t.lost = false
+		p.records.recount(t, to)
+	}
 	j.state = to
 	if to != jobWaiting && to != jobDispatched {
 		p.ages.remove(j)
@@ -124,6 +128,8 @@ type runHistory struct {
 	misses        []miss        // the last maxHistory
 	waitsUntil    time.Duration // the end of its wait for another pod, 0 before that has begun
 	aside         bool          // is in the list of retries, if it is waiting
+	lost          bool          // is dispatched, and waits to be sent again
+	counted       int           // its bytes in the records
 }
 
 // Failure is one charged attempt of a job.
@@ -150,10 +156,10 @@ func (j *Job) Failures() []Failure { return j.readRuns().failures }
 
 // Body returns the payload, or the zero value while only the queue has it.
 func (j *Job) Body() Payload {
-	if j.Payload == nil {
+	if j.payload == nil {
 		return Payload{}
 	}
-	return *j.Payload
+	return j.payload.Payload
 }
 
 // readRuns returns a copy of the job's history, which is empty for most jobs.

@@ -88,7 +88,7 @@ func (p *Producer) Unsaved() (ids []string) {
 	for _, j := range slices.Concat(p.lane.under.saves, p.lane.saves) {
 		ids = append(ids, j.ID)
 	}
-	for _, j := range slices.Concat(p.lane.under.confirms, p.lane.confirms, p.paging.asked, p.paging.wanted) {
+	for _, j := range slices.Concat(p.lane.under.confirms, p.lane.confirms, p.fetch.jobs) {
 		if j.dropped && j.state == jobConfirming {
 			ids = append(ids, j.ID)
 		}
@@ -103,7 +103,9 @@ func (p *Producer) resume(now time.Duration, j *Job, k *Progress) (elsewhere boo
 	t := j.editRuns()
 	t.interruptions, t.deaths, t.failures = k.Interruptions, k.Deaths, keepLast(k.Failures)
 	for _, f := range t.failures {
-		t.misses = append(t.misses, miss{pod: podName(f.Worker), at: f.At})
+		if !k.Dead {
+			t.misses = append(t.misses, miss{pod: podName(f.Worker), at: f.At})
+		}
 	}
 	j.solo = k.Deaths >= deathsBeforeSolo
 	switch {

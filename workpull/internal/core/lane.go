@@ -114,8 +114,7 @@ func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) 
 		s := state.Job(i)
 		j := &Job{ID: s.ID, StoreSequence: s.Sequence, Attempt: 1, accepted: s.Accepted, loaded: true}
 		if !s.Paged {
-			j.Payload = new(s.Payload)
-			p.weigh(j.Payload)
+			p.payloads.set(j, s.Payload)
 		}
 		p.setOptions(j, s.Options)
 		p.hold(j)
@@ -295,7 +294,6 @@ func (p *Producer) stored(now time.Duration, h *handshake, s *StoreOutcome) {
 		}
 		job = p.newJob(now, h, s.Sequence)
 		p.hold(job)
-		p.weigh(job.Payload)
 		p.answer(h, job, false)
 	}
 }

@@ -61,6 +61,9 @@ func (p *Producer) Late(now time.Duration, from Peer, session uint64, h HeldAtte
 	if !p.outdated(from, h.Epoch) && (session != p.session || !slices.Contains(j.readRuns().past, attempt{token: h.Token, peer: from})) {
 		return
 	}
+	if result != nil && p.results.bytes > refusedLateResults*p.Budget.Results { // the job runs again
+		return
+	}
 	p.unlist(j)
 	if b := j.binding; b != nil {
 		b.take(j.sequence)

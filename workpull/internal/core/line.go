@@ -1,5 +1,7 @@
 package core
 
+import "iter"
+
 // line is a list of waiting jobs in which groups take turns. It has a sublist for each group.
 type line struct {
 	turns    stack[*sublist] // the sublists that have jobs and are not closed, the next on top
@@ -7,11 +9,7 @@ type line struct {
 	open     int             // jobs in turns
 	sublists int             // that have jobs
 	inTurns  int             // sublists
-
-	// The first payloads of the sublists before rest were asked for, and fetched counts these sublists.
-	rest    *sublist
-	fetched int
-	crowded bool // there is no room in memory for one payload of each sublist
+	readAhead
 }
 
 // head returns the job that has the turn, or nil.
@@ -20,6 +18,46 @@ func (l *line) head() *Job {
 		return nil
 	}
 	return l.turns.head.head
+}
+
+// upcoming yields the jobs in the order of their turns. Each group has an equal part of n, and at least one job.
+func (l *line) upcoming(n int) iter.Seq[*Job] {
+	type cursor struct {
+		job  *Job
+		left int
+	}
+	return func(yield func(*Job) bool) {
+		var later []cursor
+		for s := l.turns.head; s != nil || len(later) > 0; {
+			var c cursor
+			if s != nil {
+				c, s = cursor{s.head, n / s.sharers()}, s.beside.below
+			} else {
+				c, later = later[0], later[1:]
+			}
+			for s == nil && len(later) == 0 && c.left > 1 && c.job.next != nil { // no other group is left
+				if !yield(c.job) {
+					return
+				}
+				c = cursor{c.job.next, c.left - 1}
+			}
+			if !yield(c.job) {
+				return
+			}
+			if c.left > 1 && c.job.next != nil {
+				later = append(later, cursor{c.job.next, c.left - 1})
+			}
+		}
+	}
+}
+
+// sharers is the number of groups that have their turns with this one. A group that can be full also
+// shares with those that are full now.
+func (s *sublist) sharers() int {
+	if s.group.limit > 0 {
+		return s.line.sublists
+	}
+	return s.line.inTurns
 }
 
 // sublist has the jobs of one group in one line.
@@ -32,7 +70,6 @@ type sublist struct {
 	reserves bool // its jobs take places of their group while they wait
 	closed   bool // its group has no place for them
 	inTurns  bool
-	fetched  bool // is before line.rest
 }
 
 func (s *sublist) neighbours() *neighbours[*sublist] { return &s.beside }
@@ -82,24 +119,13 @@ func (s *sublist) joinTurns() {
 	l.turns.put(s, false)
 	l.inTurns++
 	l.open += s.counted
-	if s.inTurns = true; l.rest == nil {
-		l.rest = s
-	}
-	if l.crowded && s.covered == 1 { // it was fetched for a turn that the group did not use
-		s.head.Payload, s.head.covered, s.covered, s.rest, s.returned = nil, false, 0, s.head, nil
-	}
+	s.inTurns = true
 }
 
 func (s *sublist) leaveTurns() {
 	l := s.line
-	if l.rest == s {
-		l.rest = s.beside.below
-	}
-	if s.fetched {
-		l.fetched--
-	}
 	l.turns.remove(s)
 	l.inTurns--
 	l.open -= s.counted
-	s.inTurns, s.fetched = false, false
+	s.inTurns = false
 }

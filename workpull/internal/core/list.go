@@ -22,6 +22,7 @@ type catalog struct {
 func (p *Producer) hold(j *Job) {
 	p.jobs.Put(j)
 	p.book(j, 1)
+	p.records.count(j, !p.cfg.Pages, 1)
 	p.catalog.jobs = append(p.catalog.jobs, j)
 }
 

@@ -5,10 +5,6 @@ package core
 type pool struct {
 	head, tail *Job
 	length     int
-	// covered counts the jobs whose payloads are in memory or being fetched. rest is the first job that is
-	// not covered (B11).
-	covered int
-	rest    *Job
 	// returned is the job that was requeued last, while it is in the list.
 	returned *Job
 }
@@ -22,23 +18,6 @@ func (l *pool) pushBack(j *Job) {
 	}
 	l.tail = j
 	l.length++
-	switch {
-	case l.rest != nil:
-	case j.Payload != nil:
-		j.covered = true
-		l.covered++
-	default:
-		l.rest = j
-	}
-}
-
-// cover counts the first job that is not covered as covered, and returns it.
-func (l *pool) cover() *Job {
-	j := l.rest
-	j.covered = true
-	l.covered++
-	l.rest = j.next
-	return j
 }
 
 // maxPassed bounds the jobs that pushFront looks at.
@@ -46,7 +25,7 @@ const maxPassed = 1024
 
 // pushFront puts a returned job at the head, but behind the older jobs there (rule 47). The search
 // begins at the job that returned before it, which is usually its neighbour. So jobs keep their
-// order, unless they return more than maxPassed apart. Its payload is there, or was asked for.
+// order, unless they return more than maxPassed apart.
 func (l *pool) pushFront(j *Job) {
 	j.prev, j.next = nil, l.head
 	if r := l.returned; r != nil {
@@ -55,7 +34,7 @@ func (l *pool) pushFront(j *Job) {
 	for range maxPassed {
 		if j.prev != nil && j.prev.StoreSequence > j.StoreSequence {
 			j.prev, j.next = j.prev.prev, j.prev
-		} else if j.next != nil && j.next.covered && j.next.order() < j.StoreSequence {
+		} else if j.next != nil && j.next.order() < j.StoreSequence {
 			j.prev, j.next = j.next, j.next.next
 		} else {
 			break
@@ -71,8 +50,7 @@ func (l *pool) pushFront(j *Job) {
 	} else {
 		j.next.prev = j
 	}
-	j.covered, l.returned = true, j
-	l.covered++
+	l.returned = j
 	l.length++
 }
 
@@ -89,13 +67,6 @@ func (l *pool) remove(j *Job) {
 	}
 	if l.returned == j {
 		l.returned = nil
-	}
-	if l.rest == j {
-		l.rest = j.next
-	}
-	if j.covered {
-		j.covered = false
-		l.covered--
 	}
 	j.prev, j.next = nil, nil
 	l.length--

@@ -22,6 +22,8 @@ type process struct {
 	// answer. Jobs up to that token may have run beside it.
 	ended uint64
 
+	congested bool // has its share of the payloads that are on their way, and is given no jobs
+
 	used    bool             // has ever been given a job
 	demoted bool             // is chosen last, until it confirms a job
 	rank    *rank            // by the weight of its newest binding
@@ -40,7 +42,7 @@ func (h *process) slot() int { return h.bindings[0].slot }
 func (p *Producer) join(b *binding) {
 	h := p.processes[b.reg.Host]
 	if h == nil {
-		h = &process{rank: p.unused.join(b.weight())}
+		h = &process{rank: p.unused.join(b.weight()), congested: p.sending.congested(b.reg.Host, p.Budget.Sending)}
 		if b.reg.Host != "" {
 			p.processes[b.reg.Host] = h
 		}
@@ -118,6 +120,11 @@ func (p *Producer) reserve(h *process, on bool) {
 // empty lets a process run empty for a suspect, or take jobs again.
 func (p *Producer) empty(h *process, on bool) {
 	p.reserve(h, on)
+	p.indexAll(h)
+}
+
+// indexAll brings the sets up to date after a change that concerns all slots of a process.
+func (p *Producer) indexAll(h *process) {
 	for _, b := range h.bindings {
 		p.indexBinding(b)
 	}

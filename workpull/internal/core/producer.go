@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/internal/idindex"
 	"github.com/workpull/operator/job"
 )
@@ -72,6 +73,8 @@ type Local struct {
 	// History remembers finished jobs beyond a session, in place of the controller's own memory
 	// of the Window. It may be nil.
 	History *History
+	// Budget bounds the memory. NewProducer sets that of a process without a limit.
+	Budget budget.Budget
 	// Limited makes StoreAhead a limit of the waiting and delayed jobs, whatever the demand is.
 	Limited bool
 	// OneCommit makes one commit of a job, if the queue takes batches. See ride.go.
@@ -113,9 +116,12 @@ type Producer struct {
 	settled    time.Duration
 	catalog    catalog
 	history    *History // nil if nothing is remembered
-	paging     paging
+	records    records
+	payloads   payloads
+	fetch      fetch
+	sending    sending
+	lost       []*Job // that wait to be sent again, if their flag says so
 	results    unstored
-	newlyDead  []*Job        // since the last tick
 	solos      line          // suspects: each goes to a process that holds nothing else (B3)
 	solosSince time.Duration // since when they wait for an empty process
 	patience   time.Duration // how long a process may take to run empty for them
@@ -237,7 +243,7 @@ func NewProducer(cfg ProducerConfig) (*Producer, error) {
 	if cfg.LastBackoff < cfg.FirstBackoff {
 		return nil, fmt.Errorf("backoff: from %v to %v, wanted the last not below the first", cfg.FirstBackoff, cfg.LastBackoff)
 	}
-	p := &Producer{cfg: cfg}
+	p := &Producer{cfg: cfg, Local: Local{Budget: budget.Of(0)}}
 	p.groups.start(&cfg) // callers read them before Start
 	return p, nil
 }
@@ -269,6 +275,8 @@ func (p *Producer) Start(now time.Duration, session uint64, queue *LoadedQueue) 
 		history:      p.sessionHistory(),
 		lastCanceled: NewHistory(maxCanceled, 0),
 		starts:       p.starts.forNextSession(),
+		payloads:     payloads{cached: p.cfg.Pages},
+		sending:      p.sending,
 	}
 	p.groups.start(&p.cfg)
 	if p.cfg.Durable {
@@ -328,7 +336,6 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	}
 	p.forgetPods(now)
 	p.settle(now)
-	p.unloadDead()
 	p.requeueDue(now)
 	for _, b := range p.slots {
 		if b == nil {
@@ -375,7 +382,7 @@ func (p *Producer) pump(now time.Duration) {
 	if p.scheduled.length+p.deadlines.Len() > 0 || p.expiring {
 		p.followClock(now)
 	}
-	if !p.results.full() && !p.expiring {
+	if !p.resultsFull() && !p.expiring {
 		p.dispatch(now)
 	}
 	if p.stopped {
@@ -430,7 +437,7 @@ func (p *Producer) indexBinding(b *binding) {
 	}
 	p.demand += free - b.counted
 	b.counted = free
-	p.eligible.put(b.slot, free > 0 && b.held < b.depth)
+	p.eligible.put(b.slot, free > 0 && b.hasRoom(p.Budget.Slot))
 	b.process.indexUnused(b, free > 0 && b.held == 0)
 	p.idle.put(b.slot, free > 0 && b.held == 0 && !b.expecting)
 	loaded := b.loaded()

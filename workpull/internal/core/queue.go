@@ -145,6 +145,8 @@ type QueueOperation struct {
 	// Accepts and Confirms are MessageIDs, and so are Fetches, those whose
 	// payloads are wanted.
 	Accepts, Confirms, Fetches []string
+	// FetchBytes is the size after which the queue may leave out further payloads.
+	FetchBytes int
 	// Finished are those among the accepts whose jobs were done before they were
 	// submitted: the queue may have forgotten them since.
 	Finished []string

@@ -49,7 +49,7 @@ func (p *Producer) wait(now time.Duration, j *Job) {
 func (p *Producer) enqueue(now time.Duration, j *Job) {
 	p.wait(now, j)
 	l := p.line(j)
-	p.leave(l, j)
+	p.payloads.append(j, l.tail, p.Budget.Payloads)
 	l.pushBack(j)
 }
 
@@ -64,9 +64,6 @@ func (p *Producer) arrive(now time.Duration, j *Job) {
 // requeue puts a job at the head of the backlog, behind the older jobs there.
 func (p *Producer) requeue(now time.Duration, j *Job) {
 	p.wait(now, j)
-	if p.paged(j) { // it was adopted or delayed
-		p.want(j)
-	}
 	p.line(j).pushFront(j)
 }
 
@@ -78,8 +75,7 @@ func (p *Producer) takeLast(now time.Duration, b *binding) *Job {
 	if j == nil {
 		return nil
 	}
-	b.held--
-	j.binding = nil
+	b.release(j)
 	if j.canceled {
 		p.drop(now, j)
 		return nil
@@ -170,6 +166,8 @@ func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint6
 	}
 	switch {
 	case target == nil || p.cfg.Packed || p.unbuffered > 0 || target.held > 0 || target.free() == 0 || p.pastDeadline(now, j):
+		p.requeue(now, j)
+	case p.payloads.lacks(j) || !p.sending.admits(j, p.Budget.Sending):
 		p.requeue(now, j)
 	case !p.avoids(now, j, target):
 		p.assign(now, target, j)

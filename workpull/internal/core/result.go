@@ -17,16 +17,16 @@ const (
 	// maxUnacknowledged is how much a worker may have to repeat before it starts no more jobs. So a control
 	// message has at most this much and one more result.
 	maxUnacknowledged = 64 << 10
-	// maxUnstored is how much may wait for the queue before the producer dispatches no more jobs.
-	maxUnstored = 32 << 20
-	// refuseUnstored is how much may wait before the producer leaves further results with their workers.
-	// Stopping dispatch is not enough, because workers still finish their buffered jobs.
-	refuseUnstored = 2 * maxUnstored
 	// maxCommitted is the size after which a commit takes no more results.
 	maxCommitted = 4 << 20
 	// resultOverhead is what a result counts beside its bytes.
 	resultOverhead = 64
 )
+
+// The producer dispatches no job while the results that wait for the queue exceed their budget. Workers still
+// finish the jobs that they have. Beyond these multiples of the budget, it leaves further results with their
+// workers, and then ignores late confirmations, which workers do not repeat.
+const refusedResults, refusedLateResults = 2, 4
 
 // Results says which results a producer keeps. The zero value keeps none.
 type Results struct {
@@ -139,7 +139,7 @@ func (u *unstored) set(j *Job, r *Result) {
 	u.of[j] = r
 }
 
-func (u *unstored) full() bool { return u.bytes > maxUnstored }
+func (p *Producer) resultsFull() bool { return p.results.bytes > p.Budget.Results }
 
 // fitting returns how many of the first jobs go into one commit, at most n.
 func (u *unstored) fitting(jobs []*Job, n int) int {

@@ -91,7 +91,6 @@ func (p *Producer) setAside(now time.Duration, j *Job) {
 	p.line(j).remove(j)
 	p.awaitOtherPod(now, j)
 	j.runs.aside = true
-	p.leave(p.line(j), j)
 	p.line(j).pushBack(j)
 }
 
@@ -105,7 +104,6 @@ func (p *Producer) rotate(now time.Duration, l *line) {
 	if p.awaitOtherPod(now, j); j.runs.overdue(now) && l.open > 1 {
 		s := l.turns.head
 		s.remove(j)
-		p.leave(s, j)
 		s.pushBack(j)
 		s.endTurn()
 	}

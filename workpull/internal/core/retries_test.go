@@ -127,7 +127,7 @@ func TestASuspectThatWaitsForAnotherPodDoesNotBlockOtherSuspects(t *testing.T) {
 	for job, at := range map[int]time.Duration{1: time.Second, 2: 10 * time.Second} {
 		w.after(at, func() {
 			w.p.cursor++
-			j := &Job{ID: strconv.Itoa(job), StoreSequence: w.p.cursor, Attempt: 1, Payload: &Payload{}, solo: true}
+			j := &Job{ID: strconv.Itoa(job), StoreSequence: w.p.cursor, Attempt: 1, payload: &resident{}, solo: true}
 			w.p.hold(j)
 			w.p.enqueue(w.now, j)
 		})

@@ -43,7 +43,7 @@ func (p *Producer) committedAsOne(now time.Duration, c *commit) {
 // awaitsRide reports whether the pending writes wait for others, and sets the alarm that ends the wait.
 func (p *Producer) awaitsRide(now time.Duration) bool {
 	l := &p.lane
-	if now >= l.rideUntil || len(l.stores)+len(l.saves) > 0 || len(l.confirms) >= maxBatch || p.results.full() {
+	if now >= l.rideUntil || len(l.stores)+len(l.saves) > 0 || len(l.confirms) >= maxBatch || p.resultsFull() {
 		return false
 	}
 	p.setAlarm(now, p.wall(l.rideUntil))

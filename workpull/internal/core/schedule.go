@@ -42,9 +42,6 @@ func (p *Producer) schedule(now time.Duration, j *Job) bool {
 		return false
 	}
 	p.setState(j, jobScheduled)
-	if p.cfg.Pages {
-		j.Payload = nil
-	}
 	return true
 }
 

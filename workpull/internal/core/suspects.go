@@ -74,9 +74,9 @@ func (p *Producer) dispatchSolos(now time.Duration) {
 	if p.settles() {
 		return
 	}
-	for j := p.solos.head(); j != nil && !p.paged(j) && p.rateWait(now) == 0; j = p.solos.head() {
+	for j := p.solos.head(); j != nil && p.rateWait(now) == 0; j = p.solos.head() {
 		b := p.roomFor(now, j)
-		if b == nil {
+		if b == nil || !p.sendable(j) {
 			break
 		}
 		p.turn, p.solosSince, p.patience = b.slot+1, now, firstPatience

@@ -174,18 +174,23 @@ func TestRateLimitChangesWhileJobsRun(t *testing.T) {
 	}
 }
 
+// usePages gives the controller a queue that returns payloads, and memory for eight pages of a number of jobs.
+func (w *throttled) usePages(jobs int) {
+	w.p.cfg.Pages, w.p.payloads.cached, w.p.Budget.Payloads = true, true, 8*jobs*(payloadOverhead+1)
+}
+
 func TestPayloadsOfManyGroupsAreFetchedInPagesAndBounded(t *testing.T) {
 	const jobs, page = 6000, 16
 	for _, groups := range []int{1, 5, 3000} {
 		w := newThrottled(t, ProducerConfig{GroupConcurrency: 1}, 1, 4, time.Millisecond)
-		w.p.cfg.Pages, w.p.cfg.PageBytes, w.p.paging.mean = true, page, 1
+		w.usePages(page)
 		w.options = func(n int) job.Options {
 			return job.Options{Group: strconv.Itoa(n % groups), Priority: highIfNegative(n - jobs/2)}
 		}
 		w.submitAll(jobs)
 		for range 40 {
 			w.play(250 * time.Millisecond)
-			require.Less(t, w.p.WaitingPayloads(), 12*page, groups)
+			require.LessOrEqual(t, w.p.PayloadBytes(), 8*page, groups)
 		}
 		require.Len(t, slices.Compact(slices.Sorted(slices.Values(w.started))), jobs)
 		require.Less(t, int(w.p.lane.last), jobs/2, "fetches for %d groups", groups)
@@ -194,7 +199,7 @@ func TestPayloadsOfManyGroupsAreFetchedInPagesAndBounded(t *testing.T) {
 
 func TestFullGroupsLeaveThePagesToJobsWithoutAGroup(t *testing.T) {
 	w := newThrottled(t, ProducerConfig{GroupConcurrency: 1}, 10, 10, 0)
-	w.p.cfg.Pages, w.p.cfg.PageBytes, w.p.paging.mean = true, 64, 1
+	w.usePages(64)
 	w.options = func(n int) job.Options { return negativeIn(strconv.Itoa(n%70), "")(n) }
 	w.handler = func(_, n int) (time.Duration, bool) { return max(time.Millisecond, -time.Duration(n)*time.Hour), false }
 	for n := range 140 {

@@ -47,7 +47,7 @@ func describe(e Effect) string {
 		}
 		return s
 	case DeadLettered:
-		return fmt.Sprintf("DeadLettered %s after %d attempts", e.Job.ID, len(e.Job.Failures()))
+		return fmt.Sprintf("DeadLettered %s after %d attempts", e.Job.ID, e.Job.charged())
 	case Recall:
 		return fmt.Sprintf("Recall from=%s %d", e.Peer, e.Sequence)
 	case SetAlarm:

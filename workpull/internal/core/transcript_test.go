@@ -147,6 +147,9 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 			return err.Error()
 		}
 		p.OneCommit = a.has("one-commit")
+		for name, share := range map[string]*int{"jobs": &p.Budget.Jobs, "payloads": &p.Budget.Payloads, "sending": &p.Budget.Sending, "slot": &p.Budget.Slot, "results": &p.Budget.Results} {
+			*share = int(a.num(name+"-budget", uint64(*share)))
+		}
 		if p.Limited = a.has("limited"); a.has("history") {
 			p.History = NewHistory(int(a.num("history", 0)), a.duration("age", 0))
 		}
@@ -159,11 +162,15 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "committed":
 		s.p.Committed(s.now, a.num("session", s.p.session), a.num("operation", s.under()), a.outcomes(), a.err(), 777)
 	case "fetched":
-		payloads := make([]Payload, a.num("payloads", uint64(len(s.p.paging.asked))))
+		payloads := make([]Payload, a.num("payloads", uint64(len(s.p.fetch.jobs))))
 		for i := range payloads {
 			payloads[i] = Payload{TypeURL: "job", Value: make([]byte, a.num("size", 1))}
 		}
-		s.p.Fetched(s.now, a.num("session", s.p.session), a.num("operation", s.p.paging.number), payloads, a.err(), 777)
+		s.p.Fetched(s.now, a.num("session", s.p.session), a.num("operation", s.p.fetch.number), payloads, a.err(), 777)
+	case "sent":
+		s.p.Sent(s.now, a.first(), int(a.num("bytes", 0)))
+	case "memory":
+		return fmt.Sprintf("jobs=%d full=%v payloads=%d", s.p.JobBytes(), s.p.MemoryFull(), s.p.PayloadBytes())
 	case "exhaust":
 		s.p.cursor = ^uint64(0)
 	case "exhaust-worker":
@@ -210,7 +217,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 				continue
 			}
 			token := s.token
-			s.p.Produced(s.now, self, s.p.session, token, arg.Key, Payload{TypeURL: "job"}, a.receipt())
+			s.p.Produced(s.now, self, s.p.session, token, arg.Key, Payload{TypeURL: "job", Value: make([]byte, a.num("size", 0))}, a.receipt())
 			s.note()
 			s.p.StoredAck(s.now, self, s.p.session, token)
 			s.note()

@@ -20,10 +20,10 @@ func TestTheDeadlineGrowsWithTheBytes(t *testing.T) {
 		left <- time.Until(deadline)
 		return nil
 	}})
-	o.Job(1, 1, job(1, 1))
+	o.Job(1, 1, job(1, 1), 0)
 	require.LessOrEqual(t, <-left, time.Minute+time.Second)
 	wait(t, idle(o))
-	o.Job(1, 1, job(2, 240_000_000))
+	o.Job(1, 1, job(2, 240_000_000), 0)
 	require.Greater(t, <-left, 3*time.Minute, "240 MB take four minutes")
 }
 
@@ -51,7 +51,7 @@ func FuzzPacking(f *testing.F) {
 			if b%16 == 0 {
 				o.Message(binding, wrapperspb.UInt64(sequence))
 			} else {
-				o.Job(9, binding, &wire.Job{Sequence: sequence, MessageId: "j", Attempt: 1, Payload: make([]byte, int(b)*5)})
+				o.Job(9, binding, &wire.Job{Sequence: sequence, MessageId: "j", Attempt: 1, Payload: make([]byte, int(b)*5)}, 0)
 			}
 			want = append(want, sequence)
 		}

@@ -41,6 +41,9 @@ type Config struct {
 	// Failed is told of a failed send, with the bindings whose messages may not
 	// have arrived. It must not block. Optional.
 	Failed func(bindings []uint64)
+	// Released is told the weight of jobs that were sent or discarded, unless that is 0. It must not block.
+	// Optional if no job has a weight.
+	Released func(weight int)
 	// Closed is called once when the outbox is closed and nothing is under
 	// way any more. Optional.
 	Closed func()
@@ -69,7 +72,7 @@ type item struct {
 	session, binding uint64
 	job              *wire.Job
 	message          proto.Message
-	size             int
+	size, weight     int
 }
 
 // New returns an outbox. It holds no resources until something is put in.
@@ -86,9 +89,9 @@ func New(cfg Config) *Outbox {
 	return &Outbox{cfg: cfg}
 }
 
-// Job puts in a job of a binding.
-func (o *Outbox) Job(session, binding uint64, job *wire.Job) {
-	o.put(item{session: session, binding: binding, job: job, size: jobSize(job)})
+// Job puts in a job of a binding. Its weight is passed to Released.
+func (o *Outbox) Job(session, binding uint64, job *wire.Job, weight int) {
+	o.put(item{session: session, binding: binding, job: job, size: jobSize(job), weight: weight})
 }
 
 // Message puts in a message that concerns binding; 0 is none.
@@ -106,6 +109,7 @@ func (o *Outbox) put(i item) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.closed {
+		o.forget(i.weight)
 		return
 	}
 	if last := len(o.queue) - 1; last >= o.head && supersedes(i.message, o.queue[last].message) {
@@ -168,7 +172,16 @@ func (o *Outbox) release() {
 	}
 }
 
+func (o *Outbox) forget(weight int) {
+	if weight > 0 {
+		o.cfg.Released(weight)
+	}
+}
+
 func (o *Outbox) clear() {
+	for _, i := range o.queue[o.head:] {
+		o.forget(i.weight)
+	}
 	clear(o.queue)
 	o.queue, o.head = o.queue[:0], 0
 }
@@ -176,16 +189,17 @@ func (o *Outbox) clear() {
 func (o *Outbox) run() {
 	growstack.Now()
 	for {
-		messages, bindings, bytes, closed := o.next()
-		if messages == nil {
+		p, closed := o.next()
+		if p.messages == nil {
 			if closed {
 				o.release()
 			}
 			return
 		}
-		if o.send(messages, bytes) != nil {
-			o.fail(bindings)
+		if o.send(p.messages, p.bytes) != nil {
+			o.fail(p.bindings)
 		}
+		o.forget(p.weight)
 	}
 }
 
@@ -198,9 +212,16 @@ func (o *Outbox) send(messages []proto.Message, bytes int) error {
 	return o.cfg.Send(ctx, messages)
 }
 
+// packet is the content of one send.
+type packet struct {
+	messages      []proto.Message
+	bindings      []uint64
+	bytes, weight int
+}
+
 // next packs what waits into at most one send. Without any the goroutine ends:
 // sending is false by then.
-func (o *Outbox) next() (messages []proto.Message, bindings []uint64, bytes int, closed bool) {
+func (o *Outbox) next() (p packet, closed bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	var (
@@ -209,20 +230,20 @@ func (o *Outbox) next() (messages []proto.Message, bindings []uint64, bytes int,
 	)
 	for ; o.head < len(o.queue) && count < o.cfg.MaxJobs; count++ {
 		i := &o.queue[o.head]
-		if count > 0 && bytes+i.size > o.cfg.MaxBytes {
+		if count > 0 && p.bytes+i.size > o.cfg.MaxBytes {
 			break
 		}
-		bytes += i.size
-		bindings = note(bindings, i.binding)
+		p.bytes, p.weight = p.bytes+i.size, p.weight+i.weight
+		p.bindings = note(p.bindings, i.binding)
 		switch {
 		case i.job == nil:
 			batch = nil
-			messages = append(messages, i.message)
+			p.messages = append(p.messages, i.message)
 		case batch != nil && batch.Binding == i.binding && batch.Session == i.session:
 			batch.Jobs = append(batch.Jobs, i.job)
 		default:
 			batch = &wire.Batch{Session: i.session, Binding: i.binding, Jobs: []*wire.Job{i.job}}
-			messages = append(messages, batch)
+			p.messages = append(p.messages, batch)
 		}
 		o.queue[o.head] = item{}
 		o.head++
@@ -230,8 +251,8 @@ func (o *Outbox) next() (messages []proto.Message, bindings []uint64, bytes int,
 	if o.head == len(o.queue) {
 		o.queue, o.head = o.queue[:0], 0
 	}
-	o.sending = messages != nil
-	return messages, bindings, bytes, o.closed
+	o.sending = p.messages != nil
+	return p, o.closed
 }
 
 func (o *Outbox) fail(bindings []uint64) {

@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"os"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -83,10 +85,10 @@ func idle(o *Outbox) func() bool {
 func TestManyJobsGoInOneMessage(t *testing.T) {
 	g := newGate()
 	o := New(Config{Send: g.send})
-	o.Job(1, 2, job(1, 10))
+	o.Job(1, 2, job(1, 10), 0)
 	<-g.entered
 	for s := uint64(2); s <= 101; s++ {
-		o.Job(1, 2, job(s, 10))
+		o.Job(1, 2, job(s, 10), 0)
 	}
 	close(g.open)
 	wait(t, idle(o))
@@ -105,14 +107,14 @@ func TestManyJobsGoInOneMessage(t *testing.T) {
 func TestASendIsBoundedByBytesAndByCount(t *testing.T) {
 	g := newGate()
 	o := New(Config{Send: g.send, MaxBytes: 1000, MaxJobs: 4})
-	o.Job(1, 1, job(1, 1))
+	o.Job(1, 1, job(1, 1), 0)
 	<-g.entered
 	for s := uint64(2); s <= 5; s++ {
-		o.Job(1, 1, job(s, 300)) // three fit
+		o.Job(1, 1, job(s, 300), 0) // three fit
 	}
-	o.Job(1, 1, job(6, 5000)) // larger than the bound: alone
+	o.Job(1, 1, job(6, 5000), 0) // larger than the bound: alone
 	for s := uint64(7); s <= 12; s++ {
-		o.Job(1, 1, job(s, 1))
+		o.Job(1, 1, job(s, 1), 0)
 	}
 	close(g.open)
 	wait(t, idle(o))
@@ -133,11 +135,11 @@ func TestOrderIsKeptBetweenJobsAndOtherMessages(t *testing.T) {
 	o.Message(0, wrapperspb.String("first"))
 	<-g.entered
 	o.Message(7, wrapperspb.String("ack"))
-	o.Job(1, 7, job(1, 1))
-	o.Job(1, 7, job(2, 1))
+	o.Job(1, 7, job(1, 1), 0)
+	o.Job(1, 7, job(2, 1), 0)
 	o.Message(7, wrapperspb.String("between"))
-	o.Job(1, 7, job(3, 1))
-	o.Job(1, 8, job(1, 1)) // another binding
+	o.Job(1, 7, job(3, 1), 0)
+	o.Job(1, 8, job(1, 1), 0) // another binding
 	close(g.open)
 	wait(t, idle(o))
 	require.Len(t, g.sends, 2)
@@ -160,10 +162,10 @@ func TestAFailureThrowsAwayWhatWaits(t *testing.T) {
 	g.err = errors.New("refused")
 	failed := make(chan []uint64, 10)
 	o := New(Config{Send: g.send, Failed: func(b []uint64) { failed <- b }})
-	o.Job(1, 5, job(1, 1))
+	o.Job(1, 5, job(1, 1), 0)
 	<-g.entered
-	o.Job(1, 5, job(2, 1))
-	o.Job(1, 6, job(1, 1))
+	o.Job(1, 5, job(2, 1), 0)
+	o.Job(1, 6, job(1, 1), 0)
 	o.Message(0, wrapperspb.String("of no binding"))
 	close(g.open)
 	require.Equal(t, []uint64{5, 6}, <-failed)
@@ -173,7 +175,7 @@ func TestAFailureThrowsAwayWhatWaits(t *testing.T) {
 	g.mu.Lock()
 	g.err = nil
 	g.mu.Unlock()
-	o.Job(1, 5, job(3, 1))
+	o.Job(1, 5, job(3, 1), 0)
 	wait(t, func() bool { return g.count() == 2 && idle(o)() })
 	require.Empty(t, failed)
 }
@@ -182,7 +184,7 @@ func TestASendHasADeadline(t *testing.T) {
 	failed := make(chan []uint64, 1)
 	o := New(Config{Timeout: 10 * time.Millisecond, Failed: func(b []uint64) { failed <- b },
 		Send: func(ctx context.Context, _ []proto.Message) error { <-ctx.Done(); return ctx.Err() }})
-	o.Job(1, 5, job(1, 1))
+	o.Job(1, 5, job(1, 1), 0)
 	require.Equal(t, []uint64{5}, <-failed)
 }
 
@@ -191,15 +193,15 @@ func TestCloseThrowsAwayAndReleasesOnce(t *testing.T) {
 	g.err = errors.New("late")
 	released, failed := make(chan struct{}, 2), make(chan []uint64, 1)
 	o := New(Config{Send: g.send, Closed: func() { released <- struct{}{} }, Failed: func(b []uint64) { failed <- b }})
-	o.Job(1, 5, job(1, 1))
+	o.Job(1, 5, job(1, 1), 0)
 	<-g.entered
-	o.Job(1, 5, job(2, 1))
+	o.Job(1, 5, job(2, 1), 0)
 	o.Close()
 	o.Close()
 	require.Empty(t, released, "a send is under way")
 	close(g.open)
 	<-released
-	o.Job(1, 5, job(3, 1))
+	o.Job(1, 5, job(3, 1), 0)
 	require.Equal(t, 1, g.count())
 	require.Empty(t, failed, "nobody is concerned any more")
 
@@ -213,11 +215,11 @@ func TestFinishSendsWhatWaits(t *testing.T) {
 	g := newGate()
 	released := make(chan struct{}, 2)
 	o := New(Config{Send: g.send, Closed: func() { released <- struct{}{} }})
-	o.Job(1, 5, job(1, 1))
+	o.Job(1, 5, job(1, 1), 0)
 	<-g.entered
-	o.Job(1, 5, job(2, 1))
+	o.Job(1, 5, job(2, 1), 0)
 	o.Finish()
-	o.Job(1, 5, job(3, 1))
+	o.Job(1, 5, job(3, 1), 0)
 	require.Empty(t, released, "a job waits")
 	close(g.open)
 	<-released
@@ -237,7 +239,7 @@ func BenchmarkPacking(b *testing.B) {
 	j := job(1, 200)
 	b.ReportAllocs()
 	for b.Loop() {
-		o.Job(1, 1, j)
+		o.Job(1, 1, j, 0)
 	}
 }
 
@@ -259,4 +261,28 @@ func TestAConfirmationReplacesOnlyAPlainOneThatWaits(t *testing.T) {
 		sent = append(sent, m.(*wire.Control).GetControl())
 	}
 	require.Equal(t, []uint64{2, 3, 4, 5, 6, 7, 8, 9, 10}, sent)
+}
+
+func TestEachWeightIsReleasedOnce(t *testing.T) {
+	for name, end := range map[string]func(*gate, *Outbox){
+		"sent":     func(*gate, *Outbox) {},
+		"failed":   func(g *gate, _ *Outbox) { g.err = context.DeadlineExceeded },
+		"finished": func(_ *gate, o *Outbox) { o.Finish() },
+		"closed":   func(_ *gate, o *Outbox) { o.Close() },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var released atomic.Int64
+			g := newGate()
+			o := New(Config{Send: g.send, Released: func(weight int) { released.Add(int64(weight)) }})
+			o.Job(1, 1, job(1, 1), 1)
+			<-g.entered
+			o.Job(1, 1, job(2, 1), 10)
+			require.Zero(t, released.Load(), name)
+			end(g, o)
+			o.Job(1, 1, job(3, 1), 100)
+			close(g.open)
+			synctest.Wait()
+			require.EqualValues(t, 111, released.Load(), name)
+		})
+	}
 }

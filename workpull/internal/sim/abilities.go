@@ -12,6 +12,10 @@ type Abilities struct {
 	Pages, Keeps, Remembers, Reloads bool
 	// Page is about how many bytes of payloads are asked for at once.
 	Page int
+	// Sizes gives some jobs a large payload, and the controller a budget that holds few of them.
+	// Link is how many bytes reach a worker in a second.
+	Sizes bool
+	Link  int
 	// Known is how long a MessageID that is done stays known, Settle how long
 	// what was loaded is held back.
 	Known, Settle time.Duration
@@ -36,7 +40,7 @@ type Abilities struct {
 // each and without.
 func abilitiesFor(seed uint64, mode queueMode, storeAhead int) Abilities {
 	d := draw(seed, Key{Place: placeConfig, Number: 1})
-	a := Abilities{Page: []int{40, 300, 2000}[d.below(3)], Known: []time.Duration{0, 0, 4, 30}[d.below(4)] * time.Second}
+	a := Abilities{Page: []int{300, 2 << 10, 40 << 10}[d.below(3)], Known: []time.Duration{0, 0, 4, 30}[d.below(4)] * time.Second}
 	local := draw(seed, Key{Place: placeConfig, Number: 3})
 	a.History, a.Limited = local.below(3) == 0 && a.Known > 0, local.below(4) == 0 && storeAhead > 0
 	timed := draw(seed, Key{Place: placeConfig, Number: 4})
@@ -52,6 +56,8 @@ func abilitiesFor(seed uint64, mode queueMode, storeAhead int) Abilities {
 	if limits.below(8) == 0 {
 		a.Rate = []core.RateLimit{{Jobs: 1, Interval: 100 * time.Millisecond}, {Jobs: 4, Interval: 400 * time.Millisecond}, {Jobs: 10, Interval: time.Second}}[limits.below(3)]
 	}
+	sizes := draw(seed, Key{Place: placeConfig, Number: 8})
+	a.Sizes, a.Link = sizes.below(3) == 0, []int{1 << 20, 100 << 20}[sizes.below(2)]
 	if mode == inMemory {
 		return a
 	}

@@ -77,7 +77,7 @@ func (w *World) newJob() int32 {
 	w.submitted++
 	w.undone++
 	id := jobNames(n)
-	w.jobs = append(w.jobs, job{id: id, payload: []byte(id)})
+	w.jobs = append(w.jobs, job{id: id, payload: w.payloadOf(n, id)})
 	return int32(n)
 }
 

@@ -19,6 +19,7 @@ const (
 	verified
 	probed
 	sendFailed
+	sendEnded
 	peerLost
 	terminated
 	recallDue

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"time"
@@ -255,8 +256,8 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 		w.fail("only accepted jobs are sent", "%s goes to %s and is not accepted", d.ID, name)
 	case d.Token != uint64(len(w.attempts))+1: // B6
 		w.fail("attempt tokens rise", "%s carries token %d after %d", d.ID, d.Token, len(w.attempts))
-	case string(d.Payload.Value) != j.id || d.Payload.TypeURL == "": // rule 12, B11
-		w.fail("payloads stay", "%s carries the payload of %s", j.id, d.Payload.Value)
+	case !bytes.Equal(d.Payload.Value, j.payload) || d.Payload.TypeURL == "": // rule 12, B11
+		w.fail("payloads stay", "%s carries the payload of %.10s", j.id, d.Payload.Value)
 	case int(d.Attempt)-1 > j.starts+j.announced: // B3
 		w.fail("only a job that ran is charged", "%s was charged %d times and started %d times", j.id, d.Attempt-1, j.starts)
 	case j.binding != nil && !j.binding.ended && !j.binding.left && j.binding.last >= j.seq && w.stillAt(j):
@@ -277,6 +278,7 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 	b.entries = append(b.entries, entry{job: n, life: j.life, attempt: d.Attempt, token: d.Token, sent: w.now, afterEviction: j.evictedIn == w.session})
 	j.binding, j.seq, j.evictedIn = b, e.Sequence, 0
 	w.judgeFirstWindow(b, name)
+	w.judgeSlot(b)
 	w.judgeOrder(d)
 }
 
@@ -297,8 +299,8 @@ func (b *binding) runs(seq uint64) bool {
 func (w *World) judgeRun(v *process, d *core.Delivery, b *binding) {
 	en := b.entry(d.Sequence)
 	j := &w.jobs[en.job]
-	if d.ID != j.id || string(d.Payload.Value) != j.id {
-		w.fail("payloads stay", "%s was sent as sequence %d of binding %d and arrives as %s with the payload of %s", j.id, d.Sequence, b.id, d.ID, d.Payload.Value)
+	if d.ID != j.id || !bytes.Equal(d.Payload.Value, j.payload) {
+		w.fail("payloads stay", "%s was sent as sequence %d of binding %d and arrives as %s with the payload of %.10s", j.id, d.Sequence, b.id, d.ID, d.Payload.Value)
 	}
 	if j.life != en.life { // of an earlier session, or done long since
 		return

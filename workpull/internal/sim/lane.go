@@ -286,6 +286,7 @@ func (w *World) carryOut(o *operation) error {
 	if o.fetch {
 		var err error
 		o.payloads, err = q.payloads(o.Epoch, o.Fetches)
+		o.payloads = w.within(o.payloads, o.FetchBytes)
 		return err
 	}
 	if len(o.Saves) > 0 {

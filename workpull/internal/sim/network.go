@@ -36,6 +36,7 @@ func (w *World) transmitToWorker(m *message) {
 		w.over(m)
 		return
 	}
+	took := w.carry(b, m)
 	if v == nil { // refused at once
 		w.at(w.latency(), sendFailed, producerParty, m.binding, nil)
 		w.over(m)
@@ -64,7 +65,7 @@ func (w *World) transmitToWorker(m *message) {
 	case v.pausedUntil > w.now+sendDeadline: // it arrives once the process goes on
 		w.at(sendDeadline, sendFailed, producerParty, m.binding, nil)
 	}
-	arrival := max(w.now+d.between(200*time.Microsecond, 2*time.Millisecond), v.lastIn)
+	arrival := max(w.now+took+d.between(200*time.Microsecond, 2*time.Millisecond), v.lastIn)
 	v.lastIn = w.arrive(&d, k, fate, ok, arrival, v.lastIn, arriveAtWorker, v.index, m)
 }
 

@@ -150,7 +150,7 @@ func (w *World) startProducer() error {
 		p.History = core.NewHistory(0, w.opt.Known)
 	}
 	w.core, w.session, w.address = p, 1<<40, "controller0"
-	p.Jitter, p.OneCommit = true, w.opt.OneCommit
+	p.Jitter, p.OneCommit, p.Budget = true, w.opt.OneCommit, w.budget()
 	p.SetClock(0, wall(0))
 	p.Start(0, w.session, w.openQueue())
 	w.settleProducer()
@@ -233,6 +233,9 @@ func (w *World) atProducer(e *event) {
 	w.handling = *e
 	m := e.message
 	if w.gone { // nobody is there
+		if e.kind == sendEnded {
+			w.at(time.Second, e.kind, e.party, e.arg, nil)
+		}
 		return
 	}
 	switch e.kind {
@@ -251,6 +254,8 @@ func (w *World) atProducer(e *event) {
 	case sendFailed:
 		w.noteSuspension(e.arg)
 		w.core.SendFailed(w.now, e.arg)
+	case sendEnded:
+		w.endSend(e.arg)
 	case peerLost:
 		w.core.PeerLost(w.now, hostName(int32(e.arg)))
 	case terminated:
@@ -344,6 +349,7 @@ func (w *World) produce(e *core.Effect) {
 		w.sendToWorker(m)
 	case core.Dispatch:
 		w.judgeDispatch(e)
+		w.beginSend(e)
 		w.dispatch(e)
 	case core.SetRecall:
 		w.at(core.RecallDelay, recallDue, producerParty, 0, nil)

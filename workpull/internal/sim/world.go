@@ -118,6 +118,7 @@ type World struct {
 	producer
 	lane
 	throttle
+	sends      sends
 	list       listing
 	slots      []int32    // the process of each worker slot
 	processes  []*process // every worker incarnation that ever was

@@ -1,0 +1,57 @@
+package core
+
+import (
+	"fmt"
+	"slices"
+)
+
+// checkMemory recounts the payloads, the records and the bytes on their way, and compares them with the budget.
+func (p *Producer) checkMemory() error {
+	var needed, spare int
+	var recount records
+	for j := range p.jobs.All() {
+		recount.count(j, !p.cfg.Pages, 1)
+		recount.bytes += j.readRuns().counted
+		switch list := p.payloads.listFor(j.state); {
+		case j.fetching != slices.Contains(p.fetch.jobs, j), j.readRuns().lost && (j.state != jobDispatched || !slices.Contains(p.lost, j)):
+			return fmt.Errorf("job %s is in the state %s; being fetched: %v, lost: %v", j.ID, j.state, j.fetching, j.readRuns().lost)
+		case j.payload == nil:
+		case list == &p.payloads.needed:
+			needed += j.payload.weight()
+		case list == &p.payloads.spare:
+			spare += j.payload.weight()
+		case p.cfg.Pages && j.state != jobStored:
+			return fmt.Errorf("job %s keeps its payload in the state %s", j.ID, j.state)
+		}
+	}
+	for host, h := range p.processes {
+		if h.congested != p.sending.congested(host, p.Budget.Sending) {
+			return fmt.Errorf("%d bytes are on their way to %s; congested: %v", p.sending.byHost[host], host, h.congested)
+		}
+	}
+	switch c := &p.payloads; {
+	case recount != p.records:
+		return fmt.Errorf("the jobs have %d bytes, counted %d", p.records.bytes, recount.bytes)
+	case needed != c.needed.bytes || spare != c.spare.bytes:
+		return fmt.Errorf("%d bytes of payloads are needed and %d spare, counted %d and %d", c.needed.bytes, c.spare.bytes, needed, spare)
+	case needed+spare > p.Budget.Payloads && !p.stopped:
+		return fmt.Errorf("%d bytes of payloads are in memory, wanted at most %d", needed+spare, p.Budget.Payloads)
+	}
+	return nil
+}
+
+// awaitsMemory reports whether dispatch may wait for a fetch, or for the end of a send.
+func (p *Producer) awaitsMemory() bool {
+	return p.fetch.number != 0 || p.sending.bytes >= p.Budget.Sending
+}
+
+// PayloadBytes sums the payloads in memory of the jobs that were accepted (B11). It takes time in proportion
+// to the jobs, and is for tests.
+func (p *Producer) PayloadBytes() (bytes int) {
+	for j := range p.jobs.All() {
+		if j.state != jobStored {
+			bytes += len(j.Body().Value)
+		}
+	}
+	return bytes
+}

@@ -1,0 +1,62 @@
+package core
+
+// Each job that the controller holds takes memory, also a scheduled or a dead one. These estimates include
+// the queue's index, and the copies that exist while a restart loads the jobs.
+const (
+	jobBytes     = 320 // beside its id
+	groupBytes   = 640
+	historyBytes = 384 // of a job that has run without success
+	failureBytes = 192 // beside its reason
+	missBytes    = 48
+)
+
+// records estimates the memory of the held jobs, in bytes.
+type records struct{ bytes int }
+
+// count adds a job without its history if n is 1, and removes it if n is -1.
+func (r *records) count(j *Job, withPayload bool, n int) {
+	r.bytes += n * (jobBytes + len(j.ID))
+	if withPayload {
+		r.bytes += n * len(j.Body().Value)
+	}
+}
+
+// recount follows the history of a job that changes its state.
+func (r *records) recount(t *runHistory, to jobState) {
+	r.bytes -= t.counted
+	if t.counted = 0; to != jobFinished {
+		t.counted = t.bytes()
+	}
+	r.bytes += t.counted
+}
+
+func (t *runHistory) bytes() int {
+	bytes := historyBytes + missBytes*(len(t.misses)+len(t.past))
+	for i, f := range t.failures {
+		if bytes += failureBytes; i == 0 || f.Reason != t.failures[i-1].Reason {
+			bytes += len(f.Reason)
+		}
+	}
+	return bytes
+}
+
+// addFailure records a failure. If brief is set, it replaces the earlier ones.
+func (t *runHistory) addFailure(f Failure, brief bool) {
+	if last := len(t.failures) - 1; last >= 0 && t.failures[last].Reason == f.Reason {
+		f.Reason = t.failures[last].Reason // they share its memory
+	}
+	if brief {
+		t.failures = nil
+	}
+	t.failures = keepLast(append(t.failures, f))
+}
+
+// JobBytes estimates the memory of the held jobs and their groups.
+func (p *Producer) JobBytes() int { return p.records.bytes + groupBytes*len(p.groups.byName) }
+
+// MemoryFull reports whether the held jobs have used up their budget.
+func (p *Producer) MemoryFull() bool { return p.JobBytes() >= p.Budget.Jobs }
+
+// memoryScarce reports whether jobs keep only their latest failure. The histories of jobs that were
+// accepted already would otherwise outgrow the budget.
+func (p *Producer) memoryScarce() bool { return p.JobBytes() >= p.Budget.Jobs/2 }

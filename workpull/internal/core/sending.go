@@ -1,0 +1,115 @@
+package core
+
+import (
+	"slices"
+	"time"
+)
+
+// A payload takes memory until its send has ended, and a network can be slower than the queue. So the
+// controller counts the large payloads that are on their way, and the caller reports the end of each send.
+
+const (
+	// largePayload is the size from which a payload is counted. The depth of the bindings bounds smaller ones.
+	largePayload = 4 << 10
+	// hostShares divides the budget to give what one worker process may use. So a slow one does not hold up the others.
+	hostShares = 4
+)
+
+// sending counts the bytes on their way to other processes. Their sends outlast a session, and so does the count.
+type sending struct {
+	bytes  int
+	byHost map[string]int
+}
+
+// SendingBytes returns what a payload counts while it is on its way to another process.
+func (p *Payload) SendingBytes() int {
+	if len(p.Value) < largePayload {
+		return 0
+	}
+	return len(p.Value)
+}
+
+// admits reports whether a job's payload, which is in memory, may be sent now.
+func (s *sending) admits(j *Job, limit int) bool {
+	return s.bytes < limit || j.payload.SendingBytes() == 0
+}
+
+func (s *sending) add(host string, bytes int) {
+	if s.byHost == nil {
+		s.byHost = map[string]int{}
+	}
+	s.bytes += bytes
+	if s.byHost[host] += bytes; s.byHost[host] == 0 {
+		delete(s.byHost, host)
+	}
+}
+
+// congested reports whether a worker process has used its share of a limit.
+func (s *sending) congested(host string, limit int) bool { return s.byHost[host] >= limit/hostShares }
+
+// countSending adds bytes to those on their way to a host, or subtracts them.
+func (p *Producer) countSending(host string, bytes int) {
+	if host == "" || bytes == 0 {
+		return
+	}
+	p.sending.add(host, bytes)
+	if h := p.processes[host]; h != nil && h.congested != p.sending.congested(host, p.Budget.Sending) {
+		h.congested = !h.congested
+		p.indexAll(h)
+	}
+}
+
+// Sent reports that sends to a host have ended or were discarded. Bytes is the sum of their SendingBytes.
+func (p *Producer) Sent(now time.Duration, host string, bytes int) {
+	p.countSending(host, -bytes)
+	if !p.stopped {
+		p.sendLost(now)
+		p.pump(now)
+	}
+}
+
+// sendAgain sends a job that its worker lacks, now or as soon as that is possible.
+func (p *Producer) sendAgain(j *Job) {
+	switch {
+	case j.readRuns().lost:
+	case p.canSend(j):
+		p.send(j.binding, j)
+	default:
+		j.editRuns().lost = true
+		p.lost = append(p.lost, j)
+	}
+}
+
+func (p *Producer) canSend(j *Job) bool {
+	return !j.binding.process.congested && !p.payloads.lacks(j) && p.sending.admits(j, p.Budget.Sending)
+}
+
+// sendLost sends the jobs that sendAgain had to keep. They come before new dispatches.
+func (p *Producer) sendLost(now time.Duration) {
+	p.lost = slices.DeleteFunc(p.lost, func(j *Job) bool {
+		switch {
+		case !j.readRuns().lost:
+			return true
+		case j.canceled || p.pastDeadline(now, j) || j.sequence > j.binding.requested || j.binding.suspended:
+		case p.canSend(j):
+			p.send(j.binding, j)
+		default:
+			return false
+		}
+		j.runs.lost = false
+		return true
+	})
+}
+
+// lostWithoutPayload returns the first jobs that wait only for their payloads to be sent again.
+func (p *Producer) lostWithoutPayload() (jobs []*Job) {
+	for _, j := range p.lost {
+		if len(jobs) == firstPage || p.sending.bytes >= p.Budget.Sending {
+			break
+		}
+		if j.readRuns().lost && j.payload == nil && !j.binding.process.congested && !slices.Contains(jobs, j) {
+			jobs = append(jobs, j)
+		}
+	}
+	return jobs
+}

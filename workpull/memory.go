@@ -1,0 +1,61 @@
+package workpull
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/tochemey/goakt/v3/actor"
+
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// minMemoryLimit keeps a number of mebibytes from passing for bytes.
+const minMemoryLimit = 1 << 20
+
+// WithReliableMemoryLimit tells a producer endpoint the memory of its process, in bytes. Below 1 GiB, the
+// controller's buffers shrink with it. When the jobs have used up their part, Full.Memory is set, and the program
+// should refuse new ones; see WithReliableBacklogLimit. From half of that part on, a job keeps only its latest failure.
+// A DeadLettered event may lack its payload, which Payload returns.
+//
+// Without the option, only the buffers are bounded. It does not move with a relocated endpoint.
+func WithReliableMemoryLimit(bytes int) ProducerOption {
+	return func(s *spec) error {
+		if bytes < minMemoryLimit {
+			return &OptionError{Option: "WithReliableMemoryLimit", Got: fmt.Sprintf("%d bytes", bytes), Want: "at least 1 MiB"}
+		}
+		s.memoryLimit = bytes
+		return nil
+	}
+}
+
+// endedSends collects the bytes of payloads that have left the outboxes, until the controller's next turn.
+type endedSends struct {
+	mu     sync.Mutex
+	byHost map[string]int
+}
+
+// end adds bytes, and wakes the controller unless that was done.
+func (s *endedSends) end(controller *actor.PID, host string, bytes int) {
+	s.mu.Lock()
+	first := s.byHost == nil
+	if first {
+		s.byHost = map[string]int{}
+	}
+	s.byHost[host] += bytes
+	s.mu.Unlock()
+	if first {
+		_ = controller.Tell(context.Background(), controller, &sendsEnded{})
+	}
+}
+
+func (s *endedSends) report(now time.Duration, to *core.Producer) {
+	s.mu.Lock()
+	ended := s.byHost
+	s.byHost = nil
+	s.mu.Unlock()
+	for host, bytes := range ended {
+		to.Sent(now, host, bytes)
+	}
+}
