@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/workpull/operator/internal/headroom"
 	"github.com/workpull/operator/internal/version"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
@@ -111,7 +110,7 @@ Exit status: 0 after SIGTERM, 2 for an invalid setting, 1 otherwise.`,
 		if err := node.Parse(settings, given); err != nil {
 			return err
 		}
-		headroom.Limit(command.Context(), environment)
+		limitGarbage(command.Context(), environment, settings.MemoryLimit)
 		return producer.Run(command.Context(), settings, node.NewLogger(logs, settings.Level()))
 	}
 	return command

@@ -27,7 +27,7 @@ const (
 	// maxBatches bounds the batches in progress, and so their memory.
 	maxBatches = 8
 	// A batch may have pipelineLines lines waiting to be stored, and more while the backlog has room. It submits
-	// no further line while their bodies have pipelineBytes.
+	// no further line while they have pipelineBytes.
 	pipelineLines = 256
 	pipelineBytes = 4 << 20
 	// batchLookups is how long a batch waits in total for the queue to return bodies, and to
@@ -84,7 +84,13 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 			i.batches.grouped.Add(-1)
 		}
 	}()
-	refused = b.submitAll(ctx, newLineReader(i.batchBody(w, r), i.maxBytes.Load()))
+	lines := newLineReader(i.batchBody(w, r), i.maxBytes.Load(), func(bytes int64) (reservation, error) {
+		ctx, cancel := context.WithTimeout(i.connections.accepting, i.batches.upload)
+		defer cancel()
+		return i.uploads.await(ctx, bytes)
+	})
+	defer lines.room.release()
+	refused = b.submitAll(ctx, lines)
 	_ = connection.SetWriteDeadline(time.Now().Add(writeTimeout))
 	if refused != nil {
 		refused.write(w)
@@ -156,7 +162,7 @@ type batch struct {
 	warnedOfNames bool
 
 	pipeline    []*batchLine  // the lines whose answers are not noted yet, in order
-	bytes       int           // of their bodies
+	bytes       int           // of their texts
 	waited      time.Duration // for room in the backlog
 	lookups     time.Duration // what is left of batchLookups
 	held        heldGroups
@@ -173,6 +179,7 @@ type batchLine struct {
 	number int
 	id     string // "" if it names no valid id
 	body   []byte
+	bytes  int        // of its text, if it has a job
 	posted submission // as it is posted, each time
 	reply  *reply
 	ticket *ticket
@@ -222,7 +229,7 @@ func (b *batch) whyUnread(err error) *reply {
 	case errors.As(err, &beyond):
 		return batchTooLarge()
 	default:
-		return b.intake.brokenUpload(fmt.Sprintf("a complete request within %s, with no pause of %s", limits.upload, limits.silence))
+		return b.intake.brokenUpload(err, fmt.Sprintf("a complete request within %s, with no pause of %s", limits.upload, limits.silence))
 	}
 }
 
@@ -231,7 +238,7 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 	line := &batchLine{number: text.number}
 	var posted posting
 	if line.id, posted, line.reply = b.read(ctx, text); line.reply == nil {
-		line.body = posted.payload.GetBody()
+		line.body, line.bytes = posted.payload.GetBody(), len(text.text)
 		line.notes = b.checkHeaderNames(posted.payload.GetHeader())
 		b.post(ctx, line, posted)
 	}
@@ -239,7 +246,7 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 		b.haltAfter(line.reply)
 	}
 	b.pipeline = append(b.pipeline, line)
-	b.bytes += len(line.body)
+	b.bytes += line.bytes
 	for len(b.pipeline) > 0 && (b.pipelineFull() || b.pipeline[0].decided()) {
 		b.answerFirst(ctx)
 	}
@@ -403,7 +410,7 @@ func (b *batch) answerFirst(ctx context.Context) {
 		b.haltAfter(line.reply)
 		b.answers.add(line)
 	}
-	b.bytes -= len(line.body)
+	b.bytes -= line.bytes
 	b.pipeline[0], b.pipeline = nil, b.pipeline[1:]
 }
 

@@ -14,6 +14,8 @@ const (
 	// at worst. It may have lineOverhead bytes more for its other fields.
 	escapeFactor = 6
 	lineOverhead = 256 << 10
+	// keptLine is the size of the largest buffer that is kept for the next line.
+	keptLine = 2 << 20
 
 	jsonSpace     = " \t\r\n"
 	byteOrderMark = "\xef\xbb\xbf"
@@ -34,7 +36,8 @@ type inputLine struct {
 	continues bool
 }
 
-// lineReader splits a body into lines. It keeps one line in memory.
+// lineReader splits a body into lines. It keeps one line in memory. A line that is longer than the
+// buffer has a reservation for its text and its body, until the next line is read.
 type lineReader struct {
 	from   *bufio.Reader
 	limit  int
@@ -42,10 +45,16 @@ type lineReader struct {
 	number int
 	ended  bool
 	open   nesting
+
+	reserve func() (reservation, error)
+	room    reservation
 }
 
-func newLineReader(body io.Reader, maxJobBytes int64) *lineReader {
-	return &lineReader{from: bufio.NewReaderSize(body, 64<<10), limit: escapeFactor*int(maxJobBytes) + lineOverhead}
+func newLineReader(body io.Reader, maxJobBytes int64, reserve func(bytes int64) (reservation, error)) *lineReader {
+	return &lineReader{
+		from: bufio.NewReaderSize(body, 64<<10), limit: escapeFactor*int(maxJobBytes) + lineOverhead,
+		reserve: func() (reservation, error) { return reserve(2 * maxJobBytes) },
+	}
 }
 
 // next returns the next line, or io.EOF. With another error, only the line's number is set:
@@ -75,14 +84,22 @@ func (r *lineReader) next() (inputLine, error) {
 
 // fill reads to the end of a line, and keeps the bytes within the limit.
 func (r *lineReader) fill() (tooLong bool, err error) {
-	r.line = r.line[:0]
-	for {
+	r.room.release()
+	if r.line = r.line[:0]; cap(r.line) > keptLine {
+		r.line = nil
+	}
+	for first := true; ; first = false {
 		part, err := r.from.ReadSlice('\n')
 		if tooLong = tooLong || len(r.line)+len(part) > r.limit; !tooLong {
 			r.line = append(r.line, part...)
 		}
 		if !errors.Is(err, bufio.ErrBufferFull) {
 			return tooLong, err
+		}
+		if first {
+			if r.room, err = r.reserve(); err != nil {
+				return false, err
+			}
 		}
 	}
 }

@@ -20,14 +20,15 @@ type connections struct {
 	lingerTime, lingerSilence time.Duration // the constants, unless a test sets them
 
 	idle idleConnections
+	open chan struct{} // has a token for each connection of the intake's port
 
 	mu    sync.Mutex
 	busy  map[net.Conn]struct{} // those that may have a request without an answer
 	quiet chan struct{}         // closed when there is none; nil while nobody waits for that
 }
 
-func newConnections() *connections {
-	c := &connections{busy: map[net.Conn]struct{}{}, lingerTime: lingerTime, lingerSilence: lingerSilence}
+func newConnections(limit int) *connections {
+	c := &connections{open: make(chan struct{}, limit), busy: map[net.Conn]struct{}{}, lingerTime: lingerTime, lingerSilence: lingerSilence}
 	c.receiving, c.endReceiving = context.WithCancel(context.Background())
 	c.accepting, c.endAccepting = context.WithCancel(c.receiving)
 	return c
@@ -49,6 +50,9 @@ func (c *connections) note(connection net.Conn, state http.ConnState) {
 	}
 	c.tell()
 }
+
+// crowded reports whether the connections are near their limit.
+func (c *connections) crowded() bool { return len(c.open) >= cap(c.open)-cap(c.open)/8 }
 
 // allAnswered returns a channel that is closed when no request is without an answer.
 func (c *connections) allAnswered() <-chan struct{} {

@@ -38,28 +38,36 @@ type idleConnection struct {
 // note records whether a connection is idle. Each connection that becomes idle closes
 // at most one other, which keeps their number from growing.
 func (c *idleConnections) note(connection net.Conn, idle bool) {
-	if surplus := c.move(connection, idle); surplus != nil {
-		go func() { _ = surplus.Close() }() // it has no request; with TLS, Close writes and can wait for the peer
-	}
-}
-
-func (c *idleConnections) move(connection net.Conn, idle bool) (surplus net.Conn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.remove(connection)
 	if !idle {
-		return nil
+		return
 	}
 	if c.places == nil {
 		c.places = map[net.Conn]*list.Element{}
 	}
 	c.places[connection] = c.order.PushBack(idleConnection{connection, time.Now()})
-	oldest, _ := c.order.Front().Value.(idleConnection)
-	if c.order.Len() <= maxIdle || time.Since(oldest.since) < crowdedIdleTimeout {
-		return nil
+	if c.order.Len() > maxIdle {
+		c.evict(crowdedIdleTimeout)
 	}
-	c.remove(oldest.Conn)
-	return oldest.Conn
+}
+
+// closeOldest closes the connection that has been idle for the longest time, if that is at least age.
+func (c *idleConnections) closeOldest(age time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.order.Len() > 0 {
+		c.evict(age)
+	}
+}
+
+// evict needs mu and an idle connection.
+func (c *idleConnections) evict(age time.Duration) {
+	if oldest, _ := c.order.Front().Value.(idleConnection); time.Since(oldest.since) >= age {
+		c.remove(oldest.Conn)
+		go func() { _ = oldest.Close() }() // it has no request; with TLS, Close writes and can wait for the peer
+	}
 }
 
 // remove needs mu.

@@ -21,7 +21,7 @@ func TestTheKernelEndsConnectionsOfVanishedClients(t *testing.T) {
 		idle.mu.Lock()
 		defer idle.mu.Unlock()
 		for connection := range idle.places {
-			accepted, _ = connection.(*net.TCPConn)
+			accepted, _ = connection.(*countedConnection).Conn.(*net.TCPConn)
 		}
 		return accepted != nil
 	})

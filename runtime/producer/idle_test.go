@@ -59,7 +59,7 @@ func serveOnPipes(secure *https) (*process, *pipes) {
 	p := &process{
 		settings: &Settings{}, https: secure,
 		listener: l, logger: slog.New(slog.DiscardHandler), clock: clock.RealClock{},
-		intake: &intake{connections: newConnections()}, served: make(chan error, 1),
+		intake: &intake{connections: newConnections(8)}, served: make(chan error, 1),
 	}
 	p.serveIntake(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if _, err := io.ReadAll(r.Body); err != nil {

@@ -14,7 +14,7 @@ import (
 )
 
 var (
-	// errNoRoom refuses a job because the backlog is at its limit.
+	// errNoRoom refuses a job because the backlog or the memory is at its limit.
 	errNoRoom = errors.New("the backlog is full")
 	// errScheduleFull refuses a job because those with a run-at time are at their limit.
 	errScheduleFull = errors.New("the schedule is full")
@@ -27,6 +27,9 @@ var (
 // More than fewOffers jobs are on offer only while their bodies have less than offerBytes. They become one commit, and
 // the embedded queue's log keeps the size of its largest commit. Large ones would use up a small volume.
 const fewOffers, offerBytes = 64, 512 << 10
+
+// maxOfferBytes bounds even few jobs on offer, because the queue makes several copies of a commit.
+const maxOfferBytes = 8 << 20
 
 // posting is a job as its client sent it, without the id.
 type posting struct {
@@ -70,6 +73,8 @@ func (s *submission) state() State {
 // refusal returns why there is no room for the job, or nil.
 func (s *submission) refusal(full workpull.Full) error {
 	switch scheduled := s.scheduled(); {
+	case full.Memory:
+		return errNoRoom
 	case scheduled && full.Schedule:
 		return errScheduleFull
 	case scheduled:
@@ -124,6 +129,12 @@ func (b *inbox) backlogFull() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.full.Backlog
+}
+
+func (b *inbox) memoryFull() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.full.Memory
 }
 
 // wakeBatches makes the batches that wait for room look again.
@@ -304,7 +315,7 @@ func (b *inbox) repeated(token uint64) (s *submission, answered bool) {
 func (b *inbox) offer(token uint64) *submission {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	empty, commitFull := b.queue.Len() == 0, len(b.offers) >= fewOffers && b.bytes >= offerBytes
+	empty, commitFull := b.queue.Len() == 0, len(b.offers) >= fewOffers && b.bytes >= offerBytes || b.bytes >= maxOfferBytes
 	b.wakeDue = empty
 	if empty || commitFull {
 		return nil

@@ -136,7 +136,7 @@ func TestOffersKeepTheirOrderInANewSession(t *testing.T) {
 }
 
 func TestOffersAreBoundedInBytes(t *testing.T) {
-	for size, want := range map[int]int{offerBytes: fewOffers, offerBytes / 128: 128} {
+	for size, want := range map[int]int{maxOfferBytes / 4: 4, maxOfferBytes / 128: fewOffers, offerBytes / 128: 128} {
 		b, _ := inboxOf()
 		posted := posting{payload: &jobpb.Job{Body: make([]byte, size)}}
 		for n := range 200 {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"hash/maphash"
-	"io"
 	"log/slog"
 	"mime"
 	"net/http"
@@ -15,6 +14,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/internal/jobpb"
@@ -65,6 +65,8 @@ type intake struct {
 
 	rates       atomic.Pointer[control.Rates] // nil until the control service has measured them
 	lostJobs    atomic.Uint64                 // by restarts of a memory queue's controller
+	budget      budget.Budget
+	uploads     *uploads
 	bodies      downloads
 	results     results
 	batches     *batches
@@ -155,7 +157,9 @@ func (i *intake) take(w http.ResponseWriter, r *http.Request, id string) *reply 
 	if refused != nil {
 		return cmp.Or(answered, refused)
 	}
-	payload, refused := i.read(w, r)
+	var room reservation
+	defer room.release()
+	payload, refused := i.read(w, r, &room)
 	if refused != nil {
 		return cmp.Or(answered, refused)
 	}
@@ -165,8 +169,8 @@ func (i *intake) take(w http.ResponseWriter, r *http.Request, id string) *reply 
 	return i.compare(r.Context(), answered, payload.GetBody())
 }
 
-// read takes the job out of a request, or refuses it.
-func (i *intake) read(w http.ResponseWriter, r *http.Request) (*jobpb.Job, *reply) {
+// read takes the job out of a request, or refuses it. It sets room if the body is large.
+func (i *intake) read(w http.ResponseWriter, r *http.Request, room *reservation) (*jobpb.Job, *reply) {
 	if refused := checkEncoding(r.Header); refused != nil {
 		return nil, refused
 	}
@@ -179,13 +183,18 @@ func (i *intake) read(w http.ResponseWriter, r *http.Request) (*jobpb.Job, *repl
 		return nil, tooLarge(maxBytes)
 	}
 	var err error
-	payload.Body, err = io.ReadAll(http.MaxBytesReader(w, r.Body, maxBytes))
+	payload.Body, err = i.uploads.read(w, r, maxBytes, func(bytes int64) (err error) {
+		ctx, release := i.orderContext(r)
+		defer release()
+		*room, err = i.uploads.reserve(ctx, bytes)
+		return err
+	})
 	var beyond *http.MaxBytesError
 	switch {
 	case errors.As(err, &beyond):
 		return nil, tooLarge(maxBytes)
 	case err != nil:
-		return nil, i.brokenUpload(fmt.Sprintf("a complete request within %s", readTimeout))
+		return nil, i.brokenUpload(err, fmt.Sprintf("a complete request within %s", readTimeout))
 	}
 	return payload, nil
 }
@@ -234,7 +243,10 @@ func tooLarge(maxBytes int64) *reply {
 }
 
 // brokenUpload refuses a body that could not be read to its end.
-func (i *intake) brokenUpload(wanted string) *reply {
+func (i *intake) brokenUpload(err error, wanted string) *reply {
+	if errors.Is(err, errBusy) || errors.Is(err, errStalled) {
+		return cmp.Or(i.checkAccepting(), unavailable(err.Error(), tryLater))
+	}
 	if i.connections.receiving.Err() != nil {
 		return unavailable("the upload was interrupted: "+i.accepting(), tryLater)
 	}

@@ -280,7 +280,7 @@ func (p *process) open(ctx context.Context) error {
 		message = "accepting jobs; the queue is in memory, so a restart loses all unfinished jobs"
 	}
 	p.logger.Info(message, "producer", s.Producer, "queue", s.Queue, "backlog", held.Scheduled+held.Waiting+held.Delayed+held.Dead,
-		"intake", p.listener.Addr().String(), "maxPending", s.MaxPending, "maxJobBytes", s.MaxJobBytes)
+		"intake", p.listener.Addr().String(), "maxPending", s.MaxPending, "maxJobBytes", s.MaxJobBytes, "memoryLimit", s.MemoryLimit)
 	return nil
 }
 
@@ -296,6 +296,7 @@ func (p *process) attend(ctx context.Context, lost <-chan struct{}) error {
 			return p.superseded()
 		case err := <-p.served:
 			return fmt.Errorf("serve the intake: %w", err)
+		case <-p.failures.DeadLetters(): // an unread event would keep its payload in memory
 		case s := <-p.wanted:
 			p.tune(ctx, s)
 		case failure, ok := <-p.failures.C():

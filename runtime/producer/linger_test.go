@@ -107,6 +107,6 @@ func TestAShortBodyIsReadBeforeTheConnectionEnds(t *testing.T) {
 	body := strings.NewReader("a job")
 	r := httptest.NewRequest("POST", "/jobs", body)
 	r.Close = true
-	(&intake{connections: newConnections()}).lingering(http.NotFoundHandler()).ServeHTTP(connected{httptest.NewRecorder()}, r)
+	(&intake{connections: newConnections(8)}).lingering(http.NotFoundHandler()).ServeHTTP(connected{httptest.NewRecorder()}, r)
 	require.Zero(t, body.Len())
 }

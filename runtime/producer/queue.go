@@ -66,6 +66,9 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 	if p.pods != nil {
 		options = append(options, workpull.WithReliableAnnouncements())
 	}
+	if s.MemoryLimit > 0 {
+		options = append(options, workpull.WithReliableMemoryLimit(s.MemoryLimit))
+	}
 	if s.WorkerLease > 0 {
 		options = append(options, workpull.WithReliableLease(s.WorkerLease))
 	}

@@ -65,6 +65,10 @@ func (i *intake) compare(ctx context.Context, r *reply, body []byte) *reply {
 	default:
 		ctx, cancel := context.WithTimeout(ctx, i.compareWithin)
 		defer cancel()
+		if i.bodies.begin(ctx) != nil {
+			return r
+		}
+		defer i.bodies.end()
 		first, err := i.endpoint.payload(ctx, r.job.ID)
 		if err != nil {
 			i.logger.Debug("failed to read a job's body for a comparison", "id", r.job.ID, "error", err)

@@ -74,7 +74,7 @@ func (unreadable) payload(context.Context, string) (*jobpb.Job, error) {
 }
 
 func TestABodyIsNotCalledTheSameWithoutTheFirst(t *testing.T) {
-	i := &intake{endpoint: unreadable{}, logger: slog.New(slog.DiscardHandler)}
+	i := &intake{endpoint: unreadable{}, bodies: make(downloads, 1), compareWithin: inspectTimeout, logger: slog.New(slog.DiscardHandler)}
 	for _, state := range []State{Waiting, Done} {
 		require.Equal(t, remarks{Known: true}, i.compare(t.Context(), i.answerKnown(job.Info{ID: "a", State: state}), nil).remarks)
 	}

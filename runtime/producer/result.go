@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
@@ -16,8 +17,7 @@ import (
 
 // The results that are read at a time are bounded in number and in bytes, and so are those that are sent.
 const (
-	maxResultDownloads     = 64
-	maxResultDownloadBytes = 64 << 20
+	maxResultDownloads = 64
 	// smallResult is the size up to which a result does not wait for other downloads. It fits the connection's buffers.
 	smallResult = 32 << 10
 )
@@ -28,8 +28,8 @@ type results struct {
 	reading, sending downloads
 }
 
-func newResults(s *Settings) results {
-	most := min(maxResultDownloads, maxResultDownloadBytes/max(1, s.MaxResultBytes))
+func newResults(s *Settings, b budget.Budget) results {
+	most := min(maxResultDownloads, max(1, b.Downloads/max(1, s.MaxResultBytes)))
 	return results{s.ResultRetention, make(downloads, most), make(downloads, most)}
 }
 

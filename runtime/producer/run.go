@@ -17,6 +17,7 @@ import (
 	coordinationv1 "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/runtime/election"
 	"github.com/workpull/operator/runtime/internal/auth"
 	"github.com/workpull/operator/runtime/node"
@@ -124,11 +125,13 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	p.inbox, p.source = newInbox(), newSource()
 	p.newQueue = p.openQueue
 	p.watch = newQueueWatch(registry)
+	memory := budget.Of(s.MemoryLimit)
 	p.intake = &intake{
+		budget: memory, uploads: newUploads(memory), waiters: waiters{limit: waitersFor(memory.Connections)},
 		inbox: p.inbox, history: workpull.NewHistory(maxFinished, s.historyAge()), seed: maphash.MakeSeed(), endpoint: p.source,
 		producer: s.Producer, queue: s.Queue, localMode: s.LocalMode, watch: p.watch, started: time.Now(), logger: logger,
-		window: max(s.DeduplicationWindow, s.ResultRetention), historyAge: s.historyAge(), results: newResults(s),
-		acceptWithin: acceptTimeout, compareWithin: inspectTimeout, connections: newConnections(), bodies: make(chan struct{}, maxBodies),
+		window: max(s.DeduplicationWindow, s.ResultRetention), historyAge: s.historyAge(), results: newResults(s, memory),
+		acceptWithin: acceptTimeout, compareWithin: inspectTimeout, connections: newConnections(memory.Connections), bodies: make(chan struct{}, maxBodies),
 	}
 	p.adopt(s)
 	p.intake.close(starting)
@@ -138,7 +141,7 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	if err != nil {
 		return nil, node.ExplainPort(fmt.Errorf("listen on the intake port: %w", err))
 	}
-	p.listener = listener
+	p.listener = limitListener(listener, p.intake.connections)
 	if p.health, err = node.ServeHealth(&s.Settings, registry, p.ready, logger); err != nil {
 		_ = listener.Close()
 		return nil, err

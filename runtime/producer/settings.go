@@ -26,6 +26,8 @@ type Settings struct {
 	BackoffMax    time.Duration `env:"WORKPULL_BACKOFF_MAX" envDefault:"1m" min:"1ms" max:"24h" from:"spec.delivery.backoff.max" usage:"maximum delay before a job is retried"`
 	JobTimeout    time.Duration `env:"WORKPULL_JOB_TIMEOUT" envDefault:"0s" min:"0s" max:"168h" from:"spec.delivery.jobTimeout" usage:"time limit of one attempt of a job without its own; at least 1s, or 0s for none"`
 
+	MemoryLimit int `env:"WORKPULL_MEMORY_LIMIT" envDefault:"0" min:"0" max:"1099511627776" usage:"memory in bytes that the producer stays within; 0 is the limit of its container, or else the memory of the machine"`
+
 	IntakeTLSDir string `env:"WORKPULL_INTAKE_TLS_DIR" from:"spec.intake.tls" usage:"folder with tls.crt and tls.key, with which the intake serves HTTPS"`
 	CallersFile  string `env:"WORKPULL_CALLERS_FILE" from:"spec.intake.auth" usage:"file with the intake's callers as JSON; it turns on authentication"`
 	APIKeysDir   string `env:"WORKPULL_API_KEYS_DIR" from:"spec.intake.auth.apiKeysSecretName" usage:"folder with a file of keys for each caller that has an API key"`
@@ -80,7 +82,7 @@ func (s *Settings) Complete() error {
 	case s.BackoffMax < s.Backoff:
 		return &node.SettingError{Setting: podenv.BackoffMax, Value: s.BackoffMax.String(), Want: "no less than " + s.Backoff.String() + ", the value of " + podenv.Backoff}
 	}
-	return nil
+	return s.completeMemoryLimit()
 }
 
 // rateLimit returns the zero value if there is no limit.

@@ -78,7 +78,7 @@ func (i *intake) awaitEnd(ctx context.Context, w http.ResponseWriter, id string,
 		case closed != nil:
 			return j, unavailable(fmt.Sprintf("cannot wait for the job: %s", *closed), tryLater)
 		case waiter == nil:
-			return j, refusal(http.StatusTooManyRequests, fmt.Sprintf("cannot wait for the job: %d other requests are waiting", maxWaiters), tryLater+", or a request without wait")
+			return j, refusal(http.StatusTooManyRequests, fmt.Sprintf("cannot wait for the job: %d other requests are waiting", i.waiters.limit), tryLater+", or a request without wait")
 		}
 		select {
 		case <-waiter.woken:

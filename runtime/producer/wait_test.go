@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"math"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -172,7 +173,7 @@ func backloggedIntake() (*intake, *counted) {
 	questions := &counted{endpoint: backlogged{}}
 	return &intake{
 		inbox: newInbox(), history: workpull.NewHistory(1, 0), endpoint: questions,
-		watch: newQueueWatch(prometheus.NewRegistry()), connections: newConnections(),
+		watch: newQueueWatch(prometheus.NewRegistry()), connections: newConnections(math.MaxInt), waiters: waiters{limit: maxWaiters},
 	}, questions
 }
 

@@ -10,13 +10,17 @@ import (
 // maxWaiters bounds the requests that wait for a job's end. Each holds a connection and two goroutines.
 const maxWaiters = 10_000
 
-// waiters are the requests that wait for a job's end. The zero value is ready for use.
+// waiters are the requests that wait for a job's end.
 type waiters struct {
+	limit int
 	count atomic.Int64 // changes under mu; without waiters, a job's end takes no lock
 
 	mu   sync.Mutex
 	byID map[string]map[*waiter]struct{}
 }
+
+// waitersFor returns the limit of waiters. They leave a quarter of the connections to other requests.
+func waitersFor(connections int) int { return min(maxWaiters, connections/4*3) }
 
 // waiter is one request that waits.
 type waiter struct {
@@ -31,7 +35,7 @@ type waiter struct {
 func (ws *waiters) join(id string) *waiter {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
-	if ws.count.Load() >= maxWaiters {
+	if ws.count.Load() >= int64(ws.limit) {
 		return nil
 	}
 	if ws.byID == nil {

@@ -1,5 +1,4 @@
-// Package headroom keeps the garbage of a large heap small. By default, Go lets a heap grow to twice its live size.
-package headroom
+package stock
 
 import (
 	"context"
@@ -14,9 +13,13 @@ const (
 	leastPercent, defaultPercent = 12, 100
 )
 
-// Limit sets the process's GOGC after each collection, unless the environment has it. When ctx ends the last value stays,
-// so that the heap does not double during a shutdown.
-func Limit(ctx context.Context, environment map[string]string) {
+// limitGarbage keeps the garbage of a large heap small. By default, Go lets a heap grow to twice its live size, and
+// ignores the container's limit. It sets GOGC after each collection, and GOMEMLIMIT once, unless the environment has them.
+// When ctx ends the last values stay, so that the heap does not double during a shutdown.
+func limitGarbage(ctx context.Context, environment map[string]string, memoryLimit int) {
+	if environment["GOMEMLIMIT"] == "" && memoryLimit > 0 {
+		debug.SetMemoryLimit(int64(memoryLimit) / 5 * 4) // the rest is for the program's code and the kernel's buffers
+	}
 	if environment["GOGC"] == "" {
 		adjust(ctx)
 	}

@@ -1,4 +1,4 @@
-package headroom
+package stock
 
 import (
 	"fmt"
@@ -26,15 +26,19 @@ func TestAHeapNeverGetsMoreGarbageThanByDefault(t *testing.T) {
 
 func TestTheEnvironmentsSettingStays(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(300))
-	Limit(t.Context(), map[string]string{"GOGC": "300"})
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(7 << 30))
+	limitGarbage(t.Context(), map[string]string{"GOGC": "300", "GOMEMLIMIT": "7GiB"}, 5<<30)
 	require.Equal(t, 300, gogc())
+	require.EqualValues(t, 7<<30, debug.SetMemoryLimit(-1))
+	limitGarbage(t.Context(), map[string]string{"GOGC": "300"}, 5<<30)
+	require.EqualValues(t, 4<<30, debug.SetMemoryLimit(-1))
 }
 
 func TestTheSettingFollowsTheHeap(t *testing.T) {
 	becomes := func(want int) {
 		await.True(t, fmt.Sprint("GOGC=", want), func() bool { runtime.GC(); return gogc() == want })
 	}
-	Limit(t.Context(), nil)
+	limitGarbage(t.Context(), nil, 0)
 	backlog := make([]byte, 400<<20)
 	becomes(leastPercent)
 	runtime.KeepAlive(backlog)

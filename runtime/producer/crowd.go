@@ -1,0 +1,71 @@
+package producer
+
+import (
+	"net"
+	"sync"
+	"time"
+)
+
+const (
+	// At the limit of connections, one that has been idle for evictAfter is closed for a new one.
+	evictAfter = time.Second
+	// evictPoll is how often that is looked for.
+	evictPoll = 100 * time.Millisecond
+)
+
+// limitedListener accepts connections only while fewer than a limit are open, which bounds their memory.
+// Further clients wait in the kernel's queue.
+type limitedListener struct {
+	net.Listener
+	open   chan struct{} // has a token for each connection
+	idle   *idleConnections
+	closed chan struct{}
+	once   sync.Once
+}
+
+func limitListener(l net.Listener, c *connections) net.Listener {
+	return &limitedListener{Listener: l, open: c.open, idle: &c.idle, closed: make(chan struct{})}
+}
+
+// Accept holds the next connection back until there is room for it.
+func (l *limitedListener) Accept() (net.Conn, error) {
+	connection, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	counted := &countedConnection{begunConnection: begunConnection{Conn: connection}, end: sync.OnceFunc(func() { <-l.open })}
+	select {
+	case l.open <- struct{}{}:
+		return counted, nil
+	default:
+	}
+	for {
+		l.idle.closeOldest(evictAfter)
+		select {
+		case l.open <- struct{}{}:
+			return counted, nil
+		case <-time.After(evictPoll):
+		case <-l.closed:
+			_ = connection.Close()
+			return nil, net.ErrClosed
+		}
+	}
+}
+
+// Close also ends the wait of Accept.
+func (l *limitedListener) Close() error {
+	l.once.Do(func() { close(l.closed) })
+	return l.Listener.Close()
+}
+
+// countedConnection gives its token back when it is closed.
+type countedConnection struct {
+	begunConnection // for its CloseWrite
+	end             func()
+}
+
+// Close may be called more than once.
+func (c *countedConnection) Close() error {
+	defer c.end()
+	return c.Conn.Close()
+}

@@ -1,0 +1,39 @@
+package producer
+
+import (
+	"fmt"
+	"math"
+	"net/http"
+	"strconv"
+
+	"github.com/KimMachineGun/automemlimit/memlimit"
+
+	"github.com/workpull/operator/runtime/node"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+// leastMemoryLimit is the lowest limit that can be set, in bytes. It keeps a number of mebibytes from passing for bytes.
+const leastMemoryLimit = 32 << 20
+
+// completeMemoryLimit finds the limit unless it is set. It stays 0 where neither the container nor the machine reports one.
+func (s *Settings) completeMemoryLimit() error {
+	if s.MemoryLimit != 0 && s.MemoryLimit < leastMemoryLimit {
+		return &node.SettingError{Setting: podenv.MemoryLimit, Value: strconv.Itoa(s.MemoryLimit), Want: "a number of bytes of at least 32 MiB, such as 536870912, or 0"}
+	}
+	if s.MemoryLimit != 0 {
+		return nil
+	}
+	for _, find := range []memlimit.Provider{memlimit.FromCgroup, memlimit.FromSystem} {
+		if bytes, err := find(); err == nil && bytes < math.MaxInt && (s.MemoryLimit == 0 || int(bytes) < s.MemoryLimit) {
+			s.MemoryLimit = max(int(bytes), leastMemoryLimit)
+		}
+	}
+	return nil
+}
+
+// memoryFull refuses a job because the others have used up their part of the memory.
+func (i *intake) memoryFull() *reply {
+	return refusal(http.StatusTooManyRequests,
+		fmt.Sprintf("unfinished and dead jobs have used up their %d MiB of the producer's memory limit of %d MiB", i.budget.Jobs>>20, i.budget.Limit>>20),
+		"a retry when some have run, fewer dead jobs, or a higher memory limit")
+}

@@ -1,0 +1,163 @@
+package producer
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"k8s.io/utils/clock"
+
+	"github.com/workpull/operator/internal/budget"
+)
+
+const large = 100_000
+
+// uploading runs a test in virtual time, with an intake that has room for two large bodies, and for two more
+// that wait. A request keeps its body until the test sends to store.
+func uploading(t *testing.T, connections int, test func(t *testing.T, l *pipes, store chan<- struct{})) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		l, store := &pipes{connections: make(chan net.Conn)}, make(chan struct{})
+		l.close = sync.OnceFunc(func() { close(l.connections) })
+		i := &intake{connections: newConnections(connections), acceptWithin: acceptTimeout, watch: &queueWatch{}, uploads: newUploads(budget.Budget{Uploads: 2 * large, Unread: 2 * large})}
+		i.maxBytes.Store(large)
+		p := &process{settings: &Settings{}, listener: limitListener(l, i.connections), logger: slog.New(slog.DiscardHandler), clock: clock.RealClock{}, intake: i, served: make(chan error, 1)}
+		p.serveIntake(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			var room reservation
+			defer room.release()
+			payload, refused := i.read(w, r, &room)
+			if refused != nil {
+				refused.write(w)
+				return
+			}
+			if len(payload.GetBody()) > smallUpload {
+				<-store
+			}
+			answer(w, http.StatusAccepted, len(payload.GetBody()))
+		}))
+		defer p.endIntake()
+		defer close(store)
+		test(t, l, store)
+	})
+}
+
+// sender is a client with one request.
+type sender struct {
+	sent    chan struct{} // closed when the server has read all that the client sends
+	answers chan answered
+}
+
+// send announces a body of a length, or a chunked one for -1, and sends some bytes of it.
+func send(connection net.Conn, length, bytes int) sender {
+	s, body := sender{make(chan struct{}), make(chan answered, 1)}, strings.Repeat("x", bytes)
+	request := fmt.Sprintf("Content-Length: %d\r\n\r\n%s", length, body)
+	if length < 0 {
+		request = fmt.Sprintf("Transfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\n\r\n", bytes, body)
+	}
+	go func() {
+		defer close(s.sent)
+		_, _ = io.WriteString(connection, "POST / HTTP/1.1\r\nHost: x\r\n"+request)
+	}()
+	go func() {
+		if response, err := http.ReadResponse(bufio.NewReader(connection), nil); err == nil {
+			text, _ := io.ReadAll(response.Body)
+			_ = response.Body.Close()
+			s.answers <- answered{response.StatusCode, response.Header, strings.TrimSpace(string(text)), response.Close}
+		}
+	}()
+	synctest.Wait()
+	return s
+}
+
+func TestLargeBodiesWaitUnreadOrAreRefused(t *testing.T) {
+	uploading(t, 100, func(t *testing.T, l *pipes, store chan<- struct{}) {
+		first, chunked := send(l.dial(), large, large), send(l.dial(), -1, large/2)
+		third, fourth := send(l.dial(), large, large), send(l.dial(), large, large)
+		require.True(t, isClosed(first.sent) && isClosed(chunked.sent))
+		require.False(t, isClosed(third.sent) || isClosed(fourth.sent))
+
+		began := time.Now()
+		refused := <-send(l.dial(), large, large).answers
+		require.Equal(t, http.StatusServiceUnavailable, refused.code)
+		require.Equal(t, "2", refused.header.Get("Retry-After"))
+		require.Equal(t, fmt.Sprint(smallUpload), (<-send(l.dial(), smallUpload, smallUpload).answers).body)
+		require.Equal(t, "10", (<-send(l.dial(), -1, 10).answers).body)
+		require.Zero(t, time.Since(began))
+
+		store <- struct{}{}
+		synctest.Wait()
+		require.Equal(t, fmt.Sprint(large), (<-first.answers).body)
+		require.True(t, isClosed(third.sent))
+		require.Contains(t, (<-fourth.answers).body, errBusy.Error())
+		require.Equal(t, acceptTimeout, time.Since(began))
+	})
+}
+
+func TestAStalledBodyKeepsItsMemoryOnlyUntilOthersWait(t *testing.T) {
+	uploading(t, 100, func(t *testing.T, l *pipes, store chan<- struct{}) {
+		for range 10 {
+			send(l.dial(), large, 0)
+		}
+		stalled := []sender{send(l.dial(), large, large/2), send(l.dial(), large, large/2)}
+		time.Sleep(5*stallTime + time.Millisecond)
+		require.Empty(t, stalled[0].answers)
+
+		next := send(l.dial(), large, large)
+		store <- struct{}{}
+		require.Equal(t, fmt.Sprint(large), (<-next.answers).body)
+		select {
+		case a := <-stalled[0].answers:
+			require.Contains(t, a.body, errStalled.Error())
+		case a := <-stalled[1].answers:
+			require.Contains(t, a.body, errStalled.Error())
+		}
+	})
+}
+
+func TestALongLineWaitsForItsTurnHoweverMuchElseWaits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		u := newUploads(budget.Budget{Uploads: large})
+		other, err := u.reserve(t.Context(), large)
+		require.NoError(t, err)
+		lines := newLineReader(strings.NewReader("short\n"+strings.Repeat("x", large)+"\nshort\n"), large, func(bytes int64) (reservation, error) {
+			return u.await(context.Background(), bytes)
+		})
+		read := make(chan int, 3)
+		go func() {
+			for line, err := lines.next(); err == nil; line, err = lines.next() {
+				read <- len(line.text)
+			}
+		}()
+		synctest.Wait()
+		require.Len(t, read, 1)
+		other.release()
+		synctest.Wait()
+		require.Equal(t, []int{5, large, 5}, []int{<-read, <-read, <-read})
+		require.True(t, u.room.TryAcquire(large))
+	})
+}
+
+func TestANewClientWaitsAtTheLimitOfConnections(t *testing.T) {
+	uploading(t, 2, func(t *testing.T, l *pipes, store chan<- struct{}) {
+		idle := l.dial()
+		require.False(t, (<-send(idle, 1, 1).answers).last)
+		busy := send(l.dial(), large, large)
+		began := time.Now()
+		require.True(t, (<-send(l.dial(), 1, 1).answers).last, "a crowded producer closes its connections")
+		require.InDelta(t, evictAfter, time.Since(began), float64(evictPoll))
+		_, err := idle.Read(make([]byte, 1))
+		require.ErrorIs(t, err, io.EOF)
+		store <- struct{}{}
+		require.Equal(t, http.StatusAccepted, (<-busy.answers).code)
+	})
+}
