@@ -340,6 +340,10 @@ crash: postgres-setup ## Kill producers of each durable queue and check that no 
 	KILLS=$(KILLS) go test -count 1 -timeout 60m -v ./queue/internal/crash
 	go test -count 1 -timeout 20m -tags failpoints -run '^TestS33Crash$$' ./queue/postgres
 
+.PHONY: memory
+memory: postgres-setup ## Put a producer under heavy loads and check that it stays below 512 MiB (RUN selects loads)
+	go test -tags e2e -count 1 -timeout 60m -v -run '$(RUN)' ./test/memory
+
 .PHONY: conformance
 conformance: ## Write evidence/conformance.md from the results of `make test`
 	go run ./workpull/internal/conformance

@@ -32,6 +32,7 @@ var checks = []check{
 	{part: "soaks", target: "soak"},
 	{part: "soaks", target: "soak-pools"},
 	{part: "crash", target: "crash"},
+	{part: "memory", target: "memory"},
 	{part: "fuzz", target: "fuzz"},
 	{part: "mutants", target: "mutants"},
 	{part: "servers", target: "test-servers"},

@@ -1,0 +1,127 @@
+//go:build e2e
+
+package memory
+
+import (
+	"encoding/base64"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+const (
+	takes  = "Workpull-Header-Takes"
+	result = "Workpull-Header-Result"
+)
+
+func TestLargeJobsBesideTinyOnes(t *testing.T) {
+	onEachQueue(t, nil, func(s *system) {
+		s.addWorkers(1, 4)
+		s.submit(8, 3000, 1)
+		s.submit(500, 800, megabyte, takes, "1s")
+		s.submit(8, 1000, 1, "Workpull-Group", "tiny")
+		s.restartProducer()
+		s.submit(8, 1000, 1, "Workpull-Priority", "high")
+		s.addWorkers(2, 50)
+		require.Zero(s, s.awaitRest().Dead)
+	})
+}
+
+func TestAThousandSlotsRunLargeJobs(t *testing.T) {
+	onEachQueue(t, nil, func(s *system) {
+		s.submit(16, 2000, megabyte, takes, "5s")
+		s.addWorkers(10, 100)
+		s.awaitConfirmed(2000)
+	})
+}
+
+func TestBatchesBesideSingleJobs(t *testing.T) {
+	onEachQueue(t, nil, func(s *system) {
+		var batches sync.WaitGroup
+		batch := []byte(strings.Repeat(`{"base64":"`+base64.StdEncoding.EncodeToString(noise[:megabyte])+`"}`+"\n", 40))
+		batches.Go(func() { inParallel(16, 16, func(int) { s.insist("POST", "/v1/batch", batch) }) })
+		s.submit(300, 600, megabyte)
+		batches.Wait()
+	})
+}
+
+func TestTheLargestJobsAndResults(t *testing.T) {
+	settings := map[string]string{podenv.MaxJobBytes: "8000000", podenv.ResultRetention: "1h", podenv.MaxResultBytes: "8000000"}
+	onEachQueue(t, settings, func(s *system) {
+		s.addWorkers(4, 8)
+		inParallel(100, 100, func(n int) {
+			s.insist("POST", fmt.Sprint("/v1/jobs?id=", n), noise[:8*megabyte], result, "8000000")
+			s.awaitResult(n)
+		})
+	})
+}
+
+func (s *system) awaitResult(id int) {
+	for s.insist("GET", fmt.Sprintf("/v1/jobs/%d/result?wait=5m", id), nil).code == http.StatusAccepted {
+		s.Logf("job %d still waits", id)
+	}
+}
+
+func TestEightThousandClientsWaitForResults(t *testing.T) {
+	onEachQueue(t, map[string]string{podenv.ResultRetention: "1h"}, func(s *system) {
+		s.addWorkers(10, 50)
+		inParallel(8000, 8000, func(n int) {
+			s.insist("POST", fmt.Sprint("/v1/jobs?id=", n), noise[:10_000], takes, "1s", result, strconv.Itoa(250_000>>(n%8)))
+			s.awaitResult(n)
+		})
+	})
+}
+
+func TestDeadJobsWithLongReasons(t *testing.T) {
+	onEachQueue(t, map[string]string{podenv.Backoff: "1ms", podenv.BackoffMax: "1ms"}, func(s *system) {
+		s.addWorkers(1, 8)
+		s.fillMemory(`{"text":"x","header":{"fails":"always"}}`, 5000)
+		dead := s.awaitRest().Dead
+		s.Logf("%d dead jobs", dead)
+		s.restartProducer()
+		require.Equal(s, dead, s.awaitRest().Dead)
+	})
+}
+
+func TestScheduledJobsThatAllFail(t *testing.T) {
+	onEachQueue(t, map[string]string{podenv.MaxAttempts: "1"}, func(s *system) {
+		s.fillMemory(`{"text":"x","runAt":"10s","header":{"fails":"always"}}`, 10_000)
+		s.addWorkers(1, 8)
+		await.True(s, "all jobs are due", func() bool { return s.awaitRest().Scheduled == 0 })
+		dead := s.awaitRest().Dead
+		s.Logf("%d dead jobs", dead)
+		s.restartProducer()
+		require.Equal(s, dead, s.awaitRest().Dead)
+	})
+}
+
+func TestScheduledJobsBesideLargeJobsAndManyClients(t *testing.T) {
+	onEachQueue(t, map[string]string{podenv.ResultRetention: "1h"}, func(s *system) {
+		batch := []byte(strings.Repeat(`{"text":"x","runAt":"24h"}`+"\n", 10_000))
+		inParallel(2, 44, func(int) { s.insist("POST", "/v1/batch", batch) })
+		s.restartProducer()
+		s.addWorkers(4, 50)
+		inParallel(3000, 3000, func(n int) {
+			s.insist("POST", fmt.Sprint("/v1/jobs?id=", n), noise[:megabyte>>(n%4)], takes, "1s", result, "250000")
+			s.awaitResult(n)
+		})
+		s.fillMemory(`{"text":"x","runAt":"24h"}`, 1000)
+		s.Logf("%d scheduled jobs", s.awaitRest().Scheduled)
+	})
+}
+
+func TestAMemoryQueueRefusesAndRecovers(t *testing.T) {
+	s := start(t, podenv.QueueMemory, map[string]string{podenv.ResultRetention: "1h"})
+	s.fillMemory(`{"base64":"`+base64.StdEncoding.EncodeToString(noise[:megabyte])+`"}`, 10)
+	s.addWorkers(2, 8)
+	s.submit(500, 1000, megabyte, takes, "100ms", result, "250000")
+	s.awaitConfirmed(s.awaitRest().Accepted)
+}

@@ -1,0 +1,173 @@
+//go:build e2e
+
+package memory
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/stock"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/internal/testing/pgtest"
+	"github.com/workpull/operator/internal/testing/testchild"
+	"github.com/workpull/operator/internal/testing/testport"
+	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/worker"
+)
+
+const (
+	limit = 512 << 20
+	// role makes the test binary a producer or a worker.
+	role = "TEST_ROLE"
+)
+
+var firstProducer = flag.String("first-producer", "", "a workpull program that runs until the first restart, such as that of an earlier release")
+
+func TestMain(m *testing.M) {
+	switch os.Getenv(role) {
+	case "producer":
+		stock.Main()
+	case "worker":
+		worker.Main(handle)
+	}
+	os.Exit(pgtest.Main(m))
+}
+
+// handle does what a job's headers ask for.
+func handle(ctx context.Context, job *worker.Job) error {
+	takes, _ := time.ParseDuration(job.Header["takes"]) // 0 without the header
+	select {
+	case <-time.After(takes):
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	if job.Header["fails"] != "" {
+		return errors.New(strings.Repeat(rand.Text(), 40)) // no two reasons are the same, and each has the greatest length
+	}
+	if size, err := strconv.Atoi(job.Header["result"]); err == nil {
+		worker.SetResult(ctx, noise[:size], "application/octet-stream")
+	}
+	return nil
+}
+
+// system is a producer and its workers.
+type system struct {
+	*testing.T
+	environment map[string]string
+	producer    *exec.Cmd
+	workers     []*exec.Cmd
+	peaks       []string
+}
+
+// onEachQueue runs a test with each durable queue. Settings are environment variables and their values.
+func onEachQueue(t *testing.T, settings map[string]string, test func(*system)) {
+	for _, queue := range []string{podenv.QueueEmbedded, podenv.QueuePostgres} {
+		t.Run(queue, func(t *testing.T) { test(start(t, queue, settings)) })
+	}
+}
+
+func start(t *testing.T, queue string, settings map[string]string) *system {
+	s := &system{T: t, environment: ports(t)}
+	maps.Copy(s.environment, map[string]string{
+		role: "producer", podenv.MemoryLimit: strconv.Itoa(limit), podenv.AdminPort: "0",
+		podenv.Queue: queue, podenv.QueueDir: filepath.Join(t.TempDir(), "queue"),
+	})
+	if maps.Copy(s.environment, settings); queue == podenv.QueuePostgres {
+		s.environment[podenv.QueueURL] = pgtest.Shared(t).Database(t)
+	}
+	s.startProducer(cmp.Or(*firstProducer, os.Args[0]))
+	t.Cleanup(func() {
+		s.stopWorkers()
+		s.killProducer()
+		t.Logf("peak resident memory: %s", strings.Join(s.peaks, ", after a restart "))
+	})
+	return s
+}
+
+func ports(t *testing.T) map[string]string {
+	environment := map[string]string{podenv.Producer: "jobs"}
+	names := []string{podenv.RemotingPort, podenv.GossipPort, podenv.PeersPort, podenv.LinkPort, podenv.IntakePort, podenv.HealthPort, podenv.ControlPort}
+	for i, port := range testport.Free(t, len(names)) {
+		environment[names[i]] = strconv.Itoa(port)
+	}
+	return environment
+}
+
+func (s *system) run(environment map[string]string, program string, arguments ...string) *exec.Cmd {
+	command := exec.Command(program, arguments...)
+	for name, value := range environment {
+		command.Env = append(command.Env, name+"="+value)
+	}
+	testchild.EndWithParent(command)
+	require.NoError(s, command.Start())
+	return command
+}
+
+func (s *system) startProducer(program string) {
+	s.producer = s.run(s.environment, program, "producer")
+	await.Until(s, "the producer accepts jobs", func() error {
+		status, err := s.status()
+		if err == nil && status.Accepting != "yes" {
+			err = errors.New(status.Accepting)
+		}
+		return err
+	})
+}
+
+// killProducer checks the producer's peak, and ends it as the kernel would.
+func (s *system) killProducer() {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.producer.Process.Pid))
+	kill(s.producer)
+	require.NoError(s, err)
+	found := regexp.MustCompile(`VmHWM:\s*(\d+) kB`).FindSubmatch(status)
+	require.NotNil(s, found, "the producer has ended by itself")
+	kibibytes, _ := strconv.Atoi(string(found[1])) // the pattern has only digits
+	s.peaks = append(s.peaks, fmt.Sprintf("%d MiB", kibibytes>>10))
+	if kibibytes<<10 >= limit {
+		s.Errorf("the producer had %d MiB, wanted less than %d", kibibytes>>10, limit>>20)
+	}
+}
+
+func (s *system) restartProducer() {
+	s.killProducer()
+	s.startProducer(os.Args[0])
+}
+
+// addWorkers starts worker processes with a number of slots each.
+func (s *system) addWorkers(processes, slots int) {
+	for range processes {
+		environment := ports(s.T)
+		maps.Copy(environment, map[string]string{
+			role: "worker", podenv.Concurrency: strconv.Itoa(slots), podenv.ProducerHost: "127.0.0.1",
+			podenv.LinkPort: s.environment[podenv.LinkPort], "WORKPULL_PRODUCER_PORT": s.environment[podenv.RemotingPort],
+		})
+		s.workers = append(s.workers, s.run(environment, os.Args[0]))
+	}
+}
+
+func (s *system) stopWorkers() {
+	for _, w := range s.workers {
+		kill(w)
+	}
+	s.workers = nil
+}
+
+func kill(command *exec.Cmd) {
+	_ = command.Process.Kill() // it may have ended
+	_ = command.Wait()         // the error is the signal
+}
