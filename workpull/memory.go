@@ -8,6 +8,7 @@ import (
 
 	"github.com/tochemey/goakt/v3/actor"
 
+	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -28,6 +29,13 @@ func WithReliableMemoryLimit(bytes int) ProducerOption {
 		s.memoryLimit = bytes
 		return nil
 	}
+}
+
+func (s *spec) budget() budget.Budget {
+	if !s.producer.Pages {
+		return budget.Of(s.memoryLimit).WithoutQueue()
+	}
+	return budget.Of(s.memoryLimit)
 }
 
 // endedSends collects the bytes of payloads that have left the outboxes, until the controller's next turn.

@@ -10,7 +10,6 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/goaktpb"
 
-	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/codec"
 	"github.com/workpull/operator/workpull/internal/core"
@@ -72,7 +71,7 @@ func newProducerController(e *endpoint, self *actor.PID) (*producerController, e
 	if err != nil {
 		return nil, err
 	}
-	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, Budget: budget.Of(e.spec.memoryLimit), History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil, OneCommit: e.spec.oneCommit}
+	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, Budget: e.spec.budget(), History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil, OneCommit: e.spec.oneCommit}
 	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, actorPeer: cfg.Actor, core: machine}
 	c.mailbox.ours, c.mailbox.at, c.mailbox.handle = c.frequent, c.fromActor, c.here
 	return c, nil

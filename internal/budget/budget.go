@@ -36,6 +36,13 @@ type Budget struct {
 	Connections int
 }
 
+// WithoutQueue returns the budget of a producer whose jobs keep their payloads. They get the memory
+// of the cache and of the queue.
+func (b Budget) WithoutQueue() Budget {
+	b.Jobs += min(b.Limit, usualLimit) / 4
+	return b
+}
+
 // Of returns the budget for a memory limit in bytes. With 0, only the buffers are bounded.
 func Of(limit int) Budget {
 	if limit == 0 {

@@ -29,7 +29,7 @@ var (
 const fewOffers, offerBytes = 64, 512 << 10
 
 // maxOfferBytes bounds even few jobs on offer, because the queue makes several copies of a commit.
-const maxOfferBytes = 8 << 20
+const maxOfferBytes = 4 << 20
 
 // posting is a job as its client sent it, without the id.
 type posting struct {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
 
+	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -29,6 +30,13 @@ func (s *Settings) completeMemoryLimit() error {
 		}
 	}
 	return nil
+}
+
+func (s *Settings) budget() budget.Budget {
+	if s.Queue == podenv.QueueMemory {
+		return budget.Of(s.MemoryLimit).WithoutQueue()
+	}
+	return budget.Of(s.MemoryLimit)
 }
 
 // memoryFull refuses a job because the others have used up their part of the memory.

@@ -16,13 +16,13 @@ import (
 func TestAMemoryQueueRefusesAtItsShareOfTheLimit(t *testing.T) {
 	t.Parallel()
 	r, body := start(t, map[string]string{podenv.MemoryLimit: strconv.Itoa(leastMemoryLimit)}), strings.Repeat("x", 1<<20)
-	for n := range 8 {
+	for n := range 16 {
 		require.Equal(t, http.StatusAccepted, r.call(t, "POST", fmt.Sprint("/v1/jobs?id=", n), body).code)
 	}
 	for _, header := range [][]string{nil, {"Workpull-Group", "new"}, {"Workpull-Run-At", "1h"}} {
 		a := r.call(t, "POST", "/v1/jobs", "x", header...)
 		require.Equal(t, http.StatusTooManyRequests, a.code)
-		require.Equal(t, "unfinished and dead jobs have used up their 8 MiB of the producer's memory limit of 32 MiB", a.problem(t).Error)
+		require.Equal(t, "unfinished and dead jobs have used up their 16 MiB of the producer's memory limit of 32 MiB", a.problem(t).Error)
 	}
 	require.Equal(t, http.StatusTooManyRequests, r.call(t, "POST", "/v1/batch", `{"id":"line","text":"x"}`).code)
 	require.Equal(t, http.StatusAccepted, r.call(t, "POST", "/v1/jobs?id=3", body).code, "a known job needs no room")

@@ -420,7 +420,7 @@ components:
       description: The body is compressed, or a batch is a workbook or a multipart form.
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     TooMany:
-      description: The backlog, the scheduled jobs, the groups or the waiting requests are at their limit.
+      description: The backlog, the scheduled jobs, the groups, the memory for jobs or the waiting requests are at their limit.
       headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
     OldSchema:

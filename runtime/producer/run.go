@@ -17,7 +17,6 @@ import (
 	coordinationv1 "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/utils/clock"
 
-	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/runtime/election"
 	"github.com/workpull/operator/runtime/internal/auth"
 	"github.com/workpull/operator/runtime/node"
@@ -125,7 +124,7 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	p.inbox, p.source = newInbox(), newSource()
 	p.newQueue = p.openQueue
 	p.watch = newQueueWatch(registry)
-	memory := budget.Of(s.MemoryLimit)
+	memory := s.budget()
 	p.intake = &intake{
 		budget: memory, uploads: newUploads(memory), waiters: waiters{limit: waitersFor(memory.Connections)},
 		inbox: p.inbox, history: workpull.NewHistory(maxFinished, s.historyAge()), seed: maphash.MakeSeed(), endpoint: p.source,

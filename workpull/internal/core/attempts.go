@@ -45,7 +45,7 @@ func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 }
 
 func (p *Producer) charge(now time.Duration, b *binding, j *Job, reason string) {
-	j.editRuns().addFailure(Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason}, p.memoryScarce())
+	p.addFailure(j.editRuns(), Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason})
 	b.failed++
 	j.Attempt++
 	p.unsaved(j)

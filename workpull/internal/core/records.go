@@ -1,9 +1,17 @@
 package core
 
+import (
+	"slices"
+	"strings"
+)
+
+// shortReason is the bytes of a reason that are kept when the budget is used up.
+const shortReason = 60
+
 // Each job that the controller holds takes memory, also a scheduled or a dead one. These estimates include
 // the queue's index, and the copies that exist while a restart loads the jobs.
 const (
-	jobBytes     = 320 // beside its id
+	jobBytes     = 256 // beside its id
 	groupBytes   = 640
 	historyBytes = 384 // of a job that has run without success
 	failureBytes = 192 // beside its reason
@@ -40,13 +48,17 @@ func (t *runHistory) bytes() int {
 	return bytes
 }
 
-// addFailure records a failure. If brief is set, it replaces the earlier ones.
-func (t *runHistory) addFailure(f Failure, brief bool) {
+// addFailure records a failure of a job. The histories of accepted jobs could outgrow the budget. So from half
+// of it on, a job keeps only its latest failure, and at the end of it only the start of the reason.
+func (p *Producer) addFailure(t *runHistory, f Failure) {
+	if p.MemoryFull() && len(f.Reason) > shortReason {
+		f.Reason = strings.ToValidUTF8(f.Reason[:shortReason], "") + "…"
+	}
 	if last := len(t.failures) - 1; last >= 0 && t.failures[last].Reason == f.Reason {
 		f.Reason = t.failures[last].Reason // they share its memory
 	}
-	if brief {
-		t.failures = nil
+	if p.JobBytes() >= p.Budget.Jobs/2 {
+		t.failures, t.misses = nil, slices.Clone(t.misses[max(0, len(t.misses)-2):])
 	}
 	t.failures = keepLast(append(t.failures, f))
 }
@@ -56,7 +68,3 @@ func (p *Producer) JobBytes() int { return p.records.bytes + groupBytes*len(p.gr
 
 // MemoryFull reports whether the held jobs have used up their budget.
 func (p *Producer) MemoryFull() bool { return p.JobBytes() >= p.Budget.Jobs }
-
-// memoryScarce reports whether jobs keep only their latest failure. The histories of jobs that were
-// accepted already would otherwise outgrow the budget.
-func (p *Producer) memoryScarce() bool { return p.JobBytes() >= p.Budget.Jobs/2 }

@@ -138,7 +138,7 @@ var mutants = append([]mutant{
 	{"B3, S31", "an announced job starts at once", "consumer.go", "\t\tc.announce()\n\t\treturn\n\t}\n\tc.begin(now)", "\t\tc.announce()\n\t}\n\tc.begin(now)"},
 	{"B3, S31", "a job that kills in an instant is no suspect", "requeue.go", "died && (!alone || !ran):", "died && !alone:"},
 	{"B4", "any buffered job is recalled first", "recall.go", "from, sequence, below = b, s, j.StoreSequence", "from, sequence = b, s"},
-	{"B4", "a window is filled behind a slow job", "producer.go", "free > 0 && b.held < b.depth)", "free > 0)"},
+	{"B4", "a window is filled behind a slow job", "binding.go", "b.held < b.depth && ", ""},
 	{"B4", "younger jobs go before stuck ones", "dispatch.go", "\t\tp.recallOlder(now, order)\n", "\t\t_ = order\n"},
 	{"55", "jobs are asked for before the queue is loaded", "producer.go", "if p.stopped || p.lane.loading {", "if p.stopped {"},
 	{"55", "the cursor begins anew", "lane.go", "p.lane.epoch, p.cursor = epoch, state.Cursor", "p.lane.epoch = epoch"},

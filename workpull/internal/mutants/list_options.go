@@ -5,7 +5,7 @@ var optionMutants = []mutant{
 	{"options", "a loaded job runs early", "lane.go", "s.Progress == nil && p.schedule(now, j)", "false"},
 	{"options", "a load undoes the redrive of a scheduled job", "lane.go", "s.Progress == nil && p.schedule", "p.schedule"},
 	{"options", "all scheduled jobs are due with the first", "schedule.go", "j == nil || j.runAt() > p.wall(now)", "j == nil"},
-	{"options", "a scheduled job keeps its payload", "schedule.go", "j.Payload = nil", ""},
+	{"options", "a scheduled job keeps its payload", "payloads.go", "else if c.cached || state", "else if state"},
 	{"options", "a canceled job stays scheduled", "cancel.go", "p.scheduled.remove(j)", ""},
 	{"options", "a finished job counts towards the schedule's limit", "flow.go", "p.book(j, -1)", ""},
 	{"options", "a job gets its neighbour's options", "options.go", " || rest != *shared.Options", ""},

@@ -18,8 +18,8 @@ var resultMutants = []mutant{
 	{"results", "an adopted job lacks its result", "adopt.go", "c.results.add(sequence, o.result)", ""},
 	{"results", "an ended binding confirms without results", "late.go", "resultOf(m.Results, h.sequence)", "nil"},
 	{"results", "the producer keeps a result above its limit", "cancel.go", "result = result.Within(p.cfg.Results.MaxBytes); ", ""},
-	{"results", "unstored results are not bounded", "producer.go", "!p.results.full() && ", ""},
-	{"results", "the results of buffered jobs are not bounded", "flow.go", "p.results.bytes > refuseUnstored", "false"},
+	{"results", "unstored results are not bounded", "producer.go", "!p.resultsFull() && ", ""},
+	{"results", "the results of buffered jobs are not bounded", "flow.go", "p.results.bytes > refusedResults*p.Budget.Results", "false"},
 	{"results", "a canceled job is confirmed without its result after a restart", "keep.go", "k.Done && p.cfg.Results.MaxBytes > 0", "false"},
 	{"results", "the history is not bounded in bytes", "history.go", "h.bytes <= MaxHistoryBytes && ", ""},
 }
