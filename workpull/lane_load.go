@@ -2,13 +2,15 @@ package workpull
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// stateOf returns the core's view of a loaded queue.
+// stateOf returns the core's view of a loaded queue. It yields each job once, and frees it then. The queue's
+// form and the core's form of a long backlog would not fit in memory together.
 func (l queueLane) stateOf(loaded WorkQueueState) (core.QueueState, error) {
-	messages := loaded.messages
+	messages := slices.Clone(loaded.messages) // the queue may have kept its own
 	now, wall := l.now()
 	for _, m := range messages {
 		if m.paged && !l.producer.Pages {
@@ -27,6 +29,7 @@ func (l queueLane) stateOf(loaded WorkQueueState) (core.QueueState, error) {
 			if kept := m.readDetails().progress; kept != nil && l.producer.Keeps {
 				j.Progress = l.resume(kept, now, wall)
 			}
+			m.details, options[i] = nil, nil
 			return j
 		},
 	}, nil

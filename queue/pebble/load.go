@@ -13,6 +13,9 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
+// leastPayload is how many bytes a payload counts at least. Tiny ones take far more memory than their size.
+const leastPayload = 256
+
 // loaded is what a load returns.
 type loaded struct {
 	state workpull.WorkQueueState
@@ -148,7 +151,7 @@ func (s *store) messages(jobs []indexed) ([]workpull.UnconfirmedMessage, error) 
 				if err != nil {
 					return workpull.UnconfirmedMessage{}, err
 				}
-				size += payload.Size()
+				size += max(leastPayload, payload.Size())
 				return workpull.NewUnconfirmedMessage(j.id, j.sequence, payload, accepted)
 			})
 			return err == nil && at < len(jobs) && size < s.page, err

@@ -41,7 +41,7 @@ func (p *process) openQueue() durable {
 	case podenv.QueueEmbedded:
 		return p.openEmbedded()
 	case podenv.QueuePostgres:
-		return postgres.New(p.settings.QueueURL, p.settings.flow())
+		return postgres.New(p.settings.QueueURL, p.settings.flow(), postgres.WithLoadBudget(0)) // the controller fetches what it needs
 	}
 	return nil
 }

@@ -61,7 +61,7 @@ type Progress struct {
 // QueueState is what a queue holds when it is loaded.
 type QueueState struct {
 	// Len counts the jobs that are not confirmed. Job returns each, in ascending order of their sequence.
-	// A slice would be one more copy of the backlog.
+	// A slice would be one more copy of the backlog. A Valid state is asked for each job only once.
 	Len int
 	Job func(i int) StoredJob
 	// Cursor is the last sequence that was given.

@@ -36,7 +36,7 @@ func (w *World) payloadOf(number int, id string) []byte {
 	return append(make([]byte, 0, size), id...)[:size]
 }
 
-// within returns the payloads up to the one that reaches a limit.
+// within ends a page with the payload at which the sizes reach a limit.
 func (w *World) within(payloads []core.Payload, limit int) []core.Payload {
 	for i, p := range payloads {
 		if limit -= len(p.Value); limit <= 0 && i+1 < len(payloads) {

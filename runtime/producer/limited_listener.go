@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// At the limit of connections, one that has been idle for evictAfter is closed for a new one.
+	// At the limit, a connection that has been idle for evictAfter is closed to make room.
 	evictAfter = time.Second
 	// evictPoll is how often that is looked for.
 	evictPoll = 100 * time.Millisecond

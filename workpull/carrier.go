@@ -1,0 +1,135 @@
+package workpull
+
+import (
+	"context"
+	"time"
+
+	"github.com/tochemey/goakt/v3/actor"
+
+	"github.com/workpull/operator/workpull/internal/codec"
+	"github.com/workpull/operator/workpull/internal/core"
+	"github.com/workpull/operator/workpull/internal/outbox"
+)
+
+// carrier brings messages to the controller of one binding.
+type carrier struct {
+	peer     core.Peer
+	host     string              // empty when local
+	local    *actor.PID          // of this system
+	consumer *consumerController // the actor of local
+	outbox   *outbox.Outbox      // on another node, once there is something to send
+
+	outdated string // the worker's identity, if it is older than time-outs and results
+}
+
+// carrier of the binding that an effect is sent on.
+func (c *producerController) carrier(e *core.Effect) *carrier { return e.Link.Carrier.(*carrier) }
+
+func (c *producerController) dispatch(e *core.Effect) {
+	to := c.carrier(e)
+	if to.local != nil {
+		c.hand(to, e)
+		return
+	}
+	if to.outdated != "" {
+		c.warnOfOutdatedWorker(to, e.Delivery)
+	}
+	if o, bytes := c.outbox(to), e.Delivery.Payload.SendingBytes(); o != nil {
+		o.Job(e.Session, e.Binding, codec.EncodeJob(e.Delivery), bytes)
+	} else {
+		c.sends.end(c.self, to.host, bytes)
+	}
+}
+
+// hand gives a job to a worker's controller of this system, which takes it on
+// this goroutine if it has nothing else to do.
+func (c *producerController) hand(to *carrier, e *core.Effect) {
+	if box := to.consumer.mailbox; box.take() {
+		here(to.local, func() bool { return to.consumer.accept(c.peer, e) })
+		box.turn.Unlock()
+		return
+	}
+	c.tell(to.local, &batch{session: e.Session, binding: e.Binding, jobs: [1]*core.Delivery{e.Delivery}})
+}
+
+func (c *producerController) post(to *carrier, binding uint64, m protoMessage) {
+	if o := c.outbox(to); o != nil {
+		o.Message(binding, m)
+	}
+}
+
+// outbox returns the outbox of a carrier. After the binding's end it is a new
+// one, for an acknowledgement that follows.
+func (c *producerController) outbox(to *carrier) *outbox.Outbox {
+	if to.outbox != nil {
+		return to.outbox
+	}
+	address, err := c.node.remotePeer(to.peer)
+	if err != nil {
+		return nil
+	}
+	self, host := c.self, to.host
+	to.outbox = c.node.outbox(self, address, outbox.Config{
+		Failed: func(bindings []uint64) {
+			for _, b := range bindings {
+				_ = self.Tell(context.Background(), self, &sendFailed{binding: b})
+			}
+		},
+		Released: func(bytes int) { c.sends.end(self, host, bytes) },
+	})
+	return to.outbox
+}
+
+// bind watches a worker of this system, and looks again after the watch: one
+// that is gone already sends no Terminated (rule 32; trap 11).
+func (c *producerController) bind(now time.Duration, e *core.Effect) {
+	to := &carrier{peer: e.Peer, host: e.Registration.Host}
+	e.Link.Carrier, c.bound[e.Peer] = to, to
+	if e.Registration.IgnoresTimeouts {
+		to.outdated = e.Registration.Identity
+	}
+	if to.host != "" {
+		return
+	}
+	companion, ok := c.node.live(e.Peer)
+	if ok {
+		to.local = companion.pid
+		to.consumer, ok = companion.pid.Actor().(*consumerController)
+		c.self.Watch(companion.pid)
+		ok = ok && companion.pid.IsRunning()
+	}
+	if !ok {
+		c.core.Terminated(now, e.Peer)
+	}
+}
+
+// unbind throws away what waits, so that nothing of an ended binding is sent
+// any more. The rest goes after the turn: an acknowledgement may follow.
+func (c *producerController) unbind(e *core.Effect) {
+	if e.Reason == core.ReasonLease && e.Sequence > 0 {
+		c.node.system.Logger().Warnf("%s: the lease of worker %s at %s has ended, because it is silent or cannot be reached; requeued %d jobs, of which one may run twice",
+			c.endpoint.spec.name, e.Registration.Identity, e.Registration.Host, e.Sequence)
+	}
+	to := c.carrier(e)
+	to.close()
+	if c.bound[to.peer] == to {
+		delete(c.bound, to.peer)
+	}
+	c.unbound = append(c.unbound, to)
+}
+
+func (c *producerController) drop(from *carrier) {
+	if from.outbox != nil {
+		from.outbox.Finish()
+	}
+	if next := c.bound[from.peer]; from.local != nil && (next == nil || next.local != from.local) {
+		c.self.UnWatch(from.local)
+	}
+}
+
+func (t *carrier) close() {
+	if t.outbox != nil {
+		t.outbox.Close()
+		t.outbox = nil
+	}
+}
