@@ -7,7 +7,7 @@ import "math"
 const (
 	// usualLimit is the memory limit at which the buffers of payloads reach their full size.
 	usualLimit = 512 << 20
-	// connectionBytes is the part of the limit that allows one more connection. A busy connection uses about a quarter of it.
+	// connectionBytes is the part of the limit that allows one more connection. Most use a quarter of that.
 	connectionBytes = 160 << 10
 )
 
@@ -24,7 +24,8 @@ type Budget struct {
 	Sending int
 	// Results is for the results that wait for the queue.
 	Results int
-	// Uploads is for the request bodies that are being read or stored.
+	// Uploads is for the large request bodies that are being read or stored. Medium ones have a quarter as much
+	// beside it, and the lines of batches half as much.
 	Uploads int
 	// Unread is for the request bodies that wait for their turn. The kernel charges their buffers to the container.
 	Unread int
@@ -32,6 +33,8 @@ type Budget struct {
 	Downloads int
 	// Slot is for the payloads that one slot of a worker holds. It is the worker's memory.
 	Slot int
+	// Pressure is the memory in use from which a producer with many clients refuses new requests.
+	Pressure int
 	// Connections is a number of clients, and no size.
 	Connections int
 }
@@ -53,11 +56,12 @@ func Of(limit int) Budget {
 		Limit:       limit,
 		Jobs:        limit/4*3 - usual/2,
 		Payloads:    usual / 16,
-		Sending:     usual / 32,
+		Sending:     usual / 64 * 3,
 		Results:     min(limit/32, 32<<20),
 		Uploads:     min(limit/16, 64<<20),
 		Unread:      limit / 8,
 		Downloads:   min(limit/32, 64<<20),
+		Pressure:    limit / 8 * 5,
 		Slot:        1 << 20,
 		Connections: limit / connectionBytes,
 	}

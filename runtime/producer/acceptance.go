@@ -99,6 +99,8 @@ func (i *intake) outcome(ctx context.Context, id string, t *ticket) *reply {
 	switch {
 	case !isClosed(t.settled):
 		return i.answerUnaccepted(t.id, nil)
+	case errors.Is(t.err, errNoMemory):
+		return i.unlessKnown(ctx, id, i.memoryFull())
 	case t.noRoom():
 		return i.answerFull(ctx, id)
 	case errors.Is(t.err, errScheduleFull):
@@ -116,11 +118,8 @@ func (i *intake) outcome(ctx context.Context, id string, t *ticket) *reply {
 	return &reply{code: http.StatusAccepted, job: &job.Info{ID: t.id, State: t.state()}}
 }
 
-// answerFull returns the answer for a job that finds no room in the backlog or in memory.
+// answerFull returns the answer for a job that finds no room in the backlog.
 func (i *intake) answerFull(ctx context.Context, id string) *reply {
-	if i.inbox.memoryFull() {
-		return i.unlessKnown(ctx, id, i.memoryFull())
-	}
 	return i.unlessKnown(ctx, id, refusal(http.StatusTooManyRequests, fmt.Sprintf("the backlog is at its limit of %d jobs (maxPending)", i.maxPending.Load()), tryLater))
 }
 

@@ -87,7 +87,7 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 	lines := newLineReader(i.batchBody(w, r), i.maxBytes.Load(), func(bytes int64) (reservation, error) {
 		ctx, cancel := context.WithTimeout(i.connections.accepting, i.batches.upload)
 		defer cancel()
-		return i.uploads.await(ctx, bytes)
+		return i.uploads.lines.reserve(ctx, bytes)
 	})
 	defer lines.room.release()
 	refused = b.submitAll(ctx, lines)

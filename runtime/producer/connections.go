@@ -51,9 +51,6 @@ func (c *connections) note(connection net.Conn, state http.ConnState) {
 	c.tell()
 }
 
-// crowded reports whether the connections are near their limit.
-func (c *connections) crowded() bool { return len(c.open) >= cap(c.open)-cap(c.open)/8 }
-
 // allAnswered returns a channel that is closed when no request is without an answer.
 func (c *connections) allAnswered() <-chan struct{} {
 	c.mu.Lock()

@@ -21,7 +21,6 @@ func (i *intake) inactive() bool {
 
 // dismissing closes the connection with each answer of an inactive producer. A Service moves only
 // new connections to the active pod, so a client that kept its connection would get 503 forever.
-// A crowded producer does the same, so that busy clients take turns with new ones.
 func (i *intake) dismissing(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		next.ServeHTTP(&dismissal{ResponseWriter: w, intake: i}, r)
@@ -34,9 +33,9 @@ type dismissal struct {
 	intake *intake
 }
 
-// WriteHeader adds "Connection: close" if the producer is inactive or crowded.
+// WriteHeader adds "Connection: close" if the producer is inactive.
 func (d *dismissal) WriteHeader(code int) {
-	if d.intake.inactive() || d.intake.connections.crowded() {
+	if d.intake.inactive() {
 		d.Header().Set("Connection", "close")
 	}
 	d.ResponseWriter.WriteHeader(code)

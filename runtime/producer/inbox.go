@@ -3,6 +3,7 @@ package producer
 import (
 	"container/list"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -14,8 +15,10 @@ import (
 )
 
 var (
-	// errNoRoom refuses a job because the backlog or the memory is at its limit.
+	// errNoRoom refuses a job because the backlog is at its limit.
 	errNoRoom = errors.New("the backlog is full")
+	// errNoMemory is errNoRoom where the jobs have used up their memory.
+	errNoMemory = fmt.Errorf("%w for the memory limit", errNoRoom)
 	// errScheduleFull refuses a job because those with a run-at time are at their limit.
 	errScheduleFull = errors.New("the schedule is full")
 	// errTooManyGroups refuses a job of a new group because the groups are at their limit.
@@ -57,7 +60,7 @@ type submission struct {
 
 // heldGroups are the groups of which one batch has a line that found no room. The inbox refuses the batch's
 // further lines of these groups, so that none overtakes that line. The inbox guards the map.
-type heldGroups map[string]bool
+type heldGroups map[string]error
 
 // scheduled reports whether the job's run-at time was in the future when it was posted.
 func (s *submission) scheduled() bool { return s.options.RunAt.After(s.received) }
@@ -74,7 +77,7 @@ func (s *submission) state() State {
 func (s *submission) refusal(full workpull.Full) error {
 	switch scheduled := s.scheduled(); {
 	case full.Memory:
-		return errNoRoom
+		return errNoMemory
 	case scheduled && full.Schedule:
 		return errScheduleFull
 	case scheduled:
@@ -131,12 +134,6 @@ func (b *inbox) backlogFull() bool {
 	return b.full.Backlog
 }
 
-func (b *inbox) memoryFull() bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.full.Memory
-}
-
 // wakeBatches makes the batches that wait for room look again.
 func (b *inbox) wakeBatches() {
 	b.mu.Lock()
@@ -182,8 +179,8 @@ func (b *inbox) submit(s *submission, held heldGroups) *submission {
 	b.count(s, 1)
 	if err := s.refusal(b.full); err != nil {
 		b.settle(s, err)
-	} else if held[s.options.Group] && !s.scheduled() {
-		b.settle(s, errNoRoom)
+	} else if err := held[s.options.Group]; err != nil && !s.scheduled() {
+		b.settle(s, err)
 	}
 	return s
 }
@@ -240,7 +237,7 @@ func (b *inbox) settle(s *submission, err error) {
 	b.count(s, -1)
 	if errors.Is(err, errNoRoom) {
 		for _, held := range s.batches {
-			held[s.options.Group] = true
+			held[s.options.Group] = err
 		}
 	}
 	close(s.settled)

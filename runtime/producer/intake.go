@@ -157,9 +157,9 @@ func (i *intake) take(w http.ResponseWriter, r *http.Request, id string) *reply 
 	if refused != nil {
 		return cmp.Or(answered, refused)
 	}
-	var room reservation
-	defer room.release()
-	payload, refused := i.read(w, r, &room)
+	var reserved reservation
+	defer reserved.release()
+	payload, refused := i.read(w, r, &reserved)
 	if refused != nil {
 		return cmp.Or(answered, refused)
 	}
@@ -169,8 +169,8 @@ func (i *intake) take(w http.ResponseWriter, r *http.Request, id string) *reply 
 	return i.compare(r.Context(), answered, payload.GetBody())
 }
 
-// read takes the job out of a request, or refuses it. It sets room if the body is large.
-func (i *intake) read(w http.ResponseWriter, r *http.Request, room *reservation) (*jobpb.Job, *reply) {
+// read takes the job out of a request, or refuses it. It sets reserved unless the body is small.
+func (i *intake) read(w http.ResponseWriter, r *http.Request, reserved *reservation) (*jobpb.Job, *reply) {
 	if refused := checkEncoding(r.Header); refused != nil {
 		return nil, refused
 	}
@@ -183,10 +183,12 @@ func (i *intake) read(w http.ResponseWriter, r *http.Request, room *reservation)
 		return nil, tooLarge(maxBytes)
 	}
 	var err error
-	payload.Body, err = i.uploads.read(w, r, maxBytes, func(bytes int64) (err error) {
+	payload.Body, err = i.uploads.read(w, r, maxBytes, func(from *room, bytes int64) (err error) {
 		ctx, release := i.orderContext(r)
 		defer release()
-		*room, err = i.uploads.reserve(ctx, bytes)
+		earlier := *reserved
+		defer earlier.release()
+		*reserved, err = from.reserve(ctx, bytes)
 		return err
 	})
 	var beyond *http.MaxBytesError

@@ -10,6 +10,13 @@ import (
 
 // list answers with a page of jobs.
 func (i *intake) list(w http.ResponseWriter, r *http.Request) {
+	ctx, release := i.orderContext(r)
+	defer release()
+	if refused := i.bodies.begin(ctx); refused != nil {
+		refused.write(w)
+		return
+	}
+	defer i.bodies.end()
 	page, ok := askSelected(i, w, r, i.endpoint.list)
 	if !ok {
 		return
@@ -28,7 +35,7 @@ func (i *intake) reasons(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// maxBodies bounds the bodies that are sent at a time, and so their memory.
+// maxBodies bounds the bodies and the lists that are read or sent at a time, and so their memory.
 const maxBodies = 4
 
 // body answers with a job as it was posted.

@@ -11,6 +11,10 @@ import (
 // lastHandshakes is how long TLS handshakes may delay the stop.
 const lastHandshakes = time.Second
 
+// At most maxFresh connections are in the lobby for less than freshTime. So a burst of clients is accepted only as
+// fast as it is served, and its bodies wait in the kernel's queue, where they cost the container nothing.
+const maxFresh, freshTime = 128, 250 * time.Millisecond
+
 // lobby is a listener that keeps each connection until its first byte, for up to idleTimeout.
 // Proxies open connections ahead of a request. http.Server counts the time-outs of a first
 // request from Accept, so it would close those connections after readHeaderTimeout.
@@ -41,14 +45,23 @@ func (l *lobby) admit() {
 	defer waiting.Wait()
 	open, end := context.WithCancel(context.Background())
 	defer end()
+	fresh := make(chan struct{}, maxFresh)
 	for {
+		fresh <- struct{}{}
 		switch connection, err := l.Listener.Accept(); {
 		case errors.Is(err, net.ErrClosed):
 			return
 		case err != nil:
+			<-fresh
 			l.arrivals <- arrival{err: err} // the server pauses, or gives up
 		default:
-			waiting.Go(func() { l.wait(open, connection) })
+			leave := sync.OnceFunc(func() { <-fresh })
+			timer := time.AfterFunc(freshTime, leave)
+			waiting.Go(func() {
+				defer leave()
+				defer timer.Stop()
+				l.wait(open, connection)
+			})
 		}
 	}
 }

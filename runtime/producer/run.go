@@ -146,7 +146,7 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 		return nil, err
 	}
 	p.health.Handle("GET "+podenv.SummaryPath, p.intake.summary)
-	p.serveIntake(metrics.measure(p.intake.handler(policy)))
+	p.serveIntake(metrics.measure(p.intake.shedding(p.intake.handler(policy), usedMemory)))
 	p.control = p.startControl()
 	return p, nil
 }

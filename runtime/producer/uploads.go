@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"math"
 	"net/http"
 	"sync"
 	"sync/atomic"
@@ -20,7 +21,10 @@ import (
 // that memory. So a small job never waits for large ones, and a client that sends only headers reserves nothing.
 const smallUpload = 16 << 10
 
-// stallTime is how long a body with a reservation may be silent while other bodies wait.
+// mediumUpload is the size of the largest medium body.
+const mediumUpload = 256 << 10
+
+// stallTime is how often a body with a reservation is checked for progress.
 const stallTime = 2 * time.Second
 
 var (
@@ -28,70 +32,76 @@ var (
 	errStalled = errors.New("the upload stalled while others waited for its memory")
 )
 
-// uploads bounds the memory of large request bodies, from their first bytes until they are stored or refused.
-// Bodies get their turns in the order of their arrival.
+// uploads bounds the memory of request bodies, from their first bytes until they are stored or refused. Each
+// kind has room of its own, so that slow clients with large bodies hold up no others.
 type uploads struct {
-	room            *semaphore.Weighted
+	medium, large, lines *room
+}
+
+func newUploads(b budget.Budget) *uploads {
+	return &uploads{medium: newRoom(b.Uploads/4, b.Unread/2), large: newRoom(b.Uploads, b.Unread/2), lines: newRoom(b.Uploads/2, math.MaxInt)}
+}
+
+// room is a number of bytes that bodies reserve in the order of their arrival.
+type room struct {
+	free            *semaphore.Weighted
 	size, maxUnread int64
 	unread          atomic.Int64 // bytes of the bodies that wait for their turn
 }
 
-func newUploads(b budget.Budget) *uploads {
-	return &uploads{room: semaphore.NewWeighted(int64(b.Uploads)), size: int64(b.Uploads), maxUnread: int64(b.Unread)}
+func newRoom(size, maxUnread int) *room {
+	return &room{free: semaphore.NewWeighted(int64(size)), size: int64(size), maxUnread: int64(maxUnread)}
 }
 
 // reservation is the room of one request. The zero value has none.
 type reservation struct {
-	from  *uploads
+	from  *room
 	bytes int64
 }
 
 func (r *reservation) release() {
 	if r.bytes > 0 {
-		r.from.room.Release(r.bytes)
+		r.from.free.Release(r.bytes)
 		r.bytes = 0
 	}
 }
 
 // reserve waits for room until ctx ends. It returns errBusy then, and at once if too much waits already.
-func (u *uploads) reserve(ctx context.Context, bytes int64) (reservation, error) {
-	bytes = min(bytes, u.size)
-	if u.room.TryAcquire(bytes) {
-		return reservation{u, bytes}, nil
+func (m *room) reserve(ctx context.Context, bytes int64) (reservation, error) {
+	bytes = min(bytes, m.size)
+	if !m.free.TryAcquire(bytes) {
+		defer m.unread.Add(-bytes)
+		if m.unread.Add(bytes) > max(bytes, m.maxUnread) || m.free.Acquire(ctx, bytes) != nil {
+			return reservation{}, errBusy
+		}
 	}
-	defer u.unread.Add(-bytes)
-	if u.unread.Add(bytes) > u.maxUnread {
-		return reservation{}, errBusy
-	}
-	return u.await(ctx, bytes)
+	return reservation{m, bytes}, nil
 }
 
-// await is reserve for a line of a batch. It waits however much else does, because there are few batches, and
-// a refusal would end one in its middle.
-func (u *uploads) await(ctx context.Context, bytes int64) (reservation, error) {
-	bytes = min(bytes, u.size)
-	if u.room.Acquire(ctx, bytes) != nil {
-		return reservation{}, errBusy
-	}
-	return reservation{u, bytes}, nil
-}
-
-// read reads a request's body. It calls reserve before it reads beyond smallUpload.
-func (u *uploads) read(w http.ResponseWriter, r *http.Request, maxBytes int64, reserve func(bytes int64) error) ([]byte, error) {
+// read reads a request's body. Before it reads beyond smallUpload, it has reserve replace the request's reservation.
+// A body without a length counts as a medium one, until it proves to be larger.
+func (u *uploads) read(w http.ResponseWriter, r *http.Request, maxBytes int64, reserve func(*room, int64) error) ([]byte, error) {
 	body, length := http.MaxBytesReader(w, r.Body, maxBytes), max(0, r.ContentLength)
 	all := bytes.NewBuffer(make([]byte, 0, min(length, smallUpload)+bytes.MinRead))
-	if n, err := all.ReadFrom(io.LimitReader(body, smallUpload+1)); err != nil || n <= smallUpload {
-		return all.Bytes(), err
+	_, err := all.ReadFrom(io.LimitReader(body, smallUpload+1))
+	readUpTo := func(m *room, most int64) error {
+		if err := reserve(m, most); err != nil {
+			return err
+		}
+		all.Grow(max(0, int(length)-all.Len()) + bytes.MinRead)
+		watched := m.watch(io.LimitReader(body, most+1-int64(all.Len())), http.NewResponseController(w))
+		_, err := all.ReadFrom(watched)
+		if watched.stop() {
+			w.Header().Set("Connection", "close") // its read deadline has passed
+			return errStalled
+		}
+		return err
 	}
-	if err := reserve(cmp.Or(length, maxBytes)); err != nil {
-		return nil, err
+	if err == nil && all.Len() > smallUpload && length <= mediumUpload {
+		err = readUpTo(u.medium, cmp.Or(length, mediumUpload))
 	}
-	all.Grow(max(0, int(length)-all.Len()) + bytes.MinRead)
-	watched := u.watch(body, http.NewResponseController(w))
-	_, err := all.ReadFrom(watched)
-	if watched.stop() {
-		w.Header().Set("Connection", "close") // its read deadline has passed
-		return nil, errStalled
+	if err == nil && (length > mediumUpload || all.Len() > mediumUpload) {
+		err = readUpTo(u.large, cmp.Or(length, maxBytes))
 	}
 	return all.Bytes(), err
 }
@@ -107,7 +117,7 @@ type watchedBody struct {
 	stopped, cut bool
 }
 
-func (u *uploads) watch(body io.Reader, connection *http.ResponseController) *watchedBody {
+func (m *room) watch(body io.Reader, connection *http.ResponseController) *watchedBody {
 	b := &watchedBody{Reader: body}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -116,7 +126,7 @@ func (u *uploads) watch(body io.Reader, connection *http.ResponseController) *wa
 		defer b.mu.Unlock()
 		switch {
 		case b.stopped:
-		case b.moved.Swap(false) || u.unread.Load() == 0:
+		case b.moved.Swap(false) || m.unread.Load() == 0:
 			b.timer.Reset(stallTime)
 		default:
 			b.cut = connection.SetReadDeadline(time.Unix(1, 0)) == nil

@@ -20,7 +20,7 @@ import (
 	"github.com/workpull/operator/internal/budget"
 )
 
-const large = 100_000
+const large = 400_000
 
 // uploading runs a test in virtual time, with an intake that has room for two large bodies, and for two more
 // that wait. A request keeps its body until the test sends to store.
@@ -29,22 +29,23 @@ func uploading(t *testing.T, connections int, test func(t *testing.T, l *pipes, 
 	synctest.Test(t, func(t *testing.T) {
 		l, store := &pipes{connections: make(chan net.Conn)}, make(chan struct{})
 		l.close = sync.OnceFunc(func() { close(l.connections) })
-		i := &intake{connections: newConnections(connections), acceptWithin: acceptTimeout, watch: &queueWatch{}, uploads: newUploads(budget.Budget{Uploads: 2 * large, Unread: 2 * large})}
+		i := &intake{connections: newConnections(connections), acceptWithin: acceptTimeout, watch: &queueWatch{}, uploads: newUploads(budget.Budget{Uploads: 2 * large, Unread: 4 * large})}
 		i.maxBytes.Store(large)
+		i.budget.Pressure = 20 // each connection counts one
 		p := &process{settings: &Settings{}, listener: limitListener(l, i.connections), logger: slog.New(slog.DiscardHandler), clock: clock.RealClock{}, intake: i, served: make(chan error, 1)}
-		p.serveIntake(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			var room reservation
-			defer room.release()
-			payload, refused := i.read(w, r, &room)
+		p.serveIntake(i.shedding(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			var reserved reservation
+			defer reserved.release()
+			payload, refused := i.read(w, r, &reserved)
 			if refused != nil {
 				refused.write(w)
 				return
 			}
-			if len(payload.GetBody()) > smallUpload {
+			if len(payload.GetBody()) > mediumUpload {
 				<-store
 			}
 			answer(w, http.StatusAccepted, len(payload.GetBody()))
-		}))
+		}), func() int { return len(i.connections.open) }))
 		defer p.endIntake()
 		defer close(store)
 		test(t, l, store)
@@ -81,7 +82,7 @@ func send(connection net.Conn, length, bytes int) sender {
 
 func TestLargeBodiesWaitUnreadOrAreRefused(t *testing.T) {
 	uploading(t, 100, func(t *testing.T, l *pipes, store chan<- struct{}) {
-		first, chunked := send(l.dial(), large, large), send(l.dial(), -1, large/2)
+		first, chunked := send(l.dial(), large, large), send(l.dial(), -1, large-1)
 		third, fourth := send(l.dial(), large, large), send(l.dial(), large, large)
 		require.True(t, isClosed(first.sent) && isClosed(chunked.sent))
 		require.False(t, isClosed(third.sent) || isClosed(fourth.sent))
@@ -92,6 +93,8 @@ func TestLargeBodiesWaitUnreadOrAreRefused(t *testing.T) {
 		require.Equal(t, "2", refused.header.Get("Retry-After"))
 		require.Equal(t, fmt.Sprint(smallUpload), (<-send(l.dial(), smallUpload, smallUpload).answers).body)
 		require.Equal(t, "10", (<-send(l.dial(), -1, 10).answers).body)
+		require.Equal(t, "100000", (<-send(l.dial(), 100_000, 100_000).answers).body)
+		require.Equal(t, "100000", (<-send(l.dial(), -1, 100_000).answers).body)
 		require.Zero(t, time.Since(began))
 
 		store <- struct{}{}
@@ -124,13 +127,13 @@ func TestAStalledBodyKeepsItsMemoryOnlyUntilOthersWait(t *testing.T) {
 	})
 }
 
-func TestALongLineWaitsForItsTurnHoweverMuchElseWaits(t *testing.T) {
+func TestALongLineWaitsForItsTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		u := newUploads(budget.Budget{Uploads: large})
+		u := newUploads(budget.Budget{Uploads: 2 * large}).lines
 		other, err := u.reserve(t.Context(), large)
 		require.NoError(t, err)
 		lines := newLineReader(strings.NewReader("short\n"+strings.Repeat("x", large)+"\nshort\n"), large, func(bytes int64) (reservation, error) {
-			return u.await(context.Background(), bytes)
+			return u.reserve(context.Background(), bytes)
 		})
 		read := make(chan int, 3)
 		go func() {
@@ -143,7 +146,7 @@ func TestALongLineWaitsForItsTurnHoweverMuchElseWaits(t *testing.T) {
 		other.release()
 		synctest.Wait()
 		require.Equal(t, []int{5, large, 5}, []int{<-read, <-read, <-read})
-		require.True(t, u.room.TryAcquire(large))
+		require.True(t, u.free.TryAcquire(large))
 	})
 }
 
@@ -159,5 +162,36 @@ func TestANewClientWaitsAtTheLimitOfConnections(t *testing.T) {
 		require.ErrorIs(t, err, io.EOF)
 		store <- struct{}{}
 		require.Equal(t, http.StatusAccepted, (<-busy.answers).code)
+	})
+}
+
+func TestManyClientsAreRefusedWhileTheyUseUpTheMemory(t *testing.T) {
+	uploading(t, 100, func(t *testing.T, l *pipes, _ chan<- struct{}) {
+		require.False(t, (<-send(l.dial(), 100_000, 100_000).answers).last)
+		for range 17 {
+			require.False(t, (<-send(l.dial(), 1, 1).answers).last)
+		}
+		require.True(t, (<-send(l.dial(), 100_000, 100_000).answers).last, "one of many clients does not keep its connection after a large body")
+		l.dial()
+		time.Sleep(evictAfter)
+		refused := <-send(l.dial(), 1, 1).answers
+		require.Equal(t, http.StatusServiceUnavailable, refused.code)
+		require.True(t, refused.last)
+		synctest.Wait()
+		require.Equal(t, http.StatusAccepted, (<-send(l.dial(), 1, 1).answers).code, "an idle connection has made room")
+	})
+}
+
+func TestABurstOfConnectionsIsAcceptedAsItIsServed(t *testing.T) {
+	uploading(t, 1000, func(t *testing.T, l *pipes, _ chan<- struct{}) {
+		began := time.Now()
+		for range 2 * maxFresh {
+			send(l.dial(), 1, 0)
+		}
+		require.Zero(t, time.Since(began))
+		for range maxFresh + 1 {
+			l.dial()
+		}
+		require.Equal(t, freshTime, time.Since(began))
 	})
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/await"
-	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer"
 )
 
@@ -30,9 +29,6 @@ var noise = func() []byte {
 	return all
 }()
 
-// clients keep their connections, as a fleet of separate programs would.
-var clients = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 10_000}}
-
 // answer is that of a request. Its body is empty unless the request was refused.
 type answer struct {
 	code       int
@@ -42,14 +38,14 @@ type answer struct {
 
 // ask sends a request. The headers are names and values in turns.
 func (s *system) ask(method, path string, body []byte, headers ...string) (answer, error) {
-	request, err := http.NewRequestWithContext(s.Context(), method, "http://127.0.0.1:"+s.environment[podenv.IntakePort]+path, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(s.Context(), method, s.url+path, bytes.NewReader(body))
 	if err != nil {
 		return answer{}, err
 	}
 	for i := 0; i < len(headers); i += 2 {
 		request.Header.Set(headers[i], headers[i+1])
 	}
-	response, err := clients.Do(request)
+	response, err := s.clients.Do(request)
 	if err != nil {
 		return answer{}, err
 	}

@@ -106,7 +106,7 @@ func TestScheduledJobsThatAllFail(t *testing.T) {
 func TestScheduledJobsBesideLargeJobsAndManyClients(t *testing.T) {
 	onEachQueue(t, map[string]string{podenv.ResultRetention: "1h"}, func(s *system) {
 		batch := []byte(strings.Repeat(`{"text":"x","runAt":"24h"}`+"\n", 10_000))
-		inParallel(2, 44, func(int) { s.insist("POST", "/v1/batch", batch) })
+		inParallel(2, 28, func(int) { s.insist("POST", "/v1/batch", batch) })
 		s.restartProducer()
 		s.addWorkers(4, 50)
 		inParallel(3000, 3000, func(n int) {
@@ -124,4 +124,43 @@ func TestAMemoryQueueRefusesAndRecovers(t *testing.T) {
 	s.addWorkers(2, 8)
 	s.submit(500, 1000, megabyte, takes, "100ms", result, "250000")
 	s.awaitConfirmed(s.awaitRest().Accepted)
+}
+
+func TestHTTPSClientsWithManyHeadersWaitBesideABacklog(t *testing.T) {
+	var headers []string
+	for n := range 60 {
+		headers = append(headers, fmt.Sprint("Workpull-Header-", n), strings.Repeat("x", 240))
+	}
+	for queue, size := range map[string]int{podenv.QueueEmbedded: 16_000, podenv.QueueMemory: 100_000} {
+		t.Run(queue, func(t *testing.T) {
+			s := start(t, queue, map[string]string{podenv.IntakeTLSDir: t.TempDir()})
+			if queue == podenv.QueueEmbedded {
+				batch := []byte(strings.Repeat(`{"text":"x","runAt":"24h"}`+"\n", 10_000))
+				inParallel(2, 28, func(int) { s.insist("POST", "/v1/batch", batch) })
+				s.restartProducer()
+			}
+			inParallel(3200, 3200, func(int) {
+				for range 3 {
+					_, _ = s.ask("POST", "/v1/jobs?wait=20s", noise[:size], headers...) // any answer will do
+				}
+			})
+			s.addWorkers(2, 8)
+			s.awaitConfirmed(s.awaitRest().Accepted)
+		})
+	}
+}
+
+func TestManyListsOfDeadJobs(t *testing.T) {
+	port := ports(t)[podenv.IntakePort]
+	s := start(t, podenv.QueueEmbedded, map[string]string{
+		"WORKPULL_LISTEN_IP": "127.0.0.1", podenv.IntakePort: port, podenv.AdminPort: port, podenv.Backoff: "1ms", podenv.BackoffMax: "1ms",
+	})
+	s.addWorkers(1, 8)
+	s.submit(8, 1000, 1, "Workpull-Header-Fails", "always")
+	require.Equal(t, 1000, s.awaitRest().Dead)
+	inParallel(200, 200, func(int) { s.insist("GET", "/v1/jobs?state=dead&limit=1000", nil) })
+}
+
+func TestThreeThousandClientsUploadAtOnce(t *testing.T) {
+	onEachQueue(t, nil, func(s *system) { s.submit(3000, 6000, 200_000) })
 }

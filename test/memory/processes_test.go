@@ -6,10 +6,13 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"flag"
 	"fmt"
 	"maps"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,6 +28,7 @@ import (
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/internal/testing/testchild"
+	"github.com/workpull/operator/internal/testing/testkeys"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/worker"
@@ -69,6 +73,8 @@ func handle(ctx context.Context, job *worker.Job) error {
 type system struct {
 	*testing.T
 	environment map[string]string
+	url         string       // of the intake
+	clients     *http.Client // keep their connections, as separate programs would
 	producer    *exec.Cmd
 	workers     []*exec.Cmd
 	peaks       []string
@@ -90,6 +96,13 @@ func start(t *testing.T, queue string, settings map[string]string) *system {
 	if maps.Copy(s.environment, settings); queue == podenv.QueuePostgres {
 		s.environment[podenv.QueueURL] = pgtest.Shared(t).Database(t)
 	}
+	transport := &http.Transport{MaxIdleConnsPerHost: 10_000, TLSClientConfig: &tls.Config{RootCAs: x509.NewCertPool(), MinVersion: tls.VersionTLS12}}
+	s.url, s.clients = "http://127.0.0.1:"+s.environment[podenv.IntakePort], &http.Client{Transport: transport}
+	if folder := s.environment[podenv.IntakeTLSDir]; folder != "" {
+		transport.TLSClientConfig.RootCAs.AppendCertsFromPEM(testkeys.ServerCertificate(t, folder))
+		s.url = strings.Replace(s.url, "http", "https", 1)
+	}
+	t.Cleanup(transport.CloseIdleConnections)
 	s.startProducer(cmp.Or(*firstProducer, os.Args[0]))
 	t.Cleanup(func() {
 		s.stopWorkers()

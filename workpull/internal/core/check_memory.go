@@ -25,8 +25,8 @@ func (p *Producer) checkMemory() error {
 		}
 	}
 	for host, h := range p.processes {
-		if h.congested != p.sending.congested(host, p.Budget.Sending) {
-			return fmt.Errorf("%d bytes are on their way to %s; congested: %v", p.sending.byHost[host], host, h.congested)
+		if own := p.sending.byHost[host]; h.congested && own == 0 || !h.congested && own >= p.Budget.Sending/hostShares {
+			return fmt.Errorf("%d bytes are on their way to %s; congested: %v", own, host, h.congested)
 		}
 	}
 	switch c := &p.payloads; {

@@ -22,7 +22,7 @@ type process struct {
 	// answer. Jobs up to that token may have run beside it.
 	ended uint64
 
-	congested bool // has its share of the payloads that are on their way, and is given no jobs
+	congested bool // is given no jobs; each start and end of its own sends decides that
 
 	used    bool             // has ever been given a job
 	demoted bool             // is chosen last, until it confirms a job

@@ -12,6 +12,7 @@ const shortReason = 60
 // the queue's index, and the copies that exist while a restart loads the jobs.
 const (
 	jobBytes     = 256 // beside its id
+	optionsBytes = 160
 	groupBytes   = 640
 	historyBytes = 384 // of a job that has run without success
 	failureBytes = 192 // beside its reason
@@ -24,6 +25,9 @@ type records struct{ bytes int }
 // count adds a job without its history if n is 1, and removes it if n is -1.
 func (r *records) count(j *Job, withPayload bool, n int) {
 	r.bytes += n * (jobBytes + len(j.ID))
+	if j.receipt.options() != nil {
+		r.bytes += n * optionsBytes
+	}
 	if withPayload {
 		r.bytes += n * len(j.Body().Value)
 	}

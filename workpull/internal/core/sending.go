@@ -11,8 +11,9 @@ import (
 const (
 	// largePayload is the size from which a payload is counted. The depth of the bindings bounds smaller ones.
 	largePayload = 4 << 10
-	// hostShares divides the budget to give what one worker process may use. So a slow one does not hold up the others.
-	hostShares = 4
+	// These divide the budget. A worker process gets payloads while it has less than its share. That is the
+	// smaller one while all have the busy share, so that slow processes leave room for the others.
+	hostShares, smallHostShares, busyShares = 12, 96, 3
 )
 
 // sending counts the bytes on their way to other processes. Their sends outlast a session, and so does the count.
@@ -44,8 +45,13 @@ func (s *sending) add(host string, bytes int) {
 	}
 }
 
-// congested reports whether a worker process has used its share of a limit.
-func (s *sending) congested(host string, limit int) bool { return s.byHost[host] >= limit/hostShares }
+// congested reports whether a worker process has to wait for the end of one of its sends.
+func (s *sending) congested(host string, limit int) bool {
+	if s.bytes >= limit/busyShares {
+		return s.byHost[host] >= limit/smallHostShares
+	}
+	return s.byHost[host] >= limit/hostShares
+}
 
 // countSending adds bytes to those on their way to a host, or subtracts them.
 func (p *Producer) countSending(host string, bytes int) {

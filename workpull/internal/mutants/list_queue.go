@@ -25,6 +25,7 @@ var queueMutants = []mutant{
 	// The other shares of the budget.
 	{"B11", "sends have no budget", "sending.go", "s.bytes < limit || ", "true || "},
 	{"B11", "one process takes all sends", "binding.go", " || b.process.congested", ""},
+	{"B11", "slow processes take all sends", "sending.go", "s.bytes >= limit/busyShares", "false"},
 	{"B11", "a lost job is sent to a congested process", "sending.go", "return !j.binding.process.congested && ", "return "},
 	{"B11", "a new session forgets the sends", "producer.go", "p.sending,\n", "sending{},\n"},
 	{"B11", "a slot's buffer has no bound in bytes", "binding.go", "b.bytes < limit", "true"},

@@ -19,7 +19,7 @@ const (
 func (w *World) budget() budget.Budget {
 	b := budget.Of(0)
 	if b.Payloads = 8 * w.opt.Page; w.opt.Sizes {
-		b.Payloads, b.Sending, b.Slot = min(b.Payloads, 6*largestPayload), 4*largestPayload, largestPayload
+		b.Payloads, b.Sending, b.Slot = min(b.Payloads, 6*largestPayload), 3*largestPayload, largestPayload
 	}
 	return b
 }
@@ -64,7 +64,7 @@ func (w *World) beginSend(e *core.Effect) {
 		s.byHost, s.freeAt = map[int32]int{}, map[int32]time.Duration{}
 	}
 	host, limit := w.hosts[b.address], w.core.Budget.Sending
-	if s.bytes >= limit || s.byHost[host] >= limit/4 {
+	if s.bytes >= limit || s.byHost[host] >= limit/12 {
 		w.fail(boundsMemory, "%s is sent while %d bytes are on their way, %d of them to its host", e.Delivery.ID, s.bytes, s.byHost[host])
 	}
 	s.bytes, s.byHost[host] = s.bytes+bytes, s.byHost[host]+bytes
