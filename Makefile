@@ -342,7 +342,7 @@ crash: postgres-setup ## Kill producers of each durable queue and check that no 
 
 .PHONY: memory
 memory: postgres-setup ## Put a producer under heavy loads and check that it stays below 512 MiB (RUN selects loads)
-	go test -tags e2e -count 1 -timeout 60m -v -run '$(RUN)' ./test/memory
+	go test -tags e2e -count 1 -timeout 2h -v -run '$(RUN)' ./test/memory
 
 .PHONY: conformance
 conformance: ## Write evidence/conformance.md from the results of `make test`

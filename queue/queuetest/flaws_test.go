@@ -87,7 +87,7 @@ var flaws = map[string]struct {
 	"the window is not fenced":       {open: named[unfenced], noticed: "B9 the window"},
 	"payloads in any order":          {open: named[sorting], noticed: "B11 payloads come"},
 	"unknown payloads are left out":  {open: named[skipping], noticed: "B11 payloads of"},
-	"payloads end before the limit":  {open: named[sparing], noticed: "B11 payloads end"},
+	"payloads end before the limit":  {open: named[sparing], noticed: "payloads end only"},
 	"payloads are not fenced":        {open: named[unfenced], noticed: "B11 payloads are fenced"},
 	"pages are cut":                  {open: named[trimming], noticed: "B11 a long backlog"},
 	"a backlog is cut":               {open: named[capped], noticed: "B11 a long backlog"},

@@ -77,7 +77,7 @@ func payloadsFenced(s *store) {
 	young.wantPage(young.payloads("a"), text("a"))
 }
 
-// payloadsLimited: an answer has the first payloads, and ends early only at the limit (B11).
+// payloadsLimited: an answer has the first payloads, and ends early only at the limit.
 func payloadsLimited(s *store) {
 	h := s.paged()
 	jobs := backlog(5, 100)

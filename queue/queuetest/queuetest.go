@@ -79,7 +79,7 @@ func Run(t *testing.T, factory Factory) {
 		{"B11 payloads come in the order asked", payloadsAsked},
 		{"B11 payloads of unknown jobs are a conflict", payloadsUnknown},
 		{"B11 payloads are fenced", payloadsFenced},
-		{"B11 payloads end only at the limit", payloadsLimited},
+		{"payloads end only at the limit", payloadsLimited},
 		{"B11 a long backlog can be paged", longBacklog},
 		{"B16 the owner loads again", ownerReloads},
 		{"B16 nobody else loads again", othersDoNotReload},

@@ -23,16 +23,16 @@ var queueMutants = []mutant{
 	{"B11", "a lost job's payload is not fetched", "fetch.go", "p.beginFetch(p.lostWithoutPayload(), nil)", ""},
 
 	// The other shares of the budget.
-	{"B11", "sends have no budget", "sending.go", "s.bytes < limit || ", "true || "},
-	{"B11", "one process takes all sends", "binding.go", " || b.process.congested", ""},
-	{"B11", "slow processes take all sends", "sending.go", "s.bytes >= limit/busyShares", "false"},
-	{"B11", "a lost job is sent to a congested process", "sending.go", "return !j.binding.process.congested && ", "return "},
-	{"B11", "a new session forgets the sends", "producer.go", "p.sending,\n", "sending{},\n"},
-	{"B11", "a slot's buffer has no bound in bytes", "binding.go", "b.bytes < limit", "true"},
-	{"B11", "failures count no memory", "job.go", "\t\tp.records.recount(t, to)\n", ""},
-	{"B11", "histories grow in scarce memory", "records.go", "p.JobBytes() >= p.Budget.Jobs/2", "false"},
-	{"B11", "reasons stay whole in full memory", "records.go", "p.MemoryFull() && ", "false && "},
-	{"B11", "late results have no bound", "late.go", "result != nil && p.results.bytes >", "false && p.results.bytes >"},
+	{"memory", "sends have no budget", "sending.go", "s.bytes < limit || ", "true || "},
+	{"memory", "one process takes all sends", "binding.go", " || b.process.congested", ""},
+	{"memory", "slow processes take all sends", "sending.go", "s.bytes >= limit/busyShares", "false"},
+	{"memory", "a lost job is sent to a congested process", "sending.go", "return !j.binding.process.congested && ", "return "},
+	{"memory", "a new session forgets the sends", "producer.go", "p.sending,\n", "sending{},\n"},
+	{"memory", "a slot's buffer has no bound in bytes", "binding.go", "b.bytes < limit", "true"},
+	{"memory", "failures count no memory", "job.go", "\t\tp.records.recount(t, to)\n", ""},
+	{"memory", "histories grow in scarce memory", "records.go", "p.JobBytes() >= p.Budget.Jobs/2", "false"},
+	{"memory", "reasons stay whole in full memory", "records.go", "p.MemoryFull() && ", "false && "},
+	{"memory", "late results have no bound", "late.go", "result != nil && p.results.bytes >", "false && p.results.bytes >"},
 
 	// A queue without room, and one whose answer was lost.
 	{"B8", "a full queue is asked for the same again", "lane.go", "l.full, l.closed = len(c.stores) <= 1, len(c.stores) == 0", "l.closed = len(c.stores) == 0"},
