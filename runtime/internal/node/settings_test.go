@@ -172,7 +172,7 @@ func TestTagsMatchPodenv(t *testing.T) {
 		podenv.RateLimitJobs, podenv.RateLimitInterval, podenv.GroupConcurrency, podenv.TLSDir,
 		podenv.IntakeTLSDir, podenv.CallersFile, podenv.APIKeysDir, podenv.EphemeralStorage,
 	}
-	own := []string{node.Seeds, node.LogLevel, node.ProducerPort, node.ListenIP, podenv.LocalMode}
+	own := []string{node.Seeds, node.LogLevel, node.ProducerPort, node.ListenIP, podenv.LocalMode, podenv.MemoryLimit}
 	read := map[string]string{}
 	for _, settings := range []any{new(producer.Settings), new(worker.Settings)} {
 		for _, s := range node.Describe(settings) {
