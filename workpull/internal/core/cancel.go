@@ -96,7 +96,9 @@ func (p *Producer) drop(now time.Duration, j *Job) {
 // dropReturned drops a canceled job that its worker has not completed. No attempt is charged.
 func (p *Producer) dropReturned(now time.Duration, b *binding, x Exception, j *Job) {
 	if x.Kind != Recalled {
-		b.done++
+		if b.done++; p.pastDeadline(now, j) {
+			p.overload.cutOff(now, p.lifetime(j), now-b.progressed)
+		}
 	}
 	p.endRecalls(b, func(r recall) bool { return r.sequence == x.Sequence })
 	p.drop(now, j)

@@ -42,6 +42,10 @@ func (p *Producer) dispatch(now time.Duration) {
 // otherwise, because it would be recalled for the idle one that it avoids.
 func (p *Producer) match(now time.Duration, priority int) (*Job, *binding) {
 	for {
+		if p.deadlines.Len() > 0 {
+			p.passOver(now, &p.retries[priority])
+			p.passOver(now, &p.waiting[priority])
+		}
 		retry, j := p.retries[priority].head(), p.waiting[priority].head()
 		if retry != nil && j != nil && p.hasTurnBefore(j, retry) {
 			retry = nil

@@ -126,7 +126,9 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results []SequenceResult) {
 	since, held := b.progressed, b.held
 	takenUp := b.adopted != nil && b.confirmed == 0 // it began before this controller did
+	var took time.Duration                          // by each job
 	if upTo > b.confirmed {
+		took = (now - since) / time.Duration(upTo-b.confirmed)
 		b.progressed, b.stuck = now, false
 	}
 	for b.confirmed < upTo {
@@ -138,6 +140,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 		b.release(j)
 		b.done++
 		b.process.demoted, p.declinedInARow = false, 0
+		p.overload.completed(now, p.lifetime(j), took)
 		p.excuseMisses(b, j)
 		p.confirmedAt(now, b.pod, j)
 		p.succeed(now, j, resultOf(results, b.confirmed))

@@ -1,6 +1,9 @@
 package core
 
-import "iter"
+import (
+	"cmp"
+	"iter"
+)
 
 // line is a list of waiting jobs in which groups take turns. It has a sublist for each group.
 type line struct {
@@ -17,7 +20,7 @@ func (l *line) head() *Job {
 	if l.turns.head == nil {
 		return nil
 	}
-	return l.turns.head.head
+	return l.turns.head.first()
 }
 
 // upcoming yields the jobs in the order of their turns. Each group has an equal part of n, and at least one job.
@@ -31,7 +34,7 @@ func (l *line) upcoming(n int) iter.Seq[*Job] {
 		for s := l.turns.head; s != nil || len(later) > 0; {
 			var c cursor
 			if s != nil {
-				c, s = cursor{s.head, n / s.sharers()}, s.beside.below
+				c, s = cursor{s.first(), n / s.sharers()}, s.beside.below
 			} else {
 				c, later = later[0], later[1:]
 			}
@@ -70,13 +73,32 @@ type sublist struct {
 	reserves bool // its jobs take places of their group while they wait
 	closed   bool // its group has no place for them
 	inTurns  bool
+
+	// The jobs before timely were short of time. It is the first job while passing is set. See overload.go.
+	timely  *Job
+	passing bool
+}
+
+// first returns the job that is next when the group has its turn.
+func (s *sublist) first() *Job {
+	if s.passing {
+		return s.timely
+	}
+	return s.head
 }
 
 func (s *sublist) neighbours() *neighbours[*sublist] { return &s.beside }
 
 func (s *sublist) pushBack(j *Job)  { s.pool.pushBack(j); s.changed() }
 func (s *sublist) pushFront(j *Job) { s.pool.pushFront(j); s.changed() }
-func (s *sublist) remove(j *Job)    { s.pool.remove(j); s.changed() }
+
+func (s *sublist) remove(j *Job) {
+	if s.passing = false; j == s.timely {
+		s.timely = cmp.Or(j.next, j.prev)
+	}
+	s.pool.remove(j)
+	s.changed()
+}
 
 // changed updates the line and the group after the jobs have changed.
 func (s *sublist) changed() {

@@ -12,7 +12,7 @@ import (
 //
 // A worker runs its buffered jobs in order, so a buffered job would start before a later one of a higher
 // priority. Therefore workers buffer nothing while unstarted jobs differ in priority. The same holds while
-// a job of a group waits, and under a rate limit.
+// a job of a group waits, under a rate limit, and while deadlines are too near for a wait in a buffer.
 
 const (
 	highLine = iota
@@ -100,7 +100,7 @@ func (p *Producer) next(now time.Duration) (*Job, *binding) {
 func (p *Producer) ordered() bool {
 	n := &p.ages.byPriority
 	return max(n[highLine], n[normalLine], n[lowLine]) < n[highLine]+n[normalLine]+n[lowLine] ||
-		p.rateLimited() || len(p.groups.byName) > 0 && p.backlog() > p.groups.none.waiting
+		p.rateLimited() || p.overload.tight || len(p.groups.byName) > 0 && p.backlog() > p.groups.none.waiting
 }
 
 // stopBuffering recalls all buffered jobs when ordered becomes true.

@@ -132,6 +132,7 @@ type Producer struct {
 	scheduled  timetable
 	booked     booked
 	deadlines  deadlines
+	overload   overload
 	alarm      time.Duration // 0 is none
 	expiring   bool          // expired jobs were left for a later turn, so no job is dispatched
 	preferred  int           // jobs of a higher line that were dispatched since the lower lines had a turn
@@ -328,7 +329,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		p.paused += late // B5: the controller's pause uses up no lease
 	}
 	p.lastTick = now
-	p.lane.full, p.lane.closed = false, false
+	p.lane.full, p.lane.closed, p.overload.tight = false, false, false
 	p.handshakes.each(func(h *handshake) { p.retell(h) })
 	p.forgetEnded(now)
 	if p.history != nil {

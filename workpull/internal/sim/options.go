@@ -23,6 +23,9 @@ func wall(at time.Duration) time.Time { return time.Unix(1_800_000_000, int64(at
 
 // drawOptions returns the options of a job that is first submitted at a time.
 func (w *World) drawOptions(n int32, at time.Duration) (o described.Options) {
+	if w.opt.Load != nil {
+		return w.opt.Load(n).options(at)
+	}
 	o.Timeout = described.Duration(w.ownTimeout(n))
 	o.Group = w.drawGroup(n)
 	if w.opt.Times && n%5 == 1 {
@@ -59,7 +62,11 @@ func (j *job) pastDeadline(at time.Duration) bool {
 // noteExpired notes the jobs that the controller has canceled for their deadlines. From then on the rules
 // of a cancellation apply. They also catch a job that is canceled before its deadline.
 func (w *World) noteExpired() {
-	for n := 0; w.opt.Times && !w.away() && n < len(w.jobs); n += deadlineEvery {
+	step := deadlineEvery
+	if w.opt.Load != nil {
+		step = 1
+	}
+	for n := 0; w.opt.Times && !w.away() && n < len(w.jobs); n += step {
 		j := &w.jobs[n]
 		if j.state != jobHeld || j.cancellation != nil || j.completing || !j.pastDeadline(w.now) {
 			continue

@@ -288,7 +288,7 @@ func (w *World) handle(v *process, e *core.Effect) {
 	w.judgeAlone(v)
 	w.watchDeadline(v, retold)
 	d, k := w.roll(placeOf(v.slot, atHandler))
-	length := d.upTo(w.opt.Work)
+	length := w.lengthOf(jobNumber(e.Delivery.ID), d.upTo(w.opt.Work))
 	fate, ok := w.fate(&d, k, Hang, Rejection, Poison, ServerPoison, Eviction, Breakage, Snooze, Hopeless)
 	outcome := finished
 	j := &w.jobs[jobNumber(e.Delivery.ID)]

@@ -35,6 +35,7 @@ type Options struct {
 	Work     time.Duration // a usual job takes up to this
 	Burst    int           // so many jobs are there at once
 	Only     map[Key]bool  // these faults only; nil is all
+	Load     Load          // nil draws the jobs' lengths and options
 	sabotage func(*World)  // a test's own invariant
 	stopAt   time.Duration // not played beyond; 0 is to the end
 }
