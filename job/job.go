@@ -45,6 +45,14 @@ const (
 	GroupFull Detail = "groupFull"
 	// RateLimited is the detail of a waiting job while the rate limit allows no start.
 	RateLimited Detail = "rateLimited"
+	// OtherPod is the detail of a retry that waits for a pod which has not failed it.
+	OtherPod Detail = "otherPod"
+	// RunsAlone is the detail of a job that was in two crashes, and waits for a worker process without other jobs.
+	RunsAlone Detail = "runsAlone"
+	// HeldBack is the detail of a waiting job after a restart, until the workers have reported which jobs they run.
+	HeldBack Detail = "heldBack"
+	// ShortOfTime is the detail of a waiting job that later jobs pass, because it would probably miss its deadline.
+	ShortOfTime Detail = "shortOfTime"
 	// Confirming is the detail of a job that has ended, until the queue has stored that.
 	Confirming Detail = "confirming"
 	// Backoff is the detail of a delayed job whose last attempt failed.

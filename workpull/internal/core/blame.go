@@ -21,8 +21,6 @@ const (
 	// failures, before its confirmations are evidence again. Pods that fail alike at random
 	// thus do not blame each other.
 	probation = 3
-	// maxSamples is how many jobs of one streak are retried before the backlog.
-	maxSamples = 2 * longStreak
 
 	firstPause, lastPause = 5 * time.Second, 5 * time.Minute
 )
@@ -31,7 +29,6 @@ const (
 type blame struct {
 	streak        int
 	began, failed time.Duration // the first and the last failure of the streak
-	samples       int
 	evidence      int
 	// after is the highest token of all jobs when the evidence was complete or the last pause
 	// began. Only a later job can pause the pod: an earlier one may have met an outage of all pods.
@@ -51,11 +48,12 @@ func (o *blame) has(m miss) bool { return o.streak > 0 && m.at >= o.began }
 func (p *Producer) failedAt(now time.Duration, o *pod, j *Job) {
 	t := j.editRuns()
 	elsewhere := slices.ContainsFunc(t.misses, func(m miss) bool { return m.pod != o.name })
-	t.misses, t.waitsUntil = keepLast(append(t.misses, miss{pod: o.name, at: now})), 0
+	t.misses, t.waitsSince = keepLast(append(t.misses, miss{pod: o.name, at: now})), 0
 	if o.streak++; o.streak == 1 {
 		o.began = now
 	}
 	o.failed = now
+	o.failures++
 	if o.evidence < longStreak || j.token <= o.after || elsewhere {
 		return
 	}
@@ -70,6 +68,7 @@ func (p *Producer) confirmedAt(now time.Duration, o *pod, j *Job) {
 	if o.pauses > 0 && j.token <= o.after { // a long job may have begun before the pod broke
 		return
 	}
+	o.failures, o.worked = 0, true
 	trusted := o.probation == 0 && o.streak == 0
 	if o.streak >= longStreak {
 		o.recovered = now
@@ -115,20 +114,4 @@ func (p *Producer) expireBlame(now time.Duration, o *pod) {
 		o.until, o.trial = 0, true
 		p.indexPod(o)
 	}
-}
-
-// sample reports whether a job whose backoff is over goes before the backlog, and counts it. The
-// first jobs of a failing pod do. Otherwise the pod could fail the whole backlog before there is
-// any evidence against it.
-func (p *Producer) sample(j *Job) bool {
-	t := j.runs
-	if t.snoozed || len(t.misses) != 1 {
-		return false
-	}
-	o := p.pods[t.misses[0].pod]
-	if o == nil || !o.has(t.misses[0]) || o.streak < longStreak || o.samples == maxSamples {
-		return false
-	}
-	o.samples++
-	return true
 }

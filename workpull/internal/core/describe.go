@@ -23,14 +23,29 @@ func (p *Producer) Lookup(now time.Duration, id string) (job.Info, bool) {
 // Describe returns the description of a job.
 func (p *Producer) Describe(j *Job) job.Info {
 	info := j.describe(p.Origin)
-	switch {
-	case j.state != jobWaiting:
-	case p.line(j).closed:
-		info.Detail = job.GroupFull
-	case p.atRateLimit:
-		info.Detail = job.RateLimited
+	if j.state == jobWaiting {
+		info.Detail = p.whyWaiting(j)
 	}
 	return info
+}
+
+// whyWaiting returns what keeps a waiting job from an idle worker, or lets younger jobs pass it.
+func (p *Producer) whyWaiting(j *Job) job.Detail {
+	switch now := p.lastTick; {
+	case p.line(j).closed:
+		return job.GroupFull
+	case p.atRateLimit:
+		return job.RateLimited
+	case p.settles() && (j.loaded || j.solo):
+		return job.HeldBack
+	case j.solo:
+		return job.RunsAlone
+	case j.readRuns().aside && len(p.avoided(now, j)) > 0:
+		return job.OtherPod
+	case p.shortOfTime(now, j):
+		return job.ShortOfTime
+	}
+	return ""
 }
 
 // State returns the state that users see, and its detail.

@@ -15,13 +15,13 @@ func (p *Producer) dispatch(now time.Duration) {
 		p.dispatchSolos(now)
 	}
 	for p.rateWait(now) == 0 {
-		preferred := p.preferred
+		turn := p.preferred
 		j, b := p.next(now)
 		if b == nil {
 			return
 		}
 		if !p.sendable(j) {
-			p.preferred = preferred // it keeps its turn
+			p.preferred = turn // it keeps its turn
 			return
 		}
 		if b.dispatched == math.MaxUint64 {

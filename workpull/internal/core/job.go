@@ -126,7 +126,7 @@ type runHistory struct {
 	canceledDead  bool // it was dead when it was canceled
 	heapIndex     int
 	misses        []miss        // the last maxHistory
-	waitsUntil    time.Duration // the end of its wait for another pod, 0 before that has begun
+	waitsSince    time.Duration // when it began to wait for another pod, 0 before that
 	aside         bool          // is in the list of retries, if it is waiting
 	lost          bool          // is dispatched, and waits to be sent again
 	counted       int           // its bytes in the records

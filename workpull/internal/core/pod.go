@@ -14,6 +14,8 @@ type pod struct {
 	usable    int           // bindings for which a retry may wait
 	recovered time.Duration // when a confirmation last ended a long streak
 	probation int           // its next confirmations that are no evidence
+	failures  int           // since its last confirmation; unlike the streak, they are never too old
+	worked    bool          // it has confirmed a job
 	blame
 }
 

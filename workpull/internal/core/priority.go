@@ -8,7 +8,7 @@ import (
 )
 
 // Each priority has its own line, and its own list of retries. Jobs come from the highest priority that has
-// any, but one in ten is the oldest job of the lower ones.
+// any, but one dispatch in ten goes to the lower ones. Of those, again one in ten goes to the lowest.
 //
 // A worker runs its buffered jobs in order, so a buffered job would start before a later one of a higher
 // priority. Therefore workers buffer nothing while unstarted jobs differ in priority. The same holds while
@@ -48,14 +48,27 @@ func (j *Job) priority() int {
 	return normalLine
 }
 
-// heads returns the first job of the highest priority that has any, and the oldest first job of the lower ones.
+// preferred counts the dispatches by which a lower priority earns its turn.
+type preferred struct {
+	higher int // since a lower line had a turn
+	normal int // such turns since the low line had one
+}
+
+// lowerHadTurn counts a dispatch that passed a higher line.
+func (n *preferred) lowerHadTurn(priority int) {
+	if n.higher, n.normal = 0, n.normal+1; priority == lowLine {
+		n.normal = 0
+	}
+}
+
+// heads returns the first job of the highest priority that has any, and that of the lower one whose turn is next.
 func (p *Producer) heads() (highest, lower *Job) {
 	for i := range priorities {
 		switch j := cmp.Or(p.retries[i].head(), p.waiting[i].head()); {
 		case j == nil:
 		case highest == nil:
 			highest = j
-		case lower == nil || cmp.Or(cmp.Compare(p.ages.index(j), p.ages.index(lower)), cmp.Compare(j.StoreSequence, lower.StoreSequence)) < 0:
+		case lower == nil || p.preferred.normal >= lowerTurn:
 			lower = j
 		}
 	}
@@ -66,7 +79,7 @@ func (p *Producer) heads() (highest, lower *Job) {
 // passed over only if all its jobs wait for another pod.
 func (p *Producer) next(now time.Duration) (*Job, *binding) {
 	if n := &p.ages.byPriority; n[highLine]+n[lowLine] == 0 { // the usual case, kept fast
-		p.preferred = 0
+		p.preferred = preferred{}
 		return p.match(now, normalLine)
 	}
 	first, lower := p.heads()
@@ -75,19 +88,19 @@ func (p *Producer) next(now time.Duration) (*Job, *binding) {
 		return nil, nil
 	case lower == nil:
 		if p.groups.blocked == 0 { // else a full group may have lower jobs
-			p.preferred = 0
+			p.preferred.higher = 0
 		}
 		return p.match(now, first.priority())
-	case p.preferred >= lowerTurn:
+	case p.preferred.higher >= lowerTurn:
 		first = lower
 	}
 	for _, priority := range [...]int{first.priority(), highLine, normalLine, lowLine} {
 		j, b := p.match(now, priority)
 		switch {
 		case b != nil && priority == lower.priority():
-			p.preferred = 0
+			p.preferred.lowerHadTurn(priority)
 		case b != nil:
-			p.preferred++
+			p.preferred.higher++
 		case p.waiting[priority].open == 0:
 			continue
 		}

@@ -45,20 +45,20 @@ func TestHighJobStartsNextBeforeTenThousandLowOnes(t *testing.T) {
 	require.Equal(t, 50, w.p.Snapshot(w.now).Buffered, "workers buffer jobs again")
 }
 
-func TestOneJobInTenIsTheOldestOfALowerPriority(t *testing.T) {
-	submitted := "nlnl" + strings.Repeat("h", 30) + "ln"
+func TestOneJobInTenHasALowerPriority(t *testing.T) {
+	submitted := "nll" + strings.Repeat("h", 100) + strings.Repeat("n", 11)
 	w, started := prioritized(t, 1, time.Second, func(n int) job.Priority {
 		return map[byte]job.Priority{'h': job.High, 'l': job.Low}[submitted[n]]
 	})
 	for n := range submitted {
 		w.submit(0, n)
 	}
-	w.play(time.Minute)
+	w.play(3 * time.Minute)
 	var order []byte
 	for _, n := range *started {
 		order = append(order, submitted[n])
 	}
-	require.Equal(t, "n"+"hhhhhhhhhl"+"hhhhhhhhhn"+"hhhhhhhhhl"+"hhhnl", string(order))
+	require.Equal(t, "n"+strings.Repeat("hhhhhhhhhn", 9)+"hhhhhhhhhl"+"hhhhhhhhhn"+"hnl", string(order))
 }
 
 func TestFrequentHighJobsCauseFewRecalls(t *testing.T) {

@@ -135,7 +135,7 @@ type Producer struct {
 	overload   overload
 	alarm      time.Duration // 0 is none
 	expiring   bool          // expired jobs were left for a later turn, so no job is dispatched
-	preferred  int           // jobs of a higher line that were dispatched since the lower lines had a turn
+	preferred  preferred
 	unbuffered int           // dispatches that are left until workers buffer jobs again
 
 	groups      groups

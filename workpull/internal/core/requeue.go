@@ -179,10 +179,11 @@ func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint6
 	}
 }
 
-// requeueDue moves the delayed jobs that are due to the backlog.
+// requeueDue moves the delayed jobs that are due to the backlog. A job keeps its place after its first failure, and
+// always if it has a deadline. Later retries join the end, so that jobs which keep failing cannot take all slots.
 func (p *Producer) requeueDue(now time.Duration) {
 	for len(p.delayed) > 0 && p.delayed[0].runs.due <= now {
-		if j := heap.Pop(&p.delayed).(*Job); p.sample(j) {
+		if j := heap.Pop(&p.delayed).(*Job); j.deadline() != 0 || !j.runs.snoozed && j.charged() == 1 {
 			p.requeue(now, j)
 		} else {
 			p.enqueue(now, j)

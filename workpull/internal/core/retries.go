@@ -8,12 +8,15 @@ import (
 // A retry goes to a pod that has not failed the job. If such pods are busy, the job leaves the
 // backlog for the list of retries, and takes the next free place at one of them.
 //
-// The wait has a limit, so that a long job on one pod does not keep another pod idle. It ends after
-// the longest backoff, or when the list is long. A job's last attempt waits without a limit, and
-// so does a job whose pod fails everything.
+// The wait lasts a few seconds, so that a long job on one pod does not keep another pod idle. It
+// is longer only if the job's own pod looks broken, and it always leaves time before the job's deadline.
 
-// manyRetries is the length of the list at which its jobs stop waiting for another pod.
-const manyRetries = 1024
+// RetryPatience is how long a retry waits for another pod, unless the longest backoff is shorter.
+const RetryPatience = 5 * time.Second
+
+// failingMemory is how long a pod counts as failing after its last failure, unless the longest backoff is shorter.
+// A pod that gets no job cannot show that it works again.
+const failingMemory = time.Minute
 
 // miss is a run that failed or got no answer, whether it was charged or not.
 type miss struct {
@@ -42,10 +45,13 @@ func (p *Producer) avoided(now time.Duration, j *Job) []*pod {
 	if len(pods) == 0 || len(pods) == 1 && pods[0].trial && !p.lastAttempt(j) {
 		return nil
 	}
-	patient := p.lastAttempt(j) || !j.runs.overdue(now) && p.retries.length() < manyRetries
+	if p.pressed(now, j) {
+		return nil
+	}
+	patient := !p.overdue(now, j)
 	rest := p.usable
 	return slices.DeleteFunc(pods, func(o *pod) bool {
-		if o.usable == rest || !patient && !p.failing(now, o) {
+		if o.usable == rest || !patient && !p.looksBroken(now, o, j) {
 			return true
 		}
 		rest -= o.usable
@@ -70,26 +76,37 @@ func (p *Producer) lastAttempt(j *Job) bool {
 	return p.maxAttempts(j) > 0 && int(j.Attempt) >= p.maxAttempts(j)
 }
 
-// failing reports whether a pod fails everything. That is forgotten after the longest backoff,
-// because a pod that gets no job cannot show that it works again.
-func (p *Producer) failing(now time.Duration, o *pod) bool {
-	return o.streak >= longStreak && now < o.failed+p.cfg.LastBackoff
+// looksBroken reports whether a job keeps away from a pod that has failed it. The last attempt needs less
+// evidence, because a mistake makes the job dead: two failures in a row, or a recent one that another pod has confirmed.
+// A restart loses the evidence, so the pod has to confirm a job then.
+func (p *Producer) looksBroken(now time.Duration, o *pod, j *Job) bool {
+	if p.lastAttempt(j) {
+		return o.failures > 1 || o.probation > 0 || j.loaded && !o.worked
+	}
+	return o.streak >= longStreak && now < o.failed+min(p.cfg.LastBackoff, failingMemory)
 }
 
-// overdue reports whether the job has waited long enough for another pod.
-func (t *runHistory) overdue(now time.Duration) bool { return t.waitsUntil != 0 && now >= t.waitsUntil }
+// pressed reports whether a job has used half of the time that it had left when it began to wait for another pod.
+func (p *Producer) pressed(now time.Duration, j *Job) bool {
+	return j.deadline() != 0 && j.runs.waitsSince != 0 && now-j.runs.waitsSince >= p.timeLeft(now, j)
+}
+
+// overdue reports whether a job has waited long enough for another pod.
+func (p *Producer) overdue(now time.Duration, j *Job) bool {
+	return j.runs.waitsSince != 0 && now-j.runs.waitsSince >= min(RetryPatience, p.cfg.LastBackoff)
+}
 
 // awaitOtherPod starts the wait of a job that avoids a pod, unless it has begun.
-func (p *Producer) awaitOtherPod(now time.Duration, j *Job) {
-	if j.runs.waitsUntil == 0 {
-		j.runs.waitsUntil = now + p.cfg.LastBackoff
+func (t *runHistory) awaitOtherPod(now time.Duration) {
+	if t.waitsSince == 0 {
+		t.waitsSince = max(1, now)
 	}
 }
 
 // setAside moves a job from the backlog to the list of retries.
 func (p *Producer) setAside(now time.Duration, j *Job) {
 	p.line(j).remove(j)
-	p.awaitOtherPod(now, j)
+	j.runs.awaitOtherPod(now)
 	j.runs.aside = true
 	p.line(j).pushBack(j)
 }
@@ -101,7 +118,7 @@ func (p *Producer) rotate(now time.Duration, l *line) {
 	if j == nil || len(p.avoided(now, j)) == 0 {
 		return
 	}
-	if p.awaitOtherPod(now, j); j.runs.overdue(now) && l.open > 1 {
+	if j.runs.awaitOtherPod(now); p.overdue(now, j) && l.open > 1 {
 		s := l.turns.head
 		s.remove(j)
 		s.pushBack(j)

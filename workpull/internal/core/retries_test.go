@@ -4,27 +4,52 @@ import (
 	"strconv"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/job"
 )
 
-func TestARetryWaitsForABusyPodOnlyForTheLongestBackoff(t *testing.T) {
-	for attempts, want := range map[int]time.Duration{3: time.Minute, 2: 10 * time.Minute} {
-		cfg := stock
-		cfg.MaxAttempts = attempts
-		w := newRig(t, cfg, 2, 1)
-		var starts []time.Duration
-		w.handler = func(_, job int) (time.Duration, bool) {
-			if job == 0 {
-				return 10 * time.Minute, false
+const manyRetries = 1024
+
+// Job 0 keeps one of two pods busy. Job 1 fails at the other.
+func TestHowLongARetryWaitsForABusyPod(t *testing.T) {
+	for _, c := range []struct {
+		name               string
+		attempts, failures int
+		lifetime, want     time.Duration // from the last failure to the retry
+	}{
+		{"a few seconds, whatever the longest backoff is", 25, 1, 0, time.Second + RetryPatience},
+		{"also for the last attempt", 2, 1, 0, time.Second + RetryPatience},
+		{"to the end, if the last attempt would be the third at that pod", 3, 2, 0, 10*time.Minute - 7*time.Second},
+		{"half of the time that is left until the deadline", 25, 1, 5 * time.Second, 3 * time.Second},
+		{"that half even if the pod looks broken", 3, 2, 48 * time.Second, 22 * time.Second},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			cfg := stock
+			cfg.MaxAttempts, cfg.LastBackoff = c.attempts, time.Hour
+			w := newRig(t, cfg, 2, 1)
+			w.options = func(n int) (o job.Options) {
+				if n == 1 && c.lifetime > 0 {
+					o.Deadline = w.p.wall(w.now + c.lifetime).time()
+				}
+				return o
 			}
-			starts = append(starts, w.now)
-			return time.Millisecond, len(starts) == 1
-		}
-		w.submitMany(2, time.Second)
-		w.play(11 * time.Minute)
-		w.want(2, 0)
-		if got := (starts[1] - starts[0]).Round(10 * time.Second); got != want {
-			t.Errorf("with %d attempts the retry started after %v, wanted %v", attempts, got, want)
-		}
+			var starts []time.Duration
+			w.handler = func(_, n int) (time.Duration, bool) {
+				if n == 0 {
+					return 10 * time.Minute, false
+				}
+				starts = append(starts, w.now)
+				return time.Millisecond, len(starts) <= c.failures
+			}
+			w.submitMany(2, time.Second)
+			w.play(3 * time.Second)
+			require.Equal(t, job.OtherPod, w.p.Describe(w.p.Job("1")).Detail)
+			w.play(11 * time.Minute)
+			w.want(2, 0)
+			require.InDelta(t, c.want.Seconds(), (starts[c.failures] - starts[c.failures-1]).Seconds(), 1)
+		})
 	}
 }
 
@@ -38,15 +63,16 @@ func TestALastAttemptDoesNotBlockOtherRetries(t *testing.T) {
 		if job == 0 {
 			return time.Hour, false
 		}
-		failures[job]--
-		return time.Millisecond, failures[job] >= 0
+		if failures[job]--; failures[job] < 0 {
+			return 10 * time.Minute, false
+		}
+		return time.Millisecond, true
 	}
 	w.submitMany(2, time.Second)
 	w.submit(90*time.Second, 2)
 	w.play(5 * time.Minute)
-	if s, _ := w.p.Explain("1"); w.want(1, 0).Waiting != 1 || s.Attempt != 3 {
-		t.Errorf("job 1 is %+v", s)
-	}
+	require.Equal(t, job.OtherPod, w.p.Describe(w.p.Job("1")).Detail)
+	require.Equal(t, StateRunning, w.p.Job("2").Phase())
 }
 
 func TestAMendedPodTakesRetriesThatTheOthersCannot(t *testing.T) {
@@ -70,24 +96,6 @@ func TestAMendedPodTakesRetriesThatTheOthersCannot(t *testing.T) {
 	w.want(3*manyRetries-1, 0)
 }
 
-func TestManyRetriesDoNotWaitForABusyPod(t *testing.T) {
-	w := newRig(t, stock, 2, 1)
-	ran := map[int]bool{}
-	w.handler = func(_, job int) (time.Duration, bool) {
-		if job == 0 {
-			return time.Hour, false
-		}
-		first := !ran[job]
-		ran[job] = true
-		return time.Millisecond, first && job%2 == 1
-	}
-	w.submitMany(4*manyRetries, time.Millisecond)
-	w.play(30 * time.Second)
-	if s := w.p.Snapshot(w.now); s.Waiting != manyRetries-1 {
-		t.Errorf("%d jobs wait, wanted %d", s.Waiting, manyRetries-1)
-	}
-}
-
 func TestARetryPrefersAnIdleUnreadyPodToTheOneThatFailedIt(t *testing.T) {
 	w := newRig(t, stock, 2, 1)
 	w.handler = brokenBelow(1, time.Second)
@@ -108,23 +116,26 @@ func TestWaitingLastAttemptsDoNotStopOtherJobs(t *testing.T) {
 		}
 		w.submitMany(1+4*manyRetries, 5*time.Millisecond)
 		w.play(time.Minute)
-		w.want(2*manyRetries, 0)
+		require.EqualValues(t, 2*manyRetries, w.p.Snapshot(w.now).Confirmed)
 	}
 }
 
-// Job 0 keeps one pod busy. Jobs 1 and 2 are suspects, and job 1 fails at the other pod.
+// Job 0 keeps one pod busy. Jobs 1 and 2 are suspects, and job 1 fails twice at the other pod.
 func TestASuspectThatWaitsForAnotherPodDoesNotBlockOtherSuspects(t *testing.T) {
 	cfg := stock
-	cfg.MaxAttempts = 2
+	cfg.MaxAttempts = 3
 	w := newRig(t, cfg, 2, 1)
 	w.handler = func(_, job int) (time.Duration, bool) {
 		if job == 0 {
 			return time.Hour, false
 		}
-		return time.Second, job == 1
+		if job == 1 {
+			return time.Second, true
+		}
+		return 10 * time.Minute, false
 	}
 	w.submit(0, 0)
-	for job, at := range map[int]time.Duration{1: time.Second, 2: 10 * time.Second} {
+	for job, at := range map[int]time.Duration{1: time.Second, 2: 30 * time.Second} {
 		w.after(at, func() {
 			w.p.cursor++
 			j := &Job{ID: strconv.Itoa(job), StoreSequence: w.p.cursor, Attempt: 1, payload: &resident{}, solo: true}
@@ -133,5 +144,6 @@ func TestASuspectThatWaitsForAnotherPodDoesNotBlockOtherSuspects(t *testing.T) {
 		})
 	}
 	w.play(2 * time.Minute)
-	w.want(1, 0)
+	w.want(0, 0)
+	require.Equal(t, StateRunning, w.p.Job("2").Phase())
 }

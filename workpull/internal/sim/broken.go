@@ -16,6 +16,7 @@ const evidence = 5
 // pod is what the world knows of the workers whose names have the same beginning.
 type pod struct {
 	brokenUntil time.Duration
+	finishedAt  time.Duration // when a job was last finished there
 	unready     bool
 	failed      map[int32]int // for each job, its runs there that were not finished
 }
@@ -52,8 +53,8 @@ func (w *World) turnProbe(v *process) {
 }
 
 // judgeRetry checks a job that goes to the pod of its last failure. If another pod is healthy,
-// that is not its last attempt, and it has waited for that pod or its own is on trial. A job that has run
-// or was announced elsewhere since may have missed there too.
+// the job has waited for that pod, or its own is on trial, or its deadline is near. A last attempt does not return to a
+// pod that has failed it twice and confirmed nothing. A job that has run or was announced elsewhere since may have missed there too.
 func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 	if d.Attempt == 1 {
 		return
@@ -74,13 +75,23 @@ func (w *World) judgeRetry(b *binding, d *core.Delivery) {
 	})
 	switch {
 	case other < 0, j.last.binding != nil && elsewhere(j.last.binding.process), elsewhere(j.announcedBy):
-	case int(d.Attempt) == w.attemptsOf(d.ID):
+	case !j.options.Deadline.IsZero() && j.pastDeadline(2*w.now-last.At):
+	case int(d.Attempt) == w.attemptsOf(d.ID) && w.failedTwice(name, job.Failures):
 		w.fail("no job dies by one pod", "%s has its last attempt at %s again, and %s is healthy", d.ID, name, s.Workers[other].Identity)
-	case w.now-last.At < lastBackoff && w.doneElsewhere(name) < evidence:
+	case w.now-last.At < core.RetryPatience && w.doneElsewhere(name) < evidence:
 		w.fail("a retry goes to another pod", "%s returns to %s after %s, and %s is healthy", d.ID, name, w.now-last.At, s.Workers[other].Identity)
 	default:
 		w.Seen[RetriedAtSamePod]++
 	}
+}
+
+// failedTwice reports whether the last two failures were at a pod that has finished no job since.
+func (w *World) failedTwice(pod string, failures []core.Failure) bool {
+	if len(failures) < 2 {
+		return false
+	}
+	first := failures[len(failures)-2]
+	return podName(first.Worker) == pod && w.pods[pod].finishedAt < first.At-lease // a confirmation may be slow
 }
 
 // doneElsewhere counts the unfinished runs at a pod whose jobs are done.

@@ -339,7 +339,7 @@ func (w *World) finish(v *process, run uint64, outcome runOutcome) {
 		v.consumer.Declined(w.now, "worker", v.session, v.binding, d.ID, outcome.exception(jobNumber(d.ID), d.Sequence))
 		return
 	}
-	v.finished = true
+	v.finished, w.podOf(v.identity).finishedAt = true, w.now
 	w.podOf(v.identity).failed[jobNumber(d.ID)]--
 	v.consumer.Confirmed(w.now, "worker", v.session, v.binding, d.Sequence, d.ID, w.returned(v))
 }
