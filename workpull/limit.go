@@ -3,6 +3,7 @@ package workpull
 import (
 	"slices"
 
+	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
@@ -44,8 +45,8 @@ func (f Full) equal(other Full) bool {
 	return f.Backlog == other.Backlog && f.Schedule == other.Schedule && f.Memory == other.Memory && f.groups == other.groups && slices.Equal(f.large, other.large)
 }
 
-// WithReliableBacklogLimit makes the store-ahead a limit of the waiting and delayed jobs. It must be
-// at least 1. The controller then asks for no more jobs than fit, even if workers have demand. With a full
+// WithReliableBacklogLimit makes the store-ahead a limit of the waiting jobs, and of those that are delayed for at most
+// 30 seconds. It must be at least 1. The controller then asks for no more jobs than fit, even if workers have demand. With a full
 // backlog it asks for one job at a time, for scheduled jobs and small groups. A program that keeps
 // to the limits answers no RequestNext with a job for which there is no room.
 //
@@ -57,6 +58,15 @@ func WithReliableBacklogLimit(watch func(Full)) ProducerOption {
 			return &OptionError{Option: "WithReliableBacklogLimit", Got: "nil", Want: "a function"}
 		}
 		s.backlogWatch = watch
+		return nil
+	}
+}
+
+// WithReliableAdmission is for the stock producer, which reserves a place at a gate for each job that is not
+// scheduled. The controller then keeps all its credits open, so jobs that have room share commits in a full backlog too.
+func WithReliableAdmission(gate *admission.Gate) ProducerOption {
+	return func(s *spec) error {
+		s.gate = gate
 		return nil
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/tochemey/goakt/v3/extension"
 	"github.com/tochemey/goakt/v3/remote"
 
+	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/workpull/internal/codec"
 	"github.com/workpull/operator/workpull/internal/core"
 )
@@ -65,6 +66,7 @@ type spec struct {
 	memoryLimit  int                    // 0 is none
 	history      *core.History          // nil is none
 	backlogWatch func(Full)             // nil without a limit
+	gate         *admission.Gate        // nil unless the program reserves places
 	endWatch     func(messageID string) // nil is none
 
 	// of a worker

@@ -67,6 +67,8 @@ func (s *spec) validate(system actor.ActorSystem) error {
 		return &OptionError{Option: "WithReliableResults", Got: fmt.Sprintf("a queue of type %T", s.queue), Want: "a MetadataWorkQueue, or no queue"}
 	case s.backlogWatch != nil && s.producer.StoreAhead == 0:
 		return &OptionError{Option: "WithReliableBacklogLimit", Got: "a limit of 0 jobs", Want: "WithReliableStoreAhead of at least 1"}
+	case s.gate != nil && s.backlogWatch == nil:
+		return &OptionError{Option: "WithReliableAdmission", Got: "no limit", Want: "WithReliableBacklogLimit too"}
 	case s.address != nil && system != nil && system.InCluster():
 		return &OptionError{
 			Option: "WithReliableRemoteProducer", Got: "an address in a system that resolves through its cluster",

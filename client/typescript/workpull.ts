@@ -125,6 +125,7 @@ export class Client {
   readonly #url: string;
   readonly #retryForMs: number;
   readonly #requestTimeoutMs: number;
+  readonly #workerPod = workerPod();
   readonly #headers: Record<string, string>;
   readonly #token?: string;
   readonly #tokenFile?: string;
@@ -298,7 +299,7 @@ export class Client {
   async #send(method: string, path: string, signal?: AbortSignal, body?: Bytes, own?: Record<string, string>): Promise<Answer> {
     const token = this.#tokenFile === undefined ? this.#token : await readToken(this.#tokenFile);
     signal?.throwIfAborted();
-    const headers = { ...this.#headers, ...own };
+    const headers = { ...this.#workerPod, ...this.#headers, ...own };
     if (token) headers.authorization = `Bearer ${token}`;
     for (const name of Object.keys(headers)) headers[name] = latin1(encode(headers[name])); // fetch sends a byte for each character
     const request = new AbortController();
@@ -564,7 +565,18 @@ function parseToken(source: string, text: string): string {
   return token;
 }
 
-declare const process: { getBuiltinModule?(name: string): unknown };
+declare const process: { env?: Record<string, string | undefined>; getBuiltinModule?(name: string): unknown };
+
+// Returns the header by which a handler names its pod, so that its jobs have room in a full backlog.
+function workerPod(): Record<string, string> {
+  try {
+    if (!process.env?.WORKPULL_CONCURRENCY && !process.env?.WORKPULL_JOB_ID) return {};
+    return { "worker-pod": /^[\w.-]{1,253}$/.exec(process.env.HOSTNAME ?? "")?.[0] ?? "unknown" };
+  } catch {
+    return {}; // the runtime has no environment, or forbids reading it
+  }
+}
+
 type Files = { stat(path: string): Promise<{ size: number; isFile(): boolean }>; readFile(path: string): Promise<Uint8Array> };
 
 async function readToken(path: string): Promise<string> {

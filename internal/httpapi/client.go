@@ -14,6 +14,8 @@ import (
 	"net/http"
 	"net/url"
 	"time"
+
+	"github.com/workpull/operator/internal/joboption"
 )
 
 const (
@@ -71,6 +73,9 @@ func (c *Client) send(ctx context.Context, method, path string, header http.Head
 	credentials, err := c.credentials()
 	if err != nil {
 		return nil, Final{err}
+	}
+	if pod := workerPod(); pod != "" {
+		request.Header.Set(joboption.WorkerPodHeader, pod)
 	}
 	maps.Copy(request.Header, credentials)
 	maps.Copy(request.Header, header)

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/internal/jobid"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
@@ -47,7 +48,7 @@ func (i *intake) newSubmission(id string, posted posting) submission {
 }
 
 // post gives a job to the inbox. Held is nil for a job that is not in a batch.
-func (i *intake) post(ctx context.Context, own submission, held heldGroups) *ticket {
+func (i *intake) post(ctx context.Context, own submission, held heldKinds) *ticket {
 	t := &ticket{queueFull: i.watch.isFull(), deadline: time.Now().Add(i.acceptWithin), submission: i.inbox.submit(&own, held)}
 	if t.joined = t.submission != &own; !t.joined && !t.noRoom() && i.inbox.takeWake() {
 		if err := i.endpoint.wake(ctx); err != nil {
@@ -58,7 +59,7 @@ func (i *intake) post(ctx context.Context, own submission, held heldGroups) *tic
 	return t
 }
 
-func (t *ticket) noRoom() bool { return isClosed(t.settled) && errors.Is(t.err, errNoRoom) }
+func (t *ticket) noRoom() bool { return isClosed(t.settled) && errors.Is(t.err, admission.ErrNoRoom) }
 
 // created reports whether the ticket's own submission has become a job.
 func (t *ticket) created() bool {
@@ -70,11 +71,7 @@ func (i *intake) accept(ctx context.Context, id string, posted posting) *reply {
 	if refused := checkDeadline(posted.options); refused != nil {
 		return i.unlessKnown(ctx, id, refused)
 	}
-	own := i.newSubmission(id, posted)
-	if i.inbox.crowded(&own, int(i.maxPending.Load())) {
-		return i.answerFull(ctx, id)
-	}
-	t := i.post(ctx, own, nil)
+	t := i.post(ctx, i.newSubmission(id, posted), nil)
 	i.wait(ctx, t)
 	return i.outcome(ctx, id, t)
 }
@@ -99,10 +96,10 @@ func (i *intake) outcome(ctx context.Context, id string, t *ticket) *reply {
 	switch {
 	case !isClosed(t.settled):
 		return i.answerUnaccepted(t.id, nil)
-	case errors.Is(t.err, errNoMemory):
+	case errors.Is(t.err, admission.ErrNoMemory):
 		return i.unlessKnown(ctx, id, i.memoryFull())
 	case t.noRoom():
-		return i.answerFull(ctx, id)
+		return i.unlessKnown(ctx, id, refusal(http.StatusTooManyRequests, fmt.Sprintf("the backlog is at its limit of %d jobs (maxPending)", i.maxPending.Load()), tryLater))
 	case errors.Is(t.err, errScheduleFull):
 		return i.unlessKnown(ctx, id, i.scheduleFull())
 	case errors.Is(t.err, errTooManyGroups):
@@ -116,11 +113,6 @@ func (i *intake) outcome(ctx context.Context, id string, t *ticket) *reply {
 		return i.answerKnown(job.Info{ID: t.id, State: t.state(), Digest: t.digest})
 	}
 	return &reply{code: http.StatusAccepted, job: &job.Info{ID: t.id, State: t.state()}}
-}
-
-// answerFull returns the answer for a job that finds no room in the backlog.
-func (i *intake) answerFull(ctx context.Context, id string) *reply {
-	return i.unlessKnown(ctx, id, refusal(http.StatusTooManyRequests, fmt.Sprintf("the backlog is at its limit of %d jobs (maxPending)", i.maxPending.Load()), tryLater))
 }
 
 func (i *intake) scheduleFull() *reply {

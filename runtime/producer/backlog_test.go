@@ -33,7 +33,7 @@ func TestABatchThatFillsARestoredBacklogGets429(t *testing.T) {
 // The controller has asked for a second job before the first one returns from its worker.
 func TestAJobGets429IfFailedJobsHaveFilledTheBacklog(t *testing.T) {
 	t.Parallel()
-	p, r := ready(t, map[string]string{podenv.MaxPending: "1", podenv.Backoff: "1h", podenv.BackoffMax: "1h"})
+	p, r := ready(t, map[string]string{podenv.MaxPending: "1", podenv.Backoff: "30s", podenv.BackoffMax: "30s"})
 	spawnHandler(t, p, &handler{reject: true})
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
 	r.becomes(t, "a", Delayed)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/job"
 )
 
@@ -75,7 +76,7 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 	// The lines that have arrived are submitted even if the connection breaks.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), i.batches.upload+i.acceptWithin)
 	defer cancel()
-	b := &batch{intake: i, request: r, options: options, answers: newBatchAnswers(i.batches.lines), lookups: batchLookups, held: heldGroups{}}
+	b := &batch{intake: i, request: r, options: options, answers: newBatchAnswers(i.batches.lines), lookups: batchLookups, held: heldKinds{}, children: i.fromHandler(r)}
 	if parent := r.Header["Traceparent"]; parent != nil {
 		b.trace = http.Header{"Traceparent": parent, "Tracestate": r.Header["Tracestate"]}
 	}
@@ -112,7 +113,7 @@ func (i *intake) takeSlot() bool {
 	}
 	i.batches.queued.Add(1)
 	defer i.batches.queued.Add(-1)
-	i.inbox.wakeBatches()
+	i.inbox.gate.Wake()
 	select {
 	case i.batches.slots <- struct{}{}:
 		return true
@@ -153,11 +154,12 @@ func emptyBatch() *reply { return badInput("the batch is empty", wantedLine) }
 
 // batch is one request to POST /v1/batch.
 type batch struct {
-	intake  *intake
-	request *http.Request
-	options job.Options // of the request, for lines without their own
-	trace   http.Header // of the request, for all lines; nil if it has none
-	answers *batchAnswers
+	intake   *intake
+	request  *http.Request
+	options  job.Options // of the request, for lines without their own
+	trace    http.Header // of the request, for all lines; nil if it has none
+	answers  *batchAnswers
+	children bool // a handler has sent it
 
 	warnedOfNames bool
 
@@ -165,9 +167,9 @@ type batch struct {
 	bytes       int           // of their texts
 	waited      time.Duration // for room in the backlog
 	lookups     time.Duration // what is left of batchLookups
-	held        heldGroups
+	held        heldKinds
 	grouped     bool // it counts in batches.grouped
-	doneWaiting bool // it waits for no more room, so the held groups stay refused
+	doneWaiting bool // it waits for no more room, so the held kinds stay refused
 	// halt is the answer for all further new jobs, once a line got 503. So the lines do not
 	// wait for a stalled queue one after the other, and no job that is read later overtakes the refused one.
 	// Lines that are in the pipeline already may still be accepted.
@@ -276,7 +278,7 @@ func (b *batch) longestPipeline() int {
 	switch {
 	case b.grouped: // other groups would wait behind them
 		return pipelineLines
-	case b.waited > 0 || b.intake.inbox.backlogFull(): // a commit then stores few jobs, and the last lines would time out
+	case b.waited > 0: // they would all be posted again for each job that leaves the backlog
 		return pipelineLines
 	}
 	return min(credits, int(b.intake.maxPending.Load())/(2*maxBatches)) // single jobs keep half of maxPending
@@ -307,7 +309,7 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, posting, *rep
 		return post.id, posting{}, b.intake.compare(ctx, early, post.body)
 	}
 	payload.Body = post.body
-	return post.id, posting{payload, post.options}, nil
+	return post.id, posting{payload, post.options, b.children}, nil
 }
 
 // post gives a line to the inbox, or answers it if the batch has halted.
@@ -347,11 +349,11 @@ func (b *batch) waitForRoom(ctx context.Context, first *batchLine) {
 		patience = 0
 	}
 	for first.ticket.noRoom() {
-		b.doneWaiting = !b.roomComes(first.posted.options.Group, began.Add(patience))
+		b.doneWaiting = !b.roomComes(first.posted.kind(), began.Add(patience))
 		if b.halt = i.checkAccepting(); b.halt != nil || b.doneWaiting {
 			return
 		}
-		i.inbox.release(b.held)
+		clear(b.held)
 		for _, line := range b.pipeline {
 			if line.ticket != nil && line.ticket.noRoom() {
 				line.ticket = i.post(ctx, line.posted, b.held)
@@ -361,12 +363,12 @@ func (b *batch) waitForRoom(ctx context.Context, first *batchLine) {
 	}
 }
 
-// roomComes waits until the backlog has room for a job of a group. A group does not wait while
+// roomComes waits until the backlog has room for a kind of job. A group does not wait while
 // another batch needs a slot, because that batch's groups may have room.
-func (b *batch) roomComes(group string, deadline time.Time) bool {
+func (b *batch) roomComes(kind admission.Kind, deadline time.Time) bool {
 	for i := b.intake; ; {
-		has, changed := i.inbox.room(group)
-		if has || group != "" && i.batches.queued.Load() > 0 {
+		has, changed := i.inbox.gate.HasRoom(kind, b.children)
+		if has || kind.Group != "" && i.batches.queued.Load() > 0 {
 			return has
 		}
 		select {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -40,22 +41,48 @@ func TestOneCommitStoresAndAcceptsAJob(t *testing.T) {
 	}
 }
 
+func TestJobsThatHaveRoomShareCommitsInAFullBacklog(t *testing.T) {
+	t.Parallel()
+	set := embedded(t)
+	set[podenv.MaxPending] = "100"
+	p, r := patient(t, set)
+	commits := make(chan workpull.WorkBatch)
+	p.newQueue = func() durable { return &recorded{p.openQueue(), commits} }
+	r.runs(t, p)
+	r.becomesReady(t, "the producer becomes ready")
+	for _, c := range []struct {
+		fields string
+		lines  int
+	}{{`"group":"flood"`, 100}, {`"group":"other"`, 10}, {`"priority":"high"`, 100}, {`"runAt":"1h"`, 100}} {
+		file := strings.Repeat(`{"text":"x",`+c.fields+"}\n", c.lines)
+		connection := r.beginBatch(t, len(file), file)
+		await.True(t, "all lines are on offer while one commit waits", func() bool {
+			p.inbox.mu.Lock()
+			defer p.inbox.mu.Unlock()
+			return len(p.inbox.offers) == c.lines
+		})
+		for stored := 0; stored < c.lines; {
+			stored += len(await.Value(t, "the jobs are committed", commits).Stores())
+		}
+		require.Equal(t, batchTotals{Accepted: c.lines}, endBatch(t, connection, "").totals)
+	}
+	require.Equal(t, 429, r.call(t, "POST", "/v1/jobs", "x", "Workpull-Group", "flood").code)
+}
+
 func TestAPipelineIsLongOnlyWhileThereIsRoom(t *testing.T) {
 	for name, c := range map[string]struct {
 		maxPending, lines int
-		full, grouped     bool
+		grouped           bool
 		waited            time.Duration
 	}{
 		"a small backlog":       {maxPending: 1000, lines: 256},
 		"the default":           {maxPending: 10_000, lines: 625},
 		"a large backlog":       {maxPending: 1_000_000, lines: 1024},
-		"a full backlog":        {maxPending: 1_000_000, full: true, lines: 256},
 		"a group":               {maxPending: 1_000_000, grouped: true, lines: 256},
 		"after a wait for room": {maxPending: 1_000_000, waited: 1, lines: 256},
 	} {
-		b := &batch{intake: &intake{inbox: newInbox()}, waited: c.waited, grouped: c.grouped}
+		b := &batch{intake: &intake{}, waited: c.waited, grouped: c.grouped}
 		b.intake.maxPending.Store(int64(c.maxPending))
-		b.intake.inbox.setFull(workpull.Full{Backlog: c.full})
 		for !b.pipelineFull() {
 			b.pipeline = append(b.pipeline, nil)
 		}

@@ -3,22 +3,18 @@ package producer
 import (
 	"container/list"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/workpull"
 )
 
 var (
-	// errNoRoom refuses a job because the backlog is at its limit.
-	errNoRoom = errors.New("the backlog is full")
-	// errNoMemory is errNoRoom where the jobs have used up their memory.
-	errNoMemory = fmt.Errorf("%w for the memory limit", errNoRoom)
 	// errScheduleFull refuses a job because those with a run-at time are at their limit.
 	errScheduleFull = errors.New("the schedule is full")
 	// errTooManyGroups refuses a job of a new group because the groups are at their limit.
@@ -38,6 +34,7 @@ const maxOfferBytes = 4 << 20
 type posting struct {
 	payload *jobpb.Job
 	options job.Options
+	child   bool // a handler has sent it
 }
 
 // submission is a job that was posted and is not stored yet.
@@ -47,20 +44,25 @@ type submission struct {
 	digest   uint64 // of the body
 	received time.Time
 
-	// The inbox guards these four.
+	// The inbox guards these two.
 	place   *list.Element // while it is queued
-	offered bool          // now or in an earlier session, which may have stored it
 	waiters int           // requests
-	batches []heldGroups  // of the requests that are batches
 
 	settled chan struct{} // closed when it is stored or refused; the fields below are final then
 	err     error         // why it is refused
 	known   *job.Info     // the job that had the id before, if there was one
 }
 
-// heldGroups are the groups of which one batch has a line that found no room. The inbox refuses the batch's
-// further lines of these groups, so that none overtakes that line. The inbox guards the map.
-type heldGroups map[string]error
+// heldKinds are the kinds of jobs of which one batch has a line that found no room. The inbox refuses the batch's
+// further lines of these kinds, so that none overtakes that line.
+type heldKinds map[admission.Kind]error
+
+func (s *submission) kind() admission.Kind {
+	if s.options.Priority == job.Normal { // which is also the default
+		return admission.Kind{Group: s.options.Group}
+	}
+	return admission.Kind{Group: s.options.Group, Priority: s.options.Priority}
+}
 
 // scheduled reports whether the job's run-at time was in the future when it was posted.
 func (s *submission) scheduled() bool { return s.options.RunAt.After(s.received) }
@@ -73,43 +75,25 @@ func (s *submission) state() State {
 	return Waiting
 }
 
-// refusal returns why there is no room for the job, or nil.
-func (s *submission) refusal(full workpull.Full) error {
-	switch scheduled := s.scheduled(); {
-	case full.Memory:
-		return errNoMemory
-	case scheduled && full.Schedule:
-		return errScheduleFull
-	case scheduled:
-	case full.TooManyGroups(s.options.Group):
-		return errTooManyGroups
-	case !full.HasRoom(s.options.Group):
-		return errNoRoom
-	}
-	return nil
-}
-
 // inbox holds the submissions. Each is queued until the controller asks for a job, and then
 // offered until the controller has stored it. After that, only the controller knows the job.
 type inbox struct {
-	mu        sync.Mutex
-	byID      map[string]*submission
-	queue     list.List              // of *submission
-	offers    map[uint64]*submission // by token
-	bytes     int                    // of the bodies on offer
-	wakeDue   bool                   // the dispatcher has found nothing to offer, and was not woken since
-	session   uint64
-	answered  uint64         // highest token of the session that got a job
-	created   uint64         // jobs that were stored and had no known id
-	scheduled int            // submissions of scheduled jobs
-	byGroup   map[string]int // the other submissions
+	mu       sync.Mutex
+	byID     map[string]*submission
+	queue    list.List              // of *submission
+	offers   map[uint64]*submission // by token
+	bytes    int                    // of the bodies on offer
+	wakeDue  bool                   // the dispatcher has found nothing to offer, and was not woken since
+	session  uint64
+	answered uint64 // highest token of the session that got a job
+	created  uint64 // jobs that were stored and had no known id
 
-	full    workpull.Full
-	changed chan struct{} // closed at the next change of full
+	full workpull.Full
+	gate *admission.Gate // has a place for each submission that is not scheduled
 }
 
-func newInbox() *inbox {
-	return &inbox{byID: map[string]*submission{}, offers: map[uint64]*submission{}, byGroup: map[string]int{}, changed: make(chan struct{}), wakeDue: true}
+func newInbox(maxPending int) *inbox {
+	return &inbox{gate: admission.New(maxPending), byID: map[string]*submission{}, offers: map[uint64]*submission{}, wakeDue: true}
 }
 
 func isClosed(c <-chan struct{}) bool {
@@ -121,67 +105,49 @@ func isClosed(c <-chan struct{}) bool {
 	}
 }
 
-// room reports whether the backlog has room for a job of a group. The channel is closed when that may have changed.
-func (b *inbox) room(group string) (has bool, changed <-chan struct{}) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.full.HasRoom(group), b.changed
-}
-
-func (b *inbox) backlogFull() bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.full.Backlog
-}
-
-// wakeBatches makes the batches that wait for room look again.
-func (b *inbox) wakeBatches() {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	close(b.changed)
-	b.changed = make(chan struct{})
-}
-
-// release lets a batch post its refused lines again.
-func (b *inbox) release(held heldGroups) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	clear(held)
-}
-
-// setFull notes for which jobs the controller has no room, and refuses those that are queued.
+// setFull notes the limits that the gate does not keep.
 func (b *inbox) setFull(full workpull.Full) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	close(b.changed)
-	b.full, b.changed = full, make(chan struct{})
-	for e := b.queue.Back(); e != nil; {
-		s := e.Value.(*submission)
-		e = e.Prev()
-		if err := s.refusal(full); err != nil && !s.offered {
-			b.settle(s, err)
-		}
+	b.full = full
+}
+
+// admit returns why there is no room for a job, or nil.
+func (b *inbox) admit(s *submission, held heldKinds) error {
+	switch scheduled := s.scheduled(); {
+	case scheduled && b.full.Memory:
+		return admission.ErrNoMemory
+	case scheduled && b.full.Schedule:
+		return errScheduleFull
+	case scheduled:
+		return nil
+	case b.full.TooManyGroups(s.options.Group):
+		return errTooManyGroups
+	case held[s.kind()] != nil:
+		return held[s.kind()]
 	}
+	err := b.gate.Reserve(s.id, s.kind(), s.child)
+	if err != nil && held != nil {
+		held[s.kind()] = err
+	}
+	return err
 }
 
 // submit queues a submission and returns it, or returns the earlier one with its id. It refuses
 // a job for which there is no room. Held is nil for a job that is not in a batch.
-func (b *inbox) submit(s *submission, held heldGroups) *submission {
+func (b *inbox) submit(s *submission, held heldKinds) *submission {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if earlier := b.byID[s.id]; earlier != nil {
-		earlier.join(held)
+		earlier.waiters++
 		return earlier
 	}
-	s.join(held)
-	s.settled, s.place = make(chan struct{}), b.queue.PushBack(s)
-	b.byID[s.id] = s
-	b.count(s, 1)
-	if err := s.refusal(b.full); err != nil {
-		b.settle(s, err)
-	} else if err := held[s.options.Group]; err != nil && !s.scheduled() {
-		b.settle(s, err)
+	s.waiters, s.settled = 1, make(chan struct{})
+	if s.err = b.admit(s, held); s.err != nil {
+		close(s.settled)
+		return s
 	}
+	s.place, b.byID[s.id] = b.queue.PushBack(s), s
 	return s
 }
 
@@ -202,22 +168,6 @@ func (b *inbox) missWake() {
 	b.wakeDue = true
 }
 
-// join adds a request that waits for the submission.
-func (s *submission) join(held heldGroups) {
-	if s.waiters++; held != nil {
-		s.batches = append(s.batches, held)
-	}
-}
-
-// count adds a submission to the counts if n is 1, and removes it if n is -1.
-func (b *inbox) count(s *submission, n int) {
-	if group := s.options.Group; s.scheduled() {
-		b.scheduled += n
-	} else if b.byGroup[group] += n; b.byGroup[group] == 0 {
-		delete(b.byGroup, group)
-	}
-}
-
 // leave ends the wait of one request. A queued submission is removed with its last request.
 func (b *inbox) leave(s *submission) {
 	b.mu.Lock()
@@ -234,11 +184,8 @@ func (b *inbox) settle(s *submission, err error) {
 	}
 	s.place, s.err = nil, err
 	delete(b.byID, s.id)
-	b.count(s, -1)
-	if errors.Is(err, errNoRoom) {
-		for _, held := range s.batches {
-			held[s.options.Group] = err
-		}
+	if err != nil || s.known != nil { // a new job takes its place over
+		b.gate.Release(s.id)
 	}
 	close(s.settled)
 }
@@ -248,20 +195,6 @@ func (b *inbox) find(id string) (s *submission, all int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.byID[id], len(b.byID)
-}
-
-// crowded reports whether so many submissions wait that a new one must be refused. The queue may be stalled.
-// Scheduled jobs are counted apart from the others. One group cannot reach the limit of all, even with batches.
-func (b *inbox) crowded(s *submission, maxPending int) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	switch {
-	case b.byID[s.id] != nil:
-		return false
-	case s.scheduled():
-		return b.scheduled >= max(maxPending, 2*maxBatches*pipelineLines) // batches alone do not reach it
-	}
-	return b.byGroup[s.options.Group] >= maxPending || len(b.byID)-b.scheduled >= 2*maxPending+maxBatches*pipelineLines
 }
 
 // total counts the jobs that submissions have created.
@@ -318,7 +251,7 @@ func (b *inbox) offer(token uint64) *submission {
 		return nil
 	}
 	s := b.queue.Remove(b.queue.Front()).(*submission)
-	s.place, s.offered, b.offers[token], b.answered = nil, true, s, token
+	s.place, b.offers[token], b.answered = nil, s, token
 	b.bytes += len(s.payload.GetBody())
 	return s
 }

@@ -7,14 +7,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
-	"github.com/workpull/operator/workpull"
 )
 
 // inboxOf returns an inbox with queued submissions, in session 1.
 func inboxOf(ids ...string) (*inbox, []*submission) {
-	b := newInbox()
+	b := newInbox(10_000)
 	b.enter(1)
 	var all []*submission
 	for _, id := range ids {
@@ -69,45 +69,31 @@ func TestJobOfAClientThatLeft(t *testing.T) {
 	require.Nil(t, b.offer(2))
 }
 
-func TestAFullBacklogRefusesWhatWasNeverOffered(t *testing.T) {
-	b, jobs := inboxOf("maybe stored", "second", "third")
-	b.offer(1)
-	b.enter(2)
-	held := heldGroups{}
-	b.submit(&submission{id: "third"}, held)
-	b.setFull(workpull.Full{Backlog: true})
-	require.False(t, isClosed(jobs[0].settled), "429 would tell its client that it does not run")
-	require.ErrorIs(t, jobs[1].err, errNoRoom)
-	require.ErrorIs(t, jobs[2].err, errNoRoom)
-
-	has, changed := b.room("")
-	require.False(t, has || isClosed(changed))
-	b.setFull(workpull.Full{Backlog: false})
-	require.True(t, isClosed(changed))
-	require.ErrorIs(t, b.submit(&submission{id: "fourth"}, held).err, errNoRoom, "it would overtake the third")
+func TestNoLineOvertakesOneOfItsKindThatFoundNoRoom(t *testing.T) {
+	b, held := newInbox(1), heldKinds{}
+	first := b.submit(ofGroup("a", 1), held)
+	require.ErrorIs(t, b.submit(ofGroup("a", 2), held).err, admission.ErrNoRoom)
+	b.leave(first)
+	require.ErrorIs(t, b.submit(ofGroup("a", 3), held).err, admission.ErrNoRoom)
 	require.NoError(t, b.submit(ofGroup("other", 1), held).err)
-	b.release(held)
-	require.NoError(t, b.submit(&submission{id: "third"}, held).err)
+}
+
+func TestAJobThatIsNotCreatedGivesUpItsPlace(t *testing.T) {
+	b := newInbox(1)
+	for token, end := range []func(token uint64){
+		func(token uint64) { b.endOffer(token, &job.Info{}, nil) },
+		func(token uint64) { b.endOffer(token, nil, errors.New("too large")) },
+		func(uint64) { b.abandon() },
+		func(uint64) {},
+	} {
+		require.NoError(t, b.submit(ofGroup("a", token), nil).err)
+		b.offer(uint64(token))
+		end(uint64(token))
+	}
 }
 
 func ofGroup(group string, n int) *submission {
 	return &submission{id: fmt.Sprint(group, n), posting: posting{options: job.Options{Group: group}}}
-}
-
-func TestOneGroupDoesNotCrowdOutAnother(t *testing.T) {
-	const maxPending = 10
-	b, _ := inboxOf()
-	for n := range maxPending + maxBatches*pipelineLines {
-		b.submit(ofGroup("a", n), nil)
-	}
-	require.True(t, b.crowded(ofGroup("a", -1), maxPending))
-	for n := range maxPending {
-		require.False(t, b.crowded(ofGroup("b", n), maxPending))
-		b.submit(ofGroup("b", n), nil)
-	}
-	require.True(t, b.crowded(ofGroup("c", 0), maxPending), "all groups together have a limit too")
-	b.abandon()
-	require.Empty(t, b.byGroup)
 }
 
 func TestAnAbandonedInboxAnswersWhoWaits(t *testing.T) {

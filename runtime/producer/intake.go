@@ -8,6 +8,7 @@ import (
 	"hash/maphash"
 	"log/slog"
 	"mime"
+	"net"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -15,6 +16,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/workpull/operator/internal/budget"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/internal/jobpb"
@@ -98,6 +100,8 @@ type endpoint interface {
 	cancel(ctx context.Context, id string) (running bool, err error)
 	// pods maps worker processes to the names of their pods.
 	pods() map[string]string
+	// fromWorker reports whether an IP address or a pod's name is that of a connected worker.
+	fromWorker(address, pod string) bool
 	// podNames returns a function that names a worker's pod, also after its end, or returns "".
 	podNames() func(identity string) string
 }
@@ -164,9 +168,15 @@ func (i *intake) take(w http.ResponseWriter, r *http.Request, id string) *reply 
 		return cmp.Or(answered, refused)
 	}
 	if answered == nil {
-		answered = i.accept(r.Context(), id, posting{payload, options})
+		answered = i.accept(r.Context(), id, posting{payload, options, i.fromHandler(r)})
 	}
 	return i.compare(r.Context(), answered, payload.GetBody())
+}
+
+// fromHandler reports whether a request comes from one of the producer's workers, so that its jobs are children.
+func (i *intake) fromHandler(r *http.Request) bool {
+	address, _, _ := net.SplitHostPort(r.RemoteAddr)
+	return i.endpoint.fromWorker(address, r.Header.Get(joboption.WorkerPodHeader))
 }
 
 // read takes the job out of a request, or refuses it. It sets reserved unless the body is small.

@@ -53,6 +53,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableHistory(p.intake.history),
 		workpull.WithReliableStoreAhead(s.MaxPending),
 		workpull.WithReliableBacklogLimit(p.inbox.setFull),
+		workpull.WithReliableAdmission(p.inbox.gate),
 		workpull.WithReliableEndWatch(p.intake.noteEnd),
 		workpull.WithReliableCredits(credits),
 		workpull.WithReliableRetryInterval(s.RetryInterval),

@@ -121,7 +121,7 @@ func listen(s *Settings, logger *slog.Logger) (*process, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.inbox, p.source = newInbox(), newSource()
+	p.inbox, p.source = newInbox(p.settings.MaxPending), newSource()
 	p.newQueue = p.openQueue
 	p.watch = newQueueWatch(registry)
 	memory := s.budget()

@@ -107,13 +107,3 @@ func TestDeadlineThatLeavesNoTimeIsRefusedUnlessTheIDIsKnown(t *testing.T) {
 		{"text":"x","runAt":"2h","deadline":"1h"}
 		{"text":"x","deadline":null}`).statuses())
 }
-
-func TestScheduledJobsThatWaitToBeStoredRefuseNoOtherJob(t *testing.T) {
-	b := newInbox()
-	later := b.submit(&submission{id: "later", posting: posting{options: job.Options{RunAt: time.Now()}}}, nil)
-	require.False(t, b.crowded(&submission{id: "now"}, 1))
-	b.submit(&submission{id: "now"}, nil)
-	b.leave(later)
-	require.True(t, b.crowded(&submission{id: "second"}, 1))
-	require.False(t, b.crowded(later, 1))
-}

@@ -186,6 +186,11 @@ func (s *source) pods() map[string]string {
 	return nil
 }
 
+func (s *source) fromWorker(address, pod string) bool {
+	_, _, links := s.parts()
+	return links != nil && links.FromWorker(address, pod)
+}
+
 // noteDeparture remembers the pod of a process whose link has ended. Jobs that it failed still name it.
 func (s *source) noteDeparture(worker node.Hello) {
 	s.mu.Lock()

@@ -172,7 +172,7 @@ func (backlogged) podNames() func(string) string { return func(string) string { 
 func backloggedIntake() (*intake, *counted) {
 	questions := &counted{endpoint: backlogged{}}
 	return &intake{
-		inbox: newInbox(), history: workpull.NewHistory(1, 0), endpoint: questions,
+		inbox: newInbox(1), history: workpull.NewHistory(1, 0), endpoint: questions,
 		watch: newQueueWatch(prometheus.NewRegistry()), connections: newConnections(math.MaxInt), waiters: waiters{limit: maxWaiters},
 	}, questions
 }

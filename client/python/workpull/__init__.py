@@ -376,6 +376,14 @@ def _value(name: str, value: str) -> str:
     return value.strip(" \t")
 
 
+def _worker_pod() -> dict[str, str]:
+    """Return the header by which a handler names its pod, so that its jobs have room in a full backlog."""
+    if not (os.environ.get("WORKPULL_CONCURRENCY") or os.environ.get("WORKPULL_JOB_ID")):
+        return {}
+    name = os.environ.get("HOSTNAME", "")
+    return {"worker-pod": name if re.fullmatch(r"(?a)[\w.-]{1,253}", name) else "unknown"}
+
+
 def _headers(headers: Mapping[str, str] | None) -> dict[str, str]:
     checked: dict[str, str] = {}
     for name, value in dict(headers or {}).items():
@@ -545,7 +553,7 @@ class _Transport:
         self.prefix, self.timeout = quote(parts.path.rstrip("/"), safe="/%:@!$&'()*+,;="), timeout
         host = (parts.hostname or "").encode("idna").decode()
         host = (f"[{host}]" if ":" in host else host) + (f":{parts.port}" if parts.port else "")
-        self.headers = {"host": host, "user-agent": "workpull-python", "accept-encoding": "identity"} | headers
+        self.headers = {"host": host, "user-agent": "workpull-python", "accept-encoding": "identity"} | _worker_pod() | headers
         self.secrets = sorted(re.findall(r"[\w.~-]{4,}", " ".join([parts.path, *headers.values()])), key=len, reverse=True)
         self.idle: deque[tuple[socket.socket, int, float]] = deque()  # with the process and the time of the last use
 

@@ -54,6 +54,7 @@ class Client {
     #url;
     #retryForMs;
     #requestTimeoutMs;
+    #workerPod = workerPod();
     #headers;
     #token;
     #tokenFile;
@@ -231,7 +232,7 @@ class Client {
     async #send(method, path, signal, body, own) {
         const token = this.#tokenFile === undefined ? this.#token : await readToken(this.#tokenFile);
         signal?.throwIfAborted();
-        const headers = { ...this.#headers, ...own };
+        const headers = { ...this.#workerPod, ...this.#headers, ...own };
         if (token)
             headers.authorization = `Bearer ${token}`;
         for (const name of Object.keys(headers))
@@ -481,6 +482,17 @@ function parseToken(source, text) {
     need(token !== undefined, `${source} is empty; wanted a ServiceAccount token or an API key`);
     need(token.length <= maxToken && !/[^!-~]/.test(token), `${source} is invalid; wanted at most 8 KiB of ASCII, without spaces or "Bearer", and not UTF-16`);
     return token;
+}
+// Returns the header by which a handler names its pod, so that its jobs have room in a full backlog.
+function workerPod() {
+    try {
+        if (!process.env?.WORKPULL_CONCURRENCY && !process.env?.WORKPULL_JOB_ID)
+            return {};
+        return { "worker-pod": /^[\w.-]{1,253}$/.exec(process.env.HOSTNAME ?? "")?.[0] ?? "unknown" };
+    }
+    catch {
+        return {}; // the runtime has no environment, or forbids reading it
+    }
 }
 async function readToken(path) {
     try {

@@ -29,6 +29,7 @@ type LinkServer struct {
 	mu       sync.Mutex
 	closed   bool
 	open     map[net.Conn]Hello
+	origins  origins // of the open links
 }
 
 // LinkOptions are those of a LinkServer.
@@ -66,7 +67,7 @@ func serveLinks(address string, o LinkOptions, c clock.PassiveClock) (*LinkServe
 	if err != nil {
 		return nil, ExplainPort(fmt.Errorf("listen for worker connections: %w", err))
 	}
-	l := &LinkServer{options: o, refusals: pace.New(c), listener: listener, open: map[net.Conn]Hello{}}
+	l := &LinkServer{options: o, refusals: pace.New(c), listener: listener, open: map[net.Conn]Hello{}, origins: origins{}}
 	l.group.Go(l.accept)
 	return l, nil
 }
@@ -112,6 +113,7 @@ func (l *LinkServer) serve(connection net.Conn) {
 	}
 	l.mu.Lock()
 	l.open[connection] = hello
+	l.origins.count(hello, 1)
 	l.mu.Unlock()
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -174,6 +176,7 @@ func (l *LinkServer) enter(connection net.Conn) bool {
 func (l *LinkServer) leave(connection net.Conn) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.origins.count(l.open[connection], -1)
 	delete(l.open, connection)
 	return !l.closed
 }

@@ -83,6 +83,10 @@ func TestLinkEndIsReported(t *testing.T) {
 	held(t, server, link)
 	require.Equal(t, map[string]string{"uid/nonce": "thumbs-0"}, server.Pods())
 	require.Empty(t, lost)
+	fromWorker := func() []bool {
+		return []bool{server.FromWorker("10.0.0.9", ""), server.FromWorker("127.0.0.6", "thumbs-0"), server.FromWorker("10.0.0.8", "other-0"), server.FromWorker("", "")}
+	}
+	require.Equal(t, []bool{true, true, false, false}, fromWorker())
 
 	begun := time.Now()
 	cancel()
@@ -91,6 +95,7 @@ func TestLinkEndIsReported(t *testing.T) {
 	await.Value(t, "the worker's end returns", ended)
 	require.False(t, link.Up())
 	require.Empty(t, server.Pods())
+	require.NotContains(t, fromWorker(), true)
 }
 
 func TestLinkComesBack(t *testing.T) {

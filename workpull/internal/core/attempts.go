@@ -82,7 +82,7 @@ func (p *Producer) retry(now time.Duration, j *Job) {
 	}
 	t := j.editRuns()
 	t.due, t.snoozed = now+p.jitter(j, p.backoff(j.charged())), false
-	p.delay(j)
+	p.delay(now, j)
 	p.unsaved(j)
 }
 
@@ -94,12 +94,13 @@ func (p *Producer) snooze(now time.Duration, j *Job, after time.Duration) {
 	}
 	t := j.editRuns()
 	t.due, t.snoozed = now+min(max(after, MinSnooze), MaxSnooze), true
-	p.delay(j)
+	p.delay(now, j)
 	p.unsaved(j)
 }
 
 // delay lets a job wait until it is due.
-func (p *Producer) delay(j *Job) {
+func (p *Producer) delay(now time.Duration, j *Job) {
+	p.admissions.noteDelay(now, j.runs)
 	p.setState(j, jobDelayed)
 	heap.Push(&p.delayed, j)
 }

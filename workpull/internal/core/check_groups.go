@@ -15,13 +15,16 @@ func (p *Producer) checkGroups() error {
 	}
 	var sums groupSums
 	for g := all.all.head; g != nil; g = g.beside.below {
-		if r := recounts[g]; r == nil || r.waiting != g.waiting || r.delayed != g.delayed || r.dispatched != g.dispatched || all.large[g.name] != all.isLarge(g) {
+		if r := recounts[g]; r == nil || r.waiting != g.waiting || r.delayed != g.delayed || r.dispatched != g.dispatched {
 			return fmt.Errorf("group %+v, counted %+v", *g, r)
 		}
-		sums.add(g, all.share, 1)
+		sums.add(g, 1)
 	}
 	if sums != all.groupSums || len(recounts) != len(all.byName)+1 {
 		return fmt.Errorf("%d groups have %+v, counted %d with %+v", len(all.byName), all.groupSums, len(recounts)-1, sums)
+	}
+	if gate := p.admissions.gate; gate != nil && gate.Jobs() != p.counted() {
+		return fmt.Errorf("the gate has %d jobs, counted %d", gate.Jobs(), p.counted())
 	}
 	for _, l := range p.allLines() {
 		if err := l.check(); err != nil {

@@ -1,8 +1,6 @@
 package core
 
 import (
-	"cmp"
-	"math"
 	"sync"
 
 	"github.com/workpull/operator/internal/fullgroups"
@@ -67,20 +65,15 @@ type groups struct {
 	none group         // the jobs without a group
 	all  stack[*group] // in the order in which they began
 	groupSums
-	share      int             // waiting and delayed jobs from which a group is large
-	large      map[string]bool // by name
-	largeNames []string        // the sorted keys of large; nil after a change
 }
 
 type groupSums struct {
 	blocked, full int // jobs, and the groups that have any
 	classes       fullgroups.Classes
-	withinShare   int // waiting and delayed jobs, but of each group at most its share
 }
 
 // add adds a group to the sums if n is 1, and removes it if n is -1.
-func (s *groupSums) add(g *group, share, n int) {
-	s.withinShare += n * min(share, g.waiting+g.delayed)
+func (s *groupSums) add(g *group, n int) {
 	if blocked := g.blocked(); blocked > 0 {
 		s.blocked += n * blocked
 		s.full += n
@@ -129,14 +122,10 @@ func (p *Producer) countInGroup(j *Job, to jobState) {
 		g = &group{name: j.Group(), limit: p.cfg.GroupConcurrency, lastTurn: [...]uint64{p.tokens, p.tokens, p.tokens}}
 		all.begin(g)
 	}
-	wasLarge := all.isLarge(g)
-	all.add(g, all.share, -1)
+	all.add(g, -1)
 	g.count(j.state, -1)
 	g.count(to, 1)
-	all.add(g, all.share, 1)
-	if all.isLarge(g) != wasLarge {
-		all.indexLarge(g)
-	}
+	all.add(g, 1)
 	switch {
 	case g.name != "" && g.waiting+g.delayed+g.dispatched == 0:
 		all.end(g)
@@ -161,20 +150,19 @@ func (all *groups) end(g *group) {
 
 // start discards all groups.
 func (all *groups) start(cfg *ProducerConfig) {
-	*all = groups{GroupNames: &GroupNames{byName: map[string]*group{}}, large: map[string]bool{}}
+	*all = groups{GroupNames: &GroupNames{byName: map[string]*group{}}}
 	all.all.put(&all.none, false)
 	all.tune(cfg)
 }
 
 // tune applies a configuration to every group.
 func (all *groups) tune(cfg *ProducerConfig) {
-	all.share, all.groupSums = 1+(cmp.Or(cfg.StoreAhead, math.MaxInt)-1)/backlogShares, groupSums{}
+	all.groupSums = groupSums{}
 	for g := all.all.head; g != nil; g = g.beside.below {
 		if g.name != "" {
 			g.limit = cfg.GroupConcurrency
 		}
-		all.add(g, all.share, 1)
-		all.indexLarge(g)
+		all.add(g, 1)
 		g.index()
 	}
 }

@@ -103,25 +103,24 @@ func (h *handshakes) each(f func(*handshake)) {
 	}
 }
 
-// openCredits asks the producer actor for jobs while the backlog and the open credits stay below the
-// demand and the store-ahead (rule 4, B7, B8). A limited controller ignores the demand. Delayed jobs
-// and those that wait for another pod use up store-ahead, because they take memory too.
+// openCredits asks the producer actor for as many jobs as are wanted (rule 4, B7, B8).
 func (p *Producer) openCredits() {
-	wanted := max(0, p.cfg.StoreAhead-len(p.delayed)-p.retries.length())
-	if !p.Limited {
-		wanted += p.demand
-	}
-	for p.handshakes.open < p.cfg.Credits && p.backlog()-p.retries.length()+p.handshakes.open < wanted {
-		p.retell(p.handshakes.grant())
-	}
-	if p.Limited && p.handshakes.open == 0 { // for a scheduled job
+	for p.handshakes.open < min(p.cfg.Credits, p.wanted()) {
 		p.retell(p.handshakes.grant())
 	}
 }
 
-// Full reports whether the waiting and delayed jobs have used up the store-ahead. A limited
-// controller has a credit open anyway, unless it loads its queue.
-func (p *Producer) Full() bool { return p.backlog()+len(p.delayed) >= p.cfg.StoreAhead }
+// wanted returns how many credits may be open. Without a limit, the backlog may cover the demand and the store-ahead.
+// Delayed jobs and those that wait for another pod use up store-ahead, because they take memory too.
+func (p *Producer) wanted() int {
+	switch {
+	case p.Gate != nil: // the producer actor has reserved a place for each job
+		return p.cfg.Credits
+	case p.Limited: // one is for scheduled jobs and small groups
+		return max(1, p.cfg.StoreAhead-p.counted())
+	}
+	return max(0, p.cfg.StoreAhead-len(p.delayed)-p.retries.length()) + p.demand - (p.backlog() - p.retries.length())
+}
 
 // retell sends the message of a handshake that the producer actor has not answered (rules 5, 14, 17).
 func (p *Producer) retell(h *handshake) {

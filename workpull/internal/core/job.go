@@ -103,6 +103,7 @@ func (p *Producer) setState(j *Job, to jobState) {
 		}
 	}
 	p.countInGroup(j, to)
+	p.admissions.follow(j, to)
 	p.payloads.move(j, to)
 	if t := j.runs; t != nil {
 		t.lost = false
@@ -123,6 +124,8 @@ type runHistory struct {
 	lived         time.Duration // the longest time for which it ran in a process that died
 	due           time.Duration
 	snoozed       bool // due is the end of a snooze, not of a backoff
+	sleeps        bool // its delay is too long to count against the limit
+	overflow      bool // is a child in the line of that name
 	canceledDead  bool // it was dead when it was canceled
 	heapIndex     int
 	misses        []miss        // the last maxHistory

@@ -122,10 +122,10 @@ func (p *Producer) resume(now time.Duration, j *Job, k *Progress) (elsewhere boo
 		p.dead.pushBack(j)
 	case k.Snoozed && k.Due > now:
 		t.due, t.snoozed = min(k.Due, now+MaxSnooze), true
-		p.delay(j)
+		p.delay(now, j)
 	case k.Delayed && k.Due > now:
 		t.due = min(k.Due, now+p.cfg.LastBackoff)
-		p.delay(j)
+		p.delay(now, j)
 	default:
 		return false
 	}

@@ -12,7 +12,7 @@ import (
 //
 // A worker runs its buffered jobs in order, so a buffered job would start before a later one of a higher
 // priority. Therefore workers buffer nothing while unstarted jobs differ in priority. The same holds while
-// a job of a group waits, under a rate limit, and while deadlines are too near for a wait in a buffer.
+// a job of a group waits, under a rate limit, while the backlog overflows, and while deadlines are too near for a wait in a buffer.
 
 const (
 	highLine = iota
@@ -78,6 +78,9 @@ func (p *Producer) heads() (highest, lower *Job) {
 // next returns the next job and its worker, or no worker, and counts the job's turn. A priority is
 // passed over only if all its jobs wait for another pod.
 func (p *Producer) next(now time.Duration) (*Job, *binding) {
+	if j := p.overflowNext(now); j != nil {
+		return j, p.choose()
+	}
 	if n := &p.ages.byPriority; n[highLine]+n[lowLine] == 0 { // the usual case, kept fast
 		p.preferred = preferred{}
 		return p.match(now, normalLine)
@@ -113,7 +116,7 @@ func (p *Producer) next(now time.Duration) (*Job, *binding) {
 func (p *Producer) ordered() bool {
 	n := &p.ages.byPriority
 	return max(n[highLine], n[normalLine], n[lowLine]) < n[highLine]+n[normalLine]+n[lowLine] ||
-		p.rateLimited() || p.overload.tight || len(p.groups.byName) > 0 && p.backlog() > p.groups.none.waiting
+		p.rateLimited() || p.overload.tight || p.admissions.overflow.length > 0 || len(p.groups.byName) > 0 && p.backlog() > p.groups.none.waiting
 }
 
 // stopBuffering recalls all buffered jobs when ordered becomes true.

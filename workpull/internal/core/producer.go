@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/workpull/operator/internal/admission"
 	"github.com/workpull/operator/internal/budget"
 	"github.com/workpull/operator/internal/idindex"
 	"github.com/workpull/operator/job"
@@ -77,6 +78,8 @@ type Local struct {
 	Budget budget.Budget
 	// Limited makes StoreAhead a limit of the waiting and delayed jobs, whatever the demand is.
 	Limited bool
+	// Gate is set with Limited if the producer actor reserves a place there for each job.
+	Gate *admission.Gate
 	// OneCommit makes one commit of a job, if the queue takes batches. See ride.go.
 	OneCommit bool
 	// ReportsFinished asks for the effect Finished.
@@ -136,8 +139,9 @@ type Producer struct {
 	alarm      time.Duration // 0 is none
 	expiring   bool          // expired jobs were left for a later turn, so no job is dispatched
 	preferred  preferred
-	unbuffered int           // dispatches that are left until workers buffer jobs again
+	unbuffered int // dispatches that are left until workers buffer jobs again
 
+	admissions  admissions
 	groups      groups
 	starts      starts
 	atRateLimit bool // at the last pump
@@ -287,6 +291,8 @@ func (p *Producer) Start(now time.Duration, session uint64, queue *LoadedQueue) 
 			return
 		}
 		p.takeOver(now, &queue.State, queue.Epoch)
+	} else {
+		p.startAdmissions(now)
 	}
 	p.pump(now)
 }
@@ -369,6 +375,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	}
 	p.rotate(now, &p.solos)
 	p.makeRoom(now)
+	p.watchMovement(now)
 	p.pump(now)
 }
 
@@ -392,6 +399,7 @@ func (p *Producer) pump(now time.Duration) {
 	if p.rateLimited() {
 		p.followRate(now)
 	}
+	p.tellGate()
 	p.openCredits()
 	p.page()
 	p.pumpLane(now)

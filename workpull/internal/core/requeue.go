@@ -14,6 +14,8 @@ func (p *Producer) line(j *Job) *sublist {
 	switch {
 	case j.solo:
 		l = &p.solos
+	case j.runs != nil && j.runs.overflow:
+		l = &p.admissions.overflow
 	case j.runs != nil && j.runs.aside:
 		l = &p.retries[j.priority()]
 	case j.loaded && p.settles():
@@ -24,7 +26,7 @@ func (p *Producer) line(j *Job) *sublist {
 
 // allLines returns the lines of all waiting jobs.
 func (p *Producer) allLines() []*line {
-	all := []*line{&p.solos}
+	all := []*line{&p.solos, &p.admissions.overflow}
 	for i := range priorities {
 		all = append(all, &p.retries[i], &p.waiting[i], &p.loaded[i])
 	}
@@ -33,7 +35,7 @@ func (p *Producer) allLines() []*line {
 
 // backlog counts the jobs in all lines.
 func (p *Producer) backlog() int {
-	return p.waiting.length() + p.retries.length() + p.loaded.length() + p.solos.length
+	return p.waiting.length() + p.retries.length() + p.loaded.length() + p.solos.length + p.admissions.overflow.length
 }
 
 // wait marks a job as waiting.

@@ -26,10 +26,11 @@ type rig struct {
 	c       []*Consumer
 	slots   int // of each pod
 	handler handler
-	silent  bool                      // a job that fails gets no answer
-	snoozes bool                      // a job that fails is snoozed
-	frozen  func(pod int) bool        // such a pod gets no message; may be nil
-	options func(job int) job.Options // may be nil
+	silent  bool                       // a job that fails gets no answer
+	snoozes bool                       // a job that fails is snoozed
+	frozen  func(pod int) bool         // such a pod gets no message; may be nil
+	options func(job int) job.Options  // may be nil
+	before  func(job int, done func()) // is what a job does first; may be nil
 	backlog []int
 	open    []uint64 // tokens
 	granted uint64
@@ -213,11 +214,19 @@ func (w *rig) settleWorker(i int) {
 
 // run is the worker actor.
 func (w *rig) run(i int, e Effect) {
-	d := e.Delivery
-	n, err := strconv.Atoi(d.ID)
+	n, err := strconv.Atoi(e.Delivery.ID)
 	if err != nil {
 		w.t.Fatal(err)
 	}
+	if w.before == nil {
+		w.work(i, n, e)
+	} else {
+		w.before(n, func() { w.work(i, n, e) })
+	}
+}
+
+func (w *rig) work(i, n int, e Effect) {
+	d := e.Delivery
 	takes, fails := w.handler(i/w.slots, n)
 	w.after(takes+hop, func() {
 		if actor := Peer("actor-" + strconv.Itoa(i)); fails {

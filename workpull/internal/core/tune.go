@@ -26,6 +26,9 @@ func (t Tuning) Over(cfg ProducerConfig) ProducerConfig {
 func (p *Producer) Tune(now time.Duration, t Tuning) {
 	p.cfg = t.Over(p.cfg)
 	p.groups.tune(&p.cfg)
+	if gate := p.admissions.gate; gate != nil {
+		gate.SetLimit(t.StoreAhead)
+	}
 	p.lastTick, p.atRateLimit = now, false
 	p.pump(now)
 }

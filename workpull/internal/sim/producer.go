@@ -77,6 +77,7 @@ type job struct {
 	doneDropped  bool          // and whether it was dropped then
 	cancellation *cancellation // while this session holds it as canceled
 	everCanceled bool
+	awaited      awaited
 	barred       uint64 // store sequence under which the queue is known to have it as canceled
 	durability
 }

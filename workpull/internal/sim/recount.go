@@ -55,6 +55,7 @@ func (w *World) recount() {
 		}
 		if ok {
 			w.judgeOptions(j, &s)
+			w.judgeWait(j, &s)
 		}
 		switch j.state {
 		case jobStored:

@@ -1,0 +1,159 @@
+package core
+
+import (
+	"time"
+
+	"github.com/workpull/operator/internal/admission"
+)
+
+// A limited controller tells a gate which jobs count against the limit: the waiting ones, and those with a short delay.
+//
+// Handlers may submit more children than the gate has room for. If no slot becomes free then, the backlog overflows:
+// it takes all children, and dispatches them before older jobs, which may be parents too. So it holds the children of
+// the running parents, and not those of all parents.
+
+// MaxGroups is the limit of the groups that have waiting, delayed or dispatched jobs.
+const MaxGroups = 100_000
+
+const (
+	// LongDelay is the longest backoff or snooze during which a job counts against the limit.
+	LongDelay = 30 * time.Second
+	// overflowAfter is how long all workers must be busy without a dispatch until the backlog overflows.
+	overflowAfter = 3 * time.Second
+)
+
+// admissions is the controller's side of its gate.
+type admissions struct {
+	gate     *admission.Gate // nil without a limit
+	state    admission.State // as the gate knows it
+	sleeping int             // delayed jobs that do not count
+	overflow line            // the children beyond their room
+
+	// The last tick that followed a dispatch or found an idle worker, and the dispatches until then.
+	moved  time.Duration
+	tokens uint64
+}
+
+// startAdmissions begins to count the jobs of a new session. A durable controller has done its load by then.
+func (p *Producer) startAdmissions(now time.Duration) {
+	if p.admissions.moved = now; !p.Limited {
+		return
+	}
+	if p.admissions.gate = p.Gate; p.Gate == nil {
+		p.admissions.gate = admission.New(p.cfg.StoreAhead)
+	}
+	p.admissions.gate.Reset()
+	p.admissions.gate.SetLimit(p.cfg.StoreAhead)
+	p.admissions.gate.SetState(p.admissions.state)
+}
+
+func (j *Job) kind() admission.Kind {
+	if o := j.receipt.options(); o != nil {
+		return admission.Kind{Group: o.Group, Priority: o.Priority}
+	}
+	return admission.Kind{}
+}
+
+// counts reports whether a job counts against the limit in a state.
+func (j *Job) counts(state jobState) bool {
+	return state == jobWaiting || state == jobDelayed && !j.runs.sleeps
+}
+
+// noteDelay decides whether a job that is about to be delayed counts against the limit.
+func (a *admissions) noteDelay(now time.Duration, t *runHistory) {
+	if t.sleeps = a.gate != nil && t.due-now > LongDelay && a.sleeping < MaxScheduled; t.sleeps {
+		a.sleeping++
+	}
+}
+
+// follow counts a change of a job's state. The job is in no line.
+func (a *admissions) follow(j *Job, to jobState) {
+	if a.gate == nil {
+		return
+	}
+	if j.state == jobDelayed && j.runs.sleeps {
+		a.sleeping--
+	}
+	if j.runs != nil {
+		j.runs.overflow = false
+	}
+	switch before, after := j.counts(j.state), j.counts(to); {
+	case j.state == jobStored && after:
+		if a.gate.Enter(j.ID, j.kind()) {
+			j.editRuns().overflow = true
+		}
+	case j.state == jobStored && to == jobScheduled: // the intake's clock may have shown a later time
+		a.gate.Release(j.ID)
+	case before != after:
+		a.gate.Count(j.kind(), sign(after))
+	}
+}
+
+// watchMovement notes at a tick whether the backlog can shrink.
+func (p *Producer) watchMovement(now time.Duration) {
+	if a := &p.admissions; a.tokens != p.tokens || len(p.bindings) == 0 || p.unused.first(nil) != nil {
+		a.moved, a.tokens = now, p.tokens
+	}
+}
+
+// tellGate gives the gate its state, if that has changed.
+func (p *Producer) tellGate() {
+	a := &p.admissions
+	if a.gate == nil {
+		return
+	}
+	stalled := a.tokens == p.tokens && p.lastTick-a.moved >= overflowAfter
+	s := admission.State{Memory: p.memoryLevel(), Overflow: (stalled || a.overflow.length > 0) && a.overflow.length < MaxScheduled}
+	if s != a.state {
+		a.state = s
+		a.gate.SetState(s)
+	}
+}
+
+func (p *Producer) memoryLevel() admission.Memory {
+	switch bytes, budget := p.JobBytes(), p.Budget.Jobs; {
+	case bytes < budget/2:
+		return admission.MemoryAmple
+	case bytes < budget:
+		return admission.MemoryHalf
+	case bytes-budget < budget/16:
+		return admission.MemoryFull
+	}
+	return admission.MemoryExceeded
+}
+
+// overflowNext returns the child that goes before the backlog, or nil. High jobs leave it one dispatch in ten.
+func (p *Producer) overflowNext(now time.Duration) *Job {
+	l := &p.admissions.overflow
+	if l.open == 0 {
+		return nil
+	}
+	p.passOver(now, l)
+	if j := l.head(); j.priority() == highLine || p.waiting[highLine].open == 0 || p.tokens%(lowerTurn+1) == 0 {
+		return j
+	}
+	return nil
+}
+
+// Full reports whether the jobs that count against the limit have reached it. A limited controller has a credit
+// open anyway, unless it loads its queue.
+func (p *Producer) Full() bool { return p.counted() >= p.cfg.StoreAhead }
+
+// counted returns the number of jobs that use store-ahead.
+func (p *Producer) counted() int { return p.backlog() + len(p.delayed) - p.admissions.sleeping }
+
+// LargeGroups returns the groups for which a full backlog has no room, or nil if it has room for none.
+func (p *Producer) LargeGroups() []string {
+	if p.admissions.gate == nil {
+		return nil
+	}
+	return p.admissions.gate.LargeGroups()
+}
+
+// GroupsAtLimit returns the groups if there is no room for another, or nil.
+func (p *Producer) GroupsAtLimit() *GroupNames {
+	if len(p.groups.byName) < MaxGroups {
+		return nil
+	}
+	return p.groups.GroupNames
+}

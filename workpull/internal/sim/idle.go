@@ -1,0 +1,46 @@
+package sim
+
+import (
+	"time"
+
+	described "github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+const noSlotIdles = "no slot idles beside a job that it could run"
+
+// awaited is the wait of a retry for another pod, as the world first saw it.
+type awaited struct {
+	since time.Duration
+	runs  int // of the job by then
+}
+
+// judgeWait checks a waiting job. Beside an idle worker, a new job has a reason to wait. A retry waits only
+// briefly for another pod if its own has failed nothing else.
+func (w *World) judgeWait(j *job, s *core.Explanation) {
+	if s.State != core.StateWaiting {
+		return
+	}
+	detail := w.core.Describe(w.core.Job(j.id)).Detail
+	transient := w.opt.Pages || w.opt.Sizes || w.opt.Times // a fetch, a send or an expiry may come first
+	if detail == "" && !transient && w.waitsNew(j) && w.core.Pulse().Idle {
+		w.fail(noSlotIdles, "%s waits without a reason: %s", j.id, w.backlog())
+	}
+	if runs := j.starts + j.announced; detail != described.OtherPod || j.awaited.since == 0 || j.awaited.runs != runs {
+		j.awaited = awaited{runs: runs}
+		if detail == described.OtherPod {
+			j.awaited.since = w.now
+		}
+		return
+	}
+	if j.loaded || len(s.Failures) != 1 || s.Interruptions > 0 || w.lastTick-j.awaited.since <= core.RetryPatience {
+		return
+	}
+	failed := 0
+	for _, runs := range w.pods[podName(s.Failures[0].Worker)].failed {
+		failed += runs
+	}
+	if failed == 1 {
+		w.fail(noSlotIdles, "%s has waited for another pod since %s, and its own has failed no other run", j.id, j.awaited.since)
+	}
+}
