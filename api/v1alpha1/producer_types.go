@@ -48,8 +48,9 @@ type ProducerSpec struct {
 
 // Intake is the HTTP endpoint to which clients submit jobs.
 type Intake struct {
-	// Maximum number of accepted jobs that may wait. Beyond it, the intake answers 429. Scheduled jobs do not count
-	// until they are due.
+	// Maximum number of accepted jobs that may wait. Beyond it, the intake answers 429. Scheduled jobs and those with a
+	// delay of more than 30 s do not count until they are due. Higher priorities, small groups and the jobs that handlers
+	// submit have room beyond it.
 	// +optional
 	// +kubebuilder:default=10000
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="maxPending must be between 1 and 1000000 jobs"

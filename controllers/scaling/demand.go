@@ -126,6 +126,14 @@ func (d demand) slots(a *Autoscaling, ahead float64) (slots float64, capped bool
 	return min(slots, d.jobs+ahead), slots > d.jobs+ahead && d.queued > 0
 }
 
+// slotsForDeadlines is the number of slots that the waiting jobs need to meet their deadlines, or 0.
+func (d *demand) slotsForDeadlines(s *Snapshot) float64 {
+	if s == nil {
+		return 0
+	}
+	return min(float64(s.DeadlineSlots), d.jobs-d.blocked)
+}
+
 func secondsOf(s float64) time.Duration {
 	return time.Duration(min(s*float64(time.Second), math.MaxInt64/2))
 }

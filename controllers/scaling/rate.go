@@ -51,6 +51,9 @@ func (d *demand) slotsAtRate(s *Snapshot) float64 {
 func (d *deciding) allowedSlots(a *Autoscaling, ahead float64) (float64, Limit) {
 	s := d.producer.Snapshot
 	slots, by := d.demand.slotsInGroups(s, a, ahead)
+	if timely := d.demand.slotsForDeadlines(s); timely > slots {
+		slots, by = timely, Unlimited
+	}
 	if most := d.demand.slotsAtRate(s); slots > most || d.rateSpent && orZero(s.Waiting) > 0 {
 		return min(slots, most), RateLimit
 	}

@@ -83,6 +83,8 @@ type Snapshot struct {
 	NextStart *time.Time
 	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
 	DeclinedInARow int64
+	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
+	DeadlineSlots int64
 	// Blocked is the part of Waiting that cannot start because its groups are full. FullGroups describes those groups.
 	// BlockedRate is the part of ArrivalRate that was blocked on arrival.
 	Blocked     int64

@@ -10,6 +10,16 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
+// whyWaiting explains the details of a waiting job.
+var whyWaiting = map[job.Detail]string{
+	job.GroupFull:   "because its group is at its limit",
+	job.RateLimited: "because of the rate limit",
+	job.OtherPod:    "on a pod that has not failed it",
+	job.RunsAlone:   "on a worker without other jobs, because it was in two crashes",
+	job.HeldBack:    "until the workers have reported to the restarted producer",
+	job.ShortOfTime: "behind later jobs, because it would probably miss its deadline",
+}
+
 // Job says what state a job is in. The text follows a subject, such as the id. Settings are
 // those of the producer's status, or nil.
 func Job(j *job.Info, settings map[string]string) string {
@@ -20,10 +30,8 @@ func Job(j *job.Info, settings map[string]string) string {
 		text = "is scheduled" + Optional(" for %s", Exact(j.Due)) + Optional(", %s", In(j.Due))
 	case j.State == job.Waiting && j.Detail == job.Buffered:
 		text = "is buffered at a worker, and waits for " + attempt
-	case j.Detail == job.GroupFull:
-		text = "waits for " + attempt + ", because its group is at its limit"
-	case j.Detail == job.RateLimited:
-		text = "waits for " + attempt + ", because of the rate limit"
+	case whyWaiting[j.Detail] != "":
+		text = "waits for " + attempt + ", " + whyWaiting[j.Detail]
 	case j.State == job.Waiting:
 		text = "waits for a worker, for " + attempt
 	case j.State == job.Running:

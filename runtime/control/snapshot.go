@@ -58,6 +58,8 @@ type State struct {
 	RateWait  Known[time.Duration]
 	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
 	DeclinedInARow Known[int]
+	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
+	DeadlineSlots Known[int]
 	// Authenticates reports whether the intake requires credentials.
 	Authenticates Known[bool]
 	// Blocked is the part of Waiting that cannot start because its groups are full. FullGroups describes those groups.

@@ -40,7 +40,7 @@ const (
 type batches struct {
 	slots   chan struct{} // has a token for each batch in progress
 	queued  atomic.Int64  // batches that wait for a slot
-	grouped atomic.Int64  // batches in progress that have had a line with a group
+	sharing atomic.Int64  // batches in progress that have had a line with a group, or have waited for room
 	lines   *prometheus.CounterVec
 
 	// slotWait bounds the wait for a slot.
@@ -81,8 +81,8 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 		b.trace = http.Header{"Traceparent": parent, "Tracestate": r.Header["Tracestate"]}
 	}
 	defer func() {
-		if b.grouped {
-			i.batches.grouped.Add(-1)
+		if b.sharing {
+			i.batches.sharing.Add(-1)
 		}
 	}()
 	lines := newLineReader(i.batchBody(w, r), i.maxBytes.Load(), func(bytes int64) (reservation, error) {
@@ -100,15 +100,15 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 	b.answers.write(w)
 }
 
-// takeSlot reports whether a batch may begin. While groups hold slots, batches wait in the order of their
-// arrival, so that a tenant who sends without a pause cannot keep all slots.
+// takeSlot reports whether a batch may begin. While groups or a full backlog hold slots, batches wait in the order
+// of their arrival, so that a client who sends without a pause cannot keep all slots.
 func (i *intake) takeSlot() bool {
 	select {
 	case i.batches.slots <- struct{}{}:
 		return true
 	default:
 	}
-	if i.batches.grouped.Load() == 0 {
+	if i.batches.sharing.Load() == 0 {
 		return false
 	}
 	i.batches.queued.Add(1)
@@ -168,7 +168,7 @@ type batch struct {
 	waited      time.Duration // for room in the backlog
 	lookups     time.Duration // what is left of batchLookups
 	held        heldKinds
-	grouped     bool // it counts in batches.grouped
+	sharing     bool // it counts in batches.sharing
 	doneWaiting bool // it waits for no more room, so the held kinds stay refused
 	// halt is the answer for all further new jobs, once a line got 503. So the lines do not
 	// wait for a stalled queue one after the other, and no job that is read later overtakes the refused one.
@@ -275,10 +275,7 @@ func (b *batch) pipelineFull() bool {
 
 // longestPipeline returns how many lines may wait. Beyond pipelineLines, they only serve to fill the commits.
 func (b *batch) longestPipeline() int {
-	switch {
-	case b.grouped: // other groups would wait behind them
-		return pipelineLines
-	case b.waited > 0: // they would all be posted again for each job that leaves the backlog
+	if b.sharing { // other groups would wait behind them, or they would be posted again for each job that leaves the backlog
 		return pipelineLines
 	}
 	return min(credits, int(b.intake.maxPending.Load())/(2*maxBatches)) // single jobs keep half of maxPending
@@ -315,9 +312,8 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, posting, *rep
 // post gives a line to the inbox, or answers it if the batch has halted.
 func (b *batch) post(ctx context.Context, line *batchLine, posted posting) {
 	line.posted = b.intake.newSubmission(line.id, posted)
-	if posted.options.Group != "" && !b.grouped {
-		b.grouped = true
-		b.intake.batches.grouped.Add(1)
+	if posted.options.Group != "" {
+		b.share()
 	}
 	switch late := checkDeadline(posted.options); {
 	case b.halt != nil:
@@ -326,6 +322,14 @@ func (b *batch) post(ctx context.Context, line *batchLine, posted posting) {
 		b.answer(ctx, line, func(ctx context.Context) *reply { return b.intake.unlessKnown(ctx, line.id, late) })
 	default:
 		line.ticket = b.intake.post(ctx, line.posted, b.held)
+	}
+}
+
+// share lets other batches wait for this one's slot.
+func (b *batch) share() {
+	if !b.sharing {
+		b.sharing = true
+		b.intake.batches.sharing.Add(1)
 	}
 }
 
@@ -344,6 +348,7 @@ func (b *batch) answer(ctx context.Context, line *batchLine, reply func(context.
 func (b *batch) waitForRoom(ctx context.Context, first *batchLine) {
 	i, began := b.intake, time.Now()
 	defer func() { b.waited += time.Since(began) }()
+	b.share()
 	patience := min(i.batches.lineRoom, i.batches.batchRoom-b.waited)
 	if held, err := i.endpoint.inspect(ctx); err == nil && len(held.Workers) == 0 {
 		patience = 0
@@ -363,12 +368,12 @@ func (b *batch) waitForRoom(ctx context.Context, first *batchLine) {
 	}
 }
 
-// roomComes waits until the backlog has room for a kind of job. A group does not wait while
-// another batch needs a slot, because that batch's groups may have room.
+// roomComes waits until the backlog has room for a kind of job. It does not wait while
+// another batch needs a slot, because that batch's jobs may have room.
 func (b *batch) roomComes(kind admission.Kind, deadline time.Time) bool {
 	for i := b.intake; ; {
 		has, changed := i.inbox.gate.HasRoom(kind, b.children)
-		if has || kind.Group != "" && i.batches.queued.Load() > 0 {
+		if has || i.batches.queued.Load() > 0 {
 			return has
 		}
 		select {

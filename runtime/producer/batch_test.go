@@ -290,7 +290,7 @@ func TestABatchWaitsForWorkersToMakeRoom(t *testing.T) {
 
 func TestABatchWaitsForRoomOnlyForALimitedTime(t *testing.T) {
 	t.Parallel()
-	p, r := ready(t, map[string]string{podenv.MaxPending: "1", podenv.Backoff: "1h", podenv.BackoffMax: "1h"})
+	p, r := ready(t, map[string]string{podenv.MaxPending: "1", podenv.Backoff: "30s", podenv.BackoffMax: "30s"})
 	spawnHandler(t, p, &handler{reject: true})
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
 	r.until(t, "a delayed job fills the backlog", func(s Status) bool { return s.Delayed == 1 })

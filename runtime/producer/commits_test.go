@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
@@ -72,16 +71,14 @@ func TestJobsThatHaveRoomShareCommitsInAFullBacklog(t *testing.T) {
 func TestAPipelineIsLongOnlyWhileThereIsRoom(t *testing.T) {
 	for name, c := range map[string]struct {
 		maxPending, lines int
-		grouped           bool
-		waited            time.Duration
+		sharing           bool
 	}{
-		"a small backlog":       {maxPending: 1000, lines: 256},
-		"the default":           {maxPending: 10_000, lines: 625},
-		"a large backlog":       {maxPending: 1_000_000, lines: 1024},
-		"a group":               {maxPending: 1_000_000, grouped: true, lines: 256},
-		"after a wait for room": {maxPending: 1_000_000, waited: 1, lines: 256},
+		"a small backlog":            {maxPending: 1000, lines: 256},
+		"the default":                {maxPending: 10_000, lines: 625},
+		"a large backlog":            {maxPending: 1_000_000, lines: 1024},
+		"a group, or a full backlog": {maxPending: 1_000_000, sharing: true, lines: 256},
 	} {
-		b := &batch{intake: &intake{}, waited: c.waited, grouped: c.grouped}
+		b := &batch{intake: &intake{}, sharing: c.sharing}
 		b.intake.maxPending.Store(int64(c.maxPending))
 		for !b.pipelineFull() {
 			b.pipeline = append(b.pipeline, nil)

@@ -109,18 +109,18 @@ func TestABatchWaitsForTheRoomOfItsOwnGroup(t *testing.T) {
 	require.Equal(t, batchTotals{Accepted: 30}, endBatch(t, connection, "").totals)
 }
 
-func TestBatchesThatWaitForRoomGiveWayToAnotherGroup(t *testing.T) {
+func TestBatchesThatWaitForRoomGiveWayToAnUrgentOne(t *testing.T) {
 	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxPending: "20"})
-	require.Equal(t, 200, r.batch(t, groupLines("a", 1, 20)).code)
+	require.Equal(t, 200, r.batch(t, jobLines(1, 20)).code)
 	slow := &slowInspection{endpoint: p.source} // so batches wait without a worker
 	p.intake.endpoint = slow
 	for n := 1; n <= maxBatches; n++ {
-		file := groupLines("a", 100*n, 100*n+9)
+		file := jobLines(100*n, 100*n+9)
 		defer r.beginBatch(t, len(file), file).Close()
 	}
 	await.True(t, "all wait for room", func() bool { return slow.calls.Load() >= maxBatches })
-	file := groupLines("b", 1, 2)
+	file := groupLines("b", 1, 1) + `{"text":"x","priority":"high"}`
 	connection := r.beginBatch(t, len(file), file)
 	require.Equal(t, []int{202, 202}, endBatch(t, connection, "").statuses())
 }

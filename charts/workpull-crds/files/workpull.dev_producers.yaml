@@ -596,8 +596,10 @@ spec:
                         minimum: 1
                     default: 10000
                     description: Maximum number of accepted jobs that may wait. Beyond
-                      it, the intake answers 429. Scheduled jobs do not count until
-                      they are due.
+                      it, the intake answers 429. Scheduled jobs and those with a
+                      delay of more than 30 s do not count until they are due. Higher
+                      priorities, small groups and the jobs that handlers submit have
+                      room beyond it.
                     format: int32
                     type: integer
                     x-kubernetes-validations:

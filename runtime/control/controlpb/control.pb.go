@@ -235,6 +235,8 @@ type State struct {
 	DeclinedInARow *uint64 `protobuf:"varint,29,opt,name=declined_in_a_row,json=declinedInARow,proto3,oneof" json:"declined_in_a_row,omitempty"`
 	// The intake requires credentials. Absent from an older producer.
 	Authenticates *bool `protobuf:"varint,30,opt,name=authenticates,proto3,oneof" json:"authenticates,omitempty"`
+	// The slots that would finish the waiting jobs with deadlines in half of their lifetimes.
+	DeadlineSlots *uint64 `protobuf:"varint,31,opt,name=deadline_slots,json=deadlineSlots,proto3,oneof" json:"deadline_slots,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -477,6 +479,13 @@ func (x *State) GetAuthenticates() bool {
 		return *x.Authenticates
 	}
 	return false
+}
+
+func (x *State) GetDeadlineSlots() uint64 {
+	if x != nil && x.DeadlineSlots != nil {
+		return *x.DeadlineSlots
+	}
+	return 0
 }
 
 // FullGroups has sums over some groups that have blocked jobs.
@@ -2110,7 +2119,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\xfd\v\n" +
+	"\b_trouble\"\xbc\f\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2147,7 +2156,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x10accepted_blocked\x18\x1b \x01(\x04H\x19R\x0facceptedBlocked\x88\x01\x01\x12&\n" +
 	"\fblocked_rate\x18\x1c \x01(\x01H\x1aR\vblockedRate\x88\x01\x01\x12.\n" +
 	"\x11declined_in_a_row\x18\x1d \x01(\x04H\x1bR\x0edeclinedInARow\x88\x01\x01\x12)\n" +
-	"\rauthenticates\x18\x1e \x01(\bH\x1cR\rauthenticates\x88\x01\x01B\r\n" +
+	"\rauthenticates\x18\x1e \x01(\bH\x1cR\rauthenticates\x88\x01\x01\x12*\n" +
+	"\x0edeadline_slots\x18\x1f \x01(\x04H\x1dR\rdeadlineSlots\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2184,7 +2194,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x11_accepted_blockedB\x0f\n" +
 	"\r_blocked_rateB\x14\n" +
 	"\x12_declined_in_a_rowB\x10\n" +
-	"\x0e_authenticates\"\\\n" +
+	"\x0e_authenticatesB\x11\n" +
+	"\x0f_deadline_slots\"\\\n" +
 	"\n" +
 	"FullGroups\x12\x14\n" +
 	"\x05slots\x18\x01 \x01(\rR\x05slots\x12\x1e\n" +

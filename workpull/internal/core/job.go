@@ -104,6 +104,9 @@ func (p *Producer) setState(j *Job, to jobState) {
 	}
 	p.countInGroup(j, to)
 	p.admissions.follow(j, to)
+	if (j.state == jobWaiting || to == jobWaiting) && j.deadline() != 0 {
+		p.overload.count(p.lifetime(j), sign(to == jobWaiting))
+	}
 	p.payloads.move(j, to)
 	if t := j.runs; t != nil {
 		t.lost = false

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"math"
 	"math/bits"
 	"slices"
 	"time"
@@ -20,7 +21,8 @@ const (
 // overload estimates how long jobs with deadlines take. Jobs whose lifetimes have the same power of two count as
 // one kind, so that reports of an hour say nothing about calls of a second.
 type overload struct {
-	kinds [64]*runTimes
+	kinds   [64]*runTimes
+	waiting [64]int // jobs of each kind
 	// tight is set if a job since the last tick had too little time to wait in a worker's buffer.
 	tight bool
 }
@@ -31,6 +33,8 @@ type runTimes struct {
 	runs int
 	last time.Duration // when the latest ended
 	need time.Duration // the time that a job should have left when it is dispatched
+	// slots is the part of a slot in which the latest job would have finished in half of its lifetime.
+	slots float64
 }
 
 // lifetime returns the time from a job's arrival to its deadline, or 0 if it has none. A loaded
@@ -58,6 +62,24 @@ func (o *overload) completed(now, lifetime, took time.Duration) {
 	slices.Sort(sorted[:])
 	long := sorted[recentRuns-2] // the longest may be an exception
 	t.need = long + long/4 + 2*ahead
+	t.slots = min(1, 2*max(took, long).Seconds()/lifetime.Seconds())
+}
+
+// count adds a waiting job if n is 1, and removes it if n is -1. A job's kind changes if the clock is set.
+func (o *overload) count(lifetime time.Duration, n int) {
+	waiting := &o.waiting[bits.Len64(uint64(lifetime))]
+	*waiting = max(0, *waiting+n)
+}
+
+// slots returns the DeadlineSlots of a Snapshot. A kind of job counts once one of them has run.
+func (o *overload) slots() int {
+	sum := 0.0
+	for kind, t := range o.kinds {
+		if t != nil {
+			sum += t.slots * float64(o.waiting[kind])
+		}
+	}
+	return int(math.Ceil(sum))
 }
 
 // cutOff records a run that its deadline has ended. It is taken to have needed twice as long. No order of dispatch

@@ -48,6 +48,15 @@ func TestAJobThatIsShortOfTimeRunsOnlyIfNoBetterOneWaits(t *testing.T) {
 	}
 }
 
+func TestTheSnapshotHasTheSlotsThatDeadlinesNeed(t *testing.T) {
+	w, _ := timely(t, func(n int) (string, time.Duration) { return "", time.Duration(n%2) * 10 * time.Second })
+	w.submitMany(24, 0)
+	w.play(time.Second)
+	require.Equal(t, 10, w.p.Snapshot(w.now).DeadlineSlots, "twelve jobs of four seconds wait, and should take five")
+	w.play(10 * time.Second)
+	require.Zero(t, w.p.Snapshot(w.now).DeadlineSlots)
+}
+
 func TestAGroupGivesItsTurnToNoJobWithoutADeadline(t *testing.T) {
 	w, started := timely(t, func(n int) (string, time.Duration) {
 		if n == 9 {

@@ -376,6 +376,9 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.rotate(now, &p.solos)
 	p.makeRoom(now)
 	p.watchMovement(now)
+	if p.backlog() == 0 {
+		clear(p.overload.waiting[:])
+	}
 	p.pump(now)
 }
 

@@ -28,6 +28,8 @@ type Snapshot struct {
 	RateWait         time.Duration
 	// DeclinedInARow counts the runs that were rejected or snoozed since a job was last confirmed.
 	DeclinedInARow int
+	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
+	DeadlineSlots int
 	// Running jobs are those in flight that are known to have started, the
 	// others are Buffered. A worker says within FlushDelay what has started.
 	Running, Buffered int
@@ -127,8 +129,8 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 		Session: p.session, Epoch: p.lane.epoch, Waiting: p.backlog(), Delayed: len(p.delayed), Dead: p.dead.length,
 		Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued, Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked,
 		Scheduled: p.scheduled.length, NextDue: p.nextDue(now), Arrived: p.arrived, Expired: p.expired,
-		IllegalStateChanges: p.illegal.count,
-		Groups:              len(p.groups.byName), FullGroups: p.groups.full, FullGroupClasses: p.groups.classes, Blocked: p.groups.blocked, ArrivedBlocked: p.arrivedBlocked,
+		IllegalStateChanges: p.illegal.count, DeadlineSlots: p.overload.slots(),
+		Groups: len(p.groups.byName), FullGroups: p.groups.full, FullGroupClasses: p.groups.classes, Blocked: p.groups.blocked, ArrivedBlocked: p.arrivedBlocked,
 		GroupConcurrency: p.cfg.GroupConcurrency, RateLimit: p.cfg.RateLimit, RateWait: p.rateWait(now), DeclinedInARow: p.declinedInARow,
 		Snoozed: p.snoozed, Canceled: p.canceled, UnstartedAge: p.ages.highest(now), Workers: make([]WorkerSnapshot, 0, len(p.bindings)),
 	}

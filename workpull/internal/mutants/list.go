@@ -8,7 +8,7 @@ var mutants = append([]mutant{
 	// The handshake.
 	{"1", "a zero retry interval is taken", "producer.go", "case cfg.RetryInterval <= 0:", "case cfg.RetryInterval < 0:"},
 	{"2, 18", "the timer generation does not rise", "producer.go", "p.generation + 1,", "1,"},
-	{"4", "a credit opens with no demand left", "handshake.go", "wanted += p.demand\n", "wanted += p.demand + 1\n"},
+	{"4", "a credit opens with no demand left", "handshake.go", " + p.demand - ", " + p.demand + 1 - "},
 	{"5, 17", "a tick does not tell RequestNext again", "producer.go", "p.handshakes.each(func(h *handshake) { p.retell(h) })", "p.handshakes.each(func(h *handshake) { if h.state == stored { p.retell(h) } })"},
 	{"6", "Produced of another session counts", "handshake.go", "session != p.session { // rule 6", "false { // rule 6"},
 	{"7", "an exact repeat is stored again", "handshake.go", "case h.state != granted: // rule 7\n\t\treturn", "case h.state == stored: // rule 7\n\t\tp.retell(h)\n\t\treturn"},
@@ -96,7 +96,7 @@ var mutants = append([]mutant{
 	{"B3", "a buffered job is charged", "requeue.go", "died && (!alone || !ran):", "died && !(alone || ran):"},
 	{"B3", "a job that never started is charged", "requeue.go", "ran := j.sequence <= b.started", "ran := true"},
 	{"B3", "a lost node is the job's fault", "requeue.go", "died := (vanished ||", "died := (vanished || why == ReasonLease ||"},
-	{"B3", "a rejected job goes to the pool's head", "requeue.go", "p.sample(j) {", "true {"},
+	{"B3", "a rejected job goes to the pool's head", "requeue.go", "j.deadline() != 0 || !j.runs.snoozed && j.charged() == 1 {", "true {"},
 	{"B3", "one attempt too many", "attempts.go", "j.charged() >= p.maxAttempts(j)", "j.charged() > p.maxAttempts(j)"},
 	{"B3", "a suspect has company", "suspects.go", "\t\tb.alone = true\n", ""},
 	{"B3", "a worker that was emptied for a suspect stays empty", "suspects.go", "\tfor p.reserved > p.solos.open {", "\tfor false {"},
@@ -165,7 +165,7 @@ var mutants = append([]mutant{
 	{"B8", "one store a commit", "lane.go", "\t\tn = maxBatch\n", ""},
 	{"B10", "confirmed is told before it is durable", "flow.go", "\t\tp.setState(j, jobConfirming)\n", "\t\tp.setState(j, jobConfirming)\n\t\tp.tellConfirmed(j)\n"},
 	{"B7", "store-ahead is one more", "handshake.go", "max(0, p.cfg.StoreAhead-", "max(0, 1+p.cfg.StoreAhead-"},
-	{"B8", "one credit only", "handshake.go", "for p.handshakes.open < p.cfg.Credits &&", "for p.handshakes.open < 1 &&"},
+	{"B8", "one credit only", "handshake.go", "min(p.cfg.Credits, p.wanted())", "min(1, p.wanted())"},
 	{"B13", "a farewell gives back what runs", "consumer_control.go", "\tif c.holds() {\n\t\tm.KeepUpTo++\n\t}\n", ""},
 	{"B13", "a farewell keeps a job that has not started", "consumer_control.go", "\tm.KeepUpTo = c.confirmed\n", "\tm.KeepUpTo = c.confirmed + 1\n"},
 	{"B13", "an answer to an ack stands for a farewell that was lost", "consumer_control.go", "\tif c.draining {\n\t\tc.sendDrain()\n\t\treturn\n\t}\n\tc.send(c.message(Ack))", "\tc.send(c.message(Ack))"},
@@ -183,4 +183,4 @@ var mutants = append([]mutant{
 	{"packed", "a process that holds nothing comes first", "unused.go", "return h.held > 0", "return h.held == 0"},
 	{"packed", "a worker of the smallest weight comes first", "unused.go", "return cmp.Compare(weight, r.weight)", "return cmp.Compare(r.weight, weight)"},
 	{"packed", "a recalled job wakes an idle process", "requeue.go", "p.cfg.Packed || ", ""},
-}, slices.Concat(queueMutants, cancelMutants, blameMutants, jobMutants, timeoutMutants, resultMutants, optionMutants, throttleMutants)...)
+}, slices.Concat(queueMutants, cancelMutants, blameMutants, jobMutants, timeoutMutants, resultMutants, optionMutants, throttleMutants, overloadMutants)...)

@@ -15,8 +15,8 @@ var jobMutants = []mutant{
 	{"history", "a new session forgets the history", "history.go", "\treturn p.History\n", "\tif p.History == nil {\n\t\treturn nil\n\t}\n\treturn NewHistory(p.History.size, p.History.age)\n"},
 	{"history", "a job that only the queue remembers is not known", "lane.go", "jobFinished)\n\t\tp.answer(h, job, true)", "jobFinished)\n\t\tp.answer(h, job, false)"},
 	{"history", "a job that ends during its resubmission is confirmed twice", "lane.go", "if a.repeats {", "if a.job.state == jobFinished && !a.job.dropped {"},
-	{"limit", "demand opens credits beyond the limit", "handshake.go", "if !p.Limited {", "if true {"},
-	{"limit", "delayed jobs do not fill the backlog", "handshake.go", "p.backlog()+len(p.delayed) >=", "p.backlog() >="},
+	{"limit", "demand opens credits beyond the limit", "handshake.go", "max(1, p.cfg.StoreAhead-p.counted())", "max(1, p.cfg.StoreAhead-p.counted()+p.demand)"},
+	{"limit", "delayed jobs do not fill the backlog", "admission.go", "return p.counted() >=", "return p.backlog() >="},
 	{"redriving", "a delayed job gets its attempts again", "requeue.go", "if j.state == jobDead {", "if true {"},
 	{"redriving", "the queue keeps the delay of a redriven job", "requeue.go", "\tp.unsaved(j)\n", "\tif j.state == jobDead {\n\t\tp.unsaved(j)\n\t}\n"},
 }

@@ -40,7 +40,7 @@ var queueMutants = []mutant{
 	{"B8", "what a full queue did not do is forgotten", "lane.go", "\tl.stores = append(c.stores, l.stores...)\n", ""},
 	{"B8", "a full queue is asked for as many jobs again", "lane.go", "l.few = max(1, len(c.stores)/2)", "_ = c"},
 	{"B8", "a queue that was full stores few jobs at a time for ever", "lane.go", "if l.few *= 2; l.few > maxBatch {", "if false {"},
-	{"B8", "a full queue is full for ever", "producer.go", "\tp.lane.full, p.lane.closed = false, false\n", ""},
+	{"B8", "a full queue is full for ever", "producer.go", "p.lane.full, p.lane.closed, p.overload.tight = false, false, false", "p.overload.tight = false"},
 	{"62", "a store whose answer was lost counts as done before", "lane.go", "err != nil || p.unclear(o, outcomes)", "err != nil"},
 
 	// Progress that is kept.
@@ -126,7 +126,7 @@ var queueMutants = []mutant{
 	{"snoozing", "a snooze has no upper bound", "attempts.go", "min(max(after, MinSnooze), MaxSnooze)", "max(after, MinSnooze)"},
 	{"snoozing", "a snooze has no lower bound", "attempts.go", "min(max(after, MinSnooze), MaxSnooze)", "min(after, MaxSnooze)"},
 	{"snoozing", "a stored snooze is cut to the longest backoff", "keep.go", "min(k.Due, now+MaxSnooze)", "min(k.Due, now+p.cfg.LastBackoff)"},
-	{"snoozing", "a snooze is not stored", "attempts.go", "MaxSnooze), true\n\tp.delay(j)\n\tp.unsaved(j)\n", "MaxSnooze), true\n\tp.delay(j)\n"},
+	{"snoozing", "a snooze is not stored", "attempts.go", "MaxSnooze), true\n\tp.delay(now, j)\n\tp.unsaved(j)\n", "MaxSnooze), true\n\tp.delay(now, j)\n"},
 	{"dead letters", "a job that is declared dead is retried", "flow.go", "case Dead:", "case Dead + 1:"},
 	{"snoozing", "an older producer is sent snoozes", "consumer_control.go", "if !c.snoozes {", "if false {"},
 	{"snoozing", "an adopted snooze becomes a rejection", "adopt.go", "x.Sequence = sequence", "x.Sequence, x.Kind = sequence, Rejected"},

@@ -9,7 +9,6 @@ var throttleMutants = []mutant{
 	{"groups", "a full group stays closed", "group.go", "case g.limit > 0:", "case g.limit > 0 && to == jobDispatched:"},
 	{"groups", "a loaded job takes no place", "group.go", "s.reserves || l == &p.loaded[i]", "s.reserves || i < 0"},
 	{"groups", "a suspect takes no place", "group.go", ", reserves: l == &p.solos", ""},
-	{"groups", "small groups have room without a bound", "group_room.go", " || all.withinShare >= p.cfg.StoreAhead", ""},
 	{"groups", "an empty group stays", "group.go", "\t\tall.end(g)\n", ""},
 	{"groups", "jobs with a place are blocked", "group.go", "g.waiting-max(0, g.limit-g.dispatched)", "g.waiting"},
 	{"rate", "a suspect ignores the rate limit", "suspects.go", " && p.rateWait(now) == 0", ""},
