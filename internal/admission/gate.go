@@ -95,7 +95,7 @@ type Gate struct {
 	large        map[string]bool
 	largeNames   []string         // the sorted keys of large; nil after a change
 	reserved     map[string]place // by id
-	changed      chan struct{}    // nil while nobody waits
+	changed      chan struct{}    // nil while no batch waits
 }
 
 // New returns an empty gate with a limit in jobs.
