@@ -58,6 +58,17 @@ func TestParentsMakeProgressInAFullBacklog(t *testing.T) {
 	}
 }
 
+func TestCreditsAtRestAreSeldomRepeated(t *testing.T) {
+	w, _ := gated(t, 100)
+	requests := 0
+	for now := w.now; now < w.now+2*gatedRetry; {
+		now += w.p.RetryInterval()
+		w.p.Tick(now, w.p.Generation())
+		requests += len(w.p.Take())
+	}
+	require.Equal(t, 2*w.p.cfg.Credits, requests)
+}
+
 func TestOnlyAShortDelayCountsAgainstTheLimit(t *testing.T) {
 	for backoff, full := range map[time.Duration]bool{LongDelay: true, LongDelay + time.Second: false} {
 		w, gate := gated(t, 2)

@@ -56,6 +56,7 @@ type handshakes struct {
 	open  int
 	// forgotten counts the completed credits at the front of the list.
 	forgotten int
+	repeated  time.Duration // when the unanswered credits were last repeated
 }
 
 // last is the highest token ever granted.
@@ -120,6 +121,22 @@ func (p *Producer) wanted() int {
 		return max(1, p.cfg.StoreAhead-p.counted())
 	}
 	return max(0, p.cfg.StoreAhead-len(p.delayed)-p.retries.length()) + p.demand - (p.backlog() - p.retries.length())
+}
+
+// gatedRetry is how often the credits of a controller with a gate are repeated. All of them are open at rest.
+const gatedRetry = 5 * time.Second
+
+// retellAll repeats at a tick what the producer actor has not answered.
+func (p *Producer) retellAll(now time.Duration) {
+	credits := p.Gate == nil || now-p.handshakes.repeated >= gatedRetry
+	if credits {
+		p.handshakes.repeated = now
+	}
+	p.handshakes.each(func(h *handshake) {
+		if credits || h.state != granted {
+			p.retell(h)
+		}
+	})
 }
 
 // retell sends the message of a handshake that the producer actor has not answered (rules 5, 14, 17).

@@ -336,7 +336,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	}
 	p.lastTick = now
 	p.lane.full, p.lane.closed, p.overload.tight = false, false, false
-	p.handshakes.each(func(h *handshake) { p.retell(h) })
+	p.retellAll(now)
 	p.forgetEnded(now)
 	if p.history != nil {
 		p.history.expire(p.Origin.Add(now))

@@ -9,7 +9,7 @@ var mutants = append([]mutant{
 	{"1", "a zero retry interval is taken", "producer.go", "case cfg.RetryInterval <= 0:", "case cfg.RetryInterval < 0:"},
 	{"2, 18", "the timer generation does not rise", "producer.go", "p.generation + 1,", "1,"},
 	{"4", "a credit opens with no demand left", "handshake.go", " + p.demand - ", " + p.demand + 1 - "},
-	{"5, 17", "a tick does not tell RequestNext again", "producer.go", "p.handshakes.each(func(h *handshake) { p.retell(h) })", "p.handshakes.each(func(h *handshake) { if h.state == stored { p.retell(h) } })"},
+	{"5, 17", "a tick does not tell RequestNext again", "handshake.go", "if credits || h.state != granted {", "if h.state != granted {"},
 	{"6", "Produced of another session counts", "handshake.go", "session != p.session { // rule 6", "false { // rule 6"},
 	{"7", "an exact repeat is stored again", "handshake.go", "case h.state != granted: // rule 7\n\t\treturn", "case h.state == stored: // rule 7\n\t\tp.retell(h)\n\t\treturn"},
 	{"8", "a repeat of a completed token is a new job", "handshake.go", "case h == nil || h.state == done: // rule 8\n\t\treturn", "case h == nil: // rule 8\n\t\treturn"},
