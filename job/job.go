@@ -51,6 +51,8 @@ const (
 	RunsAlone Detail = "runsAlone"
 	// HeldBack is the detail of a waiting job after a restart, until the workers have reported which jobs they run.
 	HeldBack Detail = "heldBack"
+	// ChildrenFirst is the detail of a waiting job whose turns go to the jobs that handlers have submitted into a full backlog.
+	ChildrenFirst Detail = "childrenFirst"
 	// ShortOfTime is the detail of a waiting job that later jobs pass, because it would probably miss its deadline.
 	ShortOfTime Detail = "shortOfTime"
 	// Confirming is the detail of a job that has ended, until the queue has stored that.

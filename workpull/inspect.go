@@ -38,6 +38,8 @@ type Snapshot struct {
 	DeclinedInARow int
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots int
+	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
+	AvoidedSlots int
 	// Running jobs are those in flight that their worker says have started, the
 	// others are Buffered.
 	Running, Buffered int
@@ -118,7 +120,7 @@ func (c *producerController) snapshot(now time.Duration) Snapshot {
 		Waiting: state.Waiting, InFlight: state.InFlight, Delayed: state.Delayed, Dead: state.Dead,
 		Running: state.Running, Buffered: state.Buffered, OldestAge: state.OldestAge, UnstartedAge: state.UnstartedAge, RunningAge: state.RunningAge,
 		Accepted: state.Accepted, Confirmed: state.Confirmed, Requeued: state.Requeued, Rejected: state.Rejected, Recalled: state.Recalled, Adopted: state.Adopted, Timed: state.Timed, Worked: state.Worked,
-		Scheduled: state.Scheduled, NextDue: state.NextDue, Arrived: state.Arrived, Expired: state.Expired, DeadlineSlots: state.DeadlineSlots,
+		Scheduled: state.Scheduled, NextDue: state.NextDue, Arrived: state.Arrived, Expired: state.Expired, DeadlineSlots: state.DeadlineSlots, AvoidedSlots: state.AvoidedSlots,
 		IllegalStateChanges: state.IllegalStateChanges,
 		Groups:              state.Groups, FullGroups: state.FullGroups, FullGroupClasses: state.FullGroupClasses, Blocked: state.Blocked, ArrivedBlocked: state.ArrivedBlocked,
 		GroupConcurrency: state.GroupConcurrency, RateLimit: RateLimit(state.RateLimit), RateWait: state.RateWait, DeclinedInARow: state.DeclinedInARow,

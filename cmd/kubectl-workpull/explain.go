@@ -145,7 +145,7 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		f.note("Try again: %s", f.jobCommand("redrive", p, id))
 	case j.Detail == job.GroupFull:
 		f.note("See what its group runs: %s", f.command("jobs", p.Name, "--group", j.Group, "--state", "running"))
-	case j.State == job.Waiting && slices.Contains([]job.Detail{"", job.OtherPod, job.RunsAlone, job.HeldBack, job.ShortOfTime}, j.Detail):
+	case j.State == job.Waiting && !slices.Contains([]job.Detail{job.Stored, job.Buffered, job.RateLimited, job.Confirming}, j.Detail):
 		f.text("%s has %d waiting and %s.", p.Name, status.Waiting, display.Counted(status.Running, "running job"))
 		f.explainDraining(status.Workers)
 		f.explainPools(ctx, p)

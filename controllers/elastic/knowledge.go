@@ -40,7 +40,7 @@ func (n *knowledge) jobs() *scaling.Snapshot {
 	out := &scaling.Snapshot{
 		At: n.heard, Waiting: count(s.Waiting), Buffered: count(s.Buffered), Running: count(s.Running), Delayed: count(s.Delayed),
 		ArrivalRate: pointer(s.ArrivalRate), ServiceRate: pointer(s.ServiceRate), JobTime: pointer(s.JobTime), RejectionRate: n.rejections,
-		Blocked: number(s.Blocked), FullGroups: s.FullGroups, DeclinedInARow: number(s.DeclinedInARow), DeadlineSlots: number(s.DeadlineSlots),
+		Blocked: number(s.Blocked), FullGroups: s.FullGroups, DeclinedInARow: number(s.DeclinedInARow), DeadlineSlots: number(s.DeadlineSlots), AvoidedSlots: number(s.AvoidedSlots),
 	}
 	if !n.arrival.IsZero() {
 		out.LastArrival = &n.arrival

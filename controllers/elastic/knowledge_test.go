@@ -23,7 +23,7 @@ func TestDecisionsGetEveryNumberOfTheProducer(t *testing.T) {
 	s.Waiting, s.Buffered, s.Running, s.Delayed = control.Some(1), control.Some(2), control.Some(3), control.Some(4)
 	s.ArrivalRate, s.ServiceRate, s.JobTime = control.Some(5.0), control.Some(6.0), control.Some(7*time.Second)
 	s.Workers = []control.Worker{{}, {RunningSince: control.Some(theirs.Add(-8 * time.Second))}}
-	s.NextDue, s.DeadlineSlots = control.Some(time.Minute), control.Some(7)
+	s.NextDue, s.DeadlineSlots, s.AvoidedSlots = control.Some(time.Minute), control.Some(7), control.Some(4)
 	s.RateLimit, s.RateWait, s.DeclinedInARow = control.Some(2.5), control.Some(time.Hour), control.Some(12)
 	s.Blocked, s.FullGroups[0].Slots, s.BlockedRate = control.Some(1), 5, control.Some(0.5)
 	n.rejections, n.arrival = ptr.To(9.0), heard.Add(-time.Minute)
@@ -32,7 +32,7 @@ func TestDecisionsGetEveryNumberOfTheProducer(t *testing.T) {
 		ArrivalRate: ptr.To(5.0), ServiceRate: ptr.To(6.0), JobTime: ptr.To(7 * time.Second),
 		RunningFor: []time.Duration{8 * time.Second}, RejectionRate: ptr.To(9.0), LastArrival: ptr.To(heard.Add(-time.Minute)),
 		NextDue:   new(heard.Add(time.Minute)),
-		RateLimit: 2.5, NextStart: new(heard.Add(time.Hour)), Blocked: 1, FullGroups: s.FullGroups, BlockedRate: 0.5, DeclinedInARow: 12, DeadlineSlots: 7,
+		RateLimit: 2.5, NextStart: new(heard.Add(time.Hour)), Blocked: 1, FullGroups: s.FullGroups, BlockedRate: 0.5, DeclinedInARow: 12, DeadlineSlots: 7, AvoidedSlots: 4,
 	}, n.jobs())
 }
 

@@ -49,6 +49,9 @@ func demandOf(s *Snapshot, leaving int, h History) demand {
 	if d.jobTime > 0 {
 		d.learn(s)
 	}
+	if avoided := float64(s.AvoidedSlots); d.queued > 0 { // they are of as little use to the waiting job as those with an overdue one
+		d.jobs, d.running, d.overdue = d.jobs+avoided, d.running+avoided, d.overdue+avoided
+	}
 	return d
 }
 

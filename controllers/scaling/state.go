@@ -85,6 +85,8 @@ type Snapshot struct {
 	DeclinedInARow int64
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots int64
+	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
+	AvoidedSlots int64
 	// Blocked is the part of Waiting that cannot start because its groups are full. FullGroups describes those groups.
 	// BlockedRate is the part of ArrivalRate that was blocked on arrival.
 	Blocked     int64

@@ -218,6 +218,7 @@ func snapshotOf(a args, now time.Time) *Snapshot {
 			s.FullGroups.Add(fullgroups.Class{Slots: int(*a.int64("group-slots")), Dispatched: int(orZero(a.int64(kind + "dispatched"))), Blocked: int(blocked)}, int(groups))
 		}
 	}
+	s.AvoidedSlots = orZero(a.int64("avoided-slots"))
 	s.DeclinedInARow, s.DeadlineSlots = orZero(a.int64("declined")), orZero(a.int64("deadline-slots"))
 	if a.has("rate-wait") {
 		s.NextStart = new(now.Add(a.duration("rate-wait", 0)))

@@ -8,6 +8,7 @@
 package admission
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -53,6 +54,12 @@ func (k Kind) rank() int {
 	return normal
 }
 
+// Normalized returns the kind with the default priority spelled out, so that kinds can be compared.
+func (k Kind) Normalized() Kind {
+	k.Priority = cmp.Or(k.Priority, job.Normal)
+	return k
+}
+
 // counts has, for each rank, the jobs of that priority and of the higher ones.
 type counts [low + 1]int
 
@@ -64,6 +71,8 @@ const (
 	MemoryAmple Memory = iota
 	// MemoryHalf ends the room for children.
 	MemoryHalf
+	// MemoryTight ends the overflow, so that other jobs keep some room.
+	MemoryTight
 	// MemoryFull leaves room only for high jobs.
 	MemoryFull
 	MemoryExceeded
@@ -95,7 +104,8 @@ type Gate struct {
 	large        map[string]bool
 	largeNames   []string         // the sorted keys of large; nil after a change
 	reserved     map[string]place // by id
-	changed      chan struct{}    // nil while no batch waits
+	starving     starving
+	changed      chan struct{} // nil while no batch waits
 }
 
 // New returns an empty gate with a limit in jobs.
@@ -112,6 +122,7 @@ func (g *Gate) Reset() {
 	defer g.mu.Unlock()
 	g.total, g.withinShares, g.ungrouped, g.largeNames = counts{}, counts{}, counts{}, nil
 	g.groups, g.large, g.reserved = map[string]*counts{}, map[string]bool{}, map[string]place{}
+	g.starving = starving{}
 	g.wake()
 }
 
@@ -154,6 +165,9 @@ func (g *Gate) Reserve(id string, k Kind, child bool) error {
 		g.reserved[id] = place{k, overflow}
 		g.count(k, 1)
 	}
+	if child {
+		g.starving.note(k, err != nil)
+	}
 	return err
 }
 
@@ -184,7 +198,7 @@ func (g *Gate) room(k Kind, child bool) (overflow bool, err error) {
 		return false, ErrNoRoom
 	case g.total[r] < g.limit+ChildRoom && g.state.Memory == MemoryAmple:
 		return false, nil
-	case g.state.Overflow:
+	case g.state.Overflow && g.state.Memory < MemoryTight:
 		return true, nil
 	}
 	return false, ErrNoRoom
@@ -241,6 +255,7 @@ func (g *Gate) count(k Kind, n int) {
 		delete(g.groups, k.Group)
 	}
 	if n < 0 {
+		g.starving.note(k, false)
 		g.wake()
 	}
 }

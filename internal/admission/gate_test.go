@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"strconv"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -52,6 +53,8 @@ func TestChildrenHaveRoomOfTheirOwn(t *testing.T) {
 	require.ErrorIs(t, g.Reserve("other", Kind{}, false), ErrNoRoom)
 	require.NoError(t, g.Reserve("child", Kind{}, true))
 	require.True(t, g.Enter("child", Kind{}))
+	g.SetState(State{Overflow: true, Memory: MemoryTight})
+	require.ErrorIs(t, g.Reserve("next", Kind{}, true), ErrNoRoom)
 }
 
 func TestTheLastMemoryIsForHighJobs(t *testing.T) {
@@ -65,6 +68,25 @@ func TestTheLastMemoryIsForHighJobs(t *testing.T) {
 		g.SetState(State{Memory: memory})
 		require.Equal(t, want, [3]error{g.Reserve("a", Kind{Priority: job.High}, false), g.Reserve("b", Kind{}, true), g.Reserve("c", Kind{}, true)})
 	}
+}
+
+func TestChildrenStarveUntilAJobOfTheirKindLeaves(t *testing.T) {
+	g, other := New(1), Kind{Group: "other"}
+	g.SetState(State{Memory: MemoryHalf})
+	g.Enter("a", Kind{})
+	g.Enter("b", other)
+	starved := func(from, to time.Duration) time.Duration {
+		require.Error(t, g.Reserve("child", Kind{Priority: job.Normal}, true))
+		g.Starved(from)
+		return g.Starved(to)
+	}
+	require.Equal(t, time.Second, starved(0, time.Second))
+	g.Count(other, -1)
+	require.Equal(t, 3*time.Second, starved(2*time.Second, 3*time.Second))
+	require.Zero(t, starved(4*time.Second, 5*time.Second+refusalMemory), "the client has given up")
+	starved(time.Hour, time.Hour)
+	g.Count(Kind{}, -1)
+	require.Zero(t, g.Starved(time.Hour+time.Second))
 }
 
 func TestAWaiterIsWokenWhenAJobLeaves(t *testing.T) {

@@ -12,12 +12,13 @@ import (
 
 // whyWaiting explains the details of a waiting job.
 var whyWaiting = map[job.Detail]string{
-	job.GroupFull:   "because its group is at its limit",
-	job.RateLimited: "because of the rate limit",
-	job.OtherPod:    "on a pod that has not failed it",
-	job.RunsAlone:   "on a worker without other jobs, because it was in two crashes",
-	job.HeldBack:    "until the workers have reported to the restarted producer",
-	job.ShortOfTime: "behind later jobs, because it would probably miss its deadline",
+	job.GroupFull:     "because its group is at its limit",
+	job.RateLimited:   "because of the rate limit",
+	job.OtherPod:      "on a pod that has not failed it",
+	job.RunsAlone:     "on a worker without other jobs, because it was in two crashes",
+	job.HeldBack:      "until the workers have reported to the restarted producer",
+	job.ChildrenFirst: "behind the jobs that handlers have submitted into the full backlog",
+	job.ShortOfTime:   "behind later jobs, because it would probably miss its deadline",
 }
 
 // Job says what state a job is in. The text follows a subject, such as the id. Settings are

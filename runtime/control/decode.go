@@ -90,7 +90,7 @@ func decodeState(s *controlpb.State) State {
 		At:      fromMillis(s.AtUnixMs),
 		Session: known(s.Session), Epoch: known(s.Epoch),
 		Waiting: fromNumber(s.Waiting), Buffered: fromNumber(s.Buffered), Running: fromNumber(s.Running), Delayed: fromNumber(s.Delayed), Dead: fromNumber(s.Dead),
-		Scheduled: fromNumber(s.Scheduled), NextDue: fromDurationMillis(s.NextDueMs), DeadlineSlots: fromNumber(s.DeadlineSlots),
+		Scheduled: fromNumber(s.Scheduled), NextDue: fromDurationMillis(s.NextDueMs), DeadlineSlots: fromNumber(s.DeadlineSlots), AvoidedSlots: fromNumber(s.AvoidedSlots),
 		ArrivalRate: fromRate(s.ArrivalRate), ServiceRate: fromRate(s.ServiceRate),
 		OldestAge: fromDurationMillis(s.OldestAgeMs), UnstartedAge: fromDurationMillis(s.UnstartedAgeMs),
 		Accepted: known(s.Accepted), Confirmed: known(s.Confirmed), Requeued: known(s.Requeued), Rejected: known(s.Rejected), Recalled: known(s.Recalled),

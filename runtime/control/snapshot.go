@@ -60,6 +60,8 @@ type State struct {
 	DeclinedInARow Known[int]
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots Known[int]
+	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
+	AvoidedSlots Known[int]
 	// Authenticates reports whether the intake requires credentials.
 	Authenticates Known[bool]
 	// Blocked is the part of Waiting that cannot start because its groups are full. FullGroups describes those groups.

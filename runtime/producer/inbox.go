@@ -58,10 +58,7 @@ type submission struct {
 type heldKinds map[admission.Kind]error
 
 func (s *submission) kind() admission.Kind {
-	if s.options.Priority == job.Normal { // which is also the default
-		return admission.Kind{Group: s.options.Group}
-	}
-	return admission.Kind{Group: s.options.Group, Priority: s.options.Priority}
+	return admission.Kind{Group: s.options.Group, Priority: s.options.Priority}.Normalized()
 }
 
 // scheduled reports whether the job's run-at time was in the future when it was posted.

@@ -237,6 +237,8 @@ type State struct {
 	Authenticates *bool `protobuf:"varint,30,opt,name=authenticates,proto3,oneof" json:"authenticates,omitempty"`
 	// The slots that would finish the waiting jobs with deadlines in half of their lifetimes.
 	DeadlineSlots *uint64 `protobuf:"varint,31,opt,name=deadline_slots,json=deadlineSlots,proto3,oneof" json:"deadline_slots,omitempty"`
+	// The idle workers of pods that look broken, while a job's last attempt waits for another pod.
+	AvoidedSlots  *uint64 `protobuf:"varint,32,opt,name=avoided_slots,json=avoidedSlots,proto3,oneof" json:"avoided_slots,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -484,6 +486,13 @@ func (x *State) GetAuthenticates() bool {
 func (x *State) GetDeadlineSlots() uint64 {
 	if x != nil && x.DeadlineSlots != nil {
 		return *x.DeadlineSlots
+	}
+	return 0
+}
+
+func (x *State) GetAvoidedSlots() uint64 {
+	if x != nil && x.AvoidedSlots != nil {
+		return *x.AvoidedSlots
 	}
 	return 0
 }
@@ -2119,7 +2128,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\xbc\f\n" +
+	"\b_trouble\"\xf8\f\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2157,7 +2166,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\fblocked_rate\x18\x1c \x01(\x01H\x1aR\vblockedRate\x88\x01\x01\x12.\n" +
 	"\x11declined_in_a_row\x18\x1d \x01(\x04H\x1bR\x0edeclinedInARow\x88\x01\x01\x12)\n" +
 	"\rauthenticates\x18\x1e \x01(\bH\x1cR\rauthenticates\x88\x01\x01\x12*\n" +
-	"\x0edeadline_slots\x18\x1f \x01(\x04H\x1dR\rdeadlineSlots\x88\x01\x01B\r\n" +
+	"\x0edeadline_slots\x18\x1f \x01(\x04H\x1dR\rdeadlineSlots\x88\x01\x01\x12(\n" +
+	"\ravoided_slots\x18  \x01(\x04H\x1eR\favoidedSlots\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2195,7 +2205,8 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\r_blocked_rateB\x14\n" +
 	"\x12_declined_in_a_rowB\x10\n" +
 	"\x0e_authenticatesB\x11\n" +
-	"\x0f_deadline_slots\"\\\n" +
+	"\x0f_deadline_slotsB\x10\n" +
+	"\x0e_avoided_slots\"\\\n" +
 	"\n" +
 	"FullGroups\x12\x14\n" +
 	"\x05slots\x18\x01 \x01(\rR\x05slots\x12\x1e\n" +

@@ -50,7 +50,7 @@ func (e *Endpoint) Inspect(ctx context.Context) (*control.Snapshot, error) {
 			Accepted: control.Some(s.Arrived), Confirmed: control.Some(s.Confirmed), Requeued: control.Some(s.Requeued),
 			Rejected: control.Some(s.Rejected), Recalled: control.Some(s.Recalled),
 			Timed: control.Some(s.Timed), Worked: control.Some(s.Worked),
-			Blocked: control.Some(s.Blocked), FullGroups: s.FullGroupClasses, DeclinedInARow: control.Some(s.DeclinedInARow), DeadlineSlots: control.Some(s.DeadlineSlots),
+			Blocked: control.Some(s.Blocked), FullGroups: s.FullGroupClasses, DeclinedInARow: control.Some(s.DeclinedInARow), DeadlineSlots: control.Some(s.DeadlineSlots), AvoidedSlots: control.Some(s.AvoidedSlots),
 			AcceptedBlocked: control.Some(s.ArrivedBlocked), RateLimit: control.Some(0.0),
 		},
 		Workers: make([]control.Worker, len(s.Workers)),

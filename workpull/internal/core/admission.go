@@ -4,39 +4,27 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/admission"
+	"github.com/workpull/operator/job"
 )
 
 // A limited controller tells a gate which jobs count against the limit: the waiting ones, and those with a short delay.
-//
-// Handlers may submit more children than the gate has room for. If no slot becomes free then, the backlog overflows:
-// it takes all children, and dispatches them before older jobs, which may be parents too. So it holds the children of
-// the running parents, and not those of all parents.
 
 // MaxGroups is the limit of the groups that have waiting, delayed or dispatched jobs.
 const MaxGroups = 100_000
 
-const (
-	// LongDelay is the longest backoff or snooze during which a job counts against the limit.
-	LongDelay = 30 * time.Second
-	// overflowAfter is how long all workers must be busy without a dispatch until the backlog overflows.
-	overflowAfter = 3 * time.Second
-)
+// LongDelay is the longest backoff or snooze during which a job counts against the limit.
+const LongDelay = 30 * time.Second
 
 // admissions is the controller's side of its gate.
 type admissions struct {
 	gate     *admission.Gate // nil without a limit
 	state    admission.State // as the gate knows it
 	sleeping int             // delayed jobs that do not count
-	overflow line            // the children beyond their room
-
-	// The last tick that followed a dispatch or found an idle worker, and the dispatches until then.
-	moved  time.Duration
-	tokens uint64
 }
 
 // startAdmissions begins to count the jobs of a new session. A durable controller has done its load by then.
-func (p *Producer) startAdmissions(now time.Duration) {
-	if p.admissions.moved = now; !p.Limited {
+func (p *Producer) startAdmissions() {
+	if !p.Limited {
 		return
 	}
 	if p.admissions.gate = p.Gate; p.Gate == nil {
@@ -49,9 +37,9 @@ func (p *Producer) startAdmissions(now time.Duration) {
 
 func (j *Job) kind() admission.Kind {
 	if o := j.receipt.options(); o != nil {
-		return admission.Kind{Group: o.Group, Priority: o.Priority}
+		return admission.Kind{Group: o.Group, Priority: o.Priority}.Normalized()
 	}
-	return admission.Kind{}
+	return admission.Kind{Priority: job.Normal}
 }
 
 // counts reports whether a job counts against the limit in a state.
@@ -89,21 +77,13 @@ func (a *admissions) follow(j *Job, to jobState) {
 	}
 }
 
-// watchMovement notes at a tick whether the backlog can shrink.
-func (p *Producer) watchMovement(now time.Duration) {
-	if a := &p.admissions; a.tokens != p.tokens || len(p.bindings) == 0 || p.unused.first(nil) != nil {
-		a.moved, a.tokens = now, p.tokens
-	}
-}
-
 // tellGate gives the gate its state, if that has changed.
 func (p *Producer) tellGate() {
 	a := &p.admissions
 	if a.gate == nil {
 		return
 	}
-	stalled := a.tokens == p.tokens && p.lastTick-a.moved >= overflowAfter
-	s := admission.State{Memory: p.memoryLevel(), Overflow: (stalled || a.overflow.length > 0) && a.overflow.length < MaxScheduled}
+	s := admission.State{Memory: p.memoryLevel(), Overflow: p.overflow.open && p.overflow.children.length < MaxScheduled}
 	if s != a.state {
 		a.state = s
 		a.gate.SetState(s)
@@ -114,25 +94,14 @@ func (p *Producer) memoryLevel() admission.Memory {
 	switch bytes, budget := p.JobBytes(), p.Budget.Jobs; {
 	case bytes < budget/2:
 		return admission.MemoryAmple
-	case bytes < budget:
+	case bytes < budget-budget/8:
 		return admission.MemoryHalf
+	case bytes < budget:
+		return admission.MemoryTight
 	case bytes-budget < budget/16:
 		return admission.MemoryFull
 	}
 	return admission.MemoryExceeded
-}
-
-// overflowNext returns the child that goes before the backlog, or nil. High jobs leave it one dispatch in ten.
-func (p *Producer) overflowNext(now time.Duration) *Job {
-	l := &p.admissions.overflow
-	if l.open == 0 {
-		return nil
-	}
-	p.passOver(now, l)
-	if j := l.head(); j.priority() == highLine || p.waiting[highLine].open == 0 || p.tokens%(lowerTurn+1) == 0 {
-		return j
-	}
-	return nil
 }
 
 // Full reports whether the jobs that count against the limit have reached it. A limited controller has a credit

@@ -42,6 +42,8 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 		return job.RunsAlone
 	case j.readRuns().aside && len(p.avoided(now, j)) > 0:
 		return job.OtherPod
+	case p.overflow.children.open > 0 && !j.readRuns().overflow && p.isParent(j):
+		return job.ChildrenFirst
 	case p.shortOfTime(now, j):
 		return job.ShortOfTime
 	}

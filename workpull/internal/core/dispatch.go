@@ -16,7 +16,8 @@ func (p *Producer) dispatch(now time.Duration) {
 	}
 	for p.rateWait(now) == 0 {
 		turn := p.preferred
-		j, b := p.next(now)
+		due, b := p.next(now)
+		j, b := p.childOr(now, due, b)
 		if b == nil {
 			return
 		}
@@ -30,7 +31,9 @@ func (p *Producer) dispatch(now time.Duration) {
 		}
 		p.turn = b.slot + 1
 		order := j.order()
-		p.takeTurn(j)
+		if p.takeTurn(j); due != nil && due != j {
+			p.line(due).endTurn()
+		}
 		p.countUnbuffered()
 		p.assign(now, b, j)
 		p.recallOlder(now, order)

@@ -56,7 +56,7 @@ func (p *Producer) page() {
 		p.beginFetch(p.lostWithoutPayload(), nil)
 	}
 	p.lookAhead(&p.solos)
-	p.lookAhead(&p.admissions.overflow)
+	p.lookAhead(&p.overflow.children)
 	for i := range priorities {
 		p.lookAhead(&p.retries[i])
 		p.lookAhead(&p.waiting[i])

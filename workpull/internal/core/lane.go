@@ -103,7 +103,7 @@ func (p *Producer) Loaded(now time.Duration, session, number uint64, state Queue
 // takeOver holds the jobs of a loaded queue. Jobs that are stored and not accepted run too. Only a
 // resubmission accepts them, so that it still finds its first write (B1).
 func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) {
-	p.startAdmissions(now)
+	p.startAdmissions()
 	p.lane.epoch, p.cursor = epoch, state.Cursor
 	p.pauseStarts(now)
 	if p.cfg.Settle > 0 && state.Len > 0 {

@@ -3,7 +3,6 @@ package core
 import (
 	"math"
 	"math/bits"
-	"slices"
 	"time"
 )
 
@@ -12,8 +11,8 @@ import (
 // is not. It keeps its place, and runs if no better job waits.
 
 const (
-	// recentRuns is how many runs the estimate of a job's time rests on.
-	recentRuns = 16
+	// periodRuns is the least number of runs in a period. A period also lasts at least one lifetime.
+	periodRuns = 128
 	// passedPerTurn and groupsPerTurn bound the jobs and the groups that one dispatch passes over.
 	passedPerTurn, groupsPerTurn = 1024, 64
 )
@@ -27,13 +26,12 @@ type overload struct {
 	tight bool
 }
 
-// runTimes are the latest runs of one kind of job.
+// runTimes describes the runs of one kind of job. A few long runs can take most of the time, so the longest one counts.
 type runTimes struct {
-	took [recentRuns]time.Duration
-	runs int
-	last time.Duration // when the latest ended
-	need time.Duration // the time that a job should have left when it is dispatched
-	// slots is the part of a slot in which the latest job would have finished in half of its lifetime.
+	longest, earlier time.Duration // run of this period, and of the one before
+	runs             int           // of this period
+	began, last      time.Duration // the start of this period, and the end of the latest run
+	// slots is the part of a slot in which a job would finish in half of its lifetime. It is a moving mean.
 	slots float64
 }
 
@@ -51,18 +49,16 @@ func (o *overload) completed(now, lifetime, took time.Duration) {
 	if lifetime == 0 {
 		return
 	}
-	kind := &o.kinds[bits.Len64(uint64(lifetime))]
+	kind, slots := &o.kinds[bits.Len64(uint64(lifetime))], min(1, 2*took.Seconds()/lifetime.Seconds())
 	if *kind == nil || (*kind).stale(now, lifetime) {
-		*kind = &runTimes{}
+		*kind = &runTimes{began: now, slots: slots}
 	}
 	t := *kind
-	t.took[t.runs%recentRuns], t.last = took, now
-	t.runs++
-	sorted := t.took
-	slices.Sort(sorted[:])
-	long := sorted[recentRuns-2] // the longest may be an exception
-	t.need = long + long/4 + 2*ahead
-	t.slots = min(1, 2*max(took, long).Seconds()/lifetime.Seconds())
+	if t.runs >= periodRuns && now-t.began >= lifetime {
+		t.earlier, t.longest, t.runs, t.began = t.longest, 0, 0, now
+	}
+	t.longest, t.runs, t.last = max(t.longest, took), t.runs+1, now
+	t.slots += (slots - t.slots) / 16
 }
 
 // count adds a waiting job if n is 1, and removes it if n is -1. A job's kind changes if the clock is set.
@@ -99,7 +95,8 @@ func (o *overload) need(now, lifetime time.Duration) time.Duration {
 	if t == nil || t.stale(now, lifetime) {
 		return 0
 	}
-	return min(t.need, lifetime-lifetime/16)
+	longest := max(t.longest, t.earlier)
+	return min(longest+longest/4+2*ahead, lifetime-lifetime/16)
 }
 
 func (p *Producer) timeLeft(now time.Duration, j *Job) time.Duration {

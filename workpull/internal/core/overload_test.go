@@ -48,6 +48,16 @@ func TestAJobThatIsShortOfTimeRunsOnlyIfNoBetterOneWaits(t *testing.T) {
 	}
 }
 
+func TestARunThatItsDeadlineEndsCountsTwice(t *testing.T) {
+	w, _ := timely(t, func(n int) (string, time.Duration) { return "", time.Duration(n) * time.Minute })
+	w.handler = func(_, n int) (time.Duration, bool) {
+		return []time.Duration{50 * time.Second, 10*time.Second + time.Millisecond}[n], n == 1
+	}
+	w.submitMany(2, 0)
+	w.play(61 * time.Second)
+	require.InDelta(t, 25, w.p.overload.need(w.now, time.Minute).Seconds(), 0.1)
+}
+
 func TestTheSnapshotHasTheSlotsThatDeadlinesNeed(t *testing.T) {
 	w, _ := timely(t, func(n int) (string, time.Duration) { return "", time.Duration(n%2) * 10 * time.Second })
 	w.submitMany(24, 0)

@@ -78,9 +78,6 @@ func (p *Producer) heads() (highest, lower *Job) {
 // next returns the next job and its worker, or no worker, and counts the job's turn. A priority is
 // passed over only if all its jobs wait for another pod.
 func (p *Producer) next(now time.Duration) (*Job, *binding) {
-	if j := p.overflowNext(now); j != nil {
-		return j, p.choose()
-	}
 	if n := &p.ages.byPriority; n[highLine]+n[lowLine] == 0 { // the usual case, kept fast
 		p.preferred = preferred{}
 		return p.match(now, normalLine)
@@ -116,7 +113,7 @@ func (p *Producer) next(now time.Duration) (*Job, *binding) {
 func (p *Producer) ordered() bool {
 	n := &p.ages.byPriority
 	return max(n[highLine], n[normalLine], n[lowLine]) < n[highLine]+n[normalLine]+n[lowLine] ||
-		p.rateLimited() || p.overload.tight || p.admissions.overflow.length > 0 || len(p.groups.byName) > 0 && p.backlog() > p.groups.none.waiting
+		p.rateLimited() || p.overload.tight || p.overflow.children.length > 0 || len(p.groups.byName) > 0 && p.backlog() > p.groups.none.waiting
 }
 
 // stopBuffering recalls all buffered jobs when ordered becomes true.

@@ -142,6 +142,7 @@ type Producer struct {
 	unbuffered int // dispatches that are left until workers buffer jobs again
 
 	admissions  admissions
+	overflow    overflow
 	groups      groups
 	starts      starts
 	atRateLimit bool // at the last pump
@@ -292,7 +293,7 @@ func (p *Producer) Start(now time.Duration, session uint64, queue *LoadedQueue) 
 		}
 		p.takeOver(now, &queue.State, queue.Epoch)
 	} else {
-		p.startAdmissions(now)
+		p.startAdmissions()
 	}
 	p.pump(now)
 }
@@ -375,7 +376,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	}
 	p.rotate(now, &p.solos)
 	p.makeRoom(now)
-	p.watchMovement(now)
+	p.watchChildren(now)
 	if p.backlog() == 0 {
 		clear(p.overload.waiting[:])
 	}

@@ -15,7 +15,7 @@ func (p *Producer) line(j *Job) *sublist {
 	case j.solo:
 		l = &p.solos
 	case j.runs != nil && j.runs.overflow:
-		l = &p.admissions.overflow
+		l = &p.overflow.children
 	case j.runs != nil && j.runs.aside:
 		l = &p.retries[j.priority()]
 	case j.loaded && p.settles():
@@ -26,7 +26,7 @@ func (p *Producer) line(j *Job) *sublist {
 
 // allLines returns the lines of all waiting jobs.
 func (p *Producer) allLines() []*line {
-	all := []*line{&p.solos, &p.admissions.overflow}
+	all := []*line{&p.solos, &p.overflow.children}
 	for i := range priorities {
 		all = append(all, &p.retries[i], &p.waiting[i], &p.loaded[i])
 	}
@@ -35,7 +35,7 @@ func (p *Producer) allLines() []*line {
 
 // backlog counts the jobs in all lines.
 func (p *Producer) backlog() int {
-	return p.waiting.length() + p.retries.length() + p.loaded.length() + p.solos.length + p.admissions.overflow.length
+	return p.waiting.length() + p.retries.length() + p.loaded.length() + p.solos.length + p.overflow.children.length
 }
 
 // wait marks a job as waiting.

@@ -45,13 +45,9 @@ func (p *Producer) avoided(now time.Duration, j *Job) []*pod {
 	if len(pods) == 0 || len(pods) == 1 && pods[0].trial && !p.lastAttempt(j) {
 		return nil
 	}
-	if p.pressed(now, j) {
-		return nil
-	}
-	patient := !p.overdue(now, j)
 	rest := p.usable
 	return slices.DeleteFunc(pods, func(o *pod) bool {
-		if o.usable == rest || !patient && !p.looksBroken(now, o, j) {
+		if o.usable == rest || !p.keepsAway(now, j, o) {
 			return true
 		}
 		rest -= o.usable
@@ -76,19 +72,31 @@ func (p *Producer) lastAttempt(j *Job) bool {
 	return p.maxAttempts(j) > 0 && int(j.Attempt) >= p.maxAttempts(j)
 }
 
-// looksBroken reports whether a job keeps away from a pod that has failed it. The last attempt needs less
-// evidence, because a mistake makes the job dead: two failures in a row, or a recent one that another pod has confirmed.
-// A restart loses the evidence, so the pod has to confirm a job then.
-func (p *Producer) looksBroken(now time.Duration, o *pod, j *Job) bool {
-	if p.lastAttempt(j) {
-		return o.failures > 1 || o.probation > 0 || j.loaded && !o.worked
+// keepsAway reports whether a job still waits for another pod than one that has failed it. It leaves half of the time until
+// its deadline for further attempts. A last attempt would only be lost at a broken pod, so it waits while it could still finish.
+func (p *Producer) keepsAway(now time.Duration, j *Job, o *pod) bool {
+	broken := p.looksBroken(now, o, j)
+	switch waited := now - j.runs.waitsSince; {
+	case j.runs.waitsSince == 0:
+		return true
+	case !broken && p.overdue(now, j):
+		return false
+	case j.deadline() == 0:
+		return true
+	case broken && p.lastAttempt(j):
+		return p.timeLeft(now, j) > max(waited/9, p.overload.need(now, p.lifetime(j))+p.cfg.RetryInterval)
+	default:
+		return p.timeLeft(now, j) > waited
 	}
-	return o.streak >= longStreak && now < o.failed+min(p.cfg.LastBackoff, failingMemory)
 }
 
-// pressed reports whether a job has used half of the time that it had left when it began to wait for another pod.
-func (p *Producer) pressed(now time.Duration, j *Job) bool {
-	return j.deadline() != 0 && j.runs.waitsSince != 0 && now-j.runs.waitsSince >= p.timeLeft(now, j)
+// looksBroken reports whether a pod that has failed a job is likely to fail it again. The last attempt needs less evidence,
+// because a mistake makes the job dead: no confirmation yet, two failures in a row, or a recent one that another pod has confirmed.
+func (p *Producer) looksBroken(now time.Duration, o *pod, j *Job) bool {
+	if p.lastAttempt(j) {
+		return !o.worked || o.failures > 1 || o.probation > 0
+	}
+	return o.streak >= longStreak && now < o.failed+min(p.cfg.LastBackoff, failingMemory)
 }
 
 // overdue reports whether a job has waited long enough for another pod.
@@ -124,4 +132,23 @@ func (p *Producer) rotate(now time.Duration, l *line) {
 		s.pushBack(j)
 		s.endTurn()
 	}
+}
+
+// avoidedSlots counts the idle workers from which an overdue last attempt keeps away.
+func (p *Producer) avoidedSlots(now time.Duration) (slots int) {
+	for i := range p.retries {
+		j := p.retries[i].head()
+		if j == nil || !p.lastAttempt(j) || !p.overdue(now, j) {
+			continue
+		}
+		for _, o := range p.avoided(now, j) {
+			for _, b := range o.bindings {
+				if b.stacked {
+					slots++
+				}
+			}
+		}
+		break
+	}
+	return slots
 }

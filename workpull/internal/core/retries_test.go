@@ -23,7 +23,7 @@ func TestHowLongARetryWaitsForABusyPod(t *testing.T) {
 		{"also for the last attempt", 2, 1, 0, time.Second + RetryPatience},
 		{"to the end, if the last attempt would be the third at that pod", 3, 2, 0, 10*time.Minute - 7*time.Second},
 		{"half of the time that is left until the deadline", 25, 1, 5 * time.Second, 3 * time.Second},
-		{"that half even if the pod looks broken", 3, 2, 48 * time.Second, 22 * time.Second},
+		{"nine tenths of it, if the last attempt keeps away from a broken pod", 3, 2, 48 * time.Second, 38 * time.Second},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			cfg := stock
@@ -37,20 +37,36 @@ func TestHowLongARetryWaitsForABusyPod(t *testing.T) {
 			}
 			var starts []time.Duration
 			w.handler = func(_, n int) (time.Duration, bool) {
-				if n == 0 {
-					return 10 * time.Minute, false
+				if n <= 0 {
+					return time.Duration(1+n) * 10 * time.Minute, false
 				}
 				starts = append(starts, w.now)
 				return time.Millisecond, len(starts) <= c.failures
 			}
-			w.submitMany(2, time.Second)
+			w.submit(0, 0)
+			w.submit(time.Second/2, -1) // so the other pod has worked
+			w.submit(time.Second, 1)
 			w.play(3 * time.Second)
 			require.Equal(t, job.OtherPod, w.p.Describe(w.p.Job("1")).Detail)
 			w.play(11 * time.Minute)
-			w.want(2, 0)
+			w.want(3, 0)
 			require.InDelta(t, c.want.Seconds(), (starts[c.failures] - starts[c.failures-1]).Seconds(), 1)
 		})
 	}
+}
+
+func TestANewPodThatFailsEverythingGetsNoLastAttempt(t *testing.T) {
+	cfg := stock
+	cfg.MaxAttempts = 2
+	w := newRig(t, cfg, 2, 1)
+	w.handler = func(pod, _ int) (time.Duration, bool) { return time.Duration(1-pod) * time.Minute, pod == 1 }
+	w.submitMany(2, time.Second)
+	w.play(5 * time.Second)
+	require.Zero(t, w.p.Snapshot(w.now).AvoidedSlots)
+	w.play(5 * time.Second)
+	require.Equal(t, 1, w.p.Snapshot(w.now).AvoidedSlots)
+	w.play(2 * time.Minute)
+	w.want(2, 0)
 }
 
 // Job 1 has one attempt left, and waits for the pod that runs job 0. Job 2 is behind it in the list.

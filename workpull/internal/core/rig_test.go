@@ -170,6 +170,8 @@ func (w *rig) settleProducer() {
 				w.toWorker(e.Peer, func(c *Consumer) { c.ControlAck(w.now, controllerPeer, e.Session, e.Binding, e.Control) })
 			case Recall:
 				w.toWorker(e.Peer, func(c *Consumer) { c.Recall(w.now, controllerPeer, e.Session, e.Binding, e.Sequence) })
+			case Cancel:
+				w.toWorker(e.Peer, func(c *Consumer) { c.Cancel(w.now, controllerPeer, e.Session, e.Binding, e.Sequence) })
 			case Dispatch:
 				w.toWorker(e.Peer, func(c *Consumer) { c.Batch(w.now, controllerPeer, e.Session, e.Binding, []*Delivery{e.Delivery}) })
 			case Fetch:

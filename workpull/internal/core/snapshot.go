@@ -30,6 +30,8 @@ type Snapshot struct {
 	DeclinedInARow int
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots int
+	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
+	AvoidedSlots int
 	// Running jobs are those in flight that are known to have started, the
 	// others are Buffered. A worker says within FlushDelay what has started.
 	Running, Buffered int
@@ -129,7 +131,7 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 		Session: p.session, Epoch: p.lane.epoch, Waiting: p.backlog(), Delayed: len(p.delayed), Dead: p.dead.length,
 		Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued, Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked,
 		Scheduled: p.scheduled.length, NextDue: p.nextDue(now), Arrived: p.arrived, Expired: p.expired,
-		IllegalStateChanges: p.illegal.count, DeadlineSlots: p.overload.slots(),
+		IllegalStateChanges: p.illegal.count, DeadlineSlots: p.overload.slots(), AvoidedSlots: p.avoidedSlots(now),
 		Groups: len(p.groups.byName), FullGroups: p.groups.full, FullGroupClasses: p.groups.classes, Blocked: p.groups.blocked, ArrivedBlocked: p.arrivedBlocked,
 		GroupConcurrency: p.cfg.GroupConcurrency, RateLimit: p.cfg.RateLimit, RateWait: p.rateWait(now), DeclinedInARow: p.declinedInARow,
 		Snoozed: p.snoozed, Canceled: p.canceled, UnstartedAge: p.ages.highest(now), Workers: make([]WorkerSnapshot, 0, len(p.bindings)),

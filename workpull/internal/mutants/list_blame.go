@@ -2,10 +2,11 @@ package main
 
 // blameMutants are those of retries, paused pods, and jobs that harm their server or pod.
 var blameMutants = []mutant{
-	{"retries", "a retry returns to the pod that failed it", "retries.go", "\t\treturn false\n", "\t\treturn true\n"},
+	{"retries", "a retry returns to the pod that failed it", "retries.go", "o.usable\n\t\treturn false\n", "o.usable\n\t\treturn true\n"},
 	{"retries", "a retry waits although no other pod is left", "retries.go", "o.usable == rest || ", ""},
 	{"retries", "a last attempt returns to its pod", "retries.go", "o.failures > 1 || ", ""},
-	{"retries", "a retry waits without a limit", "retries.go", "patient := !p.overdue(now, j)", "patient := true"},
+	{"retries", "a last attempt returns to a pod that never worked", "retries.go", "!o.worked || ", ""},
+	{"retries", "a retry waits without a limit", "retries.go", "!broken && p.overdue(now, j)", "false"},
 	{"retries", "a retry returns to a pod that fails everything", "retries.go", "o.streak >= longStreak && ", "false && "},
 	{"retries", "a failing pod gets no second chance", "retries.go", " && now < o.failed+min(p.cfg.LastBackoff, failingMemory)", ""},
 	{"retries", "the wait of one attempt counts for the next", "blame.go", "at: now})), 0", "at: now})), t.waitsSince"},

@@ -16,7 +16,7 @@ type awaited struct {
 }
 
 // judgeWait checks a waiting job. Beside an idle worker, a new job has a reason to wait. A retry waits only
-// briefly for another pod if its own has failed nothing else.
+// briefly for another pod if its own has failed nothing else, unless it is a last attempt.
 func (w *World) judgeWait(j *job, s *core.Explanation) {
 	if s.State != core.StateWaiting {
 		return
@@ -33,7 +33,7 @@ func (w *World) judgeWait(j *job, s *core.Explanation) {
 		}
 		return
 	}
-	if j.loaded || len(s.Failures) != 1 || s.Interruptions > 0 || w.lastTick-j.awaited.since <= core.RetryPatience {
+	if int(s.Attempt) == w.attemptsOf(j.id) || len(s.Failures) != 1 || s.Interruptions > 0 || w.lastTick-j.awaited.since <= core.RetryPatience {
 		return
 	}
 	failed := 0

@@ -62,6 +62,12 @@ func TestOverloadCostsOnlyTheExcess(t *testing.T) {
 		{"mixed lengths", 45 * s, func(n int32) Shape { return Shape{Length: spread(n, 2*s), Lifetime: 5 * s} }},
 		{"mixed deadlines", 45 * s, func(n int32) Shape { return Shape{Length: s, Lifetime: 2*s + spread(n, 6*s)} }},
 		{"a group for each job", 45 * s, func(n int32) Shape { return Shape{Length: s, Lifetime: 5 * s, Group: strconv.Itoa(int(n))} }},
+		{"a few long jobs", 90 * s, func(n int32) Shape {
+			if spread(n, 20*s) < s {
+				return Shape{Length: 4 * s, Lifetime: 5 * s}
+			}
+			return Shape{Length: s / 2, Lifetime: 5 * s}
+		}},
 		{"two kinds", 90 * s, func(n int32) Shape {
 			if n%5 == 0 {
 				return Shape{Length: 5 * s, Lifetime: 15 * s}
