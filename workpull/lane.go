@@ -9,6 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tochemey/goakt/v3/log"
+
 	"github.com/workpull/operator/internal/growstack"
 	"github.com/workpull/operator/workpull/internal/core"
 )
@@ -67,9 +69,10 @@ func attemptOnce(ctx context.Context, timeout time.Duration, operation func(ctx 
 type queueLane struct {
 	*spec
 	clock
+	logger log.Logger
 }
 
-func (n *node) laneOf(s *spec) queueLane { return queueLane{s, clock{n.origin}} }
+func (n *node) laneOf(s *spec) queueLane { return queueLane{s, clock{n.origin}, n.system.Logger()} }
 
 // load loads the endpoint's queue under a fresh epoch; with one of its own, only
 // if the queue is still in that (B16). A load whose answer was lost fences the
@@ -95,6 +98,9 @@ func (l queueLane) load(ctx context.Context, own uint64) (state core.QueueState,
 		err = l.retry.do(ctx, func(ctx context.Context) error {
 			return notFull(queue.KeepCompleted(ctx, QueueEpoch{epoch}, l.producer.Remembered()))
 		})
+	}
+	if err == nil {
+		state.Starts, err = l.loadStarts(ctx, epoch)
 	}
 	if err != nil {
 		return state, 0, fmt.Errorf("load the queue %s: %w", l.queue.ID(), err)
@@ -147,6 +153,9 @@ func (l queueLane) operate(ctx context.Context, o *core.QueueOperation) ([]Store
 
 func (l queueLane) operateOn(ctx context.Context, o *core.QueueOperation, accepts []string) ([]StoreResult, error) {
 	epoch := QueueEpoch{o.Epoch}
+	if o.Starts != nil {
+		return nil, l.saveStarts(ctx, o.Starts)
+	}
 	if len(o.Saves) > 0 {
 		progress, err := l.progress(o.Saves)
 		if err != nil {

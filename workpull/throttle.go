@@ -22,8 +22,9 @@ type RateLimit struct {
 }
 
 // WithReliableRateLimit sets a rate limit. A retry counts like a first attempt. A worker that takes more than
-// a second to receive a job starts it outside the limit. The starts are not stored, so a controller that
-// follows another on a queue first pauses for one interval, but for at most a minute.
+// a second to receive a job starts it outside the limit. With a RateLimitWorkQueue, the limit also
+// holds across restarts. With another queue, a controller that follows another first pauses for one interval,
+// but for at most a minute.
 func WithReliableRateLimit(limit RateLimit) ProducerOption {
 	return func(s *spec) error {
 		if limit != (RateLimit{}) && (limit.Jobs < 1 || limit.Jobs > MaxRateJobs || limit.Interval < MinRateInterval || limit.Interval > MaxRateInterval) {

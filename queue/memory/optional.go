@@ -3,6 +3,7 @@ package memory
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/workpull/operator/workpull"
@@ -15,6 +16,7 @@ var (
 	_ workpull.DeduplicatingWorkQueue = (*Queue)(nil)
 	_ workpull.ConditionalWorkQueue   = (*Queue)(nil)
 	_ workpull.MetadataWorkQueue      = (*Queue)(nil)
+	_ workpull.RateLimitWorkQueue     = (*Queue)(nil)
 )
 
 // SetClock sets the wall clock of the store of that name, for tests of the
@@ -161,4 +163,31 @@ func (q *Queue) Reload(ctx context.Context, epoch workpull.QueueEpoch) (workpull
 		return workpull.WorkQueueState{}, workpull.QueueEpoch{}, fmt.Errorf("reload queue %q: %w", q.name, err)
 	}
 	return s.load()
+}
+
+// SaveStarts implements workpull.RateLimitWorkQueue.
+func (q *Queue) SaveStarts(ctx context.Context, epoch workpull.QueueEpoch, starts []byte) error {
+	s, err := q.lock(ctx)
+	if err == nil {
+		defer s.Unlock()
+		err = s.owns(epoch)
+	}
+	if err != nil {
+		return fmt.Errorf("save the starts in queue %q: %w", q.name, err)
+	}
+	s.starts = slices.Clone(starts)
+	return nil
+}
+
+// Starts implements workpull.RateLimitWorkQueue.
+func (q *Queue) Starts(ctx context.Context, epoch workpull.QueueEpoch) ([]byte, error) {
+	s, err := q.lock(ctx)
+	if err == nil {
+		defer s.Unlock()
+		err = s.owns(epoch)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the starts of queue %q: %w", q.name, err)
+	}
+	return slices.Clone(s.starts), nil
 }

@@ -38,6 +38,7 @@ type store struct {
 	jobs   map[string]*job
 	window time.Duration
 	now    func() time.Time
+	starts []byte
 }
 
 // job is a stored one.

@@ -14,6 +14,7 @@ import (
 //
 //	m/format                 number of the format
 //	m/state                  epoch, cursor, window in ns
+//	m/starts                 count of the rate limit, if any; v0.3.0 and older leave it alone
 //	i + MessageID            sequence of a job that is not compacted
 //	p + sequence             its payload
 //	b + sequence / 1,024     marks of that many jobs (marks.go)
@@ -45,6 +46,7 @@ const (
 var (
 	keyFormat = []byte("m/format")
 	keyState  = []byte("m/state")
+	keyStarts = []byte("m/starts")
 )
 
 func idKey(tag byte, id string) []byte {

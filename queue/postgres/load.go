@@ -92,8 +92,9 @@ func forget(ctx context.Context, tx pgx.Tx, flow string, writer *int64) (more bo
 	var number int32
 	var forgotten, due, kept int64
 	err = tx.QueryRow(ctx, `
-		SELECT number, forgotten, completed - $3, kept FROM workpull.flows
-		WHERE flow = $1 AND epoch = coalesce($2, epoch) AND completed - $3 > forgotten FOR NO KEY UPDATE`, flow, writer, remembered).Scan(&number, &forgotten, &due, &kept)
+		SELECT number, forgotten, newest.last - $3, kept FROM workpull.flows f,
+			LATERAL (SELECT max(c.last) AS last FROM workpull.completed c WHERE c.flow = f.number) newest
+		WHERE flow = $1 AND epoch = coalesce($2, epoch) AND newest.last - $3 > forgotten FOR NO KEY UPDATE OF f`, flow, writer, remembered).Scan(&number, &forgotten, &due, &kept)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return false, nil // there is nothing to forget, or load_1 refuses the writer
 	}

@@ -20,7 +20,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-func connect(t *testing.T, url string) *pgx.Conn {
+func connect(t testing.TB, url string) *pgx.Conn {
 	t.Helper()
 	conn, err := pgx.Connect(t.Context(), url)
 	if err != nil {
@@ -31,7 +31,7 @@ func connect(t *testing.T, url string) *pgx.Conn {
 }
 
 // first are the migrations up to a version, and others after them.
-func first(t *testing.T, versions int, others ...string) fstest.MapFS {
+func first(t testing.TB, versions int, others ...string) fstest.MapFS {
 	t.Helper()
 	names, err := fs.Glob(migrations(), "*.sql")
 	if err != nil {
@@ -198,7 +198,7 @@ func TestFailedMigration(t *testing.T) {
 func TestNewerSchema(t *testing.T) {
 	url := pgtest.Shared(t).Database(t)
 	conn := connect(t, url)
-	if err := migrate(t.Context(), conn, first(t, 4, "0005_new.sql", "ALTER TABLE workpull.flows ADD news text")); err != nil {
+	if err := migrate(t.Context(), conn, first(t, 5, "0006_new.sql", "ALTER TABLE workpull.flows ADD news text")); err != nil {
 		t.Fatal(err)
 	}
 	q := New(url, "f")

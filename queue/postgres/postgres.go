@@ -75,6 +75,7 @@ var (
 	_ workpull.DeduplicatingWorkQueue = (*Queue)(nil)
 	_ workpull.ConditionalWorkQueue   = (*Queue)(nil)
 	_ workpull.MetadataWorkQueue      = (*Queue)(nil)
+	_ workpull.RateLimitWorkQueue     = (*Queue)(nil)
 )
 
 // Option of a Queue.

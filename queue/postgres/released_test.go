@@ -91,7 +91,7 @@ func restricted(t *testing.T, url string, version int) (as, role string) {
 
 // The role of both programs got its privileges before the migration.
 func TestReleasedProgramsShareTheDatabase(t *testing.T) {
-	for _, version := range []int{2, 3} {
+	for _, version := range []int{2, 3, 4} {
 		t.Run(fmt.Sprint("schema ", version), func(t *testing.T) {
 			url := pgtest.Shared(t).Database(t)
 			as, _ := restricted(t, url, version)
@@ -137,6 +137,8 @@ func TestQueueWithoutMetadataNamesTheRemedy(t *testing.T) {
 			w := newWriter(t, as, "f")
 			require.ErrorContains(t, w.CheckMetadata(), remedy)
 			require.ErrorContains(t, w.CheckMetadata(), "the database's owner, then restart the producer")
+			_, err := w.Starts(t.Context(), w.epoch)
+			require.ErrorIs(t, err, errors.ErrUnsupported)
 			w.must(batchOf(t, "", []string{"a", "b"}, []string{"a", "b"}, []string{"b"}))
 			options, results := batchOf(t, "options", []string{"c"}, nil, nil), withResults(t, batchOf(t, "", nil, nil, []string{"a"}), "result", time.Hour)
 			for _, batch := range []workpull.WorkBatch{options, results} {
@@ -149,7 +151,7 @@ func TestQueueWithoutMetadataNamesTheRemedy(t *testing.T) {
 			require.Len(t, jobs, 1)
 			require.True(t, jobs[0].Accepted())
 
-			_, err := MigrateAndGrant(t.Context(), url, lacking...)
+			_, err = MigrateAndGrant(t.Context(), url, lacking...)
 			require.NoError(t, err)
 			w.load()
 			require.NoError(t, w.CheckMetadata())

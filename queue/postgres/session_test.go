@@ -30,6 +30,9 @@ func exercise(t *testing.T, q *postgres.Queue) {
 	must("payloads", err)
 	must("progress", q.SaveProgress(ctx, epoch, attempt(t, "a", 2)))
 	must("window", q.KeepCompleted(ctx, epoch, 1))
+	must("save the starts", q.SaveStarts(ctx, epoch, []byte("starts")))
+	_, err = q.Starts(ctx, epoch)
+	must("read the starts", err)
 	result, err := workpull.NewJobResult([]byte("result"), time.Hour)
 	must("make a result", err)
 	batch, err := workpull.NewWorkBatch(nil, ids, ids).WithResults(map[string]workpull.JobResult{"a": result})
@@ -58,7 +61,7 @@ func atCommit(t *testing.T, server *pgtest.Server, url, statements string) {
 	server.Exec(t, database(t, url), `
 		CREATE FUNCTION at_commit() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN `+statements+`; RETURN NULL; END $$;
 		CREATE CONSTRAINT TRIGGER at_commit AFTER UPDATE ON workpull.flows INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION at_commit();
-		CREATE CONSTRAINT TRIGGER at_commit AFTER UPDATE ON workpull.jobs INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION at_commit()`)
+		CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT OR UPDATE ON workpull.jobs INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION at_commit()`)
 }
 
 // watch records settings at each commit. The function returns the distinct records since its last call.

@@ -316,3 +316,17 @@ func (q *sparing) Payloads(ctx context.Context, epoch workpull.QueueEpoch, ids [
 	}
 	return q.whole.Payloads(ctx, epoch, ids)
 }
+
+func (q *unfenced) SaveStarts(ctx context.Context, epoch workpull.QueueEpoch, starts []byte) error {
+	return q.whole.SaveStarts(ctx, q.epoch(epoch), starts)
+}
+
+// stale keeps the first count of a rate limit.
+type stale struct{ whole }
+
+func (q *stale) SaveStarts(ctx context.Context, epoch workpull.QueueEpoch, starts []byte) error {
+	if kept, err := q.Starts(ctx, epoch); err != nil || len(kept) > 0 {
+		return err
+	}
+	return q.whole.SaveStarts(ctx, epoch, starts)
+}

@@ -107,6 +107,9 @@ var flaws = map[string]struct {
 	"refused results are written":   {open: named[caching], noticed: "metadata is written"},
 	"results are kept by MessageID": {open: named[caching], noticed: "metadata of a former"},
 	"results end at NUL":            {open: named[textual], noticed: "metadata of any"},
+
+	"the first starts stay": {open: named[stale], noticed: "starts are kept"},
+	"starts are not fenced": {open: named[unfenced], noticed: "starts are fenced"},
 }
 
 // crossing keeps the answer to a store where another finds it.

@@ -21,6 +21,7 @@ type durable interface {
 	workpull.PagingWorkQueue
 	workpull.AttemptWorkQueue
 	workpull.ConditionalWorkQueue
+	workpull.RateLimitWorkQueue
 	io.Closer
 }
 

@@ -50,7 +50,7 @@ func (p *Producer) Check() error {
 		return fmt.Errorf("demand is %d, counted %d", p.demand, demand)
 	case len(p.bindings) != len(p.byPeer) || len(p.bindings) != len(p.byIdentity):
 		return fmt.Errorf("%d bindings, %d peers, %d identities", len(p.bindings), len(p.byPeer), len(p.byIdentity))
-	case !p.stopped && !p.resultsFull() && !p.expiring && !p.atRateLimit && p.waiting.open() > 0 && !p.awaitsMemory() && !p.eligible.empty() && (p.unbuffered == 0 || p.unused.first(nil) != nil): // rules 42, 51
+	case !p.stopped && !p.resultsFull() && !p.expiring && !p.atRateLimit && !p.starts.reservation.awaited() && p.waiting.open() > 0 && !p.awaitsMemory() && !p.eligible.empty() && (p.unbuffered == 0 || p.unused.first(nil) != nil): // rules 42, 51
 		return fmt.Errorf("%d jobs wait and there is demand for %d", p.waiting.length(), demand)
 	}
 	if err := p.checkProcesses(); err != nil {

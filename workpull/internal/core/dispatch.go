@@ -21,7 +21,7 @@ func (p *Producer) dispatch(now time.Duration) {
 		if b == nil {
 			return
 		}
-		if !p.sendable(j) {
+		if !p.sendable(j) || !p.starts.reserved(now, p.cfg.RateLimit) {
 			p.preferred = turn // it keeps its turn
 			return
 		}

@@ -105,7 +105,7 @@ func (p *Producer) Loaded(now time.Duration, session, number uint64, state Queue
 func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) {
 	p.startAdmissions()
 	p.lane.epoch, p.cursor = epoch, state.Cursor
-	p.pauseStarts(now)
+	p.starts.takeOver(now, p.cfg.RateLimit, state.Starts, epoch, p.lane.own)
 	if p.cfg.Settle > 0 && state.Len > 0 {
 		p.settled = now + p.cfg.Settle
 	}
@@ -142,7 +142,16 @@ func (p *Producer) pumpLane(now time.Duration) {
 			return
 		}
 	}
-	if !waits || p.awaitsRide(now) {
+	idle := !waits || p.awaitsRide(now)
+	if (idle || l.committed) && p.starts.unsaved(now, p.cfg.RateLimit) {
+		l.committed = false
+		l.last++
+		starts := &StoredStarts{Epoch: l.epoch, Tallies: p.starts.save(now, p.wallAtZero, p.cfg.RateLimit)}
+		l.under.operation = &QueueOperation{Number: l.last, Epoch: l.epoch, Starts: starts}
+		p.emit(Effect{Kind: Save, Session: p.session, Operation: l.under.operation})
+		return
+	}
+	if idle {
 		return
 	}
 	l.committed = true
@@ -229,6 +238,9 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 	}
 	c := p.lane.under
 	p.lane.under = commit{}
+	if o.Starts != nil {
+		p.starts.reservation.granted = true
+	}
 	if l := &p.lane; l.few > 0 && len(c.stores) > 0 {
 		if l.few *= 2; l.few > maxBatch {
 			l.few = 0

@@ -394,6 +394,7 @@ func (p *Producer) pump(now time.Duration) {
 	if p.scheduled.length+p.deadlines.Len() > 0 || p.expiring {
 		p.followClock(now)
 	}
+	p.starts.reservation.wanted = false // until a job asks again
 	if !p.resultsFull() && !p.expiring {
 		p.dispatch(now)
 	}

@@ -66,6 +66,8 @@ type QueueState struct {
 	Job func(i int) StoredJob
 	// Cursor is the last sequence that was given.
 	Cursor uint64
+	// Starts is nil if the queue does not store the starts that count against the rate limit.
+	Starts *StoredStarts
 	// Valid is set if Validate has passed. It takes a while for a long backlog.
 	Valid bool
 }
@@ -154,6 +156,8 @@ type QueueOperation struct {
 	Results map[string]*Result
 	// Saves are the progress of jobs.
 	Saves []SavedProgress
+	// Starts replace those that the queue has. Such an operation does nothing else.
+	Starts *StoredStarts
 }
 
 // SavedProgress is what a queue shall keep of a job.

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -19,7 +20,7 @@ type RateLimit struct {
 // hold all starts until its lease ends.
 const StartPatience = time.Second
 
-// maxRatePause bounds the pause after a takeover of the queue. The starts of the previous controller are not stored.
+// maxRatePause bounds the pause after a takeover from a controller that did not store its starts.
 const maxRatePause = time.Minute
 
 // starts are the attempts that count against the rate limit.
@@ -27,7 +28,14 @@ type starts struct {
 	unreported int
 	reported   int             // since the last pump, which adds them to times
 	times      []time.Duration // of the reports in the last interval, in order
-	tookOver   bool            // the queue from another controller, whose starts are not known
+
+	loaded     []Tally // the starts of earlier sessions, in the order in which they stop counting
+	loadedJobs int     // their sum
+
+	stored      bool // the queue stores the starts, so each needs a reservation
+	reservation reservation
+
+	tookOver   bool // the queue from a controller whose starts are not known
 	tookOverAt time.Duration
 }
 
@@ -37,11 +45,51 @@ func (s starts) forNextSession() starts {
 	return s
 }
 
-// pauseStarts lets the last interval of another controller pass, if one has had the queue. The limit may be set later.
-func (p *Producer) pauseStarts(now time.Duration) {
-	if p.lane.epoch != p.lane.own+1 {
-		p.starts.tookOver, p.starts.tookOverAt = true, now
+// takeOver continues with the starts that a loaded queue has, if it stores any. Own is the controller's last epoch.
+func (s *starts) takeOver(now time.Duration, limit RateLimit, stored *StoredStarts, epoch, own uint64) {
+	if epoch != own+1 && !stored.CompleteAt(epoch) { // the limit may be set later
+		s.tookOver, s.tookOverAt = true, now
 	}
+	if stored == nil {
+		return
+	}
+	*s = starts{stored: true, tookOver: s.tookOver, tookOverAt: s.tookOverAt}
+	for _, t := range stored.Tallies {
+		t.At = min(t.At, now) // a reservation ends with its session
+		s.loaded, s.loadedJobs = append(s.loaded, t), s.loadedJobs+t.Jobs
+	}
+	s.tune(limit)
+}
+
+// tune follows a change of the limit.
+func (s *starts) tune(limit RateLimit) {
+	slices.SortFunc(s.loaded, func(a, b Tally) int { return cmp.Compare(a.end(limit), b.end(limit)) })
+}
+
+// own counts the starts that are not loaded.
+func (s *starts) own() int { return len(s.times) + s.reported + s.unreported }
+
+// forget removes the times that no longer count.
+func (s *starts) forget(now time.Duration, limit RateLimit) {
+	old, _ := slices.BinarySearch(s.times, now-limit.Interval+1)
+	s.times = s.times[old:]
+}
+
+// roomAt returns the earliest time at which the limit can have room for a start. It may have passed.
+func (s *starts) roomAt(now time.Duration, limit RateLimit) time.Duration {
+	over := s.loadedJobs + s.own() - limit.Jobs
+	if over < 0 {
+		return now
+	}
+	for _, t := range s.loaded {
+		if over -= t.Jobs; over < 0 {
+			return t.end(limit)
+		}
+	}
+	if over < len(s.times) {
+		return s.times[over] + limit.Interval
+	}
+	return now + limit.Interval
 }
 
 func (p *Producer) rateLimited() bool { return p.cfg.RateLimit.Jobs > 0 }
@@ -51,6 +99,7 @@ func (p *Producer) expectStart(b *binding) {
 	if p.rateLimited() {
 		b.starting = true
 		p.starts.unreported++
+		p.starts.reservation.used++
 	}
 }
 
@@ -67,15 +116,9 @@ func (p *Producer) rateWait(now time.Duration) time.Duration {
 		return 0
 	}
 	s, limit := &p.starts, p.cfg.RateLimit
-	until := now
+	until := max(now, s.roomAt(now, limit))
 	if s.tookOver {
 		until = max(until, s.tookOverAt+min(limit.Interval, maxRatePause))
-	}
-	switch over := len(s.times) + s.reported + s.unreported - limit.Jobs; {
-	case over >= len(s.times):
-		until = max(until, now+limit.Interval)
-	case over >= 0:
-		until = max(until, s.times[over]+limit.Interval)
 	}
 	return until - now
 }
@@ -83,8 +126,7 @@ func (p *Producer) rateWait(now time.Duration) time.Duration {
 // followRate records the reported starts and forgets old ones. It sets the alarm if jobs wait for the rate limit.
 func (p *Producer) followRate(now time.Duration) {
 	s := &p.starts
-	old, _ := slices.BinarySearch(s.times, now-p.cfg.RateLimit.Interval)
-	for s.times = s.times[old:]; s.reported > 0; s.reported-- {
+	for s.forget(now, p.cfg.RateLimit); s.reported > 0; s.reported-- {
 		s.times = append(s.times, now)
 	}
 	wait := p.rateWait(now)

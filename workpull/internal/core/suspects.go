@@ -76,7 +76,7 @@ func (p *Producer) dispatchSolos(now time.Duration) {
 	}
 	for j := p.solos.head(); j != nil && p.rateWait(now) == 0; j = p.solos.head() {
 		b := p.roomFor(now, j)
-		if b == nil || !p.sendable(j) {
+		if b == nil || !p.sendable(j) || !p.starts.reserved(now, p.cfg.RateLimit) {
 			break
 		}
 		p.turn, p.solosSince, p.patience = b.slot+1, now, firstPatience

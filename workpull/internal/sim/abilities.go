@@ -33,12 +33,14 @@ type Abilities struct {
 	// Groups is the number of small groups. With 0, no job has a group.
 	Groups, GroupConcurrency int
 	Rate                     core.RateLimit
+	// Counts is set if the queue stores the starts that count against the rate limit.
+	Counts bool
 }
 
 // abilitiesFor are those that belong to a seed. Each is there or not whatever
 // the others are, so that plain queues and those that take batches are seen with
 // each and without.
-func abilitiesFor(seed uint64, mode queueMode, storeAhead int) Abilities {
+func abilitiesFor(seed uint64, mode queueMode, storeAhead, jobs int) Abilities {
 	d := draw(seed, Key{Place: placeConfig, Number: 1})
 	a := Abilities{Page: []int{300, 2 << 10, 40 << 10}[d.below(3)], Known: []time.Duration{0, 0, 4, 30}[d.below(4)] * time.Second}
 	local := draw(seed, Key{Place: placeConfig, Number: 3})
@@ -64,5 +66,8 @@ func abilitiesFor(seed uint64, mode queueMode, storeAhead int) Abilities {
 	a.Pages, a.Keeps, a.Remembers, a.Reloads = d.below(2) == 0, d.below(2) == 0, d.below(2) == 0, d.below(2) == 0
 	a.OneCommit = mode == inBatches && local.below(2) == 0
 	a.Settle = []time.Duration{0, 2, 5}[d.below(3)] * time.Second
+	if a.Counts = limits.below(3) > 0; a.Counts && a.Rate.Jobs > 0 && limits.below(2) == 0 {
+		a.Rate = core.RateLimit{Jobs: jobs * 2 / 3, Interval: quotaInterval}
+	}
 	return a
 }

@@ -73,6 +73,10 @@ func (w *World) judgeResumed() {
 func (w *World) judgeSave(e *core.Effect) {
 	o := e.Operation
 	w.judgeEpoch(o)
+	if o.Starts != nil {
+		w.judgeReservation(o.Starts)
+		return
+	}
 	if len(o.Saves) == 0 || !w.opt.Keeps {
 		w.fail("the queue is asked what there is to ask", "operation %d saves %d", o.Number, len(o.Saves))
 	}

@@ -277,7 +277,13 @@ func (w *World) load() (core.QueueState, uint64) {
 	if held != len(jobs) {
 		w.fail("no stored job is lost", "%d jobs are loaded, the books have %d", len(jobs), held)
 	}
-	return core.StateOf(cursor, loaded), epoch
+	state := core.StateOf(cursor, loaded)
+	if w.opt.Counts {
+		if state.Starts = new(w.queue.starts); state.Starts.CompleteAt(epoch) {
+			w.queue.starts.Epoch = epoch
+		}
+	}
+	return state, epoch
 }
 
 // carryOut does what a commit asks for, in the order of its fields.
@@ -288,6 +294,9 @@ func (w *World) carryOut(o *operation) error {
 		o.payloads, err = q.payloads(o.Epoch, o.Fetches)
 		o.payloads = w.within(o.payloads, o.FetchBytes)
 		return err
+	}
+	if o.Starts != nil {
+		return q.saveStarts(o.Epoch, o.Starts)
 	}
 	if len(o.Saves) > 0 {
 		return q.save(o.Epoch, o.Saves)

@@ -134,8 +134,8 @@ const (
 	outcomeBits = 3
 )
 
-func (w *World) startProducer() error {
-	p, err := core.NewProducer(core.ProducerConfig{
+func (w *World) producerConfig() core.ProducerConfig {
+	return core.ProducerConfig{
 		Name: "jobs", Actor: "actor", RetryInterval: retryInterval,
 		Credits: w.opt.Credits, StoreAhead: w.opt.StoreAhead, Lease: lease, Confirmations: true, Packed: w.opt.Packed,
 		Durable: w.opt.Queue != inMemory, Batches: w.opt.Queue == inBatches,
@@ -143,7 +143,11 @@ func (w *World) startProducer() error {
 		Window: w.opt.Known, Settle: w.opt.Settle,
 		MaxAttempts: w.opt.Attempts, FirstBackoff: firstBackoff, LastBackoff: lastBackoff, JobTimeout: w.opt.JobTimeout, Results: w.results(),
 		RateLimit: w.opt.Rate, GroupConcurrency: w.opt.GroupConcurrency,
-	})
+	}
+}
+
+func (w *World) startProducer() error {
+	p, err := core.NewProducer(w.producerConfig())
 	if err != nil {
 		return err
 	}
@@ -180,6 +184,9 @@ func (w *World) restartProducer(elsewhere bool) {
 	queue, ok := w.loadBefore(elsewhere)
 	if !ok {
 		return
+	}
+	if queue != nil {
+		w.forgetStarts()
 	}
 	w.core.Start(w.now, w.session, queue)
 	if queue != nil {

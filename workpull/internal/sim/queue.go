@@ -44,6 +44,7 @@ type queue struct {
 	// its clock.
 	window time.Duration
 	now    time.Duration
+	starts core.StoredStarts
 }
 
 func newQueue(window time.Duration) *queue {
@@ -148,6 +149,15 @@ func (q *queue) save(epoch uint64, saves []core.SavedProgress) error {
 			s.progress = saves[i].Progress
 		}
 	}
+	return nil
+}
+
+// saveStarts replaces the count of the rate limit.
+func (q *queue) saveStarts(epoch uint64, starts *core.StoredStarts) error {
+	if !q.owned(epoch) {
+		return errFenced
+	}
+	q.starts = *starts
 	return nil
 }
 

@@ -96,6 +96,7 @@ const (
 	GroupTurns
 	FullGroups
 	AtRateLimit
+	SavedStarts
 	sights
 )
 
@@ -147,4 +148,5 @@ var sightTable = [sights]struct {
 	ResumedScheduled: {"scheduled after a load", 500}, CanceledScheduled: {"canceled while scheduled", 10},
 	Expired: {"expired", 1_000}, ExpiredRunning: {"expired while running", 100}, LowerTurns: {"turn of a lower priority", 300},
 	GroupTurns: {"turn of another group", 100}, FullGroups: {"group at its limit", 1_000}, AtRateLimit: {"at the rate limit", 1_000},
+	SavedStarts: {"starts saved", 200},
 }

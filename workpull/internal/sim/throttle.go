@@ -12,6 +12,8 @@ import (
 const (
 	keepsRate       = "no interval exceeds the rate limit"
 	keepsGroupLimit = "a group keeps its limit"
+	// quotaInterval is longer than the faults last, and than any pause after a takeover.
+	quotaInterval = 150 * time.Second
 )
 
 // throttle is what the world knows of turns and starts.
@@ -45,6 +47,16 @@ func (w *World) drawGroup(n int32) string {
 	return strconv.Itoa(int(n) % w.opt.Groups)
 }
 
+// forgetStarts replaces the controller with a new one, as a new process has. Only the queue then knows the earlier
+// starts. Histories with sizes keep their controller, because their books follow its sends across restarts.
+func (w *World) forgetStarts() {
+	if w.opt.Rate.Jobs == 0 || w.opt.Sizes {
+		return
+	}
+	p, _ := core.NewProducer(w.producerConfig()) // the first controller had the same configuration
+	p.Local, w.core = w.core.Local, p
+}
+
 // judgeRate adds the present to a list of times, and checks that the last interval has room for it.
 func (w *World) judgeRate(times *[]time.Duration, what string) {
 	limit := w.opt.Rate
@@ -60,6 +72,14 @@ func (w *World) judgeRate(times *[]time.Duration, what string) {
 		}
 	}
 	*times = append(*times, w.now)
+}
+
+// judgeReservation checks that the stored count stays small, and that only a limit causes a write.
+func (w *World) judgeReservation(starts *core.StoredStarts) {
+	const most = 100 + 2 // the parts of an interval, one that it overlaps, and a reservation
+	if w.Seen[SavedStarts]++; !w.opt.Counts || w.opt.Rate.Jobs == 0 || len(starts.Tallies) > most {
+		w.fail("the queue is asked what there is to ask", "%d tallies are saved for the limit %+v", len(starts.Tallies), w.opt.Rate)
+	}
 }
 
 // judgeStart checks the rate at the handlers. It leaves out the starts for which the controller no longer waits,

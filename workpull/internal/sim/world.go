@@ -55,7 +55,7 @@ func OptionsFor(seed uint64) Options {
 	o.Work = []time.Duration{2, 50, 400, 12_000, 30_000}[pace] * time.Millisecond
 	o.Jobs = []int{800, 600, 400, 60, 40}[pace]
 	o.Queue = queueMode(d.below(uint64(queueModes)))
-	o.Abilities = abilitiesFor(seed, o.Queue, o.StoreAhead)
+	o.Abilities = abilitiesFor(seed, o.Queue, o.StoreAhead, o.Jobs)
 	together := draw(seed, Key{Place: placeConfig, Number: 2})
 	o.Together = []int{1, 1, 2, 4}[together.below(4)]
 	if d.below(16) == 0 { // enough for the controller to close the holes that endings leave
@@ -279,7 +279,7 @@ func (w *World) calm() {
 		w.release(int32(i))
 	}
 	w.calmAt = w.now
-	w.calmDue = w.now + calmLimit + time.Duration(w.undone+w.opt.Jobs-w.submitted)*w.opt.Work
+	w.calmDue = w.now + calmLimit + time.Duration(w.undone+w.opt.Jobs-w.submitted)*w.opt.Work + 3*w.opt.Rate.Interval
 }
 
 // identity is what tells a worker endpoint from all others.

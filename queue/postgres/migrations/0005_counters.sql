@@ -1,0 +1,213 @@
+-- A commit no longer updates the row of its flow, and a flow stores the count of its rate limit.
+--
+-- While any session holds an old snapshot, the server keeps each version of a row, and a look-up
+-- reads them all. So a commit still locks the flow and checks its epoch, but writes the counters to the
+-- flow's newest row of completed. That row has a new key, and the index finds it first. The counters in
+-- flows are those of the last load. They hold until completed has a later row.
+--
+-- There is no new table or function, so no role needs a new privilege. No table is read or rewritten.
+
+-- The locks are taken as in version 4.
+SET LOCAL lock_timeout = '1500ms';
+LOCK workpull.flows, workpull.completed IN SHARE UPDATE EXCLUSIVE MODE;
+SET LOCAL lock_timeout = '300ms';
+
+-- starts is the count of the rate limit, which only the producer reads. Null is none.
+ALTER TABLE workpull.flows ADD starts bytea;
+
+-- The counters of flows, with last for completed. They are null in the rows of older versions.
+ALTER TABLE workpull.completed ADD cursor bigint, ADD forgotten bigint, ADD expired bigint, ADD last_result bigint;
+
+-- commit_2 differs from that of version 4 only in where it keeps the counters.
+CREATE OR REPLACE FUNCTION workpull.commit_2(
+    flow_name text, writer bigint, proposed bigint,
+    new_keys bytea[], new_ids bytea[], new_types bytea[], new_payloads bytea[],
+    mark_keys bytea[], mark_bits smallint[],
+    new_accepted boolean[], new_options bytea[], mark_results bytea[], mark_retentions bigint[],
+    OUT before bigint, OUT known integer[], OUT sequences bigint[], OUT states smallint[], OUT types bytea[], OUT payloads bytea[])
+LANGUAGE plpgsql
+SET search_path = pg_catalog, pg_temp
+SET enable_seqscan = off SET enable_nestloop = off SET enable_sort = off SET jit = off SET plan_cache_mode = force_generic_plan
+AS $$
+DECLARE
+    -- That many of the latest completed jobs stay known for the epoch.
+    remembered CONSTANT bigint := 8192;
+    -- A commit adds at most one row to completed. It forgets at most that many,
+    -- and deletes the results of at most that many.
+    steps CONSTANT integer := 4;
+    -- A row of completed takes the updates of at most that many stored jobs.
+    stores_per_row CONSTANT integer := 64;
+    f record;
+    newest record;
+    moment timestamptz := clock_timestamp();
+    added bigint := 0;
+    looked boolean;
+    touched bigint;
+    finished bytea[];
+    finished_until timestamptz;
+    gone bigint;
+    cleared bigint;
+    missing bigint;
+    unaccepted bytea[];
+BEGIN
+    SELECT w.number, w.epoch, w.kept, w.cursor, w.completed, w.forgotten, w.expired, w.last_result INTO f
+    FROM workpull.flows w WHERE w.flow = flow_name FOR NO KEY UPDATE;
+    IF NOT FOUND OR f.epoch <> writer THEN
+        RAISE EXCEPTION USING ERRCODE = 'WP001', MESSAGE = format('epoch %s, the queue''s is %s', writer, coalesce(f.epoch, 0));
+    END IF;
+    -- At these levels, the snapshot is older than the lock. The update makes the server refuse a commit that waited for this one.
+    IF current_setting('transaction_isolation') IN ('repeatable read', 'serializable') THEN
+        UPDATE workpull.flows w SET epoch = writer WHERE w.flow = flow_name;
+    END IF;
+    SELECT c.ctid AS place, c.last, c.cursor, c.forgotten, c.expired, c.last_result INTO newest
+    FROM workpull.completed c WHERE c.flow = f.number AND c.last > f.completed ORDER BY c.last DESC LIMIT 1;
+    IF FOUND THEN
+        f.completed := newest.last;
+        f.cursor := newest.cursor;
+        f.forgotten := newest.forgotten;
+        f.expired := newest.expired;
+        f.last_result := newest.last_result;
+    END IF;
+    before := f.cursor;
+    gone := f.forgotten;
+    IF f.completed - remembered > gone THEN
+        gone := workpull.forget_1(f.number, gone, f.completed - remembered, moment - f.kept * interval '1 microsecond', steps);
+    END IF;
+    cleared := f.completed;
+    IF f.last_result > greatest(f.expired, gone) THEN
+        cleared := workpull.expire_1(f.number, greatest(f.expired, gone), moment, steps);
+    END IF;
+
+    looked := proposed IS NOT NULL OR cardinality(new_keys) = 0;
+    IF NOT looked THEN
+        BEGIN
+            INSERT INTO workpull.jobs (sequence, flow, state, key, message_id, type_url, payload, options)
+            SELECT f.cursor + n.place, f.number, (n.accepted IS TRUE)::integer, n.key, n.id, n.type_url, n.payload, n.options
+            FROM unnest(new_keys, new_ids, new_types, new_payloads, new_accepted, new_options)
+                WITH ORDINALITY AS n (key, id, type_url, payload, accepted, options, place);
+            added := cardinality(new_keys);
+        EXCEPTION WHEN unique_violation THEN
+            looked := true;
+        END;
+    END IF;
+    IF looked AND cardinality(new_keys) > 0 THEN
+        SELECT array_agg(n.place::integer), array_agg(j.sequence), array_agg(j.state), array_agg(j.type_url), array_agg(j.payload),
+            array_agg(n.key) FILTER (WHERE n.accepted AND j.state & 1 = 0)
+        INTO known, sequences, states, types, payloads, unaccepted
+        FROM unnest(new_keys, new_accepted) WITH ORDINALITY AS n (key, accepted, place)
+        CROSS JOIN LATERAL (SELECT * FROM workpull.jobs j WHERE j.flow = f.number AND j.key = n.key OFFSET 0) j;
+        IF known IS NULL AND proposed <> f.cursor + 1 THEN
+            RAISE EXCEPTION USING ERRCODE = 'WP002', DETAIL = '1',
+                MESSAGE = format('proposes sequence %s, the cursor is %s', proposed, f.cursor);
+        END IF;
+        INSERT INTO workpull.jobs (sequence, flow, state, key, message_id, type_url, payload, options)
+        SELECT f.cursor + row_number() OVER (ORDER BY n.place), f.number, (n.accepted IS TRUE)::integer, n.key, n.id, n.type_url, n.payload, n.options
+        FROM unnest(new_keys, new_ids, new_types, new_payloads, new_accepted, new_options)
+            WITH ORDINALITY AS n (key, id, type_url, payload, accepted, options, place)
+        WHERE n.place <> ALL (coalesce(known, '{}'));
+        added := cardinality(new_keys) - coalesce(cardinality(known), 0);
+        -- A known job was not inserted, so it is accepted by a mark. No job in new_accepted has another mark.
+        IF unaccepted IS NOT NULL THEN
+            mark_keys := mark_keys || unaccepted;
+            mark_bits := mark_bits || array_fill(1::smallint, ARRAY[cardinality(unaccepted)]);
+        END IF;
+    END IF;
+
+    IF cardinality(mark_keys) > 0 THEN
+        -- The results are read by subscript, to keep them out of the join's hash table.
+        -- A result is written only if the job is neither confirmed nor dropped (state & 6).
+        WITH found AS MATERIALIZED (
+            SELECT s.place, m.bits, m.n::integer FROM unnest(mark_keys, mark_bits) WITH ORDINALITY AS m (key, bits, n)
+            CROSS JOIN LATERAL (SELECT j.ctid AS place FROM workpull.jobs j WHERE j.flow = f.number AND j.key = m.key AND j.state & 3 <> 3 OFFSET 0) s),
+        marked AS (
+            UPDATE workpull.jobs j SET
+                state = j.state | m.bits,
+                confirmed_at = CASE WHEN m.bits & 2 <> 0 AND j.state & 2 = 0 THEN moment ELSE j.confirmed_at END,
+                type_url = CASE WHEN (j.state | m.bits) & 3 = 3 THEN '' ELSE j.type_url END,
+                payload = CASE WHEN (j.state | m.bits) & 3 = 3 THEN '' ELSE j.payload END,
+                options = CASE WHEN (j.state | m.bits) & 3 <> 3 THEN j.options END,
+                result = CASE WHEN j.state & 6 = 0 THEN mark_results[m.n] ELSE j.result END,
+                result_until = CASE WHEN j.state & 6 = 0 THEN moment + mark_retentions[m.n] * interval '1 microsecond' ELSE j.result_until END
+            FROM found m
+            WHERE j.ctid = ANY (ARRAY(SELECT place FROM found)) AND j.ctid = m.place
+            RETURNING j.key, j.state, j.result_until)
+        SELECT count(*), array_agg(d.key) FILTER (WHERE d.state & 3 = 3), max(d.result_until) FILTER (WHERE d.state & 3 = 3)
+        INTO touched, finished, finished_until FROM marked d;
+        IF touched < cardinality(mark_keys) THEN
+            SELECT min(m.place) INTO missing
+            FROM unnest(mark_keys) WITH ORDINALITY AS m (key, place)
+            WHERE NOT EXISTS (SELECT FROM workpull.jobs j WHERE j.flow = f.number AND j.key = m.key OFFSET 0);
+            IF missing IS NOT NULL THEN
+                RAISE EXCEPTION USING ERRCODE = 'WP002', DETAIL = (cardinality(new_keys) + missing)::text, MESSAGE = 'was never stored';
+            END IF;
+        END IF;
+    END IF;
+
+    IF finished IS NULL AND added = 0 AND gone = f.forgotten AND f.expired >= least(cleared, f.last_result) THEN
+        RETURN;
+    END IF;
+    IF finished IS NULL AND newest.cursor / stores_per_row = (f.cursor + added) / stores_per_row THEN
+        UPDATE workpull.completed c SET cursor = f.cursor + added, forgotten = gone, expired = cleared WHERE c.ctid = newest.place;
+        RETURN;
+    END IF;
+    -- A row without jobs counts as one, because it needs a key of its own.
+    f.completed := f.completed + coalesce(cardinality(finished), 1);
+    INSERT INTO workpull.completed (flow, last, at, keys, results_until, cursor, forgotten, expired, last_result)
+    VALUES (f.number, f.completed, moment, coalesce(finished, '{}'), finished_until, f.cursor + added, gone, cleared,
+        CASE WHEN finished_until IS NULL THEN f.last_result ELSE f.completed END);
+END $$;
+
+-- commit_1 has to use the same counters.
+CREATE OR REPLACE FUNCTION workpull.commit_1(
+    flow_name text, writer bigint, proposed bigint,
+    new_keys bytea[], new_ids bytea[], new_types bytea[], new_payloads bytea[],
+    mark_keys bytea[], mark_bits smallint[],
+    OUT before bigint, OUT known integer[], OUT sequences bigint[], OUT states smallint[], OUT types bytea[], OUT payloads bytea[])
+LANGUAGE plpgsql
+SET search_path = pg_catalog, pg_temp
+AS $$
+BEGIN
+    SELECT * INTO before, known, sequences, states, types, payloads
+    FROM workpull.commit_2(flow_name, writer, proposed, new_keys, new_ids, new_types, new_payloads, mark_keys, mark_bits, NULL, NULL, NULL, NULL);
+END $$;
+
+-- load_1 copies the counters to flows, because it may delete the row that has them.
+CREATE OR REPLACE FUNCTION workpull.load_1(flow_name text, writer bigint, OUT which integer, OUT begun bigint, OUT at_cursor bigint)
+LANGUAGE plpgsql
+SET search_path = pg_catalog, pg_temp
+AS $$
+DECLARE
+    f record;
+    newest record;
+BEGIN
+    LOOP
+        SELECT * INTO f FROM workpull.flows w WHERE w.flow = flow_name FOR NO KEY UPDATE;
+        EXIT WHEN FOUND OR writer IS NOT NULL;
+        INSERT INTO workpull.flows (flow) VALUES (flow_name) ON CONFLICT DO NOTHING;
+    END LOOP;
+    IF f.epoch IS DISTINCT FROM coalesce(writer, f.epoch) THEN
+        RAISE EXCEPTION USING ERRCODE = 'WP001', MESSAGE = format('epoch %s, the queue''s is %s', writer, coalesce(f.epoch, 0));
+    END IF;
+    IF coalesce(nullif(current_setting('workpull.reads_options', true), '')::integer, 0) < 1 THEN
+        IF EXISTS (SELECT FROM workpull.jobs j WHERE j.flow = f.number AND j.state & 2 = 0 AND j.options IS NOT NULL) THEN
+            RAISE EXCEPTION USING ERRCODE = 'WP003',
+                MESSAGE = 'unfinished jobs have options, which this version of Workpull would ignore: upgrade the producer, or finish or cancel those jobs with a newer one';
+        END IF;
+    END IF;
+    SELECT c.last, c.cursor, c.forgotten, c.expired, c.last_result INTO newest
+    FROM workpull.completed c WHERE c.flow = f.number AND c.last > f.completed ORDER BY c.last DESC LIMIT 1;
+    IF FOUND THEN
+        f.completed := newest.last;
+        f.cursor := newest.cursor;
+        f.forgotten := greatest(f.forgotten, newest.forgotten);
+        f.expired := newest.expired;
+        f.last_result := newest.last_result;
+    END IF;
+    UPDATE workpull.flows w SET
+        epoch = f.epoch + 1, cursor = f.cursor, completed = f.completed, expired = f.expired, last_result = f.last_result,
+        forgotten = workpull.forget_1(f.number, f.forgotten, f.completed, clock_timestamp() - f.kept * interval '1 microsecond', 2147483647)
+    WHERE w.flow = flow_name;
+    which := f.number;
+    begun := f.epoch + 1;
+    at_cursor := f.cursor;
+END $$;

@@ -1,0 +1,113 @@
+package core
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// The queue stores a coarse count of the starts, which is never too low. A job is dispatched only under a
+// reservation that the queue has stored. The next session takes all of the last reservation as used.
+
+const (
+	// reservationTime is how long a reservation is valid.
+	reservationTime = 10 * time.Second
+	// reservationsPerLimit is about how many reservations a burst of the whole limit takes at most.
+	reservationsPerLimit = 1000
+	// talliesPerInterval is into how many parts an interval is divided. A stored start counts up to one part too long.
+	talliesPerInterval = 100
+)
+
+// Tally says that at most Jobs attempts started until At, under a limit with that Interval.
+type Tally struct {
+	Jobs         int
+	At, Interval time.Duration
+}
+
+// end returns when the starts stop counting. A longer interval does not hold for them, because the unused
+// reservation of a limit for a second could use up a limit for a day.
+func (t Tally) end(limit RateLimit) time.Duration { return t.At + min(t.Interval, limit.Interval) }
+
+// StoredStarts is what a queue stores of the starts.
+type StoredStarts struct {
+	// Epoch is the last one whose starts are all in the tallies.
+	Epoch   uint64
+	Tallies []Tally
+}
+
+// CompleteAt reports whether the tallies include the epoch before a loaded one. They do not if a program that
+// stores no starts has had the queue. Nil is incomplete.
+func (s *StoredStarts) CompleteAt(loaded uint64) bool { return s != nil && s.Epoch+1 == loaded }
+
+// reservation lets a number of jobs start without another write.
+type reservation struct {
+	limit      RateLimit // at the last write
+	jobs, used int
+	until      time.Duration
+	granted    bool // the queue has it
+	wanted     bool // a job waits for the next one
+}
+
+// awaited reports whether a job has asked for a reservation that the queue does not have yet.
+func (r *reservation) awaited() bool { return r.wanted || r.jobs > 0 && !r.granted }
+
+// reservedAtOnce returns the size of a reservation. It is also the most that a restart wastes.
+func (l RateLimit) reservedAtOnce() int {
+	inTime := int64(l.Jobs) * min(reservationTime, l.Interval).Microseconds() / max(1, l.Interval.Microseconds())
+	return max(1, int(inTime), l.Jobs/reservationsPerLimit)
+}
+
+// reserved reports whether the stored count covers one more start. Otherwise it asks for a reservation.
+func (s *starts) reserved(now time.Duration, limit RateLimit) bool {
+	if !s.stored || limit.Jobs == 0 {
+		return true
+	}
+	s.forget(now, limit)
+	r := &s.reservation
+	// A start that no longer counts frees its place. So a short interval needs no write for each interval.
+	r.wanted = !r.granted || r.limit != limit || now > r.until || min(r.used, s.own()) >= r.jobs
+	return !r.wanted
+}
+
+// unsaved reports whether a job waits for a reservation, the last one has ended partly unused, or the limit has changed.
+func (s *starts) unsaved(now time.Duration, limit RateLimit) bool {
+	r := &s.reservation
+	return s.stored && limit.Jobs > 0 && (r.wanted || now > r.until && r.used < r.jobs || r.limit != limit && s.own() > 0)
+}
+
+// save returns the tallies that the queue shall store. They include a new reservation if a job waits for one.
+// The caller grants it when they are stored.
+func (s *starts) save(now time.Duration, wallAtZero wallTime, limit RateLimit) []Tally {
+	next := reservation{limit: limit, until: now + reservationTime}
+	if s.reservation.wanted {
+		next.jobs = limit.reservedAtOnce()
+	}
+	s.reservation = next
+
+	s.loadedJobs, s.loaded = 0, slices.DeleteFunc(s.loaded, func(t Tally) bool { return t.At+t.Interval <= now })
+	for _, t := range s.loaded {
+		s.loadedJobs += t.Jobs
+	}
+	// The parts follow the wall clock. Otherwise each restart could move a tally into a later part.
+	endOfPart := func(at, interval time.Duration) time.Duration {
+		part := max(1, interval/talliesPerInterval)
+		return at + part - (time.Duration(wallAtZero)+at)%part
+	}
+	all := slices.Clone(s.loaded)
+	for times := s.times; len(times) > 0; {
+		n, _ := slices.BinarySearch(times, endOfPart(times[0], limit.Interval))
+		all, times = append(all, Tally{n, times[n-1], limit.Interval}), times[n:]
+	}
+	if open := s.reported + s.unreported + next.jobs; open > 0 {
+		all = append(all, Tally{open, next.until + StartPatience, limit.Interval})
+	}
+	slices.SortFunc(all, func(a, b Tally) int { return cmp.Or(cmp.Compare(a.Interval, b.Interval), cmp.Compare(a.At, b.At)) })
+	merged := all[:0]
+	for _, t := range all {
+		if n := len(merged) - 1; n >= 0 && merged[n].Interval == t.Interval && t.At < endOfPart(merged[n].At, t.Interval) {
+			t.Jobs, merged = t.Jobs+merged[n].Jobs, merged[:n]
+		}
+		merged = append(merged, t)
+	}
+	return merged
+}

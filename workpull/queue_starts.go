@@ -1,0 +1,88 @@
+package workpull
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// RateLimitWorkQueue is a DurableWorkQueue that stores how many jobs have started lately, so that a
+// rate limit outlives the controller. The count is opaque bytes, usually fewer than 8 KiB.
+type RateLimitWorkQueue interface {
+	DurableWorkQueue
+
+	// SaveStarts replaces the count. Loads keep it. A write that was given up must not replace a later one.
+	SaveStarts(ctx context.Context, epoch QueueEpoch, starts []byte) error
+
+	// Starts returns the count that was saved last, in any epoch. It is empty if none was saved.
+	// Like a write, it is ErrQueueFenced for every epoch but the latest.
+	//
+	// The error wraps errors.ErrUnsupported if this store cannot keep a count, and tells a person what
+	// to do. The controller then logs it, and goes on as with a queue without this interface.
+	Starts(ctx context.Context, epoch QueueEpoch) ([]byte, error)
+}
+
+// startsValues is the JSON form of core.StoredStarts.
+type startsValues struct {
+	Epoch uint64 `json:"epoch"`
+	// Each tally has its jobs, its wall time in nanoseconds since 1970, and its interval in nanoseconds.
+	Tallies [][3]int64 `json:"tallies,omitempty"`
+}
+
+// loadStarts returns the starts that a loaded queue has, or nil if it stores none. It marks a complete count with
+// the new epoch. So the next controller can tell an idle predecessor from one that stores no starts.
+func (l queueLane) loadStarts(ctx context.Context, epoch uint64) (starts *core.StoredStarts, err error) {
+	queue, ok := l.queue.(RateLimitWorkQueue)
+	if !ok {
+		return nil, nil
+	}
+	err = l.retry.do(ctx, func(ctx context.Context) error {
+		data, err := queue.Starts(ctx, QueueEpoch{epoch})
+		if errors.Is(err, errors.ErrUnsupported) {
+			l.logger.Warnf("%s: a rate limit will not outlive a restart: %v", l.name, err)
+			return nil
+		}
+		if err == nil {
+			starts, err = l.decodeStarts(data)
+		}
+		return notFull(err)
+	})
+	if err != nil || !starts.CompleteAt(epoch) {
+		return starts, err
+	}
+	return starts, l.retry.do(ctx, func(ctx context.Context) error {
+		return notFull(l.saveStarts(ctx, &core.StoredStarts{Epoch: epoch, Tallies: starts.Tallies}))
+	})
+}
+
+func (c clock) decodeStarts(data []byte) (*core.StoredStarts, error) {
+	var values startsValues
+	if len(data) > 0 {
+		if err := json.Unmarshal(data, &values); err != nil {
+			return nil, fmt.Errorf("decode the count of the rate limit: %w: %w", err, ErrQueueConflict)
+		}
+	}
+	now, wall := c.now()
+	starts := &core.StoredStarts{Epoch: values.Epoch}
+	for _, t := range values.Tallies {
+		starts.Tallies = append(starts.Tallies, core.Tally{Jobs: int(t[0]), At: now + time.Unix(0, t[1]).Sub(wall), Interval: time.Duration(t[2])})
+	}
+	return starts, nil
+}
+
+func (l queueLane) saveStarts(ctx context.Context, starts *core.StoredStarts) error {
+	now, wall := l.now()
+	values := startsValues{Epoch: starts.Epoch}
+	for _, t := range starts.Tallies {
+		values.Tallies = append(values.Tallies, [3]int64{int64(t.Jobs), wall.Add(t.At - now).UnixNano(), int64(t.Interval)})
+	}
+	data, err := json.Marshal(values)
+	if err != nil {
+		return err
+	}
+	return l.queue.(RateLimitWorkQueue).SaveStarts(ctx, QueueEpoch{starts.Epoch}, data)
+}
