@@ -18,7 +18,8 @@ ALTER TABLE workpull.flows ADD starts bytea;
 -- The counters of flows, with last for completed. They are null in the rows of older versions.
 ALTER TABLE workpull.completed ADD cursor bigint, ADD forgotten bigint, ADD expired bigint, ADD last_result bigint;
 
--- commit_2 differs from that of version 4 only in where it keeps the counters.
+-- commit_2 differs from that of version 4 only in where it keeps the counters. The server prepares each
+-- expression again in each transaction, so constants and assignments have a price.
 CREATE OR REPLACE FUNCTION workpull.commit_2(
     flow_name text, writer bigint, proposed bigint,
     new_keys bytea[], new_ids bytea[], new_types bytea[], new_payloads bytea[],
@@ -30,59 +31,59 @@ SET search_path = pg_catalog, pg_temp
 SET enable_seqscan = off SET enable_nestloop = off SET enable_sort = off SET jit = off SET plan_cache_mode = force_generic_plan
 AS $$
 DECLARE
-    -- That many of the latest completed jobs stay known for the epoch.
-    remembered CONSTANT bigint := 8192;
-    -- A commit adds at most one row to completed. It forgets at most that many,
-    -- and deletes the results of at most that many.
-    steps CONSTANT integer := 4;
-    -- A row of completed takes the updates of at most that many stored jobs.
-    stores_per_row CONSTANT integer := 64;
     f record;
-    newest record;
+    -- The counters, and the place of the row that has them. The cursor is in before.
+    done bigint;
+    gone bigint;
+    cleared bigint;
+    with_result bigint;
+    newest tid;
+    -- Whether gone or cleared has moved.
+    moved boolean;
     moment timestamptz := clock_timestamp();
+    reached bigint;
     added bigint := 0;
     looked boolean;
     touched bigint;
     finished bytea[];
     finished_until timestamptz;
-    gone bigint;
-    cleared bigint;
     missing bigint;
     unaccepted bytea[];
 BEGIN
-    SELECT w.number, w.epoch, w.kept, w.cursor, w.completed, w.forgotten, w.expired, w.last_result INTO f
-    FROM workpull.flows w WHERE w.flow = flow_name FOR NO KEY UPDATE;
+    SELECT w.number, w.epoch, w.kept, w.completed INTO f FROM workpull.flows w WHERE w.flow = flow_name FOR NO KEY UPDATE;
     IF NOT FOUND OR f.epoch <> writer THEN
         RAISE EXCEPTION USING ERRCODE = 'WP001', MESSAGE = format('epoch %s, the queue''s is %s', writer, coalesce(f.epoch, 0));
     END IF;
-    -- At these levels, the snapshot is older than the lock. The update makes the server refuse a commit that waited for this one.
-    IF current_setting('transaction_isolation') IN ('repeatable read', 'serializable') THEN
+    -- At a higher level, the snapshot is older than the lock. The update makes the server refuse a commit that waited for this one.
+    IF current_setting('transaction_isolation') <> 'read committed' THEN
         UPDATE workpull.flows w SET epoch = writer WHERE w.flow = flow_name;
     END IF;
-    SELECT c.ctid AS place, c.last, c.cursor, c.forgotten, c.expired, c.last_result INTO newest
+    SELECT c.last, c.cursor, c.forgotten, c.expired, c.last_result, c.ctid INTO done, before, gone, cleared, with_result, newest
     FROM workpull.completed c WHERE c.flow = f.number AND c.last > f.completed ORDER BY c.last DESC LIMIT 1;
-    IF FOUND THEN
-        f.completed := newest.last;
-        f.cursor := newest.cursor;
-        f.forgotten := newest.forgotten;
-        f.expired := newest.expired;
-        f.last_result := newest.last_result;
+    IF NOT FOUND THEN
+        SELECT w.completed, w.cursor, w.forgotten, w.expired, w.last_result INTO done, before, gone, cleared, with_result
+        FROM workpull.flows w WHERE w.flow = flow_name;
     END IF;
-    before := f.cursor;
-    gone := f.forgotten;
-    IF f.completed - remembered > gone THEN
-        gone := workpull.forget_1(f.number, gone, f.completed - remembered, moment - f.kept * interval '1 microsecond', steps);
+    -- The latest 8192 completed jobs stay known for the epoch. A commit adds at most one row to
+    -- completed. It forgets at most 4, and deletes the results of at most 4.
+    IF done - 8192 > gone THEN
+        reached := workpull.forget_1(f.number, gone, done - 8192, moment - f.kept * interval '1 microsecond', 4);
+        IF reached > gone THEN
+            gone := reached;
+            moved := true;
+        END IF;
     END IF;
-    cleared := f.completed;
-    IF f.last_result > greatest(f.expired, gone) THEN
-        cleared := workpull.expire_1(f.number, greatest(f.expired, gone), moment, steps);
+    IF with_result > greatest(cleared, gone) THEN
+        reached := workpull.expire_1(f.number, greatest(cleared, gone), moment, 4);
+        moved := moved OR reached > cleared;
+        cleared := reached;
     END IF;
 
     looked := proposed IS NOT NULL OR cardinality(new_keys) = 0;
     IF NOT looked THEN
         BEGIN
             INSERT INTO workpull.jobs (sequence, flow, state, key, message_id, type_url, payload, options)
-            SELECT f.cursor + n.place, f.number, (n.accepted IS TRUE)::integer, n.key, n.id, n.type_url, n.payload, n.options
+            SELECT before + n.place, f.number, (n.accepted IS TRUE)::integer, n.key, n.id, n.type_url, n.payload, n.options
             FROM unnest(new_keys, new_ids, new_types, new_payloads, new_accepted, new_options)
                 WITH ORDINALITY AS n (key, id, type_url, payload, accepted, options, place);
             added := cardinality(new_keys);
@@ -96,12 +97,12 @@ BEGIN
         INTO known, sequences, states, types, payloads, unaccepted
         FROM unnest(new_keys, new_accepted) WITH ORDINALITY AS n (key, accepted, place)
         CROSS JOIN LATERAL (SELECT * FROM workpull.jobs j WHERE j.flow = f.number AND j.key = n.key OFFSET 0) j;
-        IF known IS NULL AND proposed <> f.cursor + 1 THEN
+        IF known IS NULL AND proposed <> before + 1 THEN
             RAISE EXCEPTION USING ERRCODE = 'WP002', DETAIL = '1',
-                MESSAGE = format('proposes sequence %s, the cursor is %s', proposed, f.cursor);
+                MESSAGE = format('proposes sequence %s, the cursor is %s', proposed, before);
         END IF;
         INSERT INTO workpull.jobs (sequence, flow, state, key, message_id, type_url, payload, options)
-        SELECT f.cursor + row_number() OVER (ORDER BY n.place), f.number, (n.accepted IS TRUE)::integer, n.key, n.id, n.type_url, n.payload, n.options
+        SELECT before + row_number() OVER (ORDER BY n.place), f.number, (n.accepted IS TRUE)::integer, n.key, n.id, n.type_url, n.payload, n.options
         FROM unnest(new_keys, new_ids, new_types, new_payloads, new_accepted, new_options)
             WITH ORDINALITY AS n (key, id, type_url, payload, accepted, options, place)
         WHERE n.place <> ALL (coalesce(known, '{}'));
@@ -143,18 +144,18 @@ BEGIN
         END IF;
     END IF;
 
-    IF finished IS NULL AND added = 0 AND gone = f.forgotten AND f.expired >= least(cleared, f.last_result) THEN
-        RETURN;
+    IF finished IS NOT NULL THEN
+        INSERT INTO workpull.completed (flow, last, at, keys, results_until, cursor, forgotten, expired, last_result)
+        VALUES (f.number, done + cardinality(finished), moment, finished, finished_until, before + added, gone,
+            CASE WHEN with_result > greatest(cleared, gone) THEN cleared ELSE done END,
+            CASE WHEN finished_until IS NULL THEN with_result ELSE done + cardinality(finished) END);
+    ELSIF newest IS NOT NULL AND before / 64 = (before + added) / 64 AND (added > 0 OR moved) THEN
+        UPDATE workpull.completed c SET cursor = before + added, forgotten = gone, expired = cleared WHERE c.ctid = newest;
+    ELSIF added > 0 OR moved THEN
+        -- After 64 stored jobs, a new row bounds the versions of the last one. It counts as a completed job, to have a key of its own.
+        INSERT INTO workpull.completed (flow, last, at, keys, cursor, forgotten, expired, last_result)
+        VALUES (f.number, done + 1, moment, '{}', before + added, gone, cleared, with_result);
     END IF;
-    IF finished IS NULL AND newest.cursor / stores_per_row = (f.cursor + added) / stores_per_row THEN
-        UPDATE workpull.completed c SET cursor = f.cursor + added, forgotten = gone, expired = cleared WHERE c.ctid = newest.place;
-        RETURN;
-    END IF;
-    -- A row without jobs counts as one, because it needs a key of its own.
-    f.completed := f.completed + coalesce(cardinality(finished), 1);
-    INSERT INTO workpull.completed (flow, last, at, keys, results_until, cursor, forgotten, expired, last_result)
-    VALUES (f.number, f.completed, moment, coalesce(finished, '{}'), finished_until, f.cursor + added, gone, cleared,
-        CASE WHEN finished_until IS NULL THEN f.last_result ELSE f.completed END);
 END $$;
 
 -- commit_1 has to use the same counters.
