@@ -183,4 +183,6 @@ var mutants = append([]mutant{
 	{"packed", "a process that holds nothing comes first", "unused.go", "return h.held > 0", "return h.held == 0"},
 	{"packed", "a worker of the smallest weight comes first", "unused.go", "return cmp.Compare(weight, r.weight)", "return cmp.Compare(r.weight, weight)"},
 	{"packed", "a recalled job wakes an idle process", "requeue.go", "p.cfg.Packed || ", ""},
-}, slices.Concat(queueMutants, cancelMutants, blameMutants, jobMutants, timeoutMutants, resultMutants, optionMutants, throttleMutants, overloadMutants)...)
+}, slices.Concat(
+	queueMutants, cancelMutants, blameMutants, jobMutants, timeoutMutants, resultMutants, optionMutants, throttleMutants, overloadMutants, quotaMutants,
+)...)
