@@ -28,6 +28,7 @@ func (c clock) resume(kept *JobProgress, now time.Duration, wall time.Time) *cor
 	k := &core.Progress{
 		Attempt: v.Attempt, Interruptions: v.Interruptions, Deaths: v.Deaths,
 		Dead: v.Fate == FateDead, Dropped: v.Fate == FateDropped, Canceled: v.Canceled, Done: v.Done,
+		RunAt: v.RunAt, Scheduled: v.Scheduled,
 	}
 	k.Failures = slices.Grow(k.Failures, len(v.Failures))
 	for _, f := range v.Failures {
@@ -51,6 +52,8 @@ func (c clock) progress(saves []core.SavedProgress) ([]JobProgress, error) {
 		var retryAt time.Time
 		if k.Delayed {
 			retryAt = wall.Add(k.Due - now)
+		} else if k.Scheduled {
+			retryAt = k.RunAt
 		}
 		fate := FateNone
 		switch {
@@ -65,7 +68,8 @@ func (c clock) progress(saves []core.SavedProgress) ([]JobProgress, error) {
 			return nil, err
 		}
 		v := &list[i].values
-		v.Snoozed, v.Canceled, v.Done = k.Snoozed, k.Canceled, k.Done
+		v.Snoozed, v.Canceled, v.Done = k.Snoozed || k.Scheduled, k.Canceled, k.Done
+		v.RunAt, v.Scheduled = k.RunAt, k.Scheduled
 	}
 	return list, nil
 }

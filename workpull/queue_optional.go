@@ -187,6 +187,10 @@ type progressValues struct {
 	// completed. Neither is a fate, because the first release refuses fates that it does not know.
 	Canceled bool `json:"canceled,omitempty"`
 	Done     bool `json:"done,omitempty"`
+	// RunAt replaces the run-at time of the options. Scheduled is set while the job waits for it. The job
+	// is then also snoozed until that time, for releases that know neither field.
+	RunAt     time.Time `json:"runAt,omitzero"`
+	Scheduled bool      `json:"scheduled,omitempty"`
 }
 
 // ProgressCounts are the numbers of a JobProgress.

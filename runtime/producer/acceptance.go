@@ -110,7 +110,7 @@ func (i *intake) outcome(ctx context.Context, id string, t *ticket) *reply {
 	case t.known != nil:
 		return i.answerKnown(i.withEnd(ctx, *t.known))
 	case t.joined:
-		return i.answerKnown(job.Info{ID: t.id, State: t.state(), Digest: t.digest})
+		return i.answerKnown(job.Info{ID: t.id, State: t.state(), Digest: t.digest, Options: t.options})
 	}
 	return &reply{code: http.StatusAccepted, job: &job.Info{ID: t.id, State: t.state()}}
 }

@@ -47,6 +47,8 @@ var admitted = map[string]string{
 	"GET /v1/jobs/{id}/body":     "operate",
 	"POST /v1/redrive":           "operate",
 	"POST /v1/cancel":            "operate",
+
+	"POST /v1/jobs/{id}/reschedule": "operate",
 }
 
 func keyOf(caller string) string { return caller + "-0123456789abcdefghijklmnopqrstuvwxyz" }
@@ -75,7 +77,7 @@ func (r *running) eachRoute(t *testing.T, credential string, check func(route, c
 		if to.reads.submits() {
 			body = `{"text":"x"}`
 		}
-		a := r.call(t, to.method, strings.Replace(path, "{id}", "a", 1)+"?state=dead", body, "Authorization", "Bearer "+credential)
+		a := r.call(t, to.method, strings.Replace(path, "{id}", "a", 1)+"?state=dead", body, "Authorization", "Bearer "+credential, runAt, "1h")
 		check(route, admitted[route], a)
 		require.NotContains(t, a.body+r.logs.String(), credential)
 	}

@@ -303,7 +303,7 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, posting, *rep
 	case refused != nil:
 		return post.id, posting{}, cmp.Or(early, refused)
 	case early != nil:
-		return post.id, posting{}, b.intake.compare(ctx, early, post.body)
+		return post.id, posting{}, b.intake.compare(ctx, early, post.body, post.options)
 	}
 	payload.Body = post.body
 	return post.id, posting{payload, post.options, b.children}, nil
@@ -338,7 +338,7 @@ func (b *batch) answer(ctx context.Context, line *batchLine, reply func(context.
 	ctx, cancel := context.WithTimeout(ctx, b.lookups)
 	defer cancel()
 	began := time.Now()
-	line.reply = b.intake.compare(ctx, reply(ctx), line.body)
+	line.reply = b.intake.compare(ctx, reply(ctx), line.body, line.posted.options)
 	b.lookups -= time.Since(began)
 }
 

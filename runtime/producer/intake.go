@@ -96,7 +96,8 @@ type endpoint interface {
 	// redrive and drop are workpull.Redrive and workpull.Drop.
 	redrive(ctx context.Context, id string) error
 	drop(ctx context.Context, id string) error
-	// cancel is workpull.Cancel.
+	// cancel and reschedule are workpull.Cancel and workpull.Reschedule.
+	reschedule(ctx context.Context, id string, runAt time.Time) error
 	cancel(ctx context.Context, id string) (running bool, err error)
 	// pods maps worker processes to the names of their pods.
 	pods() map[string]string
@@ -170,7 +171,7 @@ func (i *intake) take(w http.ResponseWriter, r *http.Request, id string) *reply 
 	if answered == nil {
 		answered = i.accept(r.Context(), id, posting{payload, options, i.fromHandler(r)})
 	}
-	return i.compare(r.Context(), answered, payload.GetBody())
+	return i.compare(r.Context(), answered, payload.GetBody(), options)
 }
 
 // fromHandler reports whether a request comes from one of the producer's workers, so that its jobs are children.

@@ -210,6 +210,26 @@ paths:
         "409": {$ref: "#/components/responses/WrongState"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
+  /v1/jobs/{id}/reschedule:
+    post:
+      tags: [jobs]
+      operationId: rescheduleJob
+      summary: Give a scheduled job a new run-at time
+      description: A job that is not scheduled, or whose deadline is not after the new time, gets 409.
+      parameters:
+        - $ref: "#/components/parameters/Id"
+        - {name: Workpull-Run-At, in: header, required: true, schema: {$ref: "#/components/schemas/TimeOrDuration"}, description: The new earliest start.}
+      responses:
+        "200":
+          description: The job has the new time, and the queue has stored it.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobAnswer"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/WrongState"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
   /v1/jobs/{id}/drop:
     post:
       tags: [jobs]

@@ -232,6 +232,8 @@ func TestOpenAPIAndTheProducerAgreeOnRequests(t *testing.T) {
 		{"POST /v1/cancel?state=dead&limit=1001", "", nil, 400, false},
 		{"POST /v1/jobs/later/drop", "", nil, 409, true},
 		{"POST /v1/jobs/dead/drop", "", nil, 200, true},
+		{"POST /v1/jobs/later/reschedule", "", []string{runAt, "30m"}, 200, true},
+		{"POST /v1/jobs/later/reschedule", "", []string{runAt, "9000h"}, 400, true},
 		{"POST /v1/jobs/later/redrive", "", nil, 202, true},
 		{"POST /v1/jobs/7/cancel", "", nil, 200, true},
 	} {

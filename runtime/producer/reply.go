@@ -15,6 +15,7 @@ type reply struct {
 	allFields bool      // an accepted job's answer has all its fields, not only id and state
 	// wantedOfLine replaces problem.Wanted in the answer to a line of a batch, unless it is empty.
 	wantedOfLine string
+	options      job.Options // of a known job
 	remarks
 }
 

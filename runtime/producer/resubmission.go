@@ -2,12 +2,14 @@ package producer
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"hash/maphash"
 	"net/http"
 	"net/url"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
 
@@ -35,7 +37,7 @@ func (i *intake) answerKnown(known job.Info) *reply {
 	case known.State == Done:
 		r.code = http.StatusOK
 	}
-	r.Known = true
+	r.Known, r.options = true, known.Options
 	return r
 }
 
@@ -52,17 +54,31 @@ func (i *intake) withEnd(ctx context.Context, known job.Info) job.Info {
 // digest stands for a body in this process. It is never 0.
 func (i *intake) digest(body []byte) uint64 { return maphash.Bytes(i.seed, body) | 1 }
 
-// compare adds to the answer for a known id whether the body is that of the first job. It adds
+// checkOptions warns of each option in which a resubmission differs from its job.
+func (w *warnings) checkOptions(state State, known, posted job.Options) {
+	known.Priority, posted.Priority = cmp.Or(known.Priority, job.Normal), cmp.Or(posted.Priority, job.Normal)
+	for _, option := range joboption.All() {
+		if option.Text(known) == option.Text(posted) {
+			continue
+		}
+		wanted := "a new id for a new job"
+		if option.Header == runAtHeader && state == job.Scheduled {
+			wanted = "POST /v1/jobs/{id}/reschedule to move the job"
+		}
+		w.add("the option %s differs from that of the first job with this id, and was ignored; wanted %s", option.Field, wanted)
+	}
+}
+
+// compare adds to the answer for a known id whether the options and the body are those of the first job. It adds
 // nothing if it cannot tell. The first body is read only for a job without a digest.
-func (i *intake) compare(ctx context.Context, r *reply, body []byte) *reply {
-	switch {
-	case !r.Known:
+func (i *intake) compare(ctx context.Context, r *reply, body []byte, options job.Options) *reply {
+	if !r.Known || r.job.Digest == 0 && r.job.State.Finished() { // the queue keeps only the id
 		return r
-	case r.job.Digest != 0:
+	}
+	r.Warnings.checkOptions(r.job.State, r.options, options)
+	if r.job.Digest != 0 {
 		r.SameBody = new(r.job.Digest == i.digest(body))
-	case r.job.State.Finished(): // the queue keeps only the id
-		return r
-	default:
+	} else {
 		ctx, cancel := context.WithTimeout(ctx, i.compareWithin)
 		defer cancel()
 		if i.bodies.begin(ctx) != nil {

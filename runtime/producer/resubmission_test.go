@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -76,6 +77,21 @@ func (unreadable) payload(context.Context, string) (*jobpb.Job, error) {
 func TestABodyIsNotCalledTheSameWithoutTheFirst(t *testing.T) {
 	i := &intake{endpoint: unreadable{}, bodies: make(downloads, 1), compareWithin: inspectTimeout, logger: slog.New(slog.DiscardHandler)}
 	for _, state := range []State{Waiting, Done} {
-		require.Equal(t, remarks{Known: true}, i.compare(t.Context(), i.answerKnown(job.Info{ID: "a", State: state}), nil).remarks)
+		require.Equal(t, remarks{Known: true}, i.compare(t.Context(), i.answerKnown(job.Info{ID: "a", State: state}), nil, job.Options{}).remarks)
 	}
+}
+
+func TestAResubmissionIsWarnedOfOtherOptions(t *testing.T) {
+	t.Parallel()
+	_, r := ready(t, nil)
+	at := time.Now().Add(time.Hour).Round(time.Second)
+	first := []string{runAt, at.UTC().Format(time.RFC3339), "Workpull-Group", "acme"}
+	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x", first...).code)
+	kept := r.job(t, "a")
+	sameInstant := at.In(time.FixedZone("", 3600)).Format(time.RFC3339)
+	require.NotContains(t, r.call(t, "POST", "/v1/jobs?id=a", "x", runAt, sameInstant, "Workpull-Group", "acme", "Workpull-Priority", "normal").body, "warnings")
+	warns(t, r.call(t, "POST", "/v1/jobs?id=a", "x", runAt, "2h", "Workpull-Group", "acme").body, "/reschedule to move the job")
+	line, _, _ := strings.Cut(r.batch(t, fmt.Sprintf(`{"id":"a","text":"x","runAt":%q}`, sameInstant)).body, "\n")
+	warns(t, line, "the option group differs")
+	require.Equal(t, kept, r.job(t, "a"))
 }

@@ -28,6 +28,7 @@ func (i *intake) routes() []route {
 		{"GET", []string{"v1", "jobs", "{id}", "result"}, waitInput, i.result, auth.Read, false},
 		{"POST", []string{"v1", "jobs", "{id}", "cancel"}, noInput, i.cancel, auth.Operate, false},
 		{"POST", []string{"v1", "jobs", "{id}", "redrive"}, noInput, i.redrive, auth.Operate, false},
+		{"POST", []string{"v1", "jobs", "{id}", "reschedule"}, runAtInput, i.reschedule, auth.Operate, false},
 		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, i.drop, auth.Operate, false},
 		{"GET", []string{"v1", "status"}, noInput, i.status, auth.Read, false},
 		{"GET", []string{"v1", "openapi.json"}, noInput, serveOpenAPI, auth.AnyRole, false},

@@ -77,6 +77,37 @@ func TestOptionsAndARedriveOfAScheduledJobOutliveARestart(t *testing.T) {
 	}
 }
 
+func TestANewRunAtTimeOutlivesARestart(t *testing.T) {
+	t.Parallel()
+	set := embedded(t)
+	_, r, _ := withAdmin(t, set)
+	move := func(id, to string) int { return r.call(t, "POST", "/v1/jobs/"+id+"/reschedule", "", runAt, to).code }
+	require.Equal(t, []int{202, 202, 202, 202, 202}, r.batch(t, `{"id":"later","text":"x","runAt":"1h"}
+		{"id":"sooner","text":"x","runAt":"24h","deadline":"48h"}
+		{"id":"now","text":"x","runAt":"24h"}
+		{"id":"redriven","text":"x","runAt":"24h"}
+		{"id":"waits","text":"x"}`).statuses())
+	const past = "2020-01-01T00:00:00Z"
+	require.Equal(t, []int{200, 200, 200, 200, 200}, []int{move("later", "2400h"), move("sooner", "2h"), move("now", past), move("now", past), move("redriven", "3h")})
+	require.Equal(t, []int{409, 409, 409, 404, 400}, []int{move("sooner", "49h"), move("waits", "1h"), move("now", "1h"), move("none", "1h"), move("later", "9000h")})
+	require.Contains(t, r.call(t, "POST", "/v1/jobs/later/reschedule", "").problem(t).Error, "Workpull-Run-At is missing")
+	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs/redriven/redrive", "").code)
+	later := r.job(t, "later")
+	require.Greater(t, time.Until(later.Due), 2000*time.Hour)
+
+	for _, to := range []string{"30h", "4h"} { // a loaded job keeps its time in another field
+		require.NoError(t, r.stop())
+		var admin *running
+		_, r, admin = withAdmin(t, set)
+		require.Equal(t, []string{"later", "sooner"}, listed(t, admin, "state=scheduled"))
+		require.Equal(t, []string{"now", "redriven", "waits"}, listed(t, admin, "state=waiting"))
+		require.Equal(t, later.Options, r.job(t, "later").Options)
+		require.Equal(t, 200, move("later", to))
+		require.NotEqual(t, later.Due, r.job(t, "later").Due)
+		later = r.job(t, "later")
+	}
+}
+
 func TestJobIsDroppedAtItsDeadline(t *testing.T) {
 	t.Parallel()
 	_, r := ready(t, embedded(t))

@@ -71,6 +71,7 @@ const (
 	waitInput            // the parameter wait
 	jobInput             // the body, the parameters id and wait, and the headers of a job
 	batchInput           // the body, the options and the trace context
+	runAtInput           // the header of the run-at time
 	selectionInput       // the parameters of a selection; it refuses all others
 )
 
@@ -96,7 +97,7 @@ func (in input) ignored(r *http.Request) (notes warnings) {
 		case in == jobInput && (name == IDHeader || name == keyHeader):
 		case in == jobInput && strings.HasPrefix(name, FieldPrefix):
 			notes.checkHeaderName(name[len(FieldPrefix):])
-		case in.submits() && isOptionHeader(name):
+		case in.submits() && isOptionHeader(name), in == runAtInput && name == runAtHeader:
 		case meantForWorkpull(name):
 			notes.add("the header %.64q was ignored; wanted %s", name, in.wantedHeader(name))
 		case in == jobInput && name == "Content-Type":
@@ -159,6 +160,8 @@ func (in input) wantedHeader(name string) string {
 		return option.Header
 	case in == batchInput:
 		return `the fields "id" and "header" in each line`
+	case in == runAtInput:
+		return "only " + runAtHeader
 	case !in.submits():
 		return "no such header on this route"
 	case tail == nil, strings.Contains(name, "dempotency"):

@@ -118,6 +118,11 @@ func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) 
 			p.payloads.set(j, s.Payload)
 		}
 		p.setOptions(j, s.Options)
+		if k := s.Progress; k != nil && !k.RunAt.IsZero() {
+			if j.setRunAt(wallTimeOf(k.RunAt)); k.Scheduled {
+				s.Progress = nil
+			}
+		}
 		p.hold(j)
 		p.deadlines.watch(j)
 		if s.Progress == nil && p.schedule(now, j) {

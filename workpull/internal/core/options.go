@@ -57,6 +57,15 @@ func (j *Job) runAt() wallTime {
 	return 0
 }
 
+// setRunAt replaces the run-at time of a job that has one.
+func (j *Job) setRunAt(at wallTime) {
+	if j.loaded {
+		j.storedOrRunAt = int64(at)
+	} else {
+		j.receipt.runAt = at
+	}
+}
+
 // storedAt returns when the job was stored, or 0 if it was loaded.
 func (j *Job) storedAt() time.Duration {
 	if j.loaded {

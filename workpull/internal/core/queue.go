@@ -56,6 +56,10 @@ type Progress struct {
 	// Done is set if a worker completed a canceled job. It replaces Dropped, and keeps a
 	// restart from running the job before the queue has its confirmation.
 	Done bool
+	// RunAt replaces the run-at time of the job's options, unless it is zero. Scheduled is set if the job
+	// still waits for it. The other fields are then without meaning.
+	RunAt     time.Time
+	Scheduled bool
 }
 
 // QueueState is what a queue holds when it is loaded.

@@ -6,7 +6,7 @@ import (
 )
 
 // A job with a run-at time is scheduled until then. It is in no line, so it is no demand and uses no
-// store-ahead. Its run-at time counts only until the queue has its progress: by then it has run, or was redriven.
+// store-ahead. Once the queue has its progress, that says whether it is still scheduled, and until when.
 
 // Limits of the held jobs that have a run-at time. These jobs still count when they are due. Otherwise a
 // run-at time one second ahead would pass the limit of the backlog.
@@ -42,6 +42,27 @@ func (p *Producer) schedule(now time.Duration, j *Job) bool {
 		return false
 	}
 	p.setState(j, jobScheduled)
+	return true
+}
+
+// Reschedule gives a scheduled job another run-at time, which must be before its deadline. It reports whether
+// the job now has that time.
+func (p *Producer) Reschedule(now time.Duration, id string, runAt time.Time) bool {
+	j, at := p.jobs.Get(id), wallTimeOf(runAt)
+	if p.stopped || j == nil || at == 0 {
+		return false
+	}
+	if j.state != jobScheduled || j.runAt() == at {
+		return j.runAt() == at
+	}
+	if deadline := j.receipt.Options.Deadline; !deadline.IsZero() && !deadline.After(runAt) {
+		return false
+	}
+	p.scheduled.remove(j)
+	j.setRunAt(at)
+	p.scheduled.add(j)
+	p.unsaved(j)
+	p.pump(now)
 	return true
 }
 
