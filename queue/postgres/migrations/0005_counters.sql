@@ -18,7 +18,7 @@ ALTER TABLE workpull.flows ADD starts bytea;
 -- The counters of flows, with last for completed. They are null in the rows of older versions.
 ALTER TABLE workpull.completed ADD cursor bigint, ADD forgotten bigint, ADD expired bigint, ADD last_result bigint;
 
--- commit_2 differs from that of version 4 only in where it keeps the counters. The server prepares each
+-- commit_2 does what it did in version 4, but keeps the counters elsewhere. The server prepares each
 -- expression again in each transaction, so constants and assignments have a price.
 CREATE OR REPLACE FUNCTION workpull.commit_2(
     flow_name text, writer bigint, proposed bigint,
@@ -82,10 +82,15 @@ BEGIN
     looked := proposed IS NOT NULL OR cardinality(new_keys) = 0;
     IF NOT looked THEN
         BEGIN
-            INSERT INTO workpull.jobs (sequence, flow, state, key, message_id, type_url, payload, options)
-            SELECT before + n.place, f.number, (n.accepted IS TRUE)::integer, n.key, n.id, n.type_url, n.payload, n.options
-            FROM unnest(new_keys, new_ids, new_types, new_payloads, new_accepted, new_options)
-                WITH ORDINALITY AS n (key, id, type_url, payload, accepted, options, place);
+            IF cardinality(new_keys) = 1 THEN -- for one job, unnest costs more than the insert
+                INSERT INTO workpull.jobs (sequence, flow, state, key, message_id, type_url, payload, options)
+                VALUES (before + 1, f.number, (new_accepted[1] IS TRUE)::integer, new_keys[1], new_ids[1], new_types[1], new_payloads[1], new_options[1]);
+            ELSE
+                INSERT INTO workpull.jobs (sequence, flow, state, key, message_id, type_url, payload, options)
+                SELECT before + n.place, f.number, (n.accepted IS TRUE)::integer, n.key, n.id, n.type_url, n.payload, n.options
+                FROM unnest(new_keys, new_ids, new_types, new_payloads, new_accepted, new_options)
+                    WITH ORDINALITY AS n (key, id, type_url, payload, accepted, options, place);
+            END IF;
             added := cardinality(new_keys);
         EXCEPTION WHEN unique_violation THEN
             looked := true;

@@ -15,7 +15,7 @@ var queueMutants = []mutant{
 	{"B11, 63", "the payloads for an older incarnation count", "fetch.go", "session != p.session || f.number == 0", "f.number == 0"},
 	{"B11, 61", "a page that is fenced is asked for again", "fetch.go", "if errors.Is(err, ErrQueueFenced) || errors.Is(err, ErrQueueConflict) { // rule 61", "if false && errors.Is(err, ErrQueueFenced) { // rule 61"},
 	{"B11", "an answer without a payload counts", "fetch.go", "len(payloads) == 0 || ", ""},
-	{"B11", "a job is given out before its payload is there", "dispatch.go", "if !p.sendable(j) {", "if false {"},
+	{"B11", "a job is given out before its payload is there", "dispatch.go", "!p.sendable(j) || ", ""},
 	{"B11", "a suspect is given out before its payload is there", "suspects.go", " || !p.sendable(j)", ""},
 	{"B11", "a recalled job is given out without its payload", "requeue.go", "p.payloads.lacks(j) || ", ""},
 	{"B11", "a job is confirmed while its payload is asked for", "flow.go", "if !j.fetching { // else", "if true { // else"},
