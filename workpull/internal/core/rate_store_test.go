@@ -68,6 +68,15 @@ func TestAKillWastesAtMostOneReservation(t *testing.T) {
 	}
 }
 
+func TestAReservationHoldsOnlyWhenItIsStored(t *testing.T) {
+	q := newQuota(RateLimit{3, day})
+	require.False(t, q.reserved(0, q.limit))
+	q.save(0, 0, q.limit)
+	require.False(t, q.reserved(0, q.limit))
+	q.reservation.granted = true
+	require.True(t, q.reserved(0, q.limit))
+}
+
 func TestAnUnusedReservationIsReturnedOnce(t *testing.T) {
 	q := newQuota(RateLimit{10_000, day})
 	q.start(1, 0)
