@@ -326,7 +326,7 @@ func (c *consumerController) do(now time.Duration, e *core.Effect) {
 	case core.SendRegister:
 		c.send(e.Peer, &registration{Registration: *e.Registration}, func() protoMessage { return codec.EncodeRegister(e.Registration) })
 	case core.SendLate:
-		c.late.add(c, e.Peer, &late{session: e.Session, HeldAttempt: e.Delivery.Held(), result: e.Result})
+		c.late.add(c, e.Peer, &late{Outcome: e.Outcome})
 	case core.Resolve:
 		c.resolve(now)
 	case core.SetFlush:

@@ -161,7 +161,7 @@ type Status struct {
 	Buffered int
 	// Confirmed counts the jobs that are done at the present registration.
 	Confirmed uint64
-	// Unheard: a job of a durable queue was done since the producer answered last. It
+	// Unheard: a job of a durable queue has an outcome since the producer answered last. It
 	// runs again if the worker ends before it has registered with the next producer.
 	Unheard bool
 	// ProducerHost is the address of the producer's machine, while the worker is

@@ -81,7 +81,7 @@ type (
 		internal
 		session, binding, control uint64
 	}
-	// recall asks back a buffered job; late confirms one whose binding ended.
+	// recall asks back a buffered job; late has the outcome of one whose binding ended.
 	recall struct {
 		internal
 		session, binding, sequence uint64
@@ -89,9 +89,7 @@ type (
 	}
 	late struct {
 		internal
-		session uint64
-		core.HeldAttempt
-		result *core.Result
+		*core.Outcome
 	}
 	// recallDue is the producer controller's RecallDelay.
 	recallDue struct{ internal }
@@ -192,6 +190,8 @@ type (
 		gone <-chan struct{} // nil: it is carried out in any case
 		done chan struct{}
 	}
+	// seal makes the producer controller ignore its workers.
+	seal struct{ command }
 )
 
 // String says what happened and where.

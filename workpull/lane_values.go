@@ -36,13 +36,13 @@ func (c clock) resume(kept *JobProgress, now time.Duration, wall time.Time) *cor
 	}
 	if v.RetryAt != nil {
 		k.Delayed, k.Snoozed, k.Due = true, v.Snoozed, now+v.RetryAt.Sub(wall)
+		k.Revision = core.Revision(v.RetryAt.Sub(time.Unix(0, 0)))
 	}
 	return k
 }
 
 // progress is what a queue shall keep, in the public form.
 func (c clock) progress(saves []core.SavedProgress) ([]JobProgress, error) {
-	now, wall := c.now()
 	list := make([]JobProgress, len(saves))
 	for i, k := range saves {
 		failures := make([]FailedAttempt, len(k.Failures))
@@ -50,10 +50,10 @@ func (c clock) progress(saves []core.SavedProgress) ([]JobProgress, error) {
 			failures[n] = FailedAttempt{Attempt: int(f.Attempt), Worker: f.Worker, Time: c.passed(f.At), Reason: f.Reason}
 		}
 		var retryAt time.Time
-		if k.Delayed {
-			retryAt = wall.Add(k.Due - now)
-		} else if k.Scheduled {
+		if k.Scheduled {
 			retryAt = k.RunAt
+		} else if k.Revision != 0 && !k.Dead && !k.Dropped { // it has passed, unless the job is delayed
+			retryAt = time.Unix(0, int64(k.Revision))
 		}
 		fate := FateNone
 		switch {

@@ -7,11 +7,11 @@ import (
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// tellLate is how often a late confirmation is told: once when it comes, and again
+// tellLate is how often a late outcome is told: once when it comes, and again
 // after the registrations that follow.
 const tellLate = 3
 
-// lates are late confirmations that may not have arrived yet (B6). Nobody asks
+// lates are late outcomes that may not have arrived yet (B6). Nobody asks
 // for one, and what waits in an outbox is thrown away after a failed send: a
 // worker that was cut off has one on its way as likely as not. The producer
 // takes each once.
@@ -33,7 +33,7 @@ func (l *lates) add(c *consumerController, to core.Peer, m *late) {
 }
 
 func (m *late) tell(c *consumerController, to core.Peer) {
-	c.send(to, m, func() protoMessage { return codec.EncodeLate(m.session, m.HeldAttempt, m.result) })
+	c.send(to, m, func() protoMessage { return codec.EncodeLate(c.node.now(), m.Outcome) })
 }
 
 // tell tells each once more, and forgets those that were told often enough.

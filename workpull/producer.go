@@ -33,6 +33,7 @@ type producerController struct {
 	mu           sync.Mutex
 	begun        bool
 	stopped      bool
+	sealed       bool // see Seal
 	core         *core.Producer
 	self         *actor.PID
 	peer         core.Peer // self
@@ -96,7 +97,7 @@ func (c *producerController) here(ctx *actor.ReceiveContext) {
 func (c *producerController) PreStart(*actor.Context) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.stopped = false
+	c.stopped, c.sealed = false, false
 	c.mailbox.start()
 	c.failed.Store(false)
 	c.laneCtx, c.laneStop = context.WithCancel(context.Background())
@@ -153,7 +154,7 @@ func (c *producerController) report(m *committed) {
 func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.stopped {
+	if c.stopped || c.sealed && fromWorker(ctx.Message()) {
 		return false
 	}
 	now := c.node.now()
@@ -192,15 +193,19 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 			c.core.Control(now, c.remote(ctx), decoded)
 		}
 	case *late:
-		c.core.Late(now, c.local(ctx), m.session, m.HeldAttempt, m.result)
+		c.core.Late(now, c.local(ctx), m.Outcome)
 	case *wire.Late:
-		c.core.Late(now, c.remote(ctx), m.GetSession(), codec.DecodeLate(m), codec.DecodeResult(m.GetResult()))
+		if decoded, ok := codec.DecodeLate(now, m); ok {
+			c.core.Late(now, c.remote(ctx), decoded)
+		}
 	case *recallDue:
 		c.core.RecallDue(now)
 	case *alarmDue:
 		c.core.AlarmDue(now)
 	case *command:
 		c.commands = append(c.commands, m)
+	case *seal:
+		c.sealed, c.commands = true, append(c.commands, &m.command)
 	case *verified:
 		c.core.Verified(now, m.from, m.reg, m.ok, randomID())
 	case *probed:

@@ -279,7 +279,8 @@ func (p JobProgress) Failures() []FailedAttempt {
 }
 
 // RetryAt is the wall time before which the job is not given out, the zero time
-// for none.
+// for none. It may have passed. A queue must keep it to the nanosecond, because it also shows
+// which outcomes the progress includes.
 func (p JobProgress) RetryAt() time.Time {
 	if p.values.RetryAt == nil {
 		return time.Time{}

@@ -6,9 +6,39 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
+
+	"github.com/workpull/operator/workpull/internal/core"
+	"github.com/workpull/operator/workpull/internal/wire"
 )
+
+// sealTimeout bounds the wait of Seal for a queue that is slow or away.
+const sealTimeout = time.Second
+
+// Seal prepares the end of a producer endpoint. The endpoint ignores its workers from then on, so they keep
+// their outcomes for the next producer. Seal returns when the queue has stored the outcomes that the
+// endpoint has heard, or with an error after a second. Stop seals each producer endpoint. Call Seal
+// yourself before you shut down a single one.
+func Seal(ctx context.Context, producer *actor.PID) error {
+	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
+	defer cancel()
+	m := &seal{command{do: func(p *core.Producer, _ time.Duration) bool { return p.OutcomesStored() }, gone: ctx.Done(), done: make(chan struct{})}}
+	if _, err := ask(ctx, producer, producerRole, m, m.done); err != nil {
+		return fmt.Errorf("store the last outcomes: %w", err)
+	}
+	return nil
+}
+
+// fromWorker reports whether a worker's controller sends such messages.
+func fromWorker(m protoMessage) bool {
+	switch m.(type) {
+	case *registration, *control, *late, *wire.Register, *wire.Control, *wire.Late:
+		return true
+	}
+	return false
+}
 
 // Stop stops an actor system: first its worker endpoints, then its producer
 // endpoints, then the rest. It does not drain: what a worker holds goes to
@@ -84,7 +114,14 @@ func (n *node) stopEndpoints(ctx context.Context, r role) error {
 		if pid == nil || !alive(pid) {
 			continue
 		}
-		group.Go(func() { errs[i] = pid.Shutdown(ctx) })
+		group.Go(func() {
+			if r == producerRole {
+				if err := Seal(ctx, pid); errors.Is(err, context.DeadlineExceeded) {
+					n.system.Logger().Warnf("stop: %v", err)
+				}
+			}
+			errs[i] = pid.Shutdown(ctx)
+		})
 	}
 	group.Wait()
 	return errors.Join(errs...)

@@ -232,6 +232,11 @@ func (p *process) end() {
 	p.endIntake()
 	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
 	defer cancel()
+	if p.endpoint != nil {
+		if err := workpull.Seal(ctx, p.endpoint); err != nil {
+			p.logger.Warn("the queue may lack the last outcomes; workers repeat them to the next producer", "error", err)
+		}
+	}
 	kept, err := p.source.inspect(ctx)
 	p.close(ctx)
 	p.leave(ctx)

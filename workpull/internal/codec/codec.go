@@ -23,7 +23,7 @@ const MaxReason = 1 << 10
 // Cut makes a reason valid for the wire: UTF-8 and bounded.
 func Cut(reason string) string {
 	if len(reason) > MaxReason {
-		reason = reason[:MaxReason]
+		reason = strings.Clone(reason[:MaxReason]) // frees the rest
 	}
 	return strings.ToValidUTF8(reason, "")
 }
@@ -59,24 +59,8 @@ func EncodeRegister(r *core.Registration) *wire.Register {
 func EncodeRegisterAck(e *core.Effect) *wire.RegisterAck {
 	return &wire.RegisterAck{
 		Session: e.Session, Binding: e.Binding, Confirmed: e.Confirmed, Nonce: e.Nonce, LeaseNanos: int64(e.Lease), Retired: e.Retired,
-		Epoch: e.Epoch, Adopted: encodeHeld(e.Adopted), Snoozes: e.Snoozes, Announces: e.Announces,
+		Epoch: e.Epoch, Adopted: encodeHeld(e.Adopted), Snoozes: e.Snoozes, Announces: e.Announces, StalledNanos: int64(e.Stalled),
 	}
-}
-
-// encodeHeld is the wire form of an attempt that a worker runs, nil for none.
-func encodeHeld(h *core.HeldAttempt) *wire.Held {
-	if h == nil {
-		return nil
-	}
-	return &wire.Held{MessageId: h.ID, Epoch: h.Epoch, Token: h.Token, StoreSequence: h.StoreSequence}
-}
-
-// decodeHeld drops an attempt that no queue gave out.
-func decodeHeld(m *wire.Held) *core.HeldAttempt {
-	if m.GetMessageId() == "" || m.GetEpoch() == 0 || m.GetToken() == 0 {
-		return nil
-	}
-	return &core.HeldAttempt{ID: m.GetMessageId(), Epoch: m.GetEpoch(), Token: m.GetToken(), StoreSequence: m.GetStoreSequence()}
 }
 
 // DecodeRegisterAck drops an answer whose sequences begin where no producer can
@@ -85,18 +69,8 @@ func DecodeRegisterAck(m *wire.RegisterAck) (core.Grant, bool) {
 	confirmed, ok := DecodeConfirmed(m)
 	return core.Grant{
 		Confirmed: confirmed, Nonce: m.GetNonce(), Lease: DecodeLease(m), Retired: m.GetRetired(),
-		Epoch: m.GetEpoch(), Adopted: decodeHeld(m.GetAdopted()), Snoozes: m.GetSnoozes(), Announces: m.GetAnnounces(),
+		Epoch: m.GetEpoch(), Adopted: decodeHeld(m.GetAdopted()), Snoozes: m.GetSnoozes(), Announces: m.GetAnnounces(), Stalled: decodeAge(m.GetStalledNanos()),
 	}, ok
-}
-
-// DecodeLate is the attempt that a late confirmation is of.
-func DecodeLate(m *wire.Late) core.HeldAttempt {
-	return core.HeldAttempt{ID: m.GetMessageId(), Epoch: m.GetEpoch(), Token: m.GetToken(), StoreSequence: m.GetStoreSequence()}
-}
-
-// EncodeLate is the wire form of a late confirmation.
-func EncodeLate(session uint64, h core.HeldAttempt, result *core.Result) *wire.Late {
-	return &wire.Late{Session: session, MessageId: h.ID, Epoch: h.Epoch, Token: h.Token, StoreSequence: h.StoreSequence, Result: EncodeResult(result)}
 }
 
 // DecodeLease takes a lease that makes no sense for the default.
@@ -142,6 +116,17 @@ var wireExceptionKinds = map[core.ExceptionKind]wire.Exception_Kind{
 	core.Dead:     wire.Exception_KIND_DEAD,
 }
 
+func decodeException(m *wire.Exception) (x core.Exception, known bool) {
+	kind, known := exceptionKinds[m.GetKind()]
+	return core.Exception{
+		Sequence: m.GetSequence(), Kind: kind, Reason: Cut(m.GetReason()), After: time.Duration(m.GetAfterNanos()), Unanswered: m.GetUnanswered(),
+	}, known
+}
+
+func encodeException(x core.Exception) *wire.Exception {
+	return &wire.Exception{Sequence: x.Sequence, Kind: wireExceptionKinds[x.Kind], Reason: x.Reason, AfterNanos: int64(x.After), Unanswered: x.Unanswered}
+}
+
 // DecodeControl drops a message of an unknown kind, or with ranges or results that
 // are not ascending.
 func DecodeControl(m *wire.Control) (*core.Control, bool) {
@@ -163,13 +148,11 @@ func DecodeControl(m *wire.Control) (*core.Control, bool) {
 		c.Received = append(c.Received, core.Range{First: r.GetFirst(), Last: r.GetLast()})
 	}
 	for _, x := range m.GetExceptions() {
-		kind, known := exceptionKinds[x.GetKind()]
+		decoded, known := decodeException(x)
 		if !known {
 			return nil, false
 		}
-		c.Exceptions = append(c.Exceptions, core.Exception{
-			Sequence: x.GetSequence(), Kind: kind, Reason: Cut(x.GetReason()), After: time.Duration(x.GetAfterNanos()), Unanswered: x.GetUnanswered(),
-		})
+		c.Exceptions = append(c.Exceptions, decoded)
 	}
 	c.Results, known = decodeResults(m.GetResults())
 	return c, known
@@ -187,9 +170,7 @@ func EncodeControl(c *core.Control) *wire.Control {
 		m.Received = append(m.Received, &wire.Range{First: r.First, Last: r.Last})
 	}
 	for _, x := range c.Exceptions {
-		m.Exceptions = append(m.Exceptions, &wire.Exception{
-			Sequence: x.Sequence, Kind: wireExceptionKinds[x.Kind], Reason: x.Reason, AfterNanos: int64(x.After), Unanswered: x.Unanswered,
-		})
+		m.Exceptions = append(m.Exceptions, encodeException(x))
 	}
 	return m
 }
@@ -198,7 +179,7 @@ func EncodeControl(c *core.Control) *wire.Control {
 func EncodeJob(d *core.Delivery) *wire.Job {
 	return &wire.Job{
 		Sequence: d.Sequence, MessageId: d.ID, Attempt: d.Attempt, Token: d.Token, Skip: d.Skip, Announce: d.Announce, Epoch: d.Epoch, StoreSequence: d.StoreSequence,
-		TypeUrl: d.Payload.TypeURL, Payload: d.Payload.Value, TimeoutNanos: int64(d.Timeout), ResultLimit: uint32(d.ResultLimit),
+		TypeUrl: d.Payload.TypeURL, Payload: d.Payload.Value, TimeoutNanos: int64(d.Timeout), ResultLimit: uint32(d.ResultLimit), Revision: int64(d.Revision),
 	}
 }
 
@@ -217,6 +198,7 @@ func DecodeBatch(m *wire.Batch) ([]*core.Delivery, bool) {
 			Sequence: j.GetSequence(), ID: j.GetMessageId(), Attempt: j.GetAttempt(), Token: j.GetToken(), Skip: j.GetSkip(), Announce: j.GetAnnounce(),
 			Epoch: j.GetEpoch(), StoreSequence: j.GetStoreSequence(), Timeout: min(max(0, time.Duration(j.GetTimeoutNanos())), job.MaxTimeout),
 			Payload: core.Payload{TypeURL: j.GetTypeUrl(), Value: j.GetPayload()}, ResultLimit: int(min(j.GetResultLimit(), job.MaxResultBytes)),
+			Revision: core.Revision(j.GetRevision()),
 		}
 		jobs[i] = &values[i]
 	}

@@ -58,8 +58,8 @@ func TestTheWireKeepsEverything(t *testing.T) {
 		require.Empty(t, cmp.Diff([]*core.Delivery{&d}, jobs))
 	}
 
-	for _, adopted := range []*core.HeldAttempt{nil, {ID: "a", Epoch: 2, Token: 3, StoreSequence: 4}} {
-		grant := core.Grant{Confirmed: 3, Nonce: 4, Lease: 5 * time.Second, Retired: true, Epoch: 6, Adopted: adopted}
+	for _, adopted := range []*core.HeldAttempt{nil, {ID: "a", Epoch: 2, Token: 3, StoreSequence: 4, Attempt: 5, Revision: 6}} {
+		grant := core.Grant{Confirmed: 3, Nonce: 4, Lease: 5 * time.Second, Retired: true, Epoch: 6, Adopted: adopted, Stalled: time.Minute}
 		ack := carry(t, EncodeRegisterAck(&core.Effect{Session: 1, Binding: 2, Grant: &grant}))
 		require.EqualValues(t, 1, ack.GetSession())
 		require.EqualValues(t, 2, ack.GetBinding())
@@ -67,11 +67,37 @@ func TestTheWireKeepsEverything(t *testing.T) {
 		require.True(t, ok)
 		require.Empty(t, cmp.Diff(grant, decoded))
 	}
-	late := core.HeldAttempt{ID: "a", Epoch: 2, Token: 3, StoreSequence: 4}
-	require.Equal(t, late, DecodeLate(carry(t, EncodeLate(7, late, nil))))
-	require.Equal(t, result, DecodeResult(carry(t, EncodeLate(7, late, result)).GetResult()))
+	late := &core.Outcome{HeldAttempt: core.HeldAttempt{ID: "a", Epoch: 2, Token: 3, StoreSequence: 4}, Session: 7, Result: result, Ended: 9}
+	outcome, ok := DecodeLate(9, carry(t, EncodeLate(9, late)))
+	require.True(t, ok)
+	require.Equal(t, late, outcome)
 	for _, nonsense := range []int64{0, -1, math.MinInt64, int64(time.Millisecond)} {
 		require.Equal(t, core.DefaultLease, DecodeLease(&wire.RegisterAck{LeaseNanos: nonsense}))
+	}
+}
+
+func TestALateFailureKeepsItsAgeAndIsNoConfirmation(t *testing.T) {
+	late := core.Outcome{
+		HeldAttempt: core.HeldAttempt{ID: "a", Epoch: 2, Token: 3, StoreSequence: 4, Attempt: 5, Revision: 6},
+		Session:     7, Declined: &core.Exception{Kind: core.Dead, Reason: "bad"}, Ended: time.Minute,
+	}
+	m := carry(t, EncodeLate(time.Minute+time.Second, &late))
+	require.Empty(t, m.GetMessageId(), "a released producer would confirm that job")
+	decoded, ok := DecodeLate(time.Hour, m)
+	require.True(t, ok)
+	late.Ended = time.Hour - time.Second
+	require.Equal(t, &late, decoded)
+
+	for name, spoil := range map[string]func(*wire.Declined){
+		"no attempt":        func(d *wire.Declined) { d.Held = nil },
+		"no kind":           func(d *wire.Declined) { d.Exception = nil },
+		"the last attempt":  func(d *wire.Declined) { d.Held.Attempt = math.MaxUint32 },
+		"the last revision": func(d *wire.Declined) { d.Held.Revision = math.MaxInt64 },
+	} {
+		m := EncodeLate(0, &late)
+		spoil(m.GetDeclined())
+		_, ok := DecodeLate(0, m)
+		require.False(t, ok, name)
 	}
 }
 

@@ -184,6 +184,7 @@ func FuzzLate(f *testing.F) {
 	seed(f, &wire.Late{Session: 1, MessageId: "job", Token: 2})
 	seed(f, &wire.Late{Session: 2, MessageId: "job", Token: 1})
 	seed(f, &wire.Late{Session: 1, MessageId: "", Token: 1})
+	seed(f, &wire.Late{Session: 1, Declined: &wire.Declined{Held: &wire.Held{MessageId: "job", Token: 1, Attempt: 1}, Exception: &wire.Exception{Kind: wire.Exception_KIND_DEAD}}})
 	f.Fuzz(func(t *testing.T, data []byte) {
 		m := new(wire.Late)
 		if proto.Unmarshal(data, m) != nil {
@@ -194,10 +195,12 @@ func FuzzLate(f *testing.F) {
 		require.Equal(t, 1, p.Snapshot(0).InFlight)
 		p.Terminated(0, "peer")
 		require.Equal(t, 1, p.Snapshot(0).Waiting)
-		p.Late(0, "peer", m.GetSession(), DecodeLate(m), DecodeResult(m.GetResult()))
-		p.Late(0, "peer", m.GetSession(), DecodeLate(m), DecodeResult(m.GetResult()))
+		if o, ok := DecodeLate(0, m); ok {
+			p.Late(0, "peer", o)
+			p.Late(0, "peer", o)
+		}
 		want := uint64(0)
-		if m.GetSession() == 1 && m.GetMessageId() == "job" && m.GetToken() == 1 {
+		if m.GetSession() == 1 && m.GetMessageId() == "job" && m.GetToken() == 1 && m.GetDeclined() == nil {
 			want = 1
 		}
 		require.Equal(t, want, p.Snapshot(0).Confirmed)

@@ -47,25 +47,21 @@ func (j *Job) counts(state jobState) bool {
 	return state == jobWaiting || state == jobDelayed && !j.runs.sleeps
 }
 
-// noteDelay decides whether a job that is about to be delayed counts against the limit.
-func (a *admissions) noteDelay(now time.Duration, t *runHistory) {
-	if t.sleeps = a.gate != nil && t.due-now > LongDelay && a.sleeping < MaxScheduled; t.sleeps {
-		a.sleeping++
-	}
-}
-
 // follow counts a change of a job's state. The job is in no line.
 func (a *admissions) follow(j *Job, to jobState) {
 	if a.gate == nil {
 		return
 	}
-	if j.state == jobDelayed && j.runs.sleeps {
-		a.sleeping--
+	before := j.counts(j.state)
+	if t := j.runs; t != nil {
+		if t.sleeps {
+			a.sleeping--
+		}
+		if t.overflow, t.sleeps = false, to == jobDelayed && t.longDelay && a.sleeping < MaxScheduled; t.sleeps {
+			a.sleeping++
+		}
 	}
-	if j.runs != nil {
-		j.runs.overflow = false
-	}
-	switch before, after := j.counts(j.state), j.counts(to); {
+	switch after := j.counts(to); {
 	case j.state == jobStored && after:
 		if a.gate.Enter(j.ID, j.kind()) {
 			j.editRuns().overflow = true

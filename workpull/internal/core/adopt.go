@@ -16,6 +16,9 @@ type HeldAttempt struct {
 	// StoreSequence identifies the job among all that were submitted under the MessageID.
 	// It is 0 if a node of an earlier release sent the attempt.
 	StoreSequence uint64
+	// Attempt and Revision are those of the job at the dispatch. An earlier release sends neither.
+	Attempt  uint32
+	Revision Revision
 }
 
 // is reports whether it is the attempt of that epoch and token.
@@ -75,6 +78,9 @@ func (p *Producer) takeUp(now time.Duration, b *binding) {
 	if j == nil || j.state != jobWaiting || !h.of(j) {
 		return
 	}
+	if p.cfg.Keeps && h.current(j) {
+		p.catchUp(j, h)
+	}
 	p.line(j).remove(j)
 	p.place(now, b, j)
 	b.alone, b.adopted, b.occupied = j.solo, h, false
@@ -83,8 +89,8 @@ func (p *Producer) takeUp(now time.Duration, b *binding) {
 	p.deadlines.watch(j) // it may be postponed
 }
 
-// outdated tells that the late confirmation of an attempt of an earlier epoch
-// comes from a worker that is bound by now: the job was done, whoever gave it
+// outdated tells that the late outcome of an attempt of an earlier epoch
+// comes from a worker that is bound by now. It counts, whoever gave the job
 // out (B6).
 func (p *Producer) outdated(from Peer, epoch uint64) bool {
 	return epoch > 0 && epoch < p.lane.epoch && p.byPeer[from] != nil
@@ -92,7 +98,7 @@ func (p *Producer) outdated(from Peer, epoch uint64) bool {
 
 // Held names the attempt that a delivery is.
 func (d *Delivery) Held() HeldAttempt {
-	return HeldAttempt{ID: d.ID, Epoch: d.Epoch, Token: d.Token, StoreSequence: d.StoreSequence}
+	return HeldAttempt{ID: d.ID, Epoch: d.Epoch, Token: d.Token, StoreSequence: d.StoreSequence, Attempt: d.Attempt, Revision: d.Revision}
 }
 
 // held is the attempt that the worker runs, for a registration. One that was
@@ -120,12 +126,12 @@ func (c *Consumer) goOn(h *HeldAttempt) {
 		if !h.is(o.Epoch, o.Token) {
 			continue
 		}
-		if o.declined == nil {
-			c.results.add(sequence, o.result)
+		if o.Declined == nil {
+			c.results.add(sequence, o.Result)
 			c.advance(sequence)
 			return
 		}
-		x = *o.declined
+		x = *o.Declined
 		x.Sequence = sequence
 	}
 	c.exceptions = append(c.exceptions, exception{Exception: x})

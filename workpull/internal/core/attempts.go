@@ -100,8 +100,9 @@ func (p *Producer) snooze(now time.Duration, j *Job, after time.Duration) {
 
 // delay lets a job wait until it is due.
 func (p *Producer) delay(now time.Duration, j *Job) {
-	p.admissions.noteDelay(now, j.runs)
+	j.runs.longDelay = j.runs.due-now > LongDelay
 	p.setState(j, jobDelayed)
+	p.revise(j, j.runs.due)
 	heap.Push(&p.delayed, j)
 }
 

@@ -75,6 +75,7 @@ type Consumer struct {
 
 	epoch    uint64        // of the producer
 	heardAt  time.Duration // when it was heard last
+	stalled  time.Duration // as its last Grant said
 	outcomes outcomes      // of the last attempts (B15)
 	done     uint64        // jobs that the worker has finished
 
@@ -85,8 +86,8 @@ type Consumer struct {
 }
 
 // running is the one delivery that the worker actor has (rule 80). It is stale
-// when the binding it came through is over: its outcome counts for nothing,
-// but the worker is busy until it is there.
+// when the binding it came through is over: its outcome is a late one,
+// and the worker is busy until it is there.
 type running struct {
 	session, binding uint64
 	delivery         *Delivery
@@ -158,7 +159,7 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 		if g.Adopted != nil {
 			c.goOn(g.Adopted)
 		}
-		c.tellDone(now, g.Adopted)
+		c.repeatOutcomes(now, g.Adopted)
 	}
 	c.answered, c.renewedAt, c.overdue, c.announces = true, c.nonceAt, false, g.Announces
 	c.patience = min(c.waited+1, maxPatience) // the next answer may take as long
@@ -167,7 +168,7 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 	}
 	c.hear(now)
 	c.results.release(0, g.Confirmed) // a producer that is older than results acknowledges none
-	c.lease, c.retiredBy, c.snoozes = g.Lease, 0, g.Snoozes
+	c.lease, c.retiredBy, c.snoozes, c.stalled = g.Lease, 0, g.Snoozes, g.Stalled
 	if g.Retired {
 		c.retiredBy = session
 	}
@@ -401,7 +402,8 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 	c.done++
 	r.blameTimeout(now, declined)
 	result = result.Within(r.delivery.ResultLimit)
-	c.outcomes.note(now, r, declined, result)
+	o := r.outcome(now, declined, result)
+	c.outcomes.note(o)
 	if !r.stale {
 		c.results.add(r.sequence, result)
 		c.advance(r.sequence)
@@ -409,8 +411,8 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 			declined.Sequence = r.sequence // it differs from that of the delivery after an adoption
 			c.exceptions = append(c.exceptions, exception{Exception: *declined})
 		}
-	} else if declined == nil && !r.disowned && c.producer != "" { // B6
-		c.emit(Effect{Kind: SendLate, Peer: c.producer, Session: r.session, Delivery: r.delivery, Result: result})
+	} else if !r.disowned && c.producer != "" { // B6
+		c.tellLate(&o)
 	}
 	if c.draining {
 		c.afterDrainStep()

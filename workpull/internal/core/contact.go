@@ -46,7 +46,7 @@ func (c *Consumer) Lost() bool { return c.session == 0 || c.overdue }
 func (c *Consumer) Tick(now time.Duration) {
 	heard, spoke := c.heard, c.spoke
 	c.heard, c.spoke = false, false
-	c.outcomes.trim(c.heardAt)
+	c.outcomes.trim(c.storedBefore())
 	if !heard || c.session == 0 {
 		c.silent = min(c.silent+1, silentTicks)
 	}

@@ -128,8 +128,7 @@ const (
 	Deliver
 	// SetFlush: call Flush within FlushDelay.
 	SetFlush
-	// SendLate: tell Peer that a job whose binding ended is done all the same
-	// (Session, Result, and Delivery without its payload).
+	// SendLate: tell Peer the Outcome of an attempt whose binding has ended.
 	SendLate
 	// Drained: nothing is held any more; the worker may end.
 	Drained
@@ -153,7 +152,7 @@ type Effect struct {
 	// Link is set in everything that is sent on a binding.
 	Link         *Link
 	Delivery     *Delivery
-	Result       *Result
+	Outcome      *Outcome
 	Message      *Control
 	Operation    *QueueOperation
 	Registration *Registration
@@ -180,6 +179,8 @@ type Grant struct {
 	Snoozes bool
 	// Announces is that of the ProducerConfig.
 	Announces bool
+	// Stalled is how long the queue has stored nothing while outcomes wait for it.
+	Stalled time.Duration
 }
 
 // Terminal is a failure that ends the controller.
@@ -304,8 +305,9 @@ type Delivery struct {
 	// Token numbers every dispatch of a session, and Epoch the sessions of a queue, 0 without one (B6).
 	Token uint64
 	Epoch uint64
-	// StoreSequence is that of the job.
+	// StoreSequence and Revision are those of the job.
 	StoreSequence uint64
+	Revision      Revision
 	Payload       Payload
 	// Timeout bounds the attempt; 0 is none.
 	Timeout time.Duration

@@ -126,7 +126,7 @@ func (p *Producer) send(b *binding, j *Job) {
 		Kind: Dispatch, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Sequence: j.sequence,
 		Delivery: &Delivery{
 			Sequence: j.sequence, ID: j.ID, Attempt: j.Attempt, Token: j.token, Epoch: p.lane.epoch, StoreSequence: j.StoreSequence,
-			Payload: j.Body(), Announce: j.solo, Timeout: p.timeout(j), ResultLimit: p.cfg.Results.MaxBytes,
+			Revision: j.Revision(), Payload: j.Body(), Announce: j.solo, Timeout: p.timeout(j), ResultLimit: p.cfg.Results.MaxBytes,
 		},
 	})
 	p.countSending(b.reg.Host, j.payload.SendingBytes())

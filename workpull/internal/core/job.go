@@ -71,13 +71,13 @@ func (s jobState) String() string {
 const ends = 1<<jobEnding | 1<<jobConfirming | 1<<jobFinished
 
 // transitions has a bit for each state that can follow a state. A late confirmation or a
-// cancellation can end a job wherever it is.
+// cancellation can end a job wherever it is. Other late outcomes apply to a waiting or delayed job.
 var transitions = [...]uint16{
 	jobStored:     1<<jobScheduled | 1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
 	jobScheduled:  1<<jobWaiting | ends,
-	jobWaiting:    1<<jobDispatched | ends,
+	jobWaiting:    1<<jobDispatched | 1<<jobDelayed | 1<<jobDead | ends,
 	jobDispatched: 1<<jobDispatched | 1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
-	jobDelayed:    1<<jobWaiting | ends,
+	jobDelayed:    1<<jobWaiting | 1<<jobDelayed | 1<<jobDead | ends,
 	jobDead:       1<<jobWaiting | ends,
 	jobEnding:     1 << jobConfirming,
 	jobConfirming: 1 << jobFinished,
@@ -122,12 +122,14 @@ func (p *Producer) setState(j *Job, to jobState) {
 type runHistory struct {
 	interruptions uint32
 	failures      []Failure
-	past          []attempt     // attempts that may still confirm, the last maxHistory
+	past          []attempt     // attempts that may still have an outcome, the last maxHistory
 	deaths        uint32        // workers that died while they held it
 	lived         time.Duration // the longest time for which it ran in a process that died
 	due           time.Duration
+	revision      Revision
 	snoozed       bool // due is the end of a snooze, not of a backoff
-	sleeps        bool // its delay is too long to count against the limit
+	longDelay     bool // its latest delay is above LongDelay
+	sleeps        bool // is delayed, and does not count against the limit
 	overflow      bool // is a child in the line of that name
 	canceledDead  bool // it was dead when it was canceled
 	heapIndex     int
@@ -143,7 +145,7 @@ type Failure struct {
 	Attempt uint32
 	// Worker is the identity of the worker that had it.
 	Worker string
-	// At is when the producer learned of it.
+	// At is when the producer learned of it, or when the worker answered if the outcome was late.
 	At     time.Duration
 	Reason string
 }

@@ -22,7 +22,7 @@ func (j *Job) progress() *Progress {
 	t := j.readRuns()
 	return &Progress{
 		Attempt: j.Attempt, Interruptions: t.interruptions, Deaths: t.deaths,
-		Failures: append([]Failure(nil), t.failures...), Due: t.due,
+		Failures: append([]Failure(nil), t.failures...), Due: t.due, Revision: t.revision,
 		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped || j.canceled,
 		Snoozed: j.state == jobDelayed && t.snoozed, Canceled: j.canceled, Done: j.state == jobEnding && !j.dropped,
 		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled,
@@ -97,6 +97,29 @@ func (p *Producer) Unsaved() (ids []string) {
 	return ids
 }
 
+// OutcomesStored reports whether the queue has every confirmation and all progress.
+func (p *Producer) OutcomesStored() bool {
+	l := &p.lane
+	return len(l.confirms)+len(l.under.confirms)+len(l.saves)+len(l.under.saves) == 0 &&
+		!slices.ContainsFunc(p.fetch.jobs, func(j *Job) bool { return j.state == jobConfirming })
+}
+
+// watchStall notes at each tick if no outcome waits for the queue.
+func (p *Producer) watchStall(now time.Duration) {
+	if p.OutcomesStored() {
+		p.lane.movedAt = now
+	}
+}
+
+// stalled returns how long the queue had stored nothing at the last tick, while outcomes waited for it.
+// Workers remember their outcomes for that much longer.
+func (p *Producer) stalled() time.Duration {
+	if p.OutcomesStored() {
+		return 0
+	}
+	return max(0, p.lastTick-p.lane.movedAt)
+}
+
 // resume restores a job's progress, and reports whether the job stays out of the backlog. A clock that
 // was set back delays it by at most the longest backoff or snooze.
 func (p *Producer) resume(now time.Duration, j *Job, k *Progress) (elsewhere bool) {
@@ -127,8 +150,7 @@ func (p *Producer) resume(now time.Duration, j *Job, k *Progress) (elsewhere boo
 	case k.Delayed && k.Due > now:
 		t.due = min(k.Due, now+p.cfg.LastBackoff)
 		p.delay(now, j)
-	default:
-		return false
 	}
-	return true
+	t.revision = k.Revision // whatever the clock says now
+	return j.state != jobStored
 }

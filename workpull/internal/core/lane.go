@@ -42,6 +42,8 @@ type lane struct {
 	under     commit // what is under way
 	// rideUntil is the time until which confirmations wait for another write. See ride.go.
 	rideUntil time.Duration
+	// movedAt is when a write last succeeded, or no outcome waited for one.
+	movedAt time.Duration
 
 	// dropped are the MessageIDs of dropped jobs. The queue has them as confirmed, but a resubmission must
 	// not get a confirmation.
@@ -105,6 +107,7 @@ func (p *Producer) Loaded(now time.Duration, session, number uint64, state Queue
 func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) {
 	p.startAdmissions()
 	p.lane.epoch, p.cursor = epoch, state.Cursor
+	p.lane.movedAt = now
 	p.starts.takeOver(now, p.cfg.RateLimit, state.Starts, epoch, p.lane.own)
 	if p.cfg.Settle > 0 && state.Len > 0 {
 		p.settled = now + p.cfg.Settle
@@ -242,7 +245,7 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 		return
 	}
 	c := p.lane.under
-	p.lane.under = commit{}
+	p.lane.under, p.lane.movedAt = commit{}, now
 	if o.Starts != nil {
 		p.starts.reservation.granted = true
 	}

@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// endedBinding is kept for a lease after a binding has ended, so that a confirmation that was on its
+// endedBinding is kept for a lease after a binding has ended, so that an outcome that was on its
 // way still counts (B6).
 type endedBinding struct {
-	peer       Peer
+	binding    *binding
 	at         time.Duration
 	dispatched uint64
 	held       []heldJob
@@ -16,27 +16,27 @@ type endedBinding struct {
 
 // heldJob is a job that an ended binding held.
 type heldJob struct {
-	sequence, token uint64
-	id              string
+	sequence uint64
+	HeldAttempt
 }
 
-// lateControl handles a control message of a binding that has ended. Only its confirmations count
+// lateControl handles a control message of a binding that has ended. Only its outcomes count
 // (rule 49).
 func (p *Producer) lateControl(now time.Duration, from Peer, m *Control) {
 	e := p.ended[m.Binding]
-	if e == nil || e.peer != from || m.Confirmed > e.dispatched {
+	if e == nil || e.binding.peer != from || m.Confirmed > e.dispatched {
 		return
 	}
 	kept := e.held[:0]
 	for _, h := range e.held {
-		isIt := func(x Exception) bool { return x.Sequence == h.sequence }
-		switch {
-		case slices.ContainsFunc(m.Exceptions, isIt): // not done, and already requeued
-		case h.sequence > m.Confirmed:
+		o := Outcome{HeldAttempt: h.HeldAttempt, Session: m.Session, Result: resultOf(m.Results, h.sequence), Ended: now}
+		if i := slices.IndexFunc(m.Exceptions, func(x Exception) bool { return x.Sequence == h.sequence }); i >= 0 {
+			o.Declined = &m.Exceptions[i]
+		} else if h.sequence > m.Confirmed {
 			kept = append(kept, h)
-		default:
-			p.Late(now, from, m.Session, HeldAttempt{ID: h.id, Token: h.token}, resultOf(m.Results, h.sequence))
+			continue
 		}
+		p.late(now, from, e.binding, &o)
 	}
 	e.held = kept
 }
@@ -50,17 +50,68 @@ func (p *Producer) forgetEnded(now time.Duration) {
 	}
 }
 
-// Late confirms an attempt whose binding has ended. The first confirmation wins, in any state of the
-// job (B6). Only the worker that had the attempt can confirm it, and not if its binding ended for a
-// violation (rule 49). An attempt under an earlier controller of the same queue counts too (B15).
-func (p *Producer) Late(now time.Duration, from Peer, session uint64, h HeldAttempt, result *Result) {
-	j := p.jobs.Get(h.ID)
-	if p.stopped || j == nil || !h.of(j) || j.state == jobConfirming || j.state == jobStored || j.state == jobEnding {
+// Late takes the outcome of an attempt whose binding has ended. Only the worker that had the attempt can
+// report it, and not if its binding ended for a violation (rule 49). An attempt under an earlier controller
+// of the same queue counts too (B15).
+func (p *Producer) Late(now time.Duration, from Peer, o *Outcome) {
+	p.late(now, from, p.byPeer[from], o)
+}
+
+// late is Late. The binding is the worker's present or ended one, or nil.
+func (p *Producer) late(now time.Duration, from Peer, b *binding, o *Outcome) {
+	j := p.jobs.Get(o.ID)
+	if p.stopped || j == nil || !o.of(j) || j.state == jobConfirming || j.state == jobStored || j.state == jobEnding {
 		return
 	}
-	if !p.outdated(from, h.Epoch) && (session != p.session || !slices.Contains(j.readRuns().past, attempt{token: h.Token, peer: from})) {
+	if !p.outdated(from, o.Epoch) && (o.Session != p.session || !slices.Contains(j.readRuns().past, attempt{token: o.Token, peer: from})) {
 		return
 	}
+	switch {
+	case o.Declined == nil:
+		p.confirmLate(now, j, o.Result)
+	case b == nil: // the worker repeats it when it is bound
+	case o.Session != p.session && !p.cfg.Keeps: // the job has all its attempts again, and a redrive has left no trace
+	default:
+		p.declineLate(now, b, j, o)
+	}
+}
+
+// declineLate applies a late failure, snooze or "dead", unless the job's progress is later than the attempt.
+// If the job is dispatched again, that attempt decides. A failure does not add to its pod's streak,
+// because its order among the pod's confirmations is not known.
+func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome) {
+	x := o.Declined
+	if j.state != jobWaiting && j.state != jobDelayed || !o.current(j) || x.Kind == Recalled || x.Unanswered {
+		return
+	}
+	p.unlist(j)
+	p.catchUp(j, &o.HeldAttempt)
+	switch x.Kind {
+	case Snoozed:
+		p.snoozed++
+		p.snooze(o.Ended, j, x.After)
+	case Dead:
+		p.rejected++
+		p.charge(o.Ended, b, j, x.Reason)
+		p.markDead(j)
+	default:
+		p.rejected++
+		t := j.editRuns()
+		t.misses, t.waitsSince = keepLast(append(t.misses, miss{pod: b.pod.name, at: o.Ended})), 0
+		p.charge(o.Ended, b, j, x.Reason)
+		p.retry(o.Ended, j)
+	}
+	if j.state == jobDelayed && j.runs.due <= now {
+		// The job may have run again since. The least new revision lets that outcome count too.
+		p.unlist(j)
+		j.runs.revision = o.Revision + 1
+		p.rejoin(now, j)
+	}
+	p.pump(now)
+}
+
+// confirmLate applies a late confirmation. The first confirmation wins, in any state of the job (B6).
+func (p *Producer) confirmLate(now time.Duration, j *Job, result *Result) {
 	if result != nil && p.results.bytes > refusedLateResults*p.Budget.Results { // the job runs again
 		return
 	}

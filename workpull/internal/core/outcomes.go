@@ -2,33 +2,62 @@ package core
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
-// A worker repeats its last confirmations to a new controller. When the one before ended
+// A worker repeats its last outcomes to a new controller. When the one before ended
 // they may have been on their way, or not yet in the queue.
 const (
 	// minOutcomes is how many outcomes a worker remembers at least.
 	minOutcomes = 256
-	// CommitTime is how long a controller may take to store a confirmation that it has
-	// received. Older ones are not repeated.
+	// CommitTime is how long a controller may take to store an outcome that it has
+	// received, unless it says that its queue is stalled. Older ones are not repeated.
 	CommitTime = 30 * time.Second
 	// maxRepeatable bounds the results of a worker's outcomes beside the latest, in bytes. It is above
 	// maxUnacknowledged, so that only acknowledged results are forgotten.
 	maxRepeatable = 1 << 20
+	// maxReasons bounds the long reasons of a worker's outcomes beside the latest, in bytes. Older ones are shortened.
+	maxReasons = 64 << 10
 )
 
-// outcome is what became of an attempt.
-type outcome struct {
+// Outcome is what became of an attempt.
+type Outcome struct {
 	HeldAttempt
-	session  uint64
-	at       time.Duration // when it ended, or was told to a new controller
-	declined *Exception    // nil for a confirmation
-	result   *Result
+	Session  uint64     // that dispatched the attempt
+	Declined *Exception // nil for a confirmation
+	Result   *Result
+	// Ended is when the worker actor answered, on the clock of the controller that has this value.
+	Ended time.Duration
+}
+
+// outcome is an Outcome that a worker remembers.
+type outcome struct {
+	Outcome
+	at   time.Duration // when it ended, or was told to a new controller
+	void bool          // it counts only in its binding
+}
+
+// outcome returns what became of the job. A rejection is void if the job was canceled, or got no
+// answer. Only the job's binding shows whether such an attempt is charged.
+func (r *running) outcome(now time.Duration, declined *Exception, result *Result) outcome {
+	return outcome{
+		Outcome: Outcome{HeldAttempt: r.delivery.Held(), Session: r.session, Declined: declined, Result: result, Ended: now},
+		at:      now,
+		void:    declined != nil && declined.Kind == Rejected && (declined.Unanswered || r.canceled),
+	}
+}
+
+// longReason returns the bytes of a reason that can be shortened, or 0.
+func (o *outcome) longReason() int {
+	if o.Declined == nil || len(o.Declined.Reason) <= shortReason+len("…") {
+		return 0
+	}
+	return len(o.Declined.Reason)
 }
 
 // Outcomes is how many outcomes a worker with that window remembers. While there is no
-// producer it finishes what it has, a window at most, and the confirmations of as many
+// producer it finishes what it has, a window at most, and the outcomes of as many
 // may have been on their way.
 func Outcomes(window int) int { return max(minOutcomes, 2*window) }
 
@@ -39,37 +68,60 @@ type outcomes struct {
 	list   []outcome
 	oldest int // its place in a full list
 
-	withResults []int // places in the list, the oldest first
-	bytes       int   // of these results
+	results, reasons sized
 }
 
-func (o *outcomes) note(now time.Duration, r *running, declined *Exception, result *Result) {
+// sized has the places of some outcomes in the list, the oldest first, and the sum of their sizes.
+type sized struct {
+	places []int
+	bytes  int
+}
+
+func (s *sized) add(place, bytes int) {
+	if bytes > 0 {
+		s.places, s.bytes = append(s.places, place), s.bytes+bytes
+	}
+}
+
+func (s *sized) removeOldest(bytes int) { s.places, s.bytes = s.places[1:], s.bytes-bytes }
+
+func (o *outcomes) note(x outcome) {
 	place := len(o.list)
 	if place < o.most {
 		o.list = append(o.list, outcome{})
 	} else {
 		place, o.oldest = o.oldest, (o.oldest+1)%o.most
 	}
-	for len(o.withResults) > 0 && (o.list[place].result != nil || result != nil && o.bytes > maxRepeatable) {
+	for o.list[place].Result != nil || x.Result != nil && o.results.bytes > maxRepeatable {
 		o.forgetResult()
 	}
-	o.list[place] = outcome{HeldAttempt: r.delivery.Held(), session: r.session, at: now, declined: declined, result: result}
-	if result != nil {
-		o.withResults, o.bytes = append(o.withResults, place), o.bytes+result.size()
+	for o.list[place].longReason() > 0 || o.reasons.bytes > maxReasons {
+		o.shortenReason()
 	}
+	o.list[place] = x
+	o.results.add(place, x.Result.size())
+	o.reasons.add(place, x.longReason())
 }
 
 // forgetResult forgets the oldest outcome that has a result. If the producer has lost that confirmation, the
 // job runs again.
 func (o *outcomes) forgetResult() {
-	x := &o.list[o.withResults[0]]
-	o.withResults, o.bytes = o.withResults[1:], o.bytes-x.result.size()
+	x := &o.list[o.results.places[0]]
+	o.results.removeOldest(x.Result.size())
 	*x = outcome{}
 }
 
+// shortenReason shortens the oldest long reason. It replaces the exception, which a message may share.
+func (o *outcomes) shortenReason() {
+	x := &o.list[o.reasons.places[0]]
+	o.reasons.removeOldest(x.longReason())
+	x.Declined = new(*x.Declined)
+	x.Declined.Reason = strings.ToValidUTF8(x.Declined.Reason[:shortReason], "") + "…"
+}
+
 // trim frees the results that are too old to be repeated.
-func (o *outcomes) trim(heardAt time.Duration) {
-	for len(o.withResults) > 0 && o.list[o.withResults[0]].at+CommitTime < heardAt {
+func (o *outcomes) trim(storedBefore time.Duration) {
+	for len(o.results.places) > 0 && o.list[o.results.places[0]].at < storedBefore {
 		o.forgetResult()
 	}
 }
@@ -77,33 +129,40 @@ func (o *outcomes) trim(heardAt time.Duration) {
 // lasting reports whether the job is known beyond doubt to another session.
 func (o *outcome) lasting() bool { return o.Epoch != 0 && o.StoreSequence != 0 }
 
-// Unheard reports whether a job was done since the producer was heard last. The next
-// controller gives it out again unless it learns of that from this worker.
+// Unheard reports whether a job has ended since the producer was heard last. The next
+// controller gives it out again unless it learns the outcome from this worker.
 func (c *Consumer) Unheard() bool {
 	return slices.ContainsFunc(c.outcomes.list, func(o outcome) bool {
-		return o.declined == nil && o.lasting() && o.at > c.heardAt
+		return !o.void && o.lasting() && o.at > c.heardAt
 	})
 }
 
-// tellDone repeats to the controller of a new binding which jobs are done: those that ended
-// up to CommitTime before the last controller was heard for the last time, or since. The
-// adopted attempt is left out, because the new binding has a sequence that confirms it.
+// storedBefore returns the time before which the worker takes its outcomes for stored.
+func (c *Consumer) storedBefore() time.Duration { return c.heardAt - c.stalled - CommitTime }
+
+// repeatOutcomes tells the controller of a new binding the outcomes that may not be stored, the oldest first.
+// The adopted attempt is left out, because the new binding has a sequence for it.
 //
 // Another session is told only of attempts that carry epoch and store sequence. Without
-// them a job that was submitted again under the same MessageID could be taken for done.
-func (c *Consumer) tellDone(now time.Duration, adopted *HeldAttempt) {
+// them the outcome could be taken for that of a job that was submitted again under the same MessageID.
+func (c *Consumer) repeatOutcomes(now time.Duration, adopted *HeldAttempt) {
 	for i := range c.outcomes.list {
-		o := &c.outcomes.list[i]
+		o := &c.outcomes.list[(c.outcomes.oldest+i)%len(c.outcomes.list)]
 		switch {
-		case o.declined != nil, o.at+CommitTime < c.heardAt, o.session != c.session && !o.lasting():
+		case o.at < c.storedBefore(), o.Session != c.session && !o.lasting():
 			continue
 		case adopted != nil && adopted.is(o.Epoch, o.Token):
 			continue
 		}
 		o.at = now
-		c.emit(Effect{Kind: SendLate, Peer: c.producer, Session: o.session, Result: o.result, Delivery: &Delivery{
-			ID: o.ID, Epoch: o.Epoch, Token: o.Token, StoreSequence: o.StoreSequence,
-		}})
+		c.tellLate(o)
+	}
+}
+
+// tellLate sends an outcome whose binding has ended.
+func (c *Consumer) tellLate(o *outcome) {
+	if !o.void {
+		c.emit(Effect{Kind: SendLate, Peer: c.producer, Outcome: new(o.Outcome)})
 	}
 }
 
@@ -118,7 +177,7 @@ func (c *Consumer) disown(epoch uint64) {
 		r.disowned = true
 	}
 	for i := range c.outcomes.list {
-		if o := &c.outcomes.list[i]; o.session != c.session && o.Epoch >= epoch {
+		if o := &c.outcomes.list[i]; o.Session != c.session && o.Epoch >= epoch {
 			o.Epoch = 0
 		}
 	}

@@ -337,6 +337,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	}
 	p.lastTick = now
 	p.lane.full, p.lane.closed, p.overload.tight = false, false, false
+	p.watchStall(now)
 	p.retellAll(now)
 	p.forgetEnded(now)
 	if p.history != nil {

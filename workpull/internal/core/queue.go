@@ -46,6 +46,8 @@ type Progress struct {
 	Failures                       []Failure
 	// Due is when its backoff is over, on the controller's clock.
 	Due time.Duration
+	// Revision is that of the job. For a delayed job it is Due as a wall time.
+	Revision Revision
 	// Delayed is set if the job waits for Due, Dead for a dead letter, and Dropped if it was dropped or
 	// canceled.
 	Delayed, Dead, Dropped bool

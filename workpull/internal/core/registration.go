@@ -43,7 +43,7 @@ func (p *Producer) acknowledge(b *binding) {
 	}
 	p.emit(Effect{
 		Kind: RegisterAck, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id,
-		Grant: &Grant{Confirmed: b.confirmed, Nonce: b.reg.Nonce, Lease: p.cfg.Lease, Retired: b.retired, Epoch: p.lane.epoch, Adopted: adopted, Snoozes: true, Announces: p.cfg.Announces},
+		Grant: &Grant{Confirmed: b.confirmed, Nonce: b.reg.Nonce, Lease: p.cfg.Lease, Retired: b.retired, Epoch: p.lane.epoch, Adopted: adopted, Snoozes: true, Announces: p.cfg.Announces, Stalled: p.stalled()},
 	})
 }
 

@@ -102,16 +102,16 @@ func (p *Producer) requeueAll(now time.Duration, b *binding, why Reason) {
 	if b.holds() > 0 {
 		b.process.ended = p.tokens
 	}
-	e := &endedBinding{peer: b.peer, at: now, dispatched: b.dispatched}
+	e := &endedBinding{binding: b, at: now, dispatched: b.dispatched}
 	for b.jobs.length > 0 {
 		j := p.takeLast(now, b)
 		if j == nil {
 			continue
 		}
-		if why != ReasonIllegal { // it may continue there, and then its confirmation counts
+		if why != ReasonIllegal { // it may continue there, and then its outcome counts
 			t := j.editRuns()
 			t.past = keepLast(append(t.past, attempt{token: j.token, peer: b.peer}))
-			e.held = append(e.held, heldJob{sequence: j.sequence, id: j.ID, token: j.token})
+			e.held = append(e.held, heldJob{j.sequence, HeldAttempt{ID: j.ID, Token: j.token, Attempt: j.Attempt, Revision: j.Revision()}})
 		}
 		p.requeueLost(now, b, j, why, alone)
 	}
@@ -181,15 +181,20 @@ func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint6
 	}
 }
 
-// requeueDue moves the delayed jobs that are due to the backlog. A job keeps its place after its first failure, and
-// always if it has a deadline. Later retries join the end, so that jobs which keep failing cannot take all slots.
+// requeueDue moves the delayed jobs that are due to the backlog.
 func (p *Producer) requeueDue(now time.Duration) {
 	for len(p.delayed) > 0 && p.delayed[0].runs.due <= now {
-		if j := heap.Pop(&p.delayed).(*Job); j.deadline() != 0 || !j.runs.snoozed && j.charged() == 1 {
-			p.requeue(now, j)
-		} else {
-			p.enqueue(now, j)
-		}
+		p.rejoin(now, heap.Pop(&p.delayed).(*Job))
+	}
+}
+
+// rejoin ends a job's delay. The job keeps its place after its first failure, and always if it has a deadline.
+// Later retries join the end, so that jobs which keep failing cannot take all slots.
+func (p *Producer) rejoin(now time.Duration, j *Job) {
+	if j.deadline() != 0 || !j.runs.snoozed && j.charged() == 1 {
+		p.requeue(now, j)
+	} else {
+		p.enqueue(now, j)
 	}
 }
 
@@ -201,6 +206,7 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 		return false
 	}
 	p.unlist(j)
+	p.revise(j, now)
 	p.unsaved(j)
 	if j.state == jobScheduled {
 		p.arrived++

@@ -42,7 +42,7 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 		g := Grant{
 			Confirmed: a.num("confirmed", 0), Nonce: a.num("nonce", s.c.nonce), Lease: a.duration("lease", DefaultLease), Retired: a.has("retired"),
 			Epoch: a.num("epoch", 0), Adopted: heldAttempt(a.str("adopted", "")), Snoozes: !a.has("old-producer"),
-			Announces: !a.has("unannounced"),
+			Announces: !a.has("unannounced"), Stalled: a.duration("stalled", 0),
 		}
 		s.c.RegisterAck(s.now, producer, s.session, s.binding, g)
 	case "batch":
@@ -55,7 +55,7 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 			n, _ := strconv.ParseUint(seq, 10, 64)
 			jobs = append(jobs, &Delivery{
 				Sequence: n, ID: id, Attempt: 1, Token: n, Epoch: a.num("epoch", 0), StoreSequence: a.num("store", 0),
-				Skip: id == "skip", Announce: a.has("announce"), ResultLimit: int(a.num("max-result", 0)),
+				Skip: id == "skip", Announce: a.has("announce"), ResultLimit: int(a.num("max-result", 0)), Revision: Revision(a.duration("revision", 0)),
 			})
 		}
 		s.c.Batch(s.now, producer, a.num("session", s.session), a.num("binding", s.binding), jobs)
@@ -72,7 +72,7 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 		case "dead":
 			s.c.Declined(s.now, from, sess, bind, id, Exception{Sequence: n, Kind: Dead, Reason: "hopeless"})
 		default:
-			s.c.Rejected(s.now, from, sess, bind, n, id, "bad")
+			s.c.Declined(s.now, from, sess, bind, id, Exception{Sequence: n, Kind: Rejected, Reason: "bad", Unanswered: a.has("unanswered")})
 		}
 	case "control-ack":
 		s.c.ControlAck(s.now, producer, s.session, a.num("binding", s.binding), a.num("control", s.c.control))

@@ -3,6 +3,7 @@ package core
 import (
 	"fmt"
 	"strings"
+	"time"
 )
 
 // describe writes an effect the way the transcripts show it.
@@ -28,6 +29,9 @@ func describe(e Effect) string {
 		s := fmt.Sprintf("RegisterAck to=%s binding=%d confirmed=%d nonce=%d", e.Peer, e.Binding, e.Confirmed, e.Nonce)
 		if e.Retired {
 			s += " retired"
+		}
+		if e.Stalled > 0 {
+			s += " stalled=" + e.Stalled.String()
 		}
 		return s + describeHeld("adopted", e.Adopted)
 	case Bound:
@@ -55,11 +59,15 @@ func describe(e Effect) string {
 	case SetRecall:
 		return "SetRecall"
 	case SendLate:
-		s := fmt.Sprintf("Late to=%s %s token=%d", e.Peer, e.Delivery.ID, e.Delivery.Token)
-		if e.Delivery.StoreSequence != 0 {
-			s += fmt.Sprintf(" epoch=%d store=%d", e.Delivery.Epoch, e.Delivery.StoreSequence)
+		o := e.Outcome
+		s := fmt.Sprintf("Late to=%s %s token=%d", e.Peer, o.ID, o.Token)
+		if o.StoreSequence != 0 {
+			s += fmt.Sprintf(" epoch=%d store=%d", o.Epoch, o.StoreSequence)
 		}
-		return s + describeResult(e.Result)
+		if x := o.Declined; x != nil {
+			s += fmt.Sprintf(" %s attempt=%d revision=%v ended=%v", [...]string{Rejected: "rejected", Snoozed: "snoozed", Dead: "dead"}[x.Kind], o.Attempt, time.Duration(o.Revision), o.Ended)
+		}
+		return s + describeResult(o.Result)
 	case ControlAck:
 		return fmt.Sprintf("ControlAck to=%s control=%d", e.Peer, e.Control)
 	case Failed:

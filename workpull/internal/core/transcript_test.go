@@ -112,6 +112,19 @@ func (a args) result() *Result {
 	return r
 }
 
+// declined returns the exception that a command names, or nil.
+func (a args) declined() *Exception {
+	switch {
+	case a.has("rejected"):
+		return &Exception{Kind: Rejected, Reason: "bad"}
+	case a.has("dead"):
+		return &Exception{Kind: Dead, Reason: "hopeless"}
+	case a.has("snoozed"):
+		return &Exception{Kind: Snoozed, After: a.duration("snoozed", 0)}
+	}
+	return nil
+}
+
 // worker is what a scripted worker remembers of its registration.
 type worker struct {
 	reg     Registration
@@ -344,9 +357,13 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "recall-due":
 		s.p.RecallDue(s.now)
 	case "late":
-		s.p.Late(s.now, Peer(a.first()), a.num("session", s.p.session), HeldAttempt{
-			ID: a.str("id", ""), Epoch: a.num("epoch", 0), Token: a.num("token", 0), StoreSequence: a.num("store", 0),
-		}, a.result())
+		s.p.Late(s.now, Peer(a.first()), &Outcome{
+			HeldAttempt: HeldAttempt{
+				ID: a.str("id", ""), Epoch: a.num("epoch", 0), Token: a.num("token", 0), StoreSequence: a.num("store", 0),
+				Attempt: uint32(a.num("attempt", 1)), Revision: Revision(a.duration("revision", 0)),
+			},
+			Session: a.num("session", s.p.session), Declined: a.declined(), Result: a.result(), Ended: s.now - a.duration("age", 0),
+		})
 	case "result":
 		found := s.p.FindResult(s.now, a.first())
 		return fmt.Sprintf("state=%q had=%v%s", found.State, found.Had, describeResult(found.Result))
@@ -385,7 +402,7 @@ func (s *producerScript) under() uint64 {
 	return s.p.lane.last
 }
 
-// heldAttempt reads one of the form id@epoch.token or id@epoch.token.sequence.
+// heldAttempt reads one of the form id@epoch.token, which .sequence and .attempt may follow.
 func heldAttempt(s string) *HeldAttempt {
 	if s == "" {
 		return nil
@@ -393,7 +410,7 @@ func heldAttempt(s string) *HeldAttempt {
 	h := &HeldAttempt{}
 	id, numbers, _ := strings.Cut(s, "@")
 	h.ID = id
-	_, _ = fmt.Sscanf(numbers, "%d.%d.%d", &h.Epoch, &h.Token, &h.StoreSequence)
+	_, _ = fmt.Sscanf(numbers, "%d.%d.%d.%d", &h.Epoch, &h.Token, &h.StoreSequence, &h.Attempt)
 	return h
 }
 

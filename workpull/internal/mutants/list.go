@@ -130,10 +130,10 @@ var mutants = append([]mutant{
 	{"B12", "an attempt from before a restart is timed from the restart on", "flow.go", "&& !takenUp {", "&& (takenUp || true) {"},
 	{"B12", "a worker that is idle works", "dispatch.go", "\tif b.held == 1 {\n\t\tb.progressed = now\n\t}\n", ""},
 	{"B6", "a late confirmation of a violator counts", "requeue.go", "if why != ReasonIllegal {", "if true {"},
-	{"B6", "a late confirmation leaves the job where it is", "late.go", "\tp.unlist(j)\n", ""},
-	{"B6", "anybody may confirm late", "late.go", "!slices.Contains(j.readRuns().past, attempt{token: h.Token, peer: from})", "!slices.ContainsFunc(j.readRuns().past, func(a attempt) bool { return a.token == h.Token })"},
+	{"B6", "a late confirmation leaves the job where it is", "late.go", "\tp.unlist(j)\n\tif b :=", "\tif b :="},
+	{"B6", "anybody may confirm late", "late.go", "!slices.Contains(j.readRuns().past, attempt{token: o.Token, peer: from})", "!slices.ContainsFunc(j.readRuns().past, func(a attempt) bool { return a.token == o.Token })"},
 	{"B6", "a confirmation on its way when its binding ended is lost", "flow.go", "\t\tp.lateControl(now, from, m)\n", ""},
-	{"B6", "what an ended binding did not do is confirmed", "late.go", "slices.ContainsFunc(m.Exceptions, isIt)", "isIt == nil"},
+	{"B6", "what an ended binding did not do is confirmed", "late.go", "o.Declined = &m.Exceptions[i]", "o.Declined = nil"},
 	{"B3, S31", "a suspect is not announced", "dispatch.go", ", Announce: j.solo,", ","},
 	{"B3, S31", "an announced job starts at once", "consumer.go", "\t\tc.announce()\n\t\treturn\n\t}\n\tc.begin(now)", "\t\tc.announce()\n\t}\n\tc.begin(now)"},
 	{"B3, S31", "a job that kills in an instant is no suspect", "requeue.go", "died && (!alone || !ran):", "died && !alone:"},
@@ -184,5 +184,6 @@ var mutants = append([]mutant{
 	{"packed", "a worker of the smallest weight comes first", "unused.go", "return cmp.Compare(weight, r.weight)", "return cmp.Compare(r.weight, weight)"},
 	{"packed", "a recalled job wakes an idle process", "requeue.go", "p.cfg.Packed || ", ""},
 }, slices.Concat(
-	queueMutants, cancelMutants, blameMutants, jobMutants, timeoutMutants, resultMutants, optionMutants, throttleMutants, overloadMutants, quotaMutants,
+	queueMutants, cancelMutants, blameMutants, jobMutants, timeoutMutants, resultMutants, optionMutants, throttleMutants,
+	overloadMutants, quotaMutants, outcomeMutants,
 )...)

@@ -9,7 +9,7 @@ var overloadMutants = []mutant{
 	{"overload", "a retry waits until its deadline", "retries.go", "return p.timeLeft(now, j) > waited", "return true"},
 	{"overload", "a retry with a deadline joins the end", "requeue.go", "j.deadline() != 0 || ", ""},
 	{"overload", "low jobs take the turns of normal ones", "priority.go", "p.preferred.normal >= lowerTurn", "true"},
-	{"admission", "a long delay counts against the limit", "admission.go", "t.due-now > LongDelay", "false"},
+	{"admission", "a long delay counts against the limit", "attempts.go", "j.runs.due-now > LongDelay", "false"},
 	{"admission", "the backlog never overflows", "overflow.go", "gate.Starved(now) >= overflowAfter", "false"},
 	{"admission", "every job counts as a parent", "overflow.go", "large && j.priority() != highLine", "large || true"},
 	{"admission", "parents with groups of their own fill the memory", "overflow.go", "large && j.priority() != highLine", "large && false"},

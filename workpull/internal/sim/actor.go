@@ -192,6 +192,7 @@ func (w *World) lookAtDead(n int32) {
 	}
 	if dead {
 		w.Seen[Redriven]++
+		w.noteRedriven(j)
 		j.state, j.attempt = jobHeld, 1
 		if !w.opt.Keeps { // else the attempts may come back, if the queue does not hear of this
 			j.starts, j.announced = 0, 0
@@ -203,6 +204,7 @@ func (w *World) lookAtDead(n int32) {
 // that the queue learns it.
 func (w *World) redriveDelayed(j *job, before *core.Explanation) {
 	w.Seen[RedrivenDelayed]++
+	w.noteRedriven(j)
 	j.notBefore = 0
 	found := w.core.Redrive(w.now, j.id)
 	s, _ := w.core.Explain(j.id)

@@ -7,18 +7,19 @@ import (
 )
 
 // Attempts that outlive a controller go on under the next one (B15), and their
-// confirmations count whoever gave them out (B6).
+// outcomes count whoever gave them out (B6).
 
 // given is an attempt that a worker was given.
 type given struct {
-	process       int32
-	epoch, token  uint64
-	storeSequence uint64
-	outcome       runOutcome
-	done          bool // once: it may have been told again since
-	endedAt       time.Duration
-	resultBytes   int // of its worker by then
-	// toldIn is the session in which the worker last told that it did it, heardIn the
+	process           int32
+	epoch, token      uint64
+	storeSequence     uint64
+	outcome           runOutcome
+	done              bool // once: it may have been told again since
+	void              bool // its outcome counts only in its binding
+	endedAt           time.Duration
+	resultBytes, ends int // of its worker by then
+	// toldIn is the session in which the worker last told its outcome, heardIn the
 	// one whose controller heard that.
 	toldIn, heardIn uint64
 }
@@ -68,8 +69,10 @@ func (w *World) noteEnd(v *process, outcome runOutcome) {
 		b, seq = v.takenUp, 1
 	}
 	w.noteOutcome(b, seq, outcome)
+	v.ends++
 	if g := w.givenTo(v.address, &w.jobs[jobNumber(v.running.ID)], v.running.Epoch, v.running.Token); g != nil {
-		g.outcome, g.endedAt = outcome, w.now
+		g.outcome, g.endedAt, g.ends = outcome, w.now, v.ends
+		g.void = outcome == unanswered || v.interrupted && (outcome == rejected || outcome == timedOut)
 		g.done = g.done || outcome == finished
 	}
 }
@@ -139,7 +142,8 @@ func (w *World) noteAdopted(b *binding, h *core.HeldAttempt) {
 	}
 	b.adopted, b.last = h, 1
 	w.attempts = append(w.attempts, int32(b.id))
-	b.entries = append(b.entries, entry{job: n, life: j.life, attempt: s.Attempt, token: uint64(len(w.attempts))})
+	b.entries = append(b.entries, entry{job: n, life: j.life, attempt: s.Attempt, token: uint64(len(w.attempts)), dispatch: j.dispatchOf(0, h.Epoch, h.Token)})
+	w.judgeCaughtUp(j, b.entry(1), &s)
 	j.binding, j.seq, j.last = b, 1, lastRun{}
 	j.starts++
 	j.runsAt(b.identity)

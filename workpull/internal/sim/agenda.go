@@ -111,26 +111,27 @@ func (a *agenda) pop() event {
 // message is what travels between the controllers, or comes back to one of
 // them later. A duplicate is the same value under way twice.
 type message struct {
-	kind      core.Kind // the effect that it carries out
-	copies    int       // under way
-	from      core.Peer
-	to        int32  // address of the worker it goes to
-	place     uint32 // generation of the producer's address it goes to
-	session   uint64
-	binding   uint64
-	number    uint64 // a control number, sequence or token, as the kind has it
-	nonce     uint64 // of a registration, or the store sequence of what was done
-	retired   bool
-	snoozes   bool
-	epoch     uint64
-	adopted   *core.HeldAttempt
-	ok        bool
-	result    core.ProbeResult
-	id        string
-	reg       core.Registration
-	control   *core.Control
-	jobResult *core.Result
-	jobs      []*core.Delivery
+	kind    core.Kind // the effect that it carries out
+	copies  int       // under way
+	from    core.Peer
+	to      int32  // address of the worker it goes to
+	place   uint32 // generation of the producer's address it goes to
+	session uint64
+	binding uint64
+	number  uint64 // a control number, sequence or token, as the kind has it
+	nonce   uint64 // of a registration
+	retired bool
+	stalled time.Duration
+	snoozes bool
+	epoch   uint64
+	adopted *core.HeldAttempt
+	ok      bool
+	result  core.ProbeResult
+	reg     core.Registration
+	control *core.Control
+	outcome *core.Outcome
+	sentAt  time.Duration // of an outcome
+	jobs    []*core.Delivery
 }
 
 // mail returns an empty message.

@@ -41,6 +41,7 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 	if want := en.outcome.exception(en.job, x.Sequence); !en.outcome.declined() || x.Kind != want.Kind || x.After != want.After || x.Unanswered != want.Unanswered {
 		w.fail("a worker tells its handler's answer", "%s: %s, and binding %d tells %+v", j.id, en.outcome, b.id, x)
 	}
+	w.noteCounted(j, en.dispatch)
 	s, held := w.core.Explain(j.id)
 	if j.pastDeadline(w.now) && (!held || s.Canceled) { // it has expired in the same turn
 		return
@@ -66,7 +67,7 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 		}
 	case core.Dead:
 		w.Seen[DeclaredDead]++
-		if j.deadAfter = min(int(en.attempt), maxFailures); s.State != core.StateDead {
+		if j.deadAfter = int(en.attempt); s.State != core.StateDead {
 			w.fail("dead letters", "%s is declared dead and is %+v", j.id, s)
 		}
 	}

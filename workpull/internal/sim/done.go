@@ -7,24 +7,31 @@ import (
 )
 
 // What a worker did for one controller it tells the next one, and a job that was
-// told to be done is not given out again (B15).
+// told to be done is not given out again (B15). late.go checks the other outcomes that are told.
 
 // onItsWay is longer than a message takes that no fault strikes.
 const onItsWay = 10 * time.Millisecond
 
-// noteTold notes that a worker tells of an attempt that it finished.
-func (w *World) noteTold(v *process, d *core.Delivery) {
-	if g := w.givenTo(v.address, &w.jobs[jobNumber(d.ID)], d.Epoch, d.Token); g != nil {
-		g.toldIn = w.session
+// noteTold notes that a worker tells the outcome of an attempt.
+func (w *World) noteTold(v *process, o *core.Outcome) {
+	g := w.givenTo(v.address, &w.jobs[jobNumber(o.ID)], o.Epoch, o.Token)
+	if g == nil {
+		return
+	}
+	g.toldIn = w.session
+	x, want := o.Declined, g.outcome.exception(jobNumber(o.ID), 0)
+	if g.void || o.Ended != g.endedAt || (x != nil) != g.outcome.declined() || x != nil && (x.Kind != want.Kind || x.After != want.After) {
+		w.fail("a worker tells its handler's answer", "%s: %s at %s, and its worker tells %+v at %s", o.ID, g.outcome, g.endedAt, x, o.Ended)
 	}
 }
 
-// noteHeard notes that a controller which has the worker's binding heard of it.
+// noteHeard notes that a controller which has the worker's binding heard a confirmation.
 func (w *World) noteHeard(m *message) {
-	if w.bindingAt(m.to) == nil || m.epoch == 0 || m.epoch >= w.epoch || w.away() {
+	o := m.outcome
+	if w.bindingAt(m.to) == nil || o.Epoch == 0 || o.Epoch >= w.epoch || w.away() {
 		return
 	}
-	if g := w.givenTo(m.to, &w.jobs[jobNumber(m.id)], m.epoch, m.number); g != nil {
+	if g := w.givenTo(m.to, &w.jobs[jobNumber(o.ID)], o.Epoch, o.Token); g != nil {
 		g.heardIn = w.session
 	}
 }
@@ -39,13 +46,13 @@ func (w *World) judgeDone(j *job, d *core.Delivery) {
 		v := w.processes[g.process]
 		name := w.identities[v.identity].name
 		switch {
-		case g.outcome != finished || g.storeSequence != d.StoreSequence || g.epoch >= w.epoch:
+		case g.outcome != finished && !g.outcome.declined() || g.void || g.storeSequence != d.StoreSequence || g.epoch >= w.epoch:
 		case g.heardIn == w.session:
 			w.fail("what was done is not given out again", "%s is given out and %s told that it did it", j.id, name)
 		case v.takenAt-g.endedAt > core.CommitTime: // the worker may have taken it for stored
-		case mayForget(v, j, g):
+		case g.outcome == finished && mayForget(v, j, g), v.ends-g.ends >= core.Outcomes(w.opt.Window):
 		case v.alive && v.takenIn == w.session && v.misledAt < g.endedAt && v.takenAt > g.endedAt && v.takenAt+onItsWay < w.now && g.toldIn != w.session:
-			w.fail("a worker tells what it did", "%s is given out, %s did it and was bound %s ago", j.id, name, w.now-v.takenAt)
+			w.fail("a worker tells what it did", "%s is given out, it is %s at %s, which was bound %s ago", j.id, g.outcome, name, w.now-v.takenAt)
 		}
 	}
 }

@@ -43,13 +43,14 @@ type binding struct {
 
 // entry is one sequence of a binding.
 type entry struct {
-	job     int32
-	life    uint32
-	attempt uint32
-	token   uint64
-	sent    time.Duration
-	outcome runOutcome
-	stopped bool // a worker that knows cancellations has answered one for it
+	job      int32
+	life     uint32
+	attempt  uint32
+	token    uint64
+	dispatch int // its place in the job's dispatches
+	sent     time.Duration
+	outcome  runOutcome
+	stopped  bool // a worker that knows cancellations has answered one for it
 
 	company       []int32 // jobs that ran beside it when the server crashed
 	afterEviction bool    // the job's dispatch before ended with a kill of its pod
@@ -275,7 +276,8 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 	}
 	w.attempts = append(w.attempts, int32(b.id))
 	b.last = e.Sequence
-	b.entries = append(b.entries, entry{job: n, life: j.life, attempt: d.Attempt, token: d.Token, sent: w.now, afterEviction: j.evictedIn == w.session})
+	b.entries = append(b.entries, entry{job: n, life: j.life, attempt: d.Attempt, token: d.Token, dispatch: len(j.dispatches), sent: w.now, afterEviction: j.evictedIn == w.session})
+	j.dispatches = append(j.dispatches, dispatch{session: w.session, epoch: d.Epoch, token: d.Token, attempt: d.Attempt, at: w.now, changed: j.verdicts.changed})
 	j.binding, j.seq, j.evictedIn = b, e.Sequence, 0
 	w.judgeFirstWindow(b, name)
 	w.judgeSlot(b)
@@ -303,6 +305,10 @@ func (w *World) judgeRun(v *process, d *core.Delivery, b *binding) {
 		w.fail("payloads stay", "%s was sent as sequence %d of binding %d and arrives as %s with the payload of %.10s", j.id, d.Sequence, b.id, d.ID, d.Payload.Value)
 	}
 	if j.life != en.life { // of an earlier session, or done long since
+		if w.opt.Keeps && j.stored && w.queue.known[j.id].seq == d.StoreSequence { // its failure still counts
+			j.starts++
+			j.runsAt(v.identity)
+		}
 		return
 	}
 	if last := &j.last; j.starts > 0 && last.binding != nil {
@@ -361,7 +367,7 @@ func (w *World) judgeConfirmed(c *core.Job) {
 		w.noteDone(j)
 		w.judgeResult(j, w.core.FindResult(w.now, j.id).Result)
 	}
-	if m := w.handling.message; w.queue == nil && w.handling.kind == arriveAtProducer && m.kind == core.SendLate && m.id == c.ID {
+	if m := w.handling.message; w.queue == nil && w.handling.kind == arriveAtProducer && m.kind == core.SendLate && m.outcome.ID == c.ID {
 		w.judgeLate(m)
 	}
 	j.state = jobConfirmed
@@ -369,20 +375,21 @@ func (w *World) judgeConfirmed(c *core.Job) {
 }
 
 func (w *World) judgeLate(m *message) {
+	o := m.outcome
 	w.Seen[LateConfirmations]++
-	if m.jobResult != nil {
+	if o.Result != nil {
 		w.Seen[LateResults]++
 	}
-	if m.session != w.session {
+	if o.Session != w.session {
 		w.Seen[LateOfEarlier]++
-		j := &w.jobs[jobNumber(m.id)]
-		if g := w.givenTo(m.to, j, m.epoch, m.number); g == nil || !g.done || m.epoch >= w.epoch {
-			w.fail("only what was done is confirmed", "%s is confirmed by the attempt %d.%d of a worker that did not do it", m.id, m.epoch, m.number)
+		j := &w.jobs[jobNumber(o.ID)]
+		if g := w.givenTo(m.to, j, o.Epoch, o.Token); g == nil || !g.done || o.Epoch >= w.epoch {
+			w.fail("only what was done is confirmed", "%s is confirmed by the attempt %d.%d of a worker that did not do it", o.ID, o.Epoch, o.Token)
 		}
 		return
 	}
-	if b := w.bindings[w.attempts[m.number-1]-1]; b.violated {
-		w.fail("a violator confirms nothing", "%s was confirmed through binding %d, which ended for a violation", m.id, b.id)
+	if b := w.bindings[w.attempts[o.Token-1]-1]; b.violated {
+		w.fail("a violator confirms nothing", "%s was confirmed through binding %d, which ended for a violation", o.ID, b.id)
 	}
 }
 
@@ -395,8 +402,9 @@ func (w *World) judgeBuried(c *core.Job) {
 	}
 	want := cmp.Or(j.deadAfter, w.attemptsOf(j.id))
 	j.deadAfter = 0
-	if len(c.Failures()) != want || len(c.Failures()) > j.starts+j.announced {
-		w.fail("only a job that ran is charged", "%s is dead after %d charged attempts of %d, it started %d times", j.id, len(c.Failures()), want, j.starts)
+	charged, kept := int(c.Attempt)-1, len(c.Failures())
+	if charged != want || charged > j.starts+j.announced || kept != min(want, maxFailures) && !j.skipped {
+		w.fail("only a job that ran is charged", "%s is dead after %d charged attempts of %d, with %d failures, and it started %d times", j.id, charged, want, kept, j.starts)
 	}
 	for _, f := range c.Failures() {
 		if !slices.ContainsFunc(j.ran, func(i int32) bool { return w.identities[i].name == f.Worker }) {

@@ -6,10 +6,10 @@ import "github.com/workpull/operator/workpull/internal/core"
 
 // noteResumed notes what the queue kept of a job that was loaded.
 func (w *World) noteResumed(n int32, k *core.Progress) {
-	if k == nil {
+	j := &w.jobs[n]
+	if j.verdicts = w.verdicts[k]; k == nil {
 		return
 	}
-	j := &w.jobs[n]
 	switch {
 	case k.Dropped:
 		w.Seen[ResumedDropped]++
@@ -49,6 +49,9 @@ func (w *World) judgeResumed() {
 		if n := len(k.Failures); len(s.Failures) == n+1 && s.Attempt == max(1, k.Attempt)+1 && s.Failures[n].Reason == string(core.ReasonReplaced)+" while it ran" {
 			continue // its worker and that worker's successor both registered during the load; judgeCharges checks the charge
 		}
+		if j.binding != nil && j.skipped { // adopted with later charges; noteAdopted checks them
+			continue
+		}
 		if !held || s.Attempt != max(1, k.Attempt) || s.Interruptions != k.Interruptions || len(s.Failures) != len(k.Failures) {
 			w.fail("what was kept is not forgotten", "%s is loaded with %+v and is %+v", l.ID, *k, s)
 		}
@@ -84,6 +87,7 @@ func (w *World) judgeSave(e *core.Effect) {
 		k := &o.Saves[i]
 		w.Seen[Saves]++
 		j := &w.jobs[jobNumber(k.ID)]
+		w.verdicts[k.Progress] = j.verdicts
 		c := j.cancellation
 		dropped, done := j.state == jobDropped || c != nil && !c.ended, c != nil && c.ended && !c.dropped
 		if c != nil {

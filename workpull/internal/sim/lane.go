@@ -22,15 +22,16 @@ type lane struct {
 	queue      *queue
 	epoch      uint64 // that the controller was given
 	operations []operation
-	under      int      // the operation whose answer the controller waits for, or none
-	fetching   int      // that for payloads, beside it
-	toStore    []string // answers of the actor that the queue has to store, in order
-	toAccept   []accept // jobs that it has to accept
-	accepting  []accept // those of the operation under way
-	full       bool     // the queue had no room, and the controller has not ticked since
-	scarce     bool     // it had none in this session, and may be offered fewer jobs than wait
-	completed  []string // jobs whose confirmation it has to store, in order
-	toldAgain  []again  // jobs that were done before, told once more in this turn
+	under      int                         // the operation whose answer the controller waits for, or none
+	fetching   int                         // that for payloads, beside it
+	toStore    []string                    // answers of the actor that the queue has to store, in order
+	toAccept   []accept                    // jobs that it has to accept
+	accepting  []accept                    // those of the operation under way
+	full       bool                        // the queue had no room, and the controller has not ticked since
+	scarce     bool                        // it had none in this session, and may be offered fewer jobs than wait
+	completed  []string                    // jobs whose confirmation it has to store, in order
+	toldAgain  []again                     // jobs that were done before, told once more in this turn
+	verdicts   map[*core.Progress]verdicts // that each saved progress includes
 	loadedAt   time.Duration
 	resuming   []core.StoredJob // what was loaded, until the controller has taken it up
 	foreign    bool             // another writer loaded the queue since
@@ -86,7 +87,7 @@ func (w *World) openQueue() *core.LoadedQueue {
 	if w.opt.Queue == inMemory {
 		return nil
 	}
-	w.queue = newQueue(0)
+	w.queue, w.verdicts = newQueue(0), map[*core.Progress]verdicts{}
 	if w.opt.Remembers {
 		w.queue.window = w.opt.Known
 	}

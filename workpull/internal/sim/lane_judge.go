@@ -90,7 +90,7 @@ func (w *World) noteConfirmed(m *message, over bool) {
 }
 
 func (w *World) noteLate(m *message) {
-	if w.queue != nil && (m.session == w.session || m.epoch > 0) && w.noteCompleted(jobNumber(m.id)) {
+	if o := m.outcome; w.queue != nil && (o.Session == w.session || o.Epoch > 0) && w.noteCompleted(jobNumber(o.ID)) {
 		w.judgeLate(m)
 	}
 }

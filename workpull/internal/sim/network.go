@@ -138,23 +138,30 @@ func (w *World) receive(m *message) {
 		w.core.Register(w.now, m.from, m.reg)
 	case core.SendControl:
 		over, declined := w.noteControl(m)
+		var late []lateDecline
+		if over {
+			late = w.lateDeclines(m.control)
+		}
 		w.core.Control(w.now, m.from, m.control)
+		for i := range late {
+			w.judgeLateDecline(&late[i])
+		}
 		for _, x := range declined {
 			w.judgeDeclined(w.bindings[m.binding-1], x)
 		}
 		w.noteCanceledEnds()
 		w.noteConfirmed(m, over)
 	case core.SendLate:
-		w.core.Late(w.now, m.from, m.session, core.HeldAttempt{ID: m.id, Epoch: m.epoch, Token: m.number, StoreSequence: m.nonce}, m.jobResult)
-		w.noteCanceledEnds()
-		w.noteHeard(m)
-		w.noteLate(m)
+		w.receiveLate(m)
 	}
 }
 
 func describe(m *message) string {
 	if c := m.control; c != nil {
 		return fmt.Sprintf(": %+v", *c)
+	}
+	if o := m.outcome; o != nil {
+		return fmt.Sprintf(": %+v %+v", o.HeldAttempt, o.Declined)
 	}
 	return ""
 }

@@ -69,9 +69,12 @@ type job struct {
 	binding      *binding // of the last dispatch
 	seq          uint64
 	last         lastRun
-	given        []given       // attempts of any life, where the queue gave them out
+	given        []given    // attempts of any life, where the queue gave them out
+	dispatches   []dispatch // of any life
+	verdicts     verdicts
+	skipped      bool          // a charge was restored without its failure
 	notBefore    time.Duration // the end of its snooze, or of its backoff after a load
-	deadAfter    int           // its expected failures if a worker has just declared it dead, else 0
+	deadAfter    int           // its expected charges if a worker has just made it dead, else 0
 	doneAt       time.Duration // when it was done, and the session in which it was
 	doneIn       uint64
 	doneDropped  bool          // and whether it was dropped then
@@ -344,7 +347,7 @@ func (w *World) produce(e *core.Effect) {
 		w.judgeGrant(e)
 		m := w.mail(e.Kind)
 		m.session, m.binding, m.number, m.nonce, m.retired = e.Session, e.Binding, e.Confirmed, e.Nonce, e.Retired
-		m.epoch, m.adopted, m.snoozes = e.Epoch, e.Adopted, e.Snoozes
+		m.epoch, m.adopted, m.snoozes, m.stalled = e.Epoch, e.Adopted, e.Snoozes, e.Stalled
 		w.sendToWorker(m)
 	case core.ControlAck:
 		m := w.mail(e.Kind)

@@ -97,6 +97,10 @@ const (
 	FullGroups
 	AtRateLimit
 	SavedStarts
+	LateDeclines
+	DeclinesOfEarlier
+	RepeatedDeclines
+	DeclinesBeforeRedrive
 	sights
 )
 
@@ -149,4 +153,7 @@ var sightTable = [sights]struct {
 	Expired: {"expired", 1_000}, ExpiredRunning: {"expired while running", 100}, LowerTurns: {"turn of a lower priority", 300},
 	GroupTurns: {"turn of another group", 100}, FullGroups: {"group at its limit", 1_000}, AtRateLimit: {"at the rate limit", 1_000},
 	SavedStarts: {"starts saved", 200},
+
+	LateDeclines: {"late failure, snooze or dead", 50}, DeclinesOfEarlier: {"late failure, snooze or dead of an earlier epoch", 40},
+	RepeatedDeclines: {"outcome told again", 500}, DeclinesBeforeRedrive: {"outcome from before a redrive", 1},
 }

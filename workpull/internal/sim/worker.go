@@ -51,6 +51,7 @@ type process struct {
 	panicking bool          // its worker actor is being restarted
 
 	resultBytes int // of all its results
+	ends        int // of its runs
 
 	manner      manner
 	interrupted bool // the handler was told that its job is canceled
@@ -161,7 +162,7 @@ func (w *World) take(v *process, m *message) {
 	case core.RegisterAck:
 		before := v.consumer.Status()
 		v.consumer.RegisterAck(w.now, m.from, m.session, m.binding, core.Grant{
-			Confirmed: m.number, Nonce: m.nonce, Lease: lease, Retired: m.retired, Epoch: m.epoch, Adopted: m.adopted, Snoozes: m.snoozes,
+			Confirmed: m.number, Nonce: m.nonce, Lease: lease, Retired: m.retired, Epoch: m.epoch, Adopted: m.adopted, Snoozes: m.snoozes, Stalled: m.stalled,
 			Announces: true, // no replaced controller answers for long here
 		})
 		w.judgeTaken(v, before, m)
@@ -205,9 +206,8 @@ func (w *World) consume(v *process, e *core.Effect) {
 		w.transmitToProducer(v, e.Peer, m)
 	case core.SendLate:
 		m := w.mail(e.Kind)
-		m.session, m.id, m.number, m.epoch = e.Session, e.Delivery.ID, e.Delivery.Token, e.Delivery.Epoch
-		m.nonce, m.jobResult = e.Delivery.StoreSequence, e.Result
-		w.noteTold(v, e.Delivery)
+		m.outcome, m.sentAt = e.Outcome, w.now
+		w.noteTold(v, e.Outcome)
 		w.transmitToProducer(v, e.Peer, m)
 	case core.SetFlush:
 		w.at(core.FlushDelay, flush, v.index, 0, nil)

@@ -318,6 +318,9 @@ type Held struct {
 	Token uint64 `protobuf:"varint,3,opt,name=token,proto3" json:"token,omitempty"`
 	// That of the job: its MessageID may have been submitted again since.
 	StoreSequence uint64 `protobuf:"varint,4,opt,name=store_sequence,json=storeSequence,proto3" json:"store_sequence,omitempty"`
+	// Those of its Job.
+	Attempt       uint32 `protobuf:"varint,5,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	Revision      int64  `protobuf:"varint,6,opt,name=revision,proto3" json:"revision,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -380,6 +383,20 @@ func (x *Held) GetStoreSequence() uint64 {
 	return 0
 }
 
+func (x *Held) GetAttempt() uint32 {
+	if x != nil {
+		return x.Attempt
+	}
+	return 0
+}
+
+func (x *Held) GetRevision() int64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
+}
+
 // RegisterAck grants a binding and no demand (rule 31).
 type RegisterAck struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
@@ -400,7 +417,10 @@ type RegisterAck struct {
 	// a Control that has them, so the worker sends KIND_REJECTED in their place.
 	Snoozes bool `protobuf:"varint,9,opt,name=snoozes,proto3" json:"snoozes,omitempty"`
 	// A successor of this producer announces itself, so the worker need not look for one.
-	Announces     bool `protobuf:"varint,10,opt,name=announces,proto3" json:"announces,omitempty"`
+	Announces bool `protobuf:"varint,10,opt,name=announces,proto3" json:"announces,omitempty"`
+	// How long the queue has stored nothing while outcomes wait for it. The worker remembers
+	// its outcomes for that much longer.
+	StalledNanos  int64 `protobuf:"varint,11,opt,name=stalled_nanos,json=stalledNanos,proto3" json:"stalled_nanos,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -503,6 +523,13 @@ func (x *RegisterAck) GetAnnounces() bool {
 		return x.Announces
 	}
 	return false
+}
+
+func (x *RegisterAck) GetStalledNanos() int64 {
+	if x != nil {
+		return x.StalledNanos
+	}
+	return 0
 }
 
 // Range is the closed interval of sequences [first, last].
@@ -960,7 +987,9 @@ type Job struct {
 	// Bounds the attempt, from its start at the worker; 0 is none.
 	TimeoutNanos int64 `protobuf:"varint,11,opt,name=timeout_nanos,json=timeoutNanos,proto3" json:"timeout_nanos,omitempty"`
 	// Bounds the body of the result, in bytes. With 0, the producer keeps no result.
-	ResultLimit   uint32 `protobuf:"varint,12,opt,name=result_limit,json=resultLimit,proto3" json:"result_limit,omitempty"`
+	ResultLimit uint32 `protobuf:"varint,12,opt,name=result_limit,json=resultLimit,proto3" json:"result_limit,omitempty"`
+	// Rises with each backoff, snooze and redrive of the job. The worker returns it in a Held.
+	Revision      int64 `protobuf:"varint,13,opt,name=revision,proto3" json:"revision,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1075,6 +1104,13 @@ func (x *Job) GetTimeoutNanos() int64 {
 func (x *Job) GetResultLimit() uint32 {
 	if x != nil {
 		return x.ResultLimit
+	}
+	return 0
+}
+
+func (x *Job) GetRevision() int64 {
+	if x != nil {
+		return x.Revision
 	}
 	return 0
 }
@@ -1212,7 +1248,7 @@ func (x *Recall) GetCancel() bool {
 	return false
 }
 
-// Late is the confirmation of an attempt whose binding has ended (B6).
+// Late is the outcome of an attempt whose binding has ended (B6). Fields 2 to 6 are a confirmation.
 type Late struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Session   uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`
@@ -1223,6 +1259,8 @@ type Late struct {
 	// That of the job: its MessageID may have been submitted again since.
 	StoreSequence uint64  `protobuf:"varint,5,opt,name=store_sequence,json=storeSequence,proto3" json:"store_sequence,omitempty"`
 	Result        *Result `protobuf:"bytes,6,opt,name=result,proto3" json:"result,omitempty"`
+	// Any other outcome. Fields 2 to 6 are empty then, so an older producer finds no job to confirm.
+	Declined      *Declined `protobuf:"bytes,7,opt,name=declined,proto3" json:"declined,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1299,6 +1337,76 @@ func (x *Late) GetResult() *Result {
 	return nil
 }
 
+func (x *Late) GetDeclined() *Declined {
+	if x != nil {
+		return x.Declined
+	}
+	return nil
+}
+
+// Declined is a failure, a snooze or a "dead" outside its binding.
+type Declined struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Held  *Held                  `protobuf:"bytes,1,opt,name=held,proto3" json:"held,omitempty"`
+	// Without a sequence.
+	Exception *Exception `protobuf:"bytes,2,opt,name=exception,proto3" json:"exception,omitempty"`
+	// The time since the worker answered.
+	AgeNanos      int64 `protobuf:"varint,3,opt,name=age_nanos,json=ageNanos,proto3" json:"age_nanos,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Declined) Reset() {
+	*x = Declined{}
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Declined) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Declined) ProtoMessage() {}
+
+func (x *Declined) ProtoReflect() protoreflect.Message {
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Declined.ProtoReflect.Descriptor instead.
+func (*Declined) Descriptor() ([]byte, []int) {
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *Declined) GetHeld() *Held {
+	if x != nil {
+		return x.Held
+	}
+	return nil
+}
+
+func (x *Declined) GetException() *Exception {
+	if x != nil {
+		return x.Exception
+	}
+	return nil
+}
+
+func (x *Declined) GetAgeNanos() int64 {
+	if x != nil {
+		return x.AgeNanos
+	}
+	return 0
+}
+
 // Lookup asks a system's directory whether a controller lives there.
 type Lookup struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1319,7 +1427,7 @@ type Lookup struct {
 
 func (x *Lookup) Reset() {
 	*x = Lookup{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[12]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1331,7 +1439,7 @@ func (x *Lookup) String() string {
 func (*Lookup) ProtoMessage() {}
 
 func (x *Lookup) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[12]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1344,7 +1452,7 @@ func (x *Lookup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lookup.ProtoReflect.Descriptor instead.
 func (*Lookup) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{12}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Lookup) GetProducer() string {
@@ -1406,7 +1514,7 @@ type LookupReply struct {
 
 func (x *LookupReply) Reset() {
 	*x = LookupReply{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[13]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1418,7 +1526,7 @@ func (x *LookupReply) String() string {
 func (*LookupReply) ProtoMessage() {}
 
 func (x *LookupReply) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[13]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1431,7 +1539,7 @@ func (x *LookupReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LookupReply.ProtoReflect.Descriptor instead.
 func (*LookupReply) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{13}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *LookupReply) GetAlive() bool {
@@ -1498,13 +1606,15 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\x04done\x18\f \x01(\x04R\x04done\x12\x1d\n" +
 	"\n" +
 	"running_id\x18\r \x01(\tR\trunningId\x12\x1a\n" +
-	"\btimeouts\x18\x0e \x01(\bR\btimeouts\"x\n" +
+	"\btimeouts\x18\x0e \x01(\bR\btimeouts\"\xae\x01\n" +
 	"\x04Held\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\x04R\x05token\x12%\n" +
-	"\x0estore_sequence\x18\x04 \x01(\x04R\rstoreSequence\"\xb0\x02\n" +
+	"\x0estore_sequence\x18\x04 \x01(\x04R\rstoreSequence\x12\x18\n" +
+	"\aattempt\x18\x05 \x01(\rR\aattempt\x12\x1a\n" +
+	"\brevision\x18\x06 \x01(\x03R\brevision\"\xd5\x02\n" +
 	"\vRegisterAck\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x1c\n" +
@@ -1517,7 +1627,8 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\aadopted\x18\b \x01(\v2\x16.workpull.wire.v1.HeldR\aadopted\x12\x18\n" +
 	"\asnoozes\x18\t \x01(\bR\asnoozes\x12\x1c\n" +
 	"\tannounces\x18\n" +
-	" \x01(\bR\tannounces\"1\n" +
+	" \x01(\bR\tannounces\x12#\n" +
+	"\rstalled_nanos\x18\v \x01(\x03R\fstalledNanos\"1\n" +
 	"\x05Range\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\x04R\x04last\"\x9b\x02\n" +
@@ -1573,7 +1684,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"ControlAck\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x18\n" +
-	"\acontrol\x18\x03 \x01(\x04R\acontrol\"\xda\x02\n" +
+	"\acontrol\x18\x03 \x01(\x04R\acontrol\"\xf6\x02\n" +
 	"\x03Job\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x1d\n" +
 	"\n" +
@@ -1588,7 +1699,8 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\x0estore_sequence\x18\n" +
 	" \x01(\x04R\rstoreSequence\x12#\n" +
 	"\rtimeout_nanos\x18\v \x01(\x03R\ftimeoutNanos\x12!\n" +
-	"\fresult_limit\x18\f \x01(\rR\vresultLimit\"f\n" +
+	"\fresult_limit\x18\f \x01(\rR\vresultLimit\x12\x1a\n" +
+	"\brevision\x18\r \x01(\x03R\brevision\"f\n" +
 	"\x05Batch\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12)\n" +
@@ -1597,7 +1709,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x1a\n" +
 	"\bsequence\x18\x03 \x01(\x04R\bsequence\x12\x16\n" +
-	"\x06cancel\x18\x04 \x01(\bR\x06cancel\"\xc4\x01\n" +
+	"\x06cancel\x18\x04 \x01(\bR\x06cancel\"\xfc\x01\n" +
 	"\x04Late\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x1d\n" +
 	"\n" +
@@ -1605,7 +1717,12 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\x05token\x18\x03 \x01(\x04R\x05token\x12\x14\n" +
 	"\x05epoch\x18\x04 \x01(\x04R\x05epoch\x12%\n" +
 	"\x0estore_sequence\x18\x05 \x01(\x04R\rstoreSequence\x120\n" +
-	"\x06result\x18\x06 \x01(\v2\x18.workpull.wire.v1.ResultR\x06result\"\xb6\x01\n" +
+	"\x06result\x18\x06 \x01(\v2\x18.workpull.wire.v1.ResultR\x06result\x126\n" +
+	"\bdeclined\x18\a \x01(\v2\x1a.workpull.wire.v1.DeclinedR\bdeclined\"\x8e\x01\n" +
+	"\bDeclined\x12*\n" +
+	"\x04held\x18\x01 \x01(\v2\x16.workpull.wire.v1.HeldR\x04held\x129\n" +
+	"\texception\x18\x02 \x01(\v2\x1b.workpull.wire.v1.ExceptionR\texception\x12\x1b\n" +
+	"\tage_nanos\x18\x03 \x01(\x03R\bageNanos\"\xb6\x01\n" +
 	"\x06Lookup\x12\x1a\n" +
 	"\bproducer\x18\x01 \x01(\tR\bproducer\x12\x1c\n" +
 	"\tcompanion\x18\x02 \x01(\tR\tcompanion\x12 \n" +
@@ -1636,7 +1753,7 @@ func file_workpull_internal_wire_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_workpull_internal_wire_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_workpull_internal_wire_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
+var file_workpull_internal_wire_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_workpull_internal_wire_wire_proto_goTypes = []any{
 	(Exception_Kind)(0), // 0: workpull.wire.v1.Exception.Kind
 	(Control_Kind)(0),   // 1: workpull.wire.v1.Control.Kind
@@ -1652,8 +1769,9 @@ var file_workpull_internal_wire_wire_proto_goTypes = []any{
 	(*Batch)(nil),       // 11: workpull.wire.v1.Batch
 	(*Recall)(nil),      // 12: workpull.wire.v1.Recall
 	(*Late)(nil),        // 13: workpull.wire.v1.Late
-	(*Lookup)(nil),      // 14: workpull.wire.v1.Lookup
-	(*LookupReply)(nil), // 15: workpull.wire.v1.LookupReply
+	(*Declined)(nil),    // 14: workpull.wire.v1.Declined
+	(*Lookup)(nil),      // 15: workpull.wire.v1.Lookup
+	(*LookupReply)(nil), // 16: workpull.wire.v1.LookupReply
 }
 var file_workpull_internal_wire_wire_proto_depIdxs = []int32{
 	3,  // 0: workpull.wire.v1.Register.held:type_name -> workpull.wire.v1.Held
@@ -1665,11 +1783,14 @@ var file_workpull_internal_wire_wire_proto_depIdxs = []int32{
 	7,  // 6: workpull.wire.v1.Control.results:type_name -> workpull.wire.v1.Result
 	10, // 7: workpull.wire.v1.Batch.jobs:type_name -> workpull.wire.v1.Job
 	7,  // 8: workpull.wire.v1.Late.result:type_name -> workpull.wire.v1.Result
-	9,  // [9:9] is the sub-list for method output_type
-	9,  // [9:9] is the sub-list for method input_type
-	9,  // [9:9] is the sub-list for extension type_name
-	9,  // [9:9] is the sub-list for extension extendee
-	0,  // [0:9] is the sub-list for field type_name
+	14, // 9: workpull.wire.v1.Late.declined:type_name -> workpull.wire.v1.Declined
+	3,  // 10: workpull.wire.v1.Declined.held:type_name -> workpull.wire.v1.Held
+	6,  // 11: workpull.wire.v1.Declined.exception:type_name -> workpull.wire.v1.Exception
+	12, // [12:12] is the sub-list for method output_type
+	12, // [12:12] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_workpull_internal_wire_wire_proto_init() }
@@ -1683,7 +1804,7 @@ func file_workpull_internal_wire_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_workpull_internal_wire_wire_proto_rawDesc), len(file_workpull_internal_wire_wire_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   14,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
