@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
+	gerrors "github.com/tochemey/goakt/v3/errors"
 
 	"github.com/workpull/operator/workpull/internal/core"
 	"github.com/workpull/operator/workpull/internal/wire"
@@ -55,6 +56,7 @@ func Stop(ctx context.Context, system actor.ActorSystem) error {
 		return errors.New("stop: the actor system is nil, wanted a running one")
 	}
 	var errs []error
+	ran := system.Running()
 	if n, pid := runningNode(system); n != nil {
 		moving := n.beginLeaving(ctx)
 		for _, r := range []role{workerRole, producerRole} {
@@ -64,7 +66,11 @@ func Stop(ctx context.Context, system actor.ActorSystem) error {
 		errs = append(errs, pid.Shutdown(ctx))
 		n.awaitSwept(ctx)
 	}
-	errs = append(errs, system.Stop(ctx))
+	// GoAkt stops a member by itself if it fails to remove a stopped endpoint from the registry, as
+	// just after another member has left. It logs that, and the system is stopped all the same.
+	if err := system.Stop(ctx); !ran || !errors.Is(err, gerrors.ErrActorSystemNotStarted) {
+		errs = append(errs, err)
+	}
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("stop the actor system: %w", err)
 	}

@@ -2,6 +2,7 @@ package workpull_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -51,6 +52,19 @@ func TestSealWaitsForTheQueueAndIgnoresWorkers(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 1, snapshot.InFlight)
 	require.Equal(t, 1, leftIn(t, q))
+}
+
+// selfStopping is a system that GoAkt has stopped by the time of its Stop.
+type selfStopping struct{ actor.ActorSystem }
+
+func (s selfStopping) Stop(ctx context.Context) error {
+	return errors.Join(s.ActorSystem.Stop(ctx), s.ActorSystem.Stop(ctx))
+}
+
+func TestASystemMayStopByItselfDuringStop(t *testing.T) {
+	system := startSystem(t)
+	require.NoError(t, workpull.Stop(t.Context(), selfStopping{system}))
+	require.Error(t, workpull.Stop(t.Context(), system), "it did not run")
 }
 
 // A system that is busy stops at once. GoAkt's own Stop sends its dead-letter
