@@ -67,7 +67,7 @@ func Stop(ctx context.Context, system actor.ActorSystem) error {
 		n.awaitSwept(ctx)
 	}
 	// GoAkt stops a member by itself if it fails to remove a stopped endpoint from the registry, as
-	// just after another member has left. It logs that, and the system is stopped all the same.
+	// just after another member has left. It logs that, and the system is stopped anyway.
 	if err := system.Stop(ctx); !ran || !errors.Is(err, gerrors.ErrActorSystemNotStarted) {
 		errs = append(errs, err)
 	}

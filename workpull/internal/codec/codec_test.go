@@ -50,7 +50,7 @@ func TestTheWireKeepsEverything(t *testing.T) {
 	}
 
 	for _, d := range []core.Delivery{
-		{Sequence: 3, ID: "a", Attempt: 2, Token: 9, Epoch: 4, StoreSequence: 5, Timeout: time.Minute, ResultLimit: 7, Payload: core.Payload{TypeURL: "x", Value: []byte("y")}},
+		{Sequence: 3, ID: "a", Attempt: 2, Token: 9, Revision: 11, Epoch: 4, StoreSequence: 5, Timeout: time.Minute, ResultLimit: 7, Payload: core.Payload{TypeURL: "x", Value: []byte("y")}},
 		{Sequence: 4, Skip: true},
 	} {
 		jobs, ok := DecodeBatch(carry(t, &wire.Batch{Jobs: []*wire.Job{EncodeJob(&d)}}))

@@ -19,7 +19,7 @@ func encodeHeld(h *core.HeldAttempt) *wire.Held {
 	return &wire.Held{MessageId: h.ID, Epoch: h.Epoch, Token: h.Token, StoreSequence: h.StoreSequence, Attempt: h.Attempt, Revision: int64(h.Revision)}
 }
 
-// decodeHeld drops an attempt that no queue gave out.
+// decodeHeld drops an attempt without an epoch.
 func decodeHeld(m *wire.Held) *core.HeldAttempt {
 	h, ok := decodeAttempt(m)
 	if !ok || h.Epoch == 0 {
@@ -28,7 +28,7 @@ func decodeHeld(m *wire.Held) *core.HeldAttempt {
 	return &h
 }
 
-// decodeAttempt drops an attempt that no producer gave out. Its numbers must have room to rise.
+// decodeAttempt drops an attempt that no producer can have dispatched. Its numbers must have room to rise.
 func decodeAttempt(m *wire.Held) (core.HeldAttempt, bool) {
 	h := core.HeldAttempt{
 		ID: m.GetMessageId(), Epoch: m.GetEpoch(), Token: m.GetToken(), StoreSequence: m.GetStoreSequence(),

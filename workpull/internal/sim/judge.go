@@ -277,7 +277,7 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 	w.attempts = append(w.attempts, int32(b.id))
 	b.last = e.Sequence
 	b.entries = append(b.entries, entry{job: n, life: j.life, attempt: d.Attempt, token: d.Token, dispatch: len(j.dispatches), sent: w.now, afterEviction: j.evictedIn == w.session})
-	j.dispatches = append(j.dispatches, dispatch{session: w.session, epoch: d.Epoch, token: d.Token, attempt: d.Attempt, at: w.now, changed: j.verdicts.changed})
+	w.noteDispatch(j, d)
 	j.binding, j.seq, j.evictedIn = b, e.Sequence, 0
 	w.judgeFirstWindow(b, name)
 	w.judgeSlot(b)

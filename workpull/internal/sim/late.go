@@ -38,6 +38,14 @@ func (j *job) dispatchOf(session, epoch, token uint64) int {
 	})
 }
 
+// noteDispatch adds a new attempt to the job's dispatches. Its outcome can count late only with the job's revision.
+func (w *World) noteDispatch(j *job, d *core.Delivery) {
+	j.dispatches = append(j.dispatches, dispatch{session: w.session, epoch: d.Epoch, token: d.Token, attempt: d.Attempt, at: w.now, changed: j.verdicts.changed})
+	if held := w.core.Job(j.id); held != nil && held.Revision() != d.Revision {
+		w.fail(countsLate, "%s has the revision %d, and is dispatched with %d", j.id, held.Revision(), d.Revision)
+	}
+}
+
 func (w *World) noteCounted(j *job, dispatch int) {
 	j.verdicts.counted, j.verdicts.changed = append(slices.Clip(j.verdicts.counted), dispatch), w.Steps
 }
