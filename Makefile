@@ -339,6 +339,7 @@ KILLS ?= 500
 crash: postgres-setup ## Kill producers of each durable queue and check that no job is lost (KILLS=500)
 	KILLS=$(KILLS) go test -count 1 -timeout 60m -v ./queue/internal/crash
 	go test -count 1 -timeout 20m -tags failpoints -run '^TestS33Crash$$' ./queue/postgres
+	go test -tags e2e -count 1 -timeout 20m ./test/restart
 
 .PHONY: memory
 memory: postgres-setup ## Put a producer under heavy loads and check that it stays below 512 MiB (RUN selects loads)
