@@ -34,7 +34,7 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 	switch now := p.lastTick; {
 	case p.line(j).closed:
 		return job.GroupFull
-	case p.atRateLimit:
+	case p.atRateLimit || p.starts.reservation.awaited():
 		return job.RateLimited
 	case p.settles() && (j.loaded || j.solo):
 		return job.HeldBack
