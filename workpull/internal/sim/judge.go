@@ -188,7 +188,7 @@ func (w *World) judgeCharges(b *binding, worker string) {
 			continue
 		}
 		s, held := w.core.Explain(j.id)
-		if !held || s.Attempt <= en.attempt {
+		if !held || s.Attempt <= en.attempt || s.Failures[len(s.Failures)-1].At < w.now { // then a late outcome has charged it
 			continue
 		}
 		charged++

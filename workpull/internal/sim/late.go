@@ -59,6 +59,7 @@ type lateDecline struct {
 	dispatch int
 	ended    time.Duration
 	binds    bool // the controller knows the worker, and holds the job of that attempt
+	bound    bool // it comes through a binding of this session, which may have adopted the attempt
 	before   core.Explanation
 	revision core.Revision
 }
@@ -100,7 +101,9 @@ func (w *World) lateDeclines(c *core.Control) (list []lateDecline) {
 	for _, x := range c.Exceptions {
 		if x.Kind != core.Recalled && x.Sequence <= b.last {
 			en := b.entry(x.Sequence)
-			list = append(list, w.expectDecline(&w.jobs[en.job], en.dispatch, x, w.now, false))
+			l := w.expectDecline(&w.jobs[en.job], en.dispatch, x, w.now, false)
+			l.bound = true
+			list = append(list, l)
 		}
 	}
 	return list
@@ -129,7 +132,7 @@ func (w *World) judgeLateDecline(l *lateDecline) {
 	switch {
 	case slices.Contains(j.verdicts.counted, l.dispatch):
 		w.fail(countsOnce, "%s is told %+v of attempt %d again, and is %+v", j.id, l.Exception, d.attempt, s)
-	case d.at < j.verdicts.redrivenAt, d.session != w.session && !w.opt.Keeps:
+	case d.at < j.verdicts.redrivenAt, d.session != w.session && !w.opt.Keeps && !l.bound:
 		w.fail("a redrive stays", "%s is told %+v of a dispatch at %s, and is %+v", j.id, l.Exception, d.at, s)
 	case l.Unanswered:
 		w.fail("only a job that ran alone is charged", "%s got no answer outside a binding, and is %+v", j.id, s)
