@@ -2,6 +2,7 @@ package workpull
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/tochemey/goakt/v3/actor"
@@ -14,10 +15,15 @@ import (
 // carrier brings messages to the controller of one binding.
 type carrier struct {
 	peer     core.Peer
+	binding  uint64
 	host     string              // empty when local
 	local    *actor.PID          // of this system
 	consumer *consumerController // the actor of local
-	outbox   *outbox.Outbox      // on another node, once there is something to send
+
+	// These lead to another node, once there is something to send. Large payloads have their own, so
+	// that no answer or cancellation waits for them.
+	messages, payloads *outbox.Outbox
+	failed             atomic.Bool // a send has, and no later one has arrived
 
 	outdated string // the worker's identity, if it is older than time-outs and results
 }
@@ -34,10 +40,14 @@ func (c *producerController) dispatch(e *core.Effect) {
 	if to.outdated != "" {
 		c.warnOfOutdatedWorker(to, e.Delivery)
 	}
-	if o, bytes := c.outbox(to), e.Delivery.Payload.SendingBytes(); o != nil {
-		o.Job(e.Session, e.Binding, codec.EncodeJob(e.Delivery), bytes)
+	box, bytes := &to.messages, e.Delivery.Payload.SendingBytes()
+	if bytes > 0 {
+		box = &to.payloads
+	}
+	if c.open(to, box) {
+		(*box).Job(e.Session, e.Binding, codec.EncodeJob(e.Delivery), bytes)
 	} else {
-		c.sends.end(c.self, to.host, bytes)
+		c.sends.end(c.self, to, bytes)
 	}
 }
 
@@ -53,37 +63,41 @@ func (c *producerController) hand(to *carrier, e *core.Effect) {
 }
 
 func (c *producerController) post(to *carrier, binding uint64, m protoMessage) {
-	if o := c.outbox(to); o != nil {
-		o.Message(binding, m)
+	if c.open(to, &to.messages) {
+		to.messages.Message(binding, m)
 	}
 }
 
-// outbox returns the outbox of a carrier. After the binding's end it is a new
-// one, for an acknowledgement that follows.
-func (c *producerController) outbox(to *carrier) *outbox.Outbox {
-	if to.outbox != nil {
-		return to.outbox
+// open creates an outbox of a carrier unless it exists, and reports whether it does now. After the binding's
+// end it is a new one, for an acknowledgement that follows.
+func (c *producerController) open(to *carrier, box **outbox.Outbox) bool {
+	if *box != nil {
+		return true
 	}
 	address, err := c.node.remotePeer(to.peer)
 	if err != nil {
-		return nil
+		return false
 	}
-	self, host := c.self, to.host
-	to.outbox = c.node.outbox(self, address, outbox.Config{
-		Failed: func(bindings []uint64) {
-			for _, b := range bindings {
-				_ = self.Tell(context.Background(), self, &sendFailed{binding: b})
+	self := c.self
+	*box = c.node.outbox(self, producerRole, address, outbox.Config{
+		Failed: func([]uint64) {
+			_ = self.Tell(context.Background(), self, &sendFailed{binding: to.binding})
+			to.failed.Store(true)
+		},
+		Succeeded: func() {
+			if to.failed.Swap(false) {
+				_ = self.Tell(context.Background(), self, &reached{binding: to.binding})
 			}
 		},
-		Released: func(bytes int) { c.sends.end(self, host, bytes) },
+		Released: func(bytes int) { c.sends.end(self, to, bytes) },
 	})
-	return to.outbox
+	return true
 }
 
 // bind watches a worker of this system, and looks again after the watch: one
 // that is gone already sends no Terminated (rule 32; trap 11).
 func (c *producerController) bind(now time.Duration, e *core.Effect) {
-	to := &carrier{peer: e.Peer, host: e.Registration.Host}
+	to := &carrier{peer: e.Peer, binding: e.Binding, host: e.Registration.Host}
 	e.Link.Carrier, c.bound[e.Peer] = to, to
 	if e.Registration.IgnoresTimeouts {
 		to.outdated = e.Registration.Identity
@@ -119,17 +133,21 @@ func (c *producerController) unbind(e *core.Effect) {
 }
 
 func (c *producerController) drop(from *carrier) {
-	if from.outbox != nil {
-		from.outbox.Finish()
-	}
+	from.each((*outbox.Outbox).Finish)
 	if next := c.bound[from.peer]; from.local != nil && (next == nil || next.local != from.local) {
 		c.self.UnWatch(from.local)
 	}
 }
 
 func (t *carrier) close() {
-	if t.outbox != nil {
-		t.outbox.Close()
-		t.outbox = nil
+	t.each((*outbox.Outbox).Close)
+	t.messages, t.payloads = nil, nil
+}
+
+func (t *carrier) each(do func(*outbox.Outbox)) {
+	for _, box := range []*outbox.Outbox{t.messages, t.payloads} {
+		if box != nil {
+			do(box)
+		}
 	}
 }

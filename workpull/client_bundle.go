@@ -37,9 +37,11 @@ func (c client) tellAll(ctx context.Context, envelopes []envelope) error {
 	if c.propagates() {
 		return bundle.ErrRefused
 	}
-	if err := c.connect(ctx, first.to); err != nil {
+	release, err := c.connect(ctx, first.to)
+	if err != nil {
 		return err
 	}
+	defer release()
 	request, err := requestOf(envelopes)
 	if err != nil {
 		return fmt.Errorf("%w: %w", bundle.ErrRefused, err)

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/tochemey/goakt/v3/actor"
@@ -115,7 +116,7 @@ func TestPlainCallsWaitForNoOtherDialAndReuseConnections(t *testing.T) {
 	shared := node.clientOf(node.self())
 	defer shared.close()
 	ctx := testawait.Context(t)
-	shared.pool = connpool.New(func() (client, error) { <-ctx.Done(); return client{}, ctx.Err() }, client.close)
+	shared.pool = connpool.New(func() (client, time.Duration, error) { <-ctx.Done(); return client{}, 0, ctx.Err() }, client.close)
 
 	first, err := shared.take(ctx)
 	require.NoError(t, err)

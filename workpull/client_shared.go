@@ -13,6 +13,8 @@ import (
 
 	"github.com/workpull/operator/workpull/internal/bundle"
 	"github.com/workpull/operator/workpull/internal/connpool"
+	"github.com/workpull/operator/workpull/internal/outbox"
+	"github.com/workpull/operator/workpull/internal/stall"
 )
 
 // sharedTimeout bounds a handshake, and the wait for an answer whose caller has given up.
@@ -24,12 +26,15 @@ const wrapperBytes = 80
 // sharedClient makes the calls of all endpoints to one other system, and bundles their messages. With a TLS connection for each,
 // the handshakes after a producer's restart would take longer than the workers' leases (docs/decisions/031-mutual-tls.md).
 type sharedClient struct {
-	node  *node
-	host  string
-	pool  *connpool.Pool[client]
-	tells *bundle.Sender[envelope]
-	plain func() bool // reports that the connections have no TLS
-	users int         // guarded by node.mu
+	node      *node
+	host      string
+	directory *address.Address
+	uplink    *outbox.Uplink // of the workers that send there
+	asks      *bundle.Sender[*question]
+	pool      *connpool.Pool[client]
+	tells     *bundle.Sender[envelope]
+	plain     func() bool // reports that the connections have no TLS
+	users     int         // guarded by node.mu
 }
 
 // clientOf returns the client of the system at an address, which must be closed once.
@@ -38,8 +43,9 @@ func (n *node) clientOf(to *address.Address) *sharedClient {
 	defer n.mu.Unlock()
 	s := n.shared[to.HostPort()]
 	if s == nil {
-		s = &sharedClient{node: n, host: to.HostPort(), pool: connpool.New(func() (client, error) { return n.connectedClient(to) }, client.close)}
-		s.tells, s.plain = bundle.New(s.tellAll), sync.OnceValue(n.isPlain)
+		s = &sharedClient{node: n, host: to.HostPort(), directory: n.directoryAt(to.Host(), to.Port()), uplink: outbox.NewUplink()}
+		s.pool = connpool.New(func() (client, time.Duration, error) { return n.connectedClient(to) }, client.close)
+		s.tells, s.asks, s.plain = bundle.New(s.tellAll), bundle.New(s.askAll), sync.OnceValue(n.isPlain)
 		n.shared[s.host] = s
 	}
 	s.users++
@@ -52,8 +58,7 @@ func (n *node) isPlain() bool {
 	return c.remoting.TLSConfig() == nil
 }
 
-// take lends a client. A new plain one connects in its call, and waits for no other. With one dial in each round
-// trip, the slots of a distant worker would register too late to keep their jobs.
+// take lends a client. A new plain one connects in its call, and waits for no other, because it costs no handshake.
 func (s *sharedClient) take(ctx context.Context) (client, error) {
 	if s.plain() {
 		return s.pool.TakeOr(s.node.client), nil
@@ -61,23 +66,25 @@ func (s *sharedClient) take(ctx context.Context) (client, error) {
 	return s.pool.Take(ctx)
 }
 
-// connectedClient returns a client whose connection has made its handshake.
-func (n *node) connectedClient(to *address.Address) (client, error) {
+// connectedClient returns a client whose connection has made its handshake, and the round trip.
+func (n *node) connectedClient(to *address.Address) (c client, roundTrip time.Duration, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), sharedTimeout)
 	defer cancel()
-	c := n.client()
+	c = n.client()
 	connections := c.remoting.NetClient(to.Host(), to.Port())
 	connection, err := connections.Get(ctx)
 	if err == nil {
 		if secured, ok := connection.(*tls.Conn); ok { // compression hides it, and leaves the handshake to the first call
 			err = secured.HandshakeContext(ctx)
 		}
+		roundTrip = stall.TCP{Conn: connection}.RoundTrip()
 		connections.Put(connection)
 	}
 	if err != nil {
 		c.close()
+		return c, 0, err
 	}
-	return c, err
+	return c, roundTrip, nil
 }
 
 // close takes effect later, so that a registration's connection is still there for its answer or its next attempt.
@@ -104,40 +111,57 @@ func (s *sharedClient) tell(ctx context.Context, e envelope) error {
 	return s.tells.Send(ctx, e, bytes)
 }
 
-func (s *sharedClient) tellAll(ctx context.Context, envelopes []envelope) error {
+func (s *sharedClient) tellAll(ctx context.Context, envelopes func() []envelope) error {
 	c, err := s.take(ctx)
 	if err != nil {
 		return err
 	}
-	err = c.tellAll(ctx, envelopes)
+	err = c.tellAll(ctx, envelopes())
 	s.finish(c, err)
 	return err
 }
 
-// ask lets the call go on when ctx ends, because to interrupt it would cost the connection. The question must be harmless to repeat.
-func (s *sharedClient) ask(ctx context.Context, from, to *address.Address, question proto.Message) (*anypb.Any, error) {
+// question is one to the other system's directory.
+type question struct {
+	proto.Message
+	answer *anypb.Any
+}
+
+// ask returns the directory's answer. It lets the call go on when ctx ends, because to interrupt it would cost the
+// connection. The message must be harmless to repeat.
+func (s *sharedClient) ask(ctx context.Context, m proto.Message) (*anypb.Any, error) {
+	q, done := &question{Message: m}, make(chan error, 1)
+	go func() {
+		call, cancel := context.WithTimeout(context.WithoutCancel(ctx), sharedTimeout)
+		defer cancel()
+		done <- s.asks.Send(call, q, wrapperBytes+len(s.node.self().String())+len(s.directory.String())+proto.Size(m))
+	}()
+	select {
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case err := <-done:
+		return q.answer, err
+	}
+}
+
+func (s *sharedClient) askAll(ctx context.Context, questions func() []*question) error {
 	for again := true; ; again = false {
 		c, err := s.take(ctx)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		var answer *anypb.Any
-		done := make(chan error, 1)
-		go func() {
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), sharedTimeout)
-			defer cancel()
-			var err error
-			answer, err = c.ask(ctx, from, to, question, sharedTimeout)
-			s.finish(c, err)
-			done <- err
-		}()
-		select {
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		case err := <-done:
-			if !again || !isBroken(err) { // the first connection may be to an earlier process at that address
-				return answer, err
-			}
+		asked := questions()
+		messages := make([]proto.Message, len(asked))
+		for i, q := range asked {
+			messages[i] = q.Message
+		}
+		answers, err := c.ask(ctx, s.node.self(), s.directory, sharedTimeout, messages...)
+		s.finish(c, err)
+		for i, answer := range answers {
+			asked[i].answer = answer
+		}
+		if !again || !isBroken(err) || ctx.Err() != nil { // the first connection may be to an earlier process at that address
+			return err
 		}
 	}
 }

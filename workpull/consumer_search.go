@@ -14,7 +14,7 @@ import (
 // resolve looks for the producer beside the turn, and caches nothing (rule 74).
 func (c *consumerController) resolve(now time.Duration) {
 	self, resolver, producer := c.self, c.resolver, c.endpoint.spec.follows
-	started := c.node.aside(func(ctx context.Context) {
+	started := c.node.aside(lookupTimeout, func(ctx context.Context) {
 		place, err := resolveSafely(ctx, resolver, producer)
 		_ = self.Tell(context.Background(), self, &resolved{place: place, err: err})
 	})
@@ -76,7 +76,7 @@ func (c *consumerController) move(to place) {
 	}
 	c.place = to
 	self := c.self
-	c.outbox = c.node.outbox(self, remote, outbox.Config{
-		Uplinks: c.node.uplinks, Failed: func([]uint64) { _ = self.Tell(context.Background(), self, &sendFailed{}) },
+	c.outbox = c.node.outbox(self, workerRole, remote, outbox.Config{
+		Failed: func([]uint64) { _ = self.Tell(context.Background(), self, &sendFailed{}) },
 	})
 }

@@ -23,7 +23,7 @@ func LookupsUnderWay(system actor.ActorSystem) int {
 func SendUntilFailure(from *actor.PID, to *address.Address) error {
 	n, _ := runningNode(from.ActorSystem())
 	failed := make(chan []uint64, 1)
-	o := n.outbox(from, to, outbox.Config{Failed: func(bindings []uint64) { failed <- bindings }})
+	o := n.outbox(from, producerRole, to, outbox.Config{Failed: func(bindings []uint64) { failed <- bindings }})
 	defer o.Close()
 	o.Message(1, &wire.Lookup{})
 	return fmt.Errorf("bindings %v failed", <-failed)

@@ -119,6 +119,12 @@ type (
 		binding uint64
 	}
 
+	// reached follows a sendFailed when a later send has arrived.
+	reached struct {
+		internal
+		binding uint64
+	}
+
 	// sendsEnded wakes a producer controller for its endedSends.
 	sendsEnded struct{ internal }
 

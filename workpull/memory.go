@@ -40,18 +40,18 @@ func (s *spec) budget() budget.Budget {
 
 // endedSends collects the bytes of payloads that have left the outboxes, until the controller's next turn.
 type endedSends struct {
-	mu     sync.Mutex
-	byHost map[string]int
+	mu        sync.Mutex
+	byCarrier map[*carrier]int
 }
 
 // end adds bytes, and wakes the controller unless that was done.
-func (s *endedSends) end(controller *actor.PID, host string, bytes int) {
+func (s *endedSends) end(controller *actor.PID, to *carrier, bytes int) {
 	s.mu.Lock()
-	first := s.byHost == nil
+	first := s.byCarrier == nil
 	if first {
-		s.byHost = map[string]int{}
+		s.byCarrier = map[*carrier]int{}
 	}
-	s.byHost[host] += bytes
+	s.byCarrier[to] += bytes
 	s.mu.Unlock()
 	if first {
 		_ = controller.Tell(context.Background(), controller, &sendsEnded{})
@@ -60,10 +60,10 @@ func (s *endedSends) end(controller *actor.PID, host string, bytes int) {
 
 func (s *endedSends) report(now time.Duration, to *core.Producer) {
 	s.mu.Lock()
-	ended := s.byHost
-	s.byHost = nil
+	ended := s.byCarrier
+	s.byCarrier = nil
 	s.mu.Unlock()
-	for host, bytes := range ended {
-		to.Sent(now, host, bytes)
+	for c, bytes := range ended {
+		to.Sent(now, c.host, c.binding, bytes)
 	}
 }

@@ -110,7 +110,7 @@ func TestEveryMessageCanBeMarshalled(t *testing.T) {
 		&RequestNext{session: 1, token: 2}, produced, &Stored{storedAck: storedAck{1, 2}, id: "a"}, &StoredAck{session: 1},
 		&DeliveryConfirmed{id: "a"}, d, confirmed, rejected,
 		&attach{}, &respawn{}, &begin{}, &tick{}, &flush{}, &registration{}, &control{}, &registered{}, &batch{}, &acknowledged{},
-		&verified{}, &probed{}, &resolved{}, &sendFailed{}, &peerLost{}, &handlerRestarted{}, &drain{}, &inspect{}, &inquire{},
+		&verified{}, &probed{}, &resolved{}, &sendFailed{}, &reached{}, &peerLost{}, &handlerRestarted{}, &drain{}, &inspect{}, &inquire{},
 		&recall{}, &late{}, &recallDue{}, &command{}, &tune{},
 	} {
 		packed, err := anypb.New(m)

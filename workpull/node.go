@@ -15,6 +15,7 @@ import (
 	"github.com/tochemey/goakt/v3/goaktpb"
 	"github.com/tochemey/goakt/v3/remote"
 	"golang.org/x/sync/singleflight"
+	"golang.org/x/time/rate"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/workpull/operator/workpull/internal/core"
@@ -33,6 +34,10 @@ const (
 
 // lookupTimeout bounds every look-up, probe and resolution (rule 26).
 const lookupTimeout = 500 * time.Millisecond
+
+// verifyTimeout bounds the look-up that verifies a registration instead. A worker whose registration is dropped
+// waits for seconds, so its look-up may wait for a handshake or a crowded link.
+const verifyTimeout = 2 * time.Second
 
 // maxLookups bounds those that run at once in one system. A registration that
 // finds no room is dropped, as one that was not verified in time (rule 22).
@@ -55,7 +60,7 @@ type node struct {
 
 	defaults []remote.RemotingOption // of clients; remote overrides them
 
-	uplinks *outbox.Uplinks // of its workers
+	timeouts rate.Sometimes // of the warning
 
 	lookups chan struct{}
 	asking  singleflight.Group // for a producer's controller
@@ -100,6 +105,7 @@ func nodeOf(ctx context.Context, system actor.ActorSystem, options []remote.Remo
 	}
 	n := &node{
 		system: system, origin: time.Now(), remote: options, defaults: clientDefaults(system),
+		timeouts:    rate.Sometimes{Interval: time.Minute},
 		lookups:     make(chan struct{}, maxLookups),
 		spawning:    map[string]struct{}{},
 		specs:       map[string]*spec{},
@@ -108,7 +114,6 @@ func nodeOf(ctx context.Context, system actor.ActorSystem, options []remote.Remo
 		kinds:       map[string]kind{},
 		shared:      map[string]*sharedClient{},
 	}
-	n.uplinks = outbox.NewUplinks(n.warnOfSlowNetwork)
 	if err := system.Register(ctx, new(endpoint)); err != nil { // see endpoint.astray
 		return nil, fmt.Errorf("register the endpoint actor type: %w", err)
 	}
@@ -130,20 +135,23 @@ func (n *node) configure(options []remote.RemotingOption) {
 // now is monotonic.
 func (n *node) now() time.Duration { return time.Since(n.origin) }
 
-// outbox returns one toward a controller on another node. A producer passes no uplinks,
-// because a send that misses its turn would suspend the worker.
-func (n *node) outbox(from *actor.PID, to *address.Address, cfg outbox.Config) *outbox.Outbox {
+// outbox returns one toward a controller on another node. A worker's takes turns with the others of this system.
+// A producer's does not, because its controller bounds what is under way.
+func (n *node) outbox(from *actor.PID, as role, to *address.Address, cfg outbox.Config) *outbox.Outbox {
 	client, sender := n.clientOf(to), from.Address()
 	cfg.Send = func(ctx context.Context, messages []proto.Message) error {
 		return client.tell(ctx, envelope{sender, to, messages})
 	}
-	cfg.Closed, cfg.Host = client.close, to.HostPort()
+	cfg.TimedOut = func(bytes int) {
+		n.timeouts.Do(func() {
+			n.system.Logger().Warnf("a send of %d bytes to %s has timed out, and will be repeated if it is still needed; "+
+				"the network is cut or loses many packets, or that process hangs", bytes, to.HostPort())
+		})
+	}
+	if cfg.Closed = client.close; as == workerRole {
+		cfg.Uplink = client.uplink
+	}
 	return outbox.New(cfg)
-}
-
-func (n *node) warnOfSlowNetwork(host string, bytes int) {
-	n.system.Logger().Warnf("%d bytes of results and outcomes did not reach the producer at %s within %s, and will be sent again; "+
-		"if this repeats, the network is too slow for results of this size", bytes, host, outbox.LargeTimeout)
 }
 
 // isHere tells whether an address is this system's own.
@@ -342,7 +350,7 @@ func (n *node) lookup(ctx context.Context, host string, port int, question *wire
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	answer, err := client.ask(ctx, n.self(), n.directoryAt(host, port), question)
+	answer, err := client.ask(ctx, question)
 	if err != nil {
 		return nil, fmt.Errorf("query the endpoint directory at %s: %w", net.JoinHostPort(host, strconv.Itoa(port)), err)
 	}
@@ -353,9 +361,9 @@ func (n *node) lookup(ctx context.Context, host string, port int, question *wire
 	return reply, nil
 }
 
-// aside runs a look-up beside an actor's turn, under the look-ups' deadline.
+// aside runs a look-up beside an actor's turn, under a deadline.
 // It reports false when too many run already.
-func (n *node) aside(f func(ctx context.Context)) bool {
+func (n *node) aside(timeout time.Duration, f func(ctx context.Context)) bool {
 	select {
 	case n.lookups <- struct{}{}:
 	default:
@@ -363,7 +371,7 @@ func (n *node) aside(f func(ctx context.Context)) bool {
 	}
 	go func() {
 		defer func() { <-n.lookups }()
-		ctx, cancel := context.WithTimeout(context.Background(), lookupTimeout)
+		ctx, cancel := context.WithTimeout(context.Background(), timeout)
 		defer cancel()
 		f(ctx)
 	}()

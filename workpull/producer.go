@@ -212,6 +212,8 @@ func (c *producerController) turn(ctx *actor.ReceiveContext) (stop bool) {
 		c.core.Probed(now, m.binding, m.result)
 	case *sendFailed:
 		c.core.SendFailed(now, m.binding)
+	case *reached:
+		c.core.Reached(m.binding)
 	case *sendsEnded:
 		c.sends.report(now, c.core)
 	case *peerLost:
@@ -457,7 +459,7 @@ func (c *producerController) verify(now time.Duration, from core.Peer, r core.Re
 		return
 	}
 	self := c.self
-	started := c.node.aside(func(ctx context.Context) {
+	started := c.node.aside(verifyTimeout, func(ctx context.Context) {
 		ok := way.Verify(ctx, from, r)
 		_ = self.Tell(context.Background(), self, &verified{from: from, reg: r, ok: ok})
 	})
@@ -477,7 +479,7 @@ func (c *producerController) probe(now time.Duration, e *core.Effect) {
 		return
 	}
 	self := c.self
-	started := c.node.aside(func(ctx context.Context) {
+	started := c.node.aside(lookupTimeout, func(ctx context.Context) {
 		result := c.node.probe(ctx, peer, incarnation)
 		_ = self.Tell(context.Background(), self, &probed{binding: binding, result: result})
 	})

@@ -161,12 +161,12 @@ func (n *node) offerTo(ctx context.Context, p *remote.Peer, name string, offer *
 	defer client.close()
 	ctx, cancel := context.WithTimeout(ctx, adoptTimeout)
 	defer cancel()
-	answer, err := client.ask(ctx, n.self(), n.directoryAt(p.Host, p.RemotingPort), offer, adoptTimeout)
+	answers, err := client.ask(ctx, n.self(), n.directoryAt(p.Host, p.RemotingPort), adoptTimeout, offer)
 	if err != nil {
 		return fmt.Errorf("query its endpoint directory: %w", err)
 	}
 	reply := new(wire.Adopted)
-	if err := answer.UnmarshalTo(reply); err != nil {
+	if err := answers[0].UnmarshalTo(reply); err != nil {
 		return fmt.Errorf("read the reply of its endpoint directory: %w", err)
 	}
 	if refusal := reply.GetRefusal(); refusal != "" {

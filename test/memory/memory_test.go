@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -77,6 +78,27 @@ func TestEightThousandClientsWaitForResults(t *testing.T) {
 			s.insist("POST", fmt.Sprint("/v1/jobs?id=", n), noise[:10_000], takes, "1s", result, strconv.Itoa(250_000>>(n%8)))
 			s.awaitResult(n)
 		})
+	})
+}
+
+// The workers return 125 MB of results a second, which is more than a queue stores.
+func TestResultsOfFiveHundredSlotsOverloadTheQueue(t *testing.T) {
+	onEachQueue(t, map[string]string{podenv.ResultRetention: "1h"}, func(s *system) {
+		const jobs = 1500
+		s.addWorkers(10, 50)
+		began, before := time.Now(), s.sent()
+		var clients sync.WaitGroup
+		defer clients.Wait()
+		clients.Go(func() {
+			inParallel(jobs, jobs, func(n int) {
+				s.insist("POST", fmt.Sprint("/v1/jobs?id=", n), noise[:100], takes, "1s", result, "250000")
+				s.awaitResult(n)
+			})
+		})
+		s.awaitConfirmed(jobs)
+		copies := float64(s.sent()-before) / (jobs * 250_000)
+		s.Logf("%.0f confirmations a second; the workers sent each result %.2f times", jobs/time.Since(began).Seconds(), copies)
+		require.Less(s, copies, 2.1)
 	})
 }
 

@@ -173,6 +173,19 @@ func (s *system) addWorkers(processes, slots int) {
 	}
 }
 
+// sent returns how many bytes the workers have written.
+func (s *system) sent() (bytes int) {
+	for _, w := range s.workers {
+		counts, err := os.ReadFile(fmt.Sprintf("/proc/%d/io", w.Process.Pid))
+		require.NoError(s, err)
+		var read, written int
+		_, err = fmt.Sscanf(string(counts), "rchar: %d\nwchar: %d", &read, &written)
+		require.NoError(s, err)
+		bytes += written
+	}
+	return bytes
+}
+
 func (s *system) stopWorkers() {
 	for _, w := range s.workers {
 		kill(w)

@@ -23,7 +23,7 @@ var ErrRefused = errors.New("the bundle was refused")
 
 // Sender is safe for concurrent use. It has no goroutine: the first caller of each bundle sends it.
 type Sender[T any] struct {
-	send func(context.Context, []T) error
+	send func(ctx context.Context, items func() []T) error
 
 	mu   sync.Mutex
 	open *bundle[T]    // takes further items; nil if there is none
@@ -37,8 +37,11 @@ type bundle[T any] struct {
 	err   error
 }
 
-// New returns a sender. It may call send concurrently, and send must return when its context ends.
-func New[T any](send func(context.Context, []T) error) *Sender[T] { return &Sender[T]{send: send} }
+// New returns a sender. It may call send concurrently, and send must return when its context ends. A bundle takes
+// further items until send asks for them. So all that wait for a connection share it.
+func New[T any](send func(ctx context.Context, items func() []T) error) *Sender[T] {
+	return &Sender[T]{send: send}
+}
 
 // Send returns when the item is sent. After ErrRefused it sends the item again alone, so the item may arrive twice.
 // A bundle has the context of its first item, so all small items must have about the same time-out.
@@ -48,7 +51,7 @@ func (s *Sender[T]) Send(ctx context.Context, item T, bytes int) error {
 			return err
 		}
 	}
-	return s.send(ctx, []T{item})
+	return s.send(ctx, func() []T { return []T{item} })
 }
 
 // join adds an item to the open bundle, or begins one. It returns the bundle's error.
@@ -70,17 +73,19 @@ func (s *Sender[T]) join(ctx context.Context, item T, bytes int) error {
 		}
 	}
 	runtime.Gosched() // one turn of an actor often starts several sends
+	err := s.send(ctx, func() []T { return s.seal(b) })
 	s.seal(b)
-	s.finish(b, s.send(ctx, b.items))
+	s.finish(b, err)
 	return b.err
 }
 
-func (s *Sender[T]) seal(b *bundle[T]) {
+func (s *Sender[T]) seal(b *bundle[T]) []T {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.open == b {
 		s.open = nil
 	}
+	return b.items
 }
 
 func (s *Sender[T]) finish(b *bundle[T], err error) {

@@ -26,8 +26,8 @@ type request struct {
 func withBusyHost(t *testing.T, test func(h *host)) {
 	synctest.Test(t, func(t *testing.T) {
 		h := &host{T: t, requests: make(chan request, 10)}
-		h.sender = New(func(ctx context.Context, items []string) error {
-			r := request{items, make(chan error)}
+		h.sender = New(func(ctx context.Context, items func() []string) error {
+			r := request{items(), make(chan error)}
 			h.requests <- r
 			select {
 			case err := <-r.answer:
@@ -80,6 +80,19 @@ func TestAStalledRequestDelaysLaterOnesOnlyBriefly(t *testing.T) {
 		synctest.Wait()
 		h.send("b", 1)
 		h.expect("b")
+	})
+}
+
+func TestABundleTakesItemsWhileItWaitsForAConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		connected, sent := make(chan struct{}), make(chan []string)
+		s := New(func(_ context.Context, items func() []string) error { <-connected; sent <- items(); return nil })
+		for _, item := range []string{"a", "b"} {
+			go func() { _ = s.Send(t.Context(), item, 1) }()
+			time.Sleep(time.Second)
+		}
+		close(connected)
+		require.Equal(t, []string{"a", "b"}, <-sent)
 	})
 }
 

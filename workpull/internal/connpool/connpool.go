@@ -1,4 +1,4 @@
-// Package connpool lends the connections to one host. Take opens one at a time, and only while a caller waits. So a burst of short
+// Package connpool lends the connections to one host. Take opens few at a time, and only while a caller waits. So a burst of short
 // calls needs few handshakes, and a long call still holds up no other.
 package connpool
 
@@ -13,21 +13,29 @@ import (
 const (
 	// maxIdle is how long an unused connection is lent again. After 30 s, GoAkt would replace it during the call.
 	maxIdle = 20 * time.Second
+	// A pool has one dial under way, and one more for each dialSpacing of the round trip. So a distant
+	// host gets no more handshakes in a second than a near one.
+	dialSpacing = 5 * time.Millisecond
+	maxDials    = 32
 	// redialPause follows a failed dial while other connections work.
 	redialPause = 50 * time.Millisecond
 )
 
+// Dial returns a new connection, and its round trip in the network if that is known.
+type Dial[C any] func() (connection C, roundTrip time.Duration, err error)
+
 // Pool is safe for concurrent use.
 type Pool[C any] struct {
-	dial   func() (C, error)
+	dial   Dial[C]
 	hangUp func(C)
 
-	mu      sync.Mutex
-	idle    []idle[C] // the oldest first
-	waiting list.List // of chan loan[C]
-	lent    int
-	dialing bool
-	closed  bool
+	mu        sync.Mutex
+	idle      []idle[C] // the oldest first
+	waiting   list.List // of chan loan[C]
+	lent      int
+	dialing   int
+	roundTrip time.Duration // of the latest connection
+	closed    bool
 }
 
 type idle[C any] struct {
@@ -41,7 +49,7 @@ type loan[C any] struct {
 }
 
 // New returns an empty pool. The dial needs its own time-out: it outlives a caller that gives up, and serves the next one.
-func New[C any](dial func() (C, error), hangUp func(C)) *Pool[C] {
+func New[C any](dial Dial[C], hangUp func(C)) *Pool[C] {
 	return &Pool[C]{dial: dial, hangUp: hangUp}
 }
 
@@ -55,10 +63,7 @@ func (p *Pool[C]) Take(ctx context.Context) (C, error) {
 	}
 	turn := make(chan loan[C], 1)
 	place := p.waiting.PushBack(turn)
-	if !p.dialing {
-		p.dialing = true
-		go p.grow()
-	}
+	p.beginDials()
 	p.mu.Unlock()
 	select {
 	case l := <-turn:
@@ -128,28 +133,32 @@ func (p *Pool[C]) Close() {
 	p.dropIdle(len(p.idle))
 }
 
-// grow opens connections until no caller waits.
+func (p *Pool[C]) beginDials() {
+	for p.dialing < min(p.waiting.Len(), maxDials, 1+int(p.roundTrip/dialSpacing)) {
+		p.dialing++
+		go p.grow()
+	}
+}
+
+// grow opens a connection, and further ones if callers still wait.
 func (p *Pool[C]) grow() {
+	connection, roundTrip, err := p.dial()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for p.waiting.Len() > 0 {
+	switch p.roundTrip = roundTrip; {
+	case err == nil:
+		p.offer(connection)
+	case p.lent > 0:
 		p.mu.Unlock()
-		connection, err := p.dial()
+		time.Sleep(redialPause)
 		p.mu.Lock()
-		switch {
-		case err == nil:
-			p.offer(connection)
-		case p.lent > 0:
-			p.mu.Unlock()
-			time.Sleep(redialPause)
-			p.mu.Lock()
-		default:
-			for p.waiting.Len() > 0 {
-				p.answerFirst(loan[C]{err: err})
-			}
+	default:
+		for p.waiting.Len() > 0 {
+			p.answerFirst(loan[C]{err: err})
 		}
 	}
-	p.dialing = false
+	p.dialing--
+	p.beginDials()
 }
 
 func (p *Pool[C]) offer(connection C) {

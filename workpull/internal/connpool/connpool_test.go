@@ -22,17 +22,18 @@ type host struct {
 	*Pool[int32]
 	opened, closed atomic.Int32
 	refuses        atomic.Bool
+	roundTrip      time.Duration
 }
 
 // withHost runs a test in simulated time, and then checks that all connections are closed.
 func withHost(t *testing.T, test func(*testing.T, *host)) {
 	synctest.Test(t, func(t *testing.T) {
 		h := &host{}
-		h.Pool = New(func() (int32, error) {
+		h.Pool = New(func() (int32, time.Duration, error) {
 			if time.Sleep(handshake); h.refuses.Load() {
-				return 0, errRefused
+				return 0, 0, errRefused
 			}
-			return h.opened.Add(1), nil
+			return h.opened.Add(1), h.roundTrip, nil
 		}, func(int32) { h.closed.Add(1) })
 		test(t, h)
 		h.Close()
@@ -65,6 +66,15 @@ func TestShortCallsShareAndLongCallsDoNotWait(t *testing.T) {
 		time.Sleep(2 * maxIdle)
 		require.Equal(t, handshake, h.call(t, 1, 0), "old connections are not lent")
 	})
+}
+
+func TestADistantHostGetsSeveralDialsAtOnce(t *testing.T) {
+	for roundTrip, dials := range map[time.Duration]time.Duration{time.Millisecond: 20, 100 * time.Millisecond: 2} {
+		withHost(t, func(t *testing.T, h *host) {
+			h.roundTrip = roundTrip
+			require.Equal(t, time.Hour+dials*handshake, h.call(t, 20, time.Hour))
+		})
+	}
 }
 
 func TestHandshakeOutlivesItsCaller(t *testing.T) {

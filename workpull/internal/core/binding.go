@@ -23,8 +23,9 @@ type binding struct {
 	// A send has failed at failedAt, on the lease clock, and the worker has not asked for jobs since.
 	// It does so after each answer to a registration, so its other messages do not show that it can be reached.
 	// After a lease of that, its signs of life are ignored, so the binding ends a lease later.
-	unreached, ignored bool
-	failedAt           time.Duration
+	// That does not happen if a later send has arrived: the request may wait behind a large result.
+	unreached, reached, ignored bool
+	failedAt                    time.Duration
 
 	control    uint64 // highest control number seen
 	confirmed  uint64 // every sequence up to here is done
@@ -33,7 +34,8 @@ type binding struct {
 	jobs       ring   // confirmed+1 … dispatched; nil where an exception left nothing
 	held       int    // jobs that are not nil
 	bytes      int    // of their payloads, each rounded up to a power of two
-	counted    int    // free demand as it is in the producer's sum
+	transit    transit
+	counted    int // free demand as it is in the producer's sum
 
 	progressed time.Duration // when it last confirmed, or began to hold a job
 	service    time.Duration // how long a job takes there; 0 is not known

@@ -141,6 +141,9 @@ func (c *Consumer) emit(e Effect) { c.out = append(c.out, e) }
 // resolved and only for the latest registration (rule 75). A new session or
 // binding begins afresh; the same one goes on where it was (rule 76).
 func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding uint64, g Grant) {
+	if g.Nonce < c.nonce && c.current(from, session, binding) { // the later one may wait behind a large send
+		c.hear(now)
+	}
 	if from != c.producer || g.Nonce != c.nonce || session == 0 || binding == 0 || c.older(now, g.Epoch) {
 		return
 	}
@@ -167,7 +170,7 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 		c.epoch = g.Epoch
 	}
 	c.hear(now)
-	c.results.release(0, g.Confirmed) // a producer that is older than results acknowledges none
+	c.results.registered(g)
 	c.lease, c.retiredBy, c.snoozes, c.stalled = g.Lease, 0, g.Snoozes, g.Stalled
 	if g.Retired {
 		c.retiredBy = session

@@ -5,11 +5,18 @@ import "time"
 // request grants the window anew; viaTimeout asks to resend what is missing
 // (rules 39, 40, 79).
 func (c *Consumer) request(now time.Duration, viaTimeout bool) {
+	kind := max(postponedRequest, c.results.postponed)
+	if viaTimeout {
+		kind = postponedResend
+	}
+	if c.results.postpones(kind) {
+		return
+	}
 	c.requested = c.confirmed + uint64(c.cfg.Window)
 	c.topUpAt = c.confirmed
 	m := c.message(Request)
 	m.RequestedUpTo = c.requested
-	if viaTimeout {
+	if kind == postponedResend {
 		m.ViaTimeout = true
 		m.Received = c.received()
 		c.asked, c.lastAsk = true, now
@@ -20,15 +27,22 @@ func (c *Consumer) request(now time.Duration, viaTimeout bool) {
 // ack confirms. A worker that leaves says so with whatever it says: the answer
 // to a later message must not stand for a farewell that was lost (B13).
 func (c *Consumer) ack() {
-	if c.results.inTransit() {
-		c.results.postponed = true
-		return
-	}
-	if c.draining {
+	switch {
+	case c.draining:
 		c.sendDrain()
-		return
+	case !c.results.postpones(postponedAck):
+		c.send(c.message(Ack))
 	}
-	c.send(c.message(Ack))
+}
+
+// sendPostponed says what had to wait for the acknowledgement of results.
+func (c *Consumer) sendPostponed(now time.Duration) {
+	switch {
+	case c.results.postponed >= postponedRequest && !c.draining:
+		c.request(now, false)
+	case c.results.postponed != 0:
+		c.ack()
+	}
 }
 
 // announce tells that the running delivery is about to start, and asks for an
@@ -127,9 +141,7 @@ func (c *Consumer) ControlAck(now time.Duration, from Peer, session, binding, co
 	if len(c.results.list) > 0 {
 		c.results.release(control, 0)
 		c.deliver(now)
-		if c.results.postponed {
-			c.ack()
-		}
+		c.sendPostponed(now)
 		c.setFlush()
 	}
 	if c.draining && c.drainSent > 0 && control >= c.drainSent && c.running == nil {
@@ -176,6 +188,9 @@ func (c *Consumer) afterDrainStep() {
 }
 
 func (c *Consumer) sendDrain() {
+	if c.results.postpones(postponedAck) {
+		return
+	}
 	m := c.message(Drain)
 	m.KeepUpTo = c.confirmed
 	if c.holds() {

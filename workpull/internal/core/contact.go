@@ -60,7 +60,7 @@ func (c *Consumer) Tick(now time.Duration) {
 		}
 	case now-c.renewedAt >= c.lease/heartbeatsPerLease:
 		c.renew(now)
-	case c.results.inTransit():
+	case c.results.inTransit() && (c.results.full() || !spoke):
 		c.renew(now)
 	case c.draining && !c.drained:
 		c.sendDrain()

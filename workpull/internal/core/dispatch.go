@@ -129,5 +129,5 @@ func (p *Producer) send(b *binding, j *Job) {
 			Revision: j.Revision(), Payload: j.Body(), Announce: j.solo, Timeout: p.timeout(j), ResultLimit: p.cfg.Results.MaxBytes,
 		},
 	})
-	p.countSending(b.reg.Host, j.payload.SendingBytes())
+	p.beginSend(b, j)
 }

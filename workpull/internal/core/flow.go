@@ -22,7 +22,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 		p.pump(now)
 		return
 	}
-	if len(m.Results) > 0 && m.Kind != Stop && p.results.bytes > refusedResults*p.Budget.Results { // the worker repeats the message
+	if p.refuses(b, m) { // the worker repeats the message
 		b.hear(p.leaseClock(now))
 		return
 	}

@@ -340,6 +340,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.watchStall(now)
 	p.retellAll(now)
 	p.forgetEnded(now)
+	p.results.refusals.expire()
 	if p.history != nil {
 		p.history.expire(p.Origin.Add(now))
 	}
@@ -354,7 +355,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 			p.end(now, b, ReasonLease)
 			continue
 		}
-		if b.ignored = b.unreached && p.leaseClock(now)-b.failedAt > p.cfg.Lease; b.ignored {
+		if b.ignored = b.unreached && !b.reached && p.leaseClock(now)-b.failedAt > p.cfg.Lease; b.ignored {
 			b.heard = min(b.heard, p.leaseClock(now)) // a message before a late tick lies in the future
 		}
 		if b.doubted {
@@ -396,6 +397,7 @@ func (p *Producer) pump(now time.Duration) {
 		p.followClock(now)
 	}
 	p.starts.reservation.wanted = false // until a job asks again
+	p.invite()
 	if !p.resultsFull() && !p.expiring {
 		p.dispatch(now)
 	}

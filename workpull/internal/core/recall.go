@@ -83,7 +83,7 @@ func (p *Producer) recallOlder(now time.Duration, than uint64) {
 
 // recallOldest recalls the oldest buffered job of a stuck worker, for target unless that is nil. The
 // job's store sequence must be less than below. The running job must have taken times as long as usual
-// at that worker.
+// at that worker. A job that is still on its way stays, because it would cross the link twice.
 func (p *Producer) recallOldest(now time.Duration, target *binding, below uint64, times time.Duration) bool {
 	var from *binding
 	var sequence uint64
@@ -93,7 +93,7 @@ func (p *Producer) recallOldest(now time.Duration, target *binding, below uint64
 		b := p.slots[slot]
 		if s := b.recallable(); s == 0 {
 			p.index(b)
-		} else if j := b.job(s); j.StoreSequence < below && now-b.progressed >= times*b.service {
+		} else if j := b.job(s); j.StoreSequence < below && now-b.progressed >= times*b.service && !b.transit.underWay(s) {
 			from, sequence, below = b, s, j.StoreSequence
 		}
 	}

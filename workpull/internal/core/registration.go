@@ -28,11 +28,18 @@ func (p *Producer) renew(now time.Duration, b *binding, r Registration) {
 	if b.ignored { // an answer would renew the lease that the worker counts
 		return
 	}
+	if r.Nonce > b.reg.Nonce { // a repeated one may have overtaken a request
+		b.transit.registered()
+	}
 	b.reg.Nonce, b.reg.RunningID = r.Nonce, r.RunningID
 	b.hear(p.leaseClock(now))
 	b.draining = b.draining || r.Draining
 	p.index(b)
-	p.acknowledge(b)
+	if p.results.refusals.withholds(b) { // a sign of life, which acknowledges nothing
+		p.emit(Effect{Kind: ControlAck, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id})
+	} else {
+		p.acknowledge(b)
+	}
 	p.pump(now)
 }
 
@@ -153,12 +160,19 @@ func (p *Producer) SendFailed(now time.Duration, id uint64) {
 	if p.stopped || b == nil {
 		return
 	}
-	if !b.unreached {
-		b.unreached, b.failedAt = true, p.leaseClock(now)
+	if !b.unreached || b.reached {
+		b.unreached, b.reached, b.failedAt = true, false, p.leaseClock(now)
 	}
 	b.suspended = true
 	p.index(b)
 	p.doubt(b)
+}
+
+// Reached reports that a message has arrived at a binding after SendFailed.
+func (p *Producer) Reached(id uint64) {
+	if b := p.bindings[id]; b != nil {
+		b.reached = true
+	}
 }
 
 // PeerLost tells that the connection of the process at host closed; its workers

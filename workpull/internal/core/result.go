@@ -17,6 +17,8 @@ const (
 	// maxUnacknowledged is how much a worker may have to repeat before it starts no more jobs. So a control
 	// message has at most this much and one more result.
 	maxUnacknowledged = 64 << 10
+	// maxRepeated is how much a worker repeats while it may still be on its way.
+	maxRepeated = 1 << 10
 	// maxCommitted is the size after which a commit takes no more results.
 	maxCommitted = 4 << 20
 	// resultOverhead is what a result counts beside its bytes.
@@ -79,8 +81,21 @@ func resultOf(list []SequenceResult, sequence uint64) *Result {
 type unacknowledged struct {
 	list      []sentResult
 	bytes     int
-	postponed bool // an Ack waits until they are no longer in transit
+	sentBytes int    // of those that were sent
+	nonce     uint64 // of the last message that carried them
+	lost      bool   // the answer to a later registration has come, and no acknowledgement
+
+	postponed postponed
 }
+
+// postponed is what a worker has to say when its results are no longer in transit. Each includes those before it.
+type postponed uint8
+
+const (
+	postponedAck postponed = iota + 1
+	postponedRequest
+	postponedResend
+)
 
 type sentResult struct {
 	SequenceResult
@@ -96,13 +111,30 @@ func (u *unacknowledged) add(sequence uint64, r *Result) {
 
 func (u *unacknowledged) full() bool { return u.bytes > maxUnacknowledged }
 
-// inTransit reports whether the results are large and were all sent. Repeating them would slow a slow network
-// further. So the worker registers instead, and the answer shows whether they have arrived.
-func (u *unacknowledged) inTransit() bool { return u.full() && u.list[len(u.list)-1].control != 0 }
+// inTransit reports whether large results may be on their way. Each control message would repeat them, and
+// slow a slow network further. So the worker only registers, and the answer shows whether they have arrived.
+func (u *unacknowledged) inTransit() bool { return u.sentBytes > maxRepeated && !u.lost }
+
+// postpones reports whether a message has to wait, and notes it then.
+func (u *unacknowledged) postpones(m postponed) bool {
+	if u.inTransit() {
+		u.postponed = max(u.postponed, m)
+	}
+	return u.inTransit()
+}
+
+// registered takes the answer to a registration. A producer that is older than results acknowledges them only so.
+func (u *unacknowledged) registered(g Grant) {
+	u.release(0, g.Confirmed)
+	u.lost = g.Nonce > u.nonce
+}
 
 // addTo adds all results to a control message.
 func (u *unacknowledged) addTo(m *Control) {
-	u.postponed = false
+	u.sentBytes, u.nonce, u.lost = u.bytes, m.Nonce, false
+	if m.Kind != Ack || u.postponed == postponedAck {
+		u.postponed = 0
+	}
 	for i := range u.list {
 		r := &u.list[i]
 		r.control = cmp.Or(r.control, m.Number)
@@ -118,6 +150,9 @@ func (u *unacknowledged) release(control, confirmed uint64) {
 		if arrived {
 			u.bytes -= r.size()
 		}
+		if arrived && r.control != 0 {
+			u.sentBytes -= r.size()
+		}
 		return arrived
 	})
 }
@@ -125,8 +160,9 @@ func (u *unacknowledged) release(control, confirmed uint64) {
 // unstored are the results of the jobs that are confirmed and not finished. They are not in the Job,
 // which stays small that way.
 type unstored struct {
-	of    map[*Job]*Result
-	bytes int
+	of       map[*Job]*Result
+	bytes    int
+	refusals refusals
 }
 
 // set replaces a job's result. Nil removes it.
@@ -139,7 +175,9 @@ func (u *unstored) set(j *Job, r *Result) {
 	u.of[j] = r
 }
 
-func (p *Producer) resultsFull() bool { return p.results.bytes > p.Budget.Results }
+func (p *Producer) resultsFull() bool {
+	return p.results.bytes+p.results.refusals.invited > p.Budget.Results
+}
 
 // fitting returns how many of the first jobs go into one commit, at most n.
 func (u *unstored) fitting(jobs []*Job, n int) int {

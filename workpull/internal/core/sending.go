@@ -11,6 +11,8 @@ import (
 const (
 	// largePayload is the size from which a payload is counted. The depth of the bindings bounds smaller ones.
 	largePayload = 4 << 10
+	// tinyPayload is the size below which a needless copy costs no more than the message around it.
+	tinyPayload = 512
 	// These divide the budget. A worker process gets payloads while it has less than its share. That is the
 	// smaller one while all have the busy share, so that slow processes leave room for the others.
 	hostShares, smallHostShares, busyShares = 12, 96, 3
@@ -53,11 +55,20 @@ func (s *sending) congested(host string, limit int) bool {
 	return s.byHost[host] >= limit/hostShares
 }
 
-// countSending adds bytes to those on their way to a host, or subtracts them.
-func (p *Producer) countSending(host string, bytes int) {
-	if host == "" || bytes == 0 {
+// beginSend notes that a job's payload is on its way to another process.
+func (p *Producer) beginSend(b *binding, j *Job) {
+	if b.reg.Host == "" || len(j.Body().Value) < tinyPayload {
 		return
 	}
+	bytes := j.payload.SendingBytes()
+	b.transit.begin(j.sequence, bytes, b.confirmed)
+	if bytes > 0 {
+		p.countSending(b.reg.Host, bytes)
+	}
+}
+
+// countSending adds bytes to those on their way to a host, or subtracts them.
+func (p *Producer) countSending(host string, bytes int) {
 	p.sending.add(host, bytes)
 	if h := p.processes[host]; h != nil && h.congested != p.sending.congested(host, p.Budget.Sending) {
 		h.congested = !h.congested
@@ -65,8 +76,11 @@ func (p *Producer) countSending(host string, bytes int) {
 	}
 }
 
-// Sent reports that sends to a host have ended or were discarded. Bytes is the sum of their SendingBytes.
-func (p *Producer) Sent(now time.Duration, host string, bytes int) {
+// Sent reports that the oldest sends to a binding at a host have ended or were discarded. Bytes is the sum of their SendingBytes.
+func (p *Producer) Sent(now time.Duration, host string, id uint64, bytes int) {
+	if b := p.bindings[id]; b != nil {
+		b.transit.ended += uint64(bytes)
+	}
 	p.countSending(host, -bytes)
 	if !p.stopped {
 		p.sendLost(now)
@@ -77,7 +91,7 @@ func (p *Producer) Sent(now time.Duration, host string, bytes int) {
 // sendAgain sends a job that its worker lacks, now or as soon as that is possible.
 func (p *Producer) sendAgain(j *Job) {
 	switch {
-	case j.readRuns().lost:
+	case j.readRuns().lost, j.binding.transit.mayArrive(j.sequence):
 	case p.canSend(j):
 		p.send(j.binding, j)
 	default:

@@ -181,7 +181,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		}
 		s.p.Fetched(s.now, a.num("session", s.p.session), a.num("operation", s.p.fetch.number), payloads, a.err(), 777)
 	case "sent":
-		s.p.Sent(s.now, a.first(), int(a.num("bytes", 0)))
+		s.p.Sent(s.now, a.first(), a.num("binding", 0), int(a.num("bytes", 0)))
 	case "memory":
 		return fmt.Sprintf("jobs=%d full=%v payloads=%d", s.p.JobBytes(), s.p.MemoryFull(), s.p.PayloadBytes())
 	case "exhaust":
@@ -237,6 +237,8 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		}
 	case "send-failed":
 		s.p.SendFailed(s.now, s.worker(a).binding)
+	case "reached":
+		s.p.Reached(s.worker(a).binding)
 	case "peer-lost":
 		s.p.PeerLost(s.now, a.first())
 	case "pod-ended":

@@ -1,20 +1,25 @@
 // Package outbox sends messages to one peer beside the actor that has them: a
 // slow or hung host delays no other host.
 //
-// Many jobs go in one message. One send is under way at a time, under a
-// deadline. After a failed send everything that waits is thrown away and the
+// Many jobs go in one message. One send is under way at a time. A small one has a
+// deadline, and a large one fails only when it makes no progress.
+// After a failed send everything that waits is thrown away and the
 // bindings concerned are reported: what is lost is asked for again by the
 // protocol, and what was overtaken by a failure must not arrive later.
 package outbox
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"os"
 	"sync"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/workpull/operator/internal/growstack"
+	"github.com/workpull/operator/workpull/internal/stall"
 	"github.com/workpull/operator/workpull/internal/wire"
 )
 
@@ -25,33 +30,35 @@ const (
 	DefaultMaxBytes = 1 << 20
 	// DefaultMaxJobs is how many jobs and other messages go in one send.
 	DefaultMaxJobs = 512
-	// DefaultTimeout is the deadline of one send, beside the time that its
-	// bytes may take.
+	// DefaultTimeout is how long a send may make no progress, beside the time for its bytes.
 	DefaultTimeout = 2 * time.Second
-	// perByte is the slowest link that still carries jobs, 1 MB/s: without it
-	// the largest job could never pass one that is slower than eight.
+	// perByte is that time. The other side has to decode the bytes, and a proxy takes them before it passes them on.
 	perByte = time.Microsecond
+	// largeBytes is the size from which the progress of a send is watched. A smaller one is a few packets.
+	largeBytes = 4 << 10
 )
 
 // Config of an Outbox.
 type Config struct {
 	// Send delivers the messages or returns an error; it is called by one
-	// goroutine at a time.
+	// goroutine at a time, except for heartbeats. It passes its connection to stall.Follow.
 	Send func(ctx context.Context, messages []proto.Message) error
 	// Failed is told of a failed send, with the bindings whose messages may not
 	// have arrived. It must not block. Optional.
 	Failed func(bindings []uint64)
+	// Succeeded is told of each send that has arrived, and TimedOut of the size of a send without
+	// progress. They must not block. Optional.
+	Succeeded func()
+	TimedOut  func(bytes int)
 	// Released is told the weight of jobs that were sent or discarded, unless that is 0. It must not block.
 	// Optional if no job has a weight.
 	Released func(weight int)
-	// Closed is called once when the outbox is closed and nothing is under
+	// Closed is called once when the outbox is closed and nothing but a heartbeat is under
 	// way any more. Optional.
 	Closed func()
-	// Uplinks schedules the large sends to Host, and sets their deadline. Optional.
-	Uplinks *Uplinks
-	Host    string
-	// Zero values are the defaults. A send has the Timeout and a microsecond
-	// for each byte.
+	// Uplink is that of a worker. Optional.
+	Uplink *Uplink
+	// Zero values are the defaults.
 	MaxBytes, MaxJobs int
 	Timeout           time.Duration
 }
@@ -65,6 +72,9 @@ type Outbox struct {
 	head    int
 	sending bool
 	closed  bool
+
+	abort     context.CancelFunc // of the large send; nil without one
+	heartbeat heartbeat
 }
 
 // item is either a job of a binding or another message.
@@ -116,6 +126,7 @@ func (o *Outbox) put(i item) {
 		o.queue = o.queue[:last]
 	}
 	o.queue = append(o.queue, i)
+	o.beat(i.message)
 	if !o.sending {
 		o.sending = true
 		go o.run()
@@ -150,7 +161,7 @@ func (o *Outbox) Finish() {
 	}
 }
 
-// Close throws away what waits. A send under way ends by itself.
+// Close throws away what waits. It aborts a large send, and a small one ends by itself.
 func (o *Outbox) Close() {
 	o.mu.Lock()
 	if o.closed {
@@ -159,6 +170,9 @@ func (o *Outbox) Close() {
 	}
 	o.closed = true
 	o.clear()
+	if o.abort != nil {
+		o.abort()
+	}
 	idle := !o.sending
 	o.mu.Unlock()
 	if idle {
@@ -188,28 +202,60 @@ func (o *Outbox) clear() {
 
 func (o *Outbox) run() {
 	growstack.Now()
-	for {
-		p, closed := o.next()
+	for sent := []proto.Message(nil); ; {
+		p, closed := o.next(sent)
 		if p.messages == nil {
 			if closed {
 				o.release()
 			}
 			return
 		}
-		if o.send(p.messages, p.bytes) != nil {
+		send := o.sendSmall
+		if p.wanted != nil {
+			send = o.sendLarge
+		}
+		if send(p) != nil {
 			o.fail(p.bindings)
 		}
 		o.forget(p.weight)
+		sent = p.messages
 	}
 }
 
-func (o *Outbox) send(messages []proto.Message, bytes int) error {
-	if o.cfg.Uplinks != nil && bytes >= largeBytes {
-		return o.cfg.Uplinks.send(o.cfg.Host, bytes, o.cfg.Timeout, func(ctx context.Context) error { return o.cfg.Send(ctx, messages) })
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), o.cfg.Timeout+time.Duration(bytes)*perByte)
+func (o *Outbox) sendSmall(p packet) error {
+	ctx, cancel := context.WithTimeout(context.Background(), o.cfg.Timeout)
 	defer cancel()
-	return o.cfg.Send(ctx, messages)
+	return o.send(ctx, p)
+}
+
+func (o *Outbox) sendLarge(p packet) error {
+	patience := o.cfg.Timeout + time.Duration(p.bytes)*perByte
+	if o.cfg.Uplink != nil {
+		done, err := o.cfg.Uplink.await(p.wanted, p.bytes)
+		if err != nil {
+			return err
+		}
+		defer done()
+		patience = max(patience, uplinkTimeout)
+	}
+	ctx, stop := stall.Watch(p.wanted, patience)
+	defer stop()
+	return o.send(ctx, p)
+}
+
+func (o *Outbox) send(ctx context.Context, p packet) error {
+	err := o.cfg.Send(ctx, p.messages)
+	switch {
+	case err == nil && o.cfg.Succeeded != nil:
+		o.cfg.Succeeded()
+	case err != nil && o.cfg.TimedOut != nil && isTimeout(cmp.Or(context.Cause(ctx), err)):
+		o.cfg.TimedOut(p.bytes)
+	}
+	return err
+}
+
+func isTimeout(err error) bool {
+	return errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, context.DeadlineExceeded)
 }
 
 // packet is the content of one send.
@@ -217,13 +263,15 @@ type packet struct {
 	messages      []proto.Message
 	bindings      []uint64
 	bytes, weight int
+	wanted        context.Context // of a large one; it ends with Close
 }
 
 // next packs what waits into at most one send. Without any the goroutine ends:
 // sending is false by then.
-func (o *Outbox) next() (p packet, closed bool) {
+func (o *Outbox) next(sent []proto.Message) (p packet, closed bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	o.heartbeat.note(sent)
 	var (
 		count int
 		batch *wire.Batch
@@ -251,7 +299,11 @@ func (o *Outbox) next() (p packet, closed bool) {
 	if o.head == len(o.queue) {
 		o.queue, o.head = o.queue[:0], 0
 	}
-	o.sending = p.messages != nil
+	o.sending, o.abort, o.heartbeat.heldSince = p.messages != nil, nil, time.Time{}
+	if p.bytes >= largeBytes {
+		p.wanted, o.abort = context.WithCancel(context.Background())
+		o.heartbeat.heldSince = time.Now()
+	}
 	return p, o.closed
 }
 
@@ -261,6 +313,12 @@ func (o *Outbox) fail(bindings []uint64) {
 		bindings = note(bindings, i.binding)
 	}
 	o.clear()
+	o.mu.Unlock()
+	o.report(bindings)
+}
+
+func (o *Outbox) report(bindings []uint64) {
+	o.mu.Lock()
 	closed := o.closed
 	o.mu.Unlock()
 	if !closed && o.cfg.Failed != nil {

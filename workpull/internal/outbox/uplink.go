@@ -2,79 +2,78 @@ package outbox
 
 import (
 	"context"
-	"fmt"
-	"sync"
 	"time"
 
 	"golang.org/x/sync/semaphore"
-	"golang.org/x/time/rate"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/workpull/operator/workpull/internal/wire"
 )
 
 const (
-	// largeBytes is the size from which a send waits for its turn. Heartbeats are far below it.
-	largeBytes = 16 << 10
-	// uplinkBytes is how much the large sends to one host have under way. A larger send goes alone.
-	uplinkBytes = 1 << 20
-	// LargeTimeout bounds a large send from its turn on. The outbox sends no heartbeat meanwhile,
-	// so this time must be shorter than the default lease.
-	LargeTimeout = 10 * time.Second
+	// uplinkBytes is how much the large sends of a worker process have under way. A larger send goes alone.
+	uplinkBytes = 2 << 20
+	// uplinkTimeout is the least time-out of these sends. A proxy hides their progress, and the heartbeats
+	// beside them notice a cut network.
+	uplinkTimeout = 10 * time.Second
+	// heartbeatAfter is the age of a large send from which heartbeats go beside it.
+	heartbeatAfter = 100 * time.Millisecond
 )
 
-// Uplinks lets the outboxes of one process take turns with their large sends to a host. If all sent at once
-// over a slow network, each would miss its deadline and begin again.
-type Uplinks struct {
-	timedOut func(host string, bytes int)
-	reports  rate.Sometimes
+// Uplink lets the workers of a process take turns with their large sends to a producer. That bounds the
+// memory of the copies on both sides, and leaves room on the link for heartbeats.
+type Uplink struct{ room *semaphore.Weighted }
 
-	mu    sync.Mutex
-	hosts map[string]*uplink // only those with a large send
+// NewUplink returns an idle uplink.
+func NewUplink() *Uplink { return &Uplink{semaphore.NewWeighted(uplinkBytes)} }
+
+// await waits for the turn of a send, which ends with done.
+func (u *Uplink) await(ctx context.Context, bytes int) (done func(), err error) {
+	share := int64(min(bytes, uplinkBytes))
+	return func() { u.room.Release(share) }, u.room.Acquire(ctx, share)
 }
 
-// NewUplinks returns the uplinks of a process. It reports a large send that has timed out, at most once a minute.
-func NewUplinks(timedOut func(host string, bytes int)) *Uplinks {
-	return &Uplinks{timedOut: timedOut, reports: rate.Sometimes{Interval: time.Minute}, hosts: map[string]*uplink{}}
+// heartbeat keeps a worker's lease while its messages wait behind a large send. None of them may overtake
+// that send, because a producer drops a control message that is older than one it has seen. But the last
+// registration before it can be repeated: it renews the lease, and outdates nothing.
+type heartbeat struct {
+	registration *wire.Register
+	heldSince    time.Time // when the large send began to wait for its turn; zero without one
+	underWay     bool
 }
 
-type uplink struct {
-	room  *semaphore.Weighted
-	sends int // under way or waiting
-}
-
-// send calls do in its turn. It fails if the turn does not come within wait, so that the outbox's
-// heartbeats go on.
-func (u *Uplinks) send(host string, bytes int, wait time.Duration, do func(context.Context) error) error {
-	link, share := u.join(host), int64(min(bytes, uplinkBytes))
-	defer u.leave(host, link)
-	waiting, stop := context.WithTimeout(context.Background(), wait)
-	defer stop()
-	if err := link.room.Acquire(waiting, share); err != nil {
-		return fmt.Errorf("wait for other large sends: %w", err)
+// note remembers the last registration of a send that has ended.
+func (h *heartbeat) note(messages []proto.Message) {
+	for _, m := range messages {
+		if r, ok := m.(*wire.Register); ok {
+			h.registration = r
+		}
 	}
-	defer link.room.Release(share)
-	deadline := time.Now().Add(LargeTimeout)
-	ctx, cancel := context.WithDeadline(context.Background(), deadline)
-	defer cancel()
-	err := do(ctx)
-	if err != nil && !time.Now().Before(deadline) {
-		u.reports.Do(func() { u.timedOut(host, bytes) })
-	}
-	return err
 }
 
-func (u *Uplinks) join(host string) *uplink {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if u.hosts[host] == nil {
-		u.hosts[host] = &uplink{room: semaphore.NewWeighted(uplinkBytes)}
-	}
-	u.hosts[host].sends++
-	return u.hosts[host]
+// isSignOfLife is false for the messages with which a worker follows the answer to a registration. With a
+// heartbeat for those, each answer would cause the next.
+func isSignOfLife(m proto.Message) bool {
+	_, registers := m.(*wire.Register)
+	control, _ := m.(*wire.Control)
+	return registers || control.GetKind() == wire.Control_KIND_ACK
 }
 
-func (u *Uplinks) leave(host string, link *uplink) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if link.sends--; link.sends == 0 {
-		delete(u.hosts, host)
+// beat sends a heartbeat in place of a sign of life that has to wait. The caller holds the lock.
+func (o *Outbox) beat(waiting proto.Message) {
+	h := &o.heartbeat
+	if h.registration == nil || h.underWay || h.heldSince.IsZero() || !isSignOfLife(waiting) || time.Since(h.heldSince) < heartbeatAfter {
+		return
 	}
+	h.underWay = true
+	p := packet{messages: []proto.Message{h.registration}, bytes: proto.Size(h.registration)}
+	go func() {
+		err := o.sendSmall(p)
+		o.mu.Lock()
+		h.underWay = false
+		o.mu.Unlock()
+		if err != nil {
+			o.report(nil)
+		}
+	}()
 }

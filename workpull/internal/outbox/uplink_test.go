@@ -3,7 +3,6 @@ package outbox
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,81 +10,108 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/workpull/operator/workpull/internal/stall"
 	"github.com/workpull/operator/workpull/internal/wire"
 )
 
-// slowNetwork divides its bytes per second evenly among the sends that are under way.
-type slowNetwork struct {
-	rate           int64
-	sends, carried atomic.Int64
+// link takes a minute for each large send, unless it is cut.
+type link struct {
+	mu             sync.Mutex
+	cut            bool
+	large, most    int // sends under way
+	arrived        []proto.Message
+	failed, warned int
 }
 
-func (n *slowNetwork) carry(ctx context.Context, bytes int64) error {
-	n.sends.Add(1)
-	defer n.sends.Add(-1)
-	for bytes > 0 {
+func (l *link) with(do func()) { l.mu.Lock(); defer l.mu.Unlock(); do() }
+
+func (l *link) Interrupt() {}
+
+func (l *link) Progress() uint64 {
+	if l.cut {
+		return 0
+	}
+	return uint64(time.Now().UnixNano())
+}
+
+func (l *link) send(ctx context.Context, messages []proto.Message) error {
+	defer stall.Follow(ctx, l)()
+	if proto.Size(messages[0]) >= largeBytes || l.cut {
+		l.with(func() { l.large++; l.most = max(l.most, l.large) })
+		defer l.with(func() { l.large-- })
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(time.Second / 10):
+		case <-time.After(time.Minute):
 		}
-		part := min(bytes, n.rate/10/n.sends.Load())
-		bytes -= part
-		n.carried.Add(part)
 	}
+	l.with(func() { l.arrived = append(l.arrived, messages...) })
 	return nil
 }
 
-// deliver sends a result, and reports whether it has arrived.
-func (n *slowNetwork) deliver(u *Uplinks, host string, body []byte) bool {
-	arrived, closed := false, make(chan struct{})
-	o := New(Config{Uplinks: u, Host: host, Closed: func() { close(closed) }, Send: func(ctx context.Context, _ []proto.Message) error {
-		err := n.carry(ctx, int64(len(body)))
-		arrived = err == nil
-		return err
-	}})
-	o.Message(0, &wire.Result{Body: body})
-	o.Finish()
-	<-closed
-	return arrived
+func (l *link) outbox(u *Uplink) *Outbox {
+	return New(Config{
+		Send: l.send, Uplink: u,
+		Failed: func([]uint64) { l.with(func() { l.failed++ }) }, TimedOut: func(int) { l.with(func() { l.warned++ }) },
+	})
 }
 
-func TestManyResultsCrossASlowNetworkOnce(t *testing.T) {
-	for _, c := range []struct{ megabits, slots, bytes int64 }{{2, 8, 256 << 10}, {20, 128, 256 << 10}, {20, 8, 8 << 20}} {
+func pass(d time.Duration) { time.Sleep(d); synctest.Wait() }
+
+var result = &wire.Control{Results: []*wire.Result{{Body: make([]byte, 1_000_000)}}}
+
+func TestLargeSendsTakeTurnsAndAsLongAsTheyNeed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, u := &link{}, NewUplink()
+		for range 16 {
+			l.outbox(u).Message(0, result)
+		}
+		pass(8 * time.Minute)
+		require.Len(t, l.arrived, 16)
+		require.Equal(t, []int{2, 0}, []int{l.most, l.failed})
+	})
+}
+
+func TestTheLastRegistrationIsRepeatedBesideALargeSend(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, first, second := &link{}, &wire.Register{Nonce: 1}, &wire.Register{Nonce: 2}
+		o, request := l.outbox(NewUplink()), &wire.Control{Kind: wire.Control_KIND_REQUEST}
+		for _, m := range []proto.Message{first, result, second, request} {
+			o.Message(0, m)
+			pass(time.Second)
+		}
+		pass(time.Minute)
+		require.Equal(t, []proto.Message{first, first, result, second, request}, l.arrived)
+	})
+}
+
+func TestASendThatMakesNoProgressFailsAndIsReported(t *testing.T) {
+	for bytes, after := range map[int]time.Duration{1: 2 * time.Second, 999_000: 3 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
-			u := NewUplinks(func(string, int) { t.Error("a send has timed out") })
-			n, body := &slowNetwork{rate: c.megabits * 125_000}, make([]byte, c.bytes)
-			var slots sync.WaitGroup
-			for range c.slots {
-				slots.Go(func() {
-					for range 100 {
-						if n.deliver(u, "producer", body) {
-							return
-						}
-					}
-					t.Errorf("a result never arrives: %+v", c)
-				})
-			}
-			slots.Wait()
-			require.Equal(t, c.slots*c.bytes, n.carried.Load())
-			require.Empty(t, u.hosts)
+			l := &link{cut: true}
+			l.outbox(nil).Job(1, 1, job(1, bytes), 0)
+			pass(after - 1)
+			require.Zero(t, l.failed)
+			pass(1)
+			require.Equal(t, []int{1, 1}, []int{l.failed, l.warned})
 		})
 	}
 }
 
-func TestAStalledSendIsReportedAndDelaysOnlyLargeOnesToItsHost(t *testing.T) {
+func TestCloseAbortsLargeSendsAndFreesTheirTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var slow []string
-		u := NewUplinks(func(host string, _ int) { slow = append(slow, host) })
-		stalled, fast, large := &slowNetwork{}, &slowNetwork{rate: 1 << 30}, make([]byte, uplinkBytes)
-		arrived := make(chan bool)
-		go func() { arrived <- stalled.deliver(u, "frozen", large) }()
+		l, u := &link{}, NewUplink()
+		var boxes []*Outbox
+		for range 4 {
+			boxes = append(boxes, l.outbox(u))
+			boxes[len(boxes)-1].Message(0, result)
+		}
 		synctest.Wait()
-		require.True(t, fast.deliver(u, "frozen", []byte("small")))
-		require.True(t, fast.deliver(u, "standby", large))
-		require.False(t, fast.deliver(u, "frozen", large))
-		require.False(t, <-arrived)
-		require.False(t, stalled.deliver(u, "frozen", large))
-		require.Equal(t, []string{"frozen"}, slow)
+		for _, o := range boxes {
+			o.Close()
+		}
+		synctest.Wait()
+		require.True(t, u.room.TryAcquire(uplinkBytes))
+		require.Zero(t, len(l.arrived)+l.failed+l.warned)
 	})
 }

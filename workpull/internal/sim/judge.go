@@ -18,6 +18,9 @@ type binding struct {
 	identity    int32
 	ended       bool
 
+	payloads, results copies
+	carried           time.Duration // when the last send of a payload ends
+
 	last    uint64 // highest sequence dispatched
 	granted uint64 // demand of the last request that counts
 	number  uint64 // of the last control message that counts

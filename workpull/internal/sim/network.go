@@ -65,7 +65,11 @@ func (w *World) transmitToWorker(m *message) {
 	case v.pausedUntil > w.now+sendDeadline: // it arrives once the process goes on
 		w.at(sendDeadline, sendFailed, producerParty, m.binding, nil)
 	}
-	arrival := max(w.now+took+d.between(200*time.Microsecond, 2*time.Millisecond), v.lastIn)
+	if took > 0 { // it has an outbox of its own, and arrives before its send ends
+		w.arrive(&d, k, fate, ok, w.now+took-1, 0, arriveAtWorker, v.index, m)
+		return
+	}
+	arrival := max(w.now+d.between(200*time.Microsecond, 2*time.Millisecond), v.lastIn)
 	v.lastIn = w.arrive(&d, k, fate, ok, arrival, v.lastIn, arriveAtWorker, v.index, m)
 }
 
@@ -115,7 +119,7 @@ func (w *World) transmitToProducer(v *process, to core.Peer, m *message) {
 		w.over(m)
 		return
 	}
-	arrival := max(w.now+d.between(200*time.Microsecond, 2*time.Millisecond), v.lastOut)
+	arrival := max(w.now+d.between(200*time.Microsecond, 2*time.Millisecond), v.lastOut) + w.upload(v, m)
 	v.lastOut = w.arrive(&d, k, fate, ok, arrival, v.lastOut, arriveAtProducer, producerParty, m)
 }
 

@@ -389,7 +389,8 @@ func (w *World) produce(e *core.Effect) {
 // dispatch packs what goes to one binding in one turn into one message, as the
 // outbox does.
 func (w *World) dispatch(e *core.Effect) {
-	if m := w.posting; m != nil && m.binding == e.Binding && m.session == e.Session {
+	if m := w.posting; m != nil && m.binding == e.Binding && m.session == e.Session &&
+		(m.jobs[0].Payload.SendingBytes() > 0) == (e.Delivery.Payload.SendingBytes() > 0) {
 		m.jobs = append(m.jobs, e.Delivery)
 		return
 	}

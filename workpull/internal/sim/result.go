@@ -75,7 +75,7 @@ func (w *World) judgeResult(j *job, got *core.Result) {
 }
 
 // judgeSentResults checks that a control message fits a frame, and that an Ack does not repeat the large result
-// of the message before it. The simulated network has no bandwidth, so repetitions would do no harm here.
+// of the message before it.
 func (w *World) judgeSentResults(before, m *core.Control) {
 	if n := len(m.Results); n > 0 && m.Kind == core.Ack && len(m.Results[n-1].Body) == resultLimit && slices.Contains(before.Results, m.Results[n-1]) {
 		w.fail(boundedResults, "control message %d repeats a large result", m.Number)

@@ -7,7 +7,7 @@ import (
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// This file gives jobs sizes and the network a bandwidth, and holds the controller to its budget.
+// This file gives jobs sizes, and holds the controller to its budget.
 
 const (
 	boundsMemory = "memory is bounded"
@@ -73,29 +73,12 @@ func (w *World) beginSend(e *core.Effect) {
 	}
 }
 
-// carry returns how long the link takes for the payloads of a message, and has the controller told of the send's end.
-func (w *World) carry(b *binding, m *message) time.Duration {
-	bytes, host := 0, w.hosts[b.address]
-	for _, d := range m.jobs {
-		bytes += d.Payload.SendingBytes()
-	}
-	if bytes == 0 {
-		return 0
-	}
-	w.sends.freeAt[host] = max(w.now, w.sends.freeAt[host]) + time.Duration(bytes)*time.Second/time.Duration(w.opt.Link)
-	took := w.sends.freeAt[host] - w.now
-	if b.process.unreachable(w.now) {
-		took = sendDeadline
-	}
-	w.at(took, sendEnded, producerParty, uint64(host)<<32|uint64(bytes), nil)
-	return took
-}
-
-// endSend takes the host and the bytes that carry has packed.
+// endSend takes the binding and the bytes that carry has packed.
 func (w *World) endSend(packed uint64) {
-	host, bytes := int32(packed>>32), int(uint32(packed))
+	b, bytes := w.bindings[packed>>32-1], int(uint32(packed))
+	host := w.hosts[b.address]
 	w.sends.bytes, w.sends.byHost[host] = w.sends.bytes-bytes, w.sends.byHost[host]-bytes
-	w.core.Sent(w.now, hostName(host), bytes)
+	w.core.Sent(w.now, hostName(host), b.id, bytes)
 }
 
 // judgeSlot: when a worker gets a third job or a later one, the earlier ones were within the budget of a slot.

@@ -32,6 +32,7 @@ type process struct {
 	finished    bool          // its handler has completed a job
 	lastIn      time.Duration // when what was sent last arrives, each way
 	lastOut     time.Duration
+	uplink      uplink
 
 	leaving bool // it ends when it is drained
 	paused  bool // it takes no jobs but keeps running; pausedUntil freezes the process

@@ -279,7 +279,8 @@ func (w *World) calm() {
 		w.release(int32(i))
 	}
 	w.calmAt = w.now
-	w.calmDue = w.now + calmLimit + time.Duration(w.undone+w.opt.Jobs-w.submitted)*w.opt.Work + 3*w.opt.Rate.Interval
+	left := w.undone + w.opt.Jobs - w.submitted
+	w.calmDue = w.now + calmLimit + time.Duration(left)*w.opt.Work + w.linkTime(left) + 3*w.opt.Rate.Interval
 }
 
 // identity is what tells a worker endpoint from all others.
