@@ -79,7 +79,7 @@ export PROMETHEUS := $(or $(shell command -v prometheus),$(BIN)/prometheus/prome
 # Checks build without the paths of this folder, so that all clones share Go's
 # build cache.
 CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api testrun test test-exact test-real test-modules test-servers race conformance verify-conformance \
-  check-all crash fuzz mutants sim sim-scaling soak soak-pools \
+  check-all crash memory link fuzz mutants sim sim-scaling soak soak-pools \
   bench-elastic e2e e2e-smoke e2e-up e2e-images e2e-python-image e2e-shell-image e2e-run e2e-down chaos chaos-run cluster-build cluster-up cluster-down
 $(CHECKS): export GOFLAGS := -buildvcs=false -trimpath $(FAST)
 $(CHECKS): export CGO_ENABLED := 0
@@ -344,6 +344,10 @@ crash: postgres-setup ## Kill producers of each durable queue and check that no 
 .PHONY: memory
 memory: postgres-setup ## Put a producer under heavy loads and check that it stays below 512 MiB (RUN selects loads)
 	go test -tags e2e -count 1 -timeout 2h -v -run '$(RUN)' ./test/memory
+
+.PHONY: link
+link: ## Run jobs across slow and distant links, as root (RUN selects cases)
+	go test -tags e2e -count 1 -timeout 1h -v -run '$(RUN)' ./test/link
 
 .PHONY: conformance
 conformance: ## Write evidence/conformance.md from the results of `make test`
