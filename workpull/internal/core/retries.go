@@ -72,7 +72,7 @@ func (p *Producer) lastAttempt(j *Job) bool {
 	return p.maxAttempts(j) > 0 && int(j.Attempt) >= p.maxAttempts(j)
 }
 
-// keepsAway reports whether a job still waits for another pod than one that has failed it. It leaves half of the time until
+// keepsAway reports whether a job still waits for another pod, after this pod has failed it. It leaves half of the time until
 // its deadline for further attempts. A last attempt would only be lost at a broken pod, so it waits while it could still finish.
 func (p *Producer) keepsAway(now time.Duration, j *Job, o *pod) bool {
 	broken := p.looksBroken(now, o, j)

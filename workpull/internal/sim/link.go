@@ -87,8 +87,8 @@ func (w *World) upload(v *process, m *message) (took time.Duration) {
 		for _, r := range m.control.Results {
 			bytes += len(r.Body)
 		}
-	case m.jobResult != nil:
-		bytes = len(m.jobResult.Body)
+	case m.outcome != nil && m.outcome.Result != nil:
+		bytes = len(m.outcome.Result.Body)
 	}
 	if bytes >= largeSend {
 		took = time.Duration(bytes) * time.Second / (resultSpeed * slowLink)
