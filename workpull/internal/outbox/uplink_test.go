@@ -91,7 +91,7 @@ func TestASendThatMakesNoProgressFailsAndIsReported(t *testing.T) {
 			l := &link{cut: true}
 			l.outbox(nil).Job(1, 1, job(1, bytes), 0)
 			pass(after - 1)
-			require.Zero(t, l.failed)
+			l.with(func() { require.Zero(t, l.failed) })
 			pass(1)
 			require.Equal(t, []int{1, 1}, []int{l.failed, l.warned})
 		})
