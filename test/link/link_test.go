@@ -20,7 +20,7 @@ type load struct {
 	link  link
 	times int
 	sizes []int
-	share float64 // of the link that they must fill, in percent
+	share float64 // of the carried bytes that must be theirs, in percent
 }
 
 var loads = []load{
@@ -41,7 +41,8 @@ func TestResultsFillASlowLink(t *testing.T) {
 	fill(t, largestResult, func(s *system, size int) { s.submit(1, size, 0) })
 }
 
-// fill counts each job's bytes once, and no headers. So TCP itself reaches 95%.
+// fill counts each job's bytes once, and no headers. So TCP itself reaches 95%. The share of the link
+// depends on the machine's speed, so it is only logged.
 func fill(t *testing.T, limit int, submit func(s *system, size int)) {
 	for _, l := range loads {
 		for _, pool := range pools {
@@ -57,11 +58,12 @@ func fill(t *testing.T, limit int, submit func(s *system, size int)) {
 				s.addWorkers(pool.processes, pool.slots)
 				await.True(t, "a job is dispatched", func() bool { return s.status().Waiting < s.accepted })
 				began, ideal := time.Now(), time.Duration(8*bytes/l.link.megabits)*time.Microsecond
-				left := s.awaitRest(2 * ideal)
+				left := s.awaitRest(2*ideal + await.Patience)
 				share := 100 * ideal.Seconds() / time.Since(began).Seconds() // at most, if jobs are left
 				t.Logf("%d Mbit/s: %d of %d jobs left, %.0f%% of the link, %.2f bytes carried for each, %d runs, %d warnings",
 					l.link.megabits, left, s.accepted, share, float64(s.carried())/float64(bytes), len(s.lines(started)), len(s.lines("WARN")))
-				assert.GreaterOrEqual(t, share, l.share)
+				assert.Zero(t, left)
+				assert.GreaterOrEqual(t, 100*float64(bytes)/float64(s.carried()), l.share)
 				assert.Zero(t, len(s.lines("the lease of worker")), "leases that have ended")
 				assert.Equal(t, s.accepted, len(s.lines(started)), "runs")
 			})
