@@ -18,7 +18,8 @@ type given struct {
 	done              bool // once: it may have been told again since
 	void              bool // its outcome counts only in its binding
 	endedAt           time.Duration
-	resultBytes, ends int // of its worker by then
+	earlierEnds       []time.Duration // of runs before the last
+	resultBytes, ends int             // of its worker by then
 	// toldIn is the session in which the worker last told its outcome, heardIn the
 	// one whose controller heard that.
 	toldIn, heardIn uint64
@@ -32,6 +33,9 @@ func (w *World) noteGiven(v *process, d *core.Delivery) {
 	}
 	j := &w.jobs[jobNumber(d.ID)]
 	if g := w.givenTo(v.address, j, d.Epoch, d.Token); g != nil && g.process == v.index { // told again
+		if g.outcome != runs && g.outcome != panicked { // its worker left the binding and came back
+			g.earlierEnds = append(g.earlierEnds, g.endedAt)
+		}
 		g.outcome = runs
 		return
 	}

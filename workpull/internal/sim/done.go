@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
 	"github.com/workpull/operator/workpull/internal/core"
@@ -15,7 +16,7 @@ const onItsWay = 10 * time.Millisecond
 // noteTold notes that a worker tells the outcome of an attempt.
 func (w *World) noteTold(v *process, o *core.Outcome) {
 	g := w.givenTo(v.address, &w.jobs[jobNumber(o.ID)], o.Epoch, o.Token)
-	if g == nil {
+	if g == nil || slices.Contains(g.earlierEnds, o.Ended) {
 		return
 	}
 	g.toldIn = w.session
