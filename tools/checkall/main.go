@@ -33,7 +33,7 @@ var checks = []check{
 	{part: "soaks", target: "soak-pools"},
 	{part: "crash", target: "crash"},
 	{part: "memory", target: "memory"},
-	{part: "link", target: "link"},
+	{part: "link", target: "link", needsRoot: true},
 	{part: "fuzz", target: "fuzz"},
 	{part: "mutants", target: "mutants"},
 	{part: "servers", target: "test-servers"},
