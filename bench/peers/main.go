@@ -30,6 +30,8 @@ func main() {
 	flag.IntVar(&r.Jobs, "jobs", 10_000, "number of jobs")
 	flag.IntVar(&r.Clients, "clients", 1, "number of clients")
 	flag.IntVar(&r.Batch, "batch", 1, "jobs in a request")
+	flag.IntVar(&r.Sizes.Least, "least", 0, "bytes of the smallest job; 0 means 200")
+	flag.IntVar(&r.Sizes.Most, "most", 0, "bytes of the largest job; 0 means 200")
 	flag.DurationVar(&r.Pause, "pause", 0, "pause before each job; with one, the waits are written to the folder")
 	flag.StringVar(&r.dir, "dir", "", "empty folder for the peer's files")
 	flag.StringVar(&r.postgres, "postgres", "", "URL of an empty database, for River")

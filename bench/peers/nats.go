@@ -53,7 +53,7 @@ func (r *run) nats(ctx context.Context, synced bool) (time.Duration, error) {
 			return 0, err
 		}
 	}
-	begun, err := load.Submit(r.Load, load.Payloads(), asBytes, func(_ int, payloads [][]byte) error { return publish(ctx, clients, payloads) })
+	begun, err := load.Submit(r.Load, r.Payloads(), asBytes, func(_ int, payloads [][]byte) error { return publish(ctx, clients, payloads) })
 	if err != nil {
 		return 0, err
 	}

@@ -68,7 +68,7 @@ func (r *run) asynq(ctx context.Context, port string) (time.Duration, error) {
 	client, inspector := asynq.NewClient(redis), asynq.NewInspector(redis)
 	defer client.Close()
 	defer inspector.Close()
-	begun, err := load.Submit(r.Load, load.Payloads(),
+	begun, err := load.Submit(r.Load, r.Payloads(),
 		func(payloads []string) *asynq.Task { return asynq.NewTask("job", []byte(payloads[0])) },
 		func(_ int, task *asynq.Task) error {
 			_, err := client.EnqueueContext(ctx, task)
@@ -89,7 +89,7 @@ func (r *run) asynq(ctx context.Context, port string) (time.Duration, error) {
 // bullMQ runs the script with one client. NODE_PATH must lead to the packages of package.json.
 func (r *run) bullMQ(ctx context.Context, port string) (time.Duration, error) {
 	var lines strings.Builder
-	payload := load.Payloads()
+	payload := r.Payloads()
 	for range r.Jobs {
 		fmt.Fprintln(&lines, payload())
 	}

@@ -52,7 +52,7 @@ func (r *run) river(ctx context.Context) (_ time.Duration, err error) {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, client.Stop(ctx)) }()
-	begun, err := load.Submit(r.Load, load.Payloads(), func(payloads []string) (jobs []river.InsertManyParams) {
+	begun, err := load.Submit(r.Load, r.Payloads(), func(payloads []string) (jobs []river.InsertManyParams) {
 		for _, payload := range payloads {
 			jobs = append(jobs, river.InsertManyParams{Args: riverJob{payload}})
 		}

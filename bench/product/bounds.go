@@ -42,14 +42,14 @@ func (b *bound) measure(ctx context.Context, at folders) ([]float64, error) {
 		return nil, fmt.Errorf("start %s: %w", b.name, err)
 	}
 	defer func() { _, _ = server.Process.Kill(), server.Wait() }()
-	s := &system{address: "127.0.0.1:" + port, accepted: http.StatusOK}
+	s := &system{address: "127.0.0.1:" + port}
 	for ; ctx.Err() == nil; time.Sleep(poll) {
 		if connection, err := net.Dial("tcp", s.address); err == nil {
 			_ = connection.Close()
 			break
 		}
 	}
-	begun, err := s.submit(ctx, b.load, load.Payloads())
+	begun, err := s.post(ctx, "/", b.load, b.load.Payloads())
 	return []float64{float64(b.load.Jobs) / time.Since(begun).Seconds()}, err
 }
 

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/bench/internal/load"
+	"github.com/workpull/operator/client"
 )
 
 // poll is longer than the time for which the producer reuses a status.
@@ -25,9 +26,25 @@ type status struct {
 	Workers                      []struct{}
 }
 
-// submit returns the time of the first request, when the producer has accepted all jobs of a load. A batch of 1 is a request to /v1/jobs.
-// The clients share the processors with what they measure, so each only writes prepared requests to its own connection.
+// submit returns the time of the first request, when the producer has accepted all jobs of a load.
+// The callers of single jobs share one Go client, as those of the peers do.
 func (s *system) submit(ctx context.Context, l load.Load, payload func() string) (time.Time, error) {
+	if l.Batch > 1 {
+		return s.post(ctx, "/v1/batch", l, payload)
+	}
+	jobs, err := client.New(s.url, s.config)
+	if err != nil {
+		return time.Time{}, err
+	}
+	return load.Submit(l, payload, func(payloads []string) client.Job { return client.Job{Body: []byte(payloads[0])} },
+		func(_ int, j client.Job) error {
+			_, err := jobs.Submit(ctx, j)
+			return err
+		})
+}
+
+// post is like submit, but each client only writes prepared requests to its own connection.
+func (s *system) post(ctx context.Context, path string, l load.Load, payload func() string) (time.Time, error) {
 	connections, answers := make([]net.Conn, l.Clients), make([]*bufio.Reader, l.Clients)
 	for i := range connections {
 		connection, err := net.Dial("tcp", s.address)
@@ -41,10 +58,7 @@ func (s *system) submit(ctx context.Context, l load.Load, payload func() string)
 		}
 		answers[i] = bufio.NewReader(connections[i])
 	}
-	path, header, want := "/v1/batch", "Host: "+s.address, http.StatusOK
-	if l.Batch == 1 {
-		path, want = "/v1/jobs", s.accepted
-	}
+	header := "Host: " + s.address
 	if s.key != "" {
 		header += "\r\nAuthorization: Bearer " + s.key
 	}
@@ -69,7 +83,7 @@ func (s *system) submit(ctx context.Context, l load.Load, payload func() string)
 		if err != nil {
 			return err
 		}
-		return expect(response, want)
+		return expect(response, http.StatusOK)
 	})
 }
 

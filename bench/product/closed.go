@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"k8s.io/client-go/transport"
+	"k8s.io/client-go/util/cert"
 
+	"github.com/workpull/operator/client"
 	"github.com/workpull/operator/internal/trust"
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -27,9 +29,13 @@ func (s *system) writeCredentials() error {
 	if err != nil {
 		return err
 	}
+	certificate, key, err := cert.GenerateSelfSignedCertKey("127.0.0.1", nil, nil)
+	if err != nil {
+		return err
+	}
 	s.key = rand.Text() + rand.Text()
 	for name, content := range map[string][]byte{
-		trust.IdentityFile: ring.Producer, trust.CAFile: ring.Trust, "tls.crt": ring.Producer, "tls.key": ring.Producer,
+		trust.IdentityFile: ring.Producer, trust.CAFile: ring.Trust, "tls.crt": certificate, "tls.key": key,
 		"key": []byte(s.key), "callers": []byte(`[{"apiKey": "key", "roles": ["Submit", "Read"]}]`),
 	} {
 		if err := os.WriteFile(filepath.Join(s.dir, name), content, 0o600); err != nil {
@@ -38,9 +44,10 @@ func (s *system) writeCredentials() error {
 	}
 	s.url = strings.Replace(s.url, "http:", "https:", 1)
 	s.client.Transport.(*http.Transport).TLSClientConfig = anyCertificate()
+	s.config = client.Config{Token: s.key, CAFile: filepath.Join(s.dir, "tls.crt")}
 	s.client.Transport = transport.NewBearerAuthRoundTripper(s.key, s.client.Transport)
 	return nil
 }
 
-// anyCertificate accepts the producer's, which names no host.
+// anyCertificate accepts the producer's.
 func anyCertificate() *tls.Config { return &tls.Config{InsecureSkipVerify: true} }

@@ -15,6 +15,8 @@ var (
 	batches     = load.Load{Jobs: 200_000, Clients: 1, Batch: 1000}
 	manyClients = load.Load{Jobs: 64_000, Clients: 64, Batch: 1}
 	oneClient   = load.Load{Jobs: 10_000, Clients: 1, Batch: 1}
+	large       = load.Load{Jobs: 6000, Clients: 8, Batch: 1, Sizes: load.Sizes{Least: 100_000, Most: 100_000}}
+	mixed       = load.Load{Jobs: 6000, Clients: 8, Batch: 1, Sizes: load.Sizes{Least: 100, Most: 1_000_000}}
 )
 
 // handlers run in the folder of the examples.
@@ -88,7 +90,7 @@ func submitToDone(l load.Load) measurement {
 		if err != nil {
 			return nil, err
 		}
-		begun, err := s.submit(ctx, l, load.Payloads())
+		begun, err := s.submit(ctx, l, l.Payloads())
 		if err != nil {
 			return nil, err
 		}
@@ -97,6 +99,15 @@ func submitToDone(l load.Load) measurement {
 		after, unread := readCosts()
 		s.run.Note("%s", after.perJob(before, l.Jobs))
 		return []float64{perSecond}, errors.Join(err, unread)
+	}
+}
+
+// withPeak adds the producer's peak resident memory to a measurement, in megabytes.
+func withPeak(measure measurement) measurement {
+	return func(ctx context.Context, s *system) ([]float64, error) {
+		values, err := measure(ctx, s)
+		_, peak, unread := s.producer()
+		return append(values, peak), errors.Join(err, unread)
 	}
 }
 

@@ -57,6 +57,10 @@ var comparisons = []struct {
 	{"64 clients, embedded", setup{}, manyClients, []rival{{asynq, manyClients.Jobs, 2}}},
 	{"64 clients, PostgreSQL", setup{postgres: true}, manyClients, []rival{{river, 16_000, 5}}},
 	{"1 client, embedded", setup{}, oneClient, []rival{{natsSynced, oneClient.Jobs, 1}}},
+	{"100 kB, embedded", setup{}, large, []rival{{natsSynced, large.Jobs, 1.5}}},
+	{"100 kB, PostgreSQL", setup{postgres: true}, large, []rival{{river, large.Jobs / 2, 3}}},
+	{"100 B to 1 MB, embedded", setup{}, mixed, []rival{{natsSynced, mixed.Jobs, 0}}},
+	{"100 B to 1 MB, PostgreSQL", setup{postgres: true}, mixed, []rival{{river, mixed.Jobs / 2, 0}}},
 	{"Node.js handler", setup{handler: emptyNode, http: keepAlive}, load.Load{Jobs: 30_000, Clients: 1, Batch: 1000}, []rival{{bullMQ, 30_000, 1.5}}},
 }
 
@@ -72,6 +76,10 @@ var lowLoad = load.Load{Jobs: 1000, Clients: 1, Batch: 1, Pause: 5 * time.Millis
 func headlineExperiments(at folders) (all []series.Experiment) {
 	for _, c := range comparisons {
 		ours := single(at, headline+c.name+", Workpull", c.setup, submitToDone(c.load))
+		if c.load.Sizes != (load.Sizes{}) {
+			ours.Once = on(at, c.setup, withPeak(submitToDone(c.load)))
+			ours.Measures = append(ours.Measures, series.Measure{Name: headline + c.name + ", producer's peak memory", Unit: "MB", Better: series.Lower})
+		}
 		for _, r := range c.rivals {
 			name, l := headline+c.name+", "+r.name, c.load
 			l.Jobs = r.jobs
@@ -112,7 +120,10 @@ func (p peer) measure(ctx context.Context, at folders, l load.Load) (_ []float64
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	args := []string{"-dir", dir, "-jobs", strconv.Itoa(l.Jobs), "-clients", strconv.Itoa(l.Clients), "-batch", strconv.Itoa(l.Batch), "-pause", l.Pause.String()}
+	args := []string{
+		"-dir", dir, "-jobs", strconv.Itoa(l.Jobs), "-clients", strconv.Itoa(l.Clients), "-batch", strconv.Itoa(l.Batch),
+		"-least", strconv.Itoa(l.Sizes.Least), "-most", strconv.Itoa(l.Sizes.Most), "-pause", l.Pause.String(),
+	}
 	if p == river {
 		url, stop, failed := testbed.Postgres()
 		if failed != nil {
@@ -163,7 +174,7 @@ func percentiles(dir string) ([]float64, error) {
 
 // millionWaiting fills the backlog except for one job, and kills the producer. The next producer is ready when it accepts that job.
 func millionWaiting(ctx context.Context, s *system) ([]float64, error) {
-	begun, err := s.submit(ctx, load.Load{Jobs: maxPending - 1, Clients: 1, Batch: 999}, load.Payloads())
+	begun, err := s.submit(ctx, load.Load{Jobs: maxPending - 1, Clients: 1, Batch: 999}, batches.Payloads())
 	if err != nil {
 		return nil, err
 	}
@@ -175,7 +186,7 @@ func millionWaiting(ctx context.Context, s *system) ([]float64, error) {
 	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 		return nil, err
 	}
-	for payload := load.Payloads()(); ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+	for payload := batches.Payloads()(); ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
 		if response, err := s.client.Post(s.url+"/v1/jobs", "", strings.NewReader(payload)); err == nil && expect(response, http.StatusAccepted) == nil {
 			break
 		}

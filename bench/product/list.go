@@ -36,7 +36,7 @@ func listExperiment(at folders) series.Experiment {
 
 // dispatchDuringLists returns the rate of confirmations during each listing, in percent of that without one.
 func dispatchDuringLists(ctx context.Context, s *system) ([]float64, error) {
-	if _, err := s.submit(ctx, load.Load{Jobs: maxPending, Clients: 1, Batch: 1000}, load.Payloads()); err != nil {
+	if _, err := s.submit(ctx, load.Load{Jobs: maxPending, Clients: 1, Batch: 1000}, batches.Payloads()); err != nil {
 		return nil, err
 	}
 	if err := s.startWorker(ctx); err != nil {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/workpull/operator/bench/internal/series"
 	"github.com/workpull/operator/bench/internal/testbed"
+	"github.com/workpull/operator/client"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -56,7 +57,7 @@ type system struct {
 	dir, address, url string
 	key               string // the API key of a closed producer
 	ownIDs            bool
-	accepted          int // the status code for a single job
+	config            client.Config // of the Go client
 	client            *http.Client
 	run               *series.Run
 	cleanups          []func() error
@@ -64,7 +65,7 @@ type system struct {
 
 // start returns when the producer accepts jobs. The worker waits for startWorker.
 func start(ctx context.Context, at folders, s setup, run *series.Run) (_ *system, err error) {
-	sys := &system{run: run, accepted: http.StatusAccepted, ownIDs: s.ownIDs, client: &http.Client{Transport: &http.Transport{}}}
+	sys := &system{run: run, ownIDs: s.ownIDs, client: &http.Client{Transport: &http.Transport{}}}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, sys.stop())

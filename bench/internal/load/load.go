@@ -2,9 +2,11 @@
 package load
 
 import (
+	"cmp"
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -17,24 +19,31 @@ import (
 )
 
 const (
-	payloadBytes = 200
-	stampBytes   = 20
+	usualBytes = 200
+	stampBytes = 20
 )
+
+// Sizes is a range of payload sizes, in bytes. Each power of ten in it has as many jobs. The zero value means 200 bytes.
+type Sizes struct{ Least, Most int }
 
 // Load is how jobs are submitted. Each client waits for the answer to a request before it sends the next.
 type Load struct {
 	Jobs, Clients int
-	Batch         int           // jobs in a request; it divides Jobs
+	Batch         int // jobs in a request; it divides Jobs
+	Sizes         Sizes
 	Pause         time.Duration // before each job of a single client. Its payload then begins with the time of its submission.
 }
 
 // Payloads returns a source of random text, which no queue or connection compresses much. Each source gives the same texts.
-func Payloads() func() string {
-	random := rand.NewChaCha8([32]byte{})
+func (l Load) Payloads() func() string {
+	source := rand.NewChaCha8([32]byte{})
+	random := rand.New(source)
+	least, most := float64(cmp.Or(l.Sizes.Least, usualBytes)), float64(cmp.Or(l.Sizes.Most, usualBytes))
 	return func() string {
-		var raw [payloadBytes * 3 / 4]byte
-		_, _ = random.Read(raw[:]) // it does not fail
-		return base64.URLEncoding.EncodeToString(raw[:])
+		size := int(least * math.Pow(most/least, random.Float64()))
+		raw := make([]byte, (size*3+3)/4)
+		_, _ = source.Read(raw) // it does not fail
+		return base64.URLEncoding.EncodeToString(raw)[:size]
 	}
 }
 
