@@ -99,6 +99,9 @@ func (p ReliablePayload) TypeURL() string { return p.payload.TypeURL }
 // Value is a copy of the encoded message.
 func (p ReliablePayload) Value() []byte { return append([]byte{}, p.payload.Value...) }
 
+// AppendValue appends the encoded message to a buffer. A queue with a buffer of its own saves the copy of Value.
+func (p ReliablePayload) AppendValue(to []byte) []byte { return append(to, p.payload.Value...) }
+
 // Size of the encoded message in bytes.
 func (p ReliablePayload) Size() int { return len(p.payload.Value) }
 

@@ -64,11 +64,11 @@ func (w *writer) remove(key []byte) { w.failed(w.rowsOf(key[0]).SingleDelete(key
 func (w *writer) removeRewritten(key []byte) { w.failed(w.rowsOf(key[0]).Delete(key, nil)) }
 
 func (w *writer) setPayload(sequence uint64, p workpull.ReliablePayload) {
-	url, value := p.TypeURL(), p.Value()
+	url := p.TypeURL()
 	n := appendNumber(make([]byte, 0, binary.MaxVarintLen64), uint64(len(url)))
-	op := w.batch.SetDeferred(9, len(n)+len(url)+len(value))
+	op := w.batch.SetDeferred(9, len(n)+len(url)+p.Size())
 	op.Key[0] = tagPayload
 	binary.BigEndian.PutUint64(op.Key[1:], sequence)
-	copy(op.Value[copy(op.Value[copy(op.Value, n):], url)+len(n):], value)
+	p.AppendValue(append(append(op.Value[:0], n...), url...))
 	w.failed(op.Finish())
 }

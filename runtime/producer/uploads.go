@@ -82,7 +82,7 @@ func (m *room) reserve(ctx context.Context, bytes int64) (reservation, error) {
 // A body without a length counts as a medium one, until it proves to be larger.
 func (u *uploads) read(w http.ResponseWriter, r *http.Request, maxBytes int64, reserve func(*room, int64) error) ([]byte, error) {
 	body, length := http.MaxBytesReader(w, r.Body, maxBytes), max(0, r.ContentLength)
-	all := bytes.NewBuffer(make([]byte, 0, min(length, smallUpload)+bytes.MinRead))
+	all := bytes.NewBuffer(make([]byte, 0, min(length, smallUpload+1)+bytes.MinRead))
 	_, err := all.ReadFrom(io.LimitReader(body, smallUpload+1))
 	readUpTo := func(m *room, most int64) error {
 		if err := reserve(m, most); err != nil {
