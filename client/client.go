@@ -35,6 +35,7 @@ type Config struct {
 	// Header is sent with every request, such as a gateway's Authorization.
 	Header http.Header
 	// Transport sends the requests. The default uses the system's certificates, and HTTP_PROXY.
+	// With a Transport, each call of Submit has its own request, so that the Transport sees its context.
 	Transport http.RoundTripper
 	// Token is an API key or a ServiceAccount token. It excludes TokenFile and an Authorization header.
 	Token string
@@ -87,10 +88,14 @@ func New(address string, config Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Client{api: httpapi.Client{
+	c := &Client{api: httpapi.Client{
 		URL: address, Transport: transport, Header: header, Token: token,
 		RequestTimeout: config.RequestTimeout, Patience: cmp.Or(config.RetryFor, defaultRetryFor),
-	}}, nil
+	}}
+	if config.Transport == nil {
+		c.api.Combiner = new(httpapi.Combiner)
+	}
+	return c, nil
 }
 
 // token returns nil for a client without a token. The header has canonical names.

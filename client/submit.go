@@ -23,6 +23,7 @@ type Receipt struct {
 }
 
 // Submit returns when a job is accepted. A durable queue has stored it by then.
+// Concurrent calls with small jobs can share a request.
 func (c *Client) Submit(ctx context.Context, j Job) (Receipt, error) {
 	j, err := j.complete()
 	if err == nil {
@@ -31,7 +32,7 @@ func (c *Client) Submit(ctx context.Context, j Job) (Receipt, error) {
 	if err != nil {
 		return Receipt{ID: j.ID}, err
 	}
-	receipt, err := c.api.Submit(ctx, j.ID, j.requestHeader(), j.Body)
+	receipt, err := c.api.Submit(ctx, httpapi.Submission{ID: j.ID, Header: j.requestHeader(), Body: j.Body, Line: j.line})
 	return Receipt(receipt), publicError(err)
 }
 

@@ -78,7 +78,7 @@ func (c *Client) SubmitBatch(ctx context.Context, b Batch) error {
 		if ctx.Err() != nil {
 			return Final{context.Cause(ctx)}
 		}
-		outcomes, err := c.sendBatch(requestCtx, b.Lines, open, b.Options)
+		outcomes, err := c.sendBatch(requestCtx, b.Lines, open, OptionHeader(b.Options))
 		for _, i := range open[len(outcomes):] {
 			inDoubt[i] = inDoubt[i] || mayBeAccepted(err)
 		}
@@ -106,12 +106,12 @@ func (c *Client) SubmitBatch(ctx context.Context, b Batch) error {
 
 // sendBatch makes one request with the open lines. It returns the outcomes of the lines that the
 // producer has read, and an error unless those are all.
-func (c *Client) sendBatch(ctx context.Context, lines []Line, open []int, options job.Options) ([]Outcome, error) {
+func (c *Client) sendBatch(ctx context.Context, lines []Line, open []int, header http.Header) ([]Outcome, error) {
 	var body []byte
 	for _, i := range open {
 		body = append(append(body, lines[i].Text...), '\n')
 	}
-	answer, err := c.send(ctx, http.MethodPost, "/v1/batch", OptionHeader(options), body)
+	answer, err := c.send(ctx, http.MethodPost, "/v1/batch", header, body)
 	if err != nil {
 		return nil, err
 	}

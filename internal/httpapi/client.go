@@ -45,6 +45,8 @@ type Client struct {
 	Patience time.Duration
 	// Waiting, if set, is told why a request is not answered yet. It must be safe for concurrent use.
 	Waiting func(cause error)
+	// Combiner, if set, sends concurrent calls of Submit together. The Transport then does not see their contexts.
+	Combiner *Combiner
 }
 
 // Send makes one request. It returns an error only if there is no answer.

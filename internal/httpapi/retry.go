@@ -20,6 +20,13 @@ type Final struct{ Err error }
 func (f Final) Error() string { return f.Err.Error() }
 func (f Final) Unwrap() error { return f.Err }
 
+// isFinal reports whether the same request would get the same error.
+func isFinal(err error) bool {
+	_, final := errors.AsType[Final](err)
+	refusal, refused := errors.AsType[*Refusal](err)
+	return final || refused && !refusal.Temporary()
+}
+
 // renewal marks a temporary error after which the patience starts again.
 type renewal struct {
 	error
@@ -37,14 +44,12 @@ func (c *Client) retry(ctx context.Context, held time.Duration, try func() error
 	var last error
 	for pause := firstPause; ; pause = min(2*pause, longestPause) {
 		err := try()
-		if _, final := errors.AsType[Final](err); err == nil || final {
+		if err == nil || isFinal(err) {
 			return err
 		}
 		var asked time.Duration
 		if refusal, ok := errors.AsType[*Refusal](err); ok {
-			if asked = refusal.retryAfter; !refusal.Temporary() {
-				return err
-			}
+			asked = refusal.retryAfter
 		}
 		if ctx.Err() != nil {
 			return ended(ctx, last)

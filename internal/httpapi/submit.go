@@ -19,26 +19,42 @@ type Receipt struct {
 	Warnings []string `json:"warnings"`
 }
 
+// Submission is one job, as POST /v1/jobs takes it.
+type Submission struct {
+	ID     string
+	Header http.Header
+	Body   []byte
+	// Line returns the same job as a line of a batch. Only a Client with a Combiner needs it.
+	Line func() ([]byte, error)
+}
+
 // Submit submits one job. It is no batch of one, because a producer serves only a few batches at a time.
-func (c *Client) Submit(ctx context.Context, id string, header http.Header, body []byte) (r Receipt, err error) {
-	inDoubt := false
-	err = c.Retry(ctx, func() error {
-		answer, err := c.send(ctx, http.MethodPost, "/v1/jobs?id="+url.QueryEscape(id), header, body)
-		if err == nil {
-			err = answer.Decode(&r)
-		}
-		if err != nil {
-			inDoubt = inDoubt || mayBeAccepted(err)
-		} else if r.ID != id || r.State == "" {
-			err = answer.notOfProducer()
-		}
+// Only its first request can be a combined one.
+func (c *Client) Submit(ctx context.Context, s Submission) (r Receipt, err error) {
+	alone := func() (Receipt, error) { return c.submitAlone(ctx, s) }
+	inDoubt, combiner := false, c.Combiner
+	err = c.Retry(ctx, func() (err error) {
+		r, err = combiner.submit(ctx, c, s, alone)
+		inDoubt, combiner = inDoubt || err != nil && mayBeAccepted(err), nil
 		return err
 	})
 	if err != nil {
-		return Receipt{ID: id}, err
+		return Receipt{ID: s.ID}, err
 	}
 	r.Known = r.Known && !inDoubt
 	return r, nil
+}
+
+func (c *Client) submitAlone(ctx context.Context, s Submission) (r Receipt, err error) {
+	answer, err := c.send(ctx, http.MethodPost, "/v1/jobs?id="+url.QueryEscape(s.ID), s.Header, s.Body)
+	if err == nil {
+		c.Combiner.noteOffer(answer.Header)
+		err = answer.Decode(&r)
+	}
+	if err == nil && (r.ID != s.ID || r.State == "") {
+		err = answer.notOfProducer()
+	}
+	return r, err
 }
 
 // mayBeAccepted reports whether a job can exist although its submission got this temporary error.

@@ -17,7 +17,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/workpull/operator/internal/admission"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/internal/jobpb"
 )
 
 const (
@@ -38,10 +40,11 @@ const (
 
 // batches is what the batches of an intake share. The time limits are fields, so that tests can set them.
 type batches struct {
-	slots   chan struct{} // has a token for each batch in progress
-	queued  atomic.Int64  // batches that wait for a slot
-	sharing atomic.Int64  // batches in progress that have had a line with a group, or have waited for room
-	lines   *prometheus.CounterVec
+	slots    chan struct{} // has a token for each batch in progress
+	combined chan struct{} // the same for combined batches
+	queued   atomic.Int64  // batches that wait for a slot
+	sharing  atomic.Int64  // batches in progress that have had a line with a group, or have waited for room
+	lines    *prometheus.CounterVec
 
 	// slotWait bounds the wait for a slot.
 	slotWait time.Duration
@@ -53,7 +56,7 @@ type batches struct {
 
 func newBatches(lines *prometheus.CounterVec) *batches {
 	return &batches{
-		slots: make(chan struct{}, maxBatches), lines: lines, slotWait: 5 * time.Second,
+		slots: make(chan struct{}, maxBatches), combined: make(chan struct{}, maxCombined), lines: lines, slotWait: 5 * time.Second,
 		upload: 5 * time.Minute, silence: readTimeout, lineRoom: 2 * time.Second, batchRoom: 20 * time.Second,
 	}
 }
@@ -66,17 +69,26 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 		refused.write(w)
 		return
 	}
-	if !i.takeSlot() {
-		cmp.Or(i.checkAccepting(), unavailable(fmt.Sprintf("the producer is at its limit of %d batches at a time", maxBatches), tryLater)).write(w)
+	combined, slots := isCombined(r), i.batches.slots
+	if combined {
+		slots, refused = i.batches.combined, i.takeCombinedSlot(r)
+	} else if !i.takeSlot() {
+		refused = cmp.Or(i.checkAccepting(), unavailable(fmt.Sprintf("the producer is at its limit of %d batches at a time", maxBatches), tryLater))
+	}
+	if refused != nil {
+		refused.write(w)
 		return
 	}
-	defer func() { <-i.batches.slots }()
+	defer func() { <-slots }()
 	connection := http.NewResponseController(w)
 	_ = connection.SetWriteDeadline(time.Time{}) // it fails where the client is gone
 	// The lines that have arrived are submitted even if the connection breaks.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), i.batches.upload+i.acceptWithin)
 	defer cancel()
-	b := &batch{intake: i, request: r, options: options, answers: newBatchAnswers(i.batches.lines), lookups: batchLookups, held: heldKinds{}, children: i.fromHandler(r)}
+	b := &batch{
+		intake: i, request: r, options: options, answers: newBatchAnswers(i.batches.lines), lookups: batchLookups, held: heldKinds{},
+		children: i.fromHandler(r), combined: combined, doneWaiting: combined,
+	}
 	if parent := r.Header["Traceparent"]; parent != nil {
 		b.trace = http.Header{"Traceparent": parent, "Tracestate": r.Header["Tracestate"]}
 	}
@@ -85,7 +97,7 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 			i.batches.sharing.Add(-1)
 		}
 	}()
-	lines := newLineReader(i.batchBody(w, r), i.maxBytes.Load(), func(bytes int64) (reservation, error) {
+	lines := newLineReader(i.batchBody(w, r), r.ContentLength, i.maxBytes.Load(), func(bytes int64) (reservation, error) {
 		ctx, cancel := context.WithTimeout(i.connections.accepting, i.batches.upload)
 		defer cancel()
 		return i.uploads.lines.reserve(ctx, bytes)
@@ -160,6 +172,7 @@ type batch struct {
 	trace    http.Header // of the request, for all lines; nil if it has none
 	answers  *batchAnswers
 	children bool // a handler has sent it
+	combined bool // see isCombined
 
 	warnedOfNames bool
 
@@ -199,7 +212,7 @@ func (b *batch) submitAll(ctx context.Context, lines *lineReader) *reply {
 				return refused
 			}
 		}
-		if err == nil && count < maxBatchLines {
+		if err == nil && count < b.maxLines() {
 			hasObject = hasObject || bytes.HasPrefix(line.text, []byte("{"))
 			b.add(ctx, line)
 			continue
@@ -221,13 +234,20 @@ func (b *batch) submitAll(ctx context.Context, lines *lineReader) *reply {
 	}
 }
 
+func (b *batch) maxLines() int {
+	if b.combined {
+		return joboption.CombinedLines
+	}
+	return maxBatchLines
+}
+
 // whyUnread explains why the rest of the body is not read. Without an error, it has too many lines.
 func (b *batch) whyUnread(err error) *reply {
 	var beyond *http.MaxBytesError
 	switch limits := b.intake.batches; {
 	case err == nil:
 		return refusal(http.StatusRequestEntityTooLarge, "the batch has too many lines",
-			fmt.Sprintf("at most %d lines in one request: split -l %[1]d FILE", maxBatchLines))
+			fmt.Sprintf("at most %d lines in one request: split -l %[1]d FILE", b.maxLines()))
 	case errors.As(err, &beyond):
 		return batchTooLarge()
 	default:
@@ -241,7 +261,7 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 	var posted posting
 	if line.id, posted, line.reply = b.read(ctx, text); line.reply == nil {
 		line.body, line.bytes = posted.payload.GetBody(), len(text.text)
-		line.notes = b.checkHeaderNames(posted.payload.GetHeader())
+		line.notes = b.checkHeaders(posted.payload)
 		b.post(ctx, line, posted)
 	}
 	if line.reply != nil {
@@ -254,16 +274,20 @@ func (b *batch) add(ctx context.Context, text inputLine) {
 	}
 }
 
-// checkHeaderNames returns warnings for only one line of a batch, because its lines usually have the same names.
-func (b *batch) checkHeaderNames(header map[string]string) (notes warnings) {
+// checkHeaders returns warnings for only one line of a batch, because its lines usually have the same names.
+// Each line of a combined batch gets those of a single job.
+func (b *batch) checkHeaders(payload *jobpb.Job) (notes warnings) {
 	if b.warnedOfNames {
 		return nil
 	}
-	for name := range header {
+	for name := range payload.GetHeader() {
 		notes.checkHeaderName(name)
 	}
+	if b.combined {
+		notes.checkType([]string{payload.GetContentType()})
+	}
 	slices.Sort(notes)
-	b.warnedOfNames = len(notes) > 0
+	b.warnedOfNames = len(notes) > 0 && !b.combined
 	return notes
 }
 
@@ -312,7 +336,7 @@ func (b *batch) read(ctx context.Context, text inputLine) (string, posting, *rep
 // post gives a line to the inbox, or answers it if the batch has halted.
 func (b *batch) post(ctx context.Context, line *batchLine, posted posting) {
 	line.posted = b.intake.newSubmission(line.id, posted)
-	if posted.options.Group != "" {
+	if posted.options.Group != "" && !b.combined {
 		b.share()
 	}
 	switch late := checkDeadline(posted.options); {
@@ -411,6 +435,9 @@ func (b *batch) answerFirst(ctx context.Context) {
 		b.answer(ctx, line, func(ctx context.Context) *reply {
 			if line.ticket.noRoom() && b.halt != nil {
 				return b.halt
+			}
+			if line.ticket.noRoom() && b.combined { // the other lines must not wait for a look-up of its id
+				return b.intake.outcome(ctx, "", line.ticket)
 			}
 			return b.intake.outcome(ctx, line.id, line.ticket)
 		})

@@ -101,7 +101,7 @@ func TestLimitsOfABatch(t *testing.T) {
 }
 
 func TestALongLineIsNotKept(t *testing.T) {
-	lines := newLineReader(io.LimitReader(zeros{}, maxBatchBytes), 100, func(int64) (reservation, error) { return reservation{}, nil })
+	lines := newLineReader(io.LimitReader(zeros{}, maxBatchBytes), -1, 100, func(int64) (reservation, error) { return reservation{}, nil })
 	line, err := lines.next()
 	require.NoError(t, err)
 	require.Positive(t, line.limit)

@@ -14,6 +14,7 @@ const (
 	// at worst. It may have lineOverhead bytes more for its other fields.
 	escapeFactor = 6
 	lineOverhead = 256 << 10
+	lineBuffer   = 64 << 10
 	// keptLine is the size of the largest buffer that is kept for the next line.
 	keptLine = 2 << 20
 
@@ -50,9 +51,14 @@ type lineReader struct {
 	room    reservation
 }
 
-func newLineReader(body io.Reader, maxJobBytes int64, reserve func(bytes int64) (reservation, error)) *lineReader {
+// newLineReader returns the reader of a body with a length, which is negative if it is unknown.
+func newLineReader(body io.Reader, length, maxJobBytes int64, reserve func(bytes int64) (reservation, error)) *lineReader {
+	buffer := int64(lineBuffer)
+	if length > 0 {
+		buffer = min(buffer, length+1)
+	}
 	return &lineReader{
-		from: bufio.NewReaderSize(body, 64<<10), limit: escapeFactor*int(maxJobBytes) + lineOverhead,
+		from: bufio.NewReaderSize(body, int(buffer)), limit: escapeFactor*int(maxJobBytes) + lineOverhead,
 		reserve: func() (reservation, error) { return reserve(2 * maxJobBytes) },
 	}
 }

@@ -148,6 +148,9 @@ func (i *intake) submit(w http.ResponseWriter, r *http.Request) {
 	if wait > 0 && answered.problem == nil {
 		answered = i.awaitEndOfAccepted(r.Context(), w, answered, wait)
 	}
+	if answered.problem == nil {
+		offerCombining(w)
+	}
 	answered.Warnings = append(answered.Warnings, notes...)
 	answered.write(w)
 }

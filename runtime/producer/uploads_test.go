@@ -132,7 +132,7 @@ func TestALongLineWaitsForItsTurn(t *testing.T) {
 		u := newUploads(budget.Budget{Uploads: 2 * large}).lines
 		other, err := u.reserve(t.Context(), large)
 		require.NoError(t, err)
-		lines := newLineReader(strings.NewReader("short\n"+strings.Repeat("x", large)+"\nshort\n"), large, func(bytes int64) (reservation, error) {
+		lines := newLineReader(strings.NewReader("short\n"+strings.Repeat("x", large)+"\nshort\n"), -1, large, func(bytes int64) (reservation, error) {
 			return u.reserve(context.Background(), bytes)
 		})
 		read := make(chan int, 3)

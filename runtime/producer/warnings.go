@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/workpull/operator/internal/joboption"
 )
 
 // maxWarnings bounds the warnings of one answer. Each quotes at most 64 characters of a name or value.
@@ -97,6 +99,7 @@ func (in input) ignored(r *http.Request) (notes warnings) {
 		case in == jobInput && (name == IDHeader || name == keyHeader):
 		case in == jobInput && strings.HasPrefix(name, FieldPrefix):
 			notes.checkHeaderName(name[len(FieldPrefix):])
+		case in == batchInput && name == joboption.CombineHeader:
 		case in.submits() && isOptionHeader(name), in == runAtInput && name == runAtHeader:
 		case meantForWorkpull(name):
 			notes.add("the header %.64q was ignored; wanted %s", name, in.wantedHeader(name))
