@@ -46,7 +46,7 @@ type combined struct {
 	err      error
 }
 
-// noteOffer reads from the answer to a single submission whether the producer takes combined batches.
+// noteOffer reads from the answer to an accepted job whether the producer takes combined batches.
 func (c *Combiner) noteOffer(answer http.Header) {
 	if c == nil {
 		return
@@ -157,7 +157,8 @@ func (r *combined) receipt(index int) (Receipt, error) {
 		}
 		err = &outcome.Refusal
 	}
-	if isFinal(err) || !mayBeAccepted(err) {
+	refusal, refused := errors.AsType[*Refusal](err)
+	if refused && isFinal(err) && refusal.Status < http.StatusInternalServerError || errors.Is(err, ErrTooOld) || !mayBeAccepted(err) {
 		return Receipt{}, errSendAlone
 	}
 	return Receipt{}, err

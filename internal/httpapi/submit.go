@@ -48,11 +48,13 @@ func (c *Client) Submit(ctx context.Context, s Submission) (r Receipt, err error
 func (c *Client) submitAlone(ctx context.Context, s Submission) (r Receipt, err error) {
 	answer, err := c.send(ctx, http.MethodPost, "/v1/jobs?id="+url.QueryEscape(s.ID), s.Header, s.Body)
 	if err == nil {
-		c.Combiner.noteOffer(answer.Header)
 		err = answer.Decode(&r)
 	}
 	if err == nil && (r.ID != s.ID || r.State == "") {
 		err = answer.notOfProducer()
+	}
+	if err == nil {
+		c.Combiner.noteOffer(answer.Header)
 	}
 	return r, err
 }

@@ -47,9 +47,11 @@ paths:
       responses:
         "200":
           description: The job is confirmed. Its id was known, or the request has waited.
+          headers: {Workpull-Combine: {$ref: "#/components/headers/Combine"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/Submission"}}}
         "202":
           description: The job is accepted. A durable queue has stored it.
+          headers: {Workpull-Combine: {$ref: "#/components/headers/Combine"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/Submission"}}}
         "409":
           description: The job with this id is dead, canceled or dropped.
@@ -99,6 +101,10 @@ paths:
         - $ref: "#/components/parameters/Timeout"
         - $ref: "#/components/parameters/Traceparent"
         - $ref: "#/components/parameters/Tracestate"
+        - name: Workpull-Combine
+          in: header
+          schema: {type: boolean, enum: [true]}
+          description: The lines are the submissions of unrelated callers, so none waits for room. The batch has at most 128 lines and 64 KiB.
       requestBody:
         required: true
         content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/Batch"}}}
@@ -110,9 +116,11 @@ paths:
           description: A line is refused. Do not repeat the whole batch. Each line's answer says what to do.
           content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}}
         "429":
-          description: A line got 429. Send the batch again.
+          description: A line got 429, or a combined batch is refused with a `Problem`. Send the batch again.
           headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
-          content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}}
+          content:
+            application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}
+            application/json: {schema: {$ref: "#/components/schemas/Problem"}}
         "503":
           description: A line got 503, or the whole batch is refused with a `Problem`. Send the batch again.
           headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
@@ -399,6 +407,7 @@ components:
     After: {name: after, in: query, schema: {type: string}, description: The `next` of an earlier answer with the same selection.}
 
   headers:
+    Combine: {schema: {type: boolean}, description: The producer takes batches with this header.}
     RetryAfter: {required: true, schema: {type: integer, minimum: 1}, description: The seconds to wait before a retry.}
 
   responses:

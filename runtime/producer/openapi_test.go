@@ -90,7 +90,7 @@ func inputsOf(to route) (names []string) {
 			names = append(names, "query "+name)
 		}
 	}
-	headers := []string{IDHeader, keyHeader}
+	headers := []string{IDHeader, keyHeader, joboption.CombineHeader}
 	for _, option := range joboption.All() {
 		headers = append(headers, option.Header)
 	}

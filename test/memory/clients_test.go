@@ -16,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/jobid"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/producer"
 )
@@ -99,6 +100,17 @@ func (s *system) submit(clients, n, size int, headers ...string) {
 	prefix := rand.Text()
 	inParallel(clients, n, func(number int) {
 		s.insist("POST", fmt.Sprintf("/v1/jobs?id=%s-%d", prefix, number), noise[number:][:size], headers...)
+	})
+}
+
+// submitBatches has a number of clients submit n batches. Each line has the fields and an id, so that a refused batch can be repeated.
+func (s *system) submitBatches(clients, n, lines int, fields string) {
+	inParallel(clients, n, func(int) {
+		var batch []byte
+		for range lines {
+			batch = fmt.Appendf(batch, "{\"id\":%q,%s}\n", jobid.New(time.Now()), fields)
+		}
+		s.insist("POST", "/v1/batch", batch)
 	})
 }
 

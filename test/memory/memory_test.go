@@ -47,8 +47,9 @@ func TestAThousandSlotsRunLargeJobs(t *testing.T) {
 func TestBatchesBesideSingleJobs(t *testing.T) {
 	onEachQueue(t, nil, func(s *system) {
 		var batches sync.WaitGroup
-		batch := []byte(strings.Repeat(`{"base64":"`+base64.StdEncoding.EncodeToString(noise[:megabyte])+`"}`+"\n", 40))
-		batches.Go(func() { inParallel(16, 16, func(int) { s.insist("POST", "/v1/batch", batch) }) })
+		batches.Go(func() {
+			s.submitBatches(16, 16, 40, `"base64":"`+base64.StdEncoding.EncodeToString(noise[:megabyte])+`"`)
+		})
 		s.submit(300, 600, megabyte)
 		batches.Wait()
 	})
@@ -127,8 +128,7 @@ func TestScheduledJobsThatAllFail(t *testing.T) {
 
 func TestScheduledJobsBesideLargeJobsAndManyClients(t *testing.T) {
 	onEachQueue(t, map[string]string{podenv.ResultRetention: "1h"}, func(s *system) {
-		batch := []byte(strings.Repeat(`{"text":"x","runAt":"24h"}`+"\n", 10_000))
-		inParallel(2, 28, func(int) { s.insist("POST", "/v1/batch", batch) })
+		s.submitBatches(2, 28, 10_000, `"text":"x","runAt":"24h"`)
 		s.restartProducer()
 		s.addWorkers(4, 50)
 		inParallel(3000, 3000, func(n int) {
@@ -157,8 +157,7 @@ func TestHTTPSClientsWithManyHeadersWaitBesideABacklog(t *testing.T) {
 		t.Run(queue, func(t *testing.T) {
 			s := start(t, queue, map[string]string{podenv.IntakeTLSDir: t.TempDir()})
 			if queue == podenv.QueueEmbedded {
-				batch := []byte(strings.Repeat(`{"text":"x","runAt":"24h"}`+"\n", 10_000))
-				inParallel(2, 28, func(int) { s.insist("POST", "/v1/batch", batch) })
+				s.submitBatches(2, 28, 10_000, `"text":"x","runAt":"24h"`)
 				s.restartProducer()
 			}
 			inParallel(3200, 3200, func(int) {

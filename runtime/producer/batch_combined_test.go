@@ -1,0 +1,60 @@
+package producer
+
+import (
+	"fmt"
+	"net"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+// beginCombined sends the headers of a combined batch that has length bytes.
+func (r *running) beginCombined(t *testing.T, length int) net.Conn {
+	t.Helper()
+	connection := r.dial(t)
+	_, err := fmt.Fprintf(connection, "POST /v1/batch HTTP/1.1\r\nHost: x\r\nWorkpull-Combine: true\r\nContent-Length: %d\r\n\r\n", length)
+	require.NoError(t, err)
+	return connection
+}
+
+func (r *running) combined(t *testing.T, lines string) batchResponse {
+	t.Helper()
+	return endBatch(t, r.beginCombined(t, len(lines)), lines)
+}
+
+func TestLimitsOfACombinedBatch(t *testing.T) {
+	t.Parallel()
+	p, r := ready(t, nil)
+	require.Equal(t, 413, endBatch(t, r.beginCombined(t, joboption.CombinedBytes+1), "").code)
+	require.Equal(t, batchTotals{Accepted: 128, Refused: 1, UnreadFrom: 129}, r.combined(t, jobLines(1, 200)).totals)
+
+	await.True(t, "none is in progress", func() bool { return len(p.intake.batches.combined) == 0 })
+	line := jobLines(1, 1)
+	var open []net.Conn
+	for range maxCombined {
+		open = append(open, r.beginCombined(t, len(line)))
+	}
+	await.True(t, "all have begun", func() bool { return len(p.intake.batches.combined) == maxCombined })
+	refused := r.combined(t, line)
+	require.Equal(t, 429, refused.code)
+	require.Contains(t, refused.problem(t).Error, "32 combined batches")
+	require.Equal(t, 200, r.batch(t, line).code, "other batches have their own slots")
+	for _, connection := range open {
+		require.Equal(t, 200, endBatch(t, connection, line).code)
+	}
+}
+
+func TestALineWithoutRoomDelaysNoOtherLineOfACombinedBatch(t *testing.T) {
+	t.Parallel()
+	p, r := ready(t, map[string]string{podenv.MaxPending: "1", podenv.Backoff: "30s", podenv.BackoffMax: "30s"})
+	p.intake.batches.lineRoom, p.intake.batches.batchRoom = time.Hour, time.Hour
+	spawnHandler(t, p, &handler{reject: true}) // without a worker, no batch waits
+	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs", "x").code)
+	r.until(t, "a delayed job fills the backlog", func(s Status) bool { return s.Delayed == 1 })
+	require.Equal(t, []int{429, 202}, r.combined(t, jobLines(3, 3)+`{"id":"urgent","text":"x","priority":"high"}`).statuses())
+}
