@@ -103,6 +103,20 @@ func TestResultsOfFiveHundredSlotsOverloadTheQueue(t *testing.T) {
 	})
 }
 
+func TestManyPodsReturnResultsAtOneMoment(t *testing.T) {
+	const pods, slots = 200, 8
+	s := start(t, podenv.QueueEmbedded, map[string]string{podenv.ResultRetention: "1h"})
+	for started := 20; started <= pods; started += 20 {
+		s.addWorkers(20, slots)
+		await.True(t, "the workers register", func() bool {
+			status, err := s.status()
+			return err == nil && len(status.Workers) == started*slots
+		})
+	}
+	s.submit(8, pods*slots, 1, "Workpull-Header-Ends", time.Now().Add(20*time.Second).Format(time.RFC3339), result, "250000")
+	s.awaitConfirmed(pods * slots)
+}
+
 func TestDeadJobsWithLongReasons(t *testing.T) {
 	onEachQueue(t, map[string]string{podenv.Backoff: "1ms", podenv.BackoffMax: "1ms"}, func(s *system) {
 		s.addWorkers(1, 8)

@@ -55,6 +55,9 @@ func TestMain(m *testing.M) {
 // handle does what a job's headers ask for.
 func handle(ctx context.Context, job *worker.Job) error {
 	takes, _ := time.ParseDuration(job.Header["takes"]) // 0 without the header
+	if ends, err := time.Parse(time.RFC3339, job.Header["ends"]); err == nil {
+		takes = time.Until(ends)
+	}
 	select {
 	case <-time.After(takes):
 	case <-ctx.Done():
@@ -164,11 +167,11 @@ func (s *system) restartProducer() {
 // addWorkers starts worker processes with a number of slots each.
 func (s *system) addWorkers(processes, slots int) {
 	for range processes {
-		environment := ports(s.T)
-		maps.Copy(environment, map[string]string{
+		environment := map[string]string{
+			podenv.Producer: "jobs", podenv.RemotingPort: strconv.Itoa(testport.Free(s, 1)[0]), podenv.HealthPort: "0",
 			role: "worker", podenv.Concurrency: strconv.Itoa(slots), podenv.ProducerHost: "127.0.0.1",
 			podenv.LinkPort: s.environment[podenv.LinkPort], "WORKPULL_PRODUCER_PORT": s.environment[podenv.RemotingPort],
-		})
+		}
 		s.workers = append(s.workers, s.run(environment, os.Args[0]))
 	}
 }
