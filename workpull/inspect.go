@@ -40,6 +40,8 @@ type Snapshot struct {
 	DeadlineSlots int
 	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
 	AvoidedSlots int
+	// JobMemory is the part of their share of the memory limit that unfinished and dead jobs use. From 1 on, new jobs have no room.
+	JobMemory float64
 	// Running jobs are those in flight that their worker says have started, the
 	// others are Buffered.
 	Running, Buffered int
@@ -121,8 +123,8 @@ func (c *producerController) snapshot(now time.Duration) Snapshot {
 		Running: state.Running, Buffered: state.Buffered, OldestAge: state.OldestAge, UnstartedAge: state.UnstartedAge, RunningAge: state.RunningAge,
 		Accepted: state.Accepted, Confirmed: state.Confirmed, Requeued: state.Requeued, Rejected: state.Rejected, Recalled: state.Recalled, Adopted: state.Adopted, Timed: state.Timed, Worked: state.Worked,
 		Scheduled: state.Scheduled, NextDue: state.NextDue, Arrived: state.Arrived, Expired: state.Expired, DeadlineSlots: state.DeadlineSlots, AvoidedSlots: state.AvoidedSlots,
-		IllegalStateChanges: state.IllegalStateChanges,
-		Groups:              state.Groups, FullGroups: state.FullGroups, FullGroupClasses: state.FullGroupClasses, Blocked: state.Blocked, ArrivedBlocked: state.ArrivedBlocked,
+		IllegalStateChanges: state.IllegalStateChanges, JobMemory: state.JobMemory,
+		Groups: state.Groups, FullGroups: state.FullGroups, FullGroupClasses: state.FullGroupClasses, Blocked: state.Blocked, ArrivedBlocked: state.ArrivedBlocked,
 		GroupConcurrency: state.GroupConcurrency, RateLimit: RateLimit(state.RateLimit), RateWait: state.RateWait, DeclinedInARow: state.DeclinedInARow,
 		Snoozed: state.Snoozed, Canceled: state.Canceled, Workers: make([]WorkerSnapshot, len(state.Workers)),
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -26,6 +27,10 @@ func TestAMemoryQueueRefusesAtItsShareOfTheLimit(t *testing.T) {
 	}
 	require.Equal(t, http.StatusTooManyRequests, r.call(t, "POST", "/v1/batch", `{"id":"line","text":"x"}`).code)
 	require.Equal(t, http.StatusAccepted, r.call(t, "POST", "/v1/jobs?id=3", body).code, "a known job needs no room")
+	await.True(t, "a metric shows it", func() bool {
+		_, metrics := r.get(t, podenv.MetricsPath)
+		return strings.Contains(metrics, "\nworkpull_job_memory_ratio 1.0")
+	})
 
 	require.Equal(t, http.StatusOK, r.call(t, "POST", "/v1/jobs/3/cancel", "").code)
 	r.answers(t, http.StatusAccepted, "POST", "/v1/jobs", body)

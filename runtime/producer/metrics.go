@@ -19,7 +19,7 @@ type metrics struct {
 
 	endpoint endpoint
 	scheduled, waiting, inFlight, delayed, dead, running, workers, processes, active, unstartedAge, runningAge,
-	blocked, groups, rateWait, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, illegal scraped
+	blocked, groups, rateWait, jobMemory, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, illegal scraped
 	jobTime *prometheus.Desc
 }
 
@@ -64,6 +64,7 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 		blocked:   gauge("workpull_jobs_blocked", "Waiting jobs that cannot start because of `delivery.groupConcurrency`."),
 		groups:    gauge("workpull_groups", "Groups that have waiting, delayed or dispatched jobs."),
 		rateWait:  gauge("workpull_rate_limit_wait_seconds", "Time until `delivery.rateLimit` allows the next start. 0 if a job may start now."),
+		jobMemory: gauge("workpull_job_memory_ratio", "Part of their share of the memory limit that unfinished and dead jobs use. From 1 on, new jobs get 429."),
 		inFlight:  gauge("workpull_jobs_in_flight", "Jobs that are dispatched to workers, running or buffered."),
 		delayed:   gauge("workpull_jobs_delayed", "Failed or snoozed jobs that wait for their next run."),
 		dead:      gauge("workpull_jobs_dead", "Dead letters: jobs that have used all their attempts, or that a handler declared dead."),
@@ -97,7 +98,7 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 // Describe implements prometheus.Collector.
 func (m *metrics) Describe(to chan<- *prometheus.Desc) {
 	for _, s := range []scraped{m.scheduled, m.expired, m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes,
-		m.blocked, m.groups, m.rateWait, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled, m.illegal, m.unstartedAge, m.runningAge} {
+		m.blocked, m.groups, m.rateWait, m.jobMemory, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled, m.illegal, m.unstartedAge, m.runningAge} {
 		to <- s.desc
 	}
 	to <- m.jobTime
@@ -129,6 +130,7 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 	to <- m.blocked.sample(float64(s.Blocked))
 	to <- m.groups.sample(float64(s.Groups))
 	to <- m.rateWait.sample(s.RateWait.Seconds())
+	to <- m.jobMemory.sample(s.JobMemory)
 	to <- m.inFlight.sample(float64(s.InFlight))
 	to <- m.delayed.sample(float64(s.Delayed))
 	to <- m.dead.sample(float64(s.Dead))

@@ -217,4 +217,4 @@ groups:
           severity: warning
         annotations:
           summary: A Producer is refusing jobs because its backlog is full.
-          description: Add workers to Producer {{ $labels.namespace }}/{{ $labels.producer }}, or raise its spec.intake.maxPending.
+          description: Add workers to Producer {{ $labels.namespace }}/{{ $labels.producer }}, or raise its spec.intake.maxPending. If workpull_job_memory_ratio is 1 or more, remove dead jobs or raise its memory limit.

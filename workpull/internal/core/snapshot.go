@@ -32,6 +32,8 @@ type Snapshot struct {
 	DeadlineSlots int
 	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
 	AvoidedSlots int
+	// JobMemory is the part of their share of the memory limit that unfinished and dead jobs use. From 1 on, new jobs have no room.
+	JobMemory float64
 	// Running jobs are those in flight that are known to have started, the
 	// others are Buffered. A worker says within FlushDelay what has started.
 	Running, Buffered int
@@ -131,6 +133,7 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 		Session: p.session, Epoch: p.lane.epoch, Waiting: p.backlog(), Delayed: len(p.delayed), Dead: p.dead.length,
 		Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued, Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked,
 		Scheduled: p.scheduled.length, NextDue: p.nextDue(now), Arrived: p.arrived, Expired: p.expired,
+		JobMemory:           float64(p.JobBytes()) / float64(max(1, p.Budget.Jobs)),
 		IllegalStateChanges: p.illegal.count, DeadlineSlots: p.overload.slots(), AvoidedSlots: p.avoidedSlots(now),
 		Groups: len(p.groups.byName), FullGroups: p.groups.full, FullGroupClasses: p.groups.classes, Blocked: p.groups.blocked, ArrivedBlocked: p.arrivedBlocked,
 		GroupConcurrency: p.cfg.GroupConcurrency, RateLimit: p.cfg.RateLimit, RateWait: p.rateWait(now), DeclinedInARow: p.declinedInARow,
