@@ -133,21 +133,37 @@ func TestCombinedSubmissions(t *testing.T) {
 		require.Equal(t, combinedFirst, g.submissions())
 		require.Equal(t, [][]string{{receipt.ID}, {receipt.ID}}, g.submitted())
 	})
-	t.Run("without retries, a lost answer is an error", func(t *testing.T) {
-		c, g := busyClient(t, r, client.Config{RetryFor: -1}, pass)
-		g.spoil(loseAnswer, pass)
-		_, err := c.Submit(t.Context(), client.Job{})
-		require.ErrorIs(t, err, client.ErrUnavailable)
-		require.Equal(t, combinedOnly, g.submissions())
+	t.Run("a gateway that fails a batch fails no call, and gets no further batch", func(t *testing.T) {
+		for _, status := range []int{200, 302, 404, 429, 500, 502} {
+			c, g := busyClient(t, r, client.Config{RetryFor: -1}, pass)
+			g.spoil(reply(status, "a page"), pass)
+			for range 2 {
+				_, err := c.Submit(t.Context(), client.Job{})
+				require.NoError(t, err, status)
+			}
+			require.Equal(t, slices.Concat(combinedFirst, aloneOnly), g.submissions(), status)
+		}
 	})
-	t.Run("a gateway that refuses batches gets no further one", func(t *testing.T) {
-		c, g := busyClient(t, r, client.Config{RetryFor: -1}, pass)
-		g.spoil(reply(http.StatusNotFound, "no such route"), pass)
+	t.Run("an older producer gets no further batch", func(t *testing.T) {
+		c, g := busyClient(t, r, client.Config{}, pass)
+		g.spoil(func(w http.ResponseWriter, r *http.Request, producer http.Handler) {
+			r.Header.Del("Workpull-Combine")
+			producer.ServeHTTP(w, r)
+		})
 		for range 2 {
 			_, err := c.Submit(t.Context(), client.Job{})
 			require.NoError(t, err)
 		}
-		require.Equal(t, slices.Concat(combinedFirst, aloneOnly), g.submissions())
+		require.Equal(t, combinedFirst, g.submissions())
+	})
+	t.Run("a time keeps the seconds of its zone", func(t *testing.T) {
+		c, _ := busyClient(t, r, client.Config{}, pass)
+		runAt := time.Now().Add(time.Hour).Truncate(time.Second).In(time.FixedZone("", 3645))
+		receipt, err := c.Submit(t.Context(), client.Job{Options: job.Options{RunAt: runAt}})
+		require.NoError(t, err)
+		stored, err := idle.Get(t.Context(), receipt.ID)
+		require.NoError(t, err)
+		require.WithinDuration(t, runAt, stored.RunAt, 0)
 	})
 	t.Run("a caller's context ends its call", func(t *testing.T) {
 		c, g := busyClient(t, r, client.Config{}, pass)
@@ -170,6 +186,7 @@ func TestCombinedSubmissions(t *testing.T) {
 			"for a producer that does not offer it": {client.Config{}, released},
 			"with a transport of the caller":        {client.Config{Transport: http.DefaultTransport}, pass},
 			"if each request has a warning":         {client.Config{Header: http.Header{"Workpull-Typo": {"x"}}}, pass},
+			"if each id has a warning":              {client.Config{Header: http.Header{"Idempotency-Key": {"x"}}}, pass},
 		} {
 			c, g := busyClient(t, r, test.config, test.first)
 			_, err := c.Submit(t.Context(), client.Job{})

@@ -77,6 +77,7 @@ func (j Job) requestHeader() http.Header {
 
 // line returns the job as a line of POST /v1/batch.
 func (j Job) line() ([]byte, error) {
+	j.Options.RunAt, j.Options.Deadline = j.Options.RunAt.UTC(), j.Options.Deadline.UTC() // JSON drops the seconds of a zone's offset
 	return json.Marshal(struct {
 		ID          string            `json:"id"`
 		Base64      string            `json:"base64"`

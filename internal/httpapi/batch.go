@@ -78,7 +78,7 @@ func (c *Client) SubmitBatch(ctx context.Context, b Batch) error {
 		if ctx.Err() != nil {
 			return Final{context.Cause(ctx)}
 		}
-		outcomes, err := c.sendBatch(requestCtx, b.Lines, open, OptionHeader(b.Options))
+		outcomes, err := c.sendBatch(requestCtx, b.Lines, open, b.Options)
 		for _, i := range open[len(outcomes):] {
 			inDoubt[i] = inDoubt[i] || mayBeAccepted(err)
 		}
@@ -106,23 +106,32 @@ func (c *Client) SubmitBatch(ctx context.Context, b Batch) error {
 
 // sendBatch makes one request with the open lines. It returns the outcomes of the lines that the
 // producer has read, and an error unless those are all.
-func (c *Client) sendBatch(ctx context.Context, lines []Line, open []int, header http.Header) ([]Outcome, error) {
+func (c *Client) sendBatch(ctx context.Context, lines []Line, open []int, options job.Options) ([]Outcome, error) {
+	answer, err := c.sendLines(ctx, lines, open, OptionHeader(options))
+	if err != nil {
+		return nil, err
+	}
+	return answer.outcomes(lines, open)
+}
+
+func (c *Client) sendLines(ctx context.Context, lines []Line, open []int, header http.Header) (*Answer, error) {
 	var body []byte
 	for _, i := range open {
 		body = append(append(body, lines[i].Text...), '\n')
 	}
-	answer, err := c.send(ctx, http.MethodPost, "/v1/batch", header, body)
-	if err != nil {
-		return nil, err
-	}
-	if !strings.HasPrefix(answer.Header.Get("Content-Type"), "application/x-ndjson") {
-		if err := answer.Err(); err != nil {
+	return c.send(ctx, http.MethodPost, "/v1/batch", header, body)
+}
+
+// outcomes reads the answer to the open lines of a batch.
+func (a *Answer) outcomes(lines []Line, open []int) ([]Outcome, error) {
+	if !strings.HasPrefix(a.Header.Get("Content-Type"), "application/x-ndjson") {
+		if err := a.Err(); err != nil {
 			return nil, err
 		}
-		return nil, answer.notOfProducer()
+		return nil, a.notOfProducer()
 	}
 	var outcomes []Outcome
-	for text := range bytes.Lines(answer.Body) {
+	for text := range bytes.Lines(a.Body) {
 		var line struct {
 			Outcome
 			Line       int `json:"line"`
@@ -132,13 +141,13 @@ func (c *Client) sendBatch(ctx context.Context, lines []Line, open []int, header
 		case json.Unmarshal(text, &line) != nil:
 			return nil, fmt.Errorf("line %d of the answer is not JSON", n+1)
 		case line.Line == n+1 && n < len(open) && line.answers(lines[open[n]]):
-			line.Index, line.retryAfter = open[n], answer.retryAfter()
+			line.Index, line.retryAfter = open[n], a.retryAfter()
 			if line.Problem != "" {
 				line.Job = jobIn(text)
 			}
 			outcomes = append(outcomes, line.Outcome)
 		case line.Line != 0 || n == 0 || line.UnreadFrom == 0 && n < len(open):
-			return nil, answer.notOfProducer()
+			return nil, a.notOfProducer()
 		case line.UnreadFrom > 0: // the last outcome stands for the rest, as after a slow upload
 			return outcomes[:n-1], errors.New(outcomes[n-1].Problem)
 		default:

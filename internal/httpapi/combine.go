@@ -2,8 +2,9 @@ package httpapi
 
 import (
 	"context"
-	"errors"
 	"net/http"
+	"net/http/httptrace"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,12 +18,9 @@ const (
 	combineWait  = 2 * time.Millisecond
 	// maxCombinedLine is the size of the largest line that is combined. A larger job gains little.
 	maxCombinedLine = 8 << 10
-	// refusedPause is how long nothing is combined after a combined batch was refused for good, as by a gateway.
-	refusedPause = time.Minute
+	// failurePause is how long nothing is combined after a whole batch has failed, as at a gateway without its route.
+	failurePause = time.Minute
 )
-
-// errSendAlone means that a job was not accepted in a combined batch, and that a request of its own gets the exact answer.
-var errSendAlone = errors.New("the job needs a request of its own")
 
 // Combiner sends the concurrent submissions of one Client as batches, if the producer offers that.
 // A nil Combiner combines nothing.
@@ -38,6 +36,7 @@ type Combiner struct {
 type combined struct {
 	client *Client
 	lines  []Line
+	open   []int // the lines whose callers still wait
 	bytes  int
 	timer  *time.Timer
 
@@ -46,7 +45,7 @@ type combined struct {
 	err      error
 }
 
-// noteOffer reads from the answer to an accepted job whether the producer takes combined batches.
+// noteOffer reads from a successful answer whether the producer takes combined batches.
 func (c *Combiner) noteOffer(answer http.Header) {
 	if c == nil {
 		return
@@ -56,30 +55,32 @@ func (c *Combiner) noteOffer(answer http.Header) {
 	c.offered = answer.Get(joboption.CombineHeader) != ""
 }
 
-// submit sends a job with others while the client is busy, and otherwise calls alone.
-func (c *Combiner) submit(ctx context.Context, client *Client, s Submission, alone func() (Receipt, error)) (Receipt, error) {
-	if c == nil || len(s.Body) > maxCombinedLine || ctx.Err() != nil {
-		return alone()
+// submit sends a job with others while the client is busy. It calls alone otherwise, and also if the batch has not
+// accepted the job, because only a request of its own gets the exact answer.
+func (c *Combiner) submit(ctx context.Context, client *Client, s Submission, alone func(inDoubt bool) (Receipt, error)) (Receipt, error) {
+	if c == nil || len(s.Body) > maxCombinedLine || ctx.Err() != nil || httptrace.ContextClientTrace(ctx) != nil {
+		return alone(false)
 	}
 	if c.beginAlone() {
 		defer c.end()
-		return alone()
+		return alone(false)
 	}
 	text, err := s.Line()
 	if err != nil || len(text) > maxCombinedLine {
-		return alone()
+		return alone(false)
 	}
 	request, index := c.add(client, Line{s.ID, text})
 	select {
 	case <-request.answered:
 	case <-ctx.Done():
+		c.withdraw(request, index)
 		return Receipt{}, context.Cause(ctx)
 	}
 	receipt, err := request.receipt(index)
-	if errors.Is(err, errSendAlone) {
-		return alone()
+	if err != nil {
+		return alone(mayBeAccepted(err))
 	}
-	return receipt, err
+	return receipt, nil
 }
 
 // beginAlone reports whether a submission gets a request of its own, and counts that request.
@@ -111,8 +112,18 @@ func (c *Combiner) add(client *Client, line Line) (*combined, int) {
 		})
 		c.next = request
 	}
-	c.next.lines, c.next.bytes = append(c.next.lines, line), c.next.bytes+len(line.Text)+1
-	return c.next, len(c.next.lines) - 1
+	next, index := c.next, len(c.next.lines)
+	next.lines, next.open, next.bytes = append(next.lines, line), append(next.open, index), next.bytes+len(line.Text)+1
+	return next, index
+}
+
+// withdraw takes a line out of a request that has not begun.
+func (c *Combiner) withdraw(request *combined, index int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.next == request {
+		request.open = slices.DeleteFunc(request.open, func(i int) bool { return i == index })
+	}
 }
 
 // end notes that a request is over.
@@ -129,37 +140,39 @@ func (c *Combiner) sendNext() {
 	request := c.next
 	request.timer.Stop()
 	c.next = nil
-	c.underWay++
-	go func() {
-		defer c.end()
-		defer close(request.answered)
-		all := make([]int, len(request.lines))
-		for i := range all {
-			all[i] = i
-		}
-		// No caller's context may end the request of the others. The client's time-out ends it.
-		request.outcomes, request.err = request.client.sendBatch(context.Background(), request.lines, all, http.Header{joboption.CombineHeader: {"true"}})
-		if isFinal(request.err) {
-			c.mu.Lock()
-			defer c.mu.Unlock()
-			c.pausedUntil = time.Now().Add(refusedPause)
-		}
-	}()
+	if len(request.open) > 0 {
+		c.underWay++
+		go c.send(request)
+	}
 }
 
-// receipt returns the answer to a line. Its error is errSendAlone, unless the job may have been accepted.
+// send makes a request. No caller's context may end it for the others, so only the client's time-out does.
+func (c *Combiner) send(r *combined) {
+	defer c.end()
+	defer close(r.answered)
+	var answer *Answer
+	answer, r.err = r.client.sendLines(context.Background(), r.lines, r.open, http.Header{joboption.CombineHeader: {"true"}})
+	if r.err == nil {
+		r.outcomes, r.err = answer.outcomes(r.lines, r.open)
+	}
+	switch {
+	case r.err == nil:
+		c.noteOffer(answer.Header)
+	case !Refused(r.err, http.StatusTooManyRequests):
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.pausedUntil = time.Now().Add(failurePause)
+	}
+}
+
+// receipt returns the answer to a line.
 func (r *combined) receipt(index int) (Receipt, error) {
-	err := r.err
-	if index < len(r.outcomes) {
-		outcome := &r.outcomes[index]
-		if outcome.Problem == "" {
-			return outcome.Receipt, nil
-		}
-		err = &outcome.Refusal
+	at, found := slices.BinarySearchFunc(r.outcomes, index, func(o Outcome, index int) int { return o.Index - index })
+	switch {
+	case !found:
+		return Receipt{}, r.err
+	case r.outcomes[at].Problem != "":
+		return Receipt{}, &r.outcomes[at].Refusal
 	}
-	refusal, refused := errors.AsType[*Refusal](err)
-	if refused && isFinal(err) && refusal.Status < http.StatusInternalServerError || errors.Is(err, ErrTooOld) || !mayBeAccepted(err) {
-		return Receipt{}, errSendAlone
-	}
-	return Receipt{}, err
+	return r.outcomes[at].Receipt, nil
 }

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -31,8 +32,11 @@ type Submission struct {
 // Submit submits one job. It is no batch of one, because a producer serves only a few batches at a time.
 // Only its first request can be a combined one.
 func (c *Client) Submit(ctx context.Context, s Submission) (r Receipt, err error) {
-	alone := func() (Receipt, error) { return c.submitAlone(ctx, s) }
 	inDoubt, combiner := false, c.Combiner
+	alone := func(mayExist bool) (Receipt, error) {
+		inDoubt = inDoubt || mayExist
+		return c.submitAlone(ctx, s)
+	}
 	err = c.Retry(ctx, func() (err error) {
 		r, err = combiner.submit(ctx, c, s, alone)
 		inDoubt, combiner = inDoubt || err != nil && mayBeAccepted(err), nil
@@ -59,8 +63,13 @@ func (c *Client) submitAlone(ctx context.Context, s Submission) (r Receipt, err 
 	return r, err
 }
 
-// mayBeAccepted reports whether a job can exist although its submission got this temporary error.
-func mayBeAccepted(err error) bool { return !Refused(err, http.StatusTooManyRequests) }
+// mayBeAccepted reports whether a job can exist although its submission got this error.
+func mayBeAccepted(err error) bool {
+	if refusal, ok := errors.AsType[*Refusal](err); ok && !refusal.Temporary() {
+		return refusal.Status >= http.StatusInternalServerError
+	}
+	return !Refused(err, http.StatusTooManyRequests)
+}
 
 // OptionHeader returns the headers for options.
 func OptionHeader(options job.Options) http.Header {

@@ -109,6 +109,9 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 		refused.write(w)
 		return
 	}
+	if combined {
+		offerCombining(w)
+	}
 	b.answers.write(w)
 }
 
@@ -411,9 +414,9 @@ func (b *batch) roomComes(kind admission.Kind, deadline time.Time) bool {
 	}
 }
 
-// haltAfter halts the batch if a line got 503.
+// haltAfter halts the batch if a line got 503. The lines of a combined batch do not depend on each other.
 func (b *batch) haltAfter(r *reply) {
-	if r.code == http.StatusServiceUnavailable {
+	if r.code == http.StatusServiceUnavailable && !b.combined {
 		b.halt = unavailable("the job was not submitted, because an earlier line got 503", tryLater)
 	}
 }

@@ -3,6 +3,7 @@ package producer
 import (
 	"fmt"
 	"net"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,7 +31,7 @@ func (r *running) combined(t *testing.T, lines string) batchResponse {
 func TestLimitsOfACombinedBatch(t *testing.T) {
 	t.Parallel()
 	p, r := ready(t, nil)
-	require.Equal(t, 413, endBatch(t, r.beginCombined(t, joboption.CombinedBytes+1), "").code)
+	require.Equal(t, 413, r.combined(t, strings.Repeat("x", joboption.CombinedBytes+1)).code)
 	require.Equal(t, batchTotals{Accepted: 128, Refused: 1, UnreadFrom: 129}, r.combined(t, jobLines(1, 200)).totals)
 
 	await.True(t, "none is in progress", func() bool { return len(p.intake.batches.combined) == 0 })
@@ -57,4 +58,10 @@ func TestALineWithoutRoomDelaysNoOtherLineOfACombinedBatch(t *testing.T) {
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs", "x").code)
 	r.until(t, "a delayed job fills the backlog", func(s Status) bool { return s.Delayed == 1 })
 	require.Equal(t, []int{429, 202}, r.combined(t, jobLines(3, 3)+`{"id":"urgent","text":"x","priority":"high"}`).statuses())
+}
+
+func TestALineWith503StopsNoOtherLineOfACombinedBatch(t *testing.T) {
+	b := &batch{combined: true}
+	b.haltAfter(unclear("a"))
+	require.Nil(t, b.halt)
 }

@@ -148,7 +148,7 @@ func (i *intake) submit(w http.ResponseWriter, r *http.Request) {
 	if wait > 0 && answered.problem == nil {
 		answered = i.awaitEndOfAccepted(r.Context(), w, answered, wait)
 	}
-	if answered.problem == nil {
+	if answered.problem == nil && len(notes) == 0 {
 		offerCombining(w)
 	}
 	answered.Warnings = append(answered.Warnings, notes...)

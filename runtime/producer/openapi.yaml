@@ -111,19 +111,21 @@ paths:
       responses:
         "200":
           description: Every line is accepted.
+          headers: {Workpull-Combine: {$ref: "#/components/headers/Combine"}}
           content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}}
         "422":
           description: A line is refused. Do not repeat the whole batch. Each line's answer says what to do.
+          headers: {Workpull-Combine: {$ref: "#/components/headers/Combine"}}
           content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}}
         "429":
           description: A line got 429, or a combined batch is refused with a `Problem`. Send the batch again.
-          headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
+          headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}, Workpull-Combine: {$ref: "#/components/headers/Combine"}}
           content:
             application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}
             application/json: {schema: {$ref: "#/components/schemas/Problem"}}
         "503":
           description: A line got 503, or the whole batch is refused with a `Problem`. Send the batch again.
-          headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
+          headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}, Workpull-Combine: {$ref: "#/components/headers/Combine"}}
           content:
             application/x-ndjson: {schema: {$ref: "#/components/schemas/BatchAnswer"}}
             application/json: {schema: {$ref: "#/components/schemas/Problem"}}
