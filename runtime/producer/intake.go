@@ -69,6 +69,7 @@ type intake struct {
 	lostJobs    atomic.Uint64                 // by restarts of a memory queue's controller
 	budget      budget.Budget
 	uploads     *uploads
+	pacing      pacing
 	bodies      downloads
 	results     results
 	batches     *batches
@@ -210,6 +211,9 @@ func (i *intake) read(w http.ResponseWriter, r *http.Request, reserved *reservat
 	case errors.As(err, &beyond):
 		return nil, tooLarge(maxBytes)
 	case err != nil:
+		if errors.Is(err, errBusy) {
+			i.pacing.advise(w, r, time.Now())
+		}
 		return nil, i.brokenUpload(err, fmt.Sprintf("a complete request within %s", readTimeout))
 	}
 	return payload, nil

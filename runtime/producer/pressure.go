@@ -3,6 +3,7 @@ package producer
 import (
 	"net/http"
 	runtimemetrics "runtime/metrics"
+	"time"
 )
 
 // The memory of a connection cannot be counted beforehand. It depends on TLS, on the request's headers and on
@@ -34,6 +35,7 @@ func (i *intake) shedding(next http.Handler, used func() int) http.Handler {
 		}
 		if short {
 			c.idle.closeOldest(evictAfter)
+			i.pacing.advise(w, r, time.Now())
 			unavailable("the producer has no memory for more clients at a time", tryLater).write(w)
 			return
 		}

@@ -42,9 +42,9 @@ func temporary(code int) bool {
 	return code == http.StatusTooManyRequests || code == http.StatusServiceUnavailable
 }
 
-// adviseRetry adds Retry-After to a response with a temporary status code.
+// adviseRetry adds Retry-After to a response with a temporary status code, unless it has one.
 func adviseRetry(w http.ResponseWriter, code int) {
-	if temporary(code) {
+	if temporary(code) && w.Header().Get("Retry-After") == "" {
 		w.Header().Set("Retry-After", strconv.Itoa(int(retryAfter.Seconds())))
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -77,7 +78,8 @@ func (s *system) insist(method, path string, body []byte, headers ...string) ans
 			s.Errorf("%s %s is still refused: %+v, %v", method, path, a, err)
 			return a
 		}
-		time.Sleep(2 * time.Second) // the advice of Retry-After
+		seconds, _ := strconv.Atoi(a.retryAfter) // 0 without an answer
+		time.Sleep(time.Duration(max(2, seconds)) * time.Second)
 	}
 }
 
