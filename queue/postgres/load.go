@@ -49,8 +49,11 @@ func (q *Queue) Reload(ctx context.Context, epoch workpull.QueueEpoch) (workpull
 func (q *Queue) load(ctx context.Context, writer *int64) (state workpull.WorkQueueState, epoch workpull.QueueEpoch, err error) {
 	own := q.watermark().latest()
 	// A database that went back may have an older schema, or none.
-	if p, err := q.connections(); err == nil && (p.postponed.Load() || p.ready.Load() && own.epoch != 0) {
-		_ = p.prepare(ctx, true) // the load needs no migration, and CheckMetadata reports that it is missing
+	if p, err := q.connections(); err == nil && (p.postponed.Load() || p.ready.Load() && q.watermark().furthest().epoch != 0) {
+		// Other errors are ignored: the load needs no migration, and CheckMetadata reports that it is missing.
+		if err := p.prepare(ctx, true, q.checkRestore); errors.Is(err, ErrRestoring) {
+			return workpull.WorkQueueState{}, workpull.QueueEpoch{}, err
+		}
 	}
 	patience := longestLoad
 	if writer == nil {

@@ -89,8 +89,8 @@ func (p *pool) release() {
 }
 
 // prepare migrates the schema, once. If again is set, it does so once more, and the
-// pool's other queues do not wait for that.
-func (p *pool) prepare(ctx context.Context, again bool) error {
+// pool's other queues do not wait for that. An error of allowed prevents the migration.
+func (p *pool) prepare(ctx context.Context, again bool, allowed func(context.Context, *pgx.Conn) error) error {
 	settled := func() bool { return p.ready.Load() && !again }
 	if settled() {
 		return nil
@@ -105,6 +105,9 @@ func (p *pool) prepare(ctx context.Context, again bool) error {
 		return nil
 	}
 	err := p.with(ctx, func(ctx context.Context, conn *pgx.Conn) error {
+		if err := allowed(ctx, conn); err != nil {
+			return err
+		}
 		err := migrate(ctx, conn, migrations())
 		if err == nil {
 			p.postponed.Store(false)

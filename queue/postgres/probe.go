@@ -31,7 +31,7 @@ const probeCatalog = `
 		FROM pg_proc p WHERE p.pronamespace = n.oid AND p.proname IN ('load_1', 'forget_1', 'keep_1', 'commit_1', 'commit_2', 'progress_1', 'payloads_1')) f`
 
 // Probe checks that Load could succeed: the server is reachable and takes writes, the role has its privileges, and the
-// schema is not too new. It returns the flow's epoch, or the zero value if the flow was never loaded.
+// schema is neither too new nor being restored. It returns the flow's epoch, or the zero value if the flow was never loaded.
 //
 // Probe writes nothing, does not wait for a writer, and fences none. If a connection does not answer before the
 // deadline of ctx, Probe closes the URL's other connections too, because each would cost another time-out.
@@ -61,6 +61,9 @@ func (p *pool) busy(err error) bool {
 }
 
 func (q *Queue) probe(ctx context.Context, p *pool, conn *pgx.Conn) (none workpull.QueueEpoch, err error) {
+	if err := q.checkRestore(ctx, conn); err != nil {
+		return none, err
+	}
 	var readOnly, tables, privileged bool
 	if err := (alone{conn}).QueryRow(ctx, probeCatalog).Scan(&readOnly, &tables, &privileged); err != nil {
 		return none, err

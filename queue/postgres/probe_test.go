@@ -110,8 +110,9 @@ func TestLoadMigratesADatabaseThatAProbeFoundEmpty(t *testing.T) {
 	_, _, err := q.Load(t.Context())
 	require.NoError(t, err)
 	server.Exec(t, database(t, url), "DROP SCHEMA workpull CASCADE")
-	_, err = q.Probe(t.Context())
+	other := open(t, url, "other") // it has never had a flow, so it waits for no restore
+	_, err = other.Probe(t.Context())
 	require.NoError(t, err)
-	_, _, err = open(t, url, "other").Load(t.Context())
+	_, _, err = other.Load(t.Context())
 	require.NoError(t, err)
 }

@@ -97,7 +97,7 @@ func (q *Queue) once(ctx context.Context, do func(context.Context, *pgx.Conn) er
 	if err != nil {
 		return err
 	}
-	if err := p.prepare(ctx, false); err != nil {
+	if err := p.prepare(ctx, false, q.checkRestore); err != nil {
 		return err
 	}
 	return p.with(ctx, do)

@@ -13,14 +13,9 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-var (
-	// ErrWentBack means that the database lacks writes that it has acknowledged, as after the promotion of an
-	// asynchronous standby or a restore. It is no fence: the writer's next Load or Reload succeeds.
-	ErrWentBack = errors.New("the database went back in time")
-	// ErrFlowMissing comes with ErrWentBack if the flow or its tables are missing or incomplete. A restore may be
-	// under way, which a load would disturb.
-	ErrFlowMissing = errors.New("the flow is missing or incomplete")
-)
+// ErrWentBack means that the database lacks writes that it has acknowledged, as after the promotion of an
+// asynchronous standby or a restore. It is no fence: the writer can load the flow again.
+var ErrWentBack = errors.New("the database went back in time")
 
 // Gap is what a database lacks of a writer's acknowledged writes.
 type Gap struct {
@@ -34,7 +29,8 @@ type Gap struct {
 // Watermark remembers how far a writer has come in a flow. A queue compares it with the database in each write,
 // in each load and in Verify. It is safe for concurrent use.
 type Watermark struct {
-	broken func(*Gap)
+	broken  func(*Gap)
+	restore restoreGuard
 
 	mu    sync.Mutex
 	own   position // zero before the first load
@@ -143,6 +139,7 @@ func (w *Watermark) begin(q *Queue, s start) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.restore.reset()
 	if s.position.epoch > w.own.epoch {
 		w.own, w.queue = s.position, q
 	}
@@ -151,8 +148,7 @@ func (w *Watermark) begin(q *Queue, s start) {
 // sighting is a flow as the database has it. The zero value is a missing flow.
 type sighting struct {
 	position
-	at      time.Time // of a write that the flow has
-	indexed bool      // a restore creates the indexes after all rows
+	at time.Time // of a write that the flow has
 }
 
 // behind reports whether the flow lacks writes of own, and no other writer has loaded it since.
@@ -172,14 +168,14 @@ func (s sighting) fence(own position) error {
 func sight(ctx context.Context, conn querier, flow string) (s sighting, err error) {
 	const query = `
 		SELECT f.epoch, coalesce(f.began, 0), coalesce(c.cursor, f.stored), coalesce(c.written, f.commits, 0),
-			greatest(c.at, to_timestamp(nullif(f.began, 0) / 1000000)), to_regclass('workpull.jobs_pkey') IS NOT NULL, pg_is_in_recovery()
+			greatest(c.at, to_timestamp(nullif(f.began, 0) / 1000000)), pg_is_in_recovery()
 		FROM (SELECT NULL::bigint AS loaded, NULL::bigint AS written, NULL::bigint AS cursor) absent
 		LEFT JOIN LATERAL (SELECT number, epoch, completed, loaded AS began, cursor AS stored, written AS commits FROM workpull.flows WHERE flow = $1) f ON true
 		LEFT JOIN LATERAL (SELECT cursor, written, at FROM workpull.completed WHERE flow = f.number AND last > f.completed ORDER BY last DESC LIMIT 1) c ON true`
 	var epoch, cursor *int64
 	var at *time.Time
 	var standby bool
-	switch err := conn.QueryRow(ctx, query, flow).Scan(&epoch, &s.loaded, &cursor, &s.written, &at, &s.indexed, &standby); {
+	switch err := conn.QueryRow(ctx, query, flow).Scan(&epoch, &s.loaded, &cursor, &s.written, &at, &standby); {
 	case err != nil:
 		return sighting{}, err
 	case standby: // it may only lag
@@ -234,8 +230,6 @@ func (q *Queue) verify(ctx context.Context, own position) error {
 		return found.fence(own)
 	case found.reaches(own):
 		return nil
-	case !found.indexed:
-		return fmt.Errorf("%w: %w", ErrWentBack, ErrFlowMissing)
 	}
 	return wentBack(found.gap(own))
 }

@@ -152,20 +152,6 @@ func TestAStandbyReportsTheGapInWhatItHasProbed(t *testing.T) {
 	}
 }
 
-func TestAMissingSchemaIsCreatedAgainOnlyByALoad(t *testing.T) {
-	url := pgtest.Shared(t).Database(t)
-	w, conn := newWatched(t, url, "f"), connect(t, url)
-	_, err := conn.Exec(t.Context(), "DROP SCHEMA workpull CASCADE")
-	require.NoError(t, err)
-	w.wentBack(w.verify())
-	require.ErrorIs(t, w.verify(), ErrFlowMissing)
-	require.Zero(t, count(t, conn, "pg_namespace WHERE nspname = 'workpull'"))
-	_, err = w.reload()
-	require.NoError(t, err)
-	require.Equal(t, []*Gap{{Jobs: 1, Commits: 1}}, w.gaps)
-	require.NoError(t, w.store("kept"))
-}
-
 func TestLostJobsAreNoticedWithAReleasedSchema(t *testing.T) {
 	server := pgtest.Shared(t)
 	url := server.Database(t)

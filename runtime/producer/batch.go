@@ -103,7 +103,11 @@ func (i *intake) submitBatch(w http.ResponseWriter, r *http.Request) {
 		return i.uploads.lines.reserve(ctx, bytes)
 	})
 	defer lines.room.release()
+	began := time.Now()
 	refused = b.submitAll(ctx, lines)
+	if b.answers.totals.Accepted > 0 && i.database.reloadedSince(began) {
+		refused = unavailable("the batch's jobs may not be stored: the database went back in time or had another writer meanwhile", "the whole batch again")
+	}
 	_ = connection.SetWriteDeadline(time.Now().Add(writeTimeout))
 	if refused != nil {
 		refused.write(w)

@@ -85,19 +85,24 @@ func (d *database) open() *postgres.Queue {
 
 // verified reports whether the database has all that a request can have read from memory since it began.
 func (d *database) verified(ctx context.Context, began time.Time) bool {
-	return d == nil || d.compareSince(ctx, began, true) && d.forgot.Load().Before(began)
+	return d == nil || d.compareSince(ctx, began) && !d.reloadedSince(began)
+}
+
+// reloadedSince reports whether the producer has discarded its memory of the flow since a time.
+func (d *database) reloadedSince(began time.Time) bool {
+	return d != nil && !d.forgot.Load().Before(began)
 }
 
 // watch compares at each interval until ctx ends.
 func (d *database) watch(ctx context.Context) {
 	for d != nil && pause(ctx, verifyInterval) == nil {
-		d.compareSince(ctx, time.Now(), false)
+		d.compareSince(ctx, time.Now())
 	}
 }
 
 // compareSince returns the result of a comparison that began after a time. One comparison serves all requests and
 // lines of a batch that arrived before it.
-func (d *database) compareSince(ctx context.Context, since time.Time, requested bool) bool {
+func (d *database) compareSince(ctx context.Context, since time.Time) bool {
 	if last := d.last.Load(); last.began.After(since) {
 		return last.equal
 	}
@@ -109,16 +114,15 @@ func (d *database) compareSince(ctx context.Context, since time.Time, requested 
 	}
 	if !d.last.Load().began.After(since) {
 		next := &comparison{began: time.Now()}
-		next.equal = d.compare(context.WithoutCancel(ctx), requested) // others wait for it too
+		next.equal = d.compare(context.WithoutCancel(ctx)) // others wait for it too
 		d.last.Store(next)
 	}
 	return d.last.Load().equal
 }
 
 // compare asks the database. It makes the controller reload if the database has lost writes or has another writer.
-// A missing flow may be a restore under way, so only a client's request creates it again. Other errors are left to
-// the next write.
-func (d *database) compare(ctx context.Context, requested bool) (equal bool) {
+// Other errors are left to the next write.
+func (d *database) compare(ctx context.Context) (equal bool) {
 	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)
 	defer cancel()
 	pid, _, _ := d.source.parts()
@@ -126,9 +130,7 @@ func (d *database) compare(ctx context.Context, requested bool) (equal bool) {
 		return false
 	}
 	epoch, err := d.watermark.Verify(ctx)
-	switch {
-	case errors.Is(err, postgres.ErrFlowMissing) && !requested:
-	case errors.Is(err, postgres.ErrWentBack), errors.Is(err, workpull.ErrQueueFenced):
+	if errors.Is(err, postgres.ErrWentBack) || errors.Is(err, workpull.ErrQueueFenced) {
 		_ = workpull.Reload(ctx, pid, epoch) // the next comparison repeats it
 	}
 	return err == nil

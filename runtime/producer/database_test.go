@@ -35,6 +35,33 @@ func (r *running) retried(t *testing.T, path, body string) (answer string) {
 	return answer
 }
 
+// openBatch is a batch whose lines are sent one by one.
+type openBatch struct {
+	body     *io.PipeWriter
+	answered chan string
+}
+
+func beginBatch(r *running) *openBatch {
+	lines, body := io.Pipe()
+	b := &openBatch{body, make(chan string, 1)}
+	go func() {
+		if answer, err := http.Post(r.base+"/v1/batch", "application/x-ndjson", lines); err == nil {
+			text, _ := io.ReadAll(answer.Body)
+			b.answered <- string(text)
+			_ = answer.Body.Close()
+		}
+	}()
+	return b
+}
+
+func (b *openBatch) send(line string) { _, _ = io.WriteString(b.body, line+"\n") }
+
+func (b *openBatch) end(t *testing.T) (answer string) {
+	t.Helper()
+	require.NoError(t, b.body.Close())
+	return await.Value(t, "the batch's answer", b.answered)
+}
+
 // Each producer has its own flow. All lose their last commits in one promotion.
 func TestLostJobsAreTakenAgainAfterThePromotionOfAnAsynchronousStandby(t *testing.T) {
 	t.Parallel()
@@ -55,9 +82,7 @@ func TestLostJobsAreTakenAgainAfterThePromotionOfAnAsynchronousStandby(t *testin
 		require.Regexp(t, `^202 `, answer)
 		require.NotContains(t, answer, "known")
 	}
-	var slow *io.PipeReader
-	var sending *io.PipeWriter
-	answered := make(chan string, 1)
+	var slow, open *openBatch
 	cases := []struct {
 		name         string
 		lose, notice func(*testing.T, *process, *running)
@@ -82,23 +107,27 @@ func TestLostJobsAreTakenAgainAfterThePromotionOfAnAsynchronousStandby(t *testin
 		{name: "slow-batch", lost: 1, stored: "a,kept",
 			lose: func(t *testing.T, p *process, r *running) {
 				submit(t, p, r)
-				slow, sending = io.Pipe()
-				go func() {
-					if answer, err := http.Post(r.base+"/v1/batch", "application/x-ndjson", slow); err == nil {
-						text, _ := io.ReadAll(answer.Body)
-						answered <- string(text)
-						_ = answer.Body.Close()
-					}
-				}()
+				slow = beginBatch(r)
 				before := p.intake.database.last.Load()
-				_, _ = io.WriteString(sending, `{"id":"kept","text":"x"}`+"\n")
+				slow.send(`{"id":"kept","text":"x"}`)
 				await.True(t, "the batch has compared", func() bool { return p.intake.database.last.Load() != before })
 			},
 			notice: func(t *testing.T, p *process, r *running) {
-				_, _ = io.WriteString(sending, `{"id":"a","text":"x"}`+"\n")
-				require.NoError(t, sending.Close())
-				require.NotRegexp(t, `"id":"a".*"known":true`, await.Value(t, "the batch's answer", answered))
+				slow.send(`{"id":"a","text":"x"}`)
+				require.NotRegexp(t, `"id":"a".*"known":true`, slow.end(t))
 				r.retried(t, "/v1/jobs?id=a", "x")
+			},
+		},
+		{name: "open-batch", lost: 1, stored: "a,kept",
+			lose: func(t *testing.T, _ *process, r *running) {
+				open = beginBatch(r)
+				open.send(`{"id":"a","text":"x"}`)
+				r.becomes(t, "a", Waiting)
+			},
+			notice: func(t *testing.T, p *process, r *running) {
+				r.logged(t, "went back in time")
+				require.Contains(t, open.end(t), "may not be stored")
+				resubmit(t, p, r)
 			},
 		},
 		{name: "canceled", stored: "kept",

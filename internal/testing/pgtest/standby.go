@@ -75,13 +75,23 @@ func (s *Server) Detach(t testing.TB, standby *Server) {
 // one transaction. No session of the database ends.
 func (s *Server) Dump(t testing.TB, database string) (restore func()) {
 	t.Helper()
+	restoreWith := s.DumpForRestore(t, database)
+	return func() {
+		t.Helper()
+		restoreWith("--clean", "--if-exists", "--single-transaction")
+	}
+}
+
+// DumpForRestore is like Dump, but the caller chooses the flags of pg_restore.
+func (s *Server) DumpForRestore(t testing.TB, database string) (restore func(flags ...string)) {
+	t.Helper()
 	file := fmt.Sprintf("%d.dump", s.count())
 	if err := s.run("pg_dump", "--schema=workpull", "--format=custom", "--no-sync", "--file="+file, s.SocketURL(database)); err != nil {
 		t.Fatal(err)
 	}
-	return func() {
+	return func(flags ...string) {
 		t.Helper()
-		if err := s.run("pg_restore", "--clean", "--if-exists", "--single-transaction", "--dbname="+s.SocketURL(database), file); err != nil {
+		if err := s.run("pg_restore", append(flags, "--dbname="+s.SocketURL(database), file)...); err != nil {
 			t.Fatal(err)
 		}
 	}
