@@ -16,6 +16,9 @@
 // requeued for other workers. The errors [Snooze], [Dead] and [Unavailable] choose
 // other outcomes. [SetResult] gives a job a result, which clients can fetch.
 //
+// [JSON] and [JSONWithResult] make a Handler of a function with a typed body, and [Kinds] runs
+// several kinds of job in one pool.
+//
 // A job can therefore run more than once, so handlers should be idempotent.
 // [Job.ID] is the same in every run.
 //
