@@ -1,4 +1,4 @@
-// Command hello is a worker that greets the name in each job.
+// Command hello is a worker that greets the name in each job, and returns the greeting as its result.
 package main
 
 import (
@@ -11,12 +11,14 @@ import (
 )
 
 func main() {
-	worker.Main(func(_ context.Context, job *worker.Job) error {
+	worker.Main(func(ctx context.Context, job *worker.Job) error {
 		if len(job.Body) == 0 {
 			return errors.New("the job has no name") // the job is retried later
 		}
 		time.Sleep(time.Second) // stands in for real work
-		fmt.Printf("Hello, %s!\n", job.Body)
+		greeting := fmt.Sprintf("Hello, %s!\n", job.Body)
+		fmt.Print(greeting)
+		worker.SetResult(ctx, []byte(greeting), "text/plain; charset=utf-8")
 		return nil
 	})
 }
