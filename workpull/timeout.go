@@ -20,7 +20,8 @@ func WithReliableJobTimeout(timeout time.Duration) ProducerOption {
 
 // Deadline returns when the attempt times out, if it has a time-out. The worker actor must then stop the
 // job, and answer with Rejected. A rejection after the deadline gets a reason such as "timed out
-// after 30s". Any other answer counts as usual. The worker gets no job until it has answered.
+// after 30s". If its own reason begins with "timed out; ", the rest is appended. Any other answer
+// counts as usual. The worker gets no job until it has answered.
 func (m *Delivery) Deadline() (deadline time.Time, ok bool) {
 	if m.deadline == nil {
 		return time.Time{}, false

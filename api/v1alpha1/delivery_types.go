@@ -21,8 +21,8 @@ type Delivery struct {
 	// +kubebuilder:default={}
 	Backoff Backoff `json:"backoff,omitzero"`
 
-	// Time limit of one attempt, such as `30s` or `2h`. A handler that exceeds it is stopped, and the attempt fails. A job
-	// can have its own limit. Defaults to no limit.
+	// Time limit of one attempt, such as `30s` or `2h`. A handler that exceeds it is told to stop, and is restarted if it
+	// has not after 30 s. The attempt fails unless the handler still completes it. A job can have its own limit. Defaults to no limit.
 	// +optional
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20

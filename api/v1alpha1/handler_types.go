@@ -77,6 +77,12 @@ type HTTPHandler struct {
 	// middle of such an answer then also confirms the job.
 	// +optional
 	ConfirmOnClose bool `json:"confirmOnClose,omitempty"`
+
+	// Set it unless the route stops when its connection closes. After a cancellation or a time-out, the agent then leaves
+	// the connection open. The job keeps its slot until the answer, which counts as usual, or until the handler is
+	// restarted after 30 s. Without it, Node.js and uvicorn seem to have stopped at once, and the route runs beside the next job.
+	// +optional
+	IgnoresCancellation bool `json:"ignoresCancellation,omitempty"`
 }
 
 // HeaderValue is the value of an HTTP header.

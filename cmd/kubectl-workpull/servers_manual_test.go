@@ -19,6 +19,7 @@ type app struct {
 	command, settings string
 	file, route       string
 	setup             string // a shell script that creates the rest of the project
+	pool              string // the pool's fields, with worker left open for the handler
 }
 
 // setups create projects with the guards of production. The model has random weights and a token for each byte.
@@ -79,7 +80,7 @@ func manualApps(t *testing.T) map[string]app {
 	require.NoError(t, err)
 	apps := map[string]app{}
 	for _, row := range regexp.MustCompile("(?m)^\\| \\[(.+?)].*?`(.+?)` \\| `(.+?)`").FindAllStringSubmatch(string(table), -1) {
-		a := app{command: row[2], settings: row[3], setup: setups[row[1]]}
+		a := app{command: row[2], settings: row[3], setup: setups[row[1]], pool: "autoscaling: {minReplicas: 0, maxReplicas: 1}, worker: {concurrency: 2"}
 		if section := regexp.MustCompile("(?s)## " + row[1] + "\n\nIn `(.+?)`.*?```\\w+\n(.*?)```").FindStringSubmatch(string(reference)); section != nil {
 			a.file, a.route = section[1], section[2]
 		}
@@ -102,7 +103,7 @@ func (a app) with(t *testing.T, pairs ...string) app {
 	return a
 }
 
-// start runs the app in a pool without workers. Each job has one attempt, so a charged attempt makes it dead.
+// start runs the app in local mode. Each job has one attempt, so a charged attempt makes it dead.
 func (a app) start(t *testing.T) *plugin {
 	t.Helper()
 	dir := t.TempDir()
@@ -113,10 +114,9 @@ func (a app) start(t *testing.T) *plugin {
 	if a.file != "" {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, a.file), []byte(a.route), 0o600))
 	}
-	manifests := projectWith(t, "delivery: {maxAttempts: 1, results: {}}",
-		"autoscaling: {minReplicas: 0, maxReplicas: 1}, worker: {concurrency: 2, handler: {http: "+a.settings+"}}")
+	manifests := projectWith(t, "delivery: {maxAttempts: 1, backoff: {initial: 10ms}, results: {}}", a.pool+", handler: {http: "+a.settings+"}}")
 	// -n leaves out Debian's php.ini, which PHP's own images lack.
 	p := start(t, manifests, "--env=APP="+dir, `--run=mailers=cd "$APP"; `+strings.Replace(a.command, "php ", "php -n ", 1))
-	p.workers(0, "")
+	p.awaitProducer(0)
 	return p
 }

@@ -52,6 +52,9 @@ func httpEnv(h *v1alpha1.HTTPHandler) []corev1.EnvVar {
 	if h.ConfirmOnClose {
 		env = append(env, corev1.EnvVar{Name: podenv.HandlerConfirmOnClose, Value: "true"})
 	}
+	if h.IgnoresCancellation {
+		env = append(env, corev1.EnvVar{Name: podenv.HandlerIgnoresCancellation, Value: "true"})
+	}
 	if h.ReadyPath != "" {
 		env = append(env, corev1.EnvVar{Name: podenv.HandlerReadyPath, Value: h.ReadyPath})
 	}

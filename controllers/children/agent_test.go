@@ -31,10 +31,14 @@ func podWith(handler v1alpha1.Handler, change func(*corev1.PodSpec)) corev1.PodS
 	return pod.Spec
 }
 
-func TestAgentKeepsConnectionsOnlyIfAsked(t *testing.T) {
-	require.NotContains(t, env(handlerPod(func(*corev1.PodSpec) {}).Containers[1]), podenv.HandlerKeepAlive)
-	pod := podWith(v1alpha1.Handler{HTTP: &v1alpha1.HTTPHandler{KeepAlive: true}}, func(*corev1.PodSpec) {})
-	require.Equal(t, "true", env(pod.Containers[1])[podenv.HandlerKeepAlive])
+func TestAgentGetsASwitchOnlyIfItIsOn(t *testing.T) {
+	for name, handler := range map[string]*v1alpha1.HTTPHandler{
+		podenv.HandlerKeepAlive: {KeepAlive: true}, podenv.HandlerIgnoresCancellation: {IgnoresCancellation: true},
+	} {
+		require.NotContains(t, env(handlerPod(func(*corev1.PodSpec) {}).Containers[1]), name)
+		pod := podWith(v1alpha1.Handler{HTTP: handler}, func(*corev1.PodSpec) {})
+		require.Equal(t, "true", env(pod.Containers[1])[name])
+	}
 }
 
 func TestAgentGetsTheSettingsOfAWorker(t *testing.T) {

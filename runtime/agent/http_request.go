@@ -42,7 +42,7 @@ type poster struct {
 	pausing   atomic.Int32 // slots in their crashPause
 	logger    *slog.Logger
 
-	resendWarnings, phpWarnings rate.Sometimes
+	resendWarnings, phpWarnings, hangUpWarnings rate.Sometimes
 }
 
 func newPoster(to *server, s *settings, c clock.WithDelayedExecution) *poster {
@@ -50,6 +50,7 @@ func newPoster(to *server, s *settings, c clock.WithDelayedExecution) *poster {
 		server: to, settings: s, clock: c, kept: keptConnections{clock: c}, logger: slog.New(slog.DiscardHandler),
 		processes:      &serverProcesses{port: to.port, clock: c},
 		resendWarnings: rate.Sometimes{Interval: time.Minute}, phpWarnings: rate.Sometimes{Interval: time.Minute},
+		hangUpWarnings: rate.Sometimes{Interval: time.Minute},
 	}
 	p.start = p.requestStart(http.MethodPost, s.Path, s.KeepAlive)
 	return p
@@ -71,17 +72,18 @@ func (p *poster) host() string {
 	return cmp.Or(http.Header(p.settings.Headers).Get("Host"), "localhost:"+strconv.Itoa(p.server.port))
 }
 
-// post is a worker.Handler. The end of ctx closes only the agent's side of the connection. The job has
-// stopped when the server answers or closes its side. That answer does not confirm the job, because
-// many servers send 200 when a route returns early.
+// post is a worker.Handler. It returns when the server has answered or closed the connection, even if
+// ctx ends before: see send.
 func (p *poster) post(ctx context.Context, job *worker.Job) error {
 	growstack.Now()
 	if err := ctx.Err(); err != nil {
 		return err
 	}
 	if c := p.kept.take(job.ID); c != nil {
-		if answered, err := p.send(ctx, c, job); answered || ctx.Err() != nil {
-			return cmp.Or(ctx.Err(), err)
+		if answered, err := p.send(ctx, c, job); answered {
+			return err
+		} else if ctx.Err() != nil {
+			return p.unanswered(ctx, err)
 		}
 		return p.postAgain(ctx, job)
 	}
@@ -91,13 +93,13 @@ func (p *poster) post(ctx context.Context, job *worker.Job) error {
 		return unavailable(err) // also after the job's time-out, because it has not run
 	}
 	answered, err := p.send(ctx, newConnection(c), job)
-	if !answered {
-		if ahead != nil && ahead.serverEnded() {
-			return unavailable(errors.New("the handler ended before it accepted the job's connection"))
-		}
-		err = p.unanswered(ctx, err)
+	if answered {
+		return err
 	}
-	return cmp.Or(ctx.Err(), err)
+	if ahead != nil && ahead.serverEnded() {
+		return unavailable(errors.New("the handler ended before it accepted the job's connection"))
+	}
+	return p.unanswered(ctx, err)
 }
 
 // unavailable is the outcome of a job that the server has not run.
@@ -121,18 +123,18 @@ func (p *poster) postAgain(ctx context.Context, job *worker.Job) error {
 		p.kept.exclude(job.ID)
 	}
 	if !answered {
-		err = p.unanswered(ctx, err)
+		return p.unanswered(ctx, err)
 	}
-	err = cmp.Or(ctx.Err(), err)
-	if answered && p.pausing.Load() > 0 {
+	if p.pausing.Load() > 0 {
 		// This job may have caused the crash that others are about to report. They are charged if they seem to be alone.
 		p.pause(ctx, 2*crashPause)
 	}
 	return err
 }
 
-// send runs a job on c, and then keeps or closes c. It returns the outcome, or why there was no answer.
-func (p *poster) send(ctx context.Context, c *connection, job *worker.Job) (answered bool, err error) {
+// exchange runs a job on c, and then keeps or closes c. It returns the outcome, or why there was no answer.
+// The end of ctx closes only the agent's side of the connection.
+func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job) (answered bool, err error) {
 	p.writeHeader(ctx, &c.request, job)
 	stop := context.AfterFunc(ctx, func() { _ = c.CloseWrite() })
 	reusable := false
@@ -202,7 +204,12 @@ func (p *poster) unanswered(ctx context.Context, cause error) error {
 	p.pausing.Add(1)
 	defer p.pausing.Add(-1)
 	p.pause(ctx, crashPause)
-	if p.server.failedToStart.Load() {
+	switch {
+	case errors.Is(cause, errHungUp):
+		return cause
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case p.server.failedToStart.Load():
 		return unavailable(errors.New("the handler opened its port, and ended before it accepted a connection: see its log"))
 	}
 	// The error may quote a whole line of the response.

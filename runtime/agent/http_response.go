@@ -14,6 +14,8 @@ import (
 	"github.com/workpull/operator/runtime/worker"
 )
 
+var errBrokeOff = errors.New("the response broke off in its body")
+
 func succeeded(response *http.Response) bool { return response.StatusCode/100 == 2 }
 
 // outcomeOf returns what a worker.Handler returns for the response to a job.
@@ -60,7 +62,7 @@ func (p *poster) outcomeOfSuccess(ctx context.Context, job *worker.Job, response
 	search := p.settings.FailOn.newSearch()
 	result, err := readResult(body, response.Header, worker.ResultLimit(ctx), search)
 	if err != nil {
-		return worker.Unanswered(fmt.Errorf("%d, but the response broke off in its body: %w", response.StatusCode, err))
+		return worker.Unanswered(fmt.Errorf("%d, but %w: %w", response.StatusCode, errBrokeOff, err))
 	}
 	if failure := search.failure(); failure != "" {
 		return fmt.Errorf("%d, but %s", response.StatusCode, failure)

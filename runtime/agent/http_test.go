@@ -4,8 +4,10 @@ import (
 	"bufio"
 	"context"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -39,4 +41,52 @@ func TestCanceledJobLastsUntilTheServerEndsIt(t *testing.T) {
 	require.Empty(t, ended)
 	require.NoError(t, connection.Close())
 	require.ErrorIs(t, await.Value(t, "the job ends", ended), context.Canceled, "a late 200 does not confirm")
+}
+
+func TestServerThatIgnoresCancellationIsNotToldAndItsAnswerCounts(t *testing.T) {
+	k := newKeeper(t)
+	k.settings.IgnoresCancellation = true
+	ctx, cancel := context.WithCancel(t.Context())
+	ended := k.start(ctx, "canceled", "")
+	p := k.accept().gets("canceled", "")
+	cancel()
+	p.says(answerOK)
+	require.NoError(t, k.outcome(ended))
+
+	// The connection was left open, so it carries the next job. That one is not sent again after its cancellation.
+	ctx, cancel = context.WithCancel(t.Context())
+	ended = k.start(ctx, "next", "")
+	p.gets("next", "")
+	cancel()
+	p.hangsUp()
+	require.ErrorIs(t, k.outcome(ended), context.Canceled)
+}
+
+func TestServerThatHangsUpAfterACancellationGetsAWarning(t *testing.T) {
+	for _, c := range []struct {
+		cause         error
+		says, warning string
+	}{
+		{worker.ErrCanceled, "", "was canceled; the server closed"},
+		{context.DeadlineExceeded, "", "timed out; the server closed"},
+		{context.DeadlineExceeded, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n", "timed out; the server closed"},
+		{context.DeadlineExceeded, answerOK, ""},
+		{context.Canceled, "", ""}, // the end of a drain
+	} {
+		k, log := newKeeper(t), new(strings.Builder)
+		k.logger = slog.New(slog.NewTextHandler(log, nil))
+		ctx, cancel := context.WithCancelCause(t.Context())
+		ended := k.start(ctx, "a", "")
+		p := k.accept().gets("a", "")
+		cancel(c.cause)
+		p.getsNoMore()
+		p.says(c.says).hangsUp()
+		if err := k.outcome(ended); c.warning == "" {
+			require.ErrorIs(t, err, context.Canceled)
+			require.Empty(t, log.String())
+		} else {
+			require.ErrorContains(t, err, c.warning)
+			require.Regexp(t, c.warning+".*ignoresCancellation: true", log.String())
+		}
+	}
 }

@@ -25,6 +25,8 @@ type settings struct {
 	ConfirmOnClose bool        `env:"WORKPULL_HANDLER_CONFIRM_ON_CLOSE" envDefault:"false" from:"spec.worker.handler.http.confirmOnClose" usage:"whether a 2xx without a length is complete even if its server ends with it"`
 	PullPort       int         `env:"WORKPULL_PULL_PORT" envDefault:"8082" min:"1" max:"65535" from:"operator" usage:"port of 127.0.0.1 on which a pull handler asks for jobs"`
 	HungFile       string      `env:"WORKPULL_HUNG_FILE" from:"operator" usage:"file in which the agent records a hung handler; while it exists, the agent exits at its start"`
+
+	IgnoresCancellation bool `env:"WORKPULL_HANDLER_IGNORES_CANCELLATION" envDefault:"false" from:"spec.worker.handler.http.ignoresCancellation" usage:"whether the connection of a canceled or timed-out job stays open until the answer"`
 }
 
 // Complete checks the paths, and encodes them for a request line.

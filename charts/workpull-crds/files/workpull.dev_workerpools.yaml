@@ -6977,6 +6977,22 @@ spec:
                                 such as shop.example.com
                               rule: self.all(name, name.lowerAscii() != 'host' ||
                                 self[name].matches('^[^/ ]+$'))
+                          ignoresCancellation:
+                            anyOf:
+                            - enum:
+                              - true or false, without quotes
+                            - enum:
+                              - true
+                              - false
+                            description: Set it unless the route stops when its connection
+                              closes. After a cancellation or a time-out, the agent
+                              then leaves the connection open. The job keeps its slot
+                              until the answer, which counts as usual, or until the
+                              handler is restarted after 30 s. Without it, Node.js
+                              and uvicorn seem to have stopped at once, and the route
+                              runs beside the next job.
+                            nullable: true
+                            type: boolean
                           keepAlive:
                             anyOf:
                             - enum:

@@ -191,8 +191,10 @@ spec:
                         maxLength: 0
                         minLength: 1
                     description: Time limit of one attempt, such as `30s` or `2h`.
-                      A handler that exceeds it is stopped, and the attempt fails.
-                      A job can have its own limit. Defaults to no limit.
+                      A handler that exceeds it is told to stop, and is restarted
+                      if it has not after 30 s. The attempt fails unless the handler
+                      still completes it. A job can have its own limit. Defaults to
+                      no limit.
                     maxLength: 20
                     nullable: true
                     type: string

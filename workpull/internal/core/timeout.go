@@ -45,9 +45,13 @@ const timeoutReason = "timed out after "
 func (x *Exception) timedOut() bool { return strings.HasPrefix(x.Reason, timeoutReason) }
 
 // blameTimeout makes the time-out the reason of a rejection that comes after the deadline. Any other
-// answer was the handler's choice, and stays.
+// answer was the handler's choice, and stays. A reason that begins with "timed out; " keeps its remark.
 func (r *running) blameTimeout(now time.Duration, x *Exception) {
 	if x != nil && x.Kind == Rejected && r.timedOut(now) {
+		remark, remarked := strings.CutPrefix(x.Reason, "timed out; ")
 		x.Reason, x.Unanswered = timeoutReason+job.Duration(r.delivery.Timeout).String(), false
+		if remarked {
+			x.Reason += "; " + remark
+		}
 	}
 }
