@@ -78,7 +78,7 @@ export PROMETHEUS := $(or $(shell command -v prometheus),$(BIN)/prometheus/prome
 
 # Checks build without the paths of this folder, so that all clones share Go's
 # build cache.
-CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api testrun test test-exact test-real test-modules test-servers race conformance verify-conformance \
+CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api testrun test test-exact test-real test-modules test-long test-servers race conformance verify-conformance \
   check-all crash memory link fuzz mutants sim sim-scaling soak soak-pools \
   bench-elastic e2e e2e-smoke e2e-up e2e-images e2e-python-image e2e-shell-image e2e-run e2e-down chaos chaos-run cluster-build cluster-up cluster-down
 $(CHECKS): export GOFLAGS := -buildvcs=false -trimpath $(FAST)
@@ -306,6 +306,11 @@ endif
 check-all: ## Run the checks that .ci/run leaves out, and print a table. ONLY=race,soaks selects parts
 	@cd tools && go build -o $(CURDIR)/build/bin/checkall ./checkall
 	@WORKPULL_REQUIRE_PROGRAMS=1 build/bin/checkall -make $(call quoted,$(MAKE_COMMAND)) -only $(call quoted,$(ONLY))
+
+.PHONY: test-long
+test-long: test-setup ## The slow tests of the demo, the charts, the ways of installing and the release, which make test leaves out
+	go test -count=1 -vet=off -timeout 30m ./charts ./cmd/operator ./test/demo
+	cd tools && go test -count=1 -vet=off -timeout 30m ./...
 
 .PHONY: race
 race: test-setup ## The tests of all concurrent code with the race detector, including slow ones

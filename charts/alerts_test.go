@@ -138,7 +138,11 @@ func TestEachFaultFiresOneAlert(t *testing.T) {
 	expand := strings.NewReplacer("JOBS", jobs, "BASE", jobs+`,pool="base"`, "PEAK", jobs+`,pool="peak"`)
 	group, fired := alertsOf(t, monitored), map[string]bool{}
 	var tests []object
-	for _, c := range slices.Concat(alertCases, withRestarts(alertCases)) {
+	cases := alertCases
+	if !testing.Short() {
+		cases = slices.Concat(cases, withRestarts(cases))
+	}
+	for _, c := range cases {
 		series := hour{"operator_leader": "1x60", "jobs_waiting{JOBS}": "0x60"}
 		maps.Copy(series, c.series)
 		var input, want []object

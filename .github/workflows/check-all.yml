@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [race, soaks, crash, memory, fuzz, mutants, servers, evidence]
+        part: [race, soaks, crash, memory, fuzz, mutants, servers, long, evidence]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -27,7 +27,7 @@ jobs:
           go-version: "1.26"
           cache: false
       - name: Install the programs that the tests start
-        if: matrix.part == 'race' || matrix.part == 'crash' || matrix.part == 'memory' || matrix.part == 'servers'
+        if: matrix.part == 'race' || matrix.part == 'crash' || matrix.part == 'memory' || matrix.part == 'servers' || matrix.part == 'long'
         run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends postgresql pgbouncer python3-pip python3-setuptools python3-wheel
       - name: Install PHP and Rails
         if: matrix.part == 'servers'

@@ -79,6 +79,9 @@ func (t terminal) manual(after string) []string {
 }
 
 func TestChangingTheWayOfInstallingKeepsProducers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it installs the CRDs six times: make test-long runs it")
+	}
 	term := newTerminal(t)
 	current := term.run("kustomize build clone/config/default")
 	// An older release has another schema, which conflicts.

@@ -89,6 +89,10 @@ func (m *moments) MaybeError(op errorfs.Op) error {
 // all that was acknowledged before is there, and of the batch that was on its way
 // all or nothing.
 func TestACrashAtAnyMoment(t *testing.T) {
+	commits := 120
+	if testing.Short() {
+		commits = 50
+	}
 	for seed := range uint64(2) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			m := &moments{disk: vfs.NewCrashableMem()}
@@ -100,7 +104,7 @@ func TestACrashAtAnyMoment(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			for range 120 {
+			for range commits {
 				b := l.batch()
 				m.begun.Add(1)
 				if _, err := q.Commit(within(t), epoch, b); err != nil {

@@ -75,6 +75,9 @@ func testMachine(t *testing.T, out io.Writer) *machine {
 
 // The demo checks itself: the rise, both kills, the return to zero and each result.
 func TestDemoWithoutACluster(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it builds two programs and makes 500 thumbnails: make test-long runs it")
+	}
 	var out bytes.Buffer
 	m := testMachine(t, &out)
 	temporary := t.TempDir()

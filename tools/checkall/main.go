@@ -37,6 +37,7 @@ var checks = []check{
 	{part: "fuzz", target: "fuzz"},
 	{part: "mutants", target: "mutants"},
 	{part: "servers", target: "test-servers"},
+	{part: "long", target: "test-long"},
 	{part: "evidence", target: "verify-scaling"},
 	{part: "e2e", target: "e2e", needsRoot: true},
 	{part: "chaos", target: "chaos", needsRoot: true},

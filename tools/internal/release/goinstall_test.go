@@ -15,6 +15,9 @@ import (
 // TestGoInstallFromGit installs the real plug-in from a tag of a git repository. That fails if go.mod has a replace
 // directive, or if the plug-in needs a file that is not part of the module.
 func TestGoInstallFromGit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it compiles the whole plug-in again: make test-long runs it")
+	}
 	programs.Need(t, programs.Git)
 	const version, downloads = "v0.0.1-test", "cache/download"
 	origin, outside := t.TempDir(), t.TempDir()
