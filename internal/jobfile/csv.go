@@ -11,63 +11,93 @@ import (
 
 // table makes a JSON object of each row of a CSV file.
 type table struct {
-	text   *text
-	in     *csv.Reader
-	header int      // its line, which is line 1 for in
-	names  []string // without empty columns at the end
-	keys   []string // the names as JSON, with a colon
-	width  int      // how many cells a row may have, with empty ones at the end
-	id     int      // the id's column, or -1
-	group  int      // the group's column, or -1
-	out    members
+	text    *text
+	in      *csv.Reader
+	o       Options
+	header  int      // its line, which is line 1 for in
+	names   []string // as in the header, so "" for a column without one; without such columns at the end
+	keys    []string // the fields as JSON, with a colon. There is one more than names if the header has more cells.
+	width   int      // how many cells a row may have, with empty ones at the end
+	id      int      // the id's column, or -1
+	group   int      // the group's column, or -1
+	quoted  bool     // the header is, as R writes it
+	out     members
+	skipped tally // rows of empty cells
+	unnamed tally // values in a column without a name, other than the first
+	padded  tally // cells with spaces at an end
 }
+
+// tally counts what a warning is about.
+type tally struct{ count, firstLine int }
+
+func (t *tally) add(line int) { t.count, t.firstLine = t.count+1, cmp.Or(t.firstLine, line) }
 
 func (r *Reader) openCSV(delimiter rune, o Options) error {
 	l, err := findLayout(r.text, delimiter, o)
 	if err != nil {
 		return err
 	}
-	r.text.skipTo(l.line)
-	t := &table{text: r.text, in: newCSVReader(r.text, l.delimiter), header: l.line}
+	r.text.skipTo(l.line())
+	t := &table{text: r.text, in: newCSVReader(r.text, l.delimiter), o: o, header: l.line(), quoted: l.rows[0].quoted}
 	t.in.ReuseRecord = true
-	if err := t.readHeader(o); err != nil {
+	if err := t.readHeader(l.rowNames); err != nil {
 		return err
 	}
 	// Some programs end every row with a delimiter. If only some rows have one, their cells may have shifted.
 	if len(l.rows) > 1 {
-		t.width = max(t.width, len(slices.MinFunc(l.rows[1:], func(a, b []string) int { return len(a) - len(b) })))
+		t.width = max(t.width, len(slices.MinFunc(l.rows[1:], func(a, b row) int { return len(a.cells) - len(b.cells) }).cells))
 	}
-	r.next = t.next
+	r.next, r.warnings, r.fields = t.next, t.warnings, t.names
 	r.format = "CSV with " + cmp.Or(delimiterNames[l.delimiter], fmt.Sprintf("%q", l.delimiter))
-	r.detail = fmt.Sprintf("header in line %d: %s", l.line, list(t.names))
+	shown := make([]string, len(t.names))
+	for i, name := range t.names {
+		shown[i] = fieldOf(name, i)
+	}
+	r.detail = fmt.Sprintf("header in line %d: %s", t.header, list(shown))
 	return nil
 }
 
-func (t *table) readHeader(o Options) error {
+// fieldOf returns the field of a column. The index of pandas and R has no name, and keeps that.
+func fieldOf(name string, column int) string {
+	if name == "" && column > 0 {
+		return fmt.Sprint("column", column+1)
+	}
+	return name
+}
+
+func (t *table) readHeader(rowNames bool) error {
 	row, err := t.in.Read()
 	if err != nil {
 		return cmp.Or(t.text.err, fmt.Errorf("line %d: the header has a stray quote; want quotes only around whole names", t.header))
 	}
+	if rowNames {
+		row = slices.Insert(row, 0, "")
+	}
 	t.width = len(row)
+	named := len(row)
+	for named > 1 && blank(row[named-1]) {
+		named--
+	}
 	seen := map[string]bool{}
-	for filled(row) > 0 && filled(row[len(row)-1:]) == 0 {
-		row = row[:len(row)-1]
-	}
-	for i, name := range row {
+	// Values in several columns after the last name rather mean that this row is a title.
+	for i, name := range row[:min(named+1, len(row))] {
 		name = strings.TrimSpace(name)
+		field := fieldOf(name, i)
 		switch {
-		case name == "" && i > 0: // pandas and R do not name their index.
-			return fmt.Errorf("line %d: column %d has no name; want a name for each column, or --header-line if this is not the header", t.header, i+1)
-		case seen[name]:
-			return fmt.Errorf("line %d: two columns are named %.64q; want different names, or --header-line if this is not the header", t.header, name)
+		case seen[field] && i == named:
+			continue
+		case seen[field]:
+			return fmt.Errorf("line %d: two columns are named %.64q; want different names, or --header-line if this is not the header", t.header, field)
+		case i < named:
+			t.names = append(t.names, name)
 		}
-		seen[name] = true
+		seen[field] = true
 		t.out.Reset()
-		t.out.quote(&name)
-		t.names, t.keys = append(t.names, name), append(t.keys, t.out.String()+":")
+		t.out.quote(&field)
+		t.keys = append(t.keys, t.out.String()+":")
 	}
-	if t.id, err = t.column("--id", o.ID); err == nil {
-		t.group, err = t.column("--group-by", o.GroupBy)
+	if t.id, err = t.column("--id", t.o.ID); err == nil {
+		t.group, err = t.column("--group-by", t.o.GroupBy)
 	}
 	return err
 }
@@ -90,7 +120,7 @@ func (t *table) next() (Job, error) {
 	}
 	n := len(t.names)
 	switch {
-	case len(row) < n || len(row) > t.width || filled(row[n:]) > 0:
+	case len(row) < n || len(row) > t.width || filled(row[min(len(t.keys), len(row)):]) > 0:
 		return Job{}, &LineError{line, fmt.Sprintf("the row has %s; want %d as in the header in line %d: quote cells that contain %q, or set --header-line",
 			cells(len(row)), n, t.header, t.in.Comma)}
 	case n > 1 && slices.Equal(row[:n], t.names):
@@ -109,15 +139,24 @@ func (t *table) next() (Job, error) {
 		}
 	}
 	t.out.begin(`"json":{`)
-	first := 0
-	if t.names[0] == "" && row[0] == "" { // The table begins in a spreadsheet's second column.
-		first = 1
-	}
-	for i := first; i < n; i++ {
-		if i > first {
+	start := t.out.Len()
+	for i, key := range t.keys[:min(len(t.keys), len(row))] {
+		// A column without a name can be the margin of a spreadsheet.
+		if i == n && blank(row[i]) || i < n && t.names[i] == "" && row[i] == "" {
+			continue
+		}
+		if i > 0 && (i == n || t.names[i] == "") {
+			t.unnamed.add(line)
+		}
+		if trimmed := strings.Trim(row[i], " \t\u00a0"); t.o.Trim {
+			row[i] = trimmed
+		} else if len(trimmed) < len(row[i]) {
+			t.padded.add(line)
+		}
+		if t.out.Len() > start {
 			t.out.WriteByte(',')
 		}
-		t.out.WriteString(t.keys[i])
+		t.out.WriteString(key)
 		t.out.quote(&row[i])
 	}
 	t.out.WriteByte('}')
@@ -132,7 +171,10 @@ func (t *table) readRow() ([]string, int, error) {
 		row, err := t.in.Read()
 		if bad, ok := errors.AsType[*csv.ParseError](err); ok {
 			line := t.header - 1 + bad.StartLine
-			const want = `want quotes around the whole cell, and "" for a quote in it`
+			want := `want quotes around the whole cell, and "" for a quote in it`
+			if t.quoted {
+				want += `: in R, write.table needs qmethod = "double"`
+			}
 			if errors.Is(err, csv.ErrBareQuote) {
 				return nil, 0, &LineError{line, "a cell has a stray quote; " + want}
 			}
@@ -142,11 +184,32 @@ func (t *table) readRow() ([]string, int, error) {
 		if err != nil {
 			return nil, 0, err
 		}
-		if filled(row) > 0 {
-			line, _ := t.in.FieldPos(0)
-			return row, t.header - 1 + line, nil
+		line, _ := t.in.FieldPos(0)
+		line += t.header - 1
+		switch {
+		case filled(row) > 0, t.width == 1 && len(row) == 1 && row[0] == "": // The latter is "", which is no blank line.
+			return row, line, nil
+		case len(row) < len(t.names):
+		case t.o.KeepEmptyRows:
+			return row, line, nil
+		default:
+			t.skipped.add(line)
 		}
 	}
+}
+
+func (t *table) warnings() (all []string) {
+	if t.unnamed.count > 0 && t.o.HeaderLine == 0 {
+		all = append(all, fmt.Sprintf("line %d: a column without a name has a value, which gets a field such as column2. "+
+			"Add --header-line %d if that line is the header, or give another line if it is a title.", t.unnamed.firstLine, t.header))
+	}
+	if s := t.skipped; s.count > 0 {
+		all = append(all, fmt.Sprintf("line %d: a row of empty cells makes no job (%d in all). --keep-empty-rows submits such rows.", s.firstLine, s.count))
+	}
+	if p := t.padded; p.count > 0 {
+		all = append(all, fmt.Sprintf("line %d: a cell begins or ends with a space, which stays in the payload (%d in all). --trim removes such spaces.", p.firstLine, p.count))
+	}
+	return all
 }
 
 func cells(n int) string {

@@ -1,6 +1,7 @@
 package jobfile
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"encoding/csv"
@@ -9,17 +10,24 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"golang.org/x/text/transform"
 )
 
 var (
-	delimiterNames = map[rune]string{',': "commas", ';': "semicolons", '\t': "tabs"}
+	delimiterNames = map[rune]string{',': "commas", ';': "semicolons", '\t': "tabs", ' ': "spaces"}
 	// sepLine is how a file tells Excel its delimiter.
 	sepLine = regexp.MustCompile(`^"?(?i:sep)=([^"\r\n\x{fffd}])"?[,;\t]*\n`)
 	// data matches what is rarely a column's name: a number, a date, a mail address or a URL.
 	data = regexp.MustCompile(`^\s*[-+]?\d[-+\d.,:/ TZ]*$|\S@\S+\.|://`)
 	yaml = regexp.MustCompile(`^\s*(---|%YAML|- |[\w.-]+:( |$))`)
+	// missing matches what programs write in place of a number.
+	missing = regexp.MustCompile(`^\s*(?i:|na|nan|nat|<na>|n/a|none|null|-?inf)\s*$`)
+	// spacedTable matches the start of a file from R's write.table: quoted names, and spaces between the cells.
+	spacedTable = regexp.MustCompile(`^"[^"\n]*"(( "[^"\n]*")+\n|\n"[^"\n]*" )`)
 )
 
 // maxTitles is how many rows above the header are skipped without asking. More may be the jobs of one column.
@@ -39,13 +47,23 @@ func parseDelimiter(s string) (rune, error) {
 	return r, nil
 }
 
+// row is a row of the sample that is not empty.
+type row struct {
+	cells    []string
+	line     int
+	quoted   bool // its first cell is
+	afterGap bool // an empty row is above it
+}
+
 // layout is the start of a file as it reads with one delimiter.
 type layout struct {
 	delimiter rune
-	line      int        // of the header
-	titles    int        // rows above the header that are not empty
-	rows      [][]string // the header and the first rows, without empty ones
+	titles    []row
+	rows      []row // the header and the first rows
+	rowNames  bool  // each row begins with a cell that the header lacks. The header in rows has an empty one there.
 }
+
+func (l layout) line() int { return l.rows[0].line }
 
 // findLayout finds the delimiter and the header. It consumes only lines above the header.
 func findLayout(t *text, delimiter rune, o Options) (layout, error) {
@@ -60,99 +78,198 @@ func findLayout(t *text, delimiter rune, o Options) (layout, error) {
 		return layout{}, err
 	}
 	delimiters := []rune(",;\t|")
-	if delimiter != 0 {
+	switch {
+	case o.HeaderLine == 0 && len(head) < headBytes && len(bytes.Trim(head, "\" \n")) == 0: // as pandas and R write a table without columns
+		return layout{}, ErrNoJobs
+	case delimiter != 0:
 		delimiters = []rune{delimiter}
+	case spacedTable.Match(head):
+		delimiters = []rune{' '}
 	}
-	// A line with one cell is a title, unless flags say otherwise or no line has more.
-	isHeader := func(row []string) bool { return o.HeaderLine > 0 || filled(row) > 1 || o.ID != "" && row[0] == o.ID }
+	if hasEscapedQuotes(head, delimiters) {
+		t.in = bufio.NewReaderSize(transform.NewReader(t.in, quoteDoubler{}), headBytes)
+		if head, err = t.head(); err != nil {
+			return layout{}, err
+		}
+	}
 	var found []layout
 	for _, d := range delimiters {
-		if l := sample(head, d, t.ended, isHeader); l.rows != nil {
+		if l, ok := arrange(sample(head, d, t.ended), d, o); ok {
 			found = append(found, l)
 		}
 	}
-	if found == nil {
-		found = []layout{sample(head, delimiters[0], t.ended, func([]string) bool { return true })}
+	if found == nil { // The table has one column.
+		found = []layout{{delimiter: delimiters[0], rows: sample(head, delimiters[0], t.ended)}}
 	}
 	slices.SortStableFunc(found, func(a, b layout) int { return slices.Compare(b.rank(), a.rank()) })
 	l := found[0]
 	switch {
-	case l.rows == nil, o.HeaderLine > 0 && l.line != o.HeaderLine:
+	case l.rows == nil, o.HeaderLine > 0 && l.line() != o.HeaderLine:
 		return l, fmt.Errorf("line %d: no header was found, or it has a stray quote; want column names, and --header-line if they are in another line", max(o.HeaderLine, t.ended+1))
-	case len(found) > 1 && len(l.rows[0]) > 1 && slices.Equal(l.rank(), found[1].rank()):
-		return l, fmt.Errorf("line %d: both %q and %q could separate the columns; want --delimiter", l.line, l.delimiter, found[1].delimiter)
+	case len(found) > 1 && len(l.rows[0].cells) > 1 && slices.Equal(l.rank(), found[1].rank()):
+		return l, fmt.Errorf("line %d: both %q and %q could separate the columns; want --delimiter", l.line(), l.delimiter, found[1].delimiter)
 	case o.HeaderLine > 0:
 		return l, nil
 	}
 	return l, l.doubt(o)
 }
 
-// sample reads the header and up to 100 rows. The head begins after the skipped lines.
-func sample(head []byte, delimiter rune, skipped int, isHeader func([]string) bool) layout {
-	l := layout{delimiter: delimiter}
+// sample reads up to 100 rows. The head begins after the skipped lines.
+func sample(head []byte, delimiter rune, skipped int) (rows []row) {
 	in := newCSVReader(bytes.NewReader(head), delimiter)
-	for len(l.rows) <= 100 {
-		row, err := in.Read()
-		if errors.Is(err, io.EOF) || err != nil && l.rows == nil { // A broken header must not pass for a title.
+	for gap, wide := false, false; len(rows) <= 100; {
+		rest := head[in.InputOffset():]
+		cells, err := in.Read()
+		if errors.Is(err, io.EOF) || err != nil && !wide { // A broken header must not pass for a title.
 			break
 		}
-		if err != nil || filled(row) == 0 {
-			continue
-		}
-		if l.rows == nil && !isHeader(row) {
-			l.titles++
+		if err != nil || filled(cells) == 0 {
+			gap = err == nil
 			continue
 		}
 		line, _ := in.FieldPos(0)
-		l.rows = append(l.rows, row)
-		l.line = cmp.Or(l.line, skipped+line)
+		rows = append(rows, row{cells, skipped + line, bytes.TrimLeft(rest, "\n")[0] == '"', gap || rest[0] == '\n'})
+		gap, wide = false, wide || filled(cells) > 1
 	}
-	return l
+	return rows
+}
+
+// arrange finds the header among rows. It is the first row, unless that is a title: a row with one filled cell
+// above a table of several columns. It reports false if there is no such table.
+func arrange(rows []row, delimiter rune, o Options) (layout, bool) {
+	for i, r := range rows {
+		l := layout{delimiter: delimiter, titles: rows[:i], rows: rows[i:]}
+		if l.rowNames = l.hasRowNames(o); l.rowNames {
+			l.rows[0].cells = slices.Insert(r.cells, 0, "")
+			return l, true
+		}
+		if o.HeaderLine > 0 || o.ID != "" && r.cells[0] == o.ID || l.namesOneColumn() {
+			return l, true
+		}
+		if filled(r.cells) > 1 {
+			// In a table of one column, some cells can have a delimiter.
+			split := len(slices.DeleteFunc(slices.Clone(l.rows[1:]), func(r row) bool { return len(r.cells) == 1 }))
+			return l, i == 0 || r.afterGap || 2*split >= len(l.rows)-1 && split > 0 || len(l.rows) == 1 && delimiter == ','
+		}
+	}
+	return layout{}, false
+}
+
+// hasRowNames recognizes R's write.table, whose header has one cell fewer than each row. A cell with an
+// unquoted delimiter looks the same, so the file must have another mark of R: quotes, numbered rows, or tabs.
+func (l layout) hasRowNames(o Options) bool {
+	header, body := l.rows[0], l.rows[1:]
+	quoted, numbered, lastFilled := header.quoted, true, false
+	for i, r := range body {
+		if len(r.cells) != len(header.cells)+1 || r.afterGap {
+			return false
+		}
+		quoted, numbered = quoted && r.quoted, numbered && r.cells[0] == strconv.Itoa(i+1)
+		lastFilled = lastFilled || !blank(r.cells[len(header.cells)]) // Some programs end every row with a delimiter.
+	}
+	if !lastFilled {
+		return false
+	}
+	// One name can also be a title above a header of two.
+	isHeader := len(header.cells) > 1 || o.HeaderLine > 0 || l.delimiter == ' ' || dataIn(body[0].cells) != ""
+	return isHeader && (quoted || numbered && l.delimiter != ',' || l.delimiter == '\t')
+}
+
+// namesOneColumn reports whether the first row is a header although it may have only one name. That name is
+// the last cell, after the index of pandas or R. Or a column without a name follows, and the rows below cannot have the header:
+// they begin with data, or leave that column empty too.
+func (l layout) namesOneColumn() bool {
+	cells := l.rows[0].cells
+	if len(cells) < 2 || filled(cells) > 1 || len(l.rows) > 1 && len(l.rows[1].cells) != len(cells) {
+		return false
+	}
+	if !blank(cells[len(cells)-1]) { // A row of pandas or R has an index, so it is never empty.
+		return len(l.rows) == 1 || !l.rows[1].afterGap
+	}
+	next := slices.IndexFunc(l.rows, func(r row) bool { return filled(r.cells) > 1 })
+	return next > 0 && len(l.titles) == 0 && couldName(l.rows[:next], l.rows[next:]) &&
+		(dataIn(l.rows[next].cells) != "" || slices.ContainsFunc(l.rows[next:], func(r row) bool { return blank(r.cells[len(r.cells)-1]) }))
+}
+
+// couldName reports whether the first title could be the header of a table, with one column that has no name.
+func couldName(titles, table []row) bool {
+	name := slices.IndexFunc(titles[0].cells, func(cell string) bool { return !blank(cell) })
+	gap := table[0].afterGap || slices.ContainsFunc(titles[1:], func(r row) bool { return r.afterGap })
+	width := len(titles[0].cells)
+	comment := strings.HasPrefix(titles[0].cells[name], "#")
+	return !comment && name+2 == len(table[0].cells) && (width == 1 || width == name+2) && !gap && !looksLikeHeader(table)
+}
+
+// looksLikeHeader reports whether only the first row has no data, and it has a word above data.
+func looksLikeHeader(rows []row) bool {
+	onlyWords := func(r row) bool { return !slices.ContainsFunc(r.cells, data.MatchString) }
+	if len(rows) < 2 || !onlyWords(rows[0]) || slices.ContainsFunc(rows[1:], onlyWords) {
+		return false
+	}
+	for i, cell := range rows[1].cells[:min(len(rows[0].cells), len(rows[1].cells))] {
+		if data.MatchString(cell) && !missing.MatchString(rows[0].cells[i]) {
+			return true
+		}
+	}
+	return false
 }
 
 // rank orders layouts. A delimiter that also splits the next row wins, because a title can have a comma.
 // Then come the earlier header, more rows of its width, and more columns.
 func (l layout) rank() []int {
-	width, splits, fitting := len(l.rows[0]), 0, 0
-	if width > 1 && (len(l.rows) == 1 || len(l.rows[1]) > 1) {
+	width, splits, fitting := len(l.rows[0].cells), 0, 0
+	if width > 1 && (len(l.rows) == 1 || len(l.rows[1].cells) > 1) {
 		splits = 1
 	}
-	for _, row := range l.rows {
-		if len(row) == width && width > 1 {
+	for _, r := range l.rows {
+		if len(r.cells) == width && width > 1 {
 			fitting++
 		}
 	}
-	return []int{splits, -l.line, fitting, width}
+	return []int{splits, -l.line(), fitting, width}
 }
 
 // doubt returns an error if the detected header could be something else.
 func (l layout) doubt(o Options) error {
-	header := l.rows[0]
-	value := slices.IndexFunc(header, data.MatchString)
-	onlyWords := func(row []string) bool { return !slices.ContainsFunc(row, data.MatchString) }
-	spaced := func(row []string) bool { return len(row) > 1 && strings.HasPrefix(row[1], " ") } // as in a sentence
-	switch {
-	case o.Format == "" && yaml.MatchString(header[0]) && yaml.MatchString(l.rows[min(1, len(l.rows)-1)][0]):
-		return fmt.Errorf("line %d: the file looks like YAML; want CSV or JSON: convert it, for example with yq -o json", l.line)
+	header := l.rows[0].cells
+	spaced := func(cells []string) bool { return len(cells) > 1 && strings.HasPrefix(cells[1], " ") } // as in a sentence
+	switch value := dataIn(header); {
+	case o.Format == "" && yaml.MatchString(header[0]) && yaml.MatchString(l.rows[min(1, len(l.rows)-1)].cells[0]):
+		return fmt.Errorf("line %d: the file looks like YAML; want CSV or JSON: convert it, for example with yq -o json", l.line())
 	case o.Format == "" && (strings.HasPrefix(header[0], "```") || strings.HasPrefix(header[0], "//")):
-		return fmt.Errorf("line %d: %.64q is a comment or a Markdown fence; want only the data: remove such lines", l.line, header[0])
+		return fmt.Errorf("line %d: %.64q is a comment or a Markdown fence; want only the data: remove such lines", l.line(), header[0])
 	case o.Format == "" && len(header) == 1 && header[0] != o.ID:
-		return fmt.Errorf("line %d: %.64q is neither JSON nor a header with several columns; want --format lines for a job a line, --format csv for one column, or --delimiter", l.line, header[0])
-	case value >= 0:
-		return fmt.Errorf("line %d: %.64q looks like data, not like a column's name; want a header: add one, or give its line with --header-line", l.line, header[value])
-	case l.titles > maxTitles, l.line > 1 && spaced(header): // Such as "Smith, Ann" below "name".
-		return fmt.Errorf("line %d: this could be the header or a row of one column; want --header-line with the header's line", l.line)
-	case len(l.rows) > 2 && onlyWords(l.rows[1]) && (!slices.ContainsFunc(l.rows[2:], onlyWords) || spaced(header) && !spaced(l.rows[1])):
-		return fmt.Errorf("line %d: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it", l.line)
+		return fmt.Errorf("line %d: %.64q is neither JSON nor a header with several columns; want --format lines for a job a line, --format csv for one column, or --delimiter", l.line(), header[0])
+	case value != "" && len(l.titles) == 0:
+		return fmt.Errorf("line %d: %.64q looks like data, not like a column's name; want a header: add one, or give its line with --header-line", l.line(), value)
+	case len(l.titles) > 0 && (value != "" || len(l.titles) > maxTitles || couldName(l.titles, l.rows)), l.line() > 1 && spaced(header): // Such as "Smith, Ann" below "name".
+		return fmt.Errorf("line %d: this could be the header, or a row below it; want --header-line with the header's line, and --delimiter if there is one column", l.line())
+	case looksLikeHeader(l.rows[1:]), len(l.rows) > 2 && dataIn(l.rows[1].cells) == "" && spaced(header) && !spaced(l.rows[1].cells):
+		return fmt.Errorf("line %d: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it", l.line())
 	}
 	return nil
 }
+
+// dataIn returns a header's first cell that looks like data, or "". After its index, pandas numbers the columns that have no name.
+func dataIn(header []string) string {
+	numbered := 0
+	for _, cell := range header {
+		if header[0] == "" && cell == strconv.Itoa(numbered) {
+			numbered++
+		} else if data.MatchString(cell) {
+			return cell
+		}
+	}
+	return ""
+}
+
+func blank(cell string) bool { return strings.TrimSpace(cell) == "" }
 
 // filled counts the cells that are not blank.
 func filled(row []string) int {
 	n := 0
 	for _, cell := range row {
-		if strings.TrimSpace(cell) != "" {
+		if !blank(cell) {
 			n++
 		}
 	}

@@ -21,7 +21,8 @@ import (
 // It leaves room for the rest of a batch line in a request of 64 MiB.
 const MaxJobBytes = 64<<20 - 4<<10
 
-var errNoJobs = errors.New("the file has no jobs; want at least one")
+// ErrNoJobs is the error for a file that is empty, or has only a header or an empty array.
+var ErrNoJobs = errors.New("the file has no jobs; want at least one, or --allow-empty")
 
 // Options are the flags that describe a file. The zero value detects everything.
 type Options struct {
@@ -38,6 +39,10 @@ type Options struct {
 	Delimiter string
 	// HeaderLine is the line of the CSV header, from 1. 0 detects it.
 	HeaderLine int
+	// Trim removes the spaces at the ends of CSV cells.
+	Trim bool
+	// KeepEmptyRows makes a job of a CSV row whose cells are all empty.
+	KeepEmptyRows bool
 }
 
 // Job is one job of a file.
@@ -65,12 +70,14 @@ func (e *LineError) Error() string { return fmt.Sprintf("line %d: %s", e.Line, e
 
 // Reader reads the jobs of one file.
 type Reader struct {
-	text   *text
-	next   func() (Job, error)
-	format string // for Describe
-	detail string // for Describe
-	begun  bool   // Next has returned a job or a LineError
-	err    error  // final
+	text     *text
+	next     func() (Job, error)
+	format   string          // for Describe
+	detail   string          // for Describe
+	fields   []string        // the columns, or the fields of the first payload
+	warnings func() []string // may be nil
+	begun    bool            // Next has returned a job or a LineError
+	err      error           // final
 }
 
 // NewReader validates the options and reads the start of the file to detect its format.
@@ -95,7 +102,7 @@ func NewReader(r io.Reader, o Options) (*Reader, error) {
 	reader := &Reader{text: t}
 	switch {
 	case len(start) == 0 && len(head) < headBytes:
-		err = errors.New("the file is empty; want at least one job")
+		err = ErrNoJobs
 	case o.Format == "lines":
 		reader.openLines()
 	case o.Format == "json", o.Format == "batch", o.Format == "" && bytes.IndexAny(start, "{[") == 0:
@@ -107,6 +114,9 @@ func NewReader(r io.Reader, o Options) (*Reader, error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	if (o.Trim || o.KeepEmptyRows) && !strings.HasPrefix(reader.format, "CSV") {
+		return nil, fmt.Errorf("--trim and --keep-empty-rows are for CSV; want neither with %s", reader.format)
 	}
 	return reader, nil
 }
@@ -148,7 +158,7 @@ func (r *Reader) Next() (Job, error) {
 		r.begun = true
 		return j, err
 	case errors.Is(err, io.EOF) && !r.begun:
-		r.err = errNoJobs
+		r.err = ErrNoJobs
 	default:
 		r.err = err
 	}
@@ -159,6 +169,23 @@ func (r *Reader) Next() (Job, error) {
 func (r *Reader) Describe() string {
 	parts := slices.Concat([]string{r.format}, r.text.layers, []string{r.detail})
 	return strings.TrimSuffix(strings.Join(parts, ", "), ", ")
+}
+
+// Warnings names what may have been read otherwise than it was meant, each with the flag that decides.
+// It is complete after the last job.
+func (r *Reader) Warnings() []string {
+	if r.warnings == nil {
+		return nil
+	}
+	return r.warnings()
+}
+
+// IDField returns the column or the field whose name is "id" in any case, or "".
+func (r *Reader) IDField() string {
+	if i := slices.IndexFunc(r.fields, func(name string) bool { return strings.EqualFold(name, "id") }); i >= 0 {
+		return r.fields[i]
+	}
+	return ""
 }
 
 // rounded matches a long number as a spreadsheet shows it. The plus sign tells it from a hash such as 12e45.
@@ -189,7 +216,7 @@ func parseGroup(line int, text string) (string, error) {
 func list(names []string) string {
 	var shown []string
 	for _, name := range names[:min(len(names), 20)] {
-		if quoted := fmt.Sprintf("%.64q", name); quoted != `"`+name+`"` || strings.Contains(name, ",") {
+		if quoted := fmt.Sprintf("%.64q", name); quoted != `"`+name+`"` || name == "" || strings.Contains(name, ",") {
 			name = quoted
 		}
 		shown = append(shown, name)

@@ -56,17 +56,18 @@ func zipped(s string) string {
 }
 
 const (
-	clean      = "order,to\n17,Zoë\n18,\"a\nb\"\n"
-	commas     = "CSV with commas, header in line 1: "
-	plain      = "JSON values, each is a payload"
-	array      = "JSON array, each is a payload"
-	batchLines = `, each is a batch line: only its "json", "text" or "base64" is the payload (--format json submits whole objects)`
-	choose     = "; want --format batch, or --format json to submit whole objects"
-	wrapper    = "; want only the list for a job an element (jq can extract it), or --format json to submit the file as one job"
-	cutOff     = ": the file ends inside a JSON value; want a complete file: it is cut off, or a bracket is missing"
-	ragged     = "; want 2 as in the header in line 1: quote cells that contain ',', or set --header-line"
-	quoting    = `; want quotes around the whole cell, and "" for a quote in it`
-	noHeader   = ": no header was found, or it has a stray quote; want column names, and --header-line if they are in another line"
+	clean       = "order,to\n17,Zoë\n18,\"a\nb\"\n"
+	commas      = "CSV with commas, header in line 1: "
+	plain       = "JSON values, each is a payload"
+	array       = "JSON array, each is a payload"
+	batchLines  = `, each is a batch line: only its "json", "text" or "base64" is the payload (--format json submits whole objects)`
+	choose      = "; want --format batch, or --format json to submit whole objects"
+	wrapper     = "; want only the list for a job an element (jq can extract it), or --format json to submit the file as one job"
+	cutOff      = ": the file ends inside a JSON value; want a complete file: it is cut off, or a bracket is missing"
+	ragged      = "; want 2 as in the header in line 1: quote cells that contain ',', or set --header-line"
+	quoting     = `; want quotes around the whole cell, and "" for a quote in it`
+	headerOrRow = ": this could be the header, or a row below it; want --header-line with the header's line, and --delimiter if there is one column"
+	noHeader    = ": no header was found, or it has a stray quote; want column names, and --header-line if they are in another line"
 )
 
 func TestFormsOfOneTableGiveTheSameJobs(t *testing.T) {
@@ -77,29 +78,32 @@ func TestFormsOfOneTableGiveTheSameJobs(t *testing.T) {
 		format string
 		header int
 	}{
-		"clean":             {clean, Options{}, "commas", 1},
-		"byte-order mark":   {"\ufeff" + clean, Options{}, "commas", 1},
-		"mark beats flag":   {"\ufeff" + clean, Options{Encoding: "latin1"}, "commas", 1},
-		"CRLF":              {replace("\n", "\r\n"), Options{}, "commas", 1},
-		"CR CR LF":          {replace("\n", "\r\r\n"), Options{}, "commas", 1},
-		"CR":                {replace("\n", "\r"), Options{}, "commas", 1},
-		"no final newline":  {strings.TrimSpace(clean), Options{}, "commas", 1},
-		"semicolons":        {replace(",", ";"), Options{}, "semicolons", 1},
-		"tabs":              {replace(",", "\t"), Options{}, "tabs", 1},
-		"tabs by flag":      {replace(",", "\t"), Options{Delimiter: `\t`}, "tabs", 1},
-		"bars":              {replace(",", "|"), Options{}, "'|'", 1},
-		"sep line":          {"sep=:\r\n" + replace(",", ":"), Options{}, "':'", 2},
-		"title":             {"Orders,\n,\n" + clean, Options{}, "commas", 3},
-		"title with comma":  {"Orders, March\n" + replace(",", ";"), Options{}, "semicolons", 2},
-		"header line":       {"Orders, \"March\n" + clean, Options{HeaderLine: 2}, "commas", 2},
-		"empty rows":        {clean + "\n,\n , \n", Options{}, "commas", 1},
-		"empty columns":     {"order,to,,\n17,Zoë,,\n18,\"a\nb\"\n", Options{}, "commas", 1},
-		"rows end in comma": {"order,to\n17,Zoë,\n18,\"a\nb\",\n", Options{}, "commas", 1},
-		"spaces in header":  {replace("order,to", "order , to"), Options{}, "commas", 1},
-		"UTF-16 in gzip":    {zipped(encode(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), clean)), Options{}, "commas, gzip, UTF-16", 1},
-		"UTF-16, no mark":   {encode(unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), clean), Options{}, "commas, UTF-16", 1},
-		"UTF-32":            {encode(utf32.UTF32(utf32.LittleEndian, utf32.UseBOM), clean), Options{}, "commas, UTF-32", 1},
-		"windows-1252":      {encode(charmap.Windows1252, clean), Options{Encoding: "windows-1252"}, "commas, windows-1252", 1},
+		"clean":              {clean, Options{}, "commas", 1},
+		"byte-order mark":    {"\ufeff" + clean, Options{}, "commas", 1},
+		"mark beats flag":    {"\ufeff" + clean, Options{Encoding: "latin1"}, "commas", 1},
+		"CRLF":               {replace("\n", "\r\n"), Options{}, "commas", 1},
+		"CR CR LF":           {replace("\n", "\r\r\n"), Options{}, "commas", 1},
+		"CR":                 {replace("\n", "\r"), Options{}, "commas", 1},
+		"no final newline":   {strings.TrimSpace(clean), Options{}, "commas", 1},
+		"semicolons":         {replace(",", ";"), Options{}, "semicolons", 1},
+		"tabs":               {replace(",", "\t"), Options{}, "tabs", 1},
+		"tabs by flag":       {replace(",", "\t"), Options{Delimiter: `\t`}, "tabs", 1},
+		"bars":               {replace(",", "|"), Options{}, "'|'", 1},
+		"sep line":           {"sep=:\r\n" + replace(",", ":"), Options{}, "':'", 2},
+		"title":              {"Orders,\n,\n" + clean, Options{}, "commas", 3},
+		"title with comma":   {"Orders, March\n" + replace(",", ";"), Options{}, "semicolons", 2},
+		"title at the right": {",Orders\n,\n" + clean, Options{}, "commas", 3},
+		"title, no gap":      {"Orders,\n" + clean, Options{}, "commas", 2},
+		"quoted title":       {"\"Orders\"\n" + replace("order,to\n17", "\"order\",\"to\"\n\"17\""), Options{}, "commas", 2},
+		"header line":        {"Orders, \"March\n" + clean, Options{HeaderLine: 2}, "commas", 2},
+		"empty rows":         {clean + "\n,\n , \n", Options{}, "commas", 1},
+		"empty columns":      {"order,to,,\n17,Zoë,,\n18,\"a\nb\"\n", Options{}, "commas", 1},
+		"rows end in comma":  {"order,to\n17,Zoë,\n18,\"a\nb\",\n", Options{}, "commas", 1},
+		"spaces in header":   {replace("order,to", "order , to"), Options{}, "commas", 1},
+		"UTF-16 in gzip":     {zipped(encode(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), clean)), Options{}, "commas, gzip, UTF-16", 1},
+		"UTF-16, no mark":    {encode(unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), clean), Options{}, "commas, UTF-16", 1},
+		"UTF-32":             {encode(utf32.UTF32(utf32.LittleEndian, utf32.UseBOM), clean), Options{}, "commas, UTF-32", 1},
+		"windows-1252":       {encode(charmap.Windows1252, clean), Options{Encoding: "windows-1252"}, "commas, windows-1252", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.o.ID = "order"
@@ -118,7 +122,9 @@ var files = []struct {
 	want       []string
 }{
 	{"cells are unchanged", "b,a\n <&> ,\"0\r\"\"7\"\n", Options{}, []string{commas + "b, a", `2 <> "json":{"b":" <&> ","a":"0\r\"7"}`}},
-	{"an index without a name", ",a,b\n0,x,y\n,1,2\n", Options{}, []string{commas + ", a, b", `2 <> "json":{"":"0","a":"x","b":"y"}`, `3 <> "json":{"a":"1","b":"2"}`}},
+	{"an index without a name", ",a,b\n0,x,y\n,1,2\n", Options{}, []string{commas + `"", a, b`, `2 <> "json":{"":"0","a":"x","b":"y"}`, `3 <> "json":{"a":"1","b":"2"}`}},
+	{"a comma in each row is no index", "n,to\n1,Doe, Ann\n2,Roe, Bob\n", Options{}, []string{commas + "n, to", "line 2: the row has 3 cells" + ragged, "line 3: the row has 3 cells" + ragged}},
+	{"a backslash before a closing quote", "\"a\",\"b\"\n\"C:\\\",\"D:\\\"\n", Options{}, []string{commas + "a, b", `2 <> "json":{"a":"C:\\","b":"D:\\"}`}},
 	{"decimal commas", "a;b\nx;1,5\ny;2,5\n", Options{}, []string{"CSV with semicolons, header in line 1: a, b", `2 <> "json":{"a":"x","b":"1,5"}`, `3 <> "json":{"a":"y","b":"2,5"}`}},
 	{"one column by id", "url\nhttp://a\n", Options{ID: "url"}, []string{commas + "url", `2 <http://a> "json":{"url":"http://a"}`}},
 	{"one column by format", "a\nb\n", Options{Format: "csv"}, []string{commas + "a", `2 <> "json":{"a":"b"}`}},
@@ -135,7 +141,7 @@ var files = []struct {
 		`4 <12e45> "json":{"a":" 12e45","b":"x"}`}},
 	{"a Unicode space is part of an id", "a,b\nx\u3000,y\n", Options{ID: "a"}, []string{commas + "a, b",
 		"2 <x\u3000> \"json\":{\"a\":\"x\u3000\",\"b\":\"y\"}"}},
-	{"only a header", "a,b\n", Options{}, []string{commas + "a, b", "stop: the file has no jobs; want at least one"}},
+	{"only a header", "a,b\n", Options{}, []string{commas + "a, b", "stop: the file has no jobs; want at least one, or --allow-empty"}},
 	{"lines", "a, \"b\"\r\n \n\n{c", Options{Format: "lines"}, []string{"lines of text", `1 <> "text":"a, \"b\""`, `4 <> "text":"{c"`}},
 
 	{"series", "{\"b\": 1.50, \"a\": \"<\"}\n\n{\n\"n\": 12345678901234567890\n} 7\n\ufeff\"x\"", Options{}, []string{plain,
@@ -220,7 +226,7 @@ var refusals = []struct {
 	{clean, Options{Format: "lines", ID: "a"}, "--id is for CSV and plain JSON; want no --id with --format lines"},
 	{clean, Options{ID: "Order"}, `--id is "Order"; want a column of the header in line 1: order, to`},
 
-	{"\ufeff \n", Options{}, "the file is empty; want at least one job"},
+	{"\ufeff \n", Options{}, ErrNoJobs.Error()},
 	{"PK\x03\x04", Options{}, "the file is an xlsx workbook or a zip archive; want CSV or JSON: save it as CSV, or unpack it"},
 	{zipped("%PDF-1.7"), Options{}, "the file is a PDF; want CSV or JSON: export the data as CSV"},
 	{"\x89PNG\r\n\x1a\n\x00", Options{}, "the file is binary; want CSV or JSON, or --encoding if it is text"},
@@ -238,15 +244,19 @@ var refusals = []struct {
 	{"Ann,17\nBob,18\n", Options{}, `line 1: "17" looks like data, not like a column's name; want a header: add one, or give its line with --header-line`},
 	{"Orders, March\n\na,b\n1,2\n", Options{}, "line 1: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it"},
 	{"item,weight\n-,kg\nx,2\n", Options{}, "line 1: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it"},
-	{"name\nSmith, Ann\nDoe, Bob\n", Options{}, "line 2: this could be the header or a row of one column; want --header-line with the header's line"},
+	{"name\nSmith, Ann\nDoe, Bob\n", Options{}, "line 2" + headerOrRow},
 	{"Orders, March\nname,city\nann,berlin\n", Options{}, "line 1: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it"},
-	{"name\nann\nbob\nfoo,bar\nbaz,qux\n", Options{}, "line 4: this could be the header or a row of one column; want --header-line with the header's line"},
+	{"name\nann\nbob\nfoo,bar\nbaz,qux\n", Options{}, "line 4" + headerOrRow},
 	{"a;b,c\nx;1,5\n", Options{}, "line 1: both ',' and ';' could separate the columns; want --delimiter"},
 	{"a\",b\nc,d\ne,f\n", Options{}, "line 1" + noHeader},
-	{"a,,b\n1,2,3\n", Options{}, "line 1: column 2 has no name; want a name for each column, or --header-line if this is not the header"},
+	{"name,\nAnn,vip\nBob,new\n", Options{}, "line 2" + headerOrRow},
+	{"prompt\nred;cat\nblue;dog\n", Options{Format: "csv"}, "line 2" + headerOrRow},
+	{"\"x\"\n1,5\n2,5\n", Options{Format: "csv"}, "line 2" + headerOrRow},
+	{"\"\"\n", Options{}, ErrNoJobs.Error()},
+	{"{}", Options{Trim: true}, "--trim and --keep-empty-rows are for CSV; want neither with JSON values"},
 	{"a,a\n1,2\n", Options{}, `line 1: two columns are named "a"; want different names, or --header-line if this is not the header`},
 
-	{"[]", Options{}, "the file has no jobs; want at least one"},
+	{"[]", Options{}, ErrNoJobs.Error()},
 	{"{\n\"a\":", Options{}, "line 2" + cutOff},
 	{`{"items":[1]}`, Options{}, `line 1: the file is one object with a list in "items"` + wrapper},
 	{`{"n":1,"data":{"m":2,"rows":[{}]}}`, Options{}, `line 1: the file is one object with a list in "data.rows"` + wrapper},

@@ -42,7 +42,7 @@ func (r *Reader) openJSON(start []byte, o Options) error {
 		return cmp.Or(r.text.err, err)
 	}
 	if err != nil {
-		return errNoJobs
+		return ErrNoJobs
 	}
 	v.pending = true
 	if o.Format == "" {
@@ -50,9 +50,18 @@ func (r *Reader) openJSON(start []byte, o Options) error {
 			return cmp.Or(r.text.err, err)
 		}
 	}
-	r.detail = "each is a payload"
-	if v.batch {
-		r.detail = `each is a batch line: only its "json", "text" or "base64" is the payload (--format json submits whole objects)`
+	if !v.batch {
+		r.detail = "each is a payload"
+		for f := range fields(v.value.Bytes()) {
+			r.fields = append(r.fields, f.name)
+		}
+		return nil
+	}
+	r.detail = `each is a batch line: only its "json", "text" or "base64" is the payload (--format json submits whole objects)`
+	if payload, _ := batchFields(v.value.Bytes()); v.unsure { // Ordinary data has such fields too.
+		warning := fmt.Sprintf(`line %d: the handler gets only the value of %q, and an "id" is the job's id, which another file may have used. `+
+			"Add --format json to submit whole objects, or --format batch if this is right.", v.line, payload)
+		r.warnings = func() []string { return []string{warning} }
 	}
 	return nil
 }

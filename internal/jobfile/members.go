@@ -1,0 +1,104 @@
+package jobfile
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/net/http/httpguts"
+)
+
+// A producer accepts at most so many headers of a job, with so many bytes together.
+const maxHeaders, maxHeaderBytes = 64, 16 << 10
+
+// Header has headers for all jobs of a file, by their names in lower case.
+type Header map[string]string
+
+// ParseHeader reads the values of the flag --header.
+func ParseHeader(flags []string) (Header, error) {
+	h, size := Header{}, 0
+	for _, flag := range flags {
+		name, value, ok := strings.Cut(flag, "=")
+		name, value = strings.TrimSpace(name), strings.Trim(value, " \t")
+		if !ok || !httpguts.ValidHeaderFieldName(name) {
+			return nil, fmt.Errorf("--header is %.64q; want name=value, such as kind=mail, with a name of ASCII letters, digits and hyphens", flag)
+		}
+		name = strings.ToLower(name)
+		switch _, twice := h[name]; {
+		case !httpguts.ValidHeaderFieldValue(value) || !utf8.ValidString(value):
+			return nil, fmt.Errorf("--header is %.64q; want a value in UTF-8, without line breaks or other control characters", flag)
+		case strings.HasPrefix(name, "workpull-"):
+			return nil, fmt.Errorf("--header is %.64q; want the name that the handler reads, such as kind=mail: the options of a job have their own flags", flag)
+		case twice:
+			return nil, fmt.Errorf("--header has the name %.64q twice; want each name once", name)
+		}
+		h[name], size = value, size+len(name)+len(value)
+	}
+	if len(h) > maxHeaders || size > maxHeaderBytes {
+		return nil, fmt.Errorf("--header has %d names and %d bytes; want at most %d names and %d bytes", len(h), size, maxHeaders, maxHeaderBytes)
+	}
+	return h, nil
+}
+
+// AddTo returns the job with these headers. Those of a batch line win.
+func (h Header) AddTo(j Job) Job {
+	if len(h) == 0 {
+		return j
+	}
+	var out members
+	var header []string
+	rest := maps.Clone(h)
+	for f := range fields(j.object()) {
+		if f.name != "header" || f.value[0] != '{' && string(f.value) != "[]" { // The producer refuses another value.
+			out.Write(f.member)
+			out.WriteByte(',')
+			continue
+		}
+		for own := range fields(f.value) {
+			delete(rest, strings.ToLower(own.name))
+			header = append(header, string(own.member))
+		}
+	}
+	if added, _ := json.Marshal(rest); len(rest) > 0 { // Strings have a JSON form.
+		header = append(header, string(added[1:len(added)-1]))
+	}
+	j.Members = fmt.Appendf(out.Bytes(), `"header":{%s}`, strings.Join(header, ","))
+	return j
+}
+
+func (j Job) object() []byte { return slices.Concat([]byte("{"), j.Members, []byte("}")) }
+
+// BatchLine returns the job as a line of POST /v1/batch, without a line end.
+func (j Job) BatchLine() []byte {
+	id, _ := json.Marshal(j.ID) // A string has a JSON form.
+	var group []byte
+	if j.Group != "" {
+		name, _ := json.Marshal(j.Group)
+		group = append([]byte(`,"group":`), name...)
+	}
+	return slices.Concat([]byte(`{"id":`), id, group, []byte(","), j.Members, []byte("}"))
+}
+
+// Body returns what the handler gets, and the other members of the batch line.
+func (j Job) Body() (body []byte, others []string) {
+	for f := range fields(j.object()) {
+		switch {
+		case f.name == "json":
+			body = f.value
+		case f.name == "text" && f.value[0] == '"':
+			body = []byte(unquote(f.value))
+		case f.name == "base64" && f.value[0] == '"':
+			var err error
+			if body, err = base64.RawStdEncoding.DecodeString(strings.NewReplacer("-", "+", "_", "/", "=", "").Replace(unquote(f.value))); err != nil {
+				body, others = nil, append(others, string(f.member))
+			}
+		default:
+			others = append(others, string(f.member))
+		}
+	}
+	return body, others
+}

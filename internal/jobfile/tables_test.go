@@ -1,0 +1,105 @@
+package jobfile
+
+import (
+	"errors"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// bodies returns the bodies of a file's jobs, and its warnings.
+func bodies(t *testing.T, file string, o Options) (all, warnings []string) {
+	t.Helper()
+	r, err := NewReader(strings.NewReader(file), o)
+	require.NoError(t, err)
+	for {
+		j, err := r.Next()
+		if errors.Is(err, io.EOF) {
+			return all, r.Warnings()
+		}
+		require.NoError(t, err)
+		body, _ := j.Body()
+		all = append(all, string(body))
+	}
+}
+
+func TestTablesOfPandasAndRLoseNoRow(t *testing.T) {
+	const (
+		named    = `{"":"first","prompt":"a cat"} {"":"second","prompt":"a dog"}`
+		numbered = `{"":"1","prompt":"a cat"} {"":"2","prompt":"a dog"}`
+		two      = `{"":"a","prompt":"a cat","n":"NA"} {"":"b","prompt":"a dog","n":"2"}`
+	)
+	for name, c := range map[string]struct {
+		file string
+		o    Options
+		want string
+	}{
+		"index of text":      {",prompt\nfirst,a cat\nsecond,a dog\n", Options{}, named},
+		"index of numbers":   {",prompt\n1,a cat\n2,a dog\n", Options{}, numbered},
+		"index with tabs":    {"\tprompt\nfirst\ta cat\nsecond\ta dog\n", Options{}, named},
+		"index levels":       {",,prompt\na,x,cat\na,y,dog\n", Options{}, `{"":"a","column2":"x","prompt":"cat"} {"":"a","column2":"y","prompt":"dog"}`},
+		"one named level":    {"k,,prompt\na,x,cat\n", Options{}, `{"k":"a","column2":"x","prompt":"cat"}`},
+		"series":             {",0\n0,cat\n1,dog\n", Options{}, `{"":"0","0":"cat"} {"":"1","0":"dog"}`},
+		"empty last name":    {"name,\nAnn,vip\nBob,\nCy,\n", Options{}, `{"name":"Ann","column2":"vip"} {"name":"Bob"} {"name":"Cy"}`},
+		"index and that":     {",name,\n0,Ann,vip\n", Options{}, `{"":"0","name":"Ann","column3":"vip"}`},
+		"no first number":    {"name,n\nAnn,\nBob,2\nCy,3\n", Options{}, `{"name":"Ann","n":""} {"name":"Bob","n":"2"} {"name":"Cy","n":"3"}`},
+		"one column":         {"prompt\ncat; red\n\"\"\ndog\n", Options{Format: "csv"}, `{"prompt":"cat; red"} {"prompt":""} {"prompt":"dog"}`},
+		"a last cell with ;": {"prompt\ncat\na;b;c\n", Options{Format: "csv"}, `{"prompt":"cat"} {"prompt":"a;b;c"}`},
+		"empty row":          {"a,b\n,\nx,y\n", Options{KeepEmptyRows: true}, `{"a":"","b":""} {"a":"x","b":"y"}`},
+		"comments":           {"# Exported today\nname,city\nann,rome\n", Options{}, `{"name":"ann","city":"rome"}`},
+		"write.csv":          {"\"\",\"prompt\"\n\"first\",\"a cat\"\n\"second\",\"a dog\"\n", Options{}, named},
+		"write.csv2":         {"\"\";\"x\"\n\"1\";1,5\n\"2\";NA\n", Options{}, `{"":"1","x":"1,5"} {"":"2","x":"NA"}`},
+		"write.table":        {"\"prompt\" \"n\"\n\"a\" \"a cat\" NA\n\"b\" \"a dog\" 2\n", Options{}, two},
+		"one name":           {"\"prompt\"\n\"first\" \"a cat\"\n\"second\" \"a dog\"\n", Options{}, named},
+		"with commas":        {"\"prompt\"\n\"1\",\"a cat\"\n\"2\",\"a dog\"\n", Options{}, numbered},
+		"without quotes":     {"prompt\tn\na\ta cat\tNA\nb\ta dog\t2\n", Options{}, two},
+		"no title, by flag":  {"prompt\nfirst\ta cat\nsecond\ta dog\n", Options{HeaderLine: 1}, named},
+		"escaped quotes":     {"\"prompt\"\n\"1\" \"say \\\"hi\\\"\"\n", Options{}, `{"":"1","prompt":"say \"hi\""}`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got, _ := bodies(t, c.file, c.o)
+			require.Equal(t, c.want, strings.Join(got, " "))
+		})
+	}
+}
+
+func TestWarningsNameTheFlagThatEndsThem(t *testing.T) {
+	for _, c := range []struct {
+		file, warning string
+		o             Options
+		first         string
+	}{
+		{"order, to\n1, ann\n2,bob \n", "line 2: .*2 in all.* --trim", Options{Trim: true}, `{"order":"1","to":"ann"}`},
+		{"a,b\n,\n\nx,y\n", "line 2: .*1 in all.* --keep-empty-rows", Options{KeepEmptyRows: true}, `{"a":"","b":""}`},
+		{"Orders,\nto,cc\nann,\n", "line 2: .* --header-line 1", Options{HeaderLine: 2}, `{"to":"ann","cc":""}`},
+		{`{"id":1,"text":"hello"}`, "line 1: .* --format json", Options{Format: "json"}, `{"id":1,"text":"hello"}`},
+		{`[{"base64":"aGk="}]`, "line 1: .* --format batch", Options{Format: "batch"}, "hi"},
+	} {
+		_, warnings := bodies(t, c.file, Options{})
+		require.Regexp(t, c.warning, strings.Join(warnings, "\n"))
+		got, warnings := bodies(t, c.file, c.o)
+		require.Equal(t, c.first, got[0])
+		require.Empty(t, warnings)
+	}
+}
+
+func TestHeadersOfABatchLineWin(t *testing.T) {
+	h, err := ParseHeader([]string{"Kind=mail", "url = a=b,c "})
+	require.NoError(t, err)
+	for members, want := range map[string]string{
+		`"json":{"header":1}`:           `"json":{"header":1},"header":{"kind":"mail","url":"a=b,c"}`,
+		`"header":{"KIND":7},"text":""`: `"text":"","header":{"KIND":7,"url":"a=b,c"}`,
+		`"text":"","header":[]`:         `"text":"","header":{"kind":"mail","url":"a=b,c"}`,
+		`"header":{"kind":1,"url":2}`:   `"header":{"kind":1,"url":2}`,
+	} {
+		require.Equal(t, want, string(h.AddTo(Job{Members: []byte(members)}).Members))
+	}
+	for _, flags := range [][]string{
+		{"kind"}, {"kind: mail"}, {"=a"}, {"a=1\n2"}, {"a=\xff"}, {"a=1", "A=2"}, {"Workpull-Priority=high"}, {"a=" + strings.Repeat("x", maxHeaderBytes)},
+	} {
+		_, err := ParseHeader(flags)
+		require.ErrorContains(t, err, "; want ", "%.20q", flags)
+	}
+}
