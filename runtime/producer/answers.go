@@ -95,6 +95,9 @@ type Status struct {
 	GroupConcurrency int `json:"groupConcurrency,omitempty"`
 	// RateLimit is zero without a rate limit.
 	RateLimit RateLimitStatus `json:"rateLimit,omitzero"`
+	// ResultRetention and MaxResultBytes say which results are kept. They are 0 if none are.
+	ResultRetention job.Duration `json:"resultRetention,omitempty"`
+	MaxResultBytes  int          `json:"maxResultBytes,omitempty"`
 	// Accepted, Confirmed, Requeued, Rejected, Snoozed, Canceled and Expired are counters. They
 	// restart from 0 when the process restarts or reopens its queue.
 	Accepted  uint64 `json:"accepted"`

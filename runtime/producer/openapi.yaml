@@ -643,6 +643,8 @@ components:
         blocked: {type: integer, description: Waiting jobs that `groupConcurrency` holds back.}
         fullGroups: {type: integer, description: The groups of the blocked jobs.}
         rateLimit: {$ref: "#/components/schemas/RateLimit"}
+        resultRetention: {type: string, description: "How long a result is kept, such as `1h`. It is absent if none are kept."}
+        maxResultBytes: {type: integer, description: The size of the largest result that is kept.}
         accepted: {type: integer, format: int64, description: Total of accepted jobs.}
         confirmed: {type: integer, format: int64, description: Total of confirmed jobs.}
         requeued: {type: integer, format: int64, description: Total of jobs that returned from a worker that ended or paused.}

@@ -92,6 +92,9 @@ func (i *intake) status(w http.ResponseWriter, r *http.Request) {
 		Producer: i.producer, Queue: i.queue, Since: i.started.UTC(), Accepting: i.accepting(),
 		Settings: *i.settings.Load(), Lost: i.lostJobs.Load(), LocalMode: i.localMode, Workers: []WorkerStatus{},
 	}
+	if i.results.retention > 0 {
+		status.ResultRetention, status.MaxResultBytes = job.Duration(i.results.retention), i.results.maxBytes
+	}
 	snapshot, err := i.endpoint.inspect(r.Context())
 	if err != nil {
 		if status.Accepting == accepting {

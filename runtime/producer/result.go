@@ -25,12 +25,13 @@ const (
 // results are the intake's settings for results.
 type results struct {
 	retention        time.Duration // 0 if none are kept
+	maxBytes         int
 	reading, sending downloads
 }
 
 func newResults(s *Settings, b budget.Budget) results {
 	most := min(maxResultDownloads, max(1, b.Downloads/max(1, s.MaxResultBytes)))
-	return results{s.ResultRetention, make(downloads, most), make(downloads, most)}
+	return results{s.ResultRetention, s.MaxResultBytes, make(downloads, most), make(downloads, most)}
 }
 
 // addResultPath says where the result of a confirmed job is.
