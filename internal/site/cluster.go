@@ -134,7 +134,7 @@ func (c *cluster) Producer(ctx context.Context, name string) (*Producer, error) 
 }
 
 func (c *cluster) connect(object *unstructured.Unstructured) *Producer {
-	forwarded := &http.Transport{DialContext: (&forwarder{cluster: c, producer: object.GetName()}).dial, IdleConnTimeout: idleTimeout}
+	forwarded := &http.Transport{DialContext: (&forwarder{cluster: c, producer: object.GetName()}).dial, IdleConnTimeout: idleTimeout, MaxIdleConnsPerHost: idleConnections}
 	ephemeral, _, _ := unstructured.NestedBool(object.Object, "spec", "queue", "embedded", "ephemeral")
 	// The admin port wants a Host on loopback.
 	return &Producer{Client: httpapi.Client{URL: "http://localhost", Transport: forwarded}, Name: object.GetName(), Key: string(object.GetUID()), Ephemeral: ephemeral}

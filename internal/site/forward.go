@@ -27,6 +27,8 @@ const (
 	followInterval = 2 * time.Second
 	// idleTimeout ends an unused connection, and with it that check.
 	idleTimeout = 30 * time.Second
+	// idleConnections is more than the requests that submit --results makes at once. A new connection takes several round trips.
+	idleConnections = 32
 	// probeTimeout bounds the opening of a port and its first answer.
 	probeTimeout = 10 * time.Second
 	// maxStatus is more than the status of a producer with 10,000 slots.

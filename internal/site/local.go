@@ -21,7 +21,9 @@ import (
 type local struct{ server httpapi.Client }
 
 // Local returns the site of local mode, whose own server has this URL.
-func Local(server string) Site { return &local{httpapi.Client{URL: server}} }
+func Local(server string) Site {
+	return &local{httpapi.Client{URL: server, Transport: httpapi.NewTransport(nil)}}
+}
 
 func (*local) String() string { return "in local mode" }
 
@@ -44,7 +46,7 @@ func (l *local) Producers(ctx context.Context) ([]*Producer, error) {
 	s, err := l.status(ctx)
 	var all []*Producer
 	for _, p := range s.Producers {
-		all = append(all, &Producer{Client: httpapi.Client{URL: p.URL}, Name: p.Name, Key: p.Name, Dir: filepath.Dir(p.QueueDir)})
+		all = append(all, &Producer{Client: httpapi.Client{URL: p.URL, Transport: l.server.Transport}, Name: p.Name, Key: p.Name, Dir: filepath.Dir(p.QueueDir)})
 	}
 	slices.SortFunc(all, func(a, b *Producer) int { return cmp.Compare(a.Name, b.Name) })
 	return all, err
