@@ -409,6 +409,10 @@ redis-setup:
 bench-submit: ## Measure the time and the memory of kubectl workpull submit for large files
 	go test -run '^$$' -bench Submit -benchtime 1x -count 3 -timeout 30m ./cmd/kubectl-workpull
 
+.PHONY: bench-results
+bench-results: ## Measure the rate and the memory of kubectl workpull submit --results
+	go test -run '^$$' -bench Results -benchtime 1x -timeout 60m ./cmd/kubectl-workpull
+
 .PHONY: bench-workpull
 bench-workpull: ## Measure the pattern: a table, and .bench/workpull.jsonl
 	cd bench && go run ./workpull -out $(CURDIR)/.bench/workpull.jsonl

@@ -31,12 +31,16 @@ const freshRecord = 12 * time.Hour
 
 type submitFlags struct {
 	connection
-	files, data           []string
-	options               jobfile.Options
-	prefix, mediaType     string
-	jobOptions            job.Options
-	wait, resume, restart bool
-	in                    func() io.Reader
+	files, data, headers              []string
+	header                            jobfile.Header
+	naming                            submit.Naming
+	dryRun, allowEmpty, refuseChanged bool
+	options                           jobfile.Options
+	mediaType, results                string
+	jobOptions                        job.Options
+	wait, resume, restart             bool
+	in                                func() io.Reader
+	warnings                          int // of the producer, so far
 }
 
 func submitCommand() *cobra.Command {
@@ -51,41 +55,61 @@ line win over flags such as --priority.
 
 The command waits for room in the backlog. After a cut, run it again: it continues
 where it stopped. The exit status is 1 if a job is refused, or with --wait is not
-done. With -d and --wait, it prints the command that gets the job's result.`,
+done. With -d and --wait, it prints the command that gets the job's result.
+
+--results writes a line of JSON for each row as it ends, with its row, id, state
+and result. The same command continues that file, and skips the rows that it has.
+--dry-run shows how a file is read, and needs no PRODUCER.`,
 		Example: `  kubectl workpull submit mails -d '{"to":"ann"}' --wait
-  kubectl workpull submit mails -f mails.csv --id order --id-prefix mail-
+  kubectl workpull submit -f prompts.csv --dry-run
+  kubectl workpull submit pictures -f prompts.csv --results out.jsonl
+  kubectl workpull submit mails -f mails.csv --header kind=welcome --id order --id-prefix mail-
   kubectl workpull submit mails -f offers.csv --run-at 8h --deadline 12h --priority low
   kubectl workpull submit mails -f invoices.csv --group-by tenant
   ls photos | kubectl workpull submit thumbnails -f - --format lines`,
-		Args: takes(1, 1),
+		Args: func(command *cobra.Command, arguments []string) error {
+			if f.dryRun {
+				return takes(0, 1)(command, arguments)
+			}
+			return takes(1, 1)(command, arguments)
+		},
 	}
 	f.in = command.InOrStdin
 	flags := command.Flags()
 	flags.StringArrayVarP(&f.files, "filename", "f", nil, "`path` of a file with jobs, plain or gzipped, or - for stdin")
 	flags.StringArrayVarP(&f.data, "data", "d", nil, "`payload` of one job, or @PATH for the bytes of a file, or @- for stdin")
 	flags.StringVar(&f.options.ID, "id", "", "with -f, the `column` or field that has each job's id; with -d, the id")
-	flags.StringVar(&f.prefix, "id-prefix", "", "`text` to put before each id")
+	flags.StringVar(&f.naming.Prefix, "id-prefix", "", "`text` to put before each id")
+	flags.BoolVar(&f.naming.Stable, "stable-ids", false, "make ids from the payloads alone, so that they stay when the file is edited")
+	flags.BoolVar(&f.refuseChanged, "refuse-changed", false, "count a job as refused if its id is known with another body")
+	flags.StringArrayVar(&f.headers, "header", nil, "`name=value` of a header that the handler gets with each job; can be repeated")
 	for _, option := range optionFlags {
 		flags.String(option.name, "", option.usage)
 	}
 	flags.StringVar(&f.options.GroupBy, "group-by", "", "with -f, the `column` or field that has each job's group")
 	flags.BoolVar(&f.wait, "wait", false, "wait until each job has ended")
+	flags.StringVar(&f.results, "results", "", "with -f, the `path` of a file that gets the result of each row, as JSON lines")
+	flags.BoolVar(&f.dryRun, "dry-run", false, "check the input and show its first jobs, but submit nothing")
+	flags.BoolVar(&f.allowEmpty, "allow-empty", false, "succeed if the file has no jobs")
 	flags.BoolVar(&f.resume, "continue", false, "continue a run that was cut more than 12 hours ago, or without the role Read")
 	flags.BoolVar(&f.restart, "restart", false, "begin at the first job, although an earlier run of these jobs was cut")
 	flags.StringVar(&f.options.Format, "format", "", "`format` of the file: csv, json, batch or lines (default: detected)")
 	flags.StringVar(&f.options.Encoding, "encoding", "", "`name` of the file's encoding, such as windows-1252 (default: UTF-8 or UTF-16)")
 	flags.StringVar(&f.options.Delimiter, "delimiter", "", "`character` between the cells of CSV, or tab (default: detected)")
 	flags.IntVar(&f.options.HeaderLine, "header-line", 0, "`number` of the line that has the header of CSV (default: detected)")
+	flags.BoolVar(&f.options.Trim, "trim", false, "remove the spaces at the ends of the cells of CSV")
+	flags.BoolVar(&f.options.KeepEmptyRows, "keep-empty-rows", false, "submit the rows of CSV whose cells are all empty")
 	flags.StringVar(&f.mediaType, "content-type", "", "media `type` of the payload of -d (default: JSON or text, if it is that)")
 	offer(command, "priority", "high", "normal", "low")
 	offer(command, "format", "csv", "json", "batch", "lines")
 	command.MarkFlagsMutuallyExclusive("continue", "restart")
+	command.MarkFlagsMutuallyExclusive("id", "stable-ids")
 	command.MarkFlagsMutuallyExclusive("group", "group-by")
 	f.bePatient(command)
 	return f.attach(command, nothing, f.run)
 }
 
-func (f *submitFlags) check() error {
+func (f *submitFlags) check() (err error) {
 	switch n := len(f.files) + len(f.data); {
 	case n == 0:
 		return errors.New("there is nothing to submit: want -f FILE, -f - for stdin, or -d PAYLOAD")
@@ -97,8 +121,17 @@ func (f *submitFlags) check() error {
 		return errors.New("--group-by names no column or field of a file: want one with -f, or --group NAME for all jobs")
 	case len(f.files) > 0 && f.flags.Changed("content-type"):
 		return errors.New("--content-type is for -d: the lines of a batch file have their own contentType")
-	case len(f.data) > 0 && f.options != jobfile.Options{ID: f.options.ID}:
-		return errors.New("--format, --encoding, --delimiter and --header-line are for -f: -d submits its bytes as they are")
+	}
+	for _, name := range []string{"format", "encoding", "delimiter", "header-line", "trim", "keep-empty-rows", "stable-ids", "results"} {
+		if flag := f.flags.Lookup(name); len(f.data) > 0 && flag.Value.String() != flag.DefValue {
+			return fmt.Errorf("--%s is for -f: -d submits its bytes as they are, as one job", name)
+		}
+	}
+	if f.header, err = jobfile.ParseHeader(f.headers); err != nil {
+		return err
+	}
+	if err := f.checkResultsPath(); err != nil {
+		return err
 	}
 	return f.parseOptions(time.Now())
 }
@@ -107,9 +140,15 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 	if err := f.check(); err != nil {
 		return err
 	}
+	if f.dryRun {
+		return f.preview()
+	}
 	p, err := f.producer(ctx, arguments[0]) // first, because a large file takes long
 	if err != nil {
 		return err
+	}
+	if f.results != "" {
+		return f.collect(ctx, p)
 	}
 	spool, err := f.read()
 	if err != nil {
@@ -133,7 +172,7 @@ func (f *submitFlags) run(ctx context.Context, arguments []string) error {
 	f.noteRateLimit(before, spool.Jobs)
 	ctx = untilSignal(ctx)
 	defer context.AfterFunc(ctx, func() { f.note("Stopping after the current request. Press Ctrl-C again to stop at once.") })()
-	run, began := &submit.Run{Client: &p.Client, Spool: spool, Record: record, Options: f.jobOptions}, time.Now()
+	run, began := &submit.Run{Client: &p.Client, Spool: spool, Record: record, Options: f.jobOptions, RefuseChanged: f.refuseChanged}, time.Now()
 	if err = f.send(ctx, run); err == nil && f.wait && run.Totals.Accepted > 0 {
 		err = f.await(ctx, p, run, before, began)
 	}
@@ -198,20 +237,36 @@ func (f *submitFlags) openRecord(spool *submit.Spool, p *site.Producer, status *
 	return record, nil
 }
 
+// whereIs names a job. The line is 0 for the job of -d.
+func whereIs(line int, id string) string {
+	if line == 0 {
+		return display.Cell(id, idWidth)
+	}
+	return fmt.Sprintf("line %d  %s", line, display.Cell(id, idWidth))
+}
+
+// warn prints the producer's warnings about a job, unless the run has had many.
+func (f *submitFlags) warn(where string, warnings []string) {
+	for _, warning := range warnings {
+		if f.warnings++; f.warnings <= mostShown {
+			f.note("Warning: %s: %s", where, display.Cell(warning, 500))
+		}
+	}
+}
+
+func (f *submitFlags) endWarnings() {
+	if f.warnings > mostShown {
+		f.note("Warning: there are %d more warnings.", f.warnings-mostShown)
+	}
+}
+
 // send submits the jobs, and prints what has happened.
 func (f *submitFlags) send(ctx context.Context, run *submit.Run) error {
-	t, warnings := &run.Totals, 0
+	t := &run.Totals
 	run.Progress = func() { f.progress(t.Accepted+t.Refused, t.Jobs, "submitted") }
 	run.Answered = func(line int, id string, o httpapi.Outcome) {
-		where := display.Cell(id, idWidth)
-		if line > 0 {
-			where = fmt.Sprintf("line %d  %s", line, where)
-		}
-		for _, warning := range o.Warnings {
-			if warnings++; warnings <= mostShown {
-				f.note("Warning: %s: %s", where, display.Cell(warning, 500))
-			}
-		}
+		where := whereIs(line, id)
+		f.warn(where, o.Warnings)
 		if o.Status == http.StatusConflict { // the producer's advice has routes
 			o.Wanted = "a new id, or kubectl workpull redrive for a dead job"
 		}
@@ -228,9 +283,7 @@ func (f *submitFlags) send(ctx context.Context, run *submit.Run) error {
 		}
 	}
 	err := run.Send(ctx)
-	if warnings > mostShown {
-		f.note("Warning: there are %d more warnings.", warnings-mostShown)
-	}
+	f.endWarnings()
 	if len(f.files) > 0 {
 		f.summarize(t, err == nil)
 	}
@@ -262,6 +315,9 @@ func (f *submitFlags) summarize(t *submit.Totals, complete bool) {
 	}
 	if t.Known > 0 {
 		f.note("%d of them had an id that the producer knew, and made no new job. Another --id-prefix makes new jobs.", t.Known)
+	}
+	if t.Changed > 0 {
+		f.note("Warning: %d of those have another body than the known job, and will not run. --refuse-changed makes that an error.", t.Changed)
 	}
 	if complete && t.Refused > 0 && t.Accepted > 0 {
 		f.note("Submit only the refused lines again, because the producer forgets the ids of finished jobs.")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -31,6 +32,10 @@ func (f *submitFlags) read() (*submit.Spool, error) {
 	}
 	defer in.Close()
 	jobs, err := jobfile.NewReader(in, f.options)
+	if f.allowEmpty && errors.Is(err, jobfile.ErrNoJobs) {
+		f.note("%s has no jobs.", name)
+		return f.spoolOf()
+	}
 	if err != nil {
 		return nil, fmt.Errorf("nothing was submitted from %s:\n%w", name, err)
 	}
@@ -39,12 +44,29 @@ func (f *submitFlags) read() (*submit.Spool, error) {
 		if read++; read%1000 == 0 {
 			f.progress(read, 0, "jobs read")
 		}
-		return jobs.Next()
-	}, f.prefix)
+		j, err := jobs.Next()
+		switch {
+		case f.allowEmpty && errors.Is(err, jobfile.ErrNoJobs):
+			return j, io.EOF
+		case err != nil:
+			return j, err
+		}
+		return f.header.AddTo(j), nil
+	}, f.naming)
 	if err != nil {
 		return nil, fmt.Errorf("nothing was submitted from %s (%s):\n%w", name, jobs.Describe(), err)
 	}
 	f.note("%s has %s: %s", name, display.Counted(spool.Jobs, "job"), jobs.Describe())
+	for _, warning := range jobs.Warnings() {
+		f.note("Warning: %s", warning)
+	}
+	if spool.Numbered > 1 {
+		better := "--stable-ids"
+		if field := jobs.IDField(); field != "" {
+			better = "--id " + field + " or " + better
+		}
+		f.note("Warning: the ids have the numbers of the rows, so jobs run again if you add or remove a row and submit again. %s avoids that.", better)
+	}
 	return spool, nil
 }
 
@@ -78,20 +100,55 @@ func (f *submitFlags) readOne(data string) (*submit.Spool, error) {
 	}
 	mediaType, _ := json.Marshal(cmp.Or(f.mediaType, mediaTypeOf(payload))) // a string has a JSON form
 	f.options.ID = cmp.Or(f.options.ID, strings.ToLower(jobid.New(time.Now())))
-	jobs := []jobfile.Job{{
+	if id := f.naming.Prefix + f.options.ID; !utf8.ValidString(id) {
+		return nil, fmt.Errorf("the id %q is not UTF-8", id)
+	}
+	return f.spoolOf(jobfile.Job{
 		ID:      f.options.ID,
 		Members: fmt.Appendf(nil, `"contentType":%s,"base64":%q`, mediaType, base64.StdEncoding.EncodeToString(payload)),
-	}}
-	if !utf8.ValidString(f.prefix + jobs[0].ID) {
-		return nil, fmt.Errorf("the id %q is not UTF-8", f.prefix+jobs[0].ID)
-	}
+	})
+}
+
+func (f *submitFlags) spoolOf(jobs ...jobfile.Job) (*submit.Spool, error) {
 	return submit.NewSpool(func() (j jobfile.Job, err error) {
 		if len(jobs) == 0 {
 			return j, io.EOF
 		}
-		j, jobs = jobs[0], nil
-		return j, nil
-	}, f.prefix)
+		j, jobs = jobs[0], jobs[1:]
+		return f.header.AddTo(j), nil
+	}, f.naming)
+}
+
+// preview checks the input, and prints its first jobs.
+func (f *submitFlags) preview() error {
+	const previewed, bodyWidth = 5, 1000
+	spool, err := f.read()
+	if err != nil {
+		return err
+	}
+	defer spool.Close()
+	jobs, err := spool.First(previewed)
+	if err != nil {
+		return err
+	}
+	f.table([]string{"ROW", "ID", "BODY"}, func(row func(...string)) {
+		for i, j := range jobs {
+			body, others := j.Body()
+			shown := display.Cell(string(body), bodyWidth)
+			if !display.IsText(body) {
+				shown = display.Counted(len(body), "byte") + " of binary data"
+			}
+			if j.Group != "" {
+				others = append(others, fmt.Sprintf(`"group":%q`, j.Group))
+			}
+			row(fmt.Sprint(i+1), display.Cell(j.ID, idWidth), shown+display.Optional("  with %s", display.Plain(strings.Join(others, ", "), bodyWidth)))
+		}
+	})
+	for _, j := range jobs {
+		f.object(json.RawMessage(j.BatchLine()))
+	}
+	f.note("Nothing was submitted, because of --dry-run.")
+	return nil
 }
 
 func mediaTypeOf(payload []byte) string {

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -14,13 +16,28 @@ import (
 	"github.com/workpull/operator/internal/submit"
 )
 
-// optionFlags are the flags of submit that set an option of each job.
-var optionFlags = []struct {
+// optionFlag is a flag of submit that sets an option of each job.
+type optionFlag struct {
 	joboption.Option
 	name, usage string
-}{
+}
+
+// days matches a duration that begins with days, such as 2d or 1d12h.
+var days = regexp.MustCompile(`^\s*\+?(\d{1,4}(?:\.\d+)?)d(\d.*|\s*)$`)
+
+// inHours turns days into 24 hours each, because a producer knows no longer unit.
+func (o optionFlag) inHours(value string) string {
+	match := days.FindStringSubmatch(value)
+	if match == nil || o.Field == joboption.Group().Field {
+		return value
+	}
+	n, _ := strconv.ParseFloat(match[1], 64) // the pattern admits only numbers
+	return fmt.Sprintf("%fh%s", 24*n, match[2])
+}
+
+var optionFlags = []optionFlag{
 	{joboption.Timeout(), "job-timeout", "`duration` after which an attempt fails, such as 30s"},
-	{joboption.RunAt(), "run-at", "earliest start: a `time` such as 2027-03-01T09:00:00Z, or a duration from now"},
+	{joboption.RunAt(), "run-at", "earliest start: a `time` such as 2027-03-01T09:00:00Z, or a duration from now, such as 2d"},
 	{joboption.Deadline(), "deadline", "`time`, or duration from now, at which a job that has not ended is canceled"},
 	{joboption.MaxAttempts(), "max-attempts", "`number` of failed attempts after which a job is dead"},
 	{joboption.Priority(), "priority", "`priority` among waiting jobs: high, normal or low"},
@@ -32,8 +49,8 @@ func (f *submitFlags) parseOptions(now time.Time) error {
 	for _, option := range optionFlags {
 		if flag := f.flags.Lookup(option.name); flag.Changed {
 			var ok bool
-			if f.jobOptions, ok = option.Parse(f.jobOptions, flag.Value.String(), now); !ok {
-				return fmt.Errorf("--%s is %.64q: want %s", option.name, flag.Value, option.Wanted)
+			if f.jobOptions, ok = option.Parse(f.jobOptions, option.inHours(flag.Value.String()), now); !ok {
+				return fmt.Errorf("--%s is %.64q: want %s", option.name, flag.Value, strings.Replace(option.Wanted, "s, m or h", "s, m, h or d", 1))
 			}
 		}
 	}

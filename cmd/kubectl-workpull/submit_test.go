@@ -10,6 +10,7 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -143,6 +144,9 @@ func TestOneJobKeepsItsBytes(t *testing.T) {
 	require.Equal(t, "a is known already, so there is no new job\n", p.do("submit jobs -d @- --id a <image"))
 	p.do("explain jobs a --body >copy")
 	p.paste(0, "cmp image copy")
+	_, report := p.paste(1, "kubectl workpull submit jobs -f image --results out.jsonl --url $URL")
+	require.Contains(t, report, "keeps no results; wanted spec.delivery.results")
+	require.NoFileExists(t, filepath.Join(p.command.Dir, "out.jsonl"))
 	require.NotEqual(t, p.do("submit jobs -d hello"), p.do("submit jobs -d hello"))
 
 	for payload, want := range map[string]string{`{"a": 1}`: "application/json", "17": "text/plain; charset=utf-8", "{a": "text/plain; charset=utf-8", "\xff": "application/octet-stream"} {
@@ -163,12 +167,17 @@ func BenchmarkSubmit(b *testing.B) {
 				out, err := command.Output()
 				require.NoError(b, err)
 				require.Equal(b, fmt.Sprint(rows, " accepted\n"), string(out))
-				peak := float64(command.ProcessState.SysUsage().(*syscall.Rusage).Maxrss) / 1024
-				if runtime.GOOS == "darwin" { // it counts bytes
-					peak /= 1024
-				}
-				b.ReportMetric(peak, "MiB")
+				b.ReportMetric(peakMiB(command), "MiB")
 			}
 		})
 	}
+}
+
+// peakMiB returns the peak resident memory of a command that has ended.
+func peakMiB(command *exec.Cmd) float64 {
+	peak := float64(command.ProcessState.SysUsage().(*syscall.Rusage).Maxrss) / 1024
+	if runtime.GOOS == "darwin" { // it counts bytes
+		peak /= 1024
+	}
+	return peak
 }

@@ -42,8 +42,7 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 	if err != nil {
 		return fmt.Errorf("%w; the jobs are still submitted", err)
 	}
-	f.text("%d done in %s%s%s%s%s", t.Done, display.Since(began),
-		ifAny(t.Dead, "dead"), ifAny(t.Dropped, "dropped"), ifAny(t.Expired, "expired"), ifAny(t.Unknown, "unknown"))
+	f.text("%s", ends(t, began))
 	if t.Unknown > 0 {
 		f.note("error: the end of %s is unknown: %s", display.Counted(t.Unknown, "job"), doubt)
 	}
@@ -54,6 +53,12 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 		f.adviseResult(p, confirmed)
 	}
 	return nil
+}
+
+// ends says how the jobs have ended.
+func ends(t *submit.Totals, began time.Time) string {
+	return fmt.Sprintf("%d done in %s%s%s%s%s", t.Done, display.Since(began),
+		ifAny(t.Dead, "dead"), ifAny(t.Dropped, "dropped"), ifAny(t.Expired, "expired"), ifAny(t.Unknown, "unknown"))
 }
 
 func disruptions(run *submit.Run, s *producer.Status) string {

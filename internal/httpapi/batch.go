@@ -51,7 +51,12 @@ type Outcome struct {
 	Receipt
 	// Index is the line's place in the Batch.
 	Index int `json:"-"`
+	// SameBody is nil unless the producer has compared the body with that of a known id.
+	SameBody *bool `json:"sameBody"`
 }
+
+// Changed reports whether the id belongs to a job with another body.
+func (o *Outcome) Changed() bool { return o.SameBody != nil && !*o.SameBody }
 
 // answers reports whether the outcome is a receipt for the line's job, or a refusal.
 func (o *Outcome) answers(line Line) bool {

@@ -1,5 +1,5 @@
 // Package submit sends the jobs of a file to a producer. It checks the whole file first, continues
-// after a cut, and can wait until the jobs have ended.
+// after a cut, and can wait until the jobs have ended or collect their results.
 package submit
 
 import (
@@ -25,6 +25,8 @@ const maxProblems = 10
 type Spool struct {
 	// Jobs is their number.
 	Jobs int
+	// Numbered is how many of them have an id that depends on their place in the file.
+	Numbered int
 
 	file      *os.File
 	digest    hash.Hash // of the ids and payloads
@@ -32,16 +34,23 @@ type Spool struct {
 	deadlines bool // a job has its own
 }
 
-// NewSpool reads jobs until io.EOF, and puts a prefix before each id. A job without an id gets one
-// from its number and its payload, so that it has the same id in the next run. The error names the
-// first bad lines.
-func NewSpool(next func() (jobfile.Job, error), prefix string) (*Spool, error) {
+// Naming says how jobs get their ids. A job without one gets it from its number and its payload, so
+// that it has the same id in the next run.
+type Naming struct {
+	// Prefix is put before each id.
+	Prefix string
+	// Stable counts a job only among those with the same payload. So its id stays when other rows are added or removed.
+	Stable bool
+}
+
+// NewSpool reads jobs until io.EOF, and gives each its id. The error names the first bad lines.
+func NewSpool(next func() (jobfile.Job, error), naming Naming) (*Spool, error) {
 	file, err := temporaryFile()
 	if err != nil {
 		return nil, fmt.Errorf("create a temporary file: %w", err)
 	}
 	s := &Spool{file: file, digest: sha256.New(), seed: maphash.MakeSeed()}
-	if err := s.fill(next, prefix); err != nil {
+	if err := s.fill(next, naming); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
@@ -50,12 +59,13 @@ func NewSpool(next func() (jobfile.Job, error), prefix string) (*Spool, error) {
 // Close frees the file.
 func (s *Spool) Close() error { return s.file.Close() }
 
-func (s *Spool) fill(next func() (jobfile.Job, error), prefix string) error {
+func (s *Spool) fill(next func() (jobfile.Job, error), naming Naming) error {
 	const full = "write a temporary copy of the jobs: %w; set TMPDIR to a folder with more space"
 	buffer := bufio.NewWriterSize(s.file, 256<<10)
 	encoder := gob.NewEncoder(buffer)
 	var problems []error
-	var chosen []uint64 // hashes of the ids that the file has
+	var chosen []uint64            // hashes of the ids that the file has
+	equal := map[[12]byte]uint32{} // counts the jobs of each payload
 	for len(problems) < maxProblems {
 		j, err := next()
 		if errors.Is(err, io.EOF) {
@@ -68,12 +78,18 @@ func (s *Spool) fill(next func() (jobfile.Job, error), prefix string) error {
 			}
 			break
 		}
-		if s.Jobs++; j.ID == "" {
-			sum := sha256.Sum256(j.Members)
-			j.ID = fmt.Sprintf("%s%d-%x", prefix, s.Jobs, sum[:6])
-		} else {
-			j.ID = prefix + j.ID
+		switch s.Jobs++; {
+		case j.ID != "":
+			j.ID = naming.Prefix + j.ID
 			chosen = append(chosen, s.hash(j.ID))
+		case naming.Stable:
+			sum := sha256.Sum256(j.Members)
+			key := [12]byte(sum[:12])
+			equal[key]++
+			j.ID = fmt.Sprintf("%s%x-%d", naming.Prefix, key, equal[key])
+		default:
+			s.Numbered++
+			j.ID = fmt.Sprintf("%s%d-%s", naming.Prefix, s.Jobs, inputOf(j))
 		}
 		s.deadlines = s.deadlines || j.HasDeadline
 		fmt.Fprintf(s.digest, "%s\n%s\n", j.ID, j.Members)
@@ -127,6 +143,25 @@ func (s *Spool) checkUnique(hashes []uint64) error {
 type spooled struct {
 	jobfile.Job
 	index int
+}
+
+func (j *spooled) size() int { return len(j.ID) + len(j.Group) + len(j.Members) }
+
+// inputOf stands for a job's payload.
+func inputOf(j jobfile.Job) string {
+	sum := sha256.Sum256(j.Members)
+	return fmt.Sprintf("%x", sum[:6])
+}
+
+// First returns up to so many jobs.
+func (s *Spool) First(most int) (jobs []jobfile.Job, _ error) {
+	for j, err := range s.all() {
+		if err != nil || j.index == most {
+			return jobs, err
+		}
+		jobs = append(jobs, j.Job)
+	}
+	return jobs, nil
 }
 
 // all returns the jobs in order, up to the first error.

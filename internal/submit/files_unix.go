@@ -5,6 +5,7 @@ package submit
 import (
 	"errors"
 	"os"
+	"syscall"
 )
 
 // temporaryFile returns a file that disappears when it is closed, so that no end of the process leaves payloads behind.
@@ -17,4 +18,9 @@ func temporaryFile() (*os.File, error) {
 		return nil, errors.Join(err, file.Close())
 	}
 	return file, nil
+}
+
+// lockedByOther locks a file until it is closed, or reports that another process has. Some file systems have no locks.
+func lockedByOther(file *os.File) bool {
+	return errors.Is(syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK)
 }

@@ -1,0 +1,116 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/submit"
+	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer"
+)
+
+func (f *submitFlags) checkResultsPath() error {
+	switch extension := strings.ToLower(filepath.Ext(f.results)); {
+	case !f.flags.Changed("results"):
+	case strings.TrimSpace(f.results) == "" || f.results == "-":
+		return fmt.Errorf("--results is %q: want the path of a file, because the next run reads it to continue", f.results)
+	case slices.Contains([]string{".csv", ".tsv", ".xlsx", ".parquet", ".gz"}, extension):
+		return fmt.Errorf("--results ends with %s, but the file has plain JSON lines: want a name such as out.jsonl", extension)
+	case f.restart:
+		return errors.New("--results continues its file, which --restart would have to erase: want a new file, and another --id-prefix for new jobs")
+	}
+	return nil
+}
+
+// collect submits the rows that the file of --results lacks, and writes their results to it.
+func (f *submitFlags) collect(ctx context.Context, p *site.Producer) error {
+	if err := submit.CheckResults(ctx, &p.Client); err != nil {
+		return fmt.Errorf("nothing was submitted, because --results must read the results: %w", err)
+	}
+	spool, err := f.read()
+	if err != nil {
+		return err
+	}
+	defer spool.Close()
+	status, err := p.Status(ctx)
+	if err != nil {
+		return err
+	}
+	t := &submit.Totals{Jobs: spool.Jobs}
+	results, err := submit.OpenResults(f.results, spool, t.Count)
+	if err != nil {
+		return fmt.Errorf("nothing was submitted: %w", err)
+	}
+	if t.Earlier = t.Accepted; t.Accepted+t.Refused > 0 {
+		f.note("%s has %d of these rows already, which are not sent again.", f.results, t.Accepted+t.Refused)
+	} else if err := f.checkDeadline(time.Now()); err != nil {
+		return errors.Join(err, results.Close())
+	}
+	f.noteRateLimit(status, t.Jobs-t.Accepted-t.Refused)
+	c, began := &submit.Collection{Client: &p.Client, Spool: spool, Results: results, Keeping: keeping(status), Options: f.jobOptions}, time.Now()
+	if window := c.Keeping.Window(); c.Keeping.InMemory && window < min(t.Jobs, submit.Keeping{}.Window()) {
+		f.note("At most %d jobs are submitted at a time, so that their results fit the memory queue. "+
+			"A lower spec.delivery.results.maxBytes or a durable queue allows more.", window)
+	}
+	f.follow(c, t)
+	err = errors.Join(c.Run(untilSignal(ctx)), results.Close())
+	f.endWarnings()
+	f.object(t)
+	if err != nil {
+		return fmt.Errorf("%s has %d of %d rows: %w; run the same command to continue, before the results of the submitted jobs expire",
+			f.results, t.Accepted+t.Refused, t.Jobs, err)
+	}
+	return f.summarizeResults(t, began)
+}
+
+func keeping(s *producer.Status) submit.Keeping {
+	maxPending, _ := strconv.Atoi(s.Settings[podenv.MaxPending]) // 0 is unknown
+	return submit.Keeping{Retention: time.Duration(s.ResultRetention), MaxBytes: s.MaxResultBytes, InMemory: s.Queue == podenv.QueueMemory, MaxPending: maxPending}
+}
+
+// follow counts and prints what happens in a collection.
+func (f *submitFlags) follow(c *submit.Collection, t *submit.Totals) {
+	shown := 0
+	c.Progress = func() { f.progress(t.Accepted+t.Refused, t.Jobs, "rows ended") }
+	c.Answered = func(line int, id string, o httpapi.Outcome) {
+		if len(o.Warnings) > 0 {
+			f.warn(whereIs(line, id), o.Warnings)
+		}
+		if o.Known && o.Problem == "" {
+			t.Known++
+		}
+	}
+	c.Lost = func(string) {
+		f.waiting("Warning: the producer has lost or forgotten jobs whose results were not fetched yet. They are submitted again.", "")
+	}
+	c.Ended = func(e submit.End) {
+		if t.Count(e); e.Reason == "" {
+			return
+		}
+		f.object(e)
+		if shown++; shown <= mostShown {
+			f.text("  row %d  %s  %s  %s", e.Row, display.Cell(e.ID, idWidth), e.State, display.Cell(e.Reason, 2*reasonWidth))
+		}
+	}
+}
+
+func (f *submitFlags) summarizeResults(t *submit.Totals, began time.Time) error {
+	f.text("%s%s", ends(t, began), ifAny(t.Refused, "refused"))
+	if t.Known > 0 && t.Earlier == 0 {
+		f.note("%d of them had an id that the producer knew, and made no new job. Another --id-prefix makes new jobs.", t.Known)
+	}
+	if failed := t.Jobs - t.Done + t.Missing; failed > 0 {
+		f.note(`error: %s has a "reason" in place of a result for %s.`, f.results, display.Counted(failed, "row"))
+		return errReported
+	}
+	return nil
+}

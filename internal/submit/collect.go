@@ -1,0 +1,310 @@
+package submit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/job"
+)
+
+// mostLosses is how often one run submits a row whose job the producer then no longer knows.
+const mostLosses = 5
+
+// CheckResults returns nil if the producer keeps results, and the caller may read them.
+func CheckResults(ctx context.Context, c *httpapi.Client) error {
+	_, err := c.Result(ctx, "workpull:none") // no job can have this id
+	if httpapi.Refused(err, http.StatusNotFound) {
+		return nil
+	}
+	return err
+}
+
+// Collection submits the rows that a file of results lacks, and adds a line for each. Only a window of
+// jobs is open at a time, so that each result is fetched before the producer forgets it.
+type Collection struct {
+	Client  *httpapi.Client
+	Spool   *Spool
+	Results *Results
+	Keeping Keeping
+	// Options apply to each job that does not have them.
+	Options job.Options
+	// Answered gets the answer for each job that is sent. Ended gets each line that is written. Lost gets
+	// a job that is sent again, because the producer no longer knows it. Progress is called after each round.
+	Answered func(line int, id string, o httpapi.Outcome)
+	Ended    func(End)
+	Lost     func(id string)
+	Progress func()
+
+	pace    pace
+	rows    backlog
+	open    []*openJob   // in the order of their submission
+	answers chan answers // of the batch in progress, or nil
+	losses  map[int]int  // by index
+}
+
+// openJob is accepted, and has no line yet.
+type openJob struct {
+	index     int
+	id, input string
+	watch
+}
+
+// answers are some outcomes of a batch. The last message of a batch has none, and the batch's error.
+type answers struct {
+	part     []spooled
+	outcomes []httpapi.Outcome
+	err      error
+}
+
+// Run returns when each row has a line.
+func (c *Collection) Run(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer func() {
+		for cancel(); c.answers != nil; {
+			if (<-c.answers).outcomes == nil {
+				c.answers = nil
+			}
+		}
+	}()
+	c.pace, c.losses = newPace(c.Keeping), map[int]int{}
+	c.rows = backlog{spool: c.Spool, taken: slices.Clone(c.Results.has), again: true}
+	defer c.rows.close()
+	for pause := time.Duration(0); ; c.Progress() {
+		if err := c.submit(ctx); err != nil || len(c.open) == 0 && c.answers == nil {
+			return err
+		}
+		if len(c.open) == 0 {
+			if err := c.receive(<-c.answers); err != nil {
+				return err
+			}
+			continue
+		}
+		ended, pending, err := c.round(ctx)
+		if pause = c.pace.pause(pause, ended, pending); err == nil && len(c.open) > 0 {
+			err = c.rest(ctx, pause)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// rest only submits, for some time.
+func (c *Collection) rest(ctx context.Context, pause time.Duration) error {
+	for over := time.After(pause); ; {
+		if err := c.submit(ctx); err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-over:
+			return nil
+		case a := <-c.answers:
+			if err := c.receive(a); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// submit takes the answers that have come, and begins the next batch if there is room. It does not wait.
+func (c *Collection) submit(ctx context.Context) error {
+	for c.answers != nil {
+		select {
+		case a := <-c.answers:
+			if err := c.receive(a); err != nil {
+				return err
+			}
+		default:
+			return nil
+		}
+	}
+	part, err := c.rows.take(c.pace.batch(len(c.open)))
+	if len(part) == 0 || err != nil {
+		return err
+	}
+	to := make(chan answers, 2) // most batches have one answer
+	c.answers = to
+	go func() {
+		decided := func(outcomes []httpapi.Outcome) error {
+			to <- answers{part: part, outcomes: outcomes}
+			return nil
+		}
+		to <- answers{err: c.Client.SubmitBatch(ctx, httpapi.Batch{Lines: linesOf(part), Options: c.Options, Decided: decided, WaitForRoom: true})}
+	}()
+	return nil
+}
+
+func (c *Collection) receive(a answers) error {
+	if a.outcomes == nil {
+		c.answers = nil
+		return a.err
+	}
+	for _, o := range a.outcomes {
+		j := a.part[o.Index]
+		open := &openJob{j.index, j.ID, inputOf(j.Job), watch{asked: time.Now()}}
+		if o.Changed() { // its result is that of another payload
+			refuseChanged(&o)
+		}
+		c.Answered(j.Line, j.ID, o)
+		if o.Problem == "" || o.Job != nil { // the latter is known, and dead or dropped
+			c.open = append(c.open, open)
+		} else if err := c.end(open, Refused, o.Refusal.Error(), job.Result{}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// round asks for the open jobs that are due, the oldest first, and counts the answers.
+func (c *Collection) round(ctx context.Context) (ended, pending int, _ error) {
+	waiting := 0 // in a row
+	for rest := slices.Clone(c.open); len(rest) > 0; {
+		var due []*openJob
+		for now := time.Now(); len(rest) > 0 && len(due) < c.pace.fetches(); rest = rest[1:] {
+			if c.pace.due(rest[0].watch, waiting >= mostFetches, len(c.open), now) {
+				due = append(due, rest[0])
+			}
+		}
+		still, err := c.fetch(ctx, due)
+		if err == nil {
+			err = c.submit(ctx)
+		}
+		if err != nil {
+			return 0, 0, err
+		}
+		if len(still) < len(due) && waiting < mostFetches {
+			waiting = 0
+		}
+		for _, j := range still {
+			if j.left.IsZero() {
+				waiting++
+			}
+		}
+		ended, pending = ended+len(due)-len(still), pending+len(still)
+		c.Progress()
+	}
+	return ended, pending, nil
+}
+
+// fetch asks for some jobs at once, and returns those that stay open.
+func (c *Collection) fetch(ctx context.Context, jobs []*openJob) (still []*openJob, failure error) {
+	results, errs := make([]job.Result, len(jobs)), make([]error, len(jobs))
+	began := time.Now()
+	var requests sync.WaitGroup
+	for i, j := range jobs {
+		requests.Go(func() { results[i], errs[i] = c.Client.Result(ctx, j.id) })
+	}
+	requests.Wait()
+	now := time.Now()
+	for i, j := range jobs {
+		if early, ok := errors.AsType[*httpapi.NotEndedError](errs[i]); ok {
+			j.watch, still = c.pace.watch(j.watch, &early.Job, now), append(still, j)
+			continue
+		}
+		if err := c.settle(j, results[i], errs[i]); err != nil {
+			failure = cmp.Or(failure, err) // the other results are still written
+			continue
+		}
+		c.pace.noteResult(len(results[i].Body), now.Sub(began)/time.Duration(len(jobs)))
+		at := slices.Index(c.open, j) // mostly near the start
+		copy(c.open[1:], c.open[:at])
+		c.open = c.open[1:]
+	}
+	return still, failure
+}
+
+// settle writes the line of a job that has ended, or has a lost job submitted again.
+func (c *Collection) settle(j *openJob, result job.Result, err error) error {
+	refusal, _ := errors.AsType[*httpapi.Refusal](err)
+	switch {
+	case err == nil:
+		return c.end(j, job.Confirmed, "", result)
+	case httpapi.Refused(err, http.StatusNotFound):
+		if c.losses[j.index]++; c.losses[j.index] == mostLosses {
+			return fmt.Errorf("the producer has lost job %q %d times: %w", j.id, mostLosses, err)
+		}
+		c.rows.putBack(j.index)
+		c.Lost(j.id)
+		return nil
+	case !httpapi.Refused(err, http.StatusGone) || refusal.Job == nil:
+		return err
+	case refusal.Job.State == job.Dead && refusal.Job.Reason != "":
+		return c.end(j, job.Dead, refusal.Job.Reason, result)
+	case refusal.Job.Detail == job.Expired:
+		return c.end(j, job.Dropped, string(job.Expired), result)
+	case refusal.Job.State != job.Confirmed:
+		return c.end(j, refusal.Job.State, refusal.Problem, result)
+	}
+	return c.end(j, job.Confirmed, refusal.Error(), result) // it names the setting that would have kept the result
+}
+
+func (c *Collection) end(j *openJob, state job.State, reason string, result job.Result) error {
+	end := End{Row: j.index + 1, ID: j.id, State: state, Reason: reason}
+	if err := c.Results.add(end, j.input, result); err != nil {
+		return err
+	}
+	delete(c.losses, j.index)
+	c.Ended(end)
+	return nil
+}
+
+// backlog has the rows that are still to be submitted. It passes over the spool again for those that were put back.
+type backlog struct {
+	spool *Spool
+	taken []bool
+	again bool // another pass is needed
+	next  func() (spooled, error, bool)
+	stop  func()
+	held  *spooled // it did not fit the last batch
+}
+
+func (b *backlog) putBack(index int) { b.taken[index], b.again = false, true }
+
+// take returns up to so many rows, as far as one batch holds them.
+func (b *backlog) take(most int) (part []spooled, _ error) {
+	for size := 0; len(part) < most; b.held = nil {
+		if err := b.advance(); err != nil || b.held == nil {
+			return part, err
+		}
+		if size += b.held.size(); !httpapi.FitsBatch(len(part)+1, size) {
+			break
+		}
+		part, b.taken[b.held.index] = append(part, *b.held), true
+	}
+	return part, nil
+}
+
+// advance holds the next row, if there is one.
+func (b *backlog) advance() error {
+	for b.held == nil && (b.next != nil || b.again) {
+		if b.next == nil {
+			b.next, b.stop = iter.Pull2(b.spool.all())
+			b.again = false
+		}
+		switch j, err, ok := b.next(); {
+		case err != nil:
+			return err
+		case !ok:
+			b.next = nil
+		case !b.taken[j.index]:
+			b.held = &j
+		}
+	}
+	return nil
+}
+
+func (b *backlog) close() {
+	if b.stop != nil {
+		b.stop()
+	}
+}

@@ -1,0 +1,110 @@
+package submit
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/workpull/operator/job"
+)
+
+const (
+	// mostOpen bounds the jobs that are submitted and have no line yet. Between two requests for one of them, at
+	// most twice as many jobs end, and spareBytes more. That is less than the 10,000 that a producer remembers.
+	mostOpen = 4000
+	// memoryBytes is what a memory queue keeps of results. Each counts up to resultOverhead more than its size.
+	memoryBytes, resultOverhead = 64 << 20, 1 << 10
+	// spareBytes is how much may be collected before a slow job is asked for again. Each job counts at least leastBytes.
+	spareBytes, leastBytes = 4 << 20, 4 << 10
+	// mostFetches and fetchBytes bound the requests for results that run at once.
+	mostFetches, fetchBytes = 16, 32 << 20
+	// These are a producer's defaults, for one that does not report its settings.
+	defaultRetention, defaultMaxBytes = time.Hour, 256 << 10
+)
+
+// Keeping is what is known of how a producer keeps results. A number is 0 if it is unknown.
+type Keeping struct {
+	Retention time.Duration
+	MaxBytes  int
+	// InMemory is set if newer results evict older ones.
+	InMemory bool
+	// MaxPending is the limit of the backlog.
+	MaxPending int
+}
+
+// Window returns how many jobs can be open without the eviction of a result, even if no result is fetched for a while.
+func (k Keeping) Window() int {
+	if !k.InMemory {
+		return mostOpen
+	}
+	return min(mostOpen, (memoryBytes-spareBytes)/2/(k.maxBytes()+resultOverhead))
+}
+
+func (k Keeping) maxBytes() int { return cmp.Or(k.MaxBytes, defaultMaxBytes) }
+
+// pace decides how many jobs are open, and when each is asked for.
+type pace struct {
+	Keeping
+	perResult time.Duration // a moving average of the time to collect one
+	collected int           // bytes so far, with leastBytes
+}
+
+func newPace(k Keeping) pace { return pace{Keeping: k, perResult: 10 * time.Millisecond} }
+
+// patience is how long a result may wait to be noticed, and how long all open ones may take to be collected.
+func (p *pace) patience() time.Duration { return cmp.Or(p.Retention, defaultRetention) / 4 }
+
+func (p *pace) window() int {
+	return min(p.Window(), max(mostFetches, int(p.patience()/max(1, p.perResult))))
+}
+
+// batch returns how many jobs the next request may submit. Its answer comes only when the backlog has had room for all.
+func (p *pace) batch(open int) int { return min(p.window()-open, cmp.Or((p.MaxPending+1)/2, mostOpen)) }
+
+func (p *pace) fetches() int { return min(mostFetches, fetchBytes/p.maxBytes()) }
+
+// noteResult counts a result that has taken some time to collect.
+func (p *pace) noteResult(size int, took time.Duration) {
+	p.collected += max(leastBytes, size+resultOverhead)
+	p.MaxBytes = min(max(p.maxBytes(), size), job.MaxResultBytes)
+	p.perResult += (took - p.perResult) / (4 * mostFetches)
+}
+
+// watch is when an open job was last asked for, and what the answer was.
+type watch struct {
+	asked     time.Time // or submitted
+	collected int       // the pace's at that time
+	// left is when the job was first seen out of the line of waiting jobs. It is zero while the job is in the line.
+	left time.Time
+}
+
+func (p *pace) watch(w watch, j *job.Info, now time.Time) watch {
+	if j.State == job.Waiting && j.Detail != job.GroupFull {
+		w.left = time.Time{}
+	} else if w.left.IsZero() {
+		w.left = now
+	}
+	w.asked, w.collected = now, p.collected
+	return w
+}
+
+// due reports whether a job is asked for now. Jobs mostly start in order, so those behind waiting jobs are asked
+// for rarely. A job that runs, or waits for its time, is asked for less often the longer that lasts.
+func (p *pace) due(w watch, behindWaiting bool, open int, now time.Time) bool {
+	const perOpenJob = 25 * time.Millisecond // so at most 40 requests a second are for jobs that are probably not done
+	switch since := now.Sub(w.asked); {
+	case since >= min(p.patience(), max(time.Second, time.Duration(open)*perOpenJob)):
+		return true
+	case behindWaiting:
+		return false
+	default:
+		return w.left.IsZero() || since >= w.asked.Sub(w.left)/4 || p.collected-w.collected >= spareBytes
+	}
+}
+
+// pause returns the time until the next round. It grows while most requests find no result.
+func (p *pace) pause(last time.Duration, ended, pending int) time.Duration {
+	if ended > 0 && ended >= pending {
+		return last / 4
+	}
+	return min(max(2*last, time.Millisecond), time.Second, p.patience()/2)
+}
