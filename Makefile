@@ -206,10 +206,10 @@ lint-python: python-linters-setup
 
 .PHONY: python-linters-setup
 python-linters-setup:
-	@if ! command -v flake8 > /dev/null || ! command -v mypy > /dev/null; then \
-	  echo "the Python client is checked with flake8 and mypy: installing Debian's"; \
-	  [ "$$(id -u)" = 0 ] || { echo "not root: install flake8 and mypy yourself" >&2; exit 1; }; \
-	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends flake8 mypy; \
+	@if ! command -v flake8 > /dev/null || ! command -v mypy > /dev/null || ! { /usr/bin/python3 -c 'import aiohttp' || python3 -c 'import aiohttp'; } 2> /dev/null; then \
+	  echo "the Python client is checked with flake8, mypy and aiohttp's types: installing Debian's"; \
+	  [ "$$(id -u)" = 0 ] || { echo "not root: install flake8, mypy and aiohttp yourself" >&2; exit 1; }; \
+	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends flake8 mypy python3-aiohttp; \
 	fi
 
 # depguard sees what a package imports itself; this sees what it links.
@@ -524,7 +524,7 @@ postgres-setup:
 languages-setup:
 	@missing=; \
 	[ -x /usr/bin/python3 ] || missing+=" python3"; \
-	for module in pip setuptools wheel; do /usr/bin/python3 -c "import $$module" 2> /dev/null || missing+=" python3-$$module"; done; \
+	for module in pip setuptools wheel aiohttp; do /usr/bin/python3 -c "import $$module" 2> /dev/null || missing+=" python3-$$module"; done; \
 	command -v node > /dev/null || missing+=" nodejs"; \
 	command -v npm > /dev/null || missing+=" npm"; \
 	command -v curl > /dev/null || missing+=" curl"; \
@@ -687,7 +687,7 @@ release-tool:
 
 # The variables are checked first, because the first build of kustomize takes a while.
 .PHONY: release
-release: release-tool ## Write charts, install.yaml, images and the plug-in into build/release: make release VERSION=v0.3.0
+release: release-tool ## Write charts, install.yaml, images, the plug-in and the clients into build/release: make release VERSION=v0.3.0
 	@$(RELEASE_BUILD) --check
 	@test -x $(KUSTOMIZE) || $(MAKE) $(KUSTOMIZE)
 	@$(RELEASE_BUILD)

@@ -17,8 +17,9 @@ func TestClients(t *testing.T) {
 	testkeys.ServerCertificate(t, dir)
 	caFile := filepath.Join(dir, "ca.crt")
 	for language, start := range map[string]func(*testing.T) driver{
-		"go":     goDriver,
-		"python": func(t *testing.T) driver { return processDriver(t, pythonScript(t, "testdata/driver.py")) },
+		"go":      goDriver,
+		"python":  func(t *testing.T) driver { return processDriver(t, pythonScript(t, "testdata/driver.py")) },
+		"asyncio": func(t *testing.T) driver { return processDriver(t, asyncScript(t, "testdata/driver.py", "asyncio")) },
 		"typescript": func(t *testing.T) driver {
 			node := nodeScript(t, "testdata/driver.mjs")
 			node.Env = append(node.Environ(), "NODE_EXTRA_CA_CERTS="+caFile)

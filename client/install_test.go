@@ -1,18 +1,49 @@
 package client_test
 
 import (
+	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/programs"
 	"github.com/workpull/operator/internal/testing/testchild"
+	"github.com/workpull/operator/internal/tools/clientpack"
 )
+
+// project is a folder outside the checkout. The release's wheel and npm package are installed there, each once,
+// and all scripts run there. So they find only what a user would get.
+var project struct {
+	folder     string
+	wheel, npm installation
+}
+
+type installation struct {
+	sync.Mutex
+	program string // that has installed the package
+}
+
+func TestMain(m *testing.M) {
+	var err error
+	if project.folder, err = os.MkdirTemp("", "workpull-clients-"); err != nil {
+		log.Fatal(err)
+	}
+	defer os.RemoveAll(project.folder)
+	m.Run()
+}
 
 func TestPythonPackage(t *testing.T) {
 	t.Parallel()
 	runToEnd(t, pythonScript(t, "python/test_workpull.py"))
+}
+
+func TestPythonPackageWithAiohttp(t *testing.T) {
+	t.Parallel()
+	runToEnd(t, asyncScript(t, "python/test_async.py"))
 }
 
 func TestTypeScriptPackage(t *testing.T) {
@@ -20,52 +51,64 @@ func TestTypeScriptPackage(t *testing.T) {
 	runToEnd(t, nodeScript(t, "typescript/workpull.test.mjs"))
 }
 
-// pythonScript installs the package, and returns the unstarted command of a script that imports it.
+// pythonScript returns the unstarted command of a script that imports the package. With -S, it finds no other package.
 func pythonScript(t *testing.T, script string) *exec.Cmd {
 	t.Helper()
-	python := programs.Path(t, programs.Pip)
-	source, project := copyProject(t, "python", script)
-	runToEnd(t, commandIn(project, python, "-m", "pip", "--isolated", "install",
-		"--no-build-isolation", "--no-index", "--no-cache-dir", "--target", project, source))
-	return commandIn(project, python, filepath.Base(script))
+	return inProject(installWheel(t), "-S", copyScript(t, script))
+}
+
+// asyncScript is like pythonScript, with aiohttp.
+func asyncScript(t *testing.T, script string, args ...string) *exec.Cmd {
+	t.Helper()
+	installWheel(t)
+	return inProject(programs.Path(t, programs.Aiohttp), append([]string{copyScript(t, script)}, args...)...)
 }
 
 // nodeScript is like pythonScript, with npm.
 func nodeScript(t *testing.T, script string) *exec.Cmd {
 	t.Helper()
-	programs.Need(t, programs.Node, programs.NPM)
-	source, project := copyProject(t, "typescript", script)
-	runToEnd(t, commandIn(project, "npm", "install", "--install-links",
-		"--offline", "--no-audit", "--no-update-notifier", "--cache", t.TempDir(), "--prefix", project, source))
+	node := programs.Path(t, programs.Node)
+	project.npm.install(t, clientpack.NPM, programs.NPM,
+		"install", "--offline", "--no-audit", "--no-update-notifier", "--cache", "npm-cache", "--prefix", project.folder)
 	// Debian 12 has Node.js 18, which needs this flag.
-	return commandIn(project, "node", "--experimental-global-webcrypto", filepath.Base(script))
+	return inProject(node, "--experimental-global-webcrypto", copyScript(t, script))
 }
 
-// copyProject copies a package, because pip writes into its source. The script gets a folder of its
-// own, where it finds only what is installed.
-func copyProject(t *testing.T, folder, script string) (source, project string) {
+func installWheel(t *testing.T) (python string) {
 	t.Helper()
-	source, project = t.TempDir(), t.TempDir()
-	if err := os.CopyFS(source, os.DirFS(folder)); err != nil {
-		t.Fatal(err)
-	}
-	// pip would prefer the files that an earlier installation has left.
-	if err := os.RemoveAll(filepath.Join(source, "build")); err != nil {
-		t.Fatal(err)
-	}
-	text, err := os.ReadFile(script)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(project, filepath.Base(script)), text, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return source, project
+	return project.wheel.install(t, clientpack.Wheel, programs.Pip,
+		"-m", "pip", "--isolated", "install", "--no-index", "--no-cache-dir", "--target", project.folder)
 }
 
-func commandIn(folder, program string, args ...string) *exec.Cmd {
+// install runs a package manager with the arguments and an archive, unless that has succeeded before. It returns the program's path.
+func (i *installation) install(t *testing.T, pack clientpack.Packer, manager programs.Program, args ...string) string {
+	t.Helper()
+	i.Lock()
+	defer i.Unlock()
+	if i.program == "" {
+		program := programs.Path(t, manager)
+		archive, err := pack(os.DirFS(".."), "v1.2.3-rc.1")
+		require.NoError(t, err)
+		runToEnd(t, inProject(program, append(args, writeFile(t, project.folder, archive.Name, string(archive.Data)))...))
+		i.program = program
+	}
+	return i.program
+}
+
+// copyScript gives each copy a name of its own, because another test may be running the script.
+func copyScript(t *testing.T, script string) string {
+	t.Helper()
+	text, err := os.ReadFile(script)
+	require.NoError(t, err)
+	file, err := os.CreateTemp(project.folder, "*-"+filepath.Base(script))
+	require.NoError(t, err)
+	require.NoError(t, file.Close())
+	return writeFile(t, project.folder, filepath.Base(file.Name()), string(text))
+}
+
+func inProject(program string, args ...string) *exec.Cmd {
 	command := exec.Command(program, args...)
-	command.Dir = folder
+	command.Dir = project.folder
 	testchild.EndWithParent(command)
 	return command
 }

@@ -28,7 +28,7 @@ jobs:
           cache: false
       - name: Install the programs that the tests start
         if: matrix.part == 'race' || matrix.part == 'crash' || matrix.part == 'memory' || matrix.part == 'servers' || matrix.part == 'long'
-        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends postgresql pgbouncer python3-pip python3-setuptools python3-wheel
+        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends postgresql pgbouncer python3-pip python3-setuptools python3-wheel python3-aiohttp
       - name: Install PHP and Rails
         if: matrix.part == 'servers'
         run: sudo apt-get install -y -q --no-install-recommends php-cli ruby-railties puma

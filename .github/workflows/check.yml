@@ -43,8 +43,8 @@ jobs:
           restore-keys: ${{ matrix.name }}-
       - name: Install the programs that the tests start
         if: matrix.name == 'test'
-        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends postgresql pgbouncer python3-pip python3-setuptools python3-wheel
+        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends postgresql pgbouncer python3-pip python3-setuptools python3-wheel python3-aiohttp
       - name: Install the linters for Python
         if: matrix.name == 'lint'
-        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends flake8 mypy
+        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends flake8 mypy python3-aiohttp
       - run: make ${{ matrix.targets }}

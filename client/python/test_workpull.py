@@ -4,14 +4,17 @@ import json
 import os
 import pickle
 import socket
+import subprocess
+import sys
 import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from datetime import datetime, timedelta
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from importlib.metadata import requires, version
 from importlib.resources import files
-from typing import Any
+from typing import Any, get_type_hints
 
 from workpull import BatchError, Client, Job, RefusedError, WorkpullError
 
@@ -66,6 +69,17 @@ class ClientTest(unittest.TestCase):
 
     def test_the_package_has_types(self) -> None:
         self.assertTrue(files("workpull").joinpath("py.typed").is_file())
+        self.assertEqual(get_type_hints(Job)["id"], str | None)
+
+    def test_the_package_has_its_version_and_its_extra(self) -> None:
+        self.assertEqual(version("workpull"), "1.2.3rc1")
+        self.assertEqual(requires("workpull"), ['aiohttp>=3.8,<4; extra == "async"'])
+
+    def test_only_the_async_client_needs_aiohttp(self) -> None:
+        program = "import sys, workpull; print('workpull._async_client' in sys.modules); from workpull import *; AsyncClient('http://jobs')"
+        ended = subprocess.run([sys.executable, "-S", "-c", program], capture_output=True, text=True)
+        self.assertEqual(ended.stdout, "False\n")
+        self.assertIn("ImportError: workpull.AsyncClient needs aiohttp", ended.stderr)
 
     def test_invalid_arguments_send_nothing(self) -> None:
         cases: list[tuple[type[Exception], str, dict[str, Any]]] = [
@@ -143,6 +157,7 @@ class ClientTest(unittest.TestCase):
         error = pickle.loads(pickle.dumps(caught.exception))
         self.assertEqual(str(error), str(caught.exception))
         self.assertEqual([(type(each), each.id, each.status) for each in error.outcomes], [(RefusedError, id, 409) for id in "ab"])
+        self.assertNotIn(b"workpull._", pickle.dumps([error, Job(body="")]), "an earlier release lacks the private modules")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
-"""Makes calls with the Python client. driver_test.go describes the protocol."""
+"""Makes calls with Client, or with AsyncClient if there is an argument. driver_test.go describes the protocol."""
 
+import asyncio
 import base64
 import json
 import re
@@ -32,26 +33,30 @@ def job(fields: Object) -> workpull.Job:
     })
 
 
-def run(clients: dict[str, workpull.Client], call: Object) -> Object:
+async def value(returned: Any) -> Any:
+    return await returned if asyncio.iscoroutine(returned) else returned
+
+
+async def run(clients: dict[str, Any], call: Object) -> Object:
     key = repr([call.get(name) for name in ("url", "token", "tokenFile")])
     if key not in clients:
         settings = {snake(name): call[name] for name in ("retryFor", "requestTimeout", "headers", "token", "tokenFile") if name in call}
         if "caFile" in call:
             settings["ssl_context"] = ssl.create_default_context(cafile=call["caFile"])
-        clients[key] = workpull.Client(call["url"], **settings)
+        clients[key] = (workpull.AsyncClient if sys.argv[1:] else workpull.Client)(call["url"], **settings)
     client, jobs = clients[key], map(job, call["jobs"] or [])
     match call["method"]:
         case "submit":
-            return asdict(client.submit(next(jobs)))
+            return asdict(await value(client.submit(next(jobs))))
         case "submitMany":
-            return {"jobs": [asdict(receipt) for receipt in client.submit_many(jobs)]}
+            return {"jobs": [asdict(receipt) for receipt in await value(client.submit_many(jobs))]}
         case "get":
-            return dict(client.get(call["id"]))
+            return dict(await value(client.get(call["id"])))
         case "result":
-            result = client.result(call["id"], call.get("limit"))
+            result = await value(client.result(call["id"], call.get("limit")))
             return {"base64": base64.b64encode(result.body).decode(), "contentType": result.content_type}
         case "cancel":
-            return {"state": client.cancel(call["id"])}
+            return {"state": await value(client.cancel(call["id"]))}
     raise NotImplementedError(call["method"])
 
 
@@ -69,14 +74,14 @@ def failure(error: Exception) -> Object:
     return outcome
 
 
-def main() -> None:
-    clients: dict[str, workpull.Client] = {}
-    for line in sys.stdin.buffer:
+async def main() -> None:
+    clients: dict[str, Any] = {}
+    while line := await asyncio.to_thread(sys.stdin.buffer.readline):
         try:
-            outcome = run(clients, json.loads(line))
+            outcome = await run(clients, json.loads(line))
         except (workpull.WorkpullError, TimeoutError, ValueError) as error:
             outcome = failure(error)
         print(json.dumps(outcome), flush=True)
 
 
-main()
+asyncio.run(main())

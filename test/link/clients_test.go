@@ -151,7 +151,7 @@ type outcome struct{ Message string }
 func withEachClient(t *testing.T, l link, cases map[string]func(*user)) {
 	programs.Need(t, programs.NFT)
 	for name, run := range cases {
-		for _, language := range []string{"go", "python", "typescript"} {
+		for _, language := range []string{"go", "python", "asyncio", "typescript"} {
 			t.Run(name+"/"+language, func(t *testing.T) {
 				t.Parallel()
 				u := &user{system: start(t, l, false), language: language, retryFor: 3600}
@@ -224,6 +224,8 @@ func (s *system) startDriver(language string) func(call) outcome {
 	switch language {
 	case "python":
 		command = exec.Command(programs.Path(s, programs.Pip), "-B", folder+"/testdata/driver.py")
+	case "asyncio":
+		command = exec.Command(programs.Path(s, programs.Aiohttp), "-B", folder+"/testdata/driver.py", "asyncio")
 	case "typescript": // inside a copy of the package, the driver can import it by its name
 		project := s.TempDir()
 		require.NoError(s, errors.Join(os.CopyFS(project, os.DirFS(folder+"/typescript")), os.CopyFS(project, os.DirFS(folder+"/testdata"))))

@@ -9,9 +9,9 @@ import sys
 import time
 from collections.abc import Callable
 from contextlib import ExitStack, suppress
-from typing import Any, TypeVar
+from typing import TypeVar
 
-_INTERVAL = 1  # seconds between two attempts to connect, and between two looks at a connection
+INTERVAL = 1  # seconds between two attempts to connect, and between two looks at a connection
 _PEER_SILENCE = 4000  # milliseconds
 # These find a lost peer after 2 s + 3 * 1 s, but only while all sent bytes are acknowledged. TCP_KEEPALIVE is the name on macOS.
 _TCP_OPTIONS = {"TCP_NODELAY": 1, "TCP_KEEPIDLE": 2, "TCP_KEEPALIVE": 2, "TCP_KEEPINTVL": 1, "TCP_KEEPCNT": 3}
@@ -31,14 +31,16 @@ def connect(host: str, port: int, timeout: float) -> socket.socket:
         for count, (family, kind, protocol, _, address) in enumerate(itertools.cycle(targets), 1):
             try:
                 sock = sockets.enter_context(socket.socket(family, kind, protocol))
-                _begin(sock, address)
+                configure(sock)
+                with suppress(BlockingIOError):
+                    sock.connect(address)
                 attempts.register(sock, selectors.EVENT_WRITE, sock)
             except OSError:
                 if count < len(targets):
                     continue
                 if not attempts.get_map():
                     raise
-            for key, _ in attempts.select(min(_INTERVAL, deadline - time.monotonic())):
+            for key, _ in attempts.select(min(INTERVAL, deadline - time.monotonic())):
                 attempts.unregister(sock := key.data)
                 if not (code := sock.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)):
                     return socket.socket(fileno=sock.detach())
@@ -52,32 +54,41 @@ def connect(host: str, port: int, timeout: float) -> socket.socket:
     raise TimeoutError("timed out")
 
 
-def _begin(sock: socket.socket, address: Any) -> None:
+def configure(sock: socket.socket) -> None:
     sock.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
     for name, value in _TCP_OPTIONS.items():
         with suppress(AttributeError, OSError):  # not every system has each option
             sock.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), value)
     sock.setblocking(False)
-    with suppress(BlockingIOError):
-        sock.connect(address)
 
 
-def watched(sock: socket.socket, operation: Callable[[socket.socket], _T], timeout: float) -> _T:
-    """Wait for an operation. Raise TimeoutError also if an acknowledgement is overdue at two looks in a row.
+class Watch:
+    """Takes a peer for lost if an acknowledgement is overdue at two looks in a row.
 
     TCP_USER_TIMEOUT would also end an upload that a busy producer leaves unread.
     """
-    deadline, looks = time.monotonic() + timeout, 0
+
+    looks = 0
+
+    def look(self, sock: socket.socket) -> None:
+        """Raise TimeoutError if the peer is lost. Call it once in each INTERVAL."""
+        self.looks = self.looks + 1 if _overdue(sock) else 0
+        if self.looks == 2:
+            sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))  # so that the kernel stops sending
+            raise TimeoutError("timed out")
+
+
+def watched(sock: socket.socket, operation: Callable[[socket.socket], _T], timeout: float) -> _T:
+    """Wait for an operation. Raise TimeoutError also if the peer is lost."""
+    deadline, watch = time.monotonic() + timeout, Watch()
     while (left := deadline - time.monotonic()) > 0:
-        sock.settimeout(min(left, _INTERVAL))
+        sock.settimeout(min(left, INTERVAL))
         try:
             return operation(sock)
         except TimeoutError as error:
             if error.errno:  # the kernel has ended the connection
                 raise
-        if (looks := looks + 1 if _overdue(sock) else 0) == 2:
-            sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))  # so that the kernel stops sending
-            break
+        watch.look(sock)
     raise TimeoutError("timed out")
 
 

@@ -5,6 +5,7 @@ type Program string
 
 // The programs that tests start. Go, sh and the basic tools of a shell, such as cmp and tar, are taken for granted.
 const (
+	Aiohttp      Program = "aiohttp" // its path is that of a Python which has the library
 	APIServer    Program = "kube-apiserver"
 	ChromeDriver Program = "chromedriver"
 	Containerd   Program = "containerd"
@@ -74,6 +75,11 @@ var table = map[Program]source{
 	Pip: {
 		places: []string{"/usr/bin/python3", "python3"}, probe: []string{"-c", recentPython + "; import setuptools, wheel, pip"},
 		get: "install Python 3.10 or later with pip, setuptools and wheel (Debian: python3-pip python3-setuptools python3-wheel)",
+	},
+	Aiohttp: {
+		variable: "AIOHTTP_PYTHON", places: []string{"/usr/bin/python3", "python3"},
+		probe: []string{"-c", recentPython + "; import importlib.util as u; assert u.find_spec('aiohttp')"},
+		get:   "install Python 3.10 or later with aiohttp (Debian: python3-aiohttp), or set AIOHTTP_PYTHON to such a Python",
 	},
 	// The PATH of a user other than root often lacks the sbin folders.
 	PgBouncer:    {places: []string{"pgbouncer", "/usr/local/sbin/pgbouncer", "/usr/sbin/pgbouncer"}, get: "install PgBouncer (Debian: pgbouncer)"},

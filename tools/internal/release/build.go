@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/workpull/operator/internal/tools/clientpack"
 )
 
 // builder writes one release.
@@ -75,6 +77,9 @@ func (b builder) writeFiles(ctx context.Context, platforms []platform) error {
 	if err := b.writeInstallManifest(ctx); err != nil {
 		return fmt.Errorf("write %s: %w", installManifest, err)
 	}
+	if err := b.writeClients(); err != nil {
+		return err
+	}
 	b.logf("Building %s. The first build for a platform takes several minutes.", b.Version)
 	for _, p := range platforms {
 		if err := b.writeImages(ctx, p); err != nil {
@@ -89,6 +94,20 @@ func (b builder) writeFiles(ctx context.Context, platforms []platform) error {
 	}
 	if err := writeChecksums(b.out); err != nil {
 		return fmt.Errorf("write %s: %w", checksumsFile, err)
+	}
+	return nil
+}
+
+// writeClients writes the packages of the Python and TypeScript clients.
+func (b builder) writeClients() error {
+	for _, pack := range []clientpack.Packer{clientpack.Wheel, clientpack.NPM} {
+		archive, err := pack(os.DirFS(b.Root), b.Version)
+		if err != nil {
+			return err
+		}
+		if err := b.write(archive.Name, archive.Data); err != nil {
+			return err
+		}
 	}
 	return nil
 }

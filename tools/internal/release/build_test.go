@@ -35,7 +35,7 @@ func TestFolderHoldsTheRelease(t *testing.T) {
 			"install.yaml", "krew.yaml",
 			"kubectl-workpull-v1.2.3-rc.1-darwin-arm64.tar.gz",
 			"kubectl-workpull-v1.2.3-rc.1-linux-amd64.tar.gz", "kubectl-workpull-v1.2.3-rc.1-linux-arm64.tar.gz",
-			"workpull-1.2.3-rc.1.tgz", "workpull-crds-1.2.3-rc.1.tgz",
+			"workpull-1.2.3-rc.1.tgz", "workpull-1.2.3rc1-py3-none-any.whl", "workpull-crds-1.2.3-rc.1.tgz", "workpull-npm-1.2.3-rc.1.tgz",
 		}
 		if got := slices.Sorted(maps.Keys(files)); !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)

@@ -40,11 +40,11 @@ func smallRelease(t *testing.T) Options {
 	return o
 }
 
-// wholeRelease returns options for a checkout with the real charts and manifests, and tiny programs.
+// wholeRelease returns options for a checkout with the real charts, manifests and clients, and tiny programs.
 func wholeRelease(t *testing.T) Options {
 	t.Helper()
 	root := t.TempDir()
-	for _, folder := range []string{"charts", "config"} {
+	for _, folder := range []string{"charts", "config", "client/python", "client/typescript"} {
 		must(t, os.CopyFS(filepath.Join(root, folder), os.DirFS(filepath.Join(repository, folder))))
 	}
 	for name, text := range map[string]string{

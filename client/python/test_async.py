@@ -1,0 +1,251 @@
+"""Tests what only AsyncClient has. ../cases_test.go has the cases of all clients."""
+
+import asyncio
+import gc
+import json
+import logging
+import os
+import socket
+import ssl
+import sys
+import tempfile
+import threading
+import unittest
+import warnings
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import asynccontextmanager, suppress
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Any
+from unittest import mock
+
+from workpull import AsyncClient, BatchError, Job, UnavailableError, WorkpullError
+
+
+class Server(ThreadingHTTPServer):
+    request_queue_size = 256
+    paths: list[str]
+
+
+class Handler(BaseHTTPRequestHandler):
+    """Knows every job, and reports the client's port as its pod. It refuses batches."""
+
+    protocol_version, disable_nagle_algorithm, used = "HTTP/1.1", True, False
+    server: Server
+
+    def do_GET(self) -> None:
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.server.paths.append(self.path)
+        id = self.path.replace("=", "/").split("/")[-1]
+        if id == "race" and self.used:
+            self.close_connection = True
+        elif id == "huge":
+            self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 67108865\r\n\r\n")
+        else:
+            body = json.dumps({"openapi": "3", "id": id, "state": "waiting", "known": True, "pod": str(self.client_address[1])}).encode()
+            self.wfile.write(b"HTTP/1.1 %d X\r\nContent-Length: %d\r\n\r\n%s" % (401 if id == "batch" else 200, len(body), body))
+        self.used = True
+
+    do_POST = do_GET
+
+    def handle(self) -> None:
+        with suppress(ConnectionError):
+            super().handle()
+
+
+def sockets_to(port: int) -> int:
+    """Count the sockets of this process that are connected to a port."""
+    count = 0
+    for name in os.listdir("/dev/fd"):
+        with suppress(OSError):
+            sock = socket.socket(fileno=int(name))
+            try:
+                count += sock.family == socket.AF_INET and sock.getpeername()[1] == port
+            finally:
+                sock.detach()
+    return count
+
+
+@asynccontextmanager
+async def frozen() -> AsyncIterator[tuple[int, "asyncio.Queue[bytes]"]]:
+    """Serve a port that never answers. The queue gets the first line of each request."""
+    lines: asyncio.Queue[bytes] = asyncio.Queue()
+    transports: list[asyncio.BaseTransport] = []
+
+    class Silent(asyncio.Protocol):
+        def connection_made(self, transport: asyncio.BaseTransport) -> None:
+            self.transport: Any = transport
+            transports.append(transport)
+
+        def data_received(self, data: bytes) -> None:
+            if data.startswith((b"GET", b"POST")):
+                lines.put_nowait(data.partition(b"\r")[0])
+                self.transport.pause_reading()
+
+    server = await asyncio.get_running_loop().create_server(Silent, "127.0.0.1", 0, backlog=256)
+    try:
+        yield server.sockets[0].getsockname()[1], lines
+    finally:
+        server.close()
+        for transport in transports:
+            transport.close()
+        await asyncio.sleep(0)
+
+
+def in_loop(test: Callable[[Any], Coroutine[Any, Any, None]]) -> Callable[[Any], None]:
+    """Run a test in a new loop. Its time limit only keeps a failure from hanging."""
+    return lambda self: asyncio.run(asyncio.wait_for(test(self), 120))
+
+
+class AsyncClientTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.server = Server(("127.0.0.1", 0), Handler)
+        self.server.paths = []
+        threading.Thread(target=self.server.serve_forever, args=[0.01]).start()
+        self.url = f"http://127.0.0.1:{self.server.server_port}"
+        self.client = AsyncClient(self.url, retry_for=0, request_timeout=3600)  # before a loop runs
+        self.addCleanup(self.server.server_close)
+        self.addCleanup(self.server.shutdown)
+
+    def run(self, result: Any = None) -> Any:
+        """Fail each test that leaves a warning or a log record, as an unclosed socket or a forgotten task does."""
+        def check() -> None:
+            del self.client
+            gc.collect()
+            self.assertEqual([str(warning.message) for warning in caught] + [call.args[0].getMessage() for call in log.call_args_list], [])
+
+        with warnings.catch_warnings(record=True) as caught, mock.patch.object(logging.Logger, "handle") as log:
+            warnings.simplefilter("always")
+            self.addCleanup(check)
+            return super().run(result)
+
+    def test_each_loop_has_connections_that_end_with_it(self) -> None:
+        async def ports() -> set[str]:
+            return {(await self.client.get(id))["pod"] for id in "abc"}
+
+        for _ in range(3):
+            self.assertEqual(len(asyncio.run(ports())), 1)
+            self.assertEqual(sockets_to(self.server.server_port), 0)
+        with ThreadPoolExecutor(4) as threads:
+            self.assertEqual(list(threads.map(lambda _: len(asyncio.run(ports())), range(8))), [1] * 8)
+
+    @in_loop
+    async def test_a_closed_or_dropped_client_has_no_connections(self) -> None:
+        for _ in range(2):
+            async with self.client:
+                await self.client.get("a")
+            self.assertEqual(sockets_to(self.server.server_port), 0)
+        await AsyncClient(self.url).get("a")
+        while sockets_to(self.server.server_port):
+            await asyncio.sleep(0)
+        await AsyncClient(self.url).get("a")  # the loop ends at once
+
+    @in_loop
+    async def test_cancellation_leaves_nothing_behind(self) -> None:
+        tasks = asyncio.all_tasks()
+        async with frozen() as (port, lines):
+            client = AsyncClient(f"http://127.0.0.1:{port}", request_timeout=3600)
+            for turns in range(24):  # at each step of a request
+                call = asyncio.create_task(client.submit(Job(body="")))
+                for _ in range(turns):
+                    await asyncio.sleep(0)
+                call.cancel()
+                await asyncio.wait([call])
+                self.assertTrue(call.cancelled())
+            for id in "first", "again":  # every place is free again
+                calls: list[asyncio.Task[Any]] = [asyncio.create_task(client.result(id)) for _ in range(150)]
+                calls += [asyncio.create_task(client.get(id)) for _ in range(70)]
+                seen: list[bytes] = []
+                while len(seen) < 208:
+                    seen += [line] if id.encode() in (line := await lines.get()) else []
+                self.assertEqual([sum(part in line for line in seen) for part in (b"?wait", b"/result ")], [128, 16])
+                for each in calls:
+                    each.cancel()
+                await asyncio.wait(calls)
+            call = asyncio.create_task(client.submit(Job(id="upload", body=bytes(16 << 20))))
+            await lines.get()
+            call.cancel()
+            await asyncio.wait([call])
+            self.assertEqual((sockets_to(port), asyncio.all_tasks()), (0, tasks))
+
+    @in_loop
+    async def test_calls_that_wait_for_a_connection_fail_with_those_before_them(self) -> None:
+        async with frozen() as (port, lines):
+            client = AsyncClient(f"http://127.0.0.1:{port}", retry_for=0, request_timeout=0.2)
+            errors = await asyncio.gather(*(client.get("a") for _ in range(200)), return_exceptions=True)
+            self.assertEqual({type(error) for error in errors}, {UnavailableError})
+            self.assertLessEqual(lines.qsize(), 64)
+
+    @in_loop
+    async def test_the_time_limit_ends_a_wait_for_a_connection(self) -> None:
+        async with frozen() as (port, _):
+            client = AsyncClient(f"http://127.0.0.1:{port}", request_timeout=3600)
+            others = asyncio.gather(*(client.result("a") for _ in range(144)))
+            await asyncio.sleep(0)
+            with self.assertRaises(TimeoutError):
+                await client.result("b", 0.01)
+            others.cancel()
+            await asyncio.wait([others])
+            others.exception()
+
+    @in_loop
+    async def test_files_and_names_are_read_outside_the_loop_and_its_executor(self) -> None:
+        blocks: dict[str, bool] = {}
+        asyncio.get_running_loop().set_default_executor(executor := ThreadPoolExecutor(1))
+        executor.shutdown()
+
+        def spy(module: Any, name: str) -> Any:
+            def call(*args: Any, **keywords: Any) -> Any:
+                blocks[name] = blocks.get(name) or threading.current_thread() is threading.main_thread()
+                return real(*args, **keywords)
+
+            real = getattr(module, name)
+            return mock.patch.object(module, name, call)
+
+        with tempfile.NamedTemporaryFile("w") as token:
+            print("key", file=token, flush=True)
+            with spy(ssl, "create_default_context"), spy(socket, "getaddrinfo"), spy(sys.modules["workpull._request"], "read_token"):
+                with socket.socket() as closed, self.assertRaises(UnavailableError):
+                    closed.bind(("127.0.0.1", 0))
+                    await AsyncClient(f"https://127.0.0.1:{closed.getsockname()[1]}", token_file=token.name, retry_for=0).get("a")
+        self.assertEqual(blocks, dict.fromkeys(["create_default_context", "getaddrinfo", "read_token"], False))
+
+    @in_loop
+    async def test_calls_that_share_a_failure_have_their_own_ids(self) -> None:
+        client = AsyncClient(self.url, token_file=os.devnull)
+        errors: Any = await asyncio.gather(*(client.submit(Job(id=id, body="")) for id in "abc"), return_exceptions=True)
+        self.assertEqual([error.id for error in errors], list("abc"))
+
+    @in_loop
+    async def test_other_tasks_run_while_many_jobs_are_encoded(self) -> None:
+        def jobs() -> Iterator[Job]:
+            asyncio.get_running_loop().call_soon(ran.set)
+            for _ in range(100_000):
+                yield Job(body="")
+                if ran.is_set():
+                    return
+            self.fail("the loop has had no turn")
+
+        ran = asyncio.Event()
+        with self.assertRaises(BatchError):
+            await self.client.submit_many(jobs())
+
+    @in_loop
+    async def test_waiting_calls_do_not_check_the_release_again(self) -> None:
+        await asyncio.gather(*(self.client.submit(Job(body="", group="a")) for _ in range(100)))
+        self.assertEqual(self.server.paths.count("/v1/openapi.json"), 64)
+
+    @in_loop
+    async def test_a_stale_connection_needs_no_retry(self) -> None:
+        await self.client.get("a")
+        self.assertFalse((await self.client.submit(Job(id="race", body=""))).known, "the lost request may have created the job")
+
+    @in_loop
+    async def test_a_huge_answer_is_not_read(self) -> None:
+        with self.assertRaisesRegex(WorkpullError, "more than"):
+            await self.client.get("huge")
+
+
+if __name__ == "__main__":
+    gc.freeze()  # each test ends with a collection
+    unittest.main()

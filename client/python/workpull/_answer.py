@@ -1,0 +1,98 @@
+"""Tells what an answer means, and whether it is from a producer."""
+
+import json
+from collections.abc import Iterable
+from contextlib import suppress
+from typing import Any, cast
+
+from ._submission import Submission
+from ._types import JobInfo, RefusedError, WorkpullError
+
+TEMPORARY = (429, 502, 503, 504)
+
+
+class Temporary(Exception):
+    """A failure after which the request is repeated."""
+
+    def __init__(self, cause: Exception, retry_after: float = 0) -> None:
+        super().__init__(cause.error if isinstance(cause, RefusedError) else str(cause))
+        self.cause, self.retry_after = cause, retry_after
+
+
+class Answer:
+    """A whole HTTP response. Its errors show none of the secrets."""
+
+    def __init__(self, status: int, headers: Iterable[tuple[str, str]], body: bytes, secrets: list[str]) -> None:
+        self.status, self.body, self.secrets = status, body, secrets
+        self.headers = {name.lower(): value for name, value in reversed(list(headers))}  # the first of a name counts
+
+    def job(self, id: str) -> JobInfo:
+        if self.status >= 300 or not _names(reply := parse(self.body), id):
+            raise self.failure()
+        return cast(JobInfo, reply)
+
+    def is_batch(self) -> bool:
+        return self.headers.get("content-type", "").partition(";")[0].strip().lower() == "application/x-ndjson"
+
+    def lines(self, jobs: list[Submission]) -> tuple[list[dict[str, Any]], Exception | None]:
+        """Return the replies to the lines that the producer has read, and a failure unless those are all."""
+        if not self.is_batch():
+            return [], self.failure()
+        *replies, totals = [parse(line) for line in self.body.splitlines()] or [{}]
+        if not totals or "line" in totals or not all(replies):
+            return [], Temporary(WorkpullError("the answer is incomplete"), self.retry_after())
+        if not 0 < len(replies) <= len(jobs) or len(replies) < len(jobs) and not totals.get("unreadFrom"):
+            return [], self.failure()
+        for number, (new, reply) in enumerate(zip(jobs, replies), 1):
+            status = reply.get("status")
+            valid = isinstance(status, int) and (_names(reply, new.id) if status < 300 else _refuses(reply))
+            if not valid or reply.get("line") != number:
+                return [], self.failure()
+        if totals.get("unreadFrom"):  # the last reply stands for the rest, as after a slow upload
+            return replies[:-1], Temporary(WorkpullError(replies[-1].get("error")), self.retry_after())
+        return replies, None
+
+    def too_old(self) -> bool:
+        if self.status not in (404, 405) or not _refuses(reply := parse(self.body)):
+            return False
+        return self.status == 405 or reply["error"].startswith(("nothing is at ", "path "))  # v0.1.0, and later releases
+
+    def error(self) -> WorkpullError:
+        if self.too_old():
+            return WorkpullError("the producer runs an earlier release, which cannot do this: upgrade it, or check the URL's path")
+        if self.status >= 400 and _refuses(reply := parse(self.body)):
+            return refusal(self.status, reply)
+        text = self.headers.get("location", "").partition("?")[0] or self.body.decode(errors="replace")
+        for secret in self.secrets:  # an error page can repeat the request's path and headers
+            text = text.replace(secret, "***")
+        return WorkpullError(f"a server that is no producer answered {self.status}: {' '.join(text[:1000].split())[:100]!r}")
+
+    def failure(self) -> Exception:
+        error = self.error()
+        no_pod = self.status == 500 and not isinstance(error, RefusedError)  # as some proxies say it
+        return Temporary(error, self.retry_after()) if self.status in TEMPORARY or no_pod else error
+
+    def retry_after(self) -> float:
+        seconds = self.headers.get("retry-after", "").strip()
+        return float(seconds) if seconds.isdecimal() else 0
+
+
+def parse(text: bytes) -> dict[str, Any]:
+    with suppress(ValueError, RecursionError):
+        if isinstance(value := json.loads(text), dict):
+            return value
+    return {}
+
+
+def _names(reply: dict[str, Any], id: str) -> bool:
+    return reply.get("id") == id and isinstance(reply.get("state"), str)
+
+
+def _refuses(reply: dict[str, Any]) -> bool:
+    return all(isinstance(reply.get(name), str) and reply[name] for name in ("error", "wanted"))
+
+
+def refusal(status: int, reply: dict[str, Any]) -> RefusedError:
+    job = cast(JobInfo, {name: value for name, value in reply.items() if name not in ("error", "wanted", "line", "status")})
+    error, wanted = reply["error"], reply["wanted"]
+    return RefusedError(f"{error}; wanted {wanted}", status=status, error=error, wanted=wanted, job=job if job.get("state") else None)

@@ -1,0 +1,63 @@
+"""Checks and formats the arguments of calls. Invalid ones raise TypeError or ValueError."""
+
+import math
+import re
+from collections.abc import Mapping
+from datetime import datetime, timedelta, timezone
+from urllib.parse import quote
+
+
+def check_id(id: str) -> str:
+    if not isinstance(id, str):
+        raise TypeError(f"an id must be a str, not {type(id).__name__}")
+    if not id or {b".", b".."} & set(id.encode().split(b"/")):  # encode refuses a lone surrogate
+        raise ValueError(f"the id is {id!r}; wanted one that is not empty, and has no path segment '.' or '..'")
+    return id
+
+
+def job_path(id: str) -> str:
+    return "/v1/jobs/" + quote(check_id(id), safe="")
+
+
+def check_value(name: str, value: str) -> str:
+    """Check a header's value. The errors do not quote it, because it may be a secret."""
+    if not isinstance(value, str):
+        raise TypeError(f"{name} must be a str, not {type(value).__name__}")
+    if re.search(r"[\x00-\x08\x0a-\x1f\x7f\ud800-\udfff]", value):
+        raise ValueError(f"{name} has a control character or a lone surrogate; wanted one line of text")
+    return value.strip(" \t")
+
+
+def check_headers(headers: Mapping[str, str] | None) -> dict[str, str]:
+    checked: dict[str, str] = {}
+    for name, value in dict(headers or {}).items():
+        if not re.fullmatch(r"[\w!#$%&'*+.^`|~-]+", name, re.ASCII) or name.lower() in checked:
+            raise ValueError("a header name is invalid or repeated; wanted ASCII letters, digits and hyphens")
+        checked[name.lower()] = check_value(f"the header {name}", value)
+    return checked
+
+
+def to_seconds(name: str, value: float | timedelta) -> float:
+    if isinstance(value, timedelta):
+        return value.total_seconds()
+    if not isinstance(value, (int, float)):
+        raise TypeError(f"{name} must be seconds or a timedelta, not {type(value).__name__}")
+    if math.isnan(value):
+        raise ValueError(f"{name} is NaN")
+    return value
+
+
+def format_duration(seconds: float) -> str:
+    return f"{seconds:f}".rstrip("0").rstrip(".") + "s"
+
+
+def format_time(name: str, value: datetime | timedelta | None) -> str | None:
+    if value is None:
+        return None
+    if isinstance(value, timedelta):
+        return format_duration(value.total_seconds())
+    if not isinstance(value, datetime):
+        raise TypeError(f"{name} must be a datetime or a timedelta, not {type(value).__name__}")
+    if value.utcoffset() is None:
+        raise ValueError(f"{name} has no time zone; wanted a time such as datetime.now(timezone.utc)")
+    return value.astimezone(timezone.utc).isoformat()

@@ -1,0 +1,135 @@
+"""Shares a bounded number of connections among the calls of an AsyncClient in one event loop."""
+
+import asyncio
+import copy
+import math
+import socket
+import ssl
+import time
+from collections import OrderedDict
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from typing import Any, Generic, TypeVar
+
+from ._answer import Answer, Temporary
+from ._async_connection import Connection
+from ._request import Endpoint, Needless, Request
+
+# Together they take a fifth of the usual 1,024 open files, and a small part of what a producer admits.
+_HELD, _POLLS, _CALLS = 128, 16, 64
+_T = TypeVar("_T")
+
+
+class Places:
+    """Gives out a number of places, in the order of the claims."""
+
+    def __init__(self, count: int) -> None:
+        self.free = count
+        self.queue: OrderedDict[asyncio.Future[bool], None] = OrderedDict()
+        self.answered = -math.inf  # when a request in one of the places last got an answer
+
+    @contextmanager
+    def claim(self) -> Iterator["asyncio.Future[bool]"]:
+        """The future tells whether the claim is granted. Await it only with asyncio.wait, which does not cancel it."""
+        place: asyncio.Future[bool] = asyncio.get_running_loop().create_future()
+        self.queue[place] = None
+        try:
+            self._grant()
+            yield place
+        finally:
+            if not place.done():
+                del self.queue[place]
+            elif place.result():
+                self.free += 1
+                self._grant()
+
+    def dismiss(self) -> None:
+        while self.queue:
+            self.queue.popitem(last=False)[0].set_result(False)
+
+    def _grant(self) -> None:
+        while self.free and self.queue:
+            self.free -= 1
+            self.queue.popitem(last=False)[0].set_result(True)
+
+
+class Pool:
+    """Requests for results have places of their own, so that no other call waits behind them.
+
+    A call of result with one of the seats has its requests held by the producer. The others poll until they get a seat.
+    """
+
+    def __init__(self, endpoint: Endpoint) -> None:
+        self.endpoint = endpoint
+        self.seats, self.held, self.polls, self.calls = Places(_HELD), Places(_HELD), Places(_POLLS), Places(_CALLS)
+        self.idle: list[Connection] = []
+        self.token, self.route = _Blocking(endpoint.current_token), _Blocking(lambda: _find_route(endpoint))
+
+    async def send(self, request: Request, places: Places) -> Answer:
+        with places.claim() as place:
+            while not place.done():
+                await asyncio.wait([place], timeout=None if request.limit == math.inf else request.left())
+            if not place.result():
+                raise Temporary(TimeoutError("timed out"))
+            if not request.needed():
+                raise Needless
+            connection, began = self.idle.pop() if self.idle else Connection(self.endpoint, self.route.call), time.monotonic()
+            request.begin(self.endpoint.timeout)
+            try:
+                answer = await connection.watch(request, self._exchange(connection, request))
+            except OSError as error:
+                if request.found_silence(error):
+                    self._close_idle()
+                    if places.answered < began:  # or each request in the queue would wait for its own time-out, in turn
+                        places.dismiss()
+                raise
+            places.answered = time.monotonic()
+            if connection.is_open():
+                self.idle.append(connection)
+            return answer
+
+    async def close(self) -> None:
+        self._close_idle()
+        self.token.close()
+        self.route.close()
+        await asyncio.sleep(0)  # a transport closes its socket in the loop's next turn
+
+    async def _exchange(self, connection: Connection, request: Request) -> Answer:
+        token = self.endpoint.token if self.endpoint.token_file is None else await self.token.call()
+        return await connection.exchange(request, token)
+
+    def _close_idle(self) -> None:
+        while self.idle:
+            self.idle.pop().abort()
+
+
+def _find_route(endpoint: Endpoint) -> tuple[list[Any], ssl.SSLContext | None]:
+    return socket.getaddrinfo(*endpoint.address, type=socket.SOCK_STREAM), endpoint.tls()
+
+
+class _Blocking(Generic[_T]):
+    """Calls a blocking function in a thread of its own, because the application may have filled the loop's executor.
+
+    Callers share the call that is under way.
+    """
+
+    def __init__(self, function: Callable[[], _T]) -> None:
+        self.function = function
+        self.thread: ThreadPoolExecutor | None = None
+        self.running: asyncio.Future[_T] | None = None
+
+    async def call(self) -> _T:
+        self.thread = self.thread or ThreadPoolExecutor(1, "workpull")
+        if not (shared := self.running) or shared.done():
+            self.running = shared = asyncio.get_running_loop().run_in_executor(self.thread, self.function)
+            shared.add_done_callback(lambda done: done.cancelled() or done.exception())  # all callers may be gone
+        await asyncio.wait([shared])  # which does not cancel it
+        if error := shared.exception():
+            raise copy.copy(error)  # each caller adds its own job's id
+        return shared.result()
+
+    def close(self) -> None:
+        if self.thread:
+            self.thread.shutdown(wait=False)
+            self.thread = None

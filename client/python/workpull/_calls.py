@@ -1,0 +1,239 @@
+"""The rules of the five calls, for Client and AsyncClient.
+
+A call is a generator that does no I/O. It yields each request and each pause, and its client carries them out.
+"""
+
+import http.client
+import math
+import random
+import ssl
+import time
+from collections.abc import Callable, Generator, Iterable
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from datetime import timedelta
+from typing import Any, TypeVar
+from urllib.parse import quote
+
+from ._answer import TEMPORARY, Answer, Temporary, parse, refusal
+from ._arguments import format_duration, job_path, to_seconds
+from ._request import SLOW_TRANSFER, Needless, Request
+from ._submission import Submission, batches
+from ._types import BatchError, Job, JobInfo, Receipt, RefusedError, Result, UnavailableError, WorkpullError
+
+_RESULT_WAIT = 20  # seconds
+_FIRST_TIMEOUT = 12  # seconds; a producer answers a small job within 10
+_POLL_RATE = 500  # requests a second, for all results that a client cannot wait for
+_TURN = 0.002  # seconds of computing, after which an event loop gets a turn
+_T = TypeVar("_T")
+
+
+@dataclass
+class Pause:
+    seconds: float
+    between_polls: bool = False  # it may end when the call can have its request held
+
+
+Steps = Generator[Request | Pause, Any, _T]
+
+
+def advance(steps: Steps[Any], outcome: Answer | Exception | None) -> Request | Pause:
+    """Give a call the outcome of its last step, and return the next. StopIteration has the call's value."""
+    return steps.throw(outcome) if isinstance(outcome, Exception) else steps.send(outcome)
+
+
+class Calls:
+    """The calls of one client."""
+
+    def __init__(self, retry_for: float | timedelta, request_timeout: float | timedelta) -> None:
+        self.retry_for, self.timeout = to_seconds("retry_for", retry_for), to_seconds("request_timeout", request_timeout)
+        if self.retry_for < 0 or self.timeout <= 0:
+            raise ValueError("retry_for must be 0 or more, and request_timeout more than 0")
+        self.has_options = False
+
+    def submit(self, job: Job) -> Steps[Receipt]:
+        new = Submission(job)
+
+        def attempt() -> Steps[Receipt]:
+            # A frozen process, or a proxy before a lost pod, keeps its connection alive.
+            early = not new.in_doubt and len(new.body) < SLOW_TRANSFER and self.retry_for > _FIRST_TIMEOUT
+            path, timeout = "/v1/jobs?id=" + quote(new.id, safe=""), _FIRST_TIMEOUT if early else math.inf
+            answer = yield from _send(Request("POST", path, new.body, new.headers(), timeout), [new])
+            new.in_doubt |= answer.status >= 500
+            return new.receipt(answer.job(new.id))
+
+        try:
+            yield from self._check_options([new])
+            return (yield from _Retry(self.retry_for).run(attempt))
+        except WorkpullError as error:
+            error.id = new.id
+            raise
+
+    def submit_many(self, jobs: Iterable[Job]) -> Steps[list[Receipt]]:
+        submissions: list[Submission] = []
+        turn, cause = _Turn(), None
+        for job in jobs:
+            try:
+                submissions.append(Submission(job))
+            except (TypeError, ValueError) as invalid:
+                kind = TypeError if isinstance(invalid, TypeError) else ValueError
+                raise kind(f"the job at index {len(submissions)}: {invalid}") from None
+            yield from turn.share()
+        try:
+            yield from self._check_options(submissions)
+            for lines in batches(submissions):
+                retry = _Retry(self.retry_for)
+                yield from retry.run(lambda: _send_batch(lines, retry))
+        except WorkpullError as error:
+            cause = error
+        outcomes: list[Any] = []
+        for new in submissions:
+            if cause:
+                new.fail(cause)
+            outcomes.append(new.outcome)
+            yield from turn.share()
+        if failed := [outcome for outcome in outcomes if isinstance(outcome, WorkpullError)]:
+            message = f"the submission of {len(failed)} of {len(outcomes)} jobs failed; job {failed[0].id!r}: {failed[0]}"
+            raise BatchError(message, outcomes=outcomes) from cause
+        return outcomes
+
+    def get(self, id: str) -> Steps[JobInfo]:
+        return self._about(id, "GET", "")
+
+    def cancel(self, id: str) -> Steps[str]:
+        return (yield from self._about(id, "POST", "/cancel"))["state"]
+
+    def result(self, id: str, timeout: float | timedelta | None, pollers: Callable[[], int] = lambda: 0) -> Steps[Result]:
+        """pollers is 0 while the call has a connection to wait on. Otherwise it counts the calls that have none."""
+        path, wait, began = job_path(id) + "/result", min(_RESULT_WAIT, self.timeout / 2), time.monotonic()
+        limit = math.inf if timeout is None else began + to_seconds("timeout", timeout)
+        if timeout is not None and to_seconds("timeout", timeout) <= 0:
+            raise ValueError("timeout must be more than 0; get tells whether the job has ended")
+
+        def attempt(retry: _Retry, asked: float) -> Steps[Result | None]:
+            answer = None
+            if not retry.failures and not pollers():  # a repeated request is not held, so all its time counts
+                try:
+                    answer = yield from _send(Request("GET", f"{path}?wait={format_duration(wait)}", limit=limit))
+                finally:
+                    retry.since = min(time.monotonic(), asked + wait)
+            if answer is None or answer.status == 429 and isinstance(answer.error(), RefusedError):  # too many are waiting
+                answer = yield from _send(Request("GET", path, limit=limit))
+            if answer.status in (200, 204):
+                return Result(body=answer.body, content_type=answer.headers.get("content-type", ""))
+            answer.job(id)
+            return None
+
+        while True:
+            asked, retry = time.monotonic(), _Retry(self.retry_for, limit)
+            if result := (yield from retry.run(lambda: attempt(retry, asked))):
+                return result
+            # In a crowd, a call asks less often. But a short job is noticed soon, and so is one that ends before the limit.
+            interval = max(1, min(pollers() / _POLL_RATE, asked - began, (limit - asked) / 2))
+            yield from _pause(asked + interval - time.monotonic(), limit, between_polls=True)
+
+    def _about(self, id: str, method: str, suffix: str) -> Steps[JobInfo]:
+        def attempt() -> Steps[JobInfo]:
+            return (yield from _send(Request(method, job_path(id) + suffix))).job(id)
+
+        return _Retry(self.retry_for).run(attempt)
+
+    def _check_options(self, jobs: list[Submission]) -> Steps[None]:
+        """Refuse a producer that would ignore options. Such a release has no OpenAPI document."""
+        def attempt() -> Steps[None]:
+            answer = yield from _send(Request("GET", "/v1/openapi.json", needed=lambda: not self.has_options))
+            if answer.status != 200 or "openapi" not in parse(answer.body):
+                failure = answer.failure()
+                failure.args = (f"a job with options needs /v1/openapi.json: {failure}",)
+                raise failure
+
+        if not self.has_options and any(new.options for new in jobs):
+            with suppress(Needless):
+                yield from _Retry(self.retry_for).run(attempt)
+            self.has_options = True
+
+
+class _Turn:
+    """Interrupts a long computation, so that an event loop can run its other tasks."""
+
+    def __init__(self) -> None:
+        self.ends = time.monotonic() + _TURN
+
+    def share(self) -> Steps[None]:
+        if time.monotonic() > self.ends:
+            yield Pause(0)
+            self.ends = time.monotonic() + _TURN
+
+
+class _Retry:
+    """Repeats one request. limit is the monotonic time at which the whole call ends."""
+
+    def __init__(self, retry_for: float, limit: float = math.inf) -> None:
+        self.retry_for, self.limit = retry_for, limit
+        self.restart()
+
+    def restart(self) -> None:
+        self.since, self.failures = time.monotonic(), 0
+
+    def run(self, attempt: Callable[[], Steps[_T]]) -> Steps[_T]:
+        while True:
+            try:
+                return (yield from attempt())
+            except Temporary as failure:
+                now = time.monotonic()
+                if now < self.limit and (now - self.since >= self.retry_for or failure.retry_after > self.retry_for):
+                    raise UnavailableError(f"the producer is unavailable: {failure}") from failure.cause
+                pause = max(min(0.1 * 1.2 ** min(self.failures, 20), 1), failure.retry_after)
+                yield from _pause(pause * random.SystemRandom().uniform(1, 1.25), self.limit, failure.cause)
+                self.failures += 1
+
+
+def _pause(seconds: float, limit: float, cause: Exception | None = None, between_polls: bool = False) -> Steps[None]:
+    yield Pause(max(0, min(seconds, limit - time.monotonic())), between_polls)
+    if time.monotonic() >= limit:
+        raise TimeoutError("no result within the time limit") from cause
+
+
+def _send(request: Request, carries: Iterable[Submission] = ()) -> Steps[Answer]:
+    """Make one request. If it is lost, the jobs that it carries are in doubt."""
+    while True:
+        try:
+            answer: Answer = yield request
+            return answer
+        except ssl.SSLCertVerificationError as error:
+            raise WorkpullError(f"the server's certificate is not trusted: {error}; ssl_context can name its CA") from error
+        except (OSError, http.client.HTTPException) as error:
+            if getattr(error, "reason", None) in ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE") and not request.reused:
+                raise WorkpullError("the server does not speak HTTPS; wanted a URL with http://") from error
+            for new in carries:
+                new.in_doubt = True
+            if not request.reused or request.received or isinstance(error, TimeoutError):
+                raise Temporary(error if isinstance(error, OSError) else WorkpullError("the answer is incomplete")) from None
+            request = replace(request, fresh=True, reused=False)  # the server closed the idle connection while the request was on its way
+
+
+def _send_batch(lines: dict[Submission, bytes], retry: _Retry) -> Steps[None]:
+    """Send the undecided lines once, and note their outcomes. Raise unless all are then decided."""
+    jobs = [new for new in lines if not new.outcome]
+    body = b"".join(lines[new] for new in jobs)
+    answer = yield from _send(Request("POST", "/v1/batch", body, {"content-type": "application/x-ndjson"}), jobs)
+    if answer.status == 413:
+        error = answer.error()
+        for new in jobs:
+            new.fail(error)
+        return
+    replies, failure = answer.lines(jobs)
+    for new in jobs[len(replies):]:
+        new.in_doubt |= answer.status != 429 or answer.is_batch()
+    for new, reply in zip(jobs, replies):
+        if reply["status"] in TEMPORARY:
+            new.in_doubt |= reply["status"] != 429
+            failure = failure or Temporary(refusal(reply["status"], reply), answer.retry_after())
+            continue
+        retry.restart()
+        if reply["status"] < 300:
+            new.outcome = new.receipt(reply)
+        else:
+            new.fail(refusal(reply["status"], reply))
+    if failure:
+        raise failure

@@ -1,0 +1,113 @@
+"""The values and errors of the clients' calls."""
+
+import json
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Any, Literal, TypedDict
+
+
+@dataclass(frozen=True, kw_only=True)
+class Job:
+    """A job to submit, with either json or body. A datetime needs a zone. A timedelta counts from the job's arrival."""
+
+    json: Any = ...  # None is JSON's null
+    body: str | bytes | None = None
+    id: str | None = None
+    content_type: str | None = None
+    headers: Mapping[str, str] | None = None
+    run_at: datetime | timedelta | None = None
+    deadline: datetime | timedelta | None = None
+    timeout: timedelta | float | None = None  # of each attempt; a number is seconds
+    max_attempts: int | None = None
+    priority: Literal["high", "normal", "low"] | None = None
+    group: str | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Receipt:
+    """An accepted job. known means that the id had a job before the call."""
+
+    id: str
+    state: str
+    known: bool = False
+    warnings: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class Result:
+    """What a handler returned. Both fields are empty if it returned nothing."""
+
+    body: bytes
+    content_type: str
+
+    @property
+    def text(self) -> str:
+        """The body, decoded as UTF-8."""
+        return self.body.decode()
+
+    def json(self) -> Any:
+        """Parse the body as JSON."""
+        return json.loads(self.body)
+
+
+class _Named(TypedDict):
+    id: str
+    state: str
+
+
+class JobInfo(_Named, total=False):
+    """A job's fields, as the producer sends them. Only id and state are always present. Times are in RFC 3339."""
+
+    detail: str
+    canceling: bool
+    attempt: int
+    interruptions: int
+    reason: str
+    failures: list[dict[str, Any]]
+    runAt: str
+    deadline: str
+    timeout: str
+    maxAttempts: int
+    priority: str
+    group: str
+    worker: str
+    pod: str
+    result: str
+    received: str
+    accepted: str
+    started: str
+    due: str
+    confirmed: str
+
+
+class WorkpullError(Exception):
+    """A failed call. id names the job of a failed submission."""
+
+    id: str | None = None
+
+
+class RefusedError(WorkpullError):
+    """The producer would refuse the same request again. job is set for the statuses 409 and 410."""
+
+    # Pickle passes only the message, and then restores the attributes.
+    def __init__(self, message: str, *, status: int = 0, error: str = "", wanted: str = "", job: JobInfo | None = None) -> None:
+        super().__init__(message)
+        self.status, self.error, self.wanted, self.job = status, error, wanted, job
+
+
+class UnavailableError(WorkpullError):
+    """The retries are used up. A submitted job may be accepted, so submit it again with the same id."""
+
+
+class BatchError(WorkpullError):
+    """Not every job has a receipt. outcomes has a receipt or an error for each job, in order and with its id."""
+
+    def __init__(self, message: str, *, outcomes: Iterable[Receipt | WorkpullError] = ()) -> None:
+        super().__init__(message)
+        self.outcomes = list(outcomes)
+
+
+# Pickles and tracebacks have the public names, which every release knows.
+for _class in Job, Receipt, Result, JobInfo, WorkpullError, RefusedError, UnavailableError, BatchError:
+    _class.__module__ = __package__ or __name__
