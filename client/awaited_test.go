@@ -37,7 +37,7 @@ func TestAwaitedResultsDelayNoSubmission(t *testing.T) {
 	for _, r := range g.seen() {
 		connections[r.RemoteAddr] = true
 	}
-	require.LessOrEqual(t, len(connections), 208)
+	require.LessOrEqual(t, len(connections), 200)
 }
 
 func TestMeasureSubmissionsBesideAwaitedResults(t *testing.T) {
@@ -66,7 +66,7 @@ func awaitResults(t *testing.T, url string, results, seconds int, work func()) {
 		_ = script.Process.Kill() // it may have ended
 		<-ended
 	})
-	t.Log(await.Value(t, "the submissions return", line))
+	t.Log(strings.TrimSpace(await.Value(t, "the submissions return", line)))
 	work()
 	require.NoError(t, await.Value(t, "all results arrive", ended))
 }

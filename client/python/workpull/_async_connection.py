@@ -104,6 +104,7 @@ class Connection(aiohttp.BaseConnector):
                 piece = body[start:start + _PIECE]
                 self.unsent -= len(piece)
                 yield piece
+                await asyncio.sleep(0)  # a fast peer never fills the socket's buffer
 
         self.unsent = len(body)
         return pieces()

@@ -17,7 +17,7 @@ from ._async_connection import Connection
 from ._request import Endpoint, Needless, Request
 
 # Together they take a fifth of the usual 1,024 open files, and a small part of what a producer admits.
-_HELD, _POLLS, _CALLS = 128, 16, 64
+_HELD, _POLLS, _CALLS = 128, 8, 64
 _T = TypeVar("_T")
 
 

@@ -23,7 +23,7 @@ from ._types import BatchError, Job, JobInfo, Receipt, RefusedError, Result, Una
 
 _RESULT_WAIT = 20  # seconds
 _FIRST_TIMEOUT = 12  # seconds; a producer answers a small job within 10
-_POLL_RATE = 500  # requests a second, for all results that a client cannot wait for
+_POLL_RATE = 200  # requests a second, for all results that a client cannot wait for
 _TURN = 0.002  # seconds of computing, after which an event loop gets a turn
 _T = TypeVar("_T")
 
