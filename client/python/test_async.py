@@ -10,6 +10,7 @@ import ssl
 import sys
 import tempfile
 import threading
+import time
 import unittest
 import warnings
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
@@ -25,6 +26,7 @@ from workpull import AsyncClient, BatchError, Job, UnavailableError, WorkpullErr
 class Server(ThreadingHTTPServer):
     request_queue_size = 256
     paths: list[str]
+    checks: threading.Barrier
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -37,6 +39,8 @@ class Handler(BaseHTTPRequestHandler):
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
         self.server.paths.append(self.path)
         id = self.path.replace("=", "/").split("/")[-1]
+        if id == "openapi.json":
+            self.server.checks.wait(60)
         if id == "race" and self.used:
             self.close_connection = True
         elif id == "huge":
@@ -171,17 +175,21 @@ class AsyncClientTest(unittest.TestCase):
     @in_loop
     async def test_calls_that_wait_for_a_connection_fail_with_those_before_them(self) -> None:
         async with frozen() as (port, lines):
-            client = AsyncClient(f"http://127.0.0.1:{port}", retry_for=0, request_timeout=0.2)
-            errors = await asyncio.gather(*(client.get("a") for _ in range(200)), return_exceptions=True)
-            self.assertEqual({type(error) for error in errors}, {UnavailableError})
-            self.assertLessEqual(lines.qsize(), 64)
+            client, clock = AsyncClient(f"http://127.0.0.1:{port}", retry_for=0, request_timeout=60), time.monotonic
+            calls = asyncio.gather(*(client.get("a") for _ in range(100)), return_exceptions=True)
+            for _ in range(64):
+                await lines.get()
+            with mock.patch.object(time, "monotonic", lambda: clock() + 60):
+                self.assertEqual({type(error) for error in await calls}, {UnavailableError})
+            self.assertTrue(lines.empty())
 
     @in_loop
     async def test_the_time_limit_ends_a_wait_for_a_connection(self) -> None:
-        async with frozen() as (port, _):
+        async with frozen() as (port, lines):
             client = AsyncClient(f"http://127.0.0.1:{port}", request_timeout=3600)
             others = asyncio.gather(*(client.result("a") for _ in range(136)))
-            await asyncio.sleep(0)
+            for _ in range(136):
+                await lines.get()
             with self.assertRaises(TimeoutError):
                 await client.result("b", 0.01)
             others.cancel()
@@ -232,8 +240,20 @@ class AsyncClientTest(unittest.TestCase):
 
     @in_loop
     async def test_waiting_calls_do_not_check_the_release_again(self) -> None:
+        self.server.checks = threading.Barrier(64)  # none is answered before all connections are taken
         await asyncio.gather(*(self.client.submit(Job(body="", group="a")) for _ in range(100)))
         self.assertEqual(self.server.paths.count("/v1/openapi.json"), 64)
+
+    @in_loop
+    async def test_other_tasks_run_while_many_calls_begin(self) -> None:
+        invalid: list[Callable[[], Coroutine[Any, Any, Any]]] = [lambda: self.client.result(""), lambda: self.client.get("")]
+        for call in invalid:  # each fails as soon as it begins
+            calls = [asyncio.create_task(call()) for _ in range(100)]
+            await asyncio.sleep(0)
+            self.assertEqual(sum(each.done() for each in calls), 16)
+            calls[50].cancel()
+            errors = await asyncio.gather(*calls, return_exceptions=True)
+            self.assertEqual(sum(isinstance(error, ValueError) for error in errors), 99)
 
     @in_loop
     async def test_a_stale_connection_needs_no_retry(self) -> None:

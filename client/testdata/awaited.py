@@ -29,7 +29,8 @@ async def main() -> None:
     await client.submit_many(Job(id=id, body=id) for id in ids)
     alone = await submit_for(seconds / 3)
     awaited = asyncio.gather(*map(client.result, ids))
-    await asyncio.sleep(0)  # each call has begun
+    for _ in range(0 if seconds else results):  # the test lets each call begin; a measurement includes that time
+        await asyncio.sleep(0)
     print(f"a submission alone: {alone}; with {results} results awaited: {await submit_for(seconds)}", flush=True)
     began = time.monotonic()
     assert [result.text for result in await awaited] == ids

@@ -3,6 +3,7 @@
 import asyncio
 import os
 import ssl
+import time
 from collections.abc import AsyncGenerator, Iterable, Mapping
 from datetime import timedelta
 from typing import TypeVar, cast
@@ -55,9 +56,10 @@ class AsyncClient:
         timeout bounds the whole call, which then raises TimeoutError. The job is not canceled.
         Any number of results can be awaited, and they delay no other call.
         """
-        seats = (await self._pool()).seats
-        with seats.claim() as seat:
-            return await self._run(self._calls.result(id, timeout, lambda: 0 if seat.done() else len(seats.queue)), seat)
+        began, pool = time.monotonic(), await self._pool()
+        await pool.new_results.enter()
+        with pool.seats.claim() as seat:
+            return await self._run(self._calls.result(id, timeout, began, lambda: 0 if seat.done() else len(pool.seats.queue)), seat)
 
     async def cancel(self, id: str) -> str:
         """Cancel a job. Return its state: "dropped", or "running" until its handler stops."""
@@ -87,6 +89,8 @@ class AsyncClient:
     async def _run(self, steps: Steps[_T], seat: "asyncio.Future[bool] | None" = None) -> _T:
         pool = await self._pool()
         outcome: Answer | Exception | None = None
+        if seat is None:
+            await pool.new_calls.enter()
         while True:
             try:
                 step, outcome = advance(steps, outcome), None

@@ -6,7 +6,7 @@ import math
 import socket
 import ssl
 import time
-from collections import OrderedDict
+from collections import OrderedDict, deque
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -18,7 +18,35 @@ from ._request import Endpoint, Needless, Request
 
 # Together they take a fifth of the usual 1,024 open files, and a small part of what a producer admits.
 _HELD, _POLLS, _CALLS = 128, 8, 64
+_STARTS = 16  # calls that begin in one turn of the loop
 _T = TypeVar("_T")
+
+
+class Entrance:
+    """Spreads calls that are made at once over several turns of the loop, so that other tasks run between them."""
+
+    def __init__(self) -> None:
+        self.entered = 0  # in this turn
+        self.queue: deque[asyncio.Future[None]] = deque()
+
+    async def enter(self) -> None:
+        loop = asyncio.get_running_loop()
+        if not self.entered:
+            loop.call_soon(self._next_turn)
+        if self.entered < _STARTS:
+            self.entered += 1
+        else:
+            self.queue.append(turn := loop.create_future())
+            await turn
+
+    def _next_turn(self) -> None:
+        self.entered = 0
+        while self.queue and self.entered < _STARTS:
+            if not (turn := self.queue.popleft()).cancelled():
+                turn.set_result(None)
+                self.entered += 1
+        if self.entered:
+            asyncio.get_running_loop().call_soon(self._next_turn)
 
 
 class Places:
@@ -63,6 +91,7 @@ class Pool:
     def __init__(self, endpoint: Endpoint) -> None:
         self.endpoint = endpoint
         self.seats, self.held, self.polls, self.calls = Places(_HELD), Places(_HELD), Places(_POLLS), Places(_CALLS)
+        self.new_results, self.new_calls = Entrance(), Entrance()
         self.idle: list[Connection] = []
         self.token, self.route = _Blocking(endpoint.current_token), _Blocking(lambda: _find_route(endpoint))
 

@@ -103,9 +103,9 @@ class Calls:
     def cancel(self, id: str) -> Steps[str]:
         return (yield from self._about(id, "POST", "/cancel"))["state"]
 
-    def result(self, id: str, timeout: float | timedelta | None, pollers: Callable[[], int] = lambda: 0) -> Steps[Result]:
+    def result(self, id: str, timeout: float | timedelta | None, began: float, pollers: Callable[[], int] = lambda: 0) -> Steps[Result]:
         """pollers is 0 while the call has a connection to wait on. Otherwise it counts the calls that have none."""
-        path, wait, began = job_path(id) + "/result", min(_RESULT_WAIT, self.timeout / 2), time.monotonic()
+        path, wait = job_path(id) + "/result", min(_RESULT_WAIT, self.timeout / 2)
         limit = math.inf if timeout is None else began + to_seconds("timeout", timeout)
         if timeout is not None and to_seconds("timeout", timeout) <= 0:
             raise ValueError("timeout must be more than 0; get tells whether the job has ended")

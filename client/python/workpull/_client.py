@@ -46,7 +46,7 @@ class Client:
 
         timeout bounds the whole call, which then raises TimeoutError. The job is not canceled.
         """
-        return self._run(self._calls.result(id, timeout))
+        return self._run(self._calls.result(id, timeout, time.monotonic()))
 
     def cancel(self, id: str) -> str:
         """Cancel a job. Return its state: "dropped", or "running" until its handler stops."""
