@@ -2,10 +2,13 @@ package client_test
 
 import (
 	"cmp"
+	"crypto/tls"
 	"fmt"
 	"io"
 	"log"
+	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -255,6 +258,22 @@ var cases = []clientCase{
 		u.get("a").fails(t, "other", "certificate")
 		u.settings.URL = strings.Replace(u.rig.url, "http", "https", 1)
 		u.get("a").fails(t, "other", "HTTPS")
+	}},
+	{"a broken answer over HTTPS is tried again", func(t *testing.T, u *user) {
+		dir := filepath.Dir(u.caFile)
+		certificate, err := tls.LoadX509KeyPair(filepath.Join(dir, "tls.crt"), filepath.Join(dir, "tls.key"))
+		require.NoError(t, err)
+		server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if connection, _, err := http.NewResponseController(w).Hijack(); assert.NoError(t, err) {
+				t.Cleanup(func() { _ = connection.Close() }) // the client has closed it
+				_, _ = io.WriteString(connection, "HTTP/1.1 broken\r\n\r\n")
+			}
+		}))
+		server.TLS = &tls.Config{Certificates: []tls.Certificate{certificate}}
+		server.StartTLS()
+		defer server.Close()
+		u.settings = call{URL: server.URL, CAFile: u.caFile, RetryFor: 0.01}
+		u.get("a").fails(t, "unavailable", "")
 	}},
 	{"an earlier release gets no options", func(t *testing.T, u *user) {
 		for _, problem := range []string{`nothing is at "/v1/a"`, `path "/v1/a" not found`} { // v0.1.0 and v0.2.0

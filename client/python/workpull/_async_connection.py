@@ -9,6 +9,7 @@ import socket
 import ssl
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine
+from contextlib import suppress
 from typing import Any
 
 import aiohttp
@@ -22,7 +23,12 @@ from ._request import CONNECT_TIMEOUT, MAX_IDLE, Endpoint, Request, check_size
 
 _ATTEMPTS = 3  # sockets of a connection that is being opened; all connections together stay below 1,024 files
 _PIECE = 256 << 10  # bytes that are copied and encrypted in one turn of the loop
-_NO_TIMEOUT = aiohttp.ClientTimeout(total=None)
+_SESSION: dict[str, Any] = {
+    "connector_owner": False, "timeout": aiohttp.ClientTimeout(total=None), "auto_decompress": False,
+    "skip_auto_headers": ("Accept", "Content-Type"),
+}
+if not aiohttp.__version__.startswith("3.8."):  # which has a fixed limit of 8 KiB
+    _SESSION["max_field_size"] = 64 << 10  # bytes of a header, as for Client
 
 
 class _NotConnected(Exception):
@@ -50,7 +56,8 @@ class Connection(aiohttp.BaseConnector):
     def abort(self) -> None:
         """Close at once. aiohttp would wait until a peer that may be lost has read everything."""
         if self.transport:
-            self.transport.abort()
+            with suppress(AttributeError):  # Python 3.11 raises it for a TLS transport that is closed already
+                self.transport.abort()
         self.transport = self.sock = None
 
     async def watch(self, request: Request, exchange: Coroutine[Any, Any, Answer]) -> Answer:
@@ -81,8 +88,7 @@ class Connection(aiohttp.BaseConnector):
         url = URL(f"{self.endpoint.scheme}://{self.endpoint.host}{self.endpoint.prefix}{request.path}", encoded=True)
         data = self._pieces(request.body) if len(request.body) > _PIECE else request.body or None
         try:
-            async with aiohttp.ClientSession(connector=self, connector_owner=False, timeout=_NO_TIMEOUT, auto_decompress=False,
-                                             cookie_jar=aiohttp.DummyCookieJar(), skip_auto_headers=("Accept", "Content-Type")) as session:
+            async with aiohttp.ClientSession(connector=self, cookie_jar=aiohttp.DummyCookieJar(), **_SESSION) as session:
                 async with session.request(request.method, url, data=data, headers=fields, allow_redirects=False) as response:
                     body = await _read(response, request)
         except _NotConnected as failed:
