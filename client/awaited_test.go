@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/runtime/podenv"
 )
 
 var awaited = flag.Int("awaited", 0, "measure AsyncClient's submissions while it awaits this many results")
@@ -37,14 +38,14 @@ func TestAwaitedResultsDelayNoSubmission(t *testing.T) {
 	for _, r := range g.seen() {
 		connections[r.RemoteAddr] = true
 	}
-	require.LessOrEqual(t, len(connections), 200)
+	require.LessOrEqual(t, len(connections), 196)
 }
 
 func TestMeasureSubmissionsBesideAwaitedResults(t *testing.T) {
 	if *awaited == 0 {
 		t.Skip("it runs with -awaited")
 	}
-	r := newRig(t, nil)
+	r := newRig(t, map[string]string{podenv.MaxPending: strconv.Itoa(*awaited + 1000)})
 	awaitResults(t, r.url, *awaited, 15, func() { r.attach(t) })
 }
 

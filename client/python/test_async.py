@@ -160,9 +160,9 @@ class AsyncClientTest(unittest.TestCase):
                 calls: list[asyncio.Task[Any]] = [asyncio.create_task(client.result(id)) for _ in range(150)]
                 calls += [asyncio.create_task(client.get(id)) for _ in range(70)]
                 seen: list[bytes] = []
-                while len(seen) < 200:
+                while len(seen) < 196:
                     seen += [line] if id.encode() in (line := await lines.get()) else []
-                self.assertEqual([sum(part in line for line in seen) for part in (b"?wait", b"/result ")], [128, 8])
+                self.assertEqual([sum(part in line for line in seen) for part in (b"?wait", b"/result ")], [128, 4])
                 for each in calls:
                     each.cancel()
                 await asyncio.wait(calls)
@@ -187,8 +187,8 @@ class AsyncClientTest(unittest.TestCase):
     async def test_the_time_limit_ends_a_wait_for_a_connection(self) -> None:
         async with frozen() as (port, lines):
             client = AsyncClient(f"http://127.0.0.1:{port}", request_timeout=3600)
-            others = asyncio.gather(*(client.result("a") for _ in range(136)))
-            for _ in range(136):
+            others = asyncio.gather(*(client.result("a") for _ in range(132)))
+            for _ in range(132):
                 await lines.get()
             with self.assertRaises(TimeoutError):
                 await client.result("b", 0.01)

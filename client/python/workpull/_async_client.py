@@ -54,7 +54,7 @@ class AsyncClient:
         """Wait for a job's end, and return its result. A dead or dropped job is a RefusedError with the status 410.
 
         timeout bounds the whole call, which then raises TimeoutError. The job is not canceled.
-        Any number of results can be awaited, and they delay no other call.
+        Any number of results can be awaited, and no other call waits for them.
         """
         began, pool = time.monotonic(), await self._pool()
         await pool.new_results.enter()

@@ -17,7 +17,8 @@ from ._async_connection import Connection
 from ._request import Endpoint, Needless, Request
 
 # Together they take a fifth of the usual 1,024 open files, and a small part of what a producer admits.
-_HELD, _POLLS, _CALLS = 128, 8, 64
+# Each poll that is under way takes turns in the loop with a submission, so they are few.
+_HELD, _POLLS, _CALLS = 128, 4, 64
 _STARTS = 16  # calls that begin in one turn of the loop
 _T = TypeVar("_T")
 
