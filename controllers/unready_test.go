@@ -119,6 +119,42 @@ func TestPoolNamesWhyItsWorkerIsNotReady(t *testing.T) {
 		"and will be replaced after a backoff: port 9003 times out")
 }
 
+// The deletion runs the preStop hook, which kills the handler. A pod that has been unready for longer must not hide the hung one.
+func TestPodOfAHungHandlerIsDeletedWithItsJob(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	_, stop := operator(t, ns)
+	pool, producer, jobs := newPool(ns, "pool", "jobs", 2), newProducer(ns, "jobs"), controltest.New()
+	pool.Spec.StartupDeadlineSeconds = new(int32(86400))
+	create(t, producer, pool)
+	port, _ := jobs.Serve(t)
+	activeProducer(t, ns, "jobs-0", port)
+	pods := waitForPods(t, ns, "pool", "pool-0", "pool-1")
+	waitForCondition(t, producer, v1alpha1.ConditionAvailable, "True Ready")
+	stop()
+	var cause atomic.Value
+	cause.Store("the handler is loading")
+	for _, name := range []string{"pool-0", "pool-1"} {
+		end(t, pods[name]) // its health port cannot be changed
+		pods[name].ResourceVersion, pods[name].UID = "", ""
+		runUnready(t, pods[name], &cause)
+	}
+	hung := pods["pool-1"]
+	jobs.Hold(string(hung.UID), 1)
+	o, _ := operator(t, ns)
+	waitForActivity(t, o, pool, "1 busy, 0 idle")
+
+	cause.Store(podenv.Hung + `: job "a" timed out`)
+	eventually(t, "the hung pod is deleted", func(c *complaints) {
+		o.pass(time.Second)
+		change(t, pool, func(w *v1alpha1.WorkerPool) { w.Annotations = map[string]string{"time": o.clock.Now().String()} })
+		assert.NoError(c, api.Get(t.Context(), client.ObjectKeyFromObject(hung), hung))
+		assert.NotNil(c, hung.DeletionTimestamp)
+	})
+	require.Contains(t, waitForEvent(t, pool, v1alpha1.EventWorkerDeleted), `deleted pod pool-1 (the handler is hung: job "a" timed out)`)
+	waitForPods(t, ns, "pool", "pool-0", "pool-1!", "pool-2")
+}
+
 // A NetworkPolicy that admits only the namespace's own pods keeps the operator out. A pool at zero would stay there.
 func TestAutoscaledPoolNamesAnUnreachableProducer(t *testing.T) {
 	t.Parallel()

@@ -3,6 +3,7 @@ package workerpool
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -90,10 +91,7 @@ func (r *Reconciler) announceWrites(pool *v1alpha1.WorkerPool, out outcome) {
 	for _, d := range out.deleted {
 		byReason[d.why] = append(byReason[d.why], d.pod.Name)
 	}
-	for _, why := range []string{becauseBroken, becauseFailsJobs, becauseSurplus, becauseUnconfirmed, becauseOutdated, becauseSpent, becauseNode, becauseMute, becauseProducer, becauseAvoids, becauseForeign} {
-		if names := byReason[why]; len(names) > 0 {
-			apply.Record(r.Recorder, pool, corev1.EventTypeNormal, v1alpha1.EventWorkerDeleted, "Delete",
-				"deleted %s (%s)", listed(names), why)
-		}
+	for _, why := range slices.Sorted(maps.Keys(byReason)) {
+		apply.Record(r.Recorder, pool, corev1.EventTypeNormal, v1alpha1.EventWorkerDeleted, "Delete", "deleted %s (%s)", listed(byReason[why]), why)
 	}
 }

@@ -80,7 +80,7 @@ func makePlan(s state) plan {
 		return p // S8: our own last pod write is not in the cache yet
 	}
 	desired := int(s.desired())
-	workers := p.replaceBroken(s, p.yieldToProducer(s, p.deleteForeign(s.workers)))
+	workers := p.replaceBroken(s, p.yieldToProducer(s, p.deleteHung(s, p.deleteForeign(s.workers))))
 	workers, gaveUp := p.deleteFailed(s, workers, desired)
 	workers = p.scaleDown(s, p.deleteReplaced(s, workers, desired), desired)
 	// The desired number of a suspended pool may be above 0 while the producer does not answer.
@@ -176,6 +176,7 @@ func (p *plan) planWake(s state, workers []worker) {
 	wakeAt(s.yield.again(s.now))
 	wakeAt(s.setup.Again)
 	wakeAt(s.unready.Again)
+	wakeAt(s.hung.Again)
 	wakeAt(s.unreachableAt())
 	if since := s.silentSince(); !since.IsZero() && (s.transport.switching || s.surplus()+len(s.order.Leaving)+len(s.order.Surplus) > 0) {
 		wakeAt(since.Add(scaling.UnconfirmedAfter))

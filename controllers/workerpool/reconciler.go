@@ -64,6 +64,7 @@ type Reconciler struct {
 	rooms   roomMakers
 	notes   podevents.Notes
 	unready readiness.Asker
+	hung    readiness.Asker
 	answers apply.Answers
 }
 
@@ -75,6 +76,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		r.books.close(req.NamespacedName)
 		r.notes.Forget(req.NamespacedName)
 		r.unready.Forget(req.NamespacedName)
+		r.hung.Forget(req.NamespacedName)
 		r.answers.Forget(req.NamespacedName)
 		r.Metrics.ForgetPool(req.NamespacedName)
 		if r.Producers != nil {

@@ -62,6 +62,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.poolsToMakeRoom)).
 		Watches(&appsv1.Deployment{}, handler.EnqueueRequestsFromMapFunc(r.poolsToMakeRoom)).
 		WatchesRawSource(&r.unready).
+		WatchesRawSource(&r.hung).
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrentReconciles})
 	if r.Producers != nil {
 		builder.WatchesRawSource(r.Producers.Pools())

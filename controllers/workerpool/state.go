@@ -53,6 +53,7 @@ type state struct {
 
 	setup   podevents.Setup
 	unready readiness.Answer
+	hung    readiness.Answer                        // of a pod that holds a job
 	nodes   func(*corev1.Pod) nodes.State           // nil if nodes are not watched
 	admits  func(node string, pod *corev1.Pod) bool // nil then too
 
@@ -190,6 +191,7 @@ func (r *Reconciler) observePods(ctx context.Context, s *state, book *ledger) er
 		pods = nil // no worker can be ready, and the Producer has the cause
 	}
 	s.unready = r.unready.Why(client.ObjectKeyFromObject(s.pool), pods, s.producerSince, s.now)
+	s.hung = r.hung.Why(client.ObjectKeyFromObject(s.pool), s.mayBeHung(), s.producerSince, s.now)
 	return nil
 }
 

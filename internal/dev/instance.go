@@ -53,10 +53,14 @@ func (i *instance) step(now time.Time) {
 		}
 		return
 	}
+	if i.run.killHung() {
+		i.machine.say("Killed the handler of %s: it did not stop a job that was canceled or timed out.", i.pod.Name)
+	}
 	i.stepLoop(now)
 	switch exit, ended := i.run.step(); {
 	case ended:
 		i.run.probe.stop()
+		i.run.removeAgentDir()
 		i.run = nil
 		if i.phase != scaling.Terminating {
 			i.fail(exit, now)

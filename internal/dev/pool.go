@@ -214,7 +214,6 @@ func (p *pool) commands(pod *corev1.Pod, own portSet) (commands, error) {
 	if err != nil {
 		return commands{}, err
 	}
-	settings[podenv.HungFile] = "" // the handler is restarted whenever its agent ends
 	agent, err := p.machine.command(pod, program{container: v1alpha1.AgentContainer, stock: p.machine.StockAgent}, settings)
 	return commands{main: agent, handler: &handler, pulls: kind.Pull != nil}, err
 }

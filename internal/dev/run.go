@@ -1,9 +1,15 @@
 package dev
 
 import (
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/workpull/operator/internal/dev/process"
+	"github.com/workpull/operator/runtime/podenv"
 )
 
 // commands are the processes of a pod.
@@ -23,6 +29,7 @@ type run struct {
 	loopAwaitsRestart bool
 	main              *process.Group
 	handler           *process.Group // nil without one
+	agentDir          string         // temporary; "" without a handler
 	probe             *probe
 	began             time.Time
 	explained, killed bool
@@ -31,10 +38,18 @@ type run struct {
 	exit              string // of the process that ended first
 }
 
-func startRun(c commands, healthPort int, output func(line string), now time.Time) (*run, error) {
+func startRun(c commands, healthPort int, output func(line string), now time.Time) (_ *run, err error) {
 	r := &run{commands: c, began: now}
-	var err error
+	defer func() {
+		if err != nil {
+			r.removeAgentDir()
+		}
+	}()
 	if c.handler != nil {
+		if r.agentDir, err = os.MkdirTemp("", "workpull-"); err != nil {
+			return nil, fmt.Errorf("make a directory for the agent: %w", err)
+		}
+		c.main.Env = append(slices.Clip(c.main.Env), podenv.HungFile+"="+filepath.Join(r.agentDir, "hung"))
 		if r.handler, err = process.Start(*c.handler, output); err != nil {
 			return nil, err
 		}
@@ -74,6 +89,24 @@ func (r *run) step() (exit string, ended bool) {
 		r.handler.Terminate(0)
 	}
 	return r.exit, mainEnded && handlerEnded
+}
+
+// killHung kills the handler if its agent asks for that, as the preStop hook does in a pod. It reports whether it did.
+func (r *run) killHung() bool {
+	if r.handler == nil {
+		return false
+	}
+	agent, err := (&net.Dialer{Timeout: time.Second}).Dial("unix", filepath.Join(r.agentDir, podenv.KillSocket))
+	if err != nil {
+		return false
+	}
+	defer agent.Close() // the agent then ends the attempt
+	r.handler.Kill()
+	return true
+}
+
+func (r *run) removeAgentDir() {
+	_ = os.RemoveAll(r.agentDir) // it does nothing for "", and a leftover does no harm
 }
 
 // loopEnded reports whether a pull loop has ended while its agent runs.

@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"path/filepath"
 
 	"k8s.io/utils/clock"
 
@@ -20,7 +21,7 @@ import (
 // Run passes jobs to an HTTP or pull handler until ctx ends or the process receives SIGTERM or SIGINT.
 // It then drains like [worker.Run]. If a setting is invalid, the error is a [*node.SettingError]. Run also
 // returns an error if an HTTP handler closes its port and does not open it again within a minute,
-// and [worker.ErrHung] if the handler does not stop a canceled job. The handler must then be restarted.
+// and [worker.ErrHung] if the handler does not stop a canceled job, and nothing kills it. It must then be restarted.
 func Run(ctx context.Context, environment map[string]string, options ...worker.Option) error {
 	var s settings
 	if err := node.Parse(&s, environment); err != nil {
@@ -30,13 +31,19 @@ func Run(ctx context.Context, environment map[string]string, options ...worker.O
 	if err := hung.check(); err != nil {
 		return err
 	}
-	if s.Kind == podenv.HandlerPull {
-		return hung.record(runPull(ctx, s.PullPort, environment, options))
+	logger := node.NewLogger(os.Stderr, (&node.Settings{LogLevel: environment[node.LogLevel]}).Level())
+	kills := &killRequests{logger: logger}
+	if hung != "" {
+		kills.socket = filepath.Join(filepath.Dir(s.HungFile), podenv.KillSocket)
+		options = append([]worker.Option{worker.WithKill(kills.request)}, options...)
 	}
-	return hung.record(runHTTP(ctx, &s, environment, options))
+	if s.Kind == podenv.HandlerPull {
+		return hung.record(runPull(ctx, s.PullPort, kills, environment, options))
+	}
+	return hung.record(runHTTP(ctx, &s, kills, environment, options))
 }
 
-func runHTTP(ctx context.Context, s *settings, environment map[string]string, options []worker.Option) error {
+func runHTTP(ctx context.Context, s *settings, kills *killRequests, environment map[string]string, options []worker.Option) error {
 	server := newServer(s.Port, environment[podenv.PodIP])
 	ctx, exit := context.WithCancelCause(ctx)
 	defer exit(nil)
@@ -49,7 +56,7 @@ func runHTTP(ctx context.Context, s *settings, environment map[string]string, op
 		}
 		return poster.checkReady(ctx)
 	})}
-	poster.logger = node.NewLogger(os.Stderr, (&node.Settings{LogLevel: environment[node.LogLevel]}).Level())
+	poster.logger, poster.kills = kills.logger, kills
 	err := worker.Run(ctx, dog.count(poster.post), append(own, options...)...)
 	if cause := context.Cause(ctx); errors.As(cause, new(*connectError)) {
 		return errors.Join(cause, err)

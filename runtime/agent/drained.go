@@ -26,10 +26,14 @@ const (
 // AwaitDrained is the preStop hook of the handler's container, which gets SIGTERM when the hook returns.
 // It returns when the agent with that health port has exited, or has not begun to drain after 2 s.
 // An agent that does not answer may still have jobs, so the hook waits for it until ctx ends.
+// If the agent asks for it, the hook kills all processes of its container, because a hung handler may ignore SIGTERM.
 func AwaitDrained(ctx context.Context, healthPort int, c clock.Clock) error {
 	url := "http://127.0.0.1:" + strconv.Itoa(healthPort) + podenv.ReadinessPath
 	client := &http.Client{Timeout: askTimeout, Transport: &http.Transport{DisableKeepAlives: true}}
 	for begun := c.Now(); ctx.Err() == nil; c.Sleep(drainedPoll) {
+		if asked, err := answerKillRequest(ctx, podenv.InstallDir+"/"+podenv.KillSocket, killContainer); asked {
+			return err
+		}
 		waited := c.Since(begun)
 		draining, err := isDraining(ctx, client, url)
 		if errors.Is(err, syscall.ECONNREFUSED) || err == nil && !draining && waited >= drainStartTimeout {

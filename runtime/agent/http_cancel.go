@@ -36,6 +36,8 @@ func (p *poster) send(ctx context.Context, c *connection, job *worker.Job) (answ
 func (p *poster) hungUp(ctx context.Context, job *worker.Job) error {
 	what := "timed out" // with this start, the remark stays in the attempt's reason
 	switch cause := context.Cause(ctx); {
+	case p.kills.open.Load() > 0:
+		return ctx.Err() // the server was killed
 	case errors.Is(cause, worker.ErrCanceled):
 		what = "was canceled"
 	case !errors.Is(cause, context.DeadlineExceeded):

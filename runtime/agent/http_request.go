@@ -40,6 +40,7 @@ type poster struct {
 	processes *serverProcesses
 	bodies    overlaps     // of the responses that are being read
 	pausing   atomic.Int32 // slots in their crashPause
+	kills     *killRequests
 	logger    *slog.Logger
 
 	resendWarnings, phpWarnings, hangUpWarnings rate.Sometimes
@@ -48,7 +49,7 @@ type poster struct {
 func newPoster(to *server, s *settings, c clock.WithDelayedExecution) *poster {
 	p := &poster{
 		server: to, settings: s, clock: c, kept: keptConnections{clock: c}, logger: slog.New(slog.DiscardHandler),
-		processes:      &serverProcesses{port: to.port, clock: c},
+		processes: &serverProcesses{port: to.port, clock: c}, kills: &killRequests{},
 		resendWarnings: rate.Sometimes{Interval: time.Minute}, phpWarnings: rate.Sometimes{Interval: time.Minute},
 		hangUpWarnings: rate.Sometimes{Interval: time.Minute},
 	}

@@ -8,9 +8,9 @@ import (
 	"github.com/workpull/operator/runtime/worker"
 )
 
-// hungFile is the path of a file that outlasts the agent's container, or "". The agent cannot restart
-// the container of a hung handler. So it writes this file, and exits at each later start. The operator
-// then replaces the pod, as it does after any crash loop.
+// hungFile is the path of a file that outlasts the agent's container, or "". If nothing has killed a
+// hung handler, the agent writes this file, and exits at each later start. The operator then replaces the
+// pod, as it does after any crash loop.
 type hungFile string
 
 // check returns an error if an earlier agent has found the handler hung.

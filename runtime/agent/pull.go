@@ -30,11 +30,12 @@ const (
 var (
 	errNoHeartbeat = worker.Unanswered(errors.New("the handler sent no heartbeat and no answer for a minute, or for the time that it asked for; before a longer step, post heartbeat?extend=1h"))
 	errStopped     = fmt.Errorf("the handler stopped after a heartbeat got 410: %w", context.Canceled)
+	errKilled      = errors.New("the handler was hung, and was killed")
 	errAskedAgain  = worker.Unanswered(errors.New("the handler asked for the next job without answering this one: it has restarted, or it runs more loops than the concurrency of 1"))
 )
 
 // runPull serves a pull handler on a port of 127.0.0.1.
-func runPull(ctx context.Context, port int, environment map[string]string, options []worker.Option) error {
+func runPull(ctx context.Context, port int, kills *killRequests, environment map[string]string, options []worker.Option) error {
 	var s worker.Settings
 	if err := node.Parse(&s, environment); err != nil {
 		return node.WithoutFlag(err)
@@ -44,6 +45,7 @@ func runPull(ctx context.Context, port int, environment map[string]string, optio
 		return fmt.Errorf("listen for the handler (%s): %w", podenv.PullPort, err)
 	}
 	x := newExchange(s.Concurrency, "http://"+listener.Addr().String())
+	kills.done = x.endCanceled
 	serving, endWaits := context.WithCancel(context.WithoutCancel(ctx))
 	server := &http.Server{
 		Handler: pullAPI{x}, BaseContext: func(net.Listener) context.Context { return serving },
@@ -257,6 +259,17 @@ func (x *exchange) end(token string, given answer) bool {
 	a.result = given.result
 	x.endLocked(a, given.outcome)
 	return !a.told
+}
+
+// endCanceled ends the attempts that wait for their loops to stop. The handler has been killed.
+func (x *exchange) endCanceled() {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, a := range x.attempts {
+		if closed(a.canceled) {
+			x.endLocked(a, errKilled)
+		}
+	}
 }
 
 func (x *exchange) endLocked(a *attempt, outcome error) {

@@ -239,6 +239,14 @@ const StartupQuery = "startup"
 // Draining is the body of a worker's response on ReadinessPath from SIGTERM until it exits.
 const Draining = "draining"
 
+// Hung begins the body of a worker's response on ReadinessPath while it waits for the kill of a hung handler.
+// The operator then deletes the pod, whose preStop hook kills the handler.
+const Hung = "the handler is hung"
+
+// KillSocket is the name of a Unix socket in the directory of HungFile. The agent listens on it while it waits for
+// that kill. A client connects, kills the handler and closes the connection. If it fails, it writes the cause first.
+const KillSocket = "kill.sock"
+
 // CannotTakeOver begins the body of a standby's response on ReadinessPath while it could not become the active producer.
 const CannotTakeOver = "this standby cannot take over"
 

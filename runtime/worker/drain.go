@@ -39,11 +39,15 @@ func Draining(ctx context.Context) <-chan struct{} {
 func (p *process) drain(interrupt context.CancelFunc) {
 	close(p.draining)
 	begun := p.clock.Now()
-	timer := p.clock.NewTimer(p.settings.DrainTimeout)
+	timeout := p.settings.DrainTimeout
+	if p.needsKill() != nil { // only hung jobs are left, and the hook that kills them may start late
+		timeout = max(timeout, killPatience)
+	}
+	timer := p.clock.NewTimer(timeout)
 	defer timer.Stop()
 	ticker := p.clock.NewTicker(drainPoll)
 	defer ticker.Stop()
-	p.logger.Info("draining: finishing running jobs and starting no new ones", "timeout", p.settings.DrainTimeout.String())
+	p.logger.Info("draining: finishing running jobs and starting no new ones", "timeout", timeout.String())
 
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -59,14 +63,14 @@ func (p *process) drain(interrupt context.CancelFunc) {
 			if patience == resultPatience {
 				message = "drain timeout exceeded without a producer; exiting, so finished jobs may run again"
 			}
-			p.logger.Warn(message, "timeout", p.settings.DrainTimeout.String())
+			p.logger.Warn(message, "timeout", timeout.String())
 			p.interrupt(interrupt, drained)
 			return
 		case <-ticker.C():
 			if now := p.patience(ctx); now != patience {
 				patience, since = now, p.clock.Now()
 				if patience == resultPatience {
-					p.logger.Info("waiting for a producer to confirm finished jobs", "atMost", min(patience, p.settings.DrainTimeout-since.Sub(begun)).Round(time.Second).String())
+					p.logger.Info("waiting for a producer to confirm finished jobs", "atMost", min(patience, timeout-since.Sub(begun)).Round(time.Second).String())
 				}
 			}
 			if p.clock.Since(since) < patience {
@@ -117,7 +121,7 @@ const forever time.Duration = math.MaxInt64
 // producer, and nothing that the next producer has to hear of. Buffered jobs do not count, because
 // the drain has dropped them.
 func (p *process) patience(ctx context.Context) time.Duration {
-	if p.gate.running.Load() > 0 {
+	if p.gate.running.Load() > 0 || p.needsKill() != nil {
 		return forever
 	}
 	var patience time.Duration

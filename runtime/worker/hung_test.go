@@ -4,8 +4,11 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"net"
 	"net/http"
+	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -98,6 +101,50 @@ func TestHandlerThatStopsLateKeepsItsWorker(t *testing.T) {
 	require.NoError(t, stop())
 }
 
+// The test plays the operator, which reads the readiness and deletes the pod, and the preStop hook.
+func TestAttemptOfAHungHandlerEndsWithItsKill(t *testing.T) {
+	for _, kind := range []string{"http", podenv.HandlerPull} {
+		t.Run(kind, func(t *testing.T) {
+			parallel(t)
+			f, clock, port := newTimedFarm(t), newHurried(t), free(t)
+			dir, err := os.MkdirTemp("", "") //nolint:usetesting // the path of t.TempDir can be too long for a socket
+			require.NoError(t, err)
+			defer os.RemoveAll(dir)
+			environment, stop := f.agent(map[string]string{
+				podenv.Handler: kind, podenv.PullPort: port, podenv.HungFile: filepath.Join(dir, "hung"), podenv.DrainTimeout: "1s",
+			}, worker.WithClock(clock))
+			server := serve(t, environment, func(http.ResponseWriter, *http.Request) { <-t.Context().Done() })
+			f.post("hung", "")
+			if kind == podenv.HandlerPull {
+				clock.until("the loop takes the job", func() bool {
+					response, err := http.Get("http://127.0.0.1:" + port + "/v1/next?wait=0s")
+					return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
+				})
+			}
+			clock.until("the agent asks for the kill", func() bool {
+				_, body := ready(environment)
+				return strings.HasPrefix(body, podenv.Hung+`: job "hung" timed out`)
+			})
+
+			stopped := make(chan error, 1)
+			go func() { stopped <- stop() }()
+			notReady(t, environment, podenv.Draining)
+			clock.Step(10 * time.Second) // the drain timeout does not end the wait
+			var hook net.Conn
+			await.Until(t, "the agent listens for the hook", func() (err error) {
+				hook, err = net.Dial("unix", filepath.Join(dir, podenv.KillSocket))
+				return err
+			})
+			f.becomes("hung", producer.Running)
+			require.NoError(t, server.Close())
+			require.NoError(t, hook.Close())
+			f.timesOut("hung")
+			require.NoError(t, await.Value(t, "the agent exits", stopped))
+		})
+	}
+}
+
+// Nothing kills this server.
 func TestHungServerGetsNoJobFromTheNextAgentOfItsPod(t *testing.T) {
 	f, clock := newFarm(t, nil), newHurried(t)
 	environment, stop := f.agent(map[string]string{podenv.HungFile: filepath.Join(t.TempDir(), "hung"), podenv.DrainTimeout: "24h"}, worker.WithClock(clock))

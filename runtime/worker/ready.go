@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,7 +47,7 @@ func (p *process) ready(ctx context.Context) error {
 		return errors.New(podenv.Draining)
 	default:
 	}
-	if err := p.gate.notReady(); err != nil {
+	if err := cmp.Or(p.needsKill(), p.gate.notReady()); err != nil {
 		return err
 	}
 	count, err := p.registered(ctx)

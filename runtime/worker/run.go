@@ -42,6 +42,7 @@ type options struct {
 	peers       node.Peers
 	check       func(context.Context) error
 	outages     <-chan error
+	kill        func(context.Context)
 }
 
 // Option configures [Run].
@@ -142,6 +143,9 @@ type process struct {
 	leave    context.CancelCauseFunc // begins the drain
 	draining chan struct{}           // closed when the drain begins
 
+	kill         func(context.Context) // may be nil
+	awaitingKill sync.Map              // the error of each hung *task for which kill was called
+
 	cutWarned, largeWarned lastWarning
 	unkeptWarned           sync.Once
 
@@ -155,7 +159,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 	// Handlers go on after ctx has ended, for as long as the drain lets them.
 	handlers, interrupt := context.WithCancel(context.WithoutCancel(ctx))
 	defer interrupt()
-	p := &process{settings: s, logger: o.logger, clock: o.clock, id: processID(s), handlers: handlers, leave: leave, draining: make(chan struct{})}
+	p := &process{settings: s, logger: o.logger, clock: o.clock, id: processID(s), handlers: handlers, leave: leave, draining: make(chan struct{}), kill: o.kill}
 	p.gate = newGate(p, o.check)
 	registry := node.NewRegistry()
 	p.metrics = newMetrics(registry, p.registered, p.linked)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -43,6 +44,44 @@ func TestPodOfAHungServerIsReplaced(t *testing.T) {
 	if s := in.now(); s.Rejected != 0 {
 		t.Errorf("want no failed attempt, got %+v", s)
 	}
+}
+
+// stubbornServer ignores SIGTERM, and prints a line ten times a second while it runs a job.
+var stubbornServer = "import signal; signal.signal(signal.SIGTERM, signal.SIG_IGN)" +
+	strings.Replace(plainServer, `time.sleep(job["seconds"])`, `while True: print("job runs", flush=True); time.sleep(0.1)`, 1)
+
+// The second pod is free for the retry all the time.
+func TestRetryOfAHungJobStartsAfterItsKill(t *testing.T) {
+	shareOperator(t)
+	w := newRestrictedWorld(t, "hung-retry")
+	in := w.start(w.producer("jobs", func(p *v1alpha1.Producer) {
+		p.Spec.Delivery.MaxAttempts, p.Spec.Delivery.JobTimeout = 2, &metav1.Duration{Duration: time.Second}
+	}), w.pool("workers", "jobs", 2, python(stubbornServer)))
+	in.submit("hung", greeting{Name: "Ann"})
+	var logs []*output
+	for attempt := 1; attempt <= 2; attempt++ {
+		var job producer.JobStatus
+		w.eventually(fmt.Sprintf("attempt %d running", attempt), func() (err error) {
+			if job, err = in.job("hung"); err == nil && (job.State != producer.Running || job.Attempt != attempt) {
+				return fmt.Errorf("it is %+v", job)
+			}
+			return err
+		})
+		logs = append(logs, w.follow(job.Pod))
+	}
+	retried := logs[1].await(w, "job hung attempt 2 started")
+	lines := logs[0].all(w)
+	if last := logs[0].times[len(lines)-1]; last.After(retried) {
+		t.Errorf("the first attempt ran for %s beside the second", last.Sub(retried))
+	}
+	w.eventually("the job dead", func() error {
+		job, err := in.job("hung")
+		if err == nil && (job.State != producer.Dead || job.Reason != "timed out after 1s") {
+			return fmt.Errorf("it is %+v", job)
+		}
+		return err
+	})
+	w.awaitPool("workers")
 }
 
 // The time-out reaches a running producer. It then ends a job whose server never answers, so that a rollout can end.
