@@ -59,8 +59,7 @@ func (i *instance) step(now time.Time) {
 	i.stepLoop(now)
 	switch exit, ended := i.run.step(); {
 	case ended:
-		i.run.probe.stop()
-		i.run.removeAgentDir()
+		i.run.release()
 		i.run = nil
 		if i.phase != scaling.Terminating {
 			i.fail(exit, now)

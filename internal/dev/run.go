@@ -1,7 +1,7 @@
 package dev
 
 import (
-	"fmt"
+	"crypto/rand"
 	"net"
 	"os"
 	"path/filepath"
@@ -29,7 +29,7 @@ type run struct {
 	loopAwaitsRestart bool
 	main              *process.Group
 	handler           *process.Group // nil without one
-	agentDir          string         // temporary; "" without a handler
+	agentDir          string         // the agent makes it when its handler is hung; "" without a handler
 	probe             *probe
 	began             time.Time
 	explained, killed bool
@@ -38,17 +38,11 @@ type run struct {
 	exit              string // of the process that ended first
 }
 
-func startRun(c commands, healthPort int, output func(line string), now time.Time) (_ *run, err error) {
+func startRun(c commands, healthPort int, output func(line string), now time.Time) (*run, error) {
 	r := &run{commands: c, began: now}
-	defer func() {
-		if err != nil {
-			r.removeAgentDir()
-		}
-	}()
+	var err error
 	if c.handler != nil {
-		if r.agentDir, err = os.MkdirTemp("", "workpull-"); err != nil {
-			return nil, fmt.Errorf("make a directory for the agent: %w", err)
-		}
+		r.agentDir = filepath.Join(os.TempDir(), "workpull-"+rand.Text()[:16])
 		c.main.Env = append(slices.Clip(c.main.Env), podenv.HungFile+"="+filepath.Join(r.agentDir, "hung"))
 		if r.handler, err = process.Start(*c.handler, output); err != nil {
 			return nil, err
@@ -96,7 +90,7 @@ func (r *run) killHung() bool {
 	if r.handler == nil {
 		return false
 	}
-	agent, err := (&net.Dialer{Timeout: time.Second}).Dial("unix", filepath.Join(r.agentDir, podenv.KillSocket))
+	agent, err := net.DialUnix("unix", nil, &net.UnixAddr{Name: filepath.Join(r.agentDir, podenv.KillSocket)})
 	if err != nil {
 		return false
 	}
@@ -105,7 +99,9 @@ func (r *run) killHung() bool {
 	return true
 }
 
-func (r *run) removeAgentDir() {
+// release frees what the run holds after its processes have ended.
+func (r *run) release() {
+	r.probe.stop()
 	_ = os.RemoveAll(r.agentDir) // it does nothing for "", and a leftover does no harm
 }
 

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 )
@@ -43,6 +44,9 @@ func (k *killRequests) request(ctx context.Context) {
 
 // awaitKill returns nil when a client has killed the handler.
 func (k *killRequests) awaitKill(ctx context.Context) error {
+	if err := os.MkdirAll(filepath.Dir(k.socket), 0o700); err != nil { // only a pod has it already
+		return err
+	}
 	_ = os.Remove(k.socket) // an agent that crashed leaves it
 	listener, err := new(net.ListenConfig).Listen(ctx, "unix", k.socket)
 	if err != nil {

@@ -55,7 +55,7 @@ func TestRetryOfAHungJobStartsAfterItsKill(t *testing.T) {
 	shareOperator(t)
 	w := newRestrictedWorld(t, "hung-retry")
 	in := w.start(w.producer("jobs", func(p *v1alpha1.Producer) {
-		p.Spec.Delivery.MaxAttempts, p.Spec.Delivery.JobTimeout = 2, &metav1.Duration{Duration: time.Second}
+		p.Spec.Delivery.MaxAttempts, p.Spec.Delivery.JobTimeout = 2, &metav1.Duration{Duration: 5 * time.Second}
 	}), w.pool("workers", "jobs", 2, python(stubbornServer)))
 	in.submit("hung", greeting{Name: "Ann"})
 	var logs []*output
@@ -76,7 +76,7 @@ func TestRetryOfAHungJobStartsAfterItsKill(t *testing.T) {
 	}
 	w.eventually("the job dead", func() error {
 		job, err := in.job("hung")
-		if err == nil && (job.State != producer.Dead || job.Reason != "timed out after 1s") {
+		if err == nil && (job.State != producer.Dead || job.Reason != "timed out after 5s") {
 			return fmt.Errorf("it is %+v", job)
 		}
 		return err
