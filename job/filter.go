@@ -17,9 +17,9 @@ type FilterError struct{ Problem, Wanted string }
 
 func (e *FilterError) Error() string { return e.Problem + "; wanted " + e.Wanted }
 
-// Filter selects unfinished jobs. A job must match every field that is set.
+// Filter selects jobs. A job must match every field that is set.
 type Filter struct {
-	// State is Scheduled, Waiting, Running, Delayed or Dead.
+	// State is any state. Without one, the filter selects no finished job.
 	State State
 	// Prefix is the beginning of the id.
 	Prefix string
@@ -40,17 +40,17 @@ type Filter struct {
 
 // Validate returns a *FilterError if no list can have this filter.
 func (f *Filter) Validate() error {
-	const states = "scheduled, waiting, running, delayed or dead"
 	switch f.State {
 	case "", Delayed, Dead:
-	case Scheduled, Waiting, Running:
+	case Scheduled, Waiting, Running, Confirmed, Dropped:
 		if f.Reason != "" || f.Pattern != "" {
 			return &FilterError{fmt.Sprintf("a %s job has no reason", f.State), "the state delayed or dead with a reason or a pattern"}
 		}
-	case Confirmed, Dropped:
-		return &FilterError{fmt.Sprintf("%s jobs are not kept", f.State), states}
+		if f.State.Finished() && !f.Until.IsZero() {
+			return &FilterError{fmt.Sprintf("a %s job has no time of failure", f.State), "no until with this state"}
+		}
 	default:
-		return &FilterError{fmt.Sprintf("the state %.64q is unknown", f.State), states}
+		return &FilterError{fmt.Sprintf("the state %.64q is unknown", f.State), "scheduled, waiting, running, delayed, dead, confirmed or dropped"}
 	}
 	if f.Limit < 0 || f.Limit > MaxLimit {
 		return &FilterError{fmt.Sprintf("the limit is %d", f.Limit), fmt.Sprintf("1 to %d", MaxLimit)}
@@ -67,7 +67,8 @@ func (f *Filter) Matches(j *Info) bool {
 
 // Page is a part of a list. It is the answer of GET /v1/jobs.
 type Page struct {
-	// Jobs are in the order in which they were accepted. A page can be empty and still have a Next.
+	// Jobs are in the order in which they were accepted. Finished jobs are in the reverse order of their ends.
+	// A page can be empty and still have a Next.
 	Jobs []Info `json:"jobs"`
 	// Next is the Filter.After of the next page. It is empty in the last page.
 	Next string `json:"next,omitempty"`

@@ -76,7 +76,8 @@ type Info struct {
 	// Canceling is set for a job that was canceled or has passed its deadline, and has not ended yet.
 	Canceling bool `json:"canceling,omitempty"`
 	// Attempt counts from 1. It is the current attempt of a running job, the last
-	// attempt of a dead job, and otherwise the next attempt. A finished job has none.
+	// attempt of a dead job, and otherwise the next attempt. For a finished job, it is
+	// one more than its failed attempts, or 0 if only the queue remembers the job.
 	Attempt int `json:"attempt,omitempty"`
 	// Interruptions counts the runs that were cut short without using an attempt, as by an eviction.
 	Interruptions int `json:"interruptions,omitempty"`

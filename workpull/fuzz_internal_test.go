@@ -9,12 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/workpull/internal/core"
 )
 
 // FuzzCursor checks that a producer without jobs refuses every cursor, as the client's mistake.
 func FuzzCursor(f *testing.F) {
-	empty := new(core.Producer)
+	empty := cursor{}
 	c, err := parseCursor(job.Filter{}, empty)
 	require.NoError(f, err)
 	c.Last = 9

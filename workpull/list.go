@@ -37,6 +37,9 @@ const (
 // about 5 s. So a page can be short or empty although more jobs match. Continue with its Next until
 // that is empty.
 //
+// With the state Confirmed or Dropped, it lists the jobs of the endpoint's history, the latest first.
+// That needs WithReliableHistory. A restart ends such a list.
+//
 // The pages have each job at most once, and no job that was stored after the list began. A
 // DurableWorkQueue keeps Next valid across restarts. The error is a *job.FilterError for a bad filter.
 func List(ctx context.Context, producer *actor.PID, filter job.Filter) (job.Page, error) {
@@ -95,7 +98,12 @@ func scan(ctx context.Context, producer *actor.PID, filter job.Filter, limit, vi
 		if err := e.scans.WaitN(ctx, turnCost); err != nil {
 			return "", fmt.Errorf("wait for other lists: %w", err)
 		}
-		part, err := query(ctx, producer, func(p *core.Producer, _ time.Duration) (part, error) { return examine(p, filter, limit) })
+		part, err := query(ctx, producer, func(p *core.Producer, now time.Duration) (part, error) {
+			if filter.State.Finished() {
+				return examineHistory(p, now, filter, limit)
+			}
+			return examine(p, filter, limit)
+		})
 		if err != nil {
 			return "", err
 		}
@@ -122,12 +130,16 @@ func scan(ctx context.Context, producer *actor.PID, filter job.Filter, limit, vi
 // part is the jobs with a filter's state, prefix and group that one turn has found.
 type part struct {
 	jobs      []job.Info
-	sequences []uint64
+	sequences []uint64 // only of unfinished jobs, whose number can exceed the limit
 	rest      cursor
 }
 
 func examine(p *core.Producer, filter job.Filter, limit int) (part, error) {
-	at, err := parseCursor(filter, p)
+	first := cursor{Span: p.All()}
+	if p.Epoch() == 0 {
+		first.session = p.Session()
+	}
+	at, err := parseCursor(filter, first)
 	if err != nil {
 		return part{}, err
 	}
@@ -143,11 +155,23 @@ func examine(p *core.Producer, filter job.Filter, limit int) (part, error) {
 	return result, nil
 }
 
+func examineHistory(p *core.Producer, now time.Duration, filter job.Filter, limit int) (found part, err error) {
+	history := p.Finished()
+	if history == nil {
+		return part{}, &job.FilterError{Problem: fmt.Sprintf("%s jobs are not kept", filter.State), Wanted: "an endpoint with WithReliableHistory"}
+	}
+	if found.rest, err = parseCursor(filter, cursor{Span: core.Span{Last: history.Total()}, session: p.Session()}); err != nil {
+		return part{}, err
+	}
+	found.jobs, found.rest.Span = history.List(p.Origin.Add(now), found.rest.Span, filter.State, filter.Prefix, filter.Group, limit)
+	return found, nil
+}
+
 // cursor is a place in a list.
 type cursor struct {
 	core.Span
 	selection uint32 // a hash of the filter
-	session   uint64 // 0 with a queue, whose sequences outlive a session
+	session   uint64 // 0 for the sequences of a queue, which outlive a session
 }
 
 const cursorFormat = "%x.%x.%x.%x"
@@ -160,14 +184,11 @@ func (c cursor) String() string {
 	return fmt.Sprintf(cursorFormat, c.After, c.Last, c.selection, c.session)
 }
 
-// parseCursor returns the place at which a filter begins.
-func parseCursor(f job.Filter, p *core.Producer) (cursor, error) {
+// parseCursor returns the place at which a filter begins. First is that of a new list, without its selection.
+func parseCursor(f job.Filter, first cursor) (cursor, error) {
 	hash := fnv.New32a()
 	_, _ = fmt.Fprintf(hash, "%q%q%q%q%q%s", f.State, f.Prefix, f.Group, f.Reason, f.Pattern, f.Until.UTC()) // a hash returns no error
-	first := cursor{Span: p.All(), selection: hash.Sum32()}
-	if p.Epoch() == 0 {
-		first.session = p.Session()
-	}
+	first.selection = hash.Sum32()
 	if f.After == "" {
 		return first, nil
 	}

@@ -24,6 +24,7 @@ func (i *intake) list(w http.ResponseWriter, r *http.Request) {
 	podOf := i.endpoint.podNames()
 	for n := range page.Jobs {
 		namePods(&page.Jobs[n], podOf)
+		i.addResultPath(&page.Jobs[n])
 	}
 	answerWith(w, http.StatusOK, page, noMatch(r, len(page.Jobs), page.Next))
 }

@@ -67,9 +67,14 @@ paths:
     get:
       tags: [admin]
       operationId: listJobs
-      summary: List unfinished and dead jobs
+      summary: List jobs
       parameters:
-        - $ref: "#/components/parameters/SelectState"
+        - name: state
+          in: query
+          schema: {$ref: "#/components/schemas/State"}
+          description: >-
+            Jobs in this state. Without it, the list has the unfinished and dead jobs. `confirmed` and `dropped` select among the
+            last 10,000 finished jobs, the latest first. With `reason` or `pattern`, it is `dead`, the default, or `delayed`.
         - $ref: "#/components/parameters/SelectPrefix"
         - $ref: "#/components/parameters/SelectGroup"
         - $ref: "#/components/parameters/SelectReason"
@@ -494,7 +499,7 @@ components:
       properties:
         detail: {$ref: "#/components/schemas/Detail"}
         canceling: {type: boolean, description: "The job was canceled or has passed its deadline, and has not ended yet."}
-        attempt: {type: integer, description: "The running or next attempt, from 1. For a dead job, the last attempt."}
+        attempt: {type: integer, description: "The running or next attempt, from 1. For a dead job, the last attempt. For a finished job, one more than its failed attempts."}
         interruptions: {type: integer, description: Runs that were cut short without using an attempt.}
         reason: {type: string, description: The last error of a delayed or dead job.}
         failures: {type: array, items: {$ref: "#/components/schemas/Failure"}, description: "The last five failed attempts, the oldest first."}

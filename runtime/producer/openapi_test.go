@@ -222,7 +222,7 @@ func TestOpenAPIAndTheProducerAgreeOnRequests(t *testing.T) {
 		{"GET /v1/status?ignored=1", "", nil, 200, true},
 		{"GET /v1/jobs", "", nil, 200, true},
 		{"GET /v1/jobs" + selection, "", nil, 200, true},
-		{"GET /v1/jobs?state=confirmed", "", nil, 400, false},
+		{"GET /v1/jobs?state=finished", "", nil, 400, false},
 		{"GET /v1/reasons", "", nil, 200, true},
 		{"GET /v1/reasons" + selection, "", nil, 200, true},
 		{"GET /v1/reasons?state=scheduled", "", nil, 400, false},

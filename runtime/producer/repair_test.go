@@ -105,6 +105,15 @@ func TestTheDeadJobsOfOneReasonRunAgainAfterARestart(t *testing.T) {
 	require.Equal(t, job.Changes{Changed: 200}, decoded[job.Changes](t, admin, "POST", "/v1/cancel?state=dead"))
 	require.Zero(t, second.status(t).Dead)
 	require.Equal(t, Dropped, second.job(t, "job-7").State)
+
+	require.ElementsMatch(t, smtp, listed(t, admin, "state=confirmed&limit=700"))
+	require.ElementsMatch(t, others, listed(t, admin, "state=dropped&limit=150"))
+	require.Equal(t, 200, second.call(t, "POST", "/v1/jobs?id=latest&wait=50s", "x").code)
+	require.Equal(t, []job.Info{second.job(t, "latest")}, decoded[job.Page](t, admin, "GET", "/v1/jobs?state=confirmed&limit=1").Jobs)
+	next := decoded[job.Page](t, admin, "GET", "/v1/jobs?state=confirmed&limit=1").Next
+	for _, query := range []string{"dropped&after=" + next, "confirmed&after=0.ffff" + next[strings.LastIndex(next[:strings.LastIndex(next, ".")], "."):], "confirmed&reason=smtp", "dropped&until=2027-01-01T00:00:00Z"} {
+		require.Equal(t, 400, admin.call(t, "GET", "/v1/jobs?state="+query, "").code, query)
+	}
 }
 
 func TestAJobShowsItsTimesAndFailures(t *testing.T) {
@@ -170,7 +179,7 @@ func TestABadSelectionChangesNothing(t *testing.T) {
 		"/v1/cancel?state=waiting&prefix=a;b":      "malformed",
 		"/v1/cancel?prefix=%ff":                    "not UTF-8",
 		"/v1/cancel?state=Waiting":                 `"Waiting" is unknown`,
-		"/v1/cancel?state=confirmed":               "confirmed jobs are not kept",
+		"/v1/cancel?state=confirmed":               "a confirmed job cannot be changed",
 		"/v1/cancel?state=waiting&reason=smtp":     "a waiting job has no reason",
 		"/v1/redrive?state=waiting":                `the state is "waiting"`,
 		"/v1/cancel?state=waiting&until=yesterday": `until is "yesterday"`,

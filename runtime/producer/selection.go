@@ -94,6 +94,9 @@ func explicit(f *job.Filter) *reply {
 	if f.State == "" && f.Prefix == "" && f.Group == "" {
 		return badInput("the request selects no jobs", "at least one of state, prefix, group, reason and pattern; ?state=dead selects all dead jobs")
 	}
+	if f.State.Finished() {
+		return badInput(fmt.Sprintf("a %s job cannot be changed", f.State), "scheduled, waiting, running, delayed or dead")
+	}
 	f.Limit = cmp.Or(f.Limit, job.MaxLimit)
 	return nil
 }

@@ -97,7 +97,7 @@ func (j *Job) Worker() string {
 // describe reads nothing of a finished job that can still change.
 func (j *Job) describe(origin time.Time) job.Info {
 	at := func(d time.Duration) time.Time { return origin.Add(d).UTC() }
-	info := job.Info{ID: j.ID}
+	info := job.Info{ID: j.ID, Attempt: int(j.Attempt)}
 	if stored := j.storedAt(); stored != 0 {
 		info.Accepted = at(stored)
 	}
@@ -111,7 +111,7 @@ func (j *Job) describe(origin time.Time) job.Info {
 	if info.State, info.Detail = j.State(); info.State.Finished() {
 		return info
 	}
-	info.Attempt, info.Interruptions, info.Canceling = int(j.Attempt), int(j.Interruptions()), j.canceled
+	info.Interruptions, info.Canceling = int(j.Interruptions()), j.canceled
 	failures := j.Failures()
 	info.Failures = DescribeFailures(origin, failures[max(0, len(failures)-job.MaxFailures):])
 	switch j.state {

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -47,6 +48,15 @@ func (f *finished) olderThan(now time.Time, age time.Duration) bool {
 }
 
 func (f *finished) size() int { return finishedBytes + len(f.job.ID) + f.result.size() }
+
+func (f *finished) describe() job.Info {
+	info := f.job.describe(f.origin)
+	info.Confirmed = f.origin.Add(f.at).UTC()
+	if f.expired {
+		info.Detail = job.Expired
+	}
+	return info
+}
 
 // NewHistory returns a history that keeps at most size jobs, each for the time age. Zero is no limit.
 func NewHistory(size int, age time.Duration) *History {
@@ -124,12 +134,36 @@ func (h *History) Lookup(now time.Time, id string) (job.Info, bool) {
 	if f == nil {
 		return job.Info{}, false
 	}
-	info := f.job.describe(f.origin)
-	info.Confirmed = f.origin.Add(f.at).UTC()
-	if f.expired {
-		info.Detail = job.Expired
+	return f.describe(), true
+}
+
+// List describes at most limit jobs of a span that have a state, a prefix and a group, the latest first. It
+// examines at most MaxExamined, and also returns the rest of the span. The jobs are numbered from 1 to Total.
+func (h *History) List(now time.Time, in Span, state job.State, prefix, group string, limit int) (found []job.Info, rest Span) {
+	part, rest := h.latest(now, in)
+	for _, f := range slices.Backward(part) {
+		if is, _ := f.job.State(); is == state && f.job.has(prefix, group) {
+			if len(found) == limit {
+				break
+			}
+			found = append(found, f.describe())
+		}
+		rest.Last--
 	}
-	return info, true
+	return found, rest
+}
+
+// latest returns the last MaxExamined jobs of a span, and the span without the forgotten jobs.
+func (h *History) latest(now time.Time, in Span) ([]*finished, Span) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.trim(now)
+	forgotten := h.total - uint64(len(h.order))
+	if in.After = max(in.After, forgotten); in.After >= in.Last {
+		return nil, Span{}
+	}
+	part := h.order[in.After-forgotten : in.Last-forgotten]
+	return slices.Clone(part[max(0, len(part)-MaxExamined):]), in
 }
 
 // Forget removes all jobs and their results. The total stays.
@@ -145,6 +179,9 @@ func (h *History) Total() uint64 {
 	defer h.mu.Unlock()
 	return h.total
 }
+
+// Finished returns the history of this session, or nil if it has none.
+func (p *Producer) Finished() *History { return p.history }
 
 // sessionHistory returns the history of a new session, or nil if it needs none. Without one from the
 // caller, the controller keeps the deduplication window itself, unless its queue does.

@@ -42,7 +42,7 @@ func (p *Producer) release(j *Job) {
 	}
 }
 
-// Span is the store sequences above After, up to Last.
+// Span is the store sequences, or the numbers in a History, above After and up to Last.
 type Span struct{ After, Last uint64 }
 
 // All returns the span of all jobs that are stored by now.
@@ -65,7 +65,7 @@ func (p *Producer) List(in Span, state job.State, prefix, group string, limit in
 			break
 		}
 		is, _ := j.State()
-		selected := j.state < ended && (state == "" || is == state) && strings.HasPrefix(j.ID, prefix) && (group == "" || j.Group() == group)
+		selected := j.state < ended && (state == "" || is == state) && j.has(prefix, group)
 		if i == MaxExamined || selected && len(found) == limit {
 			return found, in
 		}
@@ -74,4 +74,9 @@ func (p *Producer) List(in Span, state job.State, prefix, group string, limit in
 		}
 	}
 	return found, Span{After: in.Last, Last: in.Last}
+}
+
+// has reports whether a job has a prefix and a group. An empty one matches all.
+func (j *Job) has(prefix, group string) bool {
+	return strings.HasPrefix(j.ID, prefix) && (group == "" || j.Group() == group)
 }

@@ -9,6 +9,7 @@ var jobMutants = []mutant{
 	{"listing", "a list of all jobs lacks one that is ending", "list.go", "ended = jobFinished", ""},
 	{"listing", "one turn examines every job", "list.go", "i == MaxExamined", "i < 0"},
 	{"listing", "finished jobs stay in the catalog", "list.go", "c.finished <= len(c.jobs)/2", "c.finished <= len(c.jobs)"},
+	{"listing", "one turn examines the whole history", "history.go", "len(part)-MaxExamined", "0"},
 	{"describing", "a dead job shows an attempt that never ran", "describe.go", "info.Attempt--", "info.Attempt += 0"},
 	{"describing", "a job is dropped before the queue has that", "describe.go", "return job.Waiting, job.Confirming", "return job.Dropped, job.Confirming"},
 	{"history", "a history has no size limit", "history.go", "len(h.order) <= h.size", "h.size > 0"},
