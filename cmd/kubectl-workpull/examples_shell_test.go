@@ -29,7 +29,7 @@ func TestShellExampleReachesFourStatesByItsExitCode(t *testing.T) {
 	p.submitWith("exit-1", "Ann", nil)
 	failed := p.awaitJob("exit-1", "delayed")
 	require.Equal(t, 2, failed.Attempt, "a delayed job shows its next attempt")
-	require.Regexp(t, `^exit code 1: .*cannot write to the guest book$`, failed.Reason)
+	require.Regexp(t, `(?s)^exit code 1: .*cannot write to the guest book$`, failed.Reason)
 
 	require.NoError(t, os.Mkdir(filepath.Join(dir, "books"), 0o700))
 	p.submitWith("exit-0", "Ann", map[string]string{"Workpull-Header-Not-Before": "1"})
@@ -49,7 +49,7 @@ func TestShellExampleReachesFourStatesByItsExitCode(t *testing.T) {
 		p.submitWith(id, c.body, map[string]string{"Workpull-Header-" + c.header: c.value})
 		dead := p.awaitJob(id, "dead")
 		require.Equal(t, 1, dead.Attempt, c)
-		require.Regexp(t, "^exit code 65: .*"+c.reason, dead.Reason)
+		require.Regexp(t, "(?s)^exit code 65: .*"+c.reason, dead.Reason)
 	}
 }
 

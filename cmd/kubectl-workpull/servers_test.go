@@ -67,7 +67,7 @@ func TestServersThatDifferFromTheManualGiveAUsefulReason(t *testing.T) {
 		"Django CSRF":          {[]string{"@csrf_exempt", ""}, `^403: .*exempt the route from CSRF`},
 		"Django debug page":    {[]string{"DEBUG = False", "", "except Exception", "except KeyError", greeting, raises["Django"]}, `^500: ValueError[^{]*'smtp'`},
 		"FastAPI content type": {[]string{"Content-Type: application/json", ""}, `^422: .*submit it as application/json`},
-		"FastAPI debug text":   {[]string{`FastAPI\(\)`, "FastAPI(debug=True)", greeting, raises["FastAPI"]}, `^500: Traceback.*'smtp'$`},
+		"FastAPI debug text":   {[]string{`FastAPI\(\)`, "FastAPI(debug=True)", greeting, raises["FastAPI"]}, `(?s)^500: Traceback.*'smtp'$`},
 		"Express debug page":   {[]string{`(?s)app.use.*?\n}\);`, "", greeting, raises["Express"]}, `^500: Error SyntaxError: Cannot convert smtp`},
 		"Rails host":           {[]string{host, ""}, `^403: .*set Host`},
 		"Rails HTTPS":          {[]string{proto, ""}, `^30\d: .*set X-Forwarded-Proto`},

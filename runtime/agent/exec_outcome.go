@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"strings"
 	"syscall"
 
 	"github.com/workpull/operator/runtime/worker"
@@ -51,7 +50,7 @@ func wasKilled(status syscall.WaitStatus) bool {
 // reasonOfExit returns the status and the end of stderr, where programs name the cause, in at most maxReasonBytes.
 // It never quotes stdout, which may be private.
 func reasonOfExit(status syscall.WaitStatus, stderr string, wroteStdout bool) string {
-	reason, text, note := fmt.Sprint("exit code ", status.ExitStatus()), joinLines(stderr), ""
+	reason, text, note := fmt.Sprint("exit code ", status.ExitStatus()), cleanLines(stderr), ""
 	switch {
 	case status.Signaled():
 		reason = "signal: " + status.Signal().String()
@@ -63,20 +62,10 @@ func reasonOfExit(status syscall.WaitStatus, stderr string, wroteStdout bool) st
 	}
 	room := maxReasonBytes - len(reason+": "+note)
 	if len(text) > room {
-		text = cmp.Or(joinLines(stackFrame.ReplaceAllString(stderr, "")), text)
+		text = cmp.Or(cleanLines(stackFrame.ReplaceAllString(stderr, "")), text)
 	}
 	if text == "" {
 		return reason + note
 	}
 	return reason + ": " + endOf(text, room) + note
-}
-
-func joinLines(text string) string {
-	var lines []string
-	for line := range strings.Lines(text) {
-		if line = oneLine(line); line != "" {
-			lines = append(lines, line)
-		}
-	}
-	return strings.Join(lines, " | ")
 }

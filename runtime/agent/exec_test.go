@@ -77,7 +77,7 @@ func TestReasonIsTheEndOfStderr(t *testing.T) {
 		stderr, reason string
 	}{
 		{1 << 8, "", "exit code 1"},
-		{127 << 8, "one\r\n\n\ttwo\x00more\xff\n", "exit code 127: one | two more"},
+		{127 << 8, "one\r\n\n\ttwo\x00more\xff\n", "exit code 127: one\n two more"},
 		{syscall.WaitStatus(syscall.SIGKILL), "half", "signal: killed: half"},
 		{65 << 8, strings.Repeat("é", 510) + "last", "exit code 65: " + strings.Repeat("é", 503) + "last"},
 		{2 << 8, strings.Repeat("é", 510) + "last", "exit code 2: " + strings.Repeat("é", 503) + "last"},
@@ -188,7 +188,7 @@ func TestDaemonOutlivesTheJobWithoutHoldingItsSlot(t *testing.T) {
 	ended := runAside(t.Context(), r, &worker.Job{Body: make([]byte, 1<<20)})
 	pid := nextPID(t, log)
 	t.Cleanup(func() { _ = syscall.Kill(pid, syscall.SIGKILL) })
-	require.EqualError(t, await.Value(t, "the job ends", ended), fmt.Sprintf("exit code 1: %d | unfinished", pid))
+	require.EqualError(t, await.Value(t, "the job ends", ended), fmt.Sprintf("exit code 1: %d\nunfinished", pid))
 	require.False(t, dead(pid))
 }
 

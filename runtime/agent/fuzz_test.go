@@ -73,7 +73,7 @@ func FuzzPullAnswer(f *testing.F) {
 func requireReason(t *testing.T, err error) {
 	t.Helper()
 	require.Error(t, err)
-	require.True(t, utf8.ValidString(err.Error()) && !strings.ContainsAny(err.Error(), "\r\n\x00"), "%q", err)
+	require.True(t, utf8.ValidString(err.Error()) && !strings.ContainsAny(err.Error(), "\r\x00"), "%q", err)
 	require.LessOrEqual(t, len(err.Error()), 2*maxReasonBytes)
 }
 

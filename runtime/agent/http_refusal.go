@@ -26,7 +26,7 @@ type refusal struct {
 	code        int
 	contentType string
 	location    string // of a redirect
-	text        string // the body in one line
+	text        string // of the body
 	page        bool   // the body was HTML
 }
 
@@ -43,7 +43,7 @@ func readRefusal(response *http.Response) refusal {
 	if r.page = (r.contentType == "" || strings.Contains(r.contentType, "html")) && markup.Match(body); r.page {
 		r.text = textOfPage(string(body))
 	} else {
-		r.text = lineOfEnds(body)
+		r.text = linesOfEnds(body)
 	}
 	return r
 }

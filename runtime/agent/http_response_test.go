@@ -50,7 +50,7 @@ func TestReasonNamesTheCauseAndTheRemedy(t *testing.T) {
 		"debug page":          {"500" + asHTML + debugPage, `^500: Error smtp: can't connect [é ]+$`},
 		"compressed page":     {"500" + gzipped(t, debugPage), `^500: Error smtp: can't connect`},
 		"PHP's error":         {"500" + asHTML + "<br />\n<b>Fatal error</b>: smtp", `^500: Fatal error : smtp$`},
-		"Python's traceback":  {"500\n\nTraceback\n" + strings.Repeat(" File é\n", 999) + "OSError: smtp", `^500: Traceback .* … .* OSError: smtp$`},
+		"Python's traceback":  {"500\n\nTraceback\n" + strings.Repeat(" File é\n", 999) + "OSError: smtp", `(?s)^500: Traceback\n File é\n.* … .*\nOSError: smtp$`},
 		"text sent as HTML":   {"422" + asHTML + "<class 'int'> is no <name> &amp;", `^422: <class 'int'> is no <name> &amp;$`},
 		"false encoding":      {"500\nContent-Encoding: UTF-8\n\nsmtp", `^500: smtp$`},
 		"markup in JSON":      {"500" + asJSON + `"<b>a</b>"`, `^500: "<b>a</b>"$`},

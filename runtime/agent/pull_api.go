@@ -150,7 +150,7 @@ func (api pullAPI) readAnswer(r *http.Request, token, verb string) (p *problem, 
 		}
 		return nil, answer{extend: extend}
 	}
-	p, given.outcome = rejection(query, errors.New(cmp.Or(bothEndsOf(lineOfEnds(start), maxReasonBytes), "the handler rejected the job")))
+	p, given.outcome = rejection(query, errors.New(cmp.Or(bothEndsOf(linesOfEnds(start), maxReasonBytes), "the handler rejected the job")))
 	return p, given
 }
 

@@ -73,7 +73,7 @@ func TestAnswerDecidesTheOutcome(t *testing.T) {
 		for _, c := range []struct{ verb, body, outcome string }{
 			{"confirm", "a result", ""},
 			{"reject", "", "the handler rejected the job"},
-			{"reject?dead=false", "no\r\nluck\xff", "no luck"},
+			{"reject?dead=false", "no\r\nluck\xff", "no\nluck"},
 			{"reject", strings.Repeat("x", 5000) + "cause", strings.Repeat("x", 682) + " … " + strings.Repeat("x", 332) + "cause"},
 			{"reject?after=5m", "limit", "limit; snoozed for 5m0s"},
 			{"reject?after=90&dead=0", "limit", "limit; snoozed for 1m30s"},

@@ -23,12 +23,27 @@ func oneLine(text string) string {
 	}), " ")
 }
 
-// lineOfEnds is oneLine for a long text, whose middle no reason keeps.
-func lineOfEnds(text []byte) string {
+// maxIndent bounds the spaces before a line of a reason.
+const maxIndent = 32
+
+// cleanLines applies oneLine to each line, and drops empty lines. The indentation of a stack trace stays.
+func cleanLines(text string) string {
+	var lines []string
+	for line := range strings.Lines(text) {
+		if clean := oneLine(line); clean != "" {
+			indent := len(line) - len(strings.TrimLeft(line, " \t"))
+			lines = append(lines, strings.Repeat(" ", min(indent, maxIndent))+clean)
+		}
+	}
+	return strings.TrimSpace(strings.Join(lines, "\n"))
+}
+
+// linesOfEnds is cleanLines for a long text, whose middle no reason keeps.
+func linesOfEnds(text []byte) string {
 	if len(text) > 2*maxTailBytes {
 		text = slices.Concat(text[:maxTailBytes], []byte(" … "), text[len(text)-maxTailBytes:])
 	}
-	return oneLine(string(text))
+	return cleanLines(string(text))
 }
 
 // startOf, endOf and bothEndsOf shorten valid UTF-8 to at most n bytes.
