@@ -43,7 +43,7 @@ the jobs, or select them as in kubectl workpull jobs.`,
   kubectl workpull redrive mails --state dead
   kubectl workpull redrive mails --state scheduled --prefix offer-
   kubectl workpull redrive mails mail-7 mail-8`,
-		Args: takes(1, -1),
+		Args: f.takes,
 	}
 	f.selection.bind(f.cobra, "dead", "delayed", "scheduled")
 	f.bePatient(f.cobra)
@@ -62,12 +62,20 @@ For a selection, the command shows the number of jobs and asks.`,
   kubectl workpull cancel mails --reason 'no recipient'
   kubectl workpull cancel mails --group acme
   kubectl workpull cancel mails --prefix newsletter- --yes`,
-		Args: takes(1, -1),
+		Args: f.takes,
 	}
 	f.selection.bind(f.cobra, "scheduled", "waiting", "running", "delayed", "dead")
 	f.cobra.Flags().BoolVarP(&f.yes, "yes", "y", false, "cancel the selected jobs without asking")
 	f.bePatient(f.cobra)
 	return f.attach(f.cobra, jobIDs(""), f.run)
+}
+
+// takes allows ids only without a selection.
+func (f *changeFlags) takes(command *cobra.Command, arguments []string) error {
+	if len(arguments) > 1 && f.selection.given() {
+		return fmt.Errorf("there is a selection and the id %q: want one of the two, and quotes around a text with spaces", arguments[1])
+	}
+	return takes(1, -1)(command, arguments)
 }
 
 func (f *changeFlags) run(ctx context.Context, arguments []string) error {
@@ -76,8 +84,8 @@ func (f *changeFlags) run(ctx context.Context, arguments []string) error {
 	switch {
 	case err != nil:
 		return err
-	case len(ids) > 0 && f.selection.given():
-		return fmt.Errorf("there is a selection and the id %q: want one of the two, and quotes around a text with spaces", ids[0])
+	case filter.State.Finished():
+		return fmt.Errorf("a %s job cannot be changed: want scheduled, waiting, running, delayed or dead", filter.State)
 	case len(ids) == 0 && !f.selection.given():
 		return errors.New("no job is selected: want ids, --reason, --pattern, --prefix, --group or --state; --state dead selects all dead jobs")
 	case slices.Contains(ids, ""):

@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -31,8 +33,8 @@ import (
 // cluster is a real API server. The test writes what the operator and the kubelet would.
 type cluster struct {
 	*testing.T
-	api        client.Client
-	kubeconfig string
+	api                   client.Client
+	kubeconfig, namespace string
 }
 
 func startCluster(t *testing.T) cluster {
@@ -41,7 +43,7 @@ func startCluster(t *testing.T) cluster {
 	stop, err := apitest.Launch(environment)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, stop()) })
-	c := cluster{T: t, kubeconfig: filepath.Join(t.TempDir(), "kubeconfig")}
+	c := cluster{T: t, namespace: "default", kubeconfig: filepath.Join(t.TempDir(), "kubeconfig")}
 	require.NoError(t, os.WriteFile(c.kubeconfig, environment.KubeConfig, 0o600))
 	c.api, err = client.New(environment.Config, client.Options{})
 	require.NoError(t, err)
@@ -54,7 +56,7 @@ func (c cluster) put(version, kind, name, fields string) *unstructured.Unstructu
 	o := new(unstructured.Unstructured)
 	require.NoError(c, yaml.Unmarshal(fmt.Appendf(nil, "{apiVersion: %s, kind: %s, %s}", version, kind, fields), o))
 	o.SetName(name)
-	o.SetNamespace("default")
+	o.SetNamespace(c.namespace)
 	patch, err := o.MarshalJSON()
 	require.NoError(c, err)
 	_, hasStatus := o.Object["status"]
@@ -125,6 +127,19 @@ func TestCommandsForTheObjectsOfACluster(t *testing.T) {
 		return run(t.Context(), []string{"top", "--as=ann", "--kubeconfig", c.kubeconfig}, nil, io.Discard, io.Discard) == 0
 	})
 	require.Regexp(t, `jobs +7 +3 +0 +1 +0 +\? +\? +\? +3 busy, 1 idle\njobs: .*forbidden`, c.do(0, "top --as ann"))
+
+	// top -A keeps apart the Producers and the pools of one name.
+	require.NoError(t, c.api.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}))
+	shop := c
+	shop.namespace = "shop"
+	shop.put(ours, "Producer", "jobs", `spec: {queue: {memory: {}}}, status: {activePod: active, jobs: {waiting: 4, buffered: 0, running: 0, delayed: 0, dead: 0}}`)
+	shop.put("v1", "Pod", "active", `spec: {containers: [{name: producer, image: x}]}`)
+	c.put(rbac, "ClusterRole", "look", `rules: [{apiGroups: ["", workpull.dev], resources: [pods, producers, workerpools], verbs: [get, list]}]`)
+	c.put(rbac, "ClusterRoleBinding", "look", `roleRef: {kind: ClusterRole, name: look}, subjects: [{kind: User, name: bob}]`)
+	await.True(t, "Bob has his rights", func() bool {
+		return run(t.Context(), []string{"top", "-A", "--as=bob", "--kubeconfig", c.kubeconfig}, nil, io.Discard, io.Discard) == 0
+	})
+	require.Regexp(t, `^NAMESPACE +PRODUCER .*\ndefault +jobs +7 .* 3 busy, 1 idle\nshop +jobs +4 [0 ?]+\njobs in default: .*"default"\npool/mailers in default: .*\njobs in shop: .*"shop"`, c.do(0, "top -A --as bob"))
 
 	// logs
 	require.Equal(t, "[pod/mailers-9/worker] line 0, tail=3\n[pod/mailers-10/worker] line 0, tail=3\n", c.do(0, "logs pool/mailers --tail 3"))

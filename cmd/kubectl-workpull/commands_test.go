@@ -188,8 +188,10 @@ func TestDeadJobsOfOneReasonRunAgainAfterARestart(t *testing.T) {
 	require.Equal(t, 800, strings.Count(p.do("jobs jobs --limit 0 -o json"), `"state":"dead"`))
 	_, report = p.paste(1, "kubectl workpull cancel jobs --reason good --url $URL")
 	require.Equal(t, "error: this would cancel 800 dead jobs of jobs in local mode: add --yes to do it\n", report)
-	require.Equal(t, `{"changed":800}`+"\n", p.do("cancel jobs --reason good --yes -o json"))
+	require.Equal(t, `{"changed":800}`+"\n", p.do("cancel --reason good --yes -o json"))
 	p.awaitJobs(dev.Jobs{Done: 1200})
+	require.Regexp(t, `^ID +ENDED +TOOK +ATTEMPT\nmail-1999 +\w+ ago +\S+ +1\n$`, p.do("jobs --state done --prefix mail-1999"))
+	require.Equal(t, 800, strings.Count(p.do("jobs --state dropped --limit 0 -o json"), `"state":"dropped"`))
 }
 
 func TestBadCommandsNameTheCauseAndChangeNothing(t *testing.T) {
@@ -212,33 +214,38 @@ func TestBadCommandsNameTheCauseAndChangeNothing(t *testing.T) {
 		"redrive mailers --state dead":             "mailers is a WorkerPool: want its Producer, jobs",
 		"cancel jobs ''":                           "an id is empty",
 		"cancel jobs --prefix ' ' --state dead -y": "--prefix is empty",
-		"cancel jobs --state failed -y":            "wanted scheduled, waiting, running, delayed or dead",
+		"cancel jobs --state failed -y":            "wanted scheduled, waiting, running, delayed, dead, confirmed or dropped",
 		"cancel jobs --state dead -y -n shop":      "--url and --namespace exclude each other",
 		"cancel jobs --state dead -y --url ''":     "want the URL of a producer",
 		"cancel jobs dead --url " + stranger.URL:   "no producer answers at " + stranger.URL,
 		"top --url http://ann:secret@127.0.0.1/?x": `--url is "http://127.0.0.1/?x"`,
-		"jobs":                                    "want kubectl workpull jobs PRODUCER",
-		"jobs mails":                              `there is no Producer "mails" in local mode; it has jobs`,
-		"jobs jobs -o yaml":                       "want table or json",
-		"pause pool/other":                        "it has mailers",
-		"submit jobs":                             "there is nothing to submit",
-		"submit jobs -f ragged.csv -f twice.csv":  "more than one -f",
-		"submit jobs -f ragged.csv":               "\n  line 4: ",
-		"submit jobs -f twice.csv --id order":     `line 4: job 3 has the id "1", as job 1 in line 2 has`,
-		"submit jobs -f twice.csv --id number":    `"number"`,
-		"submit jobs -f cut.json":                 "nothing was submitted from cut.json",
-		"submit jobs -f - </dev/null":             "nothing was submitted from stdin",
-		"submit jobs -d x --id dead":              "kubectl workpull redrive for a dead job",
-		"submit jobs -d x --run-at tomorrow":      `--run-at is "tomorrow": want an RFC 3339 time`,
-		"submit jobs -d x --run-at ''":            `--run-at is ""`,
-		"submit jobs -d x --priority 1":           "want high, normal or low",
-		"submit jobs -d x --max-attempts 0":       "from 1 to 1000",
-		"submit jobs -f twice.csv --deadline -1s": "error: the deadline ",
-		"jobs jobs --state scheduled --by reason": "want dead or delayed\n",
-		"result jobs dead":                        "keeps no results; wanted spec.delivery.results",
-		"result jobs ''":                          "the id is empty",
-		"backup jobs /dev/null":                   "not a regular file",
-		"restore jobs twice.csv":                  "not a Workpull backup",
+		"result jobs":                              "want kubectl workpull result PRODUCER ID",
+		"cancel mails dead":                        `there is no Producer "mails"`,
+		"cancel mails --state dead -y":             `there is no Producer "mails"`,
+		"cancel jobs --state done -y":              "a confirmed job cannot be changed",
+		"pause mailers":                            "mailers is a WorkerPool: want pool/mailers",
+		"explain mailers":                          "mailers is a WorkerPool: want pool/mailers",
+		"jobs mails":                               `there is no Producer "mails" in local mode; it has jobs`,
+		"jobs jobs -o yaml":                        "want table or json",
+		"pause pool/other":                         "it has mailers",
+		"submit jobs":                              "there is nothing to submit",
+		"submit jobs -f ragged.csv -f twice.csv":   "more than one -f",
+		"submit jobs -f ragged.csv":                "\n  line 4: ",
+		"submit jobs -f twice.csv --id order":      `line 4: job 3 has the id "1", as job 1 in line 2 has`,
+		"submit jobs -f twice.csv --id number":     `"number"`,
+		"submit jobs -f cut.json":                  "nothing was submitted from cut.json",
+		"submit jobs -f - </dev/null":              "nothing was submitted from stdin",
+		"submit jobs -d x --id dead":               "kubectl workpull redrive for a dead job",
+		"submit jobs -d x --run-at tomorrow":       `--run-at is "tomorrow": want an RFC 3339 time`,
+		"submit jobs -d x --run-at ''":             `--run-at is ""`,
+		"submit jobs -d x --priority 1":            "want high, normal or low",
+		"submit jobs -d x --max-attempts 0":        "from 1 to 1000",
+		"submit jobs -f twice.csv --deadline -1s":  "error: the deadline ",
+		"jobs jobs --state scheduled --by reason":  "want dead or delayed\n",
+		"result jobs dead":                         "keeps no results; wanted spec.delivery.results",
+		"result jobs ''":                           "the id is empty",
+		"backup jobs /dev/null":                    "not a regular file",
+		"restore jobs twice.csv":                   "not a Workpull backup",
 	} {
 		out, report := p.paste(1, "kubectl workpull --url $URL "+arguments)
 		require.Contains(t, out+report, cause, arguments)
@@ -258,6 +265,37 @@ func TestBadCommandsNameTheCauseAndChangeNothing(t *testing.T) {
 	require.Equal(t, http.StatusForbidden, answer.StatusCode, "a web site cannot pause a pool")
 	require.Regexp(t, "^ID .*\ndead +dead .*\n$", p.do("jobs jobs"))
 	require.Equal(t, map[string]int{"dead": 1}, p.runs())
+}
+
+func TestWordsOfOtherToolsNameTheRightCommand(t *testing.T) {
+	for line, want := range map[string]string{"retry mails --state dead": "redrive", "get jobs": "jobs", "-n shop list": "jobs", "describe a": "explain", "status": "top"} {
+		var report strings.Builder
+		require.Equal(t, 1, run(t.Context(), strings.Fields(line), nil, &report, &report))
+		require.Regexp(t, `^error: unknown command "\w+": want kubectl workpull `+want+`\b.*\n$`, report.String())
+	}
+}
+
+// The server gives the answers of v0.3.0.
+func TestAnEarlierReleaseListsNoFinishedJobs(t *testing.T) {
+	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/v1/status" {
+			fmt.Fprint(w, `{"producer":"jobs","accepting":"yes"}`)
+			return
+		}
+		http.Error(w, `{"error":"confirmed jobs are not kept","wanted":"scheduled, waiting, running, delayed or dead"}`, http.StatusBadRequest)
+	}))
+	defer old.Close()
+	var report strings.Builder
+	require.Equal(t, 1, run(t.Context(), []string{"jobs", "--state=done", "--url", old.URL}, nil, &report, &report))
+	require.Contains(t, report.String(), "runs an earlier release")
+}
+
+// submitWithHeaders submits the scheduled job headers.
+func (p *plugin) submitWithHeaders() {
+	p.t.Helper()
+	status, _, body := fetch(p.t, http.MethodPost, p.status.Load().Producers[0].URL+"/v1/jobs?id=headers",
+		"Workpull-Run-At", "24h", "Workpull-Header-Kind", "mail", "Workpull-Header-Note", "<img src=x>\u009b\u202eé")
+	require.Equal(p.t, http.StatusAccepted, status, body)
 }
 
 func TestIDsAndReasonsStayText(t *testing.T) {
@@ -282,6 +320,10 @@ func TestIDsAndReasonsStayText(t *testing.T) {
 	}
 	require.Empty(t, reasons)
 	require.JSONEq(t, `{"name":"..","error":"`+quoted+`"}`, p.do("explain jobs .. --body"))
+	p.submitWithHeaders()
+	require.Contains(t, p.do("explain headers"), "\n  header kind: mail\n  header note: <img src=x>\uFFFD\uFFFDé\n")
+	require.Contains(t, p.do("explain headers -o json"), `,"header":{"kind":"mail","note":"<img src=x>\u009b\u202eé"}}`)
+	p.do("cancel headers")
 
 	_, report := p.paste(0, "kubectl workpull jobs jobs --by reason --url $URL")
 	out, _ := p.paste(0, advice(t, "Try the first again: ", report))
@@ -303,9 +345,9 @@ func TestIDsAndReasonsStayText(t *testing.T) {
 func TestCommandsShowAndChangeAPool(t *testing.T) {
 	t.Parallel()
 	p := startMailers(t, "delivery: {backoff: {initial: 1h, max: 1h}}", "replicas: 1")
-	require.Equal(t, "later accepted\n", p.do(`submit jobs -d '{"retry":"no answer"}' --id later`))
+	require.Equal(t, "later accepted\n", p.do(`submit -d '{"retry":"no answer"}' --id later`))
 	p.awaitJobs(dev.Jobs{Delayed: 1})
-	require.Regexp(t, `^later waits for attempt 2 of 10, due in \w+\. It was accepted \w+ ago\.\n  attempt 1  \w+ ago  mailers-0  no answer\n$`, p.do("explain jobs later"))
+	require.Regexp(t, `^later waits for attempt 2 of 10, due in \w+\. It was accepted \w+ ago\.\n  attempt 1  \w+ ago  mailers-0  no answer\n$`, p.do("explain later"))
 	p.do(`submit jobs -d '{"hold":"yes"}' --id held`)
 	p.awaitJobs(dev.Jobs{Delayed: 1, Running: 1})
 	require.Regexp(t, `^ID +FOR +ATTEMPT +POD\nheld +\w+ +1 +mailers-0\n$`, p.do("jobs jobs --state running"))
@@ -319,7 +361,7 @@ func TestCommandsShowAndChangeAPool(t *testing.T) {
 	require.Contains(t, p.do("retire jobs mailers-0"), "mailers-0 is retired and holds 1 job")
 	require.Regexp(t, `\nmailers-0 +retired `, p.do("top jobs"))
 	require.Equal(t, "mailers-0 receives jobs again\n", p.do("release jobs mailers-0"))
-	for words, want := range map[string]string{"pause ''": "jobs\npool/mailers\n", "cancel jobs h": "held\n", "jobs jobs --state ''": "scheduled\nwaiting\nrunning\ndelayed\ndead\n"} {
+	for words, want := range map[string]string{"pause ''": "jobs\npool/mailers\n", "cancel jobs h": "held\n", "jobs jobs --state ''": "scheduled\nwaiting\nrunning\ndelayed\ndead\nconfirmed\ndropped\n"} {
 		command, rest, _ := strings.Cut(words, " ")
 		out, _ := p.paste(0, "kubectl workpull __complete "+command+" --url $URL "+rest)
 		require.Equal(t, want+":4\n", out)

@@ -37,7 +37,7 @@ func (c *connection) attach(command *cobra.Command, complete completer, work fun
 	c.flags, c.kubectl = command.Flags(), pflag.NewFlagSet("kubectl", pflag.ContinueOnError)
 	c.flags.SortFlags = false
 	c.flags.StringVarP(&c.output, "output", "o", "table", "`format`: table, or json for one object a line")
-	c.flags.StringVar(&c.url, "url", "", "`URL` or port of a producer in local mode, or of an intake, in place of a cluster")
+	c.flags.StringVar(&c.url, "url", "", "`URL` or port of a producer in local mode, or of an intake, in place of a cluster; if it has one Producer, you can leave the name out")
 	c.flags.StringVar(&c.tokenFile, "token-file", "", "`path` of a file with the token or API key for --url; --token takes the value itself")
 
 	clientcmd.BindOverrideFlags(&c.overrides, c.kubectl, clientcmd.RecommendedConfigOverrideFlags(""))
@@ -55,12 +55,17 @@ func (c *connection) attach(command *cobra.Command, complete completer, work fun
 	offer(command, "output", "table", "json")
 
 	command.ValidArgsFunction = c.completion(complete)
-	command.RunE = func(command *cobra.Command, arguments []string) error {
+	check := command.Args
+	command.Args = cobra.ArbitraryArgs // they are checked when they have their Producer
+	command.RunE = func(command *cobra.Command, arguments []string) (err error) {
 		if c.output != "table" && c.output != "json" {
 			return fmt.Errorf("--output is %q: want table or json", c.output)
 		}
 		c.printer = newPrinter(command.OutOrStdout(), command.ErrOrStderr(), c.output == "json")
 		defer c.endProgress()
+		if arguments, err = c.withProducer(command, check, arguments); err != nil {
+			return c.adviseFlag(err)
+		}
 		if err := work(command.Context(), arguments); err != nil {
 			return c.adviseFlag(err)
 		}
@@ -69,13 +74,55 @@ func (c *connection) attach(command *cobra.Command, complete completer, work fun
 	return command
 }
 
+// withProducer checks the arguments. It first adds the only Producer behind --url, if they leave that out.
+//
+// Of several arguments, the first is always the Producer. Otherwise a command for another Producer would change
+// the jobs of this one.
+func (c *connection) withProducer(command *cobra.Command, check cobra.PositionalArgs, arguments []string) ([]string, error) {
+	err, longer := check(command, arguments), append([]string{""}, arguments...)
+	if !c.flags.Changed("url") || len(arguments) > 1 || len(arguments) == 0 && err == nil || check(command, longer) != nil {
+		return arguments, err
+	}
+	ctx := command.Context()
+	if err := c.open(ctx); err != nil {
+		return nil, err
+	}
+	producers, _ := c.site.Producers(ctx) // a caller with only the role Submit has to name it
+	if len(producers) > 1 && err != nil {
+		return nil, fmt.Errorf("%w; the Producers %s are %s", err, c.site, strings.Join(site.Names(producers), ", "))
+	}
+	if len(producers) != 1 || len(arguments) == 1 && c.namesObject(ctx, arguments[0], producers[0]) {
+		return arguments, err
+	}
+	longer[0] = producers[0].Name
+	return longer, nil
+}
+
+// namesObject reports whether an argument is meant as a Producer or a pool, in a site with one Producer.
+func (c *connection) namesObject(ctx context.Context, argument string, only *site.Producer) bool {
+	_, isPool := poolName(argument)
+	return isPool || argument == only.Name || producerName(argument) != argument || c.findPool(ctx, argument) != nil
+}
+
+// findPool returns nil if there is no pool of a name, or if the pools cannot be read.
+func (c *connection) findPool(ctx context.Context, name string) *site.Pool {
+	pools, _ := c.site.Pools(ctx)
+	if i := slices.IndexFunc(pools, func(p site.Pool) bool { return p.Name == name }); i >= 0 {
+		return &pools[i]
+	}
+	return nil
+}
+
 // bePatient lets a command wait for a producer that is unavailable.
 func (c *connection) bePatient(command *cobra.Command) {
 	command.Flags().DurationVar(&c.retryFor, "retry-for", 2*time.Minute, "how long to wait for a producer that is unavailable")
 }
 
-// open finds the cluster or local mode.
+// open finds the cluster or local mode, unless that is done.
 func (c *connection) open(ctx context.Context) (err error) {
+	if c.site != nil {
+		return nil
+	}
 	var conflict string
 	c.kubectl.VisitAll(func(f *pflag.Flag) {
 		if f.Changed && !slices.Contains(urlFlags, f.Name) {
@@ -132,13 +179,17 @@ func (c *connection) explainName(ctx context.Context, argument string, err error
 		return err
 	}
 	name, _ := poolName(argument)
-	pools, _ := c.site.Pools(ctx) // only for the advice
-	for _, p := range pools {
-		if p.Name == name {
-			return fmt.Errorf("%s is a WorkerPool: want its Producer, %s", name, p.Producer)
-		}
+	if pool := c.findPool(ctx, name); pool != nil {
+		return notProducerError{pool}
 	}
 	return err
+}
+
+// notProducerError is the error for a pool in the place of a Producer.
+type notProducerError struct{ pool *site.Pool }
+
+func (e notProducerError) Error() string {
+	return fmt.Sprintf("%s is a WorkerPool: want its Producer, %s", e.pool.Name, e.pool.Producer)
 }
 
 // openObject opens the cluster, and reads the Producer or the pool of an argument.
@@ -187,6 +238,9 @@ func (c *connection) pools(ctx context.Context, argument string) (p *site.Produc
 		err = c.open(ctx)
 	} else {
 		p, err = c.producer(ctx, argument)
+	}
+	if wrong, ok := errors.AsType[notProducerError](err); ok { // its Producer would stand for other pools too
+		err = fmt.Errorf("%s is a WorkerPool: want pool/%[1]s", wrong.pool.Name)
 	}
 	if err != nil {
 		return nil, nil, err

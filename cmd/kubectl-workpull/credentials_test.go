@@ -35,13 +35,14 @@ func runUntilCleanup(t *testing.T, command *exec.Cmd) {
 	})
 }
 
-// startIntake starts a producer with HTTPS and room for three jobs. The files partner and operator have its keys.
+// startIntake starts a producer with HTTPS and room for three jobs. The files partner, reader and operator have its keys.
 func startIntake(t *testing.T) *plugin {
 	ports := testport.Free(t, 6)
 	p := userOf(t, fmt.Sprint("https://127.0.0.1:", ports[0]))
 	testkeys.ServerCertificate(t, p.command.Dir, "jobs.shop.svc")
-	p.write("callers", `[{"apiKey":"partner","roles":["Submit"]},{"apiKey":"operator","roles":["Operate"]}]`)
+	p.write("callers", `[{"apiKey":"partner","roles":["Submit"]},{"apiKey":"reader","roles":["Read"]},{"apiKey":"operator","roles":["Operate"]}]`)
 	p.write("partner", "secret-partner-0123456789abcdefgh\n")
+	p.write("reader", "secret-reader-0123456789abcdefghi\n")
 	p.write("operator", "secret-operator-0123456789abcdefg\n")
 	producer := p.shell("kubectl workpull " + producerCommandName)
 	producer.Env = append(producer.Env, podenv.Producer+"=jobs", podenv.Queue+"="+podenv.QueueMemory, podenv.MaxPending+"=3",
@@ -65,7 +66,10 @@ func TestAnIntakeWithKeysAndHTTPS(t *testing.T) {
 	p.paste(0, partner+"submit jobs -d x --id a --run-at 1h --retry-for 1h")
 	out, _ := p.paste(0, operator+"jobs jobs")
 	require.Contains(t, out, "scheduled")
-	_, report := p.paste(0, anyone+"explain jobs a --token $(cat operator)")
+	out, report := p.paste(0, anyone+"explain a -o json --token-file reader")
+	require.NotContains(t, out, "header")
+	require.Contains(t, report, "the role Operate")
+	_, report = p.paste(0, anyone+"explain jobs a --token $(cat operator)")
 	require.NotContains(t, advice(t, "Run it now: ", report), "secret")
 	_, report = p.paste(0, operator+"explain jobs a --tls-server-name jobs.shop.svc")
 	p.paste(0, advice(t, "Run it now: ", report))

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -26,8 +28,8 @@ func explainCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "explain (PRODUCER [ID] | pool/POOL)",
 		Short: "Say what has happened to a job, or why a pool has its workers",
-		Long: `Say what has happened to a job, with its last failures. Without an id, say why
-each pool of the Producer has its number of workers.`,
+		Long: `Say what has happened to a job, with its headers and its last failures. Without an
+id, say why each pool of the Producer has its number of workers.`,
 		Example: `  kubectl workpull explain mails mail-4712
   kubectl workpull explain mails mail-4712 --body > mail.json
   kubectl workpull explain pool/mailers`,
@@ -115,7 +117,12 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	if err != nil {
 		return err
 	}
-	if f.object(j); f.json {
+	header := f.header(ctx, p, &j)
+	f.object(struct {
+		job.Info
+		Header map[string]string `json:"header,omitzero"`
+	}{j, header})
+	if f.json {
 		return nil
 	}
 	status, err := p.Status(ctx)
@@ -126,12 +133,15 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	if limit := site.Limit(status, j.Detail); limit != "" {
 		f.text("%s", limit)
 	}
+	for _, name := range slices.Sorted(maps.Keys(header)) {
+		f.text("  header %s: %s", name, display.Plain(header[name], math.MaxInt))
+	}
 	f.table(nil, func(row func(...string)) {
 		for _, failure := range j.Failures {
-			row(fmt.Sprint("  attempt ", failure.Attempt), display.Ago(failure.Time), display.Cell(failure.Pod, idWidth), display.Cell(failure.Reason, reasonWidth))
+			row(fmt.Sprint("  attempt ", failure.Attempt), display.Ago(failure.Time), display.Cell(failure.Pod, idWidth), display.Brief(failure.Reason, reasonWidth))
 		}
 	})
-	if j.Reason != "" && (len(j.Failures) == 0 || display.Cell(j.Reason, reasonWidth) != j.Reason) {
+	if j.Reason != "" && (len(j.Failures) == 0 || display.Brief(j.Reason, reasonWidth) != j.Reason) {
 		f.text("The whole reason:\n  %s", strings.ReplaceAll(display.Lines(j.Reason), "\n", "\n  "))
 	}
 	switch {
@@ -151,6 +161,18 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		f.explainPools(ctx, p)
 	}
 	return nil
+}
+
+// header returns a job's headers, or nil if they are not kept or cannot be read.
+func (f *explainFlags) header(ctx context.Context, p *site.Producer, j *job.Info) map[string]string {
+	if j.State.Finished() {
+		return nil
+	}
+	header, err := p.JobHeader(ctx, j.ID)
+	if err != nil {
+		f.note("Note: %s.", err)
+	}
+	return header
 }
 
 // explainDraining lists the oldest jobs of workers that take no new ones.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/workpull/operator/internal/display"
+	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/site"
 	"github.com/workpull/operator/job"
 )
@@ -25,15 +27,20 @@ func jobsCommand() *cobra.Command {
 	f := new(jobsFlags)
 	command := &cobra.Command{
 		Use:   "jobs PRODUCER",
-		Short: "List unfinished and dead jobs, or count them by reason or group",
-		Long:  "List unfinished and dead jobs, the oldest first, or count them by reason or group.\nJobs that are done are not kept.",
+		Short: "List jobs, or count them by reason or group",
+		Long: `List unfinished and dead jobs, the oldest first, or count them by reason or group.
+
+--state confirmed, or done, and --state dropped list finished jobs, the latest
+first. The producer remembers the last 10,000 for at least an hour, until it
+restarts. TOOK is the time from a job's acceptance to its end.`,
 		Example: `  kubectl workpull jobs mails --state running
   kubectl workpull jobs mails --state dead --by reason
+  kubectl workpull jobs mails --state done --prefix offer-
   kubectl workpull jobs mails --by group
   kubectl workpull jobs mails --reason smtp --limit 0 -o json | jq -r .id`,
 		Args: takes(1, 1),
 	}
-	f.selection.bind(command, "scheduled", "waiting", "running", "delayed", "dead")
+	f.selection.bind(command, "scheduled", "waiting", "running", "delayed", "dead", "confirmed", "dropped")
 	command.Flags().StringVar(&f.by, "by", "", "count jobs by this `field`: group, or reason for dead or delayed jobs")
 	command.Flags().IntVar(&f.limit, "limit", job.DefaultLimit, "highest number of lines; 0 for all")
 	offer(command, "by", "reason", "group")
@@ -76,6 +83,9 @@ func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filte
 	columns, shown := columnsOf(filter.State), 0
 	filter.Limit = min(f.limit, job.MaxLimit-1) + 1 // one more shows whether the list is cut
 	for page, err := range p.Pages(ctx, filter) {
+		if errors.Is(err, httpapi.ErrTooOld) && filter.State.Finished() {
+			return fmt.Errorf("%w. Until then, explain finds a %s job by its id", err, filter.State)
+		}
 		if err != nil {
 			return err
 		}
@@ -127,6 +137,10 @@ func columnsOf(state job.State) []string {
 		return []string{"ID", "DUE", "ATTEMPT", "POD", "REASON"}
 	case job.Dead:
 		return []string{"ID", "FAILED", "ATTEMPT", "POD", "REASON"}
+	case job.Confirmed:
+		return []string{"ID", "ENDED", "TOOK", "ATTEMPT"}
+	case job.Dropped:
+		return []string{"ID", "STATE", "ENDED", "TOOK"}
 	default:
 		return []string{"ID", "STATE", "AGE", "ATTEMPT", "POD", "REASON"}
 	}
@@ -134,10 +148,10 @@ func columnsOf(state job.State) []string {
 
 func cellsOf(j *job.Info, columns []string) []string {
 	all := map[string]string{
-		"ID": display.Cell(j.ID, idWidth), "STATE": display.Cell(string(j.State), idWidth), "AGE": display.Since(j.Accepted), "FOR": display.Since(j.Started),
+		"ID": display.Cell(j.ID, idWidth), "STATE": display.State(*j), "AGE": display.Since(j.Accepted), "FOR": display.Since(j.Started),
 		"DUE": display.In(j.Due), "AT": display.Exact(j.Due), "FAILED": display.Ago(j.LastFailure()), "ATTEMPT": strconv.Itoa(j.Attempt),
-		"POD": display.Cell(j.Pod, idWidth), "REASON": display.Cell(j.Reason, reasonWidth), "PRIORITY": display.Cell(string(j.Priority), idWidth),
-		"GROUP": display.Cell(j.Group, idWidth),
+		"POD": display.Cell(j.Pod, idWidth), "REASON": display.Brief(j.Reason, reasonWidth), "PRIORITY": display.Cell(string(j.Priority), idWidth),
+		"GROUP": display.Cell(j.Group, idWidth), "ENDED": display.Ago(j.Confirmed), "TOOK": display.Took(j),
 	}
 	cells := make([]string, len(columns))
 	for i, name := range columns {

@@ -80,5 +80,6 @@ func rootCommand() *cobra.Command {
 		}
 	}
 	root.AddCommand(producerCommand(), agentCommand(), version.Command())
+	root.AddCommand(otherWords()...)
 	return root
 }

@@ -59,15 +59,15 @@ func TestScheduledJobsAreShownAwaitedAndChanged(t *testing.T) {
 		times[j.Due] = true
 	}
 	require.Len(t, times, 1, "both requests have the same time")
-	require.Regexp(t, `^ID +DUE +AT\n(?s:.*)\nID +PRIORITY +DUE +AT\n(?s:.*)own +high +in 23h +\d{4}-.*\n$`, p.do("jobs jobs --state scheduled --limit 0"))
+	require.Regexp(t, `^ID +DUE +AT\n(?s:.*)\nID +PRIORITY +DUE +AT\n(?s:.*)own +high +in 24h +\d{4}-.*\n$`, p.do("jobs jobs --state scheduled --limit 0"))
 	require.Regexp(t, ` DEAD +SCHEDULED .*\njobs +0 +0 +0 +0 +1002 `, p.do("top"))
 	_, report = p.paste(1, "kubectl workpull result jobs own --url $URL")
-	require.Contains(t, report, "is scheduled, and has no result yet: add --wait; it is due in 23h")
+	require.Contains(t, report, "is scheduled, and has no result yet: add --wait; it is due in 24h")
 	out, _ := p.paste(0, "kubectl workpull __complete redrive --url $URL jobs o")
 	require.Equal(t, "own\n:4\n", out)
 
 	out, report = p.paste(0, "kubectl workpull explain jobs own --url $URL")
-	require.Regexp(t, `^own is scheduled for .*, in 23h\. .* Its priority is high\. Its deadline is in 35h\.\n$`, out)
+	require.Regexp(t, `^own is scheduled for .*, in 24h\. .* Its priority is high\. Its deadline is in 36h\.\n$`, out)
 	p.paste(0, advice(t, "Run it now: ", report))
 	require.Equal(t, "1 job canceled\n", p.do("cancel jobs --state scheduled --prefix 7- --yes"))
 	require.Equal(t, "1000 jobs redriven\n", p.do("redrive jobs --state scheduled"))

@@ -100,7 +100,8 @@ func TestPageInABrowser(t *testing.T) {
 	p.submitDying("bad-", 60, "smtp: dial 10.0.0.%d: refused for good") // it contains the other reason
 	p.awaitJobs(dev.Jobs{Dead: 1160})
 	b.Open(address)
-	b.Click("a.count.dead")
+	b.Await(".lines .badge", "^1,160 dead jobs$")
+	b.Click(".lines .dead a")
 	b.Await(".reasons tbody tr", `^1,100 smtp: dial \*: refused \w+ ago Redrive Drop\n60 smtp: dial \*: refused for good `)
 	p.write("repaired", "")
 	b.Click(".reasons .main")
@@ -135,7 +136,15 @@ func TestPageInABrowser(t *testing.T) {
 	b.Open(address + "jobs?producer=jobs&state=dead&prefix=mail-999")
 	b.Await(".note, .empty", "^The job mail-999 is confirmed.\nNo dead job matches.")
 
-	t.Log("ids, reasons and bodies stay text")
+	t.Log("finished jobs are listed")
+	b.Click(".tabs .confirmed")
+	b.Await(".list tbody tr", `^mail-999 confirmed 1 ended \w+ ago, \S+ after its acceptance$`)
+
+	t.Log("ids, headers, reasons and bodies stay text")
+	p.submitWithHeaders()
+	b.Open(address + "job?producer=jobs&id=headers")
+	b.Await(".headers dl", `^kind mail note <img src=x>\x{FFFD}{2}é$`)
+	p.do("cancel headers")
 	const markup = `<img src=x onerror=alert(1)>"'&amp;`
 	for _, id := range []string{markup, "..", "a&state=waiting#b"} {
 		payload, err := json.Marshal(map[string]string{"error": "</pre><script>alert(2)</script>\u202e" + id})
@@ -180,7 +189,7 @@ func TestPageInABrowser(t *testing.T) {
 		b.Open(address + "job?producer=jobs&id=" + button)
 		b.Await(".job .actions, .job dl", "^Run now Cancel\nAttempt 1 of 3 Priority high Accepted .* Due .* Deadline ")
 		b.Open(address + "jobs?producer=jobs&state=scheduled")
-		b.Await(".tabs .scheduled, .list tbody tr", "^Scheduled 1\n"+button+" scheduled high priority 1 due in 23h ")
+		b.Await(".tabs .scheduled, .list tbody tr", "^Scheduled 1\n"+button+" scheduled high priority 1 due in 24h ")
 		b.Click(".list ." + button)
 		b.Click(".confirm button")
 		b.Await(".good, .job .badge", outcome)
@@ -230,7 +239,7 @@ func TestBadRequestsToThePageNameTheCauseAndChangeNothing(t *testing.T) {
 	for query, cause := range map[string]string{
 		drop:                                                      "names no change",
 		drop + "&state=running":                                   "names no change",
-		drop + "&state=failed":                                    "wanted scheduled, waiting, running, delayed or dead",
+		drop + "&state=failed":                                    "wanted scheduled, waiting, running, delayed, dead, confirmed or dropped",
 		drop + "&state=dead&reasons=x":                            "unknown parameter &#34;reasons&#34;",
 		drop + "&state=dead&prefix=&prefix=x":                     "more than once",
 		drop + "&state=dead&prefix=%zz":                           "address is damaged",

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -37,6 +39,17 @@ func deliver(_ context.Context, j *worker.Job) error {
 	return nil
 }
 
+// shoot takes a dark, a light and a narrow picture.
+func shoot(b *browser.Browser, name string) {
+	for _, scheme := range []string{"dark", "light"} {
+		b.Scheme(scheme)
+		b.Screenshot(filepath.Join(*screenshots, name+"-"+scheme+".png"))
+	}
+	b.Resize(380, 1000)
+	b.Screenshot(filepath.Join(*screenshots, name+"-narrow.png"))
+	b.Resize(1280, 800)
+}
+
 // TestScreenshots plays two waves of mails, and takes pictures of each document. make screenshots runs it.
 func TestScreenshots(t *testing.T) {
 	if *screenshots == "" {
@@ -51,15 +64,6 @@ func TestScreenshots(t *testing.T) {
 	p := start(t, dir, `--run=mailers=[ -e slow ] && sleep 30; TEST_ROLE=deliverer exec "$TEST_PROGRAM"`, "--env=WORKPULL_LOG_LEVEL=error")
 	p.awaitProducer(0)
 	b := browser.Start(t)
-	shoot := func(name string) {
-		for _, scheme := range []string{"dark", "light"} {
-			b.Scheme(scheme)
-			b.Screenshot(filepath.Join(*screenshots, name+"-"+scheme+".png"))
-		}
-		b.Resize(380, 1000)
-		b.Screenshot(filepath.Join(*screenshots, name+"-narrow.png"))
-		b.Resize(1280, 800)
-	}
 	next := 4700
 	submit := func(jobs int, fields func(n int) string) {
 		var file strings.Builder
@@ -83,7 +87,7 @@ func TestScreenshots(t *testing.T) {
 	}
 	b.Open(p.status.Load().Page)
 	b.Await(".vacant", "No pods")
-	shoot("idle")
+	shoot(b, "idle")
 	submit(240, wave)
 	b.Await(".tile", "busy")
 	b.Await(".vacant", "No pods")
@@ -98,23 +102,89 @@ func TestScreenshots(t *testing.T) {
 	time.Sleep(5 * time.Second)
 	p.do("retire mails mailers-0")
 	time.Sleep(2 * time.Second)
-	shoot("overview")
+	shoot(b, "overview")
 	b.Click("a.count.dead")
 	b.Await(".reasons, .list", "refused.*\n.*refused")
-	shoot("jobs")
+	shoot(b, "jobs")
 	b.Click(".reasons .main")
 	b.Await("h1", "Redrive")
-	shoot("confirm")
+	shoot(b, "confirm")
 	b.Click(".confirm a")
 	b.Click(".list .id")
 	b.Click("summary")
 	b.Await("details", "customer")
-	shoot("job")
+	shoot(b, "job")
 	b.Open(p.status.Load().Page)
 	b.Click("a.count.scheduled")
 	b.Await(".list", "reminder")
-	shoot("scheduled")
+	shoot(b, "scheduled")
 	b.Click(".list .id")
 	b.Await(".job", "Deadline")
-	shoot("options")
+	shoot(b, "options")
+}
+
+// TestScreenshotsOfTwelveProducers has each kind of trouble, long ids and stack traces.
+func TestScreenshotsOfTwelveProducers(t *testing.T) {
+	if *screenshots == "" {
+		t.Skip("it needs -screenshots")
+	}
+	dir, flags, manifest := t.TempDir(), []string{"--env=WORKPULL_LOG_LEVEL=error"}, ""
+	for name := range strings.FieldsSeq("audit embeddings exports imports invoices mails nightly-reconciliation-of-accounts reports search-index thumbnails transcripts webhooks") {
+		manifest += fmt.Sprintf("---\n{apiVersion: workpull.dev/v1alpha1, kind: Producer, metadata: {name: %s}, spec: {queue: {memory: {}}}}\n", name)
+		if name == "reports" {
+			continue
+		}
+		manifest += fmt.Sprintf("---\n{apiVersion: workpull.dev/v1alpha1, kind: WorkerPool, metadata: {name: %s}, spec: {producerRef: {name: %[1]s}, drain: {timeout: 1s},\n"+
+			"  autoscaling: {maxReplicas: 1}, template: {spec: {containers: [{name: worker, image: x}]}}}}\n", name)
+		flags = append(flags, "--run="+name+"="+cmp.Or(map[string]string{"transcripts": "exit 3"}[name], `TEST_ROLE=deliverer exec "$TEST_PROGRAM"`))
+	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "all.yaml"), []byte(manifest), 0o600))
+	p := start(t, dir, flags...)
+	p.awaitProducer(0)
+	b := browser.Start(t)
+	b.Open(p.status.Load().Page)
+	b.Await(".lines .badge", `^no pool(\nfine){11}$`)
+
+	const folder = "s3://shop-media-production/customers/originals/2027/01/"
+	reasons := []string{
+		"500: Traceback (most recent call last):\n  File \"/app/worker.py\", line 31, in handle\n    return thumbnail(job.json())\n           ^^^^^^^^^^^^^^^^^^^^^\n" +
+			"  File \"/usr/lib/python3/site-packages/PIL/Image.py\", line 3536, in open\n    raise UnidentifiedImageError(msg)\nPIL.UnidentifiedImageError: cannot identify image file",
+		"500: TypeError: Cannot read properties of undefined (reading 'width')\n    at resize (/app/dist/resize.js:12:19)\n    at async Server.handle (/app/dist/worker.js:40:5)\n    at async run (/app/dist/main.js:7:1)",
+	}
+	var file strings.Builder
+	for n := range 112 {
+		fmt.Fprintf(&file, `{"id":"%ssummer-party-%d.jpg","header":{"kind":"thumbnail","width":"320","tenant":"acme"},"json":{"error":%q}}`+"\n", folder, n, reasons[n%3/2])
+	}
+	p.write("photos.jsonl", file.String())
+	p.do("submit thumbnails -f photos.jsonl --format batch")
+	p.do("pause exports")
+	p.do("pause audit")
+	p.write("rows", strings.Repeat("{}\n", 1200))
+	for _, name := range []string{"exports", "reports", "transcripts", "mails"} {
+		p.do("submit " + name + " -f rows --format json")
+	}
+	p.do("submit invoices -f rows --format json --run-at 9h")
+	p.do(`submit embeddings -d '{"seconds":600}' --id ` + folder + "catalogue.pdf")
+	p.do(`submit imports -d '{"seconds":600}' --deadline 1s`)
+	b.Await(".lines", "(?s)sick pod.*112 dead jobs.*expired")
+	for _, producer := range p.status.Load().Producers {
+		if producer.Name == "webhooks" {
+			require.NoError(t, syscall.Kill(producer.PID, syscall.SIGSTOP))
+			defer kill(t, producer.PID)
+		}
+	}
+	b.Await(".lines .badge", "^unreachable")
+	shoot(b, "twelve")
+	b.Click(".lines .dead.some a")
+	b.Await(".reasons, .list", "Unidentified.*\n.*Unidentified")
+	shoot(b, "traces")
+	b.Click(".list .id")
+	b.Await(".headers", "thumbnail")
+	shoot(b, "headers")
+	b.Open(p.status.Load().Page + "/jobs?producer=mails&state=confirmed")
+	b.Await(".list", "confirmed")
+	shoot(b, "confirmed")
+	b.Open(p.status.Load().Page + "/?producer=embeddings")
+	b.Await(".tile", "catalogue")
+	shoot(b, "long-id")
 }

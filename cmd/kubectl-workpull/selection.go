@@ -36,6 +36,9 @@ func (s *selection) filter(only []job.State) (job.Filter, error) {
 		}
 	}
 	f := job.Filter{State: job.State(strings.ToLower(s.state)), Prefix: s.prefix, Group: strings.TrimSpace(s.group), Reason: s.reason, Pattern: s.pattern}
+	if f.State == "done" { // the word of the plug-in's own output
+		f.State = job.Confirmed
+	}
 	if only != nil || f.Reason != "" || f.Pattern != "" {
 		f.State = cmp.Or(f.State, job.Dead)
 	}
@@ -59,6 +62,12 @@ func (s *selection) hasText() bool { return s.prefix+s.group+s.reason+s.pattern 
 // noMatch says that a filter selects no job, and names likely causes.
 func (s *selection) noMatch(f job.Filter) string {
 	subject := strings.TrimSpace(string(f.State) + " job")
+	if f.State.Finished() {
+		subject = "recently " + subject
+	}
+	if !s.hasText() && f.State == "" {
+		return "There is no unfinished or dead job. --state done lists those that were done recently."
+	}
 	if !s.hasText() {
 		return "There is no " + subject + "."
 	}

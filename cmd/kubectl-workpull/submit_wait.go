@@ -23,7 +23,7 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 		} else if f.object(j); t.Dead+t.Dropped+t.Expired <= mostShown {
 			reason := ""
 			if j.State == job.Dead {
-				reason = "  " + display.Cell(j.Reason, reasonWidth)
+				reason = "  " + display.Brief(j.Reason, reasonWidth)
 			}
 			f.text("  %s  %s%s", display.Cell(j.ID, idWidth), display.State(j), reason)
 		}

@@ -31,7 +31,7 @@ const (
 
 type topFlags struct {
 	connection
-	watch bool
+	watch, everywhere bool
 }
 
 func topCommand() *cobra.Command {
@@ -42,16 +42,19 @@ func topCommand() *cobra.Command {
 		Long: `Show the jobs and workers of each Producer. With a name, also show its pools and
 the job in each slot. OLDEST is the age of the oldest waiting job. IN/S and OUT/S
 are the jobs that are accepted and done per second, over the last 30 s.`,
-		Example: "  kubectl workpull top\n  kubectl workpull top mails --watch",
+		Example: "  kubectl workpull top -A\n  kubectl workpull top mails --watch",
 		Args:    takes(0, 1),
 	}
 	command.Flags().BoolVarP(&f.watch, "watch", "w", false, "update every "+watchInterval.String()+" until Ctrl-C")
+	command.Flags().BoolVarP(&f.everywhere, "all-namespaces", "A", false, "show the Producers of all namespaces")
 	return f.attach(command, nothing, f.run)
 }
 
 // reading is what top knows of one Producer. It is also a line of -o json.
 type reading struct {
-	Producer string `json:"producer"`
+	// Namespace is set with --all-namespaces.
+	Namespace string `json:"namespace,omitempty"`
+	Producer  string `json:"producer"`
 	// Status is nil if there is an Error.
 	Status *producer.Status `json:"status,omitempty"`
 	Error  string           `json:"error,omitempty"`
@@ -96,7 +99,13 @@ func (f *topFlags) choose(ctx context.Context, arguments []string) ([]*site.Prod
 		if err := f.open(ctx); err != nil {
 			return nil, err
 		}
+		if f.everywhere {
+			f.site = site.InNamespace(f.site, "")
+		}
 		return f.site.Producers(ctx)
+	}
+	if f.everywhere {
+		return nil, errors.New("a name and --all-namespaces exclude each other: want -n NAMESPACE with the name")
 	}
 	p, err := f.producer(ctx, arguments[0])
 	if err != nil {
@@ -126,9 +135,13 @@ func (f *topFlags) readAll(ctx context.Context, producers []*site.Producer) (_ [
 	for i, p := range producers {
 		ask(func(ctx context.Context) error {
 			status, err := p.Status(ctx)
-			if readings[i] = (reading{Producer: p.Name, Status: status}); err != nil {
+			if readings[i] = (reading{Namespace: p.Namespace, Producer: p.Name, Status: status}); err != nil {
 				readings[i].Status, readings[i].Error = nil, err.Error()
-				if o, err := site.OpenObject(ctx, f.site, p.Name, false); err == nil {
+				where := f.site
+				if p.Namespace != "" {
+					where = site.InNamespace(where, p.Namespace)
+				}
+				if o, err := site.OpenObject(ctx, where, p.Name, false); err == nil {
 					readings[i].Jobs = o.Producer.Status.Jobs
 				}
 				readings[i].failed = readings[i].Jobs == nil || !strings.Contains(err.Error(), " is forbidden: ")
@@ -138,7 +151,7 @@ func (f *topFlags) readAll(ctx context.Context, producers []*site.Producer) (_ [
 	}
 	poolsErr = group.Wait()
 	for _, pool := range pools {
-		if i := slices.Index(site.Names(producers), pool.Producer); i >= 0 {
+		if i := slices.IndexFunc(producers, func(p *site.Producer) bool { return p.Name == pool.Producer && p.Namespace == pool.Namespace }); i >= 0 {
 			readings[i].Pools = append(readings[i].Pools, pool)
 		}
 	}
@@ -148,31 +161,37 @@ func (f *topFlags) readAll(ctx context.Context, producers []*site.Producer) (_ [
 // tables shows the readings. With details, it also shows their pools and slots.
 func tables(readings []reading, details bool, poolsErr error) string {
 	var b strings.Builder
-	display.Table(&b, []string{"PRODUCER", "WAITING", "RUNNING", "DELAYED", "DEAD", "SCHEDULED", "OLDEST", "IN/S", "OUT/S", "WORKERS"}, func(row func(...string)) {
+	headings, first := []string{"NAMESPACE", "PRODUCER", "WAITING", "RUNNING", "DELAYED", "DEAD", "SCHEDULED", "OLDEST", "IN/S", "OUT/S", "WORKERS"}, 0
+	if readings[0].Namespace == "" {
+		first = 1
+	}
+	display.Table(&b, headings[first:], func(row func(...string)) {
 		for i := range readings {
-			row(readings[i].cells()...)
+			row(append([]string{readings[i].Namespace}, readings[i].cells()...)[first:]...)
 		}
 	})
 	if poolsErr != nil && !errors.Is(poolsErr, site.ErrNoPools) {
 		fmt.Fprintf(&b, "The pools are unknown: %s\n", display.Cell(poolsErr.Error(), 300))
 	}
 	for _, r := range readings {
+		in := display.Optional(" in %s", r.Namespace)
+		name := r.Producer + in
 		switch {
 		case r.Status == nil:
-			fmt.Fprintf(&b, "%s: %s\n", r.Producer, display.Cell(r.Error, 300))
+			fmt.Fprintf(&b, "%s: %s\n", name, display.Cell(r.Error, 300))
 		case site.Refusal(r.Status) != "":
-			fmt.Fprintf(&b, "%s accepts no jobs: %s\n", r.Producer, display.Cell(site.Refusal(r.Status), 300))
+			fmt.Fprintf(&b, "%s accepts no jobs: %s\n", name, display.Cell(site.Refusal(r.Status), 300))
 		}
 		if s := r.Status; s != nil && s.Expired > 0 {
-			fmt.Fprintf(&b, "%s: %s expired in the last %s\n", r.Producer, display.Counted(int(s.Expired), "job"), display.Since(s.Since))
+			fmt.Fprintf(&b, "%s: %s expired in the last %s\n", name, display.Counted(int(s.Expired), "job"), display.Since(s.Since))
 		}
 		for _, limit := range site.Limits(r.Status) {
-			fmt.Fprintf(&b, "%s: %s\n", r.Producer, limit)
+			fmt.Fprintf(&b, "%s: %s\n", name, limit)
 		}
 		if !details {
 			for _, pool := range r.Pools {
 				if len(pool.Problems) > 0 { // a pod that has crashed only a few times still counts as starting
-					fmt.Fprintf(&b, "pool/%s: %s\n", pool.Name, display.Cell(pool.Problems[0], 300))
+					fmt.Fprintf(&b, "pool/%s: %s\n", pool.Name+in, display.Cell(pool.Problems[0], 300))
 				}
 			}
 			continue

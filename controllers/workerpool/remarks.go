@@ -7,11 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/util/duration"
-
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -48,7 +47,7 @@ func (s *state) awaitedJob() string {
 	}
 	age := "less than a minute"
 	if job.Age >= ageStep {
-		age = strings.Replace(duration.HumanDuration(job.Age.Truncate(ageStep)), "60s", "1m", 1)
+		age = strings.Replace(display.Span(job.Age.Truncate(ageStep)), "60s", "1m", 1)
 	}
 	return fmt.Sprintf("; waiting for job %q on pod %s, which has run for %s", job.ID, pod, age)
 }

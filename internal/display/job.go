@@ -54,12 +54,18 @@ func Job(j *job.Info, settings map[string]string) string {
 	default: // a later release
 		text = "is " + string(j.State)
 	}
-	text = text + "." + Optional(" It was accepted %s.", Ago(j.Accepted))
+	if j.State.Finished() && j.Attempt > 1 {
+		text += ", after " + Counted(j.Attempt-1, "failed attempt")
+	}
+	text = text + "." + Optional(" It was accepted %s", Ago(j.Accepted)) + Optional(", and ended %s later", Took(j))
+	if !j.Accepted.IsZero() {
+		text += "."
+	}
 	if j.Group != "" {
 		text += fmt.Sprintf(" Its group is %q.", j.Group) // in quotes, because a name can look like a sentence
 	}
-	if !j.State.Finished() {
-		text += Optional(" Its priority is %s.", string(j.Priority)) + deadline(j)
+	if text += Optional(" Its priority is %s.", string(j.Priority)); !j.State.Finished() {
+		text += deadline(j)
 	}
 	if j.Canceling {
 		text += " It is canceled, and its handler is told to stop."
@@ -75,6 +81,20 @@ func Job(j *job.Info, settings map[string]string) string {
 		text += " It had " + Counted(j.Interruptions, "interruption") + ", which used no attempt."
 	}
 	return text
+}
+
+// Took returns the time from a finished job's acceptance to its end, or a dash if that is unknown.
+func Took(j *job.Info) string {
+	switch d := max(0, j.Confirmed.Sub(j.Accepted)).Round(time.Millisecond); {
+	case j.Accepted.IsZero() || j.Confirmed.IsZero():
+		return "-"
+	case d < time.Second:
+		return fmt.Sprint(d.Milliseconds(), "ms")
+	case d < 10*time.Second:
+		return d.Round(100 * time.Millisecond).String()
+	default:
+		return Span(d)
+	}
 }
 
 // State returns a job's state in one word, which tells an expired job from other dropped ones.

@@ -22,10 +22,13 @@ func TestJobNamesItsTimeout(t *testing.T) {
 }
 
 func TestJobNamesItsOptions(t *testing.T) {
-	in := func(hours time.Duration) time.Time { return time.Now().Add(hours*time.Hour + 30*time.Minute) }
+	in := func(hours time.Duration) time.Time { return time.Now().Add(hours * time.Hour) }
 	for want, j := range map[string]job.Info{
-		"is scheduled.": {State: job.Scheduled},
-		"was done.":     {State: job.Confirmed, Options: job.Options{Deadline: in(-10), Priority: job.Low}},
+		"is scheduled.":                  {State: job.Scheduled},
+		"was done. Its priority is low.": {State: job.Confirmed, Attempt: 1, Options: job.Options{Deadline: in(-10), Priority: job.Low}},
+		"was done 9h ago, after 2 failed attempts. It was accepted 10h ago, and ended 60m later.": {
+			State: job.Confirmed, Attempt: 3, Accepted: in(-10), Confirmed: in(-9),
+		},
 		"runs attempt 2 of 3. Its priority is low. Its deadline is in 9h.": {
 			State: job.Running, Attempt: 2, Options: job.Options{MaxAttempts: 3, Priority: job.Low, Deadline: in(9)},
 		},

@@ -66,8 +66,22 @@ func Exact(moment time.Time) string {
 	return moment.Local().Format("2006-01-02 15:04:05 MST")
 }
 
-// Span is never negative, although clocks differ.
-func Span(d time.Duration) string { return duration.HumanDuration(max(d, 0)) }
+// Span returns a duration in the units of kubectl, rounded to the last unit shown. It is never negative, although clocks differ.
+func Span(d time.Duration) string {
+	const day = 24 * time.Hour
+	unit := 365 * day
+	switch {
+	case d < 10*time.Minute:
+		unit = time.Second
+	case d < 8*time.Hour:
+		unit = time.Minute
+	case d < 8*day:
+		unit = time.Hour
+	case d < 8*365*day:
+		unit = day
+	}
+	return duration.HumanDuration(max(d, 0).Round(unit))
+}
 
 // Counted returns a number with its noun, as in "1 job" and "2 jobs".
 func Counted(n int, noun string) string {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"iter"
 	"maps"
@@ -65,6 +66,32 @@ func (c *Client) Body(ctx context.Context, id string) ([]byte, error) {
 	return answer.Body, nil
 }
 
+// ErrHeaderHidden is the error of JobHeader for a caller who may not read bodies.
+var ErrHeaderHidden = errors.New("a job's headers are shown only with its body, which needs the admin port or the role Operate")
+
+// JobHeader returns the headers of a job, with names in lower case, or nil if the producer does not have them or is too
+// old to return them. It makes one request for the body, without downloading that.
+func (c *Client) JobHeader(ctx context.Context, id string) (map[string]string, error) {
+	answer, err := c.Send(ctx, http.MethodHead, jobPath(id)+"/body", nil)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("the job's headers cannot be read: %w", err)
+	case answer.Status == http.StatusForbidden:
+		return nil, ErrHeaderHidden
+	case answer.Status == http.StatusGone, answer.Status == http.StatusNotFound, answer.Status == http.StatusMethodNotAllowed:
+		return nil, nil
+	case answer.Status != http.StatusOK:
+		return nil, fmt.Errorf("the job's headers cannot be read: the answer is %d %s", answer.Status, http.StatusText(answer.Status))
+	}
+	header := map[string]string{}
+	for name := range answer.Header {
+		if own, ok := strings.CutPrefix(name, "Workpull-Header-"); ok {
+			header[strings.ToLower(own)] = answer.Header.Get(name)
+		}
+	}
+	return header, nil
+}
+
 // Change is what can be done to a job. It is the last segment of the route.
 type Change string
 
@@ -107,6 +134,9 @@ func query(f job.Filter) string {
 // List returns one page of a list.
 func (c *Client) List(ctx context.Context, f job.Filter) (page job.Page, err error) {
 	err = c.Call(ctx, http.MethodGet, "/v1/jobs"+query(f), &page)
+	if f.State.Finished() && Refused(err, http.StatusBadRequest) && strings.Contains(err.Error(), " jobs are not kept") { // the words of v0.3.0
+		err = Final{ErrTooOld}
+	}
 	return page, err
 }
 

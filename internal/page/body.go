@@ -35,6 +35,20 @@ func loadBody(ctx context.Context, p *reading, q *query) (any, error) {
 	return b, ifUnknown(err)
 }
 
+// header has the headers of a job, or why this user cannot see them.
+type header struct {
+	Values map[string]string
+	Hidden error
+}
+
+func loadHeader(ctx context.Context, p *reading, q *query) (any, error) {
+	values, err := p.JobHeader(ctx, q.ID)
+	if errors.Is(err, httpapi.ErrHeaderHidden) {
+		return header{Hidden: err}, nil
+	}
+	return header{Values: values}, err
+}
+
 func loadResult(ctx context.Context, p *reading, q *query) (any, error) {
 	result, err := p.Result(ctx, q.ID)
 	b := bodyOf(result.Body)

@@ -22,6 +22,9 @@ type tabs struct {
 	Summary summary
 }
 
+// Finished returns the states whose tabs have no count.
+func (tabs) Finished() []job.State { return []job.State{job.Confirmed, job.Dropped} }
+
 func (s *server) tabs(ctx context.Context, q *query) (any, error) {
 	p, err := s.watches.producer(ctx, q.Producer)
 	if err != nil {

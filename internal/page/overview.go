@@ -15,9 +15,14 @@ import (
 // mostTiles bounds the tiles of a pool, unless the overview shows its Producer alone.
 const mostTiles = 24
 
+// mostCards is the highest number of Producers that the overview shows with their plots and pods.
+const mostCards = 3
+
 type overview struct {
-	Site      string
-	Problems  []string
+	Site     string
+	Problems []string
+	// Lines has each Producer, those in trouble first. It is empty if the address names one.
+	Lines     []line
 	Producers []producerView
 	// Orphans are the pools whose Producer does not exist.
 	Orphans []site.Pool
@@ -74,11 +79,18 @@ func (s *server) overview(ctx context.Context, q *query) (any, error) {
 	for i := range shown {
 		p := &shown[i]
 		pools := r.poolsOf(p.Name)
-		o.Producers = append(o.Producers, producerView{
-			summary: p.summary(), Plots: p.history.plots(time.Now(), !errors.Is(r.poolsErr, site.ErrNoPools)),
-			Pools: poolViews(pools, tilesOf(p.Name, r.pods, p.status), q.Producer != ""), NoPools: r.poolsErr == nil && len(pools) == 0,
-		})
+		v := producerView{
+			summary: p.summary(), Pools: poolViews(pools, tilesOf(p.Name, r.pods, p.status), q.Producer != ""), NoPools: r.poolsErr == nil && len(pools) == 0,
+		}
+		if q.Producer == "" {
+			o.Lines = append(o.Lines, lineOf(&v))
+		}
+		if len(shown) <= mostCards {
+			v.Plots = p.history.plots(time.Now(), !errors.Is(r.poolsErr, site.ErrNoPools))
+			o.Producers = append(o.Producers, v)
+		}
 	}
+	slices.SortStableFunc(o.Lines, compareLines)
 	for _, pool := range r.pools {
 		if _, err := r.find(s.site, pool.Producer); err != nil && r.listErr == nil && q.Producer == "" {
 			o.Orphans = append(o.Orphans, pool)
@@ -176,11 +188,16 @@ func (v *poolView) countTones() {
 	for i := range v.Tiles {
 		pods[v.Tiles[i].Tone]++
 	}
+	v.Tones = toneCounts(pods)
+}
+
+func toneCounts(pods map[string]int) (counts []toneCount) {
 	for _, tone := range []string{toneBusy, toneIdle, toneStarting, toneRetiring, toneUnknown, toneSick} {
 		if pods[tone] > 0 {
-			v.Tones = append(v.Tones, toneCount{tone, pods[tone]})
+			counts = append(counts, toneCount{tone, pods[tone]})
 		}
 	}
+	return counts
 }
 
 // cut keeps mostTiles tiles. Sick pods come first then, because they are hard to find among hundreds.

@@ -48,6 +48,7 @@ func Handler(ctx context.Context, where site.Site) http.Handler {
 	routes.Handle("GET /part/reasons", s.part("reasons", s.reasons))
 	routes.Handle("GET /part/list", s.part("list", s.asking(loadList)))
 	routes.Handle("GET /part/job", s.part("job", s.asking(loadJob)))
+	routes.Handle("GET /part/header", s.part("header", s.asking(loadHeader)))
 	routes.Handle("GET /part/body", s.part("body", s.asking(loadBody)))
 	routes.Handle("GET /part/result", s.part("result", s.asking(loadResult)))
 	routes.Handle("GET /part/confirm", s.part("confirm", s.asking(confirm)))

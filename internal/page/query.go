@@ -95,6 +95,8 @@ func (q *query) suits(document string) error {
 		return errors.New("the address names no Producer")
 	case document == "job" && q.ID == "":
 		return errors.New("the address names no job")
+	case document == "confirm" && q.State.Finished():
+		return fmt.Errorf("a %s job cannot be changed", q.State)
 	case document == "confirm" && (q.Change == "" || q.ID == "" && !q.Failed()):
 		return errors.New("the address names no change; wanted redrive or cancel, with an id or the state dead or delayed")
 	}

@@ -15,11 +15,17 @@ import (
 	"github.com/workpull/operator/job"
 )
 
+// idWidth and reasonWidth bound the cells of a list, in characters.
+const idWidth, reasonWidth = 44, 160
+
 // templates escape all values. The functions line and lines also replace invisible characters, which
 // could hide a difference between two ids, or reverse the text around them.
 var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"line":     func(text string) string { return display.Cell(text, math.MaxInt) },
 	"lines":    display.Lines,
+	"middle":   func(id string) string { return display.Middle(id, idWidth) },
+	"brief":    func(reason string) string { return display.Brief(reason, reasonWidth) },
+	"pattern":  briefPattern,
 	"sentence": sentence,
 	"number":   number,
 	"counted":  counted,
@@ -52,11 +58,22 @@ func sentence(text string) string {
 	return string(unicode.ToUpper(first)) + strings.TrimSuffix(text[size:], ".") + "."
 }
 
+// briefPattern shortens a pattern. It starts from the example, because a pattern has no lines that tell stack frames apart.
+func briefPattern(r job.Reason) string {
+	example := job.Info{ID: r.ID, State: job.Dead, Reason: r.Reason}
+	if utf8.RuneCountInString(r.Pattern) > reasonWidth {
+		example.Reason = display.Brief(r.Reason, reasonWidth)
+	}
+	return display.Cell(example.Pattern(), math.MaxInt)
+}
+
 // moment returns the time that matters in a job's state, if it is known.
 func moment(j job.Info) string {
 	switch {
 	case j.State == job.Running:
 		return display.Optional("running for %s", display.Since(j.Started))
+	case j.State.Finished():
+		return "ended " + display.Ago(j.Confirmed) + display.Optional(", %s after its acceptance", display.Took(&j))
 	case !j.Due.IsZero():
 		return "due " + display.In(j.Due)
 	case j.State == job.Dead:

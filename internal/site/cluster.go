@@ -31,7 +31,8 @@ const fieldManager = "kubectl-workpull"
 // cluster is one namespace.
 type cluster struct {
 	config           *rest.Config // without a time-out, for streams
-	namespace        string
+	namespace        string       // empty for all
+	objects          dynamic.Interface
 	core, streams    *coreclient.CoreV1Client // the second has no time-out
 	producers, pools dynamic.ResourceInterface
 	listed           atomic.Bool // so the user did mean this cluster
@@ -64,9 +65,27 @@ func OpenCluster(kubeconfig clientcmd.ClientConfig) (Site, error) {
 	if err != nil {
 		return nil, fmt.Errorf("use the kubeconfig: %w", err)
 	}
-	c.producers = objects.Resource(v1alpha1.GroupVersion.WithResource("producers")).Namespace(c.namespace)
-	c.pools = objects.Resource(v1alpha1.GroupVersion.WithResource("workerpools")).Namespace(c.namespace)
-	return c, nil
+	c.objects = objects
+	return c.in(c.namespace), nil
+}
+
+// InNamespace returns another namespace of a cluster, or any other site as it is. The empty name stands for all
+// namespaces. That site can only list its Producers and pools.
+func InNamespace(s Site, namespace string) Site {
+	if c, ok := s.(*cluster); ok {
+		return c.in(namespace)
+	}
+	return s
+}
+
+func (c *cluster) in(namespace string) *cluster {
+	other := &cluster{
+		config: c.config, namespace: namespace, objects: c.objects, core: c.core, streams: c.streams,
+		producers: c.objects.Resource(v1alpha1.GroupVersion.WithResource("producers")).Namespace(namespace),
+		pools:     c.objects.Resource(v1alpha1.GroupVersion.WithResource("workerpools")).Namespace(namespace),
+	}
+	other.listed.Store(c.listed.Load())
+	return other
 }
 
 // afterLogin limits the time of a request. Unlike rest.Config.Timeout, it leaves out the login of an exec plug-in, which
@@ -83,7 +102,12 @@ func (a afterLogin) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, errors.Unwrap(err) // the caller adds the URL again
 }
 
-func (c *cluster) String() string { return "in namespace " + c.namespace }
+func (c *cluster) String() string {
+	if c.namespace == "" {
+		return "in any namespace"
+	}
+	return "in namespace " + c.namespace
+}
 
 // listFailed explains the error of a list. Only a missing CRD is not found.
 func (c *cluster) listFailed(err error) error {
@@ -134,6 +158,11 @@ func (c *cluster) Producer(ctx context.Context, name string) (*Producer, error) 
 }
 
 func (c *cluster) connect(object *unstructured.Unstructured) *Producer {
+	if c.namespace == "" {
+		p := c.in(object.GetNamespace()).connect(object)
+		p.Namespace = object.GetNamespace()
+		return p
+	}
 	forwarded := &http.Transport{DialContext: (&forwarder{cluster: c, producer: object.GetName()}).dial, IdleConnTimeout: idleTimeout, MaxIdleConnsPerHost: idleConnections}
 	ephemeral, _, _ := unstructured.NestedBool(object.Object, "spec", "queue", "embedded", "ephemeral")
 	// The admin port wants a Host on loopback.
@@ -162,7 +191,9 @@ func (c *cluster) Pools(ctx context.Context) ([]Pool, error) {
 		if _, err := untyped.Decode(list.Items[i].Object, &object); err != nil {
 			return nil, err
 		}
-		all[i] = poolOf(&object)
+		if all[i] = poolOf(&object); c.namespace == "" {
+			all[i].Namespace = object.Namespace
+		}
 	}
 	return all, nil
 }

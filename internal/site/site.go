@@ -48,6 +48,8 @@ const lookupTimeout = 15 * time.Second
 type Producer struct {
 	httpapi.Client
 	Name string
+	// Namespace is set only in a site of all namespaces.
+	Namespace string
 	// Key differs between Producers of one name.
 	Key string
 	// Ephemeral is set if an embedded queue ends with its pod.
@@ -111,6 +113,8 @@ type Pool struct {
 	// Stopping pods are retiring or terminating.
 	Stopping int `json:"stopping"`
 	Failed   int `json:"failed"`
+	// Namespace is set only in a site of all namespaces.
+	Namespace string `json:"-"`
 	// Busy and Idle are the counts in the status of a pool in a cluster.
 	Busy, Idle int `json:"-"`
 	// LimitedBy and Decision explain Desired. They are empty without autoscaling.

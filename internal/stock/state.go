@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/util/duration"
-
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/runtime/control"
 )
@@ -29,7 +27,7 @@ const (
 func text(v control.View, now time.Time) string {
 	var b strings.Builder
 	if v.Err != nil {
-		fmt.Fprintf(&b, "The producer last answered %s ago: %s\n\n", duration.HumanDuration(now.Sub(v.Heard)), display.Plain(v.Err.Error(), shownText))
+		fmt.Fprintf(&b, "The producer last answered %s ago: %s\n\n", display.Span(now.Sub(v.Heard)), display.Plain(v.Err.Error(), shownText))
 	}
 	s := v.Snapshot
 	oldest := age(s.UnstartedAge, age(s.OldestAge, none)) // an older producer knows only its waiting jobs
@@ -117,7 +115,7 @@ func perSecond(n control.Known[float64]) string {
 // age is a duration as kubectl shows it.
 func age(d control.Known[time.Duration], absent string) string {
 	if v, ok := d.Get(); ok {
-		return duration.HumanDuration(v)
+		return display.Span(v)
 	}
 	return absent
 }
