@@ -41,6 +41,7 @@ func deliver(_ context.Context, j *worker.Job) error {
 
 // shoot takes a dark, a light and a narrow picture.
 func shoot(b *browser.Browser, name string) {
+	b.Resize(1280, 880)
 	for _, scheme := range []string{"dark", "light"} {
 		b.Scheme(scheme)
 		b.Screenshot(filepath.Join(*screenshots, name+"-"+scheme+".png"))
