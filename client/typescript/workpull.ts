@@ -2,6 +2,9 @@
 
 import { builtin, Exchange } from "./exchange";
 
+export { byKind, Dead, type Handler, type RunningJob, Snooze, withBody } from "./handler";
+export { serve } from "./serve";
+
 /** A job to submit, with either `json` or `body`. */
 export type Job = ({ json: unknown; body?: undefined } | { body: string | Uint8Array; json?: undefined }) & {
   /** The default is a generated id. */

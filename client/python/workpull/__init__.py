@@ -1,19 +1,25 @@
-"""Submits jobs to a Workpull producer, and fetches their results. docs/reference/clients.md has the rules."""
+"""Submits jobs to a Workpull producer, and runs functions as its workers. docs/guides/python.md is the guide."""
 
+from importlib import import_module
 from typing import TYPE_CHECKING
 
 from ._client import Client
 from ._types import BatchError, Job, JobInfo, Receipt, RefusedError, Result, UnavailableError, WorkpullError
 
-__all__ = ["AsyncClient", "BatchError", "Client", "Job", "JobInfo", "Receipt", "RefusedError", "Result", "UnavailableError",
-           "WorkpullError"]
+__all__ = ["AsyncClient", "BatchError", "Canceled", "Client", "Dead", "Job", "JobInfo", "Receipt", "RefusedError", "Result",
+           "RunningJob", "Snooze", "UnavailableError", "WorkpullError", "by_kind", "serve", "serve_async"]
+
+# These modules need asyncio, which takes longer to import than all the rest.
+_LAZY = {"AsyncClient": "_async_client", "Canceled": "_handler", "Dead": "_handler", "RunningJob": "_handler", "Snooze": "_handler",
+         "by_kind": "_kinds", "serve": "_serve", "serve_async": "_serve"}
 
 if TYPE_CHECKING:
     from ._async_client import AsyncClient
+    from ._handler import Canceled, Dead, RunningJob, Snooze
+    from ._kinds import by_kind
+    from ._serve import serve, serve_async
 else:
     def __getattr__(name: str) -> object:
-        # asyncio and aiohttp take longer to import than all the rest.
-        if name == "AsyncClient":
-            from ._async_client import AsyncClient
-            return AsyncClient
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        if name not in _LAZY:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return getattr(import_module("." + _LAZY[name], __name__), name)

@@ -1,3 +1,5 @@
+export { byKind, Dead, type Handler, type RunningJob, Snooze, withBody } from "./handler";
+export { serve } from "./serve";
 /** A job to submit, with either `json` or `body`. */
 export type Job = ({
     json: unknown;

@@ -1,0 +1,204 @@
+"""What a handler gets, and what its return value or exception means."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import logging
+import math
+import os
+import threading
+import traceback
+from collections.abc import Callable, Mapping, Set
+from datetime import date, time, timedelta
+from decimal import Decimal
+from enum import Enum
+from pathlib import PurePath
+from typing import Any, NamedTuple
+from uuid import UUID
+
+_log = logging.getLogger("workpull")
+
+_MAX_REASON = 4000  # characters; the agent keeps 1 KiB
+_MAX_CAUSES = 4
+_MAX_SNOOZE = 10**9  # seconds; the agent warns of more than a day
+
+
+class Dead(Exception):
+    """Raise it if the job can never succeed. The job is dead at once, with this text as its reason."""
+
+
+class Snooze(Exception):
+    """Raise it to run the job again after a time from 1 s to 24 h. That spends no attempt."""
+
+    def __init__(self, seconds: float | timedelta) -> None:
+        if isinstance(seconds, timedelta):
+            seconds = seconds.total_seconds()
+        if not isinstance(seconds, (int, float)) or math.isnan(seconds):
+            raise TypeError(f"Snooze got {seconds!r}; wanted seconds or a timedelta")
+        super().__init__(seconds)
+        self.seconds = seconds
+
+
+class Canceled(BaseException):
+    """Interrupts a plain handler whose job is canceled or has timed out. `except Exception` lets it pass."""
+
+
+class Undecodable(Dead, ValueError):
+    """The body is not what the handler wants."""
+
+
+class Failure(Exception):
+    """Fails the attempt with exactly this text, and without a traceback."""
+
+
+@dataclasses.dataclass(kw_only=True, eq=False)
+class RunningJob:
+    """One run of a job. A test of a handler can make one, as in RunningJob(body=b"{}")."""
+
+    id: str = ""  # the same in every run
+    attempt: int = 1
+    token: str = ""  # a later run has the greater one
+    content_type: str = ""
+    headers: dict[str, str] = dataclasses.field(default_factory=dict)  # as submitted, with names in lower case
+    trace: dict[str, str] = dataclasses.field(default_factory=dict)  # traceparent and tracestate, if the client sent them
+    body: bytes = dataclasses.field(default=b"", repr=False)
+
+    def __post_init__(self) -> None:
+        self._cancellation = threading.Event()
+        self._stops_itself = False
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """A copy in another process has the fields, and is never canceled."""
+        return RunningJob, (), {field.name: getattr(self, field.name) for field in dataclasses.fields(self)}
+
+    @property
+    def text(self) -> str:
+        """The body, decoded as UTF-8. Another body raises a ValueError, which makes the job dead."""
+        try:
+            return self.body.decode("utf-8-sig")
+        except ValueError as error:
+            raise Undecodable(f"the body is not UTF-8: {error}") from None
+
+    def json(self) -> Any:
+        """Parse the body as JSON. Another body raises a ValueError, which makes the job dead."""
+        text = self.text
+        try:
+            return json.loads(text)
+        except (ValueError, RecursionError) as error:
+            raise Undecodable(f"the body is not JSON: {error}") from None
+
+    @property
+    def canceled(self) -> bool:
+        """Whether the job is canceled or has timed out. A plain handler that has read this is not interrupted."""
+        self._stops_itself = True
+        return self._cancellation.is_set()
+
+    def sleep(self, seconds: float) -> None:
+        """Sleep in a plain handler. Unlike time.sleep in a thread, it raises Canceled at once."""
+        before, self._stops_itself = self._stops_itself, True
+        if self._cancellation.wait(seconds):
+            raise Canceled
+        self._stops_itself = before
+
+
+Handler = Callable[[RunningJob], object]
+
+
+class Answer(NamedTuple):
+    """An answer to the agent."""
+
+    status: int
+    body: bytes = b""
+    content_type: str = "text/plain; charset=utf-8"
+    retry_after: int = 0  # seconds
+
+
+CANCELED = Answer(500, b"the job is canceled")
+
+
+def answer_to_result(job: RunningJob, value: object) -> Answer:
+    from . import Result  # the package imports this module
+
+    try:
+        if value is None:
+            return Answer(200, content_type="")
+        if isinstance(value, str):
+            return Answer(200, value.encode(errors="replace"))
+        if isinstance(value, (bytes, bytearray, memoryview)):
+            return Answer(200, bytes(value), "application/octet-stream")
+        if isinstance(value, Result):
+            if not isinstance(value.body, bytes) or not value.content_type.isprintable():
+                raise TypeError("a Result needs bytes, and a content type of one line")
+            return Answer(200, value.body, value.content_type)
+        return Answer(200, _encode(value).encode(errors="backslashreplace"), "application/json")
+    except Exception as error:
+        return answer_to_error(job, Failure(f"the handler's result cannot be sent: {error}"))
+
+
+def _plain(value: Any) -> object:
+    """Convert a value that the module json does not know."""
+    if not isinstance(value, type):
+        if hasattr(value, "model_dump"):  # pydantic
+            return value.model_dump(mode="json")
+        if dataclasses.is_dataclass(value):
+            return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+        if hasattr(value, "tolist"):  # NumPy, PyTorch
+            return value.tolist()
+    if isinstance(value, (date, time)):
+        return value.isoformat()
+    if isinstance(value, (Decimal, PurePath, UUID)):
+        return str(value)
+    if isinstance(value, Enum):
+        return value.value
+    if isinstance(value, Mapping):
+        return dict(value)
+    if isinstance(value, Set):
+        return list(value)
+    raise TypeError(f"JSON has no value of the type {type(value).__name__}")
+
+
+_encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_plain).encode
+
+
+def answer_to_error(job: RunningJob, error: BaseException) -> Answer:
+    """Return the answer for a handler's exception, and log a failure."""
+    while len(members := _members(error)) == 1:
+        error = members[0]
+    if isinstance(error, Snooze):
+        return Answer(429, retry_after=math.ceil(min(max(error.seconds, 1), _MAX_SNOOZE)))
+    if isinstance(error, Dead):
+        status, reason = 422, _text(error).strip() or "the handler declared the job dead"
+    elif isinstance(error, Failure):
+        status, reason = 500, _text(error)
+    else:
+        status, reason = 500, _describe(error)
+        _log.error("job %r failed in attempt %d", job.id, job.attempt, exc_info=error)
+    return Answer(status, reason.encode(errors="replace"))
+
+
+def _members(error: BaseException) -> tuple[BaseException, ...]:
+    """Return the exceptions of a group, such as that of a TaskGroup. Python 3.10 has no such class."""
+    is_group = any(base.__name__ == "BaseExceptionGroup" for base in type(error).__mro__)
+    return getattr(error, "exceptions", ()) if is_group else ()
+
+
+def _text(error: BaseException) -> str:
+    try:
+        text = str(error)
+    except Exception:
+        return ""
+    return text if len(text) <= _MAX_REASON else f"{text[:_MAX_REASON // 2]} … {text[-_MAX_REASON // 2:]}"
+
+
+def _describe(error: BaseException) -> str:
+    """Name an exception, the line that raised it, and its causes."""
+    parts: list[str] = []
+    cause: BaseException | None = error
+    while cause is not None and len(parts) < _MAX_CAUSES:
+        part = f"{type(cause).__name__}: {_text(cause)}".removesuffix(": ")
+        for frame, line in list(traceback.walk_tb(cause.__traceback__))[-1:]:
+            part += f" ({os.path.basename(frame.f_code.co_filename)}:{line})"
+        parts.append(part)
+        cause = next(iter(_members(cause)), cause.__cause__)
+    return "; caused by ".join(parts)

@@ -1,0 +1,127 @@
+"""The part of HTTP that the agent speaks. http.server cannot watch a connection while its request runs."""
+
+from __future__ import annotations
+
+import asyncio
+from http import HTTPStatus
+from typing import Protocol, cast
+
+from ._handler import Answer, RunningJob
+
+_MAX_HEAD, _MAX_BODY = 1 << 20, 64 << 20  # bytes; both are above what a producer accepts
+_PREFIX = "workpull-header-"
+_STATUS_LINES = {status.value: f"HTTP/1.1 {status.value} {status.phrase}\r\n" for status in HTTPStatus}
+
+
+class Owner(Protocol):
+    """Is told what happens on connections."""
+
+    def opened(self, connection: Connection) -> None: ...
+    def received(self, connection: Connection, job: RunningJob) -> None: ...
+    def canceled(self, connection: Connection) -> None: ...
+    def closed(self, connection: Connection) -> None: ...
+
+
+class Connection(asyncio.Protocol):
+    """Carries one job at a time. It stays open until the answer, because the agent keeps the job's slot that long."""
+
+    transport: asyncio.Transport
+
+    def __init__(self, owner: Owner) -> None:
+        self._owner = owner
+        self._buffer = bytearray()
+        self._head: _Head | None = None  # of the request whose body is arriving
+        self._busy = self._last = False
+
+    def connection_made(self, transport: asyncio.BaseTransport) -> None:
+        self.transport = cast(asyncio.Transport, transport)
+        self._owner.opened(self)
+
+    def data_received(self, data: bytes) -> None:
+        if self._busy:  # the agent sends nothing before the answer
+            self._last = True
+            return
+        self._buffer += data
+        try:
+            self._head = self._head or _Head.take(self._buffer)
+        except ValueError as error:
+            self._last = True
+            return self.answer(Answer(400, str(error).encode()))
+        if not self._head or len(self._buffer) < self._head.length:
+            return
+        head, body = self._head, bytes(self._buffer)
+        self._head, self._busy = None, True
+        self._last |= head.last or len(body) > head.length
+        self._buffer.clear()
+        if head.method == "POST":
+            self._owner.received(self, head.job(body[:head.length]))
+        else:  # a readyPath, or a probe
+            self.answer(Answer(200 if head.method in ("GET", "HEAD") else 405))
+
+    def eof_received(self) -> bool:
+        self._last = True
+        self._owner.canceled(self)
+        return self._busy
+
+    def connection_lost(self, _: Exception | None) -> None:
+        self._owner.canceled(self)
+        self._owner.closed(self)
+
+    def answer(self, answer: Answer) -> None:
+        self._busy = False
+        if self.transport.is_closing():
+            return
+        head = f"{_STATUS_LINES[answer.status]}Content-Length: {len(answer.body)}\r\n"
+        if answer.content_type:
+            head += f"Content-Type: {answer.content_type}\r\n"
+        if answer.retry_after:
+            head += f"Retry-After: {answer.retry_after}\r\n"
+        if self._last:
+            head += "Connection: close\r\n"
+        self.transport.write(head.encode() + b"\r\n" + answer.body)
+        if self._last:
+            self.transport.close()
+
+    def close_when_idle(self) -> None:
+        self._last = True
+        if not self._busy:
+            self.transport.close()
+
+
+class _Head:
+    """The request line and the headers."""
+
+    def __init__(self, text: str) -> None:
+        first, *lines = text.split("\r\n")
+        self.method = first.partition(" ")[0]
+        self.fields = {}
+        for line in lines:
+            name, _, value = line.partition(":")
+            self.fields[name.lower()] = value.strip(" \t")
+        self.last = not first.endswith(" HTTP/1.1") or self.fields.get("connection", "").lower() == "close"
+        length, attempt = self.fields.get("content-length", "0"), self.fields.get("workpull-attempt", "1")
+        if "transfer-encoding" in self.fields or not length.isdecimal() or int(length) > _MAX_BODY:
+            raise ValueError("the body's length is invalid; wanted a Content-Length of at most 64 MiB")
+        if not attempt.isdecimal():
+            raise ValueError("Workpull-Attempt is invalid; wanted a number")
+        self.length, self.attempt = int(length), int(attempt)
+
+    @classmethod
+    def take(cls, buffer: bytearray) -> _Head | None:
+        """Remove a complete head from the buffer."""
+        end = buffer.find(b"\r\n\r\n", 0, _MAX_HEAD)
+        if end < 0:
+            if len(buffer) >= _MAX_HEAD:
+                raise ValueError("the headers are too large; wanted at most 1 MiB")
+            return None
+        text = buffer[:end].decode(errors="replace")
+        del buffer[:end + 4]
+        return cls(text)
+
+    def job(self, body: bytes) -> RunningJob:
+        fields = self.fields
+        return RunningJob(
+            id=fields.get("workpull-id", ""), attempt=self.attempt, token=fields.get("workpull-token", ""),
+            content_type=fields.get("content-type", ""), body=body,
+            headers={name[len(_PREFIX):]: value for name, value in fields.items() if name.startswith(_PREFIX)},
+            trace={name: fields[name] for name in ("traceparent", "tracestate") if name in fields})

@@ -1,0 +1,204 @@
+"""Chooses a handler by the job's header "kind", and decodes the body into the type that the handler names."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import inspect
+import json
+import types
+import typing
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from datetime import date, datetime
+from decimal import Decimal
+from enum import Enum
+from pathlib import Path
+from typing import Any
+from uuid import UUID
+
+from ._handler import Failure, Handler, RunningJob, Undecodable
+
+_Decoder = Callable[[Any, str], Any]  # takes parsed JSON, and its place in the body
+
+_SCALARS: dict[object, tuple[str, tuple[type, ...], Callable[[Any], object]]] = {
+    str: ("a string", (str,), str),
+    int: ("an integer", (int,), int),
+    float: ("a number", (int, float), float),
+    bool: ("true or false", (bool,), bool),
+    type(None): ("null", (type(None),), lambda _: None),
+    datetime: ("a time in ISO 8601", (str,), lambda text: datetime.fromisoformat(text.replace("Z", "+00:00"))),
+    date: ("a date in ISO 8601", (str,), date.fromisoformat),
+    Decimal: ("a decimal number", (str, int, float), lambda value: Decimal(str(value))),
+    UUID: ("a UUID", (str,), UUID),
+    Path: ("a path", (str,), Path),
+}
+
+
+def by_kind(handlers: Mapping[str, Callable[..., object]]) -> Handler:
+    """Return a handler that calls the plain or async function for the job's header "kind". Another kind fails the attempt.
+
+    A function takes the job, and optionally its JSON body. The annotation of that second parameter is the body's type,
+    such as a dataclass, a TypedDict or a pydantic model. A body that does not fit makes the job dead.
+    """
+    if not handlers or not all(isinstance(kind, str) and kind for kind in handlers):
+        raise TypeError("by_kind needs at least one kind, and each must be a str that is not empty")
+    known = {kind: _with_body(kind, function) for kind, function in handlers.items()}
+    wanted = "wanted one of " + ", ".join(map(_show, sorted(known)))
+
+    def dispatch(job: RunningJob) -> object:
+        if not (kind := job.headers.get("kind")):
+            raise Failure(f'the job has no header "kind"; {wanted}')
+        if kind not in known:
+            raise Failure(f"unknown kind {_show(kind)}; {wanted}")
+        return known[kind](job)
+
+    return dispatch
+
+
+def _with_body(kind: str, function: Callable[..., object]) -> Handler:
+    try:
+        signature = inspect.signature(function)
+        with suppress(TypeError):
+            signature.bind(None)
+            return function
+        name = list(signature.bind(None, None).arguments)[1]
+        decode = _Decoders().of(_annotation(function, signature.parameters[name]))
+    except (NameError, TypeError) as error:
+        raise TypeError(f"the handler of the kind {_show(kind)} is invalid: {error}; wanted a function of (job) or (job, body)") from None
+
+    def handle(job: RunningJob) -> object:
+        try:
+            body = decode(job.json(), "the body")
+        except RecursionError:
+            raise Undecodable("the body is nested too deeply") from None
+        return function(job, body)
+
+    return handle
+
+
+def _annotation(function: Any, parameter: inspect.Parameter) -> Any:
+    """Resolve only this annotation. Others may name types that are imported only for a type checker."""
+    if parameter.annotation is parameter.empty:
+        return Any
+    while isinstance(function, functools.partial):
+        function = function.func
+    names = getattr(inspect.unwrap(function), "__globals__", None) or vars(inspect.getmodule(function))
+    return typing.get_type_hints(types.SimpleNamespace(__annotations__={"body": parameter.annotation}), names)["body"]
+
+
+def _show(value: object) -> str:
+    if isinstance(value, (dict, list)):
+        return "an object" if isinstance(value, dict) else "an array"
+    text = json.dumps(value, ensure_ascii=False)
+    return text if len(text) <= 100 else text[:100] + "…"
+
+
+class _Decoders:
+    """Makes decoders, so that an unsupported type is refused before the first job."""
+
+    def __init__(self) -> None:
+        self._records: dict[type, _Decoder] = {}  # a record can contain itself
+
+    def of(self, hint: Any) -> _Decoder:
+        origin, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
+        if hint in (Any, object):
+            return lambda value, _: value
+        if hasattr(hint, "model_validate_json"):  # pydantic; its strict mode takes times only from JSON
+            return lambda value, at: _construct(lambda: hint.model_validate_json(json.dumps(value)), hint, at)
+        if isinstance(hint, type) and (dataclasses.is_dataclass(hint) or hasattr(hint, "__required_keys__")):
+            return self._records.get(hint) or self._record(hint)
+        if hasattr(hint, "__supertype__"):  # a NewType
+            return self.of(hint.__supertype__)
+        if origin in (typing.Union, types.UnionType):
+            return _union([self.of(each) for each in arguments])
+        if origin is typing.Literal:
+            return _choice([(each, each) for each in arguments])
+        if isinstance(hint, type(Enum)):
+            return _choice([(each.value, each) for each in typing.cast("type[Enum]", hint)])
+        if origin is tuple and arguments and arguments[-1] is not ...:
+            return _tuple([self.of(each) for each in arguments])
+        if origin in (list, Sequence, tuple, set, frozenset):
+            item, make = self.of(arguments[0] if arguments else Any), list if origin is Sequence else origin
+            return lambda value, at: make(item(each, f"{at}[{i}]") for i, each in enumerate(_need(value, at, "an array", list)))
+        if origin in (dict, Mapping) and arguments[:1] in ((), (str,), (Any,)):
+            item = self.of(arguments[1] if arguments else Any)
+            return lambda value, at: {key: item(each, f"{at}[{_show(key)}]") for key, each in _need(value, at, "an object", dict).items()}
+        if hint in _SCALARS:
+            return functools.partial(_scalar, *_SCALARS[hint])
+        raise TypeError(f"JSON is not decoded into {hint!r}, except in a pydantic model")
+
+    def _record(self, record: Any) -> _Decoder:
+        """Decode a dataclass or TypedDict. Unknown fields are ignored, because a newer client may send them."""
+        def decode(value: Any, at: str) -> object:
+            if missing := required - _need(value, at, "an object", dict).keys():
+                raise Undecodable(f"{at} has no field {_show(min(missing))}")
+            values = {name: field(value[name], f"{at}[{_show(name)}]") for name, field in fields.items() if name in value}
+            return _construct(lambda: record(**values), record, at)
+
+        self._records[record] = decode
+        hints = typing.get_type_hints(record)
+        if dataclasses.is_dataclass(record):
+            parameters = inspect.signature(typing.cast(type, record)).parameters
+            hints = {name: hints.get(name, Any) for name in parameters}
+            required = {name for name, each in parameters.items() if each.default is each.empty}
+        else:
+            required = set(record.__required_keys__)
+        fields = {name: self.of(hint) for name, hint in hints.items()}
+        return decode
+
+
+def _mismatch(value: object, at: str, wanted: str) -> Undecodable:
+    return Undecodable(f"{at} is {_show(value)}; wanted {wanted}")
+
+
+def _need(value: Any, at: str, wanted: str, *allowed: type) -> Any:
+    if type(value) not in allowed:
+        raise _mismatch(value, at, wanted)
+    return value
+
+
+def _scalar(wanted: str, allowed: tuple[type, ...], convert: Callable[[Any], object], value: Any, at: str) -> object:
+    try:
+        return convert(_need(value, at, wanted, *allowed))
+    except (ArithmeticError, ValueError):
+        raise _mismatch(value, at, wanted) from None
+
+
+def _construct(make: Callable[[], object], record: type, at: str) -> object:
+    try:
+        return make()
+    except ValueError as error:
+        raise Undecodable(f"{at} is no valid {record.__name__}: {error}") from None
+
+
+def _choice(choices: list[tuple[object, object]]) -> _Decoder:
+    def decode(value: Any, at: str) -> object:
+        for written, meant in choices:
+            if type(written) is type(value) and written == value:
+                return meant
+        raise _mismatch(value, at, "one of " + ", ".join(_show(written) for written, _ in choices))
+
+    return decode
+
+
+def _tuple(items: list[_Decoder]) -> _Decoder:
+    def decode(value: Any, at: str) -> object:
+        if len(_need(value, at, "an array", list)) != len(items):
+            raise Undecodable(f"{at} has {len(value)} items; wanted {len(items)}")
+        return tuple(item(each, f"{at}[{i}]") for i, (item, each) in enumerate(zip(items, value)))
+
+    return decode
+
+
+def _union(members: list[_Decoder]) -> _Decoder:
+    def decode(value: Any, at: str) -> object:
+        causes = []
+        for member in members:
+            try:
+                return member(value, at)
+            except Undecodable as cause:
+                causes.append(str(cause))
+        raise Undecodable(", or ".join(causes))
+
+    return decode

@@ -1,0 +1,185 @@
+"""Serves a function as the HTTP handler of a pool. docs/guides/python.md has the rules."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+import io
+import os
+import signal
+import socket
+import sys
+import threading
+from contextlib import suppress
+
+from ._handler import Answer, Handler, RunningJob, answer_to_error
+from ._handler_http import Connection
+from ._handler_run import Run, Runner
+
+_EXIT_GRACE = 3  # seconds that canceled handlers have after SIGTERM
+_ANY_CONCURRENCY = 10_000  # without the agent's variable
+
+
+def serve(handler: Handler) -> None:
+    """Call a plain or async function with each job, and return after SIGTERM. Jobs arrive only from this call on.
+
+    The returned value is the job's result: str is text, bytes are kept, None is no result, and the rest is JSON.
+    An exception fails the attempt, except Snooze and Dead.
+    """
+    if asyncio._get_running_loop():
+        raise RuntimeError("serve cannot run inside an event loop; wanted `await workpull.serve_async(handler)`")
+    loop = asyncio.new_event_loop()
+    server = _Server(handler, loop)
+    if server.concurrency == 1 and not server.runner.is_async and _on_main_thread():
+        server.runner.use_main_thread()
+        thread = threading.Thread(target=_run_loop, args=(loop, server), name="workpull", daemon=True)
+        thread.start()
+        server.runner.work()
+        thread.join()
+    else:
+        _run_loop(loop, server)
+    loop.close()
+
+
+async def serve_async(handler: Handler) -> None:
+    """Like serve, in the running event loop. It replaces the loop's default executor with one that has a thread for each job."""
+    await _Server(handler, asyncio.get_running_loop()).run()
+
+
+def _run_loop(loop: asyncio.AbstractEventLoop, server: _Server) -> None:
+    serving = loop.create_task(server.run())
+    while not serving.done():
+        with suppress(SystemExit):  # from a task of a handler, which gets the exception too
+            loop.run_until_complete(serving)
+    if left := [task for task in asyncio.all_tasks(loop) if task.cancel()]:
+        loop.run_until_complete(asyncio.wait(left, timeout=_EXIT_GRACE))
+
+
+def _on_main_thread() -> bool:
+    return threading.current_thread() is threading.main_thread()
+
+
+class _Server:
+    """Admits jobs, and ends after SIGTERM."""
+
+    def __init__(self, handler: Handler, loop: asyncio.AbstractEventLoop) -> None:
+        _check(handler)
+        concurrency = os.environ.get("WORKPULL_CONCURRENCY", "")
+        self.concurrency = concurrency.isdecimal() and int(concurrency) or _ANY_CONCURRENCY
+        self._listener, self._loop = _listen(), loop
+        self.runner = Runner(handler, loop, self.concurrency)
+        self._connections: set[Connection] = set()
+        self._runs: dict[Connection, Run] = {}
+        self._ids: set[str] = set()
+        self._stopping, self._changed = asyncio.Event(), asyncio.Event()
+        if isinstance(sys.stdout, io.TextIOWrapper):  # each print appears at once, and in one piece
+            sys.stdout.reconfigure(line_buffering=True, write_through=False)
+        self._has_signal = _on_main_thread()
+        if self._has_signal:
+            loop.add_signal_handler(signal.SIGTERM, self._stopping.set)
+        # A child that is terminated before _leave_to_parent would otherwise stop this server.
+        os.register_at_fork(before=lambda: signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM]),
+                            after_in_parent=_unblock_sigterm, after_in_child=self._leave_to_parent)
+
+    async def run(self) -> None:
+        try:
+            listening = await self._loop.create_server(lambda: Connection(self), sock=self._listener, backlog=socket.SOMAXCONN)
+            try:
+                await self._stopping.wait()
+            finally:
+                listening.close()
+                for connection in self._connections:
+                    connection.close_when_idle()
+            await self._drain()
+        finally:
+            for run in self._runs.values():
+                run.cancel()
+            self.runner.close()
+            if self._has_signal and _on_main_thread():
+                self._loop.remove_signal_handler(signal.SIGTERM)
+
+    async def _drain(self) -> None:
+        """Wait for the jobs. In a pod they are already canceled, because the agent exits before the SIGTERM."""
+        limit = None
+        while self._runs or self._connections:
+            if not limit and self._runs and all(run.canceled for run in self._runs.values()):
+                limit = self._loop.call_later(_EXIT_GRACE, self._abandon)
+            self._changed.clear()
+            await self._changed.wait()
+        if limit:
+            limit.cancel()
+
+    def _abandon(self) -> None:
+        """End the process, because its jobs now run elsewhere."""
+        with suppress(OSError):  # not by logging, whose lock a hung handler may hold
+            os.write(2, f"exiting, although the handlers of these jobs have not stopped: {sorted(self._ids)}\n".encode())
+        os._exit(1)
+
+    def opened(self, connection: Connection) -> None:
+        self._connections.add(connection)
+        if self._stopping.is_set():
+            connection.close_when_idle()
+
+    def received(self, connection: Connection, job: RunningJob) -> None:
+        # An agent that has restarted does not know the handlers that still run.
+        if len(self._runs) >= self.concurrency:
+            return connection.answer(Answer(503, b"the handlers of earlier jobs have not stopped", retry_after=1))
+        if job.id and job.id in self._ids:
+            return connection.answer(Answer(429, b"an earlier run of the job has not stopped", retry_after=1))
+        try:
+            self._runs[connection] = self.runner.start(job, lambda answer: self._ended(connection, answer))
+        except RuntimeError as error:  # the system allows no more threads
+            return connection.answer(answer_to_error(job, error))
+        self._ids.add(job.id)
+
+    def _ended(self, connection: Connection, answer: Answer) -> None:
+        self._ids.discard(self._runs.pop(connection).job.id)
+        connection.answer(answer)
+        self._changed.set()
+
+    def canceled(self, connection: Connection) -> None:
+        if run := self._runs.get(connection):
+            run.cancel()
+            self._changed.set()
+
+    def closed(self, connection: Connection) -> None:
+        self._connections.discard(connection)
+        self._changed.set()
+
+    def _leave_to_parent(self) -> None:
+        """Run in a forked child, such as one of multiprocessing. With the sockets, it would hide a crash of its parent."""
+        sockets = [self._listener, *(connection.transport.get_extra_info("socket") for connection in self._connections)]
+        with open(os.devnull) as null:
+            for number in {each.fileno() for each in sockets} - {-1}:
+                os.dup2(null.fileno(), number, inheritable=False)  # the socket's object still closes that number
+        if self._has_signal:
+            self._has_signal = False
+            signal.set_wakeup_fd(-1)
+            signal.signal(signal.SIGTERM, signal.SIG_DFL)
+        _unblock_sigterm()
+
+
+def _unblock_sigterm() -> None:
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGTERM])
+
+
+def _check(handler: Handler) -> None:
+    try:
+        with suppress(ValueError):  # some functions in C have no signature
+            inspect.signature(handler, follow_wrapped=False).bind(None)
+    except TypeError as error:
+        raise TypeError(f"the handler cannot be called with a job: {error}; wanted a function with one argument") from None
+
+
+def _listen() -> socket.socket:
+    port = os.environ.get("PORT", "")
+    if not (port.isdecimal() and 0 < int(port) < 65536):
+        raise RuntimeError(f'the variable PORT is "{port}"; wanted a port, which a pool with `worker: {{handler: {{http: {{}}}}}}` sets, '
+                           "also in `kubectl workpull dev`")
+    try:
+        listener = socket.create_server(("127.0.0.1", int(port)), backlog=socket.SOMAXCONN)
+    except OSError as error:
+        raise RuntimeError(f"cannot listen on port {port}: {os.strerror(error.errno or 0)}; wanted a free port in handler.http.port, "
+                           'and with multiprocessing, serve under `if __name__ == "__main__":`') from None
+    listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # connections inherit it
+    return listener

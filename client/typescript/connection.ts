@@ -1,0 +1,168 @@
+// The part of HTTP that the agent speaks. node:http closes a connection as soon as the agent cancels its job, which
+// frees the job's slot while the handler still runs.
+
+import { type Answer, Dead, type RunningJob, textAnswer } from "./handler";
+
+interface Bytes extends Uint8Array {
+  indexOf(value: number | string, from?: number): number;
+  subarray(start?: number, end?: number): Bytes;
+  toString(encoding?: "utf8", start?: number, end?: number): string;
+}
+
+declare const Buffer: { concat(chunks: Uint8Array[]): Bytes; byteLength(body: string | Uint8Array): number };
+
+export interface Socket {
+  readonly writable: boolean;
+  on(event: "data", listener: (chunk: Bytes) => void): Socket;
+  on(event: "end" | "error" | "close", listener: () => void): Socket;
+  write(data: string | Uint8Array): void;
+  destroySoon(): void;
+}
+
+const maxHead = 1 << 20; // bytes; both are above what a producer accepts
+const maxBody = 64 << 20;
+const prefix = "workpull-header-";
+const phrases: Record<number, string> = {
+  200: "OK", 400: "Bad Request", 405: "Method Not Allowed", 422: "Unprocessable Content", 429: "Too Many Requests",
+  500: "Internal Server Error", 503: "Service Unavailable",
+};
+
+type Head = { method: string; fields: Map<string, string>; length: number; last: boolean };
+
+/** Carries one job at a time. It stays open until the answer, because the agent keeps the job's slot that long. */
+export class Connection {
+  readonly #socket: Socket;
+  readonly #received: (job: ReceivedJob) => void;
+  #chunks: Bytes[] = [];
+  #size = 0;
+  #head?: Head; // of the request whose body is arriving
+  #job?: ReceivedJob; // until its answer
+  #last = false;
+
+  constructor(socket: Socket, received: (job: ReceivedJob) => void, canceled: () => void) {
+    this.#socket = socket;
+    this.#received = received;
+    const ended = () => {
+      this.closeWhenIdle();
+      if (!this.#job) return;
+      this.#job.cancel();
+      canceled();
+    };
+    socket.on("data", (chunk) => this.#read(chunk)).on("end", ended).on("error", ended);
+  }
+
+  answer({ status, body = "", contentType, retryAfter }: Answer): void {
+    this.#job = undefined;
+    if (!this.#socket.writable) return;
+    let head = `HTTP/1.1 ${status} ${phrases[status]}\r\nContent-Length: ${Buffer.byteLength(body)}\r\n`;
+    if (contentType) head += `Content-Type: ${contentType}\r\n`;
+    if (retryAfter) head += `Retry-After: ${retryAfter}\r\n`;
+    head += this.#last ? "Connection: close\r\n\r\n" : "\r\n";
+    for (const part of typeof body === "string" ? [head + body] : [head, body]) this.#socket.write(part);
+    if (this.#last) this.#socket.destroySoon();
+  }
+
+  closeWhenIdle(): void {
+    this.#last = true;
+    if (!this.#job && this.#socket.writable) this.#socket.destroySoon();
+  }
+
+  #read(chunk: Bytes): void {
+    if (this.#job || !this.#socket.writable) return this.closeWhenIdle(); // the agent sends nothing before the answer
+    this.#chunks.push(chunk);
+    this.#size += chunk.length;
+    try {
+      this.#head ??= this.#takeHead();
+    } catch (error) {
+      this.#last = true;
+      return this.answer(textAnswer(400, (error as Error).message));
+    }
+    const head = this.#head;
+    if (!head || this.#size < head.length) return;
+    const body = this.#joined().subarray(0, head.length);
+    this.#last ||= head.last || this.#size > head.length;
+    [this.#head, this.#chunks, this.#size] = [undefined, [], 0];
+    if (head.method === "POST") this.#received((this.#job = new ReceivedJob(head.fields, body)));
+    else this.answer({ status: head.method === "GET" || head.method === "HEAD" ? 200 : 405 }); // a readyPath, or a probe
+  }
+
+  #joined(): Bytes {
+    if (this.#chunks.length > 1) this.#chunks = [Buffer.concat(this.#chunks)];
+    return this.#chunks[0];
+  }
+
+  #takeHead(): Head | undefined {
+    const bytes = this.#joined();
+    const end = bytes.indexOf("\r\n\r\n");
+    if ((end < 0 ? bytes.length : end) >= maxHead) throw new Error("the headers are too large; wanted at most 1 MiB");
+    if (end < 0) return undefined;
+    this.#chunks = [bytes.subarray(end + 4)];
+    this.#size -= end + 4;
+    return parseHead(bytes.toString("utf8", 0, end));
+  }
+}
+
+function parseHead(text: string): Head {
+  const [first, ...lines] = text.split("\r\n");
+  const fields = new Map<string, string>();
+  for (const line of lines) {
+    const colon = line.indexOf(":");
+    fields.set(line.slice(0, colon).toLowerCase(), line.slice(colon + (line[colon + 1] === " " ? 2 : 1)));
+  }
+  const length = Number(fields.get("content-length") ?? 0);
+  if (fields.has("transfer-encoding") || !Number.isInteger(length) || length < 0 || length > maxBody) {
+    throw new Error("the body's length is invalid; wanted a Content-Length of at most 64 MiB");
+  }
+  if (!/^\d+$/.test(fields.get("workpull-attempt") ?? "1")) throw new Error("Workpull-Attempt is invalid; wanted a number");
+  const last = !first.endsWith(" HTTP/1.1") || fields.get("connection")?.toLowerCase() === "close";
+  return { method: first.split(" ", 1)[0], fields, length, last };
+}
+
+let utf8: TextDecoder | undefined; // some runtimes that only submit jobs lack the class
+
+export class ReceivedJob implements RunningJob {
+  readonly id: string;
+  readonly attempt: number;
+  readonly token: string;
+  readonly contentType: string;
+  readonly headers = Object.create(null) as Record<string, string>; // a header can have the name "constructor"
+  readonly trace: RunningJob["trace"] = {};
+  readonly #cancellation = new AbortController();
+
+  constructor(fields: Map<string, string>, readonly body: Uint8Array) {
+    this.id = fields.get("workpull-id") ?? "";
+    this.attempt = Number(fields.get("workpull-attempt") ?? 1);
+    this.token = fields.get("workpull-token") ?? "";
+    this.contentType = fields.get("content-type") ?? "";
+    for (const [name, value] of fields) {
+      if (name.startsWith(prefix)) this.headers[name.slice(prefix.length)] = value;
+      else if (name === "traceparent" || name === "tracestate") this.trace[name] = value;
+    }
+  }
+
+  get signal(): AbortSignal {
+    return this.#cancellation.signal;
+  }
+
+  // These two are properties, so that a handler can destructure its job.
+  readonly text = (): string => {
+    try {
+      return (utf8 ??= new TextDecoder("utf-8", { fatal: true })).decode(this.body);
+    } catch (cause) {
+      throw new Dead(`the body is not UTF-8: ${(cause as Error).message}`, { cause });
+    }
+  };
+
+  readonly json = <T>(): T => {
+    const text = this.text();
+    try {
+      return JSON.parse(text) as T;
+    } catch (cause) {
+      throw new Dead(`the body is not JSON: ${(cause as Error).message}`, { cause });
+    }
+  };
+
+  cancel(): void {
+    this.#cancellation.abort(new DOMException("the job is canceled or has timed out", "AbortError"));
+  }
+}

@@ -1,0 +1,36 @@
+import { type Answer, type RunningJob } from "./handler";
+interface Bytes extends Uint8Array {
+    indexOf(value: number | string, from?: number): number;
+    subarray(start?: number, end?: number): Bytes;
+    toString(encoding?: "utf8", start?: number, end?: number): string;
+}
+export interface Socket {
+    readonly writable: boolean;
+    on(event: "data", listener: (chunk: Bytes) => void): Socket;
+    on(event: "end" | "error" | "close", listener: () => void): Socket;
+    write(data: string | Uint8Array): void;
+    destroySoon(): void;
+}
+/** Carries one job at a time. It stays open until the answer, because the agent keeps the job's slot that long. */
+export declare class Connection {
+    #private;
+    constructor(socket: Socket, received: (job: ReceivedJob) => void, canceled: () => void);
+    answer({ status, body, contentType, retryAfter }: Answer): void;
+    closeWhenIdle(): void;
+}
+export declare class ReceivedJob implements RunningJob {
+    #private;
+    readonly body: Uint8Array;
+    readonly id: string;
+    readonly attempt: number;
+    readonly token: string;
+    readonly contentType: string;
+    readonly headers: Record<string, string>;
+    readonly trace: RunningJob["trace"];
+    constructor(fields: Map<string, string>, body: Uint8Array);
+    get signal(): AbortSignal;
+    readonly text: () => string;
+    readonly json: <T>() => T;
+    cancel(): void;
+}
+export {};

@@ -1,0 +1,160 @@
+"use strict";
+// The part of HTTP that the agent speaks. node:http closes a connection as soon as the agent cancels its job, which
+// frees the job's slot while the handler still runs.
+Object.defineProperty(exports, "__esModule", { value: true });
+exports.ReceivedJob = exports.Connection = void 0;
+const handler_1 = require("./handler");
+const maxHead = 1 << 20; // bytes; both are above what a producer accepts
+const maxBody = 64 << 20;
+const prefix = "workpull-header-";
+const phrases = {
+    200: "OK", 400: "Bad Request", 405: "Method Not Allowed", 422: "Unprocessable Content", 429: "Too Many Requests",
+    500: "Internal Server Error", 503: "Service Unavailable",
+};
+/** Carries one job at a time. It stays open until the answer, because the agent keeps the job's slot that long. */
+class Connection {
+    #socket;
+    #received;
+    #chunks = [];
+    #size = 0;
+    #head; // of the request whose body is arriving
+    #job; // until its answer
+    #last = false;
+    constructor(socket, received, canceled) {
+        this.#socket = socket;
+        this.#received = received;
+        const ended = () => {
+            this.closeWhenIdle();
+            if (!this.#job)
+                return;
+            this.#job.cancel();
+            canceled();
+        };
+        socket.on("data", (chunk) => this.#read(chunk)).on("end", ended).on("error", ended);
+    }
+    answer({ status, body = "", contentType, retryAfter }) {
+        this.#job = undefined;
+        if (!this.#socket.writable)
+            return;
+        let head = `HTTP/1.1 ${status} ${phrases[status]}\r\nContent-Length: ${Buffer.byteLength(body)}\r\n`;
+        if (contentType)
+            head += `Content-Type: ${contentType}\r\n`;
+        if (retryAfter)
+            head += `Retry-After: ${retryAfter}\r\n`;
+        head += this.#last ? "Connection: close\r\n\r\n" : "\r\n";
+        for (const part of typeof body === "string" ? [head + body] : [head, body])
+            this.#socket.write(part);
+        if (this.#last)
+            this.#socket.destroySoon();
+    }
+    closeWhenIdle() {
+        this.#last = true;
+        if (!this.#job && this.#socket.writable)
+            this.#socket.destroySoon();
+    }
+    #read(chunk) {
+        if (this.#job || !this.#socket.writable)
+            return this.closeWhenIdle(); // the agent sends nothing before the answer
+        this.#chunks.push(chunk);
+        this.#size += chunk.length;
+        try {
+            this.#head ??= this.#takeHead();
+        }
+        catch (error) {
+            this.#last = true;
+            return this.answer((0, handler_1.textAnswer)(400, error.message));
+        }
+        const head = this.#head;
+        if (!head || this.#size < head.length)
+            return;
+        const body = this.#joined().subarray(0, head.length);
+        this.#last ||= head.last || this.#size > head.length;
+        [this.#head, this.#chunks, this.#size] = [undefined, [], 0];
+        if (head.method === "POST")
+            this.#received((this.#job = new ReceivedJob(head.fields, body)));
+        else
+            this.answer({ status: head.method === "GET" || head.method === "HEAD" ? 200 : 405 }); // a readyPath, or a probe
+    }
+    #joined() {
+        if (this.#chunks.length > 1)
+            this.#chunks = [Buffer.concat(this.#chunks)];
+        return this.#chunks[0];
+    }
+    #takeHead() {
+        const bytes = this.#joined();
+        const end = bytes.indexOf("\r\n\r\n");
+        if ((end < 0 ? bytes.length : end) >= maxHead)
+            throw new Error("the headers are too large; wanted at most 1 MiB");
+        if (end < 0)
+            return undefined;
+        this.#chunks = [bytes.subarray(end + 4)];
+        this.#size -= end + 4;
+        return parseHead(bytes.toString("utf8", 0, end));
+    }
+}
+exports.Connection = Connection;
+function parseHead(text) {
+    const [first, ...lines] = text.split("\r\n");
+    const fields = new Map();
+    for (const line of lines) {
+        const colon = line.indexOf(":");
+        fields.set(line.slice(0, colon).toLowerCase(), line.slice(colon + (line[colon + 1] === " " ? 2 : 1)));
+    }
+    const length = Number(fields.get("content-length") ?? 0);
+    if (fields.has("transfer-encoding") || !Number.isInteger(length) || length < 0 || length > maxBody) {
+        throw new Error("the body's length is invalid; wanted a Content-Length of at most 64 MiB");
+    }
+    if (!/^\d+$/.test(fields.get("workpull-attempt") ?? "1"))
+        throw new Error("Workpull-Attempt is invalid; wanted a number");
+    const last = !first.endsWith(" HTTP/1.1") || fields.get("connection")?.toLowerCase() === "close";
+    return { method: first.split(" ", 1)[0], fields, length, last };
+}
+let utf8; // some runtimes that only submit jobs lack the class
+class ReceivedJob {
+    body;
+    id;
+    attempt;
+    token;
+    contentType;
+    headers = Object.create(null); // a header can have the name "constructor"
+    trace = {};
+    #cancellation = new AbortController();
+    constructor(fields, body) {
+        this.body = body;
+        this.id = fields.get("workpull-id") ?? "";
+        this.attempt = Number(fields.get("workpull-attempt") ?? 1);
+        this.token = fields.get("workpull-token") ?? "";
+        this.contentType = fields.get("content-type") ?? "";
+        for (const [name, value] of fields) {
+            if (name.startsWith(prefix))
+                this.headers[name.slice(prefix.length)] = value;
+            else if (name === "traceparent" || name === "tracestate")
+                this.trace[name] = value;
+        }
+    }
+    get signal() {
+        return this.#cancellation.signal;
+    }
+    // These two are properties, so that a handler can destructure its job.
+    text = () => {
+        try {
+            return (utf8 ??= new TextDecoder("utf-8", { fatal: true })).decode(this.body);
+        }
+        catch (cause) {
+            throw new handler_1.Dead(`the body is not UTF-8: ${cause.message}`, { cause });
+        }
+    };
+    json = () => {
+        const text = this.text();
+        try {
+            return JSON.parse(text);
+        }
+        catch (cause) {
+            throw new handler_1.Dead(`the body is not JSON: ${cause.message}`, { cause });
+        }
+    };
+    cancel() {
+        this.#cancellation.abort(new DOMException("the job is canceled or has timed out", "AbortError"));
+    }
+}
+exports.ReceivedJob = ReceivedJob;

@@ -1,0 +1,98 @@
+// Serves a function as the HTTP handler of a pool. docs/guides/node.md has the rules.
+
+import { Connection, type ReceivedJob, type Socket } from "./connection";
+import { builtin } from "./exchange";
+import { type Handler, run, textAnswer } from "./handler";
+
+interface Listener {
+  listen(options: { port: number; host: string; backlog: number }, listening: () => void): void;
+  on(event: "error", listener: (error: Error) => void): void;
+  close(): void;
+}
+
+type Net = { createServer(options: { allowHalfOpen: boolean; noDelay: boolean }, accept: (socket: Socket) => void): Listener };
+
+declare const process: {
+  env: Record<string, string | undefined>;
+  on(event: "SIGTERM" | "exit", listener: () => void): void;
+  exit(code?: number): never;
+};
+
+const exitGraceMs = 3000; // for canceled handlers and the program's own end, after SIGTERM
+const backlog = 4096; // connections that arrive together
+
+/**
+ * Calls a function with each job. Jobs arrive only from this call on. It resolves after SIGTERM and the last job.
+ * The process then has 3 s to end by itself.
+ */
+export async function serve(handler: Handler): Promise<void> {
+  if (typeof handler !== "function") throw new TypeError(`the handler cannot be called with a job; wanted a function, not ${typeof handler}`);
+  const { PORT = "", WORKPULL_CONCURRENCY } = process.env;
+  if (!/^\d+$/.test(PORT) || Number(PORT) < 1 || Number(PORT) > 65535) {
+    throw new Error(`the variable PORT is "${PORT}"; wanted a port, which a pool with \`worker: {handler: {http: {}}}\` sets, ` +
+      "also in `kubectl workpull dev`");
+  }
+  const server = new Server(handler, Number(WORKPULL_CONCURRENCY) || Infinity);
+  const listener = ((await builtin("node:net")) as Net).createServer({ allowHalfOpen: true, noDelay: true }, (socket) => server.accept(socket));
+  await new Promise<void>((resolve, reject) => {
+    listener.on("error", (cause) => reject(new Error(`cannot listen on port ${PORT}: ${cause.message}; wanted a free port in handler.http.port`)));
+    listener.listen({ port: Number(PORT), host: "127.0.0.1", backlog }, resolve);
+  });
+  process.on("exit", () => server.reportExit());
+  await new Promise<void>((resolve) => process.on("SIGTERM", resolve));
+  listener.close();
+  await server.drain();
+}
+
+/** Admits jobs, and waits for them at the end. */
+class Server {
+  readonly #connections = new Set<Connection>();
+  readonly #jobs = new Set<ReceivedJob>();
+  readonly #ids = new Set<string>();
+  #changed = () => {};
+
+  constructor(readonly handler: Handler, readonly concurrency: number) {}
+
+  accept(socket: Socket): void {
+    const connection: Connection = new Connection(socket, (job) => void this.#received(connection, job), () => this.#changed());
+    this.#connections.add(connection);
+    socket.on("close", () => {
+      this.#connections.delete(connection);
+      this.#changed();
+    });
+  }
+
+  async #received(connection: Connection, job: ReceivedJob): Promise<void> {
+    const later = (status: number, reason: string) => connection.answer({ ...textAnswer(status, reason), retryAfter: 1 });
+    const { id } = job;
+    // An agent that has restarted does not know the handlers that still run.
+    if (this.#jobs.size >= this.concurrency) return later(503, "the handlers of earlier jobs have not stopped");
+    if (id && this.#ids.has(id)) return later(429, "an earlier run of the job has not stopped");
+    this.#jobs.add(job);
+    this.#ids.add(id);
+    const answer = await run(this.handler, job);
+    this.#jobs.delete(job);
+    this.#ids.delete(id);
+    connection.answer(answer);
+    this.#changed();
+  }
+
+  /** Waits for the jobs. In a pod they are already canceled, because the agent exits before the SIGTERM. */
+  async drain(): Promise<void> {
+    for (const connection of this.#connections) connection.closeWhenIdle();
+    const ended = () => this.#jobs.size + this.#connections.size === 0;
+    await this.#until(() => ended() || (this.#jobs.size > 0 && [...this.#jobs].every((job) => job.signal.aborted)));
+    // The jobs now run elsewhere, and an open database connection would keep the process.
+    const limit = setTimeout(() => (this.#jobs.size > 0 ? process.exit(1) : process.exit()), exitGraceMs) as unknown as { unref(): void };
+    await this.#until(ended);
+    limit.unref();
+  }
+
+  async #until(reached: () => boolean): Promise<void> {
+    while (!reached()) await new Promise<void>((resolve) => (this.#changed = resolve));
+  }
+
+  reportExit(): void {
+    if (this.#jobs.size > 0) console.error("exiting, although the handlers of these jobs have not stopped: %j", [...this.#ids]);
+  }
+}
