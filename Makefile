@@ -192,12 +192,13 @@ lint-go: $(GOLANGCI_LINT)
 
 .PHONY: lint-js
 lint-js: $(JS_TOOLS)
-	NODE_PATH=$(JS_TOOLS) $(JS_TOOLS)/.bin/eslint --config tools/js/eslint.config.cjs internal/page/static client bench/peers
+	NODE_PATH=$(JS_TOOLS) $(JS_TOOLS)/.bin/eslint --config tools/js/eslint.config.cjs internal/page/static client bench/peers examples/node cmd/kubectl-workpull/testdata/serve
 	$(JS_TOOLS)/.bin/tsc --project tools/js
 	$(JS_TOOLS)/.bin/tsc --project client/typescript --noEmit
 	$(JS_TOOLS)/.bin/tsc --project tools/js/tsconfig.node.json --typeRoots $(JS_TOOLS)/@types
 
 PYTHON_CLIENT := client/python/workpull $(wildcard client/python/*.py client/testdata/*.py) test/e2e/caller.py
+PYTHON_CLIENT += examples/python/worker.py cmd/kubectl-workpull/testdata/serve/handlers.py
 
 .PHONY: lint-python
 lint-python: python-linters-setup
@@ -386,6 +387,7 @@ BULLMQ := $(BIN)/bench-js-$(firstword $(shell cksum bench/peers/package-lock.jso
 bench-product: build postgres-setup languages-setup redis-setup $(BULLMQ) ## Measure jobs from submission over HTTP to done beside other job queues, memory and HTTP handlers: a table, and .bench/product.jsonl
 	mkdir -p .bench
 	cd bench/peers && $(GO_BUILD) -o $(CURDIR)/build/bench/peers .
+	cd examples/node && npm install --offline --no-audit --no-fund
 	cd bench && NODE_PATH=$(BULLMQ) go run ./product -dir $(CURDIR)/.bench -run '$(BENCH)' -out $(CURDIR)/.bench/product.jsonl $(BENCH_FLAGS)
 
 .PHONY: bench-headline

@@ -20,15 +20,18 @@ var (
 )
 
 // handlers run in the folder of the examples.
-var handlers = []struct{ name, command string }{{"Python", "python3 python/worker.py"}, {"Node.js", "node node/worker.mjs"}}
+var handlers = []struct{ name, command string }{
+	{"Python", "env PYTHONPATH=../client/python python3 python/worker.py"},
+	{"Node.js", "node node/worker.mjs"},
+}
 
-func experiments(at folders) []series.Experiment {
+func experiments(at folders, backlog int) []series.Experiment {
 	all := append(headlineExperiments(at),
 		single(at, "submit to done, 1 client, PostgreSQL", setup{postgres: true}, submitToDone(oneClient)),
 		listExperiment(at), closedExperiment(at, "batches of 1,000", batches), closedExperiment(at, "64 clients", manyClients))
 	for _, h := range handlers {
 		for _, http := range []string{"keepAlive: false", keepAlive} {
-			all = append(all, single(at, "HTTP handler: "+h.name+" example, "+http, setup{handler: h.command, http: http}, fromBacklog(`{"name":"Ann"}`)))
+			all = append(all, single(at, "HTTP handler: "+h.name+" example, "+http, setup{handler: h.command, http: http}, fromBacklog(backlog, `{"name":"Ann"}`)))
 		}
 	}
 	return all
@@ -112,8 +115,8 @@ func withPeak(measure measurement) measurement {
 }
 
 // fromBacklog starts the worker when all jobs are submitted, and measures the rate at which they are confirmed.
-func fromBacklog(body string) measurement {
-	l := load.Load{Jobs: 20_000, Clients: 1, Batch: 1000}
+func fromBacklog(jobs int, body string) measurement {
+	l := load.Load{Jobs: jobs, Clients: 1, Batch: 1000}
 	return func(ctx context.Context, s *system) ([]float64, error) {
 		if _, err := s.submit(ctx, l, func() string { return body }); err != nil {
 			return nil, err
@@ -125,8 +128,15 @@ func fromBacklog(body string) measurement {
 		if err != nil {
 			return nil, err
 		}
+		before, err := readCosts()
+		if err != nil {
+			return nil, err
+		}
 		begun := time.Now()
 		_, err = s.await(ctx, fmt.Sprint(l.Jobs, " jobs are confirmed"), func(now status) bool { return now.Confirmed >= l.Jobs })
-		return []float64{float64(l.Jobs-first.Confirmed) / time.Since(begun).Seconds()}, err
+		perSecond := float64(l.Jobs-first.Confirmed) / time.Since(begun).Seconds()
+		after, unread := readCosts()
+		s.run.Note("%s", after.perJob(before, l.Jobs-first.Confirmed))
+		return []float64{perSecond}, errors.Join(err, unread)
 	}
 }

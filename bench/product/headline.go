@@ -22,8 +22,8 @@ import (
 // headline begins the name of each measure in this file, so that one expression selects them.
 const headline = "headline: "
 
-// emptyNode is the Node.js example's server with an empty handler.
-const emptyNode = `node --input-type=module -e "$(cat node/worker.mjs; echo 'handle = async () => {};')"`
+// emptyNode serves an empty handler with the TypeScript package.
+const emptyNode = `node -e 'require("../client/typescript").serve(async () => {})'`
 
 // keepAlive is the examples' setting in handler.http.
 const keepAlive = "keepAlive: true"

@@ -36,6 +36,7 @@ const profileVariable = "BENCH_PROFILE"
 func main() {
 	var at folders
 	var plot string
+	var backlog int
 	(&series.Command{
 		Name: "product",
 		Runs: 3,
@@ -44,9 +45,10 @@ func main() {
 			flags.StringVar(&at.examples, "examples", "../examples", "folder of the examples")
 			flags.StringVar(&at.stores, "dir", os.TempDir(), "folder for the embedded queues, and for the files of NATS and Redis")
 			flags.StringVar(&at.peers, "peers", "../build/bench/peers", "program that runs the peers")
+			flags.IntVar(&backlog, "backlog", 20_000, "jobs for each example of an HTTP handler")
 			flags.StringVar(&plot, "plot", "", "file for an SVG of the ratios")
 		},
-		Experiments: func() []series.Experiment { return experiments(at) },
+		Experiments: func() []series.Experiment { return experiments(at, backlog) },
 		Report: func(rows []series.Row) error {
 			if plot == "" {
 				return nil

@@ -16,87 +16,72 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/dev"
-	"github.com/workpull/operator/internal/testing/programs"
 )
 
-func TestExamplesGreet(t *testing.T) {
+func TestExamplesGreetAndFinishTheirJobAfterCtrlC(t *testing.T) {
 	t.Parallel()
-	eachExample(t, func(t *testing.T, p *plugin) {
-		p.submitJSON("grüße", `{"name":"Zoë"}`)
-		require.JSONEq(t, `{"greeting":"Hello, Zoë!"}`, p.do("result jobs grüße --wait"))
-		p.awaitLog("| job grüße attempt 1 done\n")
-		require.Regexp(t, `(?s)\| job grüße attempt 1 started\n.*\| Hello, Zoë!\n`, p.log())
-	})
-}
-
-func TestExamplesMakeAnInvalidJobDeadAtOnce(t *testing.T) {
-	t.Parallel()
-	eachExample(t, func(t *testing.T, p *plugin) {
-		for i, c := range []struct{ body, reason string }{
-			{`Ann`, "the body is not JSON"},
-			{`null`, "the job has no name"},
-			{`{"name":7}`, "the job has no name"},
-			{`{"name":"Ann","seconds":"1"}`, "seconds must be a number"},
-			{`{"name":"Ann","seconds":-1}`, "seconds must be a number"},
-		} {
-			id := fmt.Sprint("invalid-", i)
-			p.submitJSON(id, c.body)
-			job := p.awaitJob(id, "dead")
-			require.Equal(t, 1, job.Attempt, c.body)
-			require.Contains(t, job.Reason, c.reason, c.body)
-		}
-	})
-}
-
-func TestExamplesRunAJobAgainAfterTheirProcessIsKilled(t *testing.T) {
-	t.Parallel()
-	eachExample(t, func(t *testing.T, p *plugin) {
-		// On a stalled machine, a job can end before the kill. Then a longer job follows.
-		for seconds := 1; ; seconds *= 2 {
-			id := fmt.Sprint("killed-", seconds)
-			p.submitJSON(id, fmt.Sprintf(`{"name":"Ann","seconds":%d}`, seconds))
-			p.awaitLog("| job " + id + " attempt 1 started\n")
-			kill(t, p.awaitNumber(`(?s).*\| handler (\d+)\n`))
-			p.awaitJob(id, "confirmed")
-			if p.awaitNumber(`\| job `+id+` attempt (\d+) done\n`) > 1 {
-				return
-			}
-		}
-	})
-}
-
-func TestExamplesFinishTheirJobAfterCtrlC(t *testing.T) {
-	t.Parallel()
-	eachExample(t, func(t *testing.T, p *plugin) {
-		p.submitJSON("a", `{"name":"Ann","seconds":2}`)
-		p.awaitLog("| job a attempt 1 started\n")
-		p.ctrlC()
-		require.Zero(t, p.exitCode())
-		require.Contains(t, p.log(), "| job a attempt 1 done\n")
-		require.True(t, gone(p.awaitNumber(`\| handler (\d+)\n`)), "the handler has ended")
-	})
-}
-
-// eachExample runs check on each example that takes JSON jobs. A handler's process logs "handler <pid>" first.
-func eachExample(t *testing.T, check func(*testing.T, *plugin)) {
-	t.Helper()
-	for _, example := range []struct {
-		folder      string
-		interpreter programs.Program
-		program     string
-	}{
-		{"python", programs.Python, "worker.py"},
-		{"node", programs.Node, "worker.mjs"},
-		{"pull", programs.Python, "worker.py"},
-	} {
-		t.Run(example.folder, func(t *testing.T) {
+	for folder, script := range map[string]string{"python": "worker.py", "node": "worker.mjs", "pull": "worker.py"} {
+		t.Run(folder, func(t *testing.T) {
 			t.Parallel()
-			programs.Need(t, example.interpreter)
-			// With this timeout, a stalled machine cannot end a drain.
-			dir := copyExample(t, example.folder, "1h")
-			check(t, start(t, dir, fmt.Sprintf(`--run=greeters=echo "handler $$"; exec %s %s`, example.interpreter, example.program)))
+			p := startExample(t, folder, script)
+			p.submitJSON("grüße", `{"name":"Zoë"}`)
+			require.JSONEq(t, `{"greeting":"Hello, Zoë!"}`, p.do("result jobs grüße --wait"))
+			p.awaitLog("| job grüße attempt 1 done\n")
+			require.Regexp(t, `(?s)\| job grüße attempt 1 started\n.*\| Hello, Zoë!\n`, p.log())
+			p.requireDeadAtOnce(map[string]string{`Ann`: "the body is not JSON", `null`: "the job has no name", `{}`: "the job has no name"})
+
+			p.submitJSON("a", `{"name":"Ann","seconds":2}`)
+			p.awaitLog("| job a attempt 1 started\n")
+			p.ctrlC()
+			require.Zero(t, p.exitCode())
+			require.Contains(t, p.log(), "| job a attempt 1 done\n")
+			require.True(t, gone(p.awaitNumber(`\| handler (\d+)\n`)), "the handler has ended")
 		})
 	}
+}
+
+func TestPullExampleRefusesInvalidJobsAndRunsAJobAgainAfterAKill(t *testing.T) {
+	t.Parallel()
+	p := startExample(t, "pull", "worker.py")
+	p.requireDeadAtOnce(map[string]string{
+		`{"name":7}`:                   "the job has no name",
+		`{"name":"Ann","seconds":"1"}`: "seconds must be a number",
+		`{"name":"Ann","seconds":-1}`:  "seconds must be a number",
+	})
+	// On a stalled machine, a job can end before the kill. Then a longer job follows.
+	for seconds := 1; ; seconds *= 2 {
+		id := fmt.Sprint("killed-", seconds)
+		p.submitJSON(id, fmt.Sprintf(`{"name":"Ann","seconds":%d}`, seconds))
+		p.awaitLog("| job " + id + " attempt 1 started\n")
+		kill(t, p.awaitNumber(`(?s).*\| handler (\d+)\n`))
+		p.awaitJob(id, "confirmed")
+		if p.awaitNumber(`\| job `+id+` attempt (\d+) done\n`) > 1 {
+			return
+		}
+	}
+}
+
+// requireDeadAtOnce submits bodies, and checks a part of the reason of each.
+func (p *plugin) requireDeadAtOnce(reasons map[string]string) {
+	p.t.Helper()
+	for body, reason := range reasons {
+		id := fmt.Sprintf("invalid-%x", body)
+		p.submitJSON(id, body)
+		job := p.awaitJob(id, "dead")
+		require.Equal(p.t, 1, job.Attempt, body)
+		require.Contains(p.t, job.Reason, reason, body)
+	}
+}
+
+// startExample runs an example that takes JSON jobs. Its process logs "handler <pid>" first.
+func startExample(t *testing.T, folder, script string) *plugin {
+	t.Helper()
+	// With this timeout, a stalled machine cannot end a drain.
+	dir := copyExample(t, folder, "1h")
+	for _, name := range []string{"package.json", "package-lock.json"} { // start takes each JSON file for a manifest
+		require.NoError(t, os.RemoveAll(filepath.Join(dir, name)))
+	}
+	return start(t, dir, `--run=greeters=echo "handler $$"; `+withPackage(t, dir, script))
 }
 
 // copyExample returns a copy of an example's folder, whose pool has this drain timeout.
