@@ -158,7 +158,7 @@ func (c *Collection) receive(a answers) error {
 		c.Answered(j.Line, j.ID, o)
 		if o.Problem == "" || o.Job != nil { // the latter is known, and dead or dropped
 			c.open = append(c.open, open)
-		} else if err := c.end(open, Refused, o.Refusal.Error(), job.Result{}); err != nil {
+		} else if err := c.end(open, Refused, o.Error(), job.Result{}); err != nil {
 			return err
 		}
 	}

@@ -4,18 +4,17 @@ from importlib import import_module
 from typing import TYPE_CHECKING
 
 from ._client import Client
+from ._handler import Canceled, Dead, RunningJob, Snooze
 from ._types import BatchError, Job, JobInfo, Receipt, RefusedError, Result, UnavailableError, WorkpullError
 
 __all__ = ["AsyncClient", "BatchError", "Canceled", "Client", "Dead", "Job", "JobInfo", "Receipt", "RefusedError", "Result",
            "RunningJob", "Snooze", "UnavailableError", "WorkpullError", "by_kind", "serve", "serve_async"]
 
 # These modules need asyncio, which takes longer to import than all the rest.
-_LAZY = {"AsyncClient": "_async_client", "Canceled": "_handler", "Dead": "_handler", "RunningJob": "_handler", "Snooze": "_handler",
-         "by_kind": "_kinds", "serve": "_serve", "serve_async": "_serve"}
+_LAZY = {"AsyncClient": "_async_client", "by_kind": "_kinds", "serve": "_serve", "serve_async": "_serve"}
 
 if TYPE_CHECKING:
     from ._async_client import AsyncClient
-    from ._handler import Canceled, Dead, RunningJob, Snooze
     from ._kinds import by_kind
     from ._serve import serve, serve_async
 else:

@@ -17,6 +17,8 @@ from pathlib import PurePath
 from typing import Any, NamedTuple
 from uuid import UUID
 
+from ._types import Result
+
 _log = logging.getLogger("workpull")
 
 _MAX_REASON = 4000  # characters; the agent keeps 1 KiB
@@ -118,8 +120,6 @@ CANCELED = Answer(500, b"the job is canceled")
 
 
 def answer_to_result(job: RunningJob, value: object) -> Answer:
-    from . import Result  # the package imports this module
-
     try:
         if value is None:
             return Answer(200, content_type="")
