@@ -112,6 +112,7 @@ async function answerToResult(value: unknown): Promise<Answer> {
   if (typeof value === "string") return textAnswer(200, value);
   const bytes = (body: Uint8Array, type = "") => ({ status: 200, body, contentType: type || "application/octet-stream" });
   try {
+    if (isResult(value)) return bytes(value.body, value.contentType);
     switch (typeOf(value)) {
       case "Uint8Array":
         return bytes(value as Uint8Array);
@@ -129,6 +130,11 @@ async function answerToResult(value: unknown): Promise<Answer> {
   } catch (error) {
     throw new Failure(`the handler's result cannot be sent: ${messageOf(error)}`);
   }
+}
+
+/** Knows what Client.result returns, so that a job can pass on the result of another. */
+function isResult(value: Partial<RunningJob>): value is RunningJob {
+  return typeof value.json === "function" && typeof value.contentType === "string" && typeOf(value.body) === "Uint8Array";
 }
 
 /** Converts or refuses the values that JSON.stringify would silently turn into null or {}. */

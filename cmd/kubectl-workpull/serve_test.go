@@ -60,6 +60,7 @@ func servedCases() []servedCase {
 		{name: "text", always: true, kind: "text", body: "Grüße\n", result: "Grüße\n", contentType: textType},
 		{name: "bytes", kind: "bytes", body: large[:1<<20], result: large[:1<<20], contentType: "application/octet-stream"},
 		{name: "own content type", kind: "image", body: "\x89PNG", result: "\x89PNG", contentType: "image/png"},
+		{name: "another job's result", only: "node", kind: "forward", body: "hi", result: "hi", contentType: "a/b"},
 		{name: "collections", kind: "common", result: `{"set":[1],"map":{"a":1},"floats":[0.5]}`, contentType: jsonType},
 		{name: "no JSON value", kind: "function", failed: `^500: the handler's result cannot be sent: JSON has no value of the type [Ff]unction$`},
 		{name: "NaN", kind: "nan", failed: `^500: the handler's result cannot be sent: .*(NaN|float)`},

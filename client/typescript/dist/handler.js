@@ -88,6 +88,8 @@ async function answerToResult(value) {
         return (0, exports.textAnswer)(200, value);
     const bytes = (body, type = "") => ({ status: 200, body, contentType: type || "application/octet-stream" });
     try {
+        if (isResult(value))
+            return bytes(value.body, value.contentType);
         switch (typeOf(value)) {
             case "Uint8Array":
                 return bytes(value);
@@ -106,6 +108,10 @@ async function answerToResult(value) {
     catch (error) {
         throw new Failure(`the handler's result cannot be sent: ${messageOf(error)}`);
     }
+}
+/** Knows what Client.result returns, so that a job can pass on the result of another. */
+function isResult(value) {
+    return typeof value.json === "function" && typeof value.contentType === "string" && typeOf(value.body) === "Uint8Array";
 }
 /** Converts or refuses the values that JSON.stringify would silently turn into null or {}. */
 function plain(_, value) {

@@ -29,6 +29,7 @@ await serve(byKind({
   text: (job) => job.text(),
   bytes: (job) => job.body,
   image: (job) => new Blob([job.body], { type: "image/png" }),
+  forward: ({ body, text, json }) => ({ body, contentType: "a/b", text, json }), // as Client.result returns it
   common: () => ({ set: new Set([1]), map: new Map([["a", 1]]), floats: Float32Array.of(0.5) }),
   function: () => () => {},
   nan: () => [NaN],
