@@ -9,7 +9,6 @@ import json
 import types
 import typing
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import suppress
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
@@ -59,15 +58,17 @@ def by_kind(handlers: Mapping[str, Callable[..., object]]) -> Handler:
 def _with_body(kind: str, function: Callable[..., object]) -> Handler:
     try:
         signature = inspect.signature(function)
-        with suppress(TypeError):
-            signature.bind(None)
+        if not (parameter := _body_parameter(signature)):
             return function
-        name = list(signature.bind(None, None).arguments)[1]
-        decode = _Decoders().of(_annotation(function, signature.parameters[name]))
+        decode = _Decoders().of(_annotation(function, parameter))
     except (NameError, TypeError) as error:
         raise TypeError(f"the handler of the kind {_show(kind)} is invalid: {error}; wanted a function of (job) or (job, body)") from None
 
+    optional = parameter.default is not parameter.empty
+
     def handle(job: RunningJob) -> object:
+        if optional and not job.body:
+            return function(job)
         try:
             body = decode(job.json(), "the body")
         except RecursionError:
@@ -75,6 +76,17 @@ def _with_body(kind: str, function: Callable[..., object]) -> Handler:
         return function(job, body)
 
     return handle
+
+
+def _body_parameter(signature: inspect.Signature) -> inspect.Parameter | None:
+    """Return the second parameter, unless it has a default and no annotation, as in `lambda job, n=n`."""
+    for second in list(signature.parameters.values())[1:2]:
+        positional = second.kind in (second.POSITIONAL_ONLY, second.POSITIONAL_OR_KEYWORD)
+        if positional and (second.default is second.empty or second.annotation is not second.empty):
+            signature.bind(None, None)
+            return second
+    signature.bind(None)
+    return None
 
 
 def _annotation(function: Any, parameter: inspect.Parameter) -> Any:
@@ -108,6 +120,8 @@ class _Decoders:
             return lambda value, at: _construct(lambda: hint.model_validate_json(json.dumps(value)), hint, at)
         if isinstance(hint, type) and (dataclasses.is_dataclass(hint) or hasattr(hint, "__required_keys__")):
             return self._records.get(hint) or self._record(hint)
+        if _qualifier(hint):  # before Python 3.11, get_type_hints keeps those of typing_extensions
+            return self.of(arguments[0])
         if hasattr(hint, "__supertype__"):  # a NewType
             return self.of(hint.__supertype__)
         if origin in (typing.Union, types.UnionType):
@@ -143,9 +157,17 @@ class _Decoders:
             hints = {name: hints.get(name, Any) for name in parameters}
             required = {name for name, each in parameters.items() if each.default is each.empty}
         else:
-            required = set(record.__required_keys__)
+            # __required_keys__ misses the qualifiers under `from __future__ import annotations`.
+            marks = {name: _qualifier(hint) for name, hint in typing.get_type_hints(record, include_extras=True).items()}
+            required = {name for name, mark in marks.items() if mark == "Required" or not mark and name in record.__required_keys__}
         fields = {name: self.of(hint) for name, hint in hints.items()}
         return decode
+
+
+def _qualifier(hint: Any) -> str:
+    """Return "Required" or "NotRequired" for a field of a TypedDict that has one."""
+    name = getattr(typing.get_origin(hint), "_name", "")
+    return name if name in ("Required", "NotRequired") else ""
 
 
 def _mismatch(value: object, at: str, wanted: str) -> Undecodable:
