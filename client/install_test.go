@@ -39,6 +39,7 @@ func TestMain(m *testing.M) {
 func TestPythonPackage(t *testing.T) {
 	t.Parallel()
 	runToEnd(t, pythonScript(t, "python/test_workpull.py"))
+	runToEnd(t, pythonScript(t, "python/test_handler.py"))
 }
 
 func TestPythonPackageWithAiohttp(t *testing.T) {

@@ -107,7 +107,7 @@ func TestServe(t *testing.T) {
 			s.fillsEverySlot(p)
 			s.stopsACanceledJob(p, "hang", "stopped")
 			if s.name == "python threads" {
-				s.stopsACanceledJob(p, "lock", "acquired")
+				s.stopsACanceledJob(p, "lock", "released")
 			}
 			s.keepsTheSlotOfAJobThatIgnoresItsTimeout(p)
 			if strings.HasPrefix(s.name, "python") {

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import inspect
-import re
 import signal
 import sys
 import threading
@@ -17,10 +16,12 @@ from types import FrameType
 from typing import Any, TypeVar
 
 from ._handler import CANCELED, Answer, Canceled, Handler, RunningJob, answer_to_error, answer_to_result
+from ._interruption import may_interrupt
 
 _T = TypeVar("_T")
 _INTERRUPT_AGAIN = 0.02  # seconds
-_LOCKING_MODULES = ("concurrent", "importlib", "logging", "queue", "threading")
+_TRIES_UNTIL_BLOCKED = 25  # after these, the main thread is taken to wait for something that it does not have yet
+_UNDESCRIBED = Answer(500, b"the handler raised an exception that cannot be logged")
 _offloaded: contextvars.ContextVar[set[Future[Any]]] = contextvars.ContextVar("workpull_offloaded")
 
 
@@ -54,7 +55,7 @@ class Runner:
     def use_main_thread(self) -> None:
         """Count the main thread, which must then call work. Only there does a signal interrupt a blocking call."""
         self._threads += 1
-        signal.signal(signal.SIGURG, lambda *_: self._on_main.raise_if_due() if self._on_main else None)
+        signal.signal(signal.SIGURG, lambda _, frame: self._on_main.raise_if_due(frame) if self._on_main else None)
 
     def work(self) -> None:
         """Call plain handlers until close."""
@@ -89,7 +90,7 @@ class Run:
         self.job, self.ended, self._loop = job, ended, loop
         self.thread: int | None = None  # while a plain handler runs
         self._lock = threading.Lock()  # keeps the thread in this job while it is interrupted
-        self._interrupted = False
+        self._interrupted, self._tries = False, 0
         self._task: asyncio.Task[None] | None = None
         self._awaiting = False
 
@@ -109,7 +110,7 @@ class Run:
         try:
             try:
                 self.thread = threading.get_ident()
-                self.raise_if_due()
+                self.raise_if_due(None)
                 value = handler(self.job)
             finally:
                 with self._lock:
@@ -118,9 +119,9 @@ class Run:
         except BaseException as error:
             return self._answer_to(error)
 
-    def raise_if_due(self) -> None:
+    def raise_if_due(self, frame: FrameType | None) -> None:
         """Raise Canceled in the handler's own thread, at most once."""
-        if self.canceled and self._interruptible():
+        if self.canceled and self._interruptible() and may_interrupt(frame, Run.call.__code__, self._tries < _TRIES_UNTIL_BLOCKED):
             self._interrupted = True
             raise Canceled
 
@@ -134,10 +135,15 @@ class Run:
             if (thread := self.thread) is None or not self._interruptible():
                 return
             if thread == threading.main_thread().ident:
+                self._tries += 1
                 signal.pthread_kill(thread, signal.SIGURG)  # repeated, because one just before a blocking call does not end it
-            elif not _may_leave_a_lock(sys._current_frames()[thread]):
-                self._interrupted = True
-                ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(Canceled))
+            else:
+                throw, arguments = ctypes.pythonapi.PyThreadState_SetAsyncExc, (ctypes.c_ulong(thread), ctypes.py_object(Canceled))
+                place = _place_of(thread)
+                # The thread can move while its place is judged.
+                if may_interrupt(place[0], Run.call.__code__, spare_taking=True) and _place_of(thread) == place and self._interruptible():
+                    throw(*arguments)
+                    self._interrupted = True
         self._loop.call_later(_INTERRUPT_AGAIN, self._interrupt)
 
     def start_task(self, begin: Callable[[], Any]) -> None:
@@ -168,13 +174,15 @@ class Run:
             raise error
         if self.canceled and isinstance(error, (Canceled, asyncio.CancelledError)):
             return CANCELED
-        return answer_to_error(self.job, error)
+        try:
+            return answer_to_error(self.job, error)
+        except Exception:  # for want of memory, or from the user's logging; without an answer, the job would never end
+            return _UNDESCRIBED
 
 
-def _may_leave_a_lock(frame: FrameType) -> bool:
-    """Report whether an exception at this place could leave a lock held for ever, which would stop the other jobs."""
-    function, module = frame.f_code.co_name, str(frame.f_globals.get("__name__")).partition(".")[0]
-    return bool(re.search("acquire|release|__enter__|__exit__", function)) or module in _LOCKING_MODULES and function != "wait"
+def _place_of(thread: int) -> tuple[FrameType, int]:
+    frame = sys._current_frames()[thread]
+    return frame, frame.f_lasti
 
 
 class _Executor(ThreadPoolExecutor):

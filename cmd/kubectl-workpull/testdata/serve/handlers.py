@@ -90,14 +90,21 @@ async def hang_async(job: RunningJob) -> None:
 
 
 def lock(job: RunningJob) -> None:
-    """Is canceled while it takes a lock, as logging does."""
-    def acquire() -> None:
+    """Is canceled while it takes a lock, and must give it back."""
+    def slowly(word: str) -> None:
+        time.sleep(0.05)
+        print(job.id, word)
+
+    def take() -> None:
         print(job.id, "started")
         while not job._cancellation.is_set():
             time.sleep(0.01)
-        time.sleep(0.05)
-        print(job.id, "acquired")
-    acquire()
+        slowly("taken")
+    take()
+    try:
+        pass
+    finally:
+        slowly("released")
     while True:
         time.sleep(0.01)
 

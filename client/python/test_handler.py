@@ -1,0 +1,136 @@
+"""Tests the parts of serve that need no agent. cmd/kubectl-workpull/serve_test.go has the rest."""
+
+from __future__ import annotations
+
+import asyncio
+import importlib
+import logging
+import sys
+import tempfile
+import unittest
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager, suppress
+from pathlib import Path
+from typing import TypedDict
+
+from workpull import Dead, RunningJob, by_kind
+from workpull._handler import Answer
+from workpull._handler_run import Run
+from workpull._interruption import may_interrupt
+
+verdicts: dict[str, tuple[bool, bool]] = {}
+
+
+def call(handler: Callable[[], object]) -> None:
+    handler()
+
+
+class Here:
+    """Notes whether its caller may be interrupted without spare_taking, and with it."""
+
+    def __init__(self, name: str) -> None:
+        frame = sys._getframe()
+        verdicts[name] = may_interrupt(frame, call.__code__, False), may_interrupt(frame, call.__code__, True)
+
+    def close(self) -> None:
+        Here("close")
+
+
+@contextmanager
+def transaction() -> Iterator[None]:
+    Here("begin")
+    yield
+    Here("commit")
+
+
+def work() -> None:
+    Here("work")
+    Here("before try")
+    try:
+        Here("try")
+    finally:
+        Here("finally")
+    if not Here("condition before try"):
+        return
+    try:
+        raise OSError
+    except OSError:
+        Here("retry")
+    finally:
+        pass
+    with suppress(OSError):
+        try:
+            raise OSError
+        except OSError:
+            Here("rollback")
+            raise
+    with closing(Here("head of with")), transaction():
+        Here("with")
+    importlib.import_module("imported_by_a_job")
+
+
+class InterruptionTest(unittest.TestCase):
+    def test_spares_cleanups_imports_and_what_a_thread_takes(self) -> None:
+        with tempfile.TemporaryDirectory() as folder:
+            Path(folder, "imported_by_a_job.py").write_text(f"import {__name__} as test\ntest.Here('import')")
+            sys.path.append(folder)
+            try:
+                pass
+            finally:  # what lies below the handler does not count
+                call(work)
+        self.assertEqual(verdicts, {
+            **dict.fromkeys(["work", "try", "retry", "with"], (True, True)),
+            **dict.fromkeys(["before try", "condition before try", "head of with", "begin"], (True, False)),
+            **dict.fromkeys(["finally", "rollback", "commit", "close", "import"], (False, False))})
+
+
+class RunTest(unittest.TestCase):
+    def test_a_failure_that_cannot_be_logged_is_answered(self) -> None:
+        def exhausted(_: object) -> bool:
+            raise MemoryError
+
+        logging.getLogger("workpull").addFilter(exhausted)
+        self.addCleanup(logging.getLogger("workpull").removeFilter, exhausted)
+        with closing(asyncio.new_event_loop()) as loop:
+            answer = Run(RunningJob(), loop, print).call(exhausted)
+        self.assertEqual(answer, Answer(500, b"the handler raised an exception that cannot be logged"))
+
+
+class Mail(TypedDict):
+    to: str
+
+
+if sys.version_info >= (3, 11):
+    from typing import NotRequired, Required
+
+    class Cc(TypedDict):
+        cc: NotRequired[str]
+
+    class Letter(Cc, total=False):
+        to: Required[str]
+
+
+def run(function: Callable[..., object], body: bytes) -> object:
+    return by_kind({"a": function})(RunningJob(headers={"kind": "a"}, body=body))
+
+
+class KindsTest(unittest.TestCase):
+    def test_a_body_with_a_default(self) -> None:
+        def send(_: RunningJob, mail: Mail | None = None) -> object:
+            return mail
+
+        self.assertEqual(run(send, b'{"to": "ann"}'), {"to": "ann"})
+        self.assertIsNone(run(send, b""))
+        self.assertEqual(run(lambda _, n=7: n, b"1"), 7)
+
+    if sys.version_info >= (3, 11):
+        def test_qualifiers_in_postponed_annotations(self) -> None:
+            def send(_: RunningJob, letter: Letter) -> object:
+                return letter
+
+            self.assertEqual(run(send, b'{"to": "ann"}'), {"to": "ann"})
+            self.assertRaisesRegex(Dead, 'no field "to"', run, send, b'{"cc": "bob"}')
+
+
+if __name__ == "__main__":
+    unittest.main()
