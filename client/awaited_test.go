@@ -65,7 +65,7 @@ func awaitResults(t *testing.T, url string, results, seconds int, work func()) {
 	}()
 	t.Cleanup(func() {
 		_ = script.Process.Kill() // it may have ended
-		_ = <-ended //nolint:staticcheck // only the end matters
+		_ = <-ended               //nolint:staticcheck // only the end matters
 	})
 	t.Log(strings.TrimSpace(await.Value(t, "the submissions return", line)))
 	work()
