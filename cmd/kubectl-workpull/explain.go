@@ -146,7 +146,7 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 	}
 	switch {
 	case j.State == job.Confirmed:
-		f.adviseResult(p, j)
+		f.adviseResult(ctx, p, j)
 	case j.State == job.Scheduled:
 		f.note("Run it now: %s", f.jobCommand("redrive", p, id))
 	case j.State == job.Dead && httpapi.PastDeadline(&j):

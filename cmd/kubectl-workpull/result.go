@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 
 	"github.com/spf13/cobra"
 
@@ -89,9 +90,22 @@ func (f *resultFlags) fetch(ctx context.Context, p *site.Producer, id string) (j
 	})
 }
 
-// adviseResult prints the command for a job's result, if the producer keeps results.
-func (c *connection) adviseResult(p *site.Producer, j job.Info) {
-	if j.Result != "" {
+// adviseResult prints the command for a job's result, or why there is none, if the producer keeps results.
+// Only a request for the result shows that. Without a quick answer, the command is printed.
+func (c *connection) adviseResult(ctx context.Context, p *site.Producer, j job.Info) {
+	if j.Result == "" {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, topTimeout)
+	defer cancel()
+	once := p.Client
+	once.Patience, once.Waiting = 0, nil
+	switch result, err := once.Result(ctx, j.ID); {
+	case httpapi.Refused(err, http.StatusGone), httpapi.Refused(err, http.StatusNotImplemented):
+		c.note("Note: %s.", display.Cell(err.Error(), 500))
+	case err == nil && len(result.Body) == 0:
+		c.note("It has no result.")
+	default:
 		c.note("Get its result: %s", c.jobCommand("result", p, j.ID))
 	}
 }

@@ -41,6 +41,11 @@ func TestResultKeepsItsBytesOrSaysWhyThereIsNone(t *testing.T) {
 		require.Empty(t, out, c.arguments)
 		require.Contains(t, report, c.report)
 	}
+	for id, why := range map[string]string{"large": "so it was not kept", "empty": "It has no result."} {
+		_, report = p.paste(0, "kubectl workpull explain jobs --url $URL "+id)
+		require.Contains(t, report, why)
+		require.NotContains(t, report, "Get its result")
+	}
 	p.do("cancel jobs held")
 	out, _ := p.paste(1, result+"held --wait -o json")
 	require.Contains(t, out, `{"id":"held","status":410,"error":"job \"held\" was canceled or dropped"`)

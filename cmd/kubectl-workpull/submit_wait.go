@@ -50,7 +50,7 @@ func (f *submitFlags) await(ctx context.Context, p *site.Producer, run *submit.R
 		f.note("See why: %s", f.command("jobs", p.Name, "--by", "reason"))
 	}
 	if len(f.data) > 0 {
-		f.adviseResult(p, confirmed)
+		f.adviseResult(ctx, p, confirmed)
 	}
 	return nil
 }
