@@ -31,6 +31,7 @@ func (f *submitFlags) read() (*submit.Spool, error) {
 		return nil, err
 	}
 	defer in.Close()
+	f.options.Name = name
 	jobs, err := jobfile.NewReader(in, f.options)
 	if f.allowEmpty && errors.Is(err, jobfile.ErrNoJobs) {
 		f.note("%s has no jobs.", name)

@@ -21,6 +21,7 @@ type table struct {
 	id      int      // the id's column, or -1
 	group   int      // the group's column, or -1
 	quoted  bool     // the header is, as R writes it
+	guess   string   // a warning about the header, or ""
 	out     members
 	skipped tally // rows of empty cells
 	unnamed tally // values in a column without a name, other than the first
@@ -38,7 +39,7 @@ func (r *Reader) openCSV(delimiter rune, o Options) error {
 		return err
 	}
 	r.text.skipTo(l.line())
-	t := &table{text: r.text, in: newCSVReader(r.text, l.delimiter), o: o, header: l.line(), quoted: l.rows[0].quoted}
+	t := &table{text: r.text, in: newCSVReader(r.text, l.delimiter), o: o, header: l.line(), quoted: l.rows[0].quoted, guess: l.guess(o)}
 	t.in.ReuseRecord = true
 	if err := t.readHeader(l.rowNames); err != nil {
 		return err
@@ -187,7 +188,7 @@ func (t *table) readRow() ([]string, int, error) {
 		line, _ := t.in.FieldPos(0)
 		line += t.header - 1
 		switch {
-		case filled(row) > 0, t.width == 1 && len(row) == 1 && row[0] == "": // The latter is "", which is no blank line.
+		case filled(row) > 0, t.width == 1 && t.id < 0 && t.group < 0 && isEmptyCell(row):
 			return row, line, nil
 		case len(row) < len(t.names):
 		case t.o.KeepEmptyRows:
@@ -199,6 +200,9 @@ func (t *table) readRow() ([]string, int, error) {
 }
 
 func (t *table) warnings() (all []string) {
+	if t.guess != "" {
+		all = append(all, t.guess)
+	}
 	if t.unnamed.count > 0 && t.o.HeaderLine == 0 {
 		all = append(all, fmt.Sprintf("line %d: a column without a name has a value, which gets a field such as column2. "+
 			"Add --header-line %d if that line is the header, or give another line if it is a title.", t.unnamed.firstLine, t.header))

@@ -26,6 +26,11 @@ var (
 	yaml = regexp.MustCompile(`^\s*(---|%YAML|- |[\w.-]+:( |$))`)
 	// missing matches what programs write in place of a number.
 	missing = regexp.MustCompile(`^\s*(?i:|na|nan|nat|<na>|n/a|none|null|-?inf)\s*$`)
+	// tableFile matches the name of a file that says that it is a table.
+	tableFile = regexp.MustCompile(`(?i)\.[ct]sv(\.gz)?$`)
+	word      = regexp.MustCompile(`^\s*[\pL_][\pL\pM\pN_-]*\s*$`)
+	// heading matches what is rather a title than a column's name: a comment, three words, or a word and a year.
+	heading = regexp.MustCompile(`^#|\S +\S+ +\S|\S +\d{4}`)
 	// spacedTable matches the start of a file from R's write.table: quoted names, and spaces between the cells.
 	spacedTable = regexp.MustCompile(`^"[^"\n]*"(( "[^"\n]*")+\n|\n"[^"\n]*" )`)
 )
@@ -124,7 +129,7 @@ func sample(head []byte, delimiter rune, skipped int) (rows []row) {
 			break
 		}
 		if err != nil || filled(cells) == 0 {
-			gap = err == nil
+			gap = err == nil && !isEmptyCell(cells)
 			continue
 		}
 		line, _ := in.FieldPos(0)
@@ -167,7 +172,7 @@ func (l layout) hasRowNames(o Options) bool {
 		quoted, numbered = quoted && r.quoted, numbered && r.cells[0] == strconv.Itoa(i+1)
 		lastFilled = lastFilled || !blank(r.cells[len(header.cells)]) // Some programs end every row with a delimiter.
 	}
-	if !lastFilled {
+	if !lastFilled || !header.quoted && strings.ContainsAny(header.cells[0], ",;") { // The latter has another delimiter.
 		return false
 	}
 	// One name can also be a title above a header of two.
@@ -175,20 +180,18 @@ func (l layout) hasRowNames(o Options) bool {
 	return isHeader && (quoted || numbered && l.delimiter != ',' || l.delimiter == '\t')
 }
 
-// namesOneColumn reports whether the first row is a header although it may have only one name. That name is
-// the last cell, after the index of pandas or R. Or a column without a name follows, and the rows below cannot have the header:
-// they begin with data, or leave that column empty too.
+// namesOneColumn reports whether the first row is a header although it may have only one name. That name is the last cell,
+// after the index of pandas or R or after a margin. Or a column without a name follows, and the rows below begin with data.
 func (l layout) namesOneColumn() bool {
 	cells := l.rows[0].cells
 	if len(cells) < 2 || filled(cells) > 1 || len(l.rows) > 1 && len(l.rows[1].cells) != len(cells) {
 		return false
 	}
-	if !blank(cells[len(cells)-1]) { // A row of pandas or R has an index, so it is never empty.
-		return len(l.rows) == 1 || !l.rows[1].afterGap
-	}
 	next := slices.IndexFunc(l.rows, func(r row) bool { return filled(r.cells) > 1 })
-	return next > 0 && len(l.titles) == 0 && couldName(l.rows[:next], l.rows[next:]) &&
-		(dataIn(l.rows[next].cells) != "" || slices.ContainsFunc(l.rows[next:], func(r row) bool { return blank(r.cells[len(r.cells)-1]) }))
+	if !blank(cells[len(cells)-1]) { // A row of pandas or R has an index, so it is never empty.
+		return next < 0 || !l.rows[1].afterGap
+	}
+	return next > 0 && len(l.titles) == 0 && couldName(l.rows[:next], l.rows[next:]) && dataIn(l.rows[next].cells) != ""
 }
 
 // couldName reports whether the first title could be the header of a table, with one column that has no name.
@@ -196,8 +199,23 @@ func couldName(titles, table []row) bool {
 	name := slices.IndexFunc(titles[0].cells, func(cell string) bool { return !blank(cell) })
 	gap := table[0].afterGap || slices.ContainsFunc(titles[1:], func(r row) bool { return r.afterGap })
 	width := len(titles[0].cells)
-	comment := strings.HasPrefix(titles[0].cells[name], "#")
-	return !comment && name+2 == len(table[0].cells) && (width == 1 || width == name+2) && !gap && !looksLikeHeader(table)
+	return !heading.MatchString(titles[0].cells[name]) && name+2 == len(table[0].cells) && (width == 1 || width == name+2) && !gap && !namesData(table)
+}
+
+// namesData reports whether the first row has no data, and a word above a column that has only data and missing values.
+func namesData(rows []row) bool {
+	if slices.ContainsFunc(rows[0].cells, data.MatchString) {
+		return false
+	}
+	for i, name := range rows[0].cells {
+		has := func(is func(cell string) bool) bool {
+			return slices.ContainsFunc(rows[1:], func(r row) bool { return i < len(r.cells) && is(r.cells[i]) })
+		}
+		if !missing.MatchString(name) && has(data.MatchString) && !has(func(cell string) bool { return !data.MatchString(cell) && !missing.MatchString(cell) }) {
+			return true
+		}
+	}
+	return looksLikeHeader(rows)
 }
 
 // looksLikeHeader reports whether only the first row has no data, and it has a word above data.
@@ -238,7 +256,7 @@ func (l layout) doubt(o Options) error {
 		return fmt.Errorf("line %d: the file looks like YAML; want CSV or JSON: convert it, for example with yq -o json", l.line())
 	case o.Format == "" && (strings.HasPrefix(header[0], "```") || strings.HasPrefix(header[0], "//")):
 		return fmt.Errorf("line %d: %.64q is a comment or a Markdown fence; want only the data: remove such lines", l.line(), header[0])
-	case o.Format == "" && len(header) == 1 && header[0] != o.ID:
+	case o.Format == "" && len(header) == 1 && header[0] != o.ID && !l.isOneColumn(o):
 		return fmt.Errorf("line %d: %.64q is neither JSON nor a header with several columns; want --format lines for a job a line, --format csv for one column, or --delimiter", l.line(), header[0])
 	case value != "" && len(l.titles) == 0:
 		return fmt.Errorf("line %d: %.64q looks like data, not like a column's name; want a header: add one, or give its line with --header-line", l.line(), value)
@@ -248,6 +266,23 @@ func (l layout) doubt(o Options) error {
 		return fmt.Errorf("line %d: this row and the next both look like a header; want --header-line with the header's line, and no row of units below it", l.line())
 	}
 	return nil
+}
+
+// isOneColumn reports whether the names of the file and of its only column make it a table, and no list without a header.
+func (l layout) isOneColumn(o Options) bool {
+	name := l.rows[0].cells[0]
+	return tableFile.MatchString(o.Name) && !strings.ContainsAny(name, ";\t|") && (word.MatchString(name) || looksLikeHeader(l.rows))
+}
+
+// guess returns a warning if a row that makes no job could be one, or "".
+func (l layout) guess(o Options) string {
+	switch header := l.rows[0].cells; {
+	case len(l.titles) > 0:
+		return fmt.Sprintf("line %d is the header, so the text above it makes no job. Add --header-line %[1]d if this is right, or give the header's line.", l.line())
+	case o.Format == "" && len(header) == 1 && header[0] != o.ID:
+		return fmt.Sprintf("line %d: %.64q is the column's name, and makes no job. Add --format csv if this is right, or --format lines if there is no header.", l.line(), header[0])
+	}
+	return ""
 }
 
 // dataIn returns a header's first cell that looks like data, or "". After its index, pandas numbers the columns that have no name.
@@ -264,6 +299,9 @@ func dataIn(header []string) string {
 }
 
 func blank(cell string) bool { return strings.TrimSpace(cell) == "" }
+
+// isEmptyCell reports whether a row is "". That is a missing value in a table of one column, and no blank line.
+func isEmptyCell(row []string) bool { return len(row) == 1 && row[0] == "" }
 
 // filled counts the cells that are not blank.
 func filled(row []string) int {

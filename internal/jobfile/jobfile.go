@@ -26,6 +26,8 @@ var ErrNoJobs = errors.New("the file has no jobs; want at least one, or --allow-
 
 // Options are the flags that describe a file. The zero value detects everything.
 type Options struct {
+	// Name is that of the file. It only lets a table of one column pass without Format.
+	Name string
 	// Format is "csv", "json", "batch" or "lines". "" detects one of the first three.
 	Format string
 	// ID names the column, or the top-level field of each JSON object, that has the job's id.

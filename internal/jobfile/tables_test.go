@@ -36,27 +36,34 @@ func TestTablesOfPandasAndRLoseNoRow(t *testing.T) {
 		o    Options
 		want string
 	}{
-		"index of text":      {",prompt\nfirst,a cat\nsecond,a dog\n", Options{}, named},
-		"index of numbers":   {",prompt\n1,a cat\n2,a dog\n", Options{}, numbered},
-		"index with tabs":    {"\tprompt\nfirst\ta cat\nsecond\ta dog\n", Options{}, named},
-		"index levels":       {",,prompt\na,x,cat\na,y,dog\n", Options{}, `{"":"a","column2":"x","prompt":"cat"} {"":"a","column2":"y","prompt":"dog"}`},
-		"one named level":    {"k,,prompt\na,x,cat\n", Options{}, `{"k":"a","column2":"x","prompt":"cat"}`},
-		"series":             {",0\n0,cat\n1,dog\n", Options{}, `{"":"0","0":"cat"} {"":"1","0":"dog"}`},
-		"empty last name":    {"name,\nAnn,vip\nBob,\nCy,\n", Options{}, `{"name":"Ann","column2":"vip"} {"name":"Bob"} {"name":"Cy"}`},
-		"index and that":     {",name,\n0,Ann,vip\n", Options{}, `{"":"0","name":"Ann","column3":"vip"}`},
-		"no first number":    {"name,n\nAnn,\nBob,2\nCy,3\n", Options{}, `{"name":"Ann","n":""} {"name":"Bob","n":"2"} {"name":"Cy","n":"3"}`},
-		"one column":         {"prompt\ncat; red\n\"\"\ndog\n", Options{Format: "csv"}, `{"prompt":"cat; red"} {"prompt":""} {"prompt":"dog"}`},
-		"a last cell with ;": {"prompt\ncat\na;b;c\n", Options{Format: "csv"}, `{"prompt":"cat"} {"prompt":"a;b;c"}`},
-		"empty row":          {"a,b\n,\nx,y\n", Options{KeepEmptyRows: true}, `{"a":"","b":""} {"a":"x","b":"y"}`},
-		"comments":           {"# Exported today\nname,city\nann,rome\n", Options{}, `{"name":"ann","city":"rome"}`},
-		"write.csv":          {"\"\",\"prompt\"\n\"first\",\"a cat\"\n\"second\",\"a dog\"\n", Options{}, named},
-		"write.csv2":         {"\"\";\"x\"\n\"1\";1,5\n\"2\";NA\n", Options{}, `{"":"1","x":"1,5"} {"":"2","x":"NA"}`},
-		"write.table":        {"\"prompt\" \"n\"\n\"a\" \"a cat\" NA\n\"b\" \"a dog\" 2\n", Options{}, two},
-		"one name":           {"\"prompt\"\n\"first\" \"a cat\"\n\"second\" \"a dog\"\n", Options{}, named},
-		"with commas":        {"\"prompt\"\n\"1\",\"a cat\"\n\"2\",\"a dog\"\n", Options{}, numbered},
-		"without quotes":     {"prompt\tn\na\ta cat\tNA\nb\ta dog\t2\n", Options{}, two},
-		"no title, by flag":  {"prompt\nfirst\ta cat\nsecond\ta dog\n", Options{HeaderLine: 1}, named},
-		"escaped quotes":     {"\"prompt\"\n\"1\" \"say \\\"hi\\\"\"\n", Options{}, `{"":"1","prompt":"say \"hi\""}`},
+		"index of text":                {",prompt\nfirst,a cat\nsecond,a dog\n", Options{}, named},
+		"index of numbers":             {",prompt\n1,a cat\n2,a dog\n", Options{}, numbered},
+		"index with tabs":              {"\tprompt\nfirst\ta cat\nsecond\ta dog\n", Options{}, named},
+		"index levels":                 {",,prompt\na,x,cat\na,y,dog\n", Options{}, `{"":"a","column2":"x","prompt":"cat"} {"":"a","column2":"y","prompt":"dog"}`},
+		"one named level":              {"k,,prompt\na,x,cat\n", Options{}, `{"k":"a","column2":"x","prompt":"cat"}`},
+		"series":                       {",0\n0,cat\n1,dog\n", Options{}, `{"":"0","0":"cat"} {"":"1","0":"dog"}`},
+		"empty last name":              {"name,\nAnn,vip\nBob,\nCy,\n", Options{HeaderLine: 1}, `{"name":"Ann","column2":"vip"} {"name":"Bob"} {"name":"Cy"}`},
+		"index and that":               {",name,\n0,Ann,vip\n", Options{}, `{"":"0","name":"Ann","column3":"vip"}`},
+		"no first number":              {"name,n\nAnn,\nBob,2\nCy,3\n", Options{}, `{"name":"Ann","n":""} {"name":"Bob","n":"2"} {"name":"Cy","n":"3"}`},
+		"one column":                   {"prompt\ncat; red\n\"\"\ndog\n", Options{Format: "csv"}, `{"prompt":"cat; red"} {"prompt":""} {"prompt":"dog"}`},
+		"a last cell with ;":           {"prompt\ncat\na;b;c\n", Options{Format: "csv"}, `{"prompt":"cat"} {"prompt":"a;b;c"}`},
+		"one column by name":           {"Image URL\nhttp://a\n", Options{Name: "a.CSV.gz"}, `{"Image URL":"http://a"}`},
+		"a missing value":              {"prompt\n\"\"\na|b\ncat\n", Options{Name: "a.csv"}, `{"prompt":""} {"prompt":"a|b"} {"prompt":"cat"}`},
+		"a missing id":                 {"url\n\"\"\na\n", Options{ID: "url"}, `{"url":"a"}`},
+		"margin and gap":               {",name\n,\n,ann\n,bob\n", Options{}, `{"name":"ann"} {"name":"bob"}`},
+		"title above a gap in numbers": {"Report,\nname,n\nann,\nbob,2\n", Options{}, `{"name":"ann","n":""} {"name":"bob","n":"2"}`},
+		"title above words":            {"Orders 2026,\nto,cc\nann,\n", Options{}, `{"to":"ann","cc":""}`},
+		"a tab in each row":            {"a,b,c\nx\ty,z,w\n", Options{}, `{"a":"x\ty","b":"z","c":"w"}`},
+		"empty row":                    {"a,b\n,\nx,y\n", Options{KeepEmptyRows: true}, `{"a":"","b":""} {"a":"x","b":"y"}`},
+		"comments":                     {"# Exported today\nname,city\nann,rome\n", Options{}, `{"name":"ann","city":"rome"}`},
+		"write.csv":                    {"\"\",\"prompt\"\n\"first\",\"a cat\"\n\"second\",\"a dog\"\n", Options{}, named},
+		"write.csv2":                   {"\"\";\"x\"\n\"1\";1,5\n\"2\";NA\n", Options{}, `{"":"1","x":"1,5"} {"":"2","x":"NA"}`},
+		"write.table":                  {"\"prompt\" \"n\"\n\"a\" \"a cat\" NA\n\"b\" \"a dog\" 2\n", Options{}, two},
+		"one name":                     {"\"prompt\"\n\"first\" \"a cat\"\n\"second\" \"a dog\"\n", Options{}, named},
+		"with commas":                  {"\"prompt\"\n\"1\",\"a cat\"\n\"2\",\"a dog\"\n", Options{}, numbered},
+		"without quotes":               {"prompt\tn\na\ta cat\tNA\nb\ta dog\t2\n", Options{}, two},
+		"no title, by flag":            {"prompt\nfirst\ta cat\nsecond\ta dog\n", Options{HeaderLine: 1}, named},
+		"escaped quotes":               {"\"prompt\"\n\"1\" \"say \\\"hi\\\"\"\n", Options{}, `{"":"1","prompt":"say \"hi\""}`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, _ := bodies(t, c.file, c.o)
@@ -73,11 +80,13 @@ func TestWarningsNameTheFlagThatEndsThem(t *testing.T) {
 	}{
 		{"order, to\n1, ann\n2,bob \n", "line 2: .*2 in all.* --trim", Options{Trim: true}, `{"order":"1","to":"ann"}`},
 		{"a,b\n,\n\nx,y\n", "line 2: .*1 in all.* --keep-empty-rows", Options{KeepEmptyRows: true}, `{"a":"","b":""}`},
-		{"Orders,\nto,cc\nann,\n", "line 2: .* --header-line 1", Options{HeaderLine: 2}, `{"to":"ann","cc":""}`},
+		{"Orders,\n1,ann\n", "line 2: .* --header-line 1", Options{HeaderLine: 1}, `{"Orders":"1","column2":"ann"}`},
+		{"Orders\n\nto,cc\nann,\n", "line 3 is the header.* --header-line 3", Options{HeaderLine: 3}, `{"to":"ann","cc":""}`},
+		{"cat\ndog\n", `line 1: "cat" .* --format lines`, Options{Format: "lines"}, "cat"},
 		{`{"id":1,"text":"hello"}`, "line 1: .* --format json", Options{Format: "json"}, `{"id":1,"text":"hello"}`},
 		{`[{"base64":"aGk="}]`, "line 1: .* --format batch", Options{Format: "batch"}, "hi"},
 	} {
-		_, warnings := bodies(t, c.file, Options{})
+		_, warnings := bodies(t, c.file, Options{Name: "in.csv"})
 		require.Regexp(t, c.warning, strings.Join(warnings, "\n"))
 		got, warnings := bodies(t, c.file, c.o)
 		require.Equal(t, c.first, got[0])
