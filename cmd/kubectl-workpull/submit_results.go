@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -25,10 +27,23 @@ func (f *submitFlags) checkResultsPath() error {
 		return fmt.Errorf("--results is %q: want the path of a file, because the next run reads it to continue", f.results)
 	case slices.Contains([]string{".csv", ".tsv", ".xlsx", ".parquet", ".gz"}, extension):
 		return fmt.Errorf("--results ends with %s, but the file has plain JSON lines: want a name such as out.jsonl", extension)
+	case isFile(f.out, f.results), isFile(f.report, f.results):
+		return fmt.Errorf("--results is %q, which also gets the command's own output: want a file of its own, without > or 2>", f.results)
 	case f.restart:
 		return errors.New("--results continues its file, which --restart would have to erase: want a new file, and another --id-prefix for new jobs")
 	}
 	return nil
+}
+
+// isFile reports whether a stream writes to the file with that path.
+func isFile(stream io.Writer, path string) bool {
+	file, ok := stream.(*os.File)
+	if !ok {
+		return false
+	}
+	open, _ := file.Stat()
+	named, _ := os.Stat(path)
+	return os.SameFile(open, named) // false if either is nil
 }
 
 // collect submits the rows that the file of --results lacks, and writes their results to it.

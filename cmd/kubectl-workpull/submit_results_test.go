@@ -98,6 +98,12 @@ func TestResultsOutliveASlowRowARestartAndAKill(t *testing.T) {
 	require.Regexp(t, `^17 done in \w+, 1 dead, 1 dropped, 1 refused\n$`, out)
 	require.Equal(t, lines, p.lines("out.jsonl"))
 
+	_, report = p.paste(1, line+" >>out.jsonl")
+	require.Contains(t, report, "also gets the command's own output")
+	p.write("prompts.csv", "prompt\na cat\n")
+	out, _ = p.paste(0, "kubectl workpull submit -f prompts.csv --dry-run")
+	require.Contains(t, out, `{"prompt":"a cat"}`)
+
 	// Another file has an id that the producer knows.
 	p.write("other.jsonl", `{"id":"slow","text":"hello"}`+"\n")
 	p.do("submit jobs -d first --id-prefix b- --id slow --run-at 2d --header kind=mail")
