@@ -128,6 +128,8 @@ var files = []struct {
 	{"decimal commas", "a;b\nx;1,5\ny;2,5\n", Options{}, []string{"CSV with semicolons, header in line 1: a, b", `2 <> "json":{"a":"x","b":"1,5"}`, `3 <> "json":{"a":"y","b":"2,5"}`}},
 	{"one column by id", "url\nhttp://a\n", Options{ID: "url"}, []string{commas + "url", `2 <http://a> "json":{"url":"http://a"}`}},
 	{"one column by format", "a\nb\n", Options{Format: "csv"}, []string{commas + "a", `2 <> "json":{"a":"b"}`}},
+	{"one column with a comma", "a\nb\nc, d\ne\n", Options{Name: "a.csv"}, []string{commas + "a", `2 <> "json":{"a":"b"}`,
+		"line 3: the row has 2 cells; want 1 as in the header in line 1: add --delimiter tab if ',' is part of the cell, or set --header-line", `4 <> "json":{"a":"e"}`}},
 	{"numbers as names", "1,\x1b\na,b\n", Options{HeaderLine: 1}, []string{commas + `1, "\x1b"`, `2 <> "json":{"1":"a","\u001b":"b"}`}},
 	{"bad rows", "a,b\n1\n1,2,3\n1,2,\n1,2\"\n\ufeffa,b\n1,2\n1,\"2\n3,4\n", Options{}, []string{commas + "a, b",
 		"line 2: the row has 1 cell" + ragged, "line 3: the row has 3 cells" + ragged, "line 4: the row has 3 cells" + ragged,

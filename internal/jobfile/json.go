@@ -55,6 +55,11 @@ func (r *Reader) openJSON(start []byte, o Options) error {
 		for f := range fields(v.value.Bytes()) {
 			r.fields = append(r.fields, f.name)
 		}
+		if o.Format == "" && !v.array && couldBeTable(v.value.Bytes()) && !v.in.More() {
+			warning := fmt.Sprintf(`line %d: the file is one object, so it is one job. If it is a table, write an object for each row, `+
+				`as to_json(orient="records") of pandas does. Add --format json if it is one job.`, v.line)
+			r.warnings = func() []string { return []string{warning} }
+		}
 		return nil
 	}
 	r.detail = `each is a batch line: only its "json", "text" or "base64" is the payload (--format json submits whole objects)`

@@ -95,3 +95,13 @@ func wrapped(object []byte, depth int) (name string, ok bool) {
 	}
 	return "", false
 }
+
+// couldBeTable reports whether each field of an object could be a column or a row, as pandas and R write them.
+func couldBeTable(object []byte) (could bool) {
+	for f := range fields(object) {
+		if could = f.value[0] == '{' || f.value[0] == '['; !could {
+			break
+		}
+	}
+	return could
+}

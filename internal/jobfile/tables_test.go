@@ -84,6 +84,7 @@ func TestWarningsNameTheFlagThatEndsThem(t *testing.T) {
 		{"Orders\n\nto,cc\nann,\n", "line 3 is the header.* --header-line 3", Options{HeaderLine: 3}, `{"to":"ann","cc":""}`},
 		{"cat\ndog\n", `line 1: "cat" .* --format lines`, Options{Format: "lines"}, "cat"},
 		{`{"id":1,"text":"hello"}`, "line 1: .* --format json", Options{Format: "json"}, `{"id":1,"text":"hello"}`},
+		{`{"prompt":{"0":"a","1":"b"}}`, "line 1: .* one job.* --format json", Options{Format: "json"}, `{"prompt":{"0":"a","1":"b"}}`},
 		{`[{"base64":"aGk="}]`, "line 1: .* --format batch", Options{Format: "batch"}, "hi"},
 	} {
 		_, warnings := bodies(t, c.file, Options{Name: "in.csv"})
