@@ -46,9 +46,9 @@ func TestPodOfAHungServerIsReplaced(t *testing.T) {
 	}
 }
 
-// stubbornServer ignores SIGTERM, and prints a line ten times a second while it runs a job.
-var stubbornServer = "import signal; signal.signal(signal.SIGTERM, signal.SIG_IGN)" +
-	strings.Replace(plainServer, `time.sleep(job["seconds"])`, `while True: print("job runs", flush=True); time.sleep(0.1)`, 1)
+// While stubbornServer runs a job, it ignores SIGTERM and prints a line ten times a second.
+var stubbornServer = "import os, signal; busy = set(); signal.signal(signal.SIGTERM, lambda *_: busy or os._exit(0))" +
+	strings.Replace(plainServer, `time.sleep(job["seconds"])`, `while True: busy.add(1); print("job runs", flush=True); time.sleep(0.1)`, 1)
 
 // The second pod is free for the retry all the time.
 func TestRetryOfAHungJobStartsAfterItsKill(t *testing.T) {
