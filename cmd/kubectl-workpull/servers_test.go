@@ -74,7 +74,7 @@ func TestServersThatDifferFromTheManualGiveAUsefulReason(t *testing.T) {
 		"Rails CSRF":           {[]string{"skip_forgery_protection", ""}, `^422: .*skip_forgery_protection$`},
 		"Rails debug page":     {[]string{"skip_forgery_protection", "", "local = false", "local = true"}, `^422: [^{]*InvalidAuthenticityToken.*skip_forgery_protection$`},
 		"PHP die":              {[]string{greeting, `die("cannot connect")`}, `^500: cannot connect$`},
-		"PHP route alone":      {[]string{phpFlags, "", greeting, `str_repeat("x", 1 << 30)`}, `^500: .*Allowed memory size`},
+		"PHP route alone":      {[]string{phpFlags, "", greeting, `str_repeat("x", 1 << 30)`}, `(?s)^500: .*Allowed memory size`},
 		"PHP flags alone":      {[]string{phpScript, `<?php echo $warning, "starting"; throw new RuntimeException("smtp");`}, `^500`},
 		"PHP syntax error":     {[]string{phpScript, `<?php }`}, `^500`},
 		"PHP killed": {[]string{
