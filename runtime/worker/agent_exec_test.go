@@ -69,8 +69,8 @@ func TestExitCodeDecidesTheOutcome(t *testing.T) {
 	f := newFarm(t, map[string]string{podenv.Backoff: "1h", podenv.BackoffMax: "1h"})
 	f.exec(nil, "sh")
 	for script, want := range map[string]producer.JobStatus{
-		"exit 0":             {State: producer.Done},
-		"sleep 100000 &":     {State: producer.Done},
+		"exit 0":             {State: producer.Done, Attempt: 1},
+		"sleep 100000 &":     {State: producer.Done, Attempt: 1},
 		"echo no >&2; false": {State: producer.Delayed, Attempt: 2, Reason: "exit code 1: no"},
 		"kill -KILL $$":      {State: producer.Delayed, Attempt: 2, Reason: "signal: killed"},
 		"exit 75":            {State: producer.Delayed, Attempt: 1},

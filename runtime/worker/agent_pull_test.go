@@ -64,7 +64,7 @@ func TestPullHandlerChoosesItsOutcome(t *testing.T) {
 	l := f.pull("1")
 	notReady(t, l.environment, "the handler does not ask for jobs at "+l.url+"next")
 	for verb, want := range map[string]producer.JobStatus{
-		"confirm":          {State: producer.Done},
+		"confirm":          {State: producer.Done, Attempt: 1},
 		"reject":           {State: producer.Delayed, Attempt: 2, Reason: "why"},
 		"reject?after=1h":  {State: producer.Delayed, Attempt: 1},
 		"reject?dead=true": {State: producer.Dead, Attempt: 1, Reason: "why"},

@@ -125,7 +125,7 @@ func TestResponseDecidesTheOutcome(t *testing.T) {
 			_ = connection.Close()
 		}
 	})
-	confirmed, snoozed := producer.JobStatus{State: producer.Done}, producer.JobStatus{State: producer.Delayed, Attempt: 1}
+	confirmed, snoozed := producer.JobStatus{State: producer.Done, Attempt: 1}, producer.JobStatus{State: producer.Delayed, Attempt: 1}
 	rejected := func(reason string) producer.JobStatus {
 		return producer.JobStatus{State: producer.Delayed, Attempt: 2, Reason: reason}
 	}
@@ -138,7 +138,7 @@ func TestResponseDecidesTheOutcome(t *testing.T) {
 		{"HTTP/1.1 204 No Content\r\n\r\n", confirmed},
 		{"HTTP/1.0 200 OK\n\n" + strings.Repeat("x", 500_000), confirmed},
 		{"HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 202 Accepted\r\n\r\n", confirmed},
-		{"HTTP/1.1 422 \r\n\r\nno such\r\n\x1b user\xff\n", producer.JobStatus{State: producer.Dead, Attempt: 1, Reason: "422: no such user"}},
+		{"HTTP/1.1 422 \r\n\r\nno such\r\n\x1b user\xff\n", producer.JobStatus{State: producer.Dead, Attempt: 1, Reason: "422: no such\nuser"}},
 		{"HTTP/1.1 429 \r\nRetry-After: 3600\r\n\r\n", snoozed},
 		{"HTTP/1.1 429 \r\nRetry-After: " + tomorrow + "\r\n\r\n", snoozed},
 		{"HTTP/1.1 429 \r\n\r\n", rejected("429: Too Many Requests")},
