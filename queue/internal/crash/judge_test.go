@@ -1,6 +1,8 @@
 package crash_test
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -105,4 +107,25 @@ func TestStory(t *testing.T) {
 		told = append(told, strings.TrimSpace(event))
 	}
 	require.Equal(t, []string{"life 1  stored a", "life 1  gone killed", "life 0  run a  epoch 1 w"}, told)
+}
+
+// A kill can end a write at any byte. The part must not join the next line, where it would name a job of its own.
+func TestALineThatAKillCutShortIsLeftOut(t *testing.T) {
+	written := func(life int, event crash.Event) string {
+		name := filepath.Join(t.TempDir(), "log")
+		book, err := crash.OpenLog(name, life)
+		require.NoError(t, err)
+		book.Write(event, "job-85-25")
+		require.NoError(t, book.Close())
+		text, err := os.ReadFile(name)
+		require.NoError(t, err)
+		return string(text)
+	}
+	cut, whole := written(85, crash.Offered), written(0, crash.Run)
+	for n := range len(cut) {
+		lines, err := crash.ReadLog(strings.NewReader(cut[:n] + whole + cut[:n]))
+		require.NoError(t, err)
+		require.Len(t, lines, 1)
+		require.Equal(t, crash.Line{Event: crash.Run, Job: "job-85-25", At: lines[0].At}, lines[0])
+	}
 }

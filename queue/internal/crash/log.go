@@ -1,7 +1,6 @@
 package crash
 
 import (
-	"bufio"
 	"fmt"
 	"io"
 	"os"
@@ -64,6 +63,10 @@ type Attempt struct {
 	Worker string // empty where workers end with their producer
 }
 
+// lineStart begins each line of the log. Linux ends a write between two pages when the process is killed,
+// so the next line can follow a part of a line, and the reader must find where it begins.
+const lineStart = "\x1e"
+
 // Log is written by one life after the other. Each line is one write, which
 // outlives the process as soon as it is made.
 type Log struct {
@@ -89,7 +92,7 @@ func (l *Log) Write(event Event, job string) { l.WriteAttempt(event, job, Attemp
 
 // WriteAttempt is Write with the attempt that the event belongs to.
 func (l *Log) WriteAttempt(event Event, job string, a Attempt) {
-	if _, err := fmt.Fprintf(l.file, "%d %s %s\t%d %d %s\n", l.life, event, job, time.Now().UnixMicro(), a.Epoch, a.Worker); err != nil {
+	if _, err := fmt.Fprintf(l.file, lineStart+"%d %s %s\t%d %d %s\n", l.life, event, job, time.Now().UnixMicro(), a.Epoch, a.Worker); err != nil {
 		fmt.Fprintln(os.Stderr, "the log cannot be written:", err)
 		os.Exit(3)
 	}
@@ -97,12 +100,22 @@ func (l *Log) WriteAttempt(event Event, job string, a Attempt) {
 
 // ReadLog returns the lines of all lives, in the order in which they were
 // written. A line is "life event job", and after a tab "time epoch worker",
-// which may be missing.
+// which may be missing. A line without its end is left out: its writer was killed
+// or is still writing, so nothing has followed from the event.
 func ReadLog(r io.Reader) ([]Line, error) {
+	all, err := io.ReadAll(r)
+	if err != nil {
+		return nil, err
+	}
 	var lines []Line
-	scan := bufio.NewScanner(r)
-	for scan.Scan() {
-		life, rest, _ := strings.Cut(scan.Text(), " ")
+	for text := range strings.Lines(string(all)) {
+		text, ended := strings.CutSuffix(text, "\n")
+		start := strings.LastIndex(text, lineStart)
+		if start >= 0 && !ended {
+			break
+		}
+		text = text[start+1:]
+		life, rest, _ := strings.Cut(text, " ")
 		event, job, ok := strings.Cut(rest, " ")
 		n, err := strconv.Atoi(life)
 		line := Line{Life: n, Event: Event(event)}
@@ -110,11 +123,11 @@ func ReadLog(r io.Reader) ([]Line, error) {
 			err = line.parse(job)
 		}
 		if err != nil || !ok {
-			return nil, fmt.Errorf("line %d of the log: %q", len(lines)+1, scan.Text())
+			return nil, fmt.Errorf("line %d of the log: %q", len(lines)+1, text)
 		}
 		lines = append(lines, line)
 	}
-	return lines, scan.Err()
+	return lines, nil
 }
 
 // parse reads what follows the event.

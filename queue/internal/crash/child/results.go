@@ -30,7 +30,7 @@ func checkResults(ctx context.Context, producer *actor.PID) error {
 	if err != nil {
 		return err
 	}
-	lines, err := crash.ReadLog(bytes.NewReader(text[:bytes.LastIndexByte(text, '\n')+1])) // a worker may be writing a line
+	lines, err := crash.ReadLog(bytes.NewReader(text))
 	if err != nil {
 		return err
 	}
