@@ -656,6 +656,13 @@ images: ## Build the images as archives into build/images (no daemon needed)
 	    --public-cas --out "$(CURDIR)/build/images/$$name.tar" --entrypoint "/$$name" "$(CURDIR)/build/images/bin/$$name"); \
 	done
 
+# The images of the first cluster and of the example application.
+LOCAL_IMAGES = $(filter-out example-thumbnailer:%,$(IMAGES))
+
+.PHONY: local-install
+local-install: release-tool ## Install Workpull on kind, k3d or minikube, without a registry. LOAD='localhost/mailer:1' adds your images
+	@$(RELEASE_TOOL) local-install --load $(call quoted,$(LOAD)) $(LOCAL_IMAGES)
+
 .PHONY: cluster-build
 cluster-build: ## Build Kubernetes, etcd, CoreDNS and kube-router into the cache (long when cold)
 	$(CLUSTER_TOOL) build

@@ -1,5 +1,5 @@
-// Command release writes the files of a release into one folder, and pushes its images. `make release` and
-// `make release-push` run it in the root of the repository, so its messages name their variables.
+// Command release writes the files of a release into one folder, pushes its images, or installs Workpull on a local cluster.
+// `make release`, `make release-push` and `make local-install` run it in the root of the repository, so its messages name their variables.
 package main
 
 import (
@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/spf13/cobra"
 
+	"github.com/workpull/operator/tools/internal/localcluster"
 	"github.com/workpull/operator/tools/internal/release"
 )
 
@@ -56,7 +58,19 @@ func command() *cobra.Command {
 	build.Flags().StringVar(&o.Kustomize, "kustomize", "kustomize", "the program that renders install.yaml")
 	build.Flags().BoolVar(&check, "check", false, "check the arguments and build nothing")
 
-	root.AddCommand(build, &cobra.Command{
+	var load string
+	install := &cobra.Command{
+		Use:   "local-install IMAGE:PACKAGE...",
+		Short: "Build the images, load them into the local cluster of kubectl's context, and install the operator",
+		Args:  cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, images []string) error {
+			o.Images = images
+			return localcluster.Install(cmd.Context(), o, strings.Fields(load))
+		},
+	}
+	install.Flags().StringVar(&load, "load", "", "further images of Docker or Podman, or archives, separated by spaces")
+
+	root.AddCommand(build, install, &cobra.Command{
 		Use:   "push --version VERSION",
 		Short: "Push the images of a release, with Docker's credentials",
 		Args:  cobra.NoArgs,

@@ -17,8 +17,9 @@ import (
 // builder writes one release.
 type builder struct {
 	Options
-	out     string // becomes the release's folder when it is complete
-	scratch string // for files that are not part of the release
+	out       string    // becomes the release's folder when it is complete
+	scratch   string    // for files that are not part of the release
+	kustomize [2]string // the program and subcommand that render a folder
 }
 
 // Build writes a release into Dir/Version. An earlier build is replaced only when the new one is complete.
@@ -35,7 +36,7 @@ func Build(ctx context.Context, o Options) error {
 		return fmt.Errorf("create a folder in %s: %w", o.Dir, err)
 	}
 	defer os.RemoveAll(scratch)
-	b := builder{Options: o, out: filepath.Join(scratch, "new"), scratch: scratch}
+	b := builder{Options: o, out: filepath.Join(scratch, "new"), scratch: scratch, kustomize: [2]string{o.Kustomize, "build"}}
 	if err := b.writeFiles(ctx, platforms); err != nil {
 		return err
 	}
@@ -82,7 +83,7 @@ func (b builder) writeFiles(ctx context.Context, platforms []platform) error {
 	}
 	b.logf("Building %s. The first build for a platform takes several minutes.", b.Version)
 	for _, p := range platforms {
-		if err := b.writeImages(ctx, p); err != nil {
+		if _, err := b.writeImages(ctx, p); err != nil {
 			return err
 		}
 		if err := b.writePlugin(ctx, p); err != nil {

@@ -14,10 +14,11 @@ const imageFilePrefix = "image-"
 
 func (p platform) hasImages() bool { return p.os() == "linux" }
 
-// writeImages writes one archive for each image, if the platform runs containers.
-func (b builder) writeImages(ctx context.Context, p platform) error {
+// writeImages writes one archive for each image, if the platform runs containers. It returns their paths by name.
+func (b builder) writeImages(ctx context.Context, p platform) (map[string]string, error) {
+	archives := map[string]string{}
 	if !p.hasImages() {
-		return nil
+		return archives, nil
 	}
 	for _, entry := range b.Images {
 		name, pkg, _ := strings.Cut(entry, ":")
@@ -25,8 +26,9 @@ func (b builder) writeImages(ctx context.Context, p platform) error {
 		b.logf("  %s", file)
 		program, err := b.compile(ctx, p, name, pkg)
 		if err != nil {
-			return err
+			return nil, err
 		}
+		archives[name] = filepath.Join(b.out, file)
 		err = image.Write(image.Options{
 			Ref: b.imageRef(name), Binaries: []string{program}, PublicCAs: true, Compress: true,
 			Labels: map[string]string{
@@ -34,10 +36,10 @@ func (b builder) writeImages(ctx context.Context, p platform) error {
 				"org.opencontainers.image.source":   "https://" + module,
 				"org.opencontainers.image.licenses": "Apache-2.0",
 			},
-		}, filepath.Join(b.out, file))
+		}, archives[name])
 		if err != nil {
-			return err
+			return nil, err
 		}
 	}
-	return nil
+	return archives, nil
 }

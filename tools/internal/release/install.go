@@ -24,7 +24,7 @@ func (b builder) writeInstallManifest(ctx context.Context) error {
 	if err := os.WriteFile(filepath.Join(overlay, "kustomization.yaml"), []byte(kustomization), 0o644); err != nil {
 		return err
 	}
-	objects, err := output(ctx, exec.CommandContext(ctx, b.Kustomize, "build", overlay))
+	objects, err := output(ctx, exec.CommandContext(ctx, b.kustomize[0], b.kustomize[1], overlay))
 	if err != nil {
 		return fmt.Errorf("run kustomize: %w", err)
 	}

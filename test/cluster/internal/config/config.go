@@ -178,6 +178,7 @@ func (c Cluster) Node(n int) box.Spec {
 			c.Binaries["kubelet"], "--config=" + filepath.Join(dir, "kubelet.yaml"),
 			"--kubeconfig=" + c.pki("kubelet-"+name+".kubeconfig"),
 			"--hostname-override=" + name, "--node-ip=" + nodeAddress(n),
+			"--node-labels=workpull.dev/test-cluster=" + c.Name, // for make local-install
 		}},
 		box.Step{Name: "kube-proxy", Args: []string{
 			c.Binaries["kube-proxy"], "--config=" + filepath.Join(dir, "kube-proxy.yaml"),

@@ -1,0 +1,162 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// kindVersion is the kind that loads the images in TestLocalInstallWithKind.
+const kindVersion = "v0.33.0"
+
+// terminal is a user's shell in an empty folder, with kubectl in PATH. make and go run in the checkout.
+type terminal struct {
+	*testing.T
+	folder string
+	env    []string
+}
+
+func newTerminal(t *testing.T) *terminal {
+	t.Helper()
+	folder := t.TempDir()
+	assets := strings.TrimSpace(succeed(t.Context(), t, env.cluster, "assets"))
+	path := strings.Join([]string{folder, assets, os.Getenv("PATH")}, string(os.PathListSeparator))
+	return &terminal{t, folder, []string{"PATH=" + path, "GOBIN=" + folder, "CHECKOUT=" + env.root}}
+}
+
+// try has no time limit of its own, because a script may compile the product.
+func (s *terminal) try(script string) (string, error) {
+	const inCheckout = `make() { command make -C "$CHECKOUT" "$@"; }; go() { command go -C "$CHECKOUT" "$@"; }; `
+	shell := exec.CommandContext(context.WithoutCancel(s.Context()), "bash", "-eo", "pipefail", "-c", inCheckout+script)
+	shell.Dir, shell.Env = s.folder, append(os.Environ(), s.env...)
+	out, err := shell.CombinedOutput()
+	return string(out), err
+}
+
+func (s *terminal) run(script string) string {
+	s.Helper()
+	out, err := s.try(script)
+	require.NoError(s, err, "%s\n%s", script, out)
+	return out
+}
+
+func (s *terminal) refuses(script, cause string) {
+	s.Helper()
+	out, err := s.try(script)
+	require.Error(s, err, out)
+	require.Contains(s, out, cause)
+}
+
+// useContext gives the test cluster's context another name, in a copy of the kubeconfig.
+func (s *terminal) useContext(name string) {
+	s.Helper()
+	s.run(`cp "$KUBECONFIG" kubeconfig; kubectl --kubeconfig kubeconfig config rename-context "$(kubectl config current-context)" ` + name)
+	s.env = append(s.env, "KUBECONFIG="+filepath.Join(s.folder, "kubeconfig"))
+}
+
+// startEmpty removes any installation now and after the test.
+func (s *terminal) startEmpty() {
+	s.Helper()
+	release{folder: os.Getenv("E2E_RELEASE")}.startEmpty(s.T)
+}
+
+// imageOf writes an archive of an image that has sh, cat and curl, and returns its path.
+func (s *terminal) imageOf(ref string) string {
+	s.Helper()
+	archive := filepath.Join(s.folder, "curl.tar")
+	s.run(fmt.Sprintf(`"$CHECKOUT/test/e2e/shell-tree.sh" tree cat curl
+		command go -C "$CHECKOUT/tools" run ./mkimage --ref %q --tree "$PWD/tree" --entrypoint /bin/sh --out %q`, ref, archive))
+	return archive
+}
+
+// TestFirstCluster saves the files and runs the commands of docs/first-cluster.md.
+func TestFirstCluster(t *testing.T) {
+	text, err := os.ReadFile(filepath.Join(env.root, "docs/first-cluster.md"))
+	require.NoError(t, err)
+	page, s := string(text), newTerminal(t)
+	s.startEmpty()
+	for _, file := range regexp.MustCompile("(?s)Save this as `(.+?)`.*?```yaml\n(.*?)```").FindAllStringSubmatch(page, -1) {
+		require.NoError(t, os.WriteFile(filepath.Join(s.folder, file[1]), []byte(file[2]), 0o600))
+	}
+	t.Cleanup(func() { _, _ = s.try("kubectl delete --ignore-not-found -f web.yaml -f greetings.yaml") })
+	// The nodes cannot pull the application's image.
+	s.env = append(s.env, "LOAD="+s.imageOf(regexp.MustCompile(`curlimages/\S+`).FindString(page)))
+	var steps []string
+	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(page, -1) {
+		steps = append(steps, block[1])
+	}
+	last := len(steps) - 1
+
+	out := s.run(strings.Join(steps[:last], ""))
+	t.Log(out)
+	for _, want := range []string{"Hello, Ann!\n", "50 done", "Hello, Bob!\n"} {
+		require.Contains(t, out, want)
+	}
+	s.run("kubectl wait --for=condition=Secured producer/greetings")
+
+	s.run(fmt.Sprintf(`kubectl run stranger --image %s --command -- python3 -c 'import signal; signal.pause()'`, env.image("e2e-python")))
+	t.Cleanup(func() { _, _ = s.try("kubectl delete pod stranger --now") })
+	address := s.run(`kubectl get pods -l workpull.dev/producer=greetings,'!workpull.dev/pool' -o jsonpath='{.items[0].status.podIP}'`)
+	eventually(t, "a pod without the token gets 401", func() error {
+		out, err := env.kubectl(t.Context(), "exec", "stranger", "--", "python3", "-c", askBothPorts, address)
+		if err == nil && strings.TrimSpace(out) != "8080 401\n8082 refused" {
+			err = fmt.Errorf("got %q", out)
+		}
+		return err
+	})
+
+	const operatorPod = "kubectl -n workpull-system get pods -o name"
+	before := s.run(operatorPod)
+	s.run("make local-install")
+	require.Equal(t, before, s.run(operatorPod), "an unchanged operator was restarted")
+	s.run(steps[last])
+}
+
+func TestLocalInstallRefusesAnOperatorOfHelm(t *testing.T) {
+	needOperator(t)
+	newTerminal(t).refuses("make local-install", "was installed in another way")
+}
+
+// dockerOfNodes answers the calls of kind and of make local-install as if the test cluster's nodes were Docker's containers.
+const dockerOfNodes = `#!/bin/sh
+case $1 in
+-v) echo 'Docker version 28' ;;
+ps) kubectl get nodes -o name | cut -d/ -f2 ;;
+inspect) echo worker ;;
+save) cp "$(dirname "$0")/curl.tar" "$3" ;;
+exec) shift; while [ "${1#-}" != "$1" ]; do shift; done; exec "$E2E_CLUSTER" node exec "$@" ;;
+*) echo "unknown call: docker $*" >&2; exit 1 ;;
+esac
+`
+
+// TestLocalInstallWithKind lets the real kind load the images, through a stand-in for Docker.
+func TestLocalInstallWithKind(t *testing.T) {
+	const own = "localhost/loaded-by-kind:1"
+	s := newTerminal(t)
+	s.startEmpty()
+	s.useContext("kind-first")
+	s.imageOf(own)
+	require.NoError(t, os.WriteFile(filepath.Join(s.folder, "docker"), []byte(dockerOfNodes), 0o700))
+	s.run("go install sigs.k8s.io/kind@" + kindVersion)
+	nodes := strings.Fields(s.run("docker ps"))
+	for _, node := range nodes {
+		_, _ = env.onNode(t.Context(), node, "ctr", "-n", "k8s.io", "images", "remove", own) // from an earlier run, if any
+	}
+
+	s.run("make local-install LOAD=" + own)
+	awaitOperator(t)
+	for _, node := range nodes {
+		images, err := env.onNode(t.Context(), node, "ctr", "-n", "k8s.io", "images", "list", "--quiet")
+		require.NoError(t, err)
+		require.Contains(t, images, own)
+	}
+}

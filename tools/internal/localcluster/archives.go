@@ -1,0 +1,42 @@
+package localcluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/workpull/operator/tools/image"
+)
+
+// archiveOf returns the path of an archive for an entry of LOAD. An image of Docker or Podman is saved to file.
+func archiveOf(ctx context.Context, entry, file string) (string, error) {
+	if strings.HasSuffix(entry, ".tar") || filepath.IsAbs(entry) {
+		if info, err := os.Stat(entry); err != nil || !info.Mode().IsRegular() {
+			return "", fmt.Errorf("LOAD names the archive %s, which is not a file: want an absolute path, such as \"$PWD/mailer.tar\"", entry)
+		}
+		return filepath.Abs(entry)
+	}
+	// Kubernetes pulls an image without a tag, or with latest, from a registry even if the node has it.
+	if ref, err := image.ParseRef(entry); err != nil || ref.Tag() == "latest" {
+		return "", fmt.Errorf("LOAD names %q: want an image with a tag other than latest, such as localhost/mailer:1, or the path of an archive", entry)
+	}
+	var failures []error
+	for _, engine := range []string{"docker", "podman"} {
+		if _, err := exec.LookPath(engine); err != nil {
+			continue
+		}
+		_, err := run(ctx, engine, "save", "--output", file, entry)
+		if err == nil {
+			return file, nil
+		}
+		failures = append(failures, err)
+	}
+	if len(failures) == 0 {
+		return "", fmt.Errorf("LOAD names the image %s, but neither docker nor podman is in PATH: install one, or name an archive", entry)
+	}
+	return "", fmt.Errorf("LOAD names the image %s, which could not be read: build it first\n%w", entry, errors.Join(failures...))
+}
