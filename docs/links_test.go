@@ -97,8 +97,8 @@ func TestPagesThatCodeNamesExist(t *testing.T) {
 	}
 }
 
-func TestTheReadmeOrTheLibraryLinksToEveryPage(t *testing.T) {
-	linked := slices.Concat(targets(t, "README.md"), targets(t, "docs/library/README.md"))
+func TestTheContentsLinkToEveryPage(t *testing.T) {
+	linked := slices.Concat(targets(t, "README.md"), targets(t, "docs/README.md"), targets(t, "docs/library/README.md"))
 	for _, page := range files(t, "docs/*.md", ":!docs/decisions") {
 		assert.True(t, slices.ContainsFunc(linked, func(target [2]string) bool { return target[0] == page }), "no link to %s", page)
 	}
