@@ -36,9 +36,9 @@ func redriveCommand() *cobra.Command {
 	f.cobra = &cobra.Command{
 		Use:   "redrive PRODUCER [ID...]",
 		Short: "Run dead jobs again, or delayed and scheduled jobs now",
-		Long: `Run dead jobs again, each with all its attempts. A job that is past its deadline
-stays dead. With --state delayed or scheduled, end the wait of those jobs. Name
-the jobs, or select them as in kubectl workpull jobs.`,
+		Long: `Run dead jobs again, with all their attempts restored. A job that is past its
+deadline stays dead. With --state delayed or scheduled, run those jobs now.
+Give the ids of the jobs, or select them by flags as in kubectl workpull jobs.`,
 		Example: `  kubectl workpull redrive mails --reason smtp
   kubectl workpull redrive mails --state dead
   kubectl workpull redrive mails --state scheduled --prefix offer-
@@ -54,10 +54,11 @@ func cancelCommand() *cobra.Command {
 	f := &changeFlags{change: httpapi.Cancel, done: "canceled"}
 	f.cobra = &cobra.Command{
 		Use:   "cancel PRODUCER [ID...]",
-		Short: "Drop jobs, and stop those that run",
-		Long: `Drop jobs that do not run, and tell the handlers of running jobs to stop.
-This cannot be undone. Name the jobs, or select them as in kubectl workpull jobs.
-For a selection, the command shows the number of jobs and asks.`,
+		Short: "Delete jobs, and stop those that are running",
+		Long: `Delete jobs that are not running, and tell the handlers of running jobs to stop.
+This cannot be undone. Give the ids of the jobs, or select them by flags as in
+kubectl workpull jobs. For a selection, the command shows the number of jobs and
+asks first.`,
 		Example: `  kubectl workpull cancel mails mail-7
   kubectl workpull cancel mails --reason 'no recipient'
   kubectl workpull cancel mails --group acme

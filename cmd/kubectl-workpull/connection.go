@@ -37,7 +37,7 @@ func (c *connection) attach(command *cobra.Command, complete completer, work fun
 	c.flags, c.kubectl = command.Flags(), pflag.NewFlagSet("kubectl", pflag.ContinueOnError)
 	c.flags.SortFlags = false
 	c.flags.StringVarP(&c.output, "output", "o", "table", "`format`: table, or json for one object a line")
-	c.flags.StringVar(&c.url, "url", "", "`URL` or port of a producer in local mode, or of an intake, in place of a cluster; if it has one Producer, you can leave the name out")
+	c.flags.StringVar(&c.url, "url", "", "`URL` or port of local mode or of a producer's HTTP API, to use in place of a cluster; with one Producer there, you can leave out its name")
 	c.flags.StringVar(&c.tokenFile, "token-file", "", "`path` of a file with the token or API key for --url; --token takes the value itself")
 
 	clientcmd.BindOverrideFlags(&c.overrides, c.kubectl, clientcmd.RecommendedConfigOverrideFlags(""))

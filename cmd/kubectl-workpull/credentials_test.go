@@ -105,7 +105,7 @@ func TestAnIntakeWithKeysAndHTTPS(t *testing.T) {
 		assert.NotContains(t, out+report, "secret", line)
 	}
 
-	// Without the role Read, the command cannot know whether the queue still has the jobs of a run that was cut.
+	// Without the role Read, the command cannot know whether the queue still has the jobs of an interrupted run.
 	p.paste(0, operator+"cancel jobs a")
 	p.paste(0, partner+"submit jobs -d x --id b")
 	p.write("three", "1\n2\n3\n")

@@ -56,7 +56,10 @@ or else the command of its container. An HTTP handler must listen on $PORT.
 For an exec handler, the command runs once for each job.
 
 Ctrl-C lets running jobs finish, and a second Ctrl-C kills them. Unfinished jobs
-stay in --data-dir for the next start.`,
+stay in --data-dir for the next start.
+
+There is no authentication: every user of this machine can submit, read and
+cancel jobs. The log has the address of the dashboard.`,
 		Example: `  kubectl workpull dev -f manifests/ --run mailers='go run ./mailer'
   curl -d hello http://127.0.0.1:8080/v1/jobs
 

@@ -27,7 +27,7 @@ func explainCommand() *cobra.Command {
 	f := new(explainFlags)
 	command := &cobra.Command{
 		Use:   "explain (PRODUCER [ID] | pool/POOL)",
-		Short: "Say what has happened to a job, or why a pool has its workers",
+		Short: "Say what has happened to a job, or why a pool has its number of workers",
 		Long: `Say what has happened to a job, with its headers and its last failures. Without an
 id, say why each pool of the Producer has its number of workers.`,
 		Example: `  kubectl workpull explain mails mail-4712

@@ -30,8 +30,9 @@ func jobsCommand() *cobra.Command {
 		Short: "List jobs, or count them by reason or group",
 		Long: `List unfinished and dead jobs, the oldest first, or count them by reason or group.
 
---state confirmed, or done, and --state dropped list finished jobs, the latest
-first. The producer remembers the last 10,000 for at least an hour, until it
+--state done and --state dropped list finished jobs, the latest first. The HTTP
+API calls a done job confirmed, and --state takes that word too. The producer
+remembers the last 10,000 finished jobs for at least an hour, unless it
 restarts. TOOK is the time from a job's acceptance to its end.`,
 		Example: `  kubectl workpull jobs mails --state running
   kubectl workpull jobs mails --state dead --by reason

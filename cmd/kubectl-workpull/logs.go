@@ -29,8 +29,8 @@ func logsCommand() *cobra.Command {
 		Use:   "logs (PRODUCER | pool/POOL)",
 		Short: "Print the logs of all pods of a Producer or of a pool",
 		Long: `Print the logs of a Producer's own pods, or of all workers of a pool. Each line
-begins with its pod and container. With --follow, new pods and restarted
-containers join, until Ctrl-C.`,
+begins with its pod and container. --follow also prints the logs of new pods and
+restarted containers, until you press Ctrl-C.`,
 		Example: `  kubectl workpull logs pool/mailers -f
   kubectl workpull logs pool/mailers -c workpull-agent --since 10m
   kubectl workpull logs mails --tail 20`,

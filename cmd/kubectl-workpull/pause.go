@@ -21,7 +21,7 @@ and then the pools have no workers. The Producer still accepts jobs.`,
 func resumeCommand() *cobra.Command {
 	return suspendCommand(false, "resumed", &cobra.Command{
 		Use:     "resume (PRODUCER | pool/POOL)",
-		Short:   "Undo pause",
+		Short:   "Undo pause, so that the pools start workers again",
 		Long:    "Remove spec.suspend from one pool, or from all pools of a Producer.",
 		Example: "  kubectl workpull resume mails\n  kubectl workpull resume pool/mailers",
 	})

@@ -24,11 +24,11 @@ func resultCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "result PRODUCER ID",
 		Short: "Print the result of a job",
-		Long: `Write the exact bytes of a confirmed job's result to stdout. A terminal gets
-only text. The Producer needs spec.delivery.results.
+		Long: `Write the exact bytes of a job's result to stdout. A terminal gets only text.
+The Producer must keep results, which spec.delivery.results turns on.
 
 The exit status is 1 if the job is unknown, dead, dropped, expired or has not
-ended, or if its result is not kept. It is 0 for a confirmed job that has
+ended, or if its result is not kept. It is 0 for a job that is done and has
 returned nothing.`,
 		Example: `  kubectl workpull result mails mail-4712 | jq .
   kubectl workpull result thumbnails photo-7 --wait > photo-7.png`,
@@ -67,7 +67,7 @@ func (f *resultFlags) run(ctx context.Context, arguments []string) error {
 		return err
 	case len(result.Body) == 0:
 		f.object(map[string]any{"id": id})
-		f.note("%s is confirmed without a result.", display.Cell(id, idWidth))
+		f.note("%s is done, and has no result.", display.Cell(id, idWidth))
 	case f.json:
 		f.object(map[string]any{"id": id, "contentType": result.ContentType, "base64": result.Body})
 	case !isTerminal(f.out):

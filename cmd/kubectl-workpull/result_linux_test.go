@@ -31,7 +31,7 @@ func TestResultKeepsItsBytesOrSaysWhyThereIsNone(t *testing.T) {
 		status    int
 		report    string
 	}{
-		{"empty --wait", 0, "empty is confirmed without a result."},
+		{"empty --wait", 0, "empty is done, and has no result."},
 		{"large --wait", 1, "a higher spec.delivery.results.maxBytes"},
 		{"dead --wait", 1, `job "dead" is dead: smtp`},
 		{"held", 1, "has no result yet: add --wait"},

@@ -31,9 +31,9 @@ func restartCommand() *cobra.Command {
 		Short: "Replace the pods of a Producer or of a pool",
 		Long: `Replace a Producer's own pods, or the workers of a pool, as a change of the
 template does. Workers finish their jobs first. New pods get the operator's
-present stock image.
+current default image for producers and agents.
 
-A memory or ephemeral queue ends with its pod. The command refuses to restart
+A memory or ephemeral queue is lost with its pod. The command refuses to restart
 such a producer while it has jobs, unless you add --yes.`,
 		Example: "  kubectl workpull restart pool/mailers\n  kubectl workpull restart mails && kubectl workpull rollout status mails",
 		Args:    takes(1, 1),
@@ -110,8 +110,8 @@ status is 1 if the rollout is stuck or paused, or after the time-out.`,
 		Example: "  kubectl workpull rollout status pool/mailers --timeout 10m",
 		Args:    takes(1, 1),
 	}
-	status.Flags().BoolVarP(&f.watch, "watch", "w", true, "wait for the end; --watch=false prints the present state")
-	status.Flags().DurationVar(&f.timeout, "timeout", 0, "how long to wait; 0 is for ever")
+	status.Flags().BoolVarP(&f.watch, "watch", "w", true, "wait for the end; --watch=false prints the current state")
+	status.Flags().DurationVar(&f.timeout, "timeout", 0, "how long to wait; 0 waits without a limit")
 	rollout := &cobra.Command{
 		Use:                "rollout status (PRODUCER | pool/POOL)",
 		Short:              "Wait for the rollout of a Producer or of a pool",

@@ -23,7 +23,7 @@ func (s *selection) bind(command *cobra.Command, states ...string) {
 	s.flags.StringVar(&s.state, "state", "", "jobs in this `state`: "+strings.Join(states, ", "))
 	s.flags.StringVar(&s.prefix, "prefix", "", "jobs whose id begins with this `text`")
 	s.flags.StringVar(&s.group, "group", "", "jobs of the group with this `name`")
-	s.flags.StringVar(&s.reason, "reason", "", "jobs whose last error contains this `text`; they are dead, unless --state is delayed")
+	s.flags.StringVar(&s.reason, "reason", "", "jobs whose last error contains this `text`; selects dead jobs, unless --state is delayed")
 	s.flags.StringVar(&s.pattern, "pattern", "", "like --reason, but exactly the jobs of one `line` of jobs --by reason")
 	offer(command, "state", states...)
 }

@@ -34,7 +34,7 @@ func releaseCommand() *cobra.Command {
 	c := new(connection)
 	command := &cobra.Command{
 		Use:     "release PRODUCER POD...",
-		Short:   "Undo retire",
+		Short:   "Undo retire, so that the pods get jobs again",
 		Example: "  kubectl workpull release mails mailers-1",
 		Args:    takes(2, -1),
 	}

@@ -26,7 +26,7 @@ import (
 // mostShown is how many warnings, and how many jobs that are not done, of a run are printed for people.
 const mostShown = 10
 
-// freshRecord is how long the same command continues a run that was cut. Later it may be tomorrow's run of the same file.
+// freshRecord is how long the same command continues an interrupted run. Later it may be tomorrow's run of the same file.
 const freshRecord = 12 * time.Hour
 
 type submitFlags struct {
@@ -50,15 +50,16 @@ func submitCommand() *cobra.Command {
 		Short: "Submit one job, or the jobs of a file",
 		Long: `Submit one job, or the jobs of a file of any size: CSV with a header, JSON lines,
 a JSON array, or lines of POST /v1/batch. A row of CSV becomes a JSON object of
-strings. If a line cannot be read, nothing is submitted. The options of a batch
-line win over flags such as --priority.
+strings. If a line cannot be read, nothing is submitted. Options in a line of
+POST /v1/batch override flags such as --priority.
 
-The command waits for room in the backlog. After a cut, run it again: it continues
-where it stopped. The exit status is 1 if a job is refused, or with --wait is not
-done. With -d and --wait, it prints the command that gets the job's result.
+The command waits for room in the backlog. If it is interrupted, run it again,
+and it continues where it stopped. The exit status is 1 if a job is refused, or
+if a job that it waits for does not end as done. With -d and --wait, it prints
+the command that gets the job's result.
 
---results writes a line of JSON for each row as it ends, with its row, id, state
-and result. The same command continues that file, and skips the rows that it has.
+--results writes a line of JSON for each job that ends, with its row, id, state
+and result. If that file exists, the command skips the rows that are in it.
 --dry-run shows how a file is read, and needs no PRODUCER.`,
 		Example: `  kubectl workpull submit mails -d '{"to":"ann"}' --wait
   kubectl workpull submit -f prompts.csv --dry-run
@@ -81,7 +82,7 @@ and result. The same command continues that file, and skips the rows that it has
 	flags.StringVar(&f.options.ID, "id", "", "with -f, the `column` or field that has each job's id; with -d, the id")
 	flags.StringVar(&f.naming.Prefix, "id-prefix", "", "`text` to put before each id")
 	flags.BoolVar(&f.naming.Stable, "stable-ids", false, "make ids from the payloads alone, so that they stay when the file is edited")
-	flags.BoolVar(&f.refuseChanged, "refuse-changed", false, "count a job as refused if its id is known with another body")
+	flags.BoolVar(&f.refuseChanged, "refuse-changed", false, "count a job as refused if the producer knows its id with a different payload")
 	flags.StringArrayVar(&f.headers, "header", nil, "`name=value` of a header that the handler gets with each job; can be repeated")
 	for _, option := range optionFlags {
 		flags.String(option.name, "", option.usage)
@@ -91,15 +92,15 @@ and result. The same command continues that file, and skips the rows that it has
 	flags.StringVar(&f.results, "results", "", "with -f, the `path` of a file that gets the result of each row, as JSON lines")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "check the input and show its first jobs, but submit nothing")
 	flags.BoolVar(&f.allowEmpty, "allow-empty", false, "succeed if the file has no jobs")
-	flags.BoolVar(&f.resume, "continue", false, "continue a run that was cut more than 12 hours ago, or without the role Read")
-	flags.BoolVar(&f.restart, "restart", false, "begin at the first job, although an earlier run of these jobs was cut")
+	flags.BoolVar(&f.resume, "continue", false, "continue an interrupted run; needed after 12 hours, or without the role Read")
+	flags.BoolVar(&f.restart, "restart", false, "begin at the first job, even if an earlier run of these jobs was interrupted")
 	flags.StringVar(&f.options.Format, "format", "", "`format` of the file: csv, json, batch or lines (default: detected)")
 	flags.StringVar(&f.options.Encoding, "encoding", "", "`name` of the file's encoding, such as windows-1252 (default: UTF-8 or UTF-16)")
-	flags.StringVar(&f.options.Delimiter, "delimiter", "", "`character` between the cells of CSV, or tab (default: detected)")
-	flags.IntVar(&f.options.HeaderLine, "header-line", 0, "`number` of the line that has the header of CSV (default: detected)")
-	flags.BoolVar(&f.options.Trim, "trim", false, "remove the spaces at the ends of the cells of CSV")
-	flags.BoolVar(&f.options.KeepEmptyRows, "keep-empty-rows", false, "submit the rows of CSV whose cells are all empty")
-	flags.StringVar(&f.mediaType, "content-type", "", "media `type` of the payload of -d (default: JSON or text, if it is that)")
+	flags.StringVar(&f.options.Delimiter, "delimiter", "", "`character` between CSV cells, or the word tab (default: detected)")
+	flags.IntVar(&f.options.HeaderLine, "header-line", 0, "`number` of the line with the CSV header (default: detected)")
+	flags.BoolVar(&f.options.Trim, "trim", false, "remove the spaces at the ends of CSV cells")
+	flags.BoolVar(&f.options.KeepEmptyRows, "keep-empty-rows", false, "submit CSV rows whose cells are all empty")
+	flags.StringVar(&f.mediaType, "content-type", "", "media `type` of the payload of -d (default: detected as JSON, text or binary)")
 	offer(command, "priority", "high", "normal", "low")
 	offer(command, "format", "csv", "json", "batch", "lines")
 	command.MarkFlagsMutuallyExclusive("continue", "restart")
@@ -227,11 +228,11 @@ func (f *submitFlags) openRecord(spool *submit.Spool, p *site.Producer, status *
 		err = record.Open(spool, filepath.Join(dir, "kubectl-workpull"), queueKey(p, status), f.restart)
 	}
 	if err != nil {
-		f.note("Warning: after a cut, this run cannot be continued: %v", err)
+		f.note("Warning: this run cannot be continued if it is interrupted: %v", err)
 	}
 	// An empty status does not show whether a restart has lost the accepted jobs.
 	if jobs, last := record.Accepted(); jobs > 0 && (time.Since(last) > freshRecord || status.Producer == "") && !f.resume {
-		return nil, errors.Join(record.Close(true), fmt.Errorf("a run of the same jobs was cut %s, after %d of %d: "+
+		return nil, errors.Join(record.Close(true), fmt.Errorf("a run of the same jobs was interrupted %s, after %d of %d: "+
 			"add --continue to skip those, or --restart to send all", display.Ago(last), jobs, spool.Jobs))
 	}
 	return record, nil
@@ -311,7 +312,7 @@ func (f *submitFlags) summarize(t *submit.Totals, complete bool) {
 	}
 	f.text("%s", text)
 	if t.Earlier > 0 {
-		f.note("%d of them were accepted in an earlier run that was cut, and were not sent again. --restart sends all.", t.Earlier)
+		f.note("%d of them were accepted in an earlier run that was interrupted, and were not sent again. --restart sends all.", t.Earlier)
 	}
 	if t.Known > 0 {
 		f.note("%d of them had an id that the producer knew, and made no new job. Another --id-prefix makes new jobs.", t.Known)

@@ -40,8 +40,8 @@ func topCommand() *cobra.Command {
 		Use:   "top [PRODUCER]",
 		Short: "Show the jobs and workers of each Producer",
 		Long: `Show the jobs and workers of each Producer. With a name, also show its pools and
-the job in each slot. OLDEST is the age of the oldest waiting job. IN/S and OUT/S
-are the jobs that are accepted and done per second, over the last 30 s.`,
+the jobs that each worker runs. OLDEST is the age of the oldest waiting job. IN/S
+and OUT/S are the jobs that are accepted and done per second, over the last 30 s.`,
 		Example: "  kubectl workpull top -A\n  kubectl workpull top mails --watch",
 		Args:    takes(0, 1),
 	}

@@ -13,14 +13,14 @@ func uiCommand() *cobra.Command {
 	c, port := new(connection), new(portFlag)
 	command := &cobra.Command{
 		Use:   "ui",
-		Short: "Serve a page with pools, pods and jobs",
-		Long: `Serve a page with the pools, pods and jobs of a namespace on 127.0.0.1, until
-Ctrl-C. It can redrive and drop jobs with your rights. Its address has a secret
-part, which keeps other users of this machine out.`,
+		Short: "Serve the dashboard, which shows pools, pods and jobs in a browser",
+		Long: `Serve the dashboard on 127.0.0.1 until you press Ctrl-C. It shows the pools, pods
+and jobs of a namespace, and can redrive and cancel jobs with your permissions.
+Its address contains a secret, which keeps other users of this machine out.`,
 		Example: "  kubectl workpull ui\n  kubectl workpull ui -n shop --port 9090",
 		Args:    takes(0, 0),
 	}
-	command.Flags().Var(port, "port", "port of the page; the default is a free one")
+	command.Flags().Var(port, "port", "port of the dashboard; the default is a free port")
 	return c.attach(command, nil, func(ctx context.Context, _ []string) error {
 		if err := c.open(ctx); err != nil {
 			return err
@@ -35,7 +35,7 @@ part, which keeps other users of this machine out.`,
 		}
 		c.object(map[string]string{"url": address})
 		c.text("%s", address)
-		c.note("Open this address to see the Producers %s. Ctrl-C stops the page.", c.site)
+		c.note("Open this address to see the Producers %s. Ctrl-C stops the dashboard.", c.site)
 		<-ctx.Done()
 		return nil
 	})

@@ -17,7 +17,7 @@ func otherWords() (commands []*cobra.Command) {
 		"status stats ps watch workers producers": "top for Producers and workers, explain for a job, or rollout status",
 		"pools pods":                             "top PRODUCER, which shows its pools and workers",
 		"dead failed errors dlq":                 "jobs --state dead",
-		"history done finished":                  "jobs --state confirmed",
+		"history done finished":                  "jobs --state done",
 		"add enqueue push send post publish":     "submit",
 		"create apply":                           "submit for jobs, or kubectl apply for Producers and pools",
 		"delete remove rm drop kill abort purge": "cancel, which drops jobs",
@@ -27,7 +27,7 @@ func otherWords() (commands []*cobra.Command) {
 		"drain cordon evict":                     "retire for some pods, or pause for a pool",
 		"wait output":                            "result --wait, which prints a job's result",
 		"tail":                                   "logs --follow",
-		"dashboard web page open":                "ui",
+		"dashboard web page open":                "ui, which serves the dashboard",
 	} {
 		for word := range strings.FieldsSeq(words) {
 			commands = append(commands, &cobra.Command{
