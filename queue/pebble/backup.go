@@ -16,6 +16,13 @@ import (
 //
 // To restore, open a queue on the directory or on a copy of it. Jobs that finished
 // after the backup run again, and jobs that were stored after it are missing.
+// Delivery.QueueEpoch goes back too, so reset any fence that is built on it. If the
+// backup is of another queue, restart the workers while the producer is stopped.
+// Otherwise a worker can confirm a restored job that has the id of a job that it
+// has just finished. The command workpull restore prevents that by itself.
+//
+// Move the copy off the volume, because its hard links keep tables that the queue
+// has deleted.
 //
 // If the context ends, Backup returns its error, and the copy is removed when it is
 // complete. A process that dies leaves dir + ".partial", which is not a backup.

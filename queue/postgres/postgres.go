@@ -100,7 +100,8 @@ func WithLoadBudget(bytes int) Option {
 // as libpq has it. Blanks, line breaks, quotation marks and a variable's name around it are
 // left out. docs/operate/postgresql.md lists the parameters, and says how poolers
 // are used. Without a password in it, it is taken from PGPASSWORD or the
-// file of PGPASSFILE. Parameters of the session, such as synchronous_commit or
+// file of PGPASSFILE. Prefer these, because a queue that relocates to another member
+// does not carry its password. Parameters of the session, such as synchronous_commit or
 // statement_timeout, come before those that this package sets, and
 // pool_max_conns is how many connections there are at most. An address that
 // cannot be used is refused with ErrAddress by whatever is done with the queue:
