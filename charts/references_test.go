@@ -22,7 +22,7 @@ func overlay(t *testing.T, kustomization, manifests string) []byte {
 	t.Helper()
 	folder := t.TempDir()
 	require.NoError(t, os.CopyFS(filepath.Join(folder, "workpull"), os.DirFS("../config/references")))
-	require.NoError(t, os.WriteFile(filepath.Join(folder, "jobs.yaml"), []byte(manifests), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(folder, "mails.yaml"), []byte(manifests), 0o600))
 	require.NoError(t, os.WriteFile(filepath.Join(folder, "kustomization.yaml"), []byte(kustomization), 0o600))
 	out, err := output(t, programs.Path(t, programs.Kustomize), "build", folder)
 	require.NoError(t, err)
@@ -128,13 +128,13 @@ func TestKustomizeRenamesEveryReference(t *testing.T) {
 		require.Contains(t, spec, "secretKeyRef")
 		fmt.Fprintf(&manifests, "---\n{apiVersion: workpull.dev/v1alpha1, kind: %s, metadata: {name: x}, spec: %s}\n", crd.Spec.Names.Kind, spec)
 	}
-	out := string(overlay(t, "{resources: [jobs.yaml], components: [workpull], namePrefix: new-}", manifests.String()))
+	out := string(overlay(t, "{resources: [mails.yaml], components: [workpull], namePrefix: new-}", manifests.String()))
 	require.Equal(t, strings.Count(manifests.String(), "old-"), strings.Count(out, "new-old-"), out)
 }
 
 func TestOnlyAJSONPatchKeepsTheRestOfAContainer(t *testing.T) {
 	worker := func(patches string) corev1.Container {
-		found := decode(t, overlay(t, "resources: [jobs.yaml]\n"+patches, jobsAndMailers))
+		found := decode(t, overlay(t, "resources: [mails.yaml]\n"+patches, jobsAndMailers))
 		return named[*v1alpha1.WorkerPool](t, found, "mailers").Spec.Template.Spec.Containers[0]
 	}
 	merged := worker(`patches: [{patch: "{apiVersion: workpull.dev/v1alpha1, kind: WorkerPool, metadata: {name: mailers}, ` +
