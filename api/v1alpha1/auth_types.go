@@ -34,17 +34,20 @@ type IntakeAuth struct {
 //
 // +kubebuilder:validation:XValidation:rule="has(self.serviceAccount) != has(self.apiKey)",message="a caller must have either serviceAccount or apiKey, such as {serviceAccount: {name: web}, roles: [Submit]}"
 type Caller struct {
-	// Admits the tokens of this ServiceAccount for the audience `workpull.dev/NAMESPACE/PRODUCER`.
+	// Admits clients that send a token of this ServiceAccount. The token must have the audience
+	// `workpull.dev/NAMESPACE/PRODUCER`.
 	// +optional
 	ServiceAccount *ServiceAccountRef `json:"serviceAccount,omitempty"`
 
-	// Name of an entry in the Secret `apiKeysSecretName`. Each line of that entry is a key of at least 32 characters.
+	// Admits clients that send an API key. This is the name of an entry in the Secret `apiKeysSecretName`, and not the
+	// key itself. Each line of that entry is a key of at least 32 characters.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')",message="apiKey must be the name of an entry in the Secret, such as partner, and not the key itself"
 	APIKey string `json:"apiKey,omitempty"`
 
-	// `Submit` posts jobs and batches. `Read` gets jobs, results and the status. `Operate` uses all routes.
+	// What the caller may do. `Submit` allows it to submit jobs and batches. `Read` allows it to read jobs, results and
+	// the status. `Operate` allows everything.
 	// +required
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=3

@@ -13,20 +13,22 @@ type Autoscaling struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="autoscaling.minReplicas must be between 0 and 1000"
 	MinReplicas *int32 `json:"minReplicas,omitempty"`
 
-	// Maximum number of workers. When you lower it, busy workers finish their jobs before they are removed. A
-	// rollout can add maxSurge pods. Retired workers that are leaving a node do not count.
+	// Maximum number of workers. When you lower it, busy workers finish their jobs before they are removed. The pool
+	// can have more pods during a rollout (see maxSurge), and while workers finish their jobs on a node that they must
+	// leave.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="autoscaling.maxReplicas must be between 0 and 1000"
 	MaxReplicas int32 `json:"maxReplicas"`
 
-	// Idle workers to keep above the need while the Producer has jobs, so that new jobs do not wait for a pod. They are
-	// removed with the other workers, so the pool still scales to zero. maxReplicas includes them. Defaults to 0.
+	// Number of additional idle workers to keep while the Producer has jobs, so that new jobs do not wait for a pod.
+	// They are removed with the other workers, so the pool still scales to zero. They count towards maxReplicas.
+	// Defaults to 0.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="autoscaling.spareReplicas must be between 0 and 1000"
 	SpareReplicas int32 `json:"spareReplicas,omitempty"`
 
-	// Time in which the waiting jobs should be finished. A lower value creates more workers. The operator measures
-	// how long jobs take. Until the first job has finished, it plans one slot for each job. Not used with
+	// Time in which the waiting jobs should be finished. A lower value creates more workers. The operator measures how
+	// long jobs take. Until the first job has finished, it plans enough workers to run all jobs at once. Not used with
 	// targetJobsPerSlot. Defaults to 30.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 86400",message="autoscaling.targetDrainSeconds must be between 1 and 86400 seconds"
@@ -38,8 +40,8 @@ type Autoscaling struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 100000",message="autoscaling.targetJobsPerSlot must be between 1 and 100000 jobs"
 	TargetJobsPerSlot *int32 `json:"targetJobsPerSlot,omitempty"`
 
-	// How long fewer workers must have been needed before the surplus is removed. If this is shorter than the time
-	// between two jobs, a pod is created and deleted for each job.
+	// How long surplus workers are kept before they are removed. If this is shorter than the time between two jobs, a
+	// pod is created and deleted for each job.
 	// +optional
 	// +kubebuilder:default=60
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 86400",message="autoscaling.idleTimeoutSeconds must be between 0 and 86400 seconds"
@@ -195,17 +197,17 @@ type ScalingDecision struct {
 	//   - ScheduleMax: The jobs need more workers than the maxReplicas of an active schedule allows.
 	//   - ScheduleMin: The jobs need fewer workers than the minReplicas of an active schedule.
 	//   - Suspended: spec.suspend is true. All workers are removed. Busy workers finish first.
-	//   - Jobs: There is one slot for each job, and for those that may arrive while a pod starts.
+	//   - Jobs: More workers would be idle, because the pool can already run all jobs at once.
 	//   - RateLimit: More workers would be idle, because of the Producer's delivery.rateLimit.
 	//   - GroupConcurrency: More workers would be idle, because of the Producer's delivery.groupConcurrency.
-	//   - SpareReplicas: The pool has autoscaling.spareReplicas workers above the need.
+	//   - SpareReplicas: The pool keeps additional idle workers, because of autoscaling.spareReplicas.
 	//   - Busy: Fewer workers are needed, and the surplus workers are finishing their jobs.
 	//   - IdleTime: More workers were needed within the last idleTimeoutSeconds.
 	//   - RecentArrival: A free slot and the spare workers are kept, because a job arrived within idleTimeoutSeconds.
-	//   - ScheduledJob: The workers for one job run already, because a scheduled job is due soon.
+	//   - ScheduledJob: Workers were started ahead of time, because a scheduled job is due soon.
 	//   - UntriedTemplate: One worker runs although none is needed, because of strategy.tryTemplate.
-	//   - ScaleUpPolicy: behavior.scaleUp allows no more workers yet.
-	//   - ScaleDownPolicy: behavior.scaleDown allows no fewer workers yet.
+	//   - ScaleUpPolicy: behavior.scaleUp does not allow the pool to grow further yet.
+	//   - ScaleDownPolicy: behavior.scaleDown does not allow the pool to shrink further yet.
 	//   - Stabilized: A stabilization window of autoscaling.behavior keeps an earlier number.
 	//   - StuckPods: Pods cannot be scheduled, fail or are not ready, or the API server refuses more pods.
 	//   - NoProgress: The workers that were added last did not raise the throughput.

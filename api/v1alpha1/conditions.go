@@ -5,10 +5,8 @@ package v1alpha1
 
 // Condition types. Each comment says what True means.
 const (
-	// ConditionReady: The object is available, its pods have the current template, and it is not degraded. Old
-	// workers may still be finishing their jobs, and a paused pool may have an old template. A pool with
-	// spec.autoscaling needs an available Producer, and only its minimum of ready workers. When Ready is False,
-	// its reason and message name the main cause. When it is True, they say if further workers wait for room.
+	// ConditionReady: The object is available and not degraded, and its pods have the current template. Old workers may
+	// still be finishing their jobs. When Ready is False, its reason and message name the main cause.
 	//
 	// Producer: yes
 	// WorkerPool: yes
@@ -45,8 +43,8 @@ const (
 
 // Reasons for normal states and changes in progress.
 const (
-	// ReasonReady: The producer's active pod is ready, or all desired workers are ready. With
-	// spec.autoscaling, the minimum is enough for the condition Ready.
+	// ReasonReady: The producer's active pod is ready, or all desired workers are ready. A pool with spec.autoscaling
+	// needs only its minimum of workers to be Ready.
 	//
 	// Producer: Available=True, Ready=True
 	// WorkerPool: Available=True, Ready=True
@@ -62,8 +60,8 @@ const (
 	// WorkerPool: Available=True, Ready=True
 	ReasonSuspended = "Suspended"
 
-	// ReasonPodNotReady: The producer has no ready pod. After 5 s, the message has the cause that a running pod
-	// gives, such as a database that cannot be reached.
+	// ReasonPodNotReady: The producer has no ready pod. If a pod is running, the message gives the cause after 5 s,
+	// such as a database that cannot be reached.
 	//
 	// Producer: Available=False, Ready=False
 	ReasonPodNotReady = "PodNotReady"
@@ -106,18 +104,20 @@ const (
 	// Producer: Secured=False
 	ReasonPlain = "Plain"
 
-	// ReasonNotVerified: The pods should have mutual TLS, and the active one has not answered the operator over it yet.
-	// Or the operator cannot update the callers.
+	// ReasonNotVerified: Mutual TLS is configured, but the operator has not yet reached the active pod over it. Or the
+	// operator cannot update the list of callers.
 	//
 	// Producer: Secured=False
 	ReasonNotVerified = "NotVerified"
 
-	// ReasonIntakeOpen: The pods have mutual TLS. spec.intake.auth is unset, or not all pods have it yet.
+	// ReasonIntakeOpen: The pods have mutual TLS, but the intake requires no authentication: spec.intake.auth is unset,
+	// or has not reached all pods yet.
 	//
 	// Producer: Secured=False
 	ReasonIntakeOpen = "IntakeOpen"
 
-	// ReasonVerified: The active pod has told the operator over mutual TLS that its intake authenticates clients.
+	// ReasonVerified: The operator has reached the active pod over mutual TLS, and that pod's intake requires
+	// authentication.
 	//
 	// Producer: Secured=True
 	ReasonVerified = "Verified"
@@ -144,8 +144,8 @@ const (
 	// WorkerPool: Degraded=False
 	ReasonAsExpected = "AsExpected"
 
-	// ReasonNoFailure: No pod is failing, and the API server refuses none. A pod may be in its short wait for
-	// a missing object.
+	// ReasonNoFailure: No pod is failing, and the API server refuses none. A new pod may still be waiting briefly for a
+	// missing object, such as a Secret.
 	//
 	// WorkerPool: ReplicaFailure=False
 	ReasonNoFailure = "NoFailure"
@@ -172,20 +172,21 @@ const (
 	// WorkerPool: Degraded=True, Ready=False
 	ReasonInvalidSchedule = "InvalidSchedule"
 
-	// ReasonNameConflict: The operator needs to create an object, but an object with that name exists and has
-	// another owner. Or it has no owner, and lacks the labels workpull.dev/producer and workpull.dev/pool of a child.
+	// ReasonNameConflict: The operator needs to create an object whose name is taken. The existing object has another
+	// owner, or has no owner and lacks the labels workpull.dev/producer and workpull.dev/pool that the operator would
+	// set.
 	//
 	// Producer: Degraded=True, Ready=False
 	// WorkerPool: Degraded=True, Ready=False
 	ReasonNameConflict = "NameConflict"
 
-	// ReasonSecretFull: The namespace has 100 other Producers with mutual TLS or authentication, or its Secret has no
-	// room for more callers.
+	// ReasonSecretFull: The Secret in which the operator keeps this namespace's keys and callers is full. It holds at
+	// most 100 Producers with mutual TLS or authentication, and has limited room for their callers.
 	//
 	// Producer: Degraded=True, Ready=False
 	ReasonSecretFull = "SecretFull"
 
-	// ReasonProgramTooOld: The producer's image is of a release without mutual TLS, HTTPS or authentication.
+	// ReasonProgramTooOld: The program in the producer's image does not support mutual TLS, HTTPS or authentication.
 	//
 	// Producer: Secured=False
 	ReasonProgramTooOld = "ProgramTooOld"
@@ -196,8 +197,9 @@ const (
 	// WorkerPool: Degraded=True, Ready=False
 	ReasonProducerNotFound = "ProducerNotFound"
 
-	// ReasonChildFailed: The API server or an admission policy refuses a request of the operator, or the
-	// producer's rollout is stuck. The message has the text of the refusal. A refused status gives only an Event.
+	// ReasonChildFailed: The API server or an admission policy refuses a request of the operator, or the producer's
+	// rollout is stuck. The message quotes the refusal. If the update of the status itself is refused, there is only an
+	// Event.
 	//
 	// Producer: Degraded=True, Ready=False
 	// WorkerPool: Degraded=True, Ready=False
@@ -241,8 +243,7 @@ const (
 	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False, Ready=True
 	ReasonPodStartFailed = "PodStartFailed"
 
-	// ReasonQuotaExceeded: A ResourceQuota refuses a pod. Running pods are kept, and the creation is retried with
-	// a capped backoff.
+	// ReasonQuotaExceeded: A ResourceQuota refuses a pod. Running pods are kept, and the operator keeps trying.
 	//
 	// Producer: Degraded=True, Ready=False
 	// WorkerPool: ReplicaFailure=True, Ready=False, Ready=True
@@ -259,10 +260,11 @@ const (
 	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
 	ReasonInvalidTemplate = "InvalidTemplate"
 
-	// ReasonCreateFailed: Reserved for other failures to create a pod. The operator does not report it.
+	// ReasonCreateFailed: Reserved. The operator does not report it, so the reference leaves it out.
 	ReasonCreateFailed = "CreateFailed"
 
-	// ReasonCrashLoopBackOff: A container keeps crashing. A worker's pod is replaced with a capped backoff.
+	// ReasonCrashLoopBackOff: A container keeps crashing. A worker's pod is replaced, with a backoff of up to 5
+	// minutes.
 	//
 	// Producer: Available=False, Degraded=True, Ready=False
 	// WorkerPool: ReplicaFailure=True, Ready=False
@@ -285,15 +287,15 @@ const (
 	// WorkerPool: ReplicaFailure=True, Degraded=True, Ready=False
 	ReasonImagePullFailed = "ImagePullFailed"
 
-	// ReasonUnschedulable: A pod fits on no node, or a worker has a scheduling gate. A Producer is Degraded only if the cause is a claim without a
-	// volume.
+	// ReasonUnschedulable: A pod fits on no node, or a worker has a scheduling gate. A Producer is Degraded only if its
+	// PersistentVolumeClaim has no volume.
 	//
 	// Producer: Available=False, Degraded=True, Ready=False
 	// WorkerPool: ReplicaFailure=True, Ready=False, Ready=True
 	ReasonUnschedulable = "Unschedulable"
 
-	// ReasonStartupDeadlineExceeded: A pod was not ready within spec.startupDeadlineSeconds. It is replaced with a
-	// capped backoff.
+	// ReasonStartupDeadlineExceeded: A pod was not ready within spec.startupDeadlineSeconds. It is replaced, with a
+	// backoff of up to 5 minutes.
 	//
 	// WorkerPool: ReplicaFailure=True, Ready=False
 	ReasonStartupDeadlineExceeded = "StartupDeadlineExceeded"
@@ -342,12 +344,13 @@ const (
 	// WorkerPool: Warning
 	EventAnnotationFailed = "AnnotationFailed"
 
-	// EventKeysCreated: The operator made TLS keys. It is a warning if pods still have keys that were deleted or damaged.
+	// EventKeysCreated: The operator created TLS keys. The Event is a Warning if pods still use earlier keys that were
+	// deleted or damaged.
 	//
 	// Producer: Normal, Warning
 	EventKeysCreated = "KeysCreated"
 
-	// EventKeysRotated: The operator made one step in the rotation of the TLS keys.
+	// EventKeysRotated: The operator completed one step in the rotation of the TLS keys.
 	//
 	// Producer: Normal
 	EventKeysRotated = "KeysRotated"
@@ -381,9 +384,9 @@ const (
 	// Producer: Normal
 	EventSettingsChanged = "SettingsChanged"
 
-	// EventFieldsOverridden: An object that the operator manages has other values than the operator wrote, for
-	// example because of an admission webhook. Or new worker pods lack fields of the template, for example because the
-	// cluster is older than these fields. The message names the fields.
+	// EventFieldsOverridden: Something, such as an admission webhook, has changed values in an object that the operator
+	// wrote. Or new worker pods lack fields of the template, for example because the cluster does not know them. The
+	// message names the fields.
 	//
 	// Producer: Warning
 	// WorkerPool: Warning

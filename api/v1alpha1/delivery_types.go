@@ -7,42 +7,45 @@ import (
 
 // Delivery configures how jobs are limited, retried and deduplicated, and whether their results are kept.
 type Delivery struct {
-	// Maximum number of attempts of a job. An attempt counts if the worker rejects the job, or dies while it runs
-	// the job. After the last attempt the job is a dead letter: it is kept, and not retried. A job that crashes
-	// its worker can run up to two more times. A job can have its own maximum.
+	// Maximum number of attempts of a job. An attempt counts if the handler fails, or the worker dies while it runs the
+	// job. After the last attempt the job is dead: it is kept, and not retried. A job that crashes its worker can run
+	// up to two more times. A client can set another maximum for a job.
 	// +optional
 	// +kubebuilder:default=10
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000",message="maxAttempts must be between 1 and 1000"
 	MaxAttempts int32 `json:"maxAttempts,omitempty"`
 
-	// Delay before a failed job is retried. It doubles with each attempt. Jitter makes it up to a quarter longer, or
-	// shorter near backoff.max. It is always between backoff.initial and backoff.max.
+	// Delay before a failed job is retried. It doubles with each attempt, and varies at random by up to a quarter. It
+	// is always between backoff.initial and backoff.max.
 	// +optional
 	// +kubebuilder:default={}
 	Backoff Backoff `json:"backoff,omitzero"`
 
-	// Time limit of one attempt, such as `30s` or `2h`. A handler that exceeds it is told to stop, and is restarted if it
-	// has not after 30 s. The attempt fails unless the handler still completes it. A job can have its own limit. Defaults to no limit.
+	// Time limit of one attempt, such as `30s` or `2h`. After it, the handler is told to stop, and the attempt fails
+	// unless the handler still completes it. If the handler is still running 30 s later, the worker finishes its other
+	// jobs and restarts it. An HTTP route that does not stop when its connection closes can keep running beside the
+	// retry, unless its pool sets handler.http.ignoresCancellation. A client can set another limit for a job. Defaults
+	// to no limit.
 	// +optional
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('168h')",message="jobTimeout must be a duration between 1s and 168h, such as 30s or 2h"
 	JobTimeout *metav1.Duration `json:"jobTimeout,omitempty"`
 
-	// Limits how many jobs start in an interval, at all workers together. A retry counts as a start. Pools grow only
-	// as far as this rate needs. Defaults to no limit.
+	// Limits how many jobs start in an interval, across all workers. A retry counts as a start. Pools grow only as far
+	// as this rate needs. Defaults to no limit.
 	// +optional
 	RateLimit *RateLimit `json:"rateLimit,omitempty"`
 
-	// Maximum number of jobs of one group that run at once, at all workers together. It does not apply to jobs without
-	// a group. Defaults to no limit.
+	// Maximum number of jobs of one group that run at once, across all workers. A group is a name, such as a tenant's,
+	// that a client gives its jobs. Jobs without a group are not limited. Defaults to no limit.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="groupConcurrency must be between 1 and 1000000; leave it out for no limit"
 	GroupConcurrency *int32 `json:"groupConcurrency,omitempty"`
 
-	// Keeps the result of each confirmed job, for `GET /v1/jobs/{id}/result`. Write `results: {}` for the defaults.
+	// Keeps the result of each successful job, so that clients can fetch it. Write `results: {}` for the defaults.
 	// Without this field, no results are kept. A change replaces the producer's pods, so a memory or ephemeral queue
-	// loses its jobs and results. Producers and workers of v0.2.0 and earlier ignore it.
+	// loses its jobs and results.
 	// +optional
 	Results *Results `json:"results,omitempty"`
 
@@ -65,7 +68,7 @@ type Delivery struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('10ms') && duration(self) <= duration('1m')",message="retryInterval must be a duration between 10ms and 1m, such as 500ms or 2s"
 	RetryInterval metav1.Duration `json:"retryInterval,omitzero"`
 
-	// How a failed queue operation, such as a database write, is retried before the intake stops accepting jobs.
+	// How a failed queue operation, such as a database write, is retried before the producer stops accepting jobs.
 	// +optional
 	// +kubebuilder:default={}
 	QueueRetry QueueRetry `json:"queueRetry,omitzero"`
@@ -89,8 +92,8 @@ type RateLimit struct {
 
 // Results configures how long the results of jobs are kept, and how large they may be.
 type Results struct {
-	// How long a result is kept after its job is confirmed, such as `1h`. The job's id is remembered as long as its
-	// result, so a job with that id does not run again. queue.memory keeps only the latest 64 MiB of results.
+	// How long a result is kept after its job has succeeded, such as `1h`. Until then, a new job with the same id does
+	// not run. queue.memory keeps only the latest 64 MiB of results.
 	// +optional
 	// +kubebuilder:default="1h"
 	// +kubebuilder:validation:Type=string
@@ -98,7 +101,8 @@ type Results struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('168h')",message="results.retention must be a duration between 1s and 168h, such as 1h or 24h"
 	Retention metav1.Duration `json:"retention,omitzero"`
 
-	// Maximum size of a result, such as `256Ki` or `1Mi`. A larger result is not kept, and its job is still confirmed.
+	// Maximum size of a result, such as `256Ki` or `1Mi`. A larger result is discarded, but its job still counts as
+	// done.
 	// +optional
 	// +kubebuilder:default="256Ki"
 	// +kubebuilder:validation:XValidation:rule="string(self).matches('^[0-9]+$|[0-9][kKM]i?$') && quantity(string(self)).compareTo(quantity('1')) >= 0 && quantity(string(self)).compareTo(quantity('8Mi')) <= 0",message="results.maxBytes must be between 1 and 8Mi, in bytes or with the unit Ki or Mi, such as 256Ki"

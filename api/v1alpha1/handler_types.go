@@ -36,13 +36,14 @@ type HTTPHandler struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^/([-A-Za-z0-9._~!&()*+,;=:@/?]|%[0-9A-Fa-f]{2})*$')",message="path must be a URL path that begins with a slash, such as /jobs, with special characters percent-encoded"
 	Path string `json:"path,omitempty"`
 
-	// Uses a connection for several jobs, which makes short jobs faster. The server must read the whole body of each
-	// request. A job that gets no answer on such a connection is sent again at once, and spends no attempt for that.
+	// Reuses a connection for several jobs, which makes short jobs faster. The server must read the whole body of each
+	// request. If a job gets no response on a reused connection, it is sent again at once without using up an
+	// attempt, so it can run twice.
 	// +optional
 	KeepAlive bool `json:"keepAlive,omitempty"`
 
-	// Path that shows whether the server is ready, such as `/health`. The server gets no job while a GET of it
-	// is not answered with 2xx. Without it, the server is ready when its port is open.
+	// Path that shows whether the server is ready, such as `/health`. The server gets jobs only while it answers a GET
+	// of this path with 2xx. If unset, the server is ready when its port is open.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	// +kubebuilder:validation:XValidation:rule="self.matches('^(/([-A-Za-z0-9._~!&()*+,;=:@/?]|%[0-9A-Fa-f]{2})*)?$')",message="readyPath must be a URL path that begins with a slash, such as /health, with special characters percent-encoded"
@@ -50,20 +51,21 @@ type HTTPHandler struct {
 
 	// The list and the map are pointers, so that programs can compare two values of this type with ==.
 
-	// Status codes with which the server says that it is loading or busy, such as `[503, 409]`. The job spends no
-	// attempt. The worker takes no jobs for the time in Retry-After, or else for 1 s.
+	// Status codes with which the server says that it is loading or busy, such as `[503, 409]`. Such an answer does not
+	// use up an attempt. The worker then takes no jobs for the time in the Retry-After header, or else for 1 s.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
 	// +kubebuilder:validation:XValidation:rule="self.all(code, code >= 400 && code <= 599)",message="each status code must be between 400 and 599, such as [503, 409]"
 	UnavailableOn *[]int32 `json:"unavailableOn,omitempty"`
 
-	// Fails the attempt if the JSON body of a 2xx reports a failure, such as `{field: status, value: failed}`.
+	// Fails the attempt if the JSON body of a 2xx response reports a failure, such as `{field: status, value: failed}`.
 	// +optional
 	FailOn *FailOn `json:"failOn,omitempty"`
 
-	// Headers of each request, such as `{Host: shop.example.com, X-Forwarded-Proto: https}`. They replace those of the
-	// same name, including the job's Content-Type. The values are visible in the pool and in its pods.
+	// Headers to add to each request, such as `{Host: shop.example.com, X-Forwarded-Proto: https}`. They replace
+	// headers of the same name, including the job's Content-Type. Every user who can read the pool or its pods can see
+	// the values.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=16
 	// +kubebuilder:validation:XValidation:rule="self.all(name, name.matches('^[-A-Za-z0-9_.]{1,128}$'))",message="a name must be at most 128 letters, digits, hyphens, underscores and dots, such as X-Forwarded-Proto"
@@ -72,15 +74,16 @@ type HTTPHandler struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(name, name.lowerAscii() != 'host' || self[name].matches('^[^/ ]+$'))",message="Host must be a name without a scheme or path, such as shop.example.com"
 	Headers *map[string]HeaderValue `json:"headers,omitempty"`
 
-	// Treats a 2xx with neither Content-Length nor chunks as complete when its connection closes, even if the server
-	// ends then. Set it for a server that exits after a job, if the agent cannot read its exit code. A crash in the
-	// middle of such an answer then also confirms the job.
+	// Set this for a server that exits after each job and sends neither Content-Length nor a chunked body, if the agent
+	// cannot read its exit code. A 2xx response then counts as complete when the connection closes, even if the server
+	// exits. A crash in the middle of such a response also counts as a success.
 	// +optional
 	ConfirmOnClose bool `json:"confirmOnClose,omitempty"`
 
-	// Set it unless the route stops when its connection closes. After a cancellation or a time-out, the agent then leaves
-	// the connection open. The job keeps its slot until the answer, which counts as usual, or until the handler is
-	// restarted after 30 s. Without it, Node.js and uvicorn seem to have stopped at once, and the route runs beside the next job.
+	// Set this unless your route stops its work when the connection closes. When a job is canceled or times out, the
+	// agent then leaves the connection open and waits for the response, which counts as usual. If none comes within 30
+	// s, the worker finishes its other jobs and restarts the handler. Without this field, servers such as Node.js and
+	// uvicorn appear to have stopped at once, while the route keeps running beside the next job.
 	// +optional
 	IgnoresCancellation bool `json:"ignoresCancellation,omitempty"`
 }
@@ -99,8 +102,8 @@ type FailOn struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[^.$/[][^.[]*([.][^.[]+)*$') && !self.matches('(^|[.])[0-9*]+([.]|$)')",message="field must be a name such as status, or names with dots between them such as result.status, with no index: all items of an array are searched"
 	Field string `json:"field"`
 
-	// The value, such as `failed`. Write a number or a boolean in quotes, such as `"false"`. Without a value,
-	// the attempt fails if the field is there and is not null, false, 0 or empty.
+	// Value that means a failure, such as `failed`. Write a number or a boolean in quotes, such as `"false"`. If unset,
+	// the attempt fails if the field exists and is not null, false, 0 or empty.
 	// +optional
 	// +kubebuilder:validation:MaxLength=128
 	Value string `json:"value,omitempty"`

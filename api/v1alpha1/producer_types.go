@@ -25,7 +25,7 @@ type ProducerSpec struct {
 	// +required
 	Queue Queue `json:"queue"`
 
-	// The HTTP endpoint to which clients submit jobs.
+	// The intake is the producer's HTTP API, to which your application submits jobs.
 	// +optional
 	// +kubebuilder:default={}
 	Intake Intake `json:"intake,omitzero"`
@@ -35,22 +35,22 @@ type ProducerSpec struct {
 	// +kubebuilder:default={}
 	Delivery Delivery `json:"delivery,omitzero"`
 
-	// Who may connect to the pods of the Producer and of its pools. If unset, all clients may.
+	// Restricts and encrypts connections to the pods of the Producer and of its pools. If unset, any client may
+	// connect.
 	// +optional
 	Security Security `json:"security,omitzero"`
 
-	// Template of the producer's pods. The operator adds environment variables, ports and probes to the container
-	// named "producer". If there is no template, or that container has no image, the operator's stock producer
-	// image runs.
+	// Template of the producer's pods. The operator adds environment variables, ports and probes to the container named
+	// "producer". If there is no template, or that container has no image, the pods run the default producer image.
 	// +optional
 	Template *corev1.PodTemplateSpec `json:"template,omitempty"`
 }
 
 // Intake is the HTTP endpoint to which clients submit jobs.
 type Intake struct {
-	// Maximum number of accepted jobs that may wait. Beyond it, the intake answers 429. Scheduled jobs and those with a
-	// delay of more than 30 s do not count until they are due. Higher priorities, small groups and the jobs that handlers
-	// submit have room beyond it.
+	// Maximum number of waiting jobs. Beyond it, the intake refuses new jobs with status 429. Scheduled jobs, and jobs
+	// whose retry is delayed by more than 30 s, count only when they are due. The intake allows some more for jobs with
+	// a higher priority, jobs of small groups, and jobs that handlers submit.
 	// +optional
 	// +kubebuilder:default=10000
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="maxPending must be between 1 and 1000000 jobs"
@@ -68,13 +68,15 @@ type Intake struct {
 	// +kubebuilder:default={}
 	Service IntakeService `json:"service,omitzero"`
 
-	// If set, the intake serves only HTTPS. A change replaces the producer's pods, so that needs a queue on a
-	// volume or in PostgreSQL.
+	// If set, the intake serves only HTTPS. A change replaces the producer's pods, so it is allowed only with a queue
+	// on a volume or in PostgreSQL.
 	// +optional
 	TLS *IntakeTLS `json:"tls,omitempty"`
 
-	// If set, the intake serves only the listed callers. `auth: {}` admits none. The admin port and the kubectl plug-in
-	// still work. A change of the callers replaces no pod. Any other change replaces the producer's pods, so that needs a queue on a volume or in PostgreSQL.
+	// If set, the intake requires authentication and admits only the listed callers. `auth: {}` admits none, but
+	// `kubectl workpull` still works, because it uses the producer's admin port. You can change the callers at any
+	// time. Any other change replaces the producer's pods, so it is allowed only with a queue on a volume or in
+	// PostgreSQL.
 	// +optional
 	Auth *IntakeAuth `json:"auth,omitempty"`
 }
@@ -100,7 +102,8 @@ type ProducerStatus struct {
 	// +optional
 	ActivePod string `json:"activePod,omitempty"`
 
-	// The transport that new pods get. It is absent if spec.security.transport is unset and the pods are plain.
+	// The value of spec.security.transport with which new pods are created. Absent if that field is unset and the pods
+	// use no TLS.
 	// +optional
 	Transport Transport `json:"transport,omitempty"`
 
@@ -112,11 +115,11 @@ type ProducerStatus struct {
 
 // JobCounts has the numbers of a producer's jobs by state.
 type JobCounts struct {
-	// Jobs that are not dispatched to a worker.
+	// Jobs that are due and have not been dispatched to a worker.
 	// +optional
 	Waiting int64 `json:"waiting"`
 
-	// Those of the waiting jobs that cannot start because of delivery.groupConcurrency. It is absent if there are none.
+	// Waiting jobs that cannot start because of delivery.groupConcurrency. Absent if there are none.
 	// +optional
 	Blocked int64 `json:"blocked,omitempty"`
 
@@ -132,7 +135,7 @@ type JobCounts struct {
 	// +optional
 	Delayed int64 `json:"delayed"`
 
-	// Jobs that wait for their run-at time. It is absent if there are none.
+	// Jobs that are scheduled for a later time. Absent if there are none.
 	// +optional
 	Scheduled int64 `json:"scheduled,omitempty"`
 
@@ -141,7 +144,8 @@ type JobCounts struct {
 	Dead int64 `json:"dead"`
 }
 
-// Producer accepts jobs over HTTP, keeps them in a queue, and dispatches each job to one worker at a time.
+// Producer is a server that holds one queue. It accepts jobs from your application over HTTP, and dispatches each
+// job to one worker at a time.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status

@@ -11,8 +11,8 @@ import (
 // +kubebuilder:validation:XValidation:rule="(has(self.memory) ? 1 : 0) + (has(self.embedded) ? 1 : 0) + (has(self.postgres) ? 1 : 0) == 1",message="set exactly one kind of queue, for example queue: {memory: {}}; the kinds are memory, embedded and postgres"
 // +kubebuilder:validation:XValidation:rule="has(self.memory) == has(oldSelf.memory) && has(self.embedded) == has(oldSelf.embedded) && has(self.postgres) == has(oldSelf.postgres)",message="the kind of queue is immutable; delete the Producer and create it with the other queue"
 type Queue struct {
-	// Keeps jobs in the producer's memory only. A restart of the producer loses all jobs that no worker has
-	// confirmed. It has no fields: write `memory: {}`.
+	// Keeps jobs only in the producer's memory, so a restart of the producer loses all unfinished jobs. It has no
+	// fields: write `memory: {}`.
 	// +optional
 	Memory *MemoryQueue `json:"memory,omitempty"`
 

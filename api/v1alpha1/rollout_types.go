@@ -18,8 +18,8 @@ type RolloutStrategy struct {
 	// +optional
 	RollingUpdate RollingUpdate `json:"rollingUpdate,omitzero"`
 
-	// Runs one worker of a new template even if the pool needs none, until a pod of that template has been ready.
-	// The pool is not Ready before that, so `--wait` of Helm 4 fails for a broken template at zero workers too.
+	// Starts one worker of a new template even if the pool needs none, and keeps it until it has been ready. The pool
+	// is not Ready before that, so Helm 4's `--wait` fails for a broken template even in a pool without jobs.
 	// +optional
 	TryTemplate bool `json:"tryTemplate,omitempty"`
 }
@@ -30,8 +30,9 @@ type TemplateStatus struct {
 	// +optional
 	Revision string `json:"revision,omitempty"`
 
-	// Trying while the first pods start. Untried if the pool needed no workers before one was ready. Failed if a
-	// pod has failed and none has been ready. Proven when a pod has been ready for spec.minReadySeconds.
+	// The state is Trying while the template's first pods start, and Proven once one has been ready for
+	// spec.minReadySeconds. It is Failed if a pod failed before any was ready, and Untried if the pool has needed no
+	// workers.
 	// +optional
 	State TemplateState `json:"state,omitempty"`
 
@@ -66,9 +67,9 @@ type RollingUpdate struct {
 	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 1000 : self.matches('^(100|[0-9]{1,2})%$')",message="strategy.rollingUpdate.maxSurge must be a number from 0 to 1000 or a percentage from 0% to 100%, such as 1 (without quotes) or 25%"
 	MaxSurge *intstr.IntOrString `json:"maxSurge,omitempty"`
 
-	// Maximum number of the desired workers that may be unavailable. Retired workers count as unavailable. A
-	// percentage is rounded down. Defaults to 0, or to 1 if maxSurge is 0 or the cluster has no room for another
-	// pod.
+	// Maximum number of the desired workers that may be unavailable. Old workers that are finishing their jobs count as
+	// unavailable. A percentage is rounded down. Defaults to 0, or to 1 if maxSurge is 0 or the cluster has no room for
+	// another pod.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 1000 : self.matches('^(100|[0-9]{1,2})%$')",message="strategy.rollingUpdate.maxUnavailable must be a number from 0 to 1000 or a percentage from 0% to 100%, such as 1 (without quotes) or 25%"
 	MaxUnavailable *intstr.IntOrString `json:"maxUnavailable,omitempty"`
@@ -76,8 +77,8 @@ type RollingUpdate struct {
 
 // Recycle says when a worker is replaced. Both limits can be set.
 type Recycle struct {
-	// Number of jobs after which a worker is replaced, including rejected and snoozed jobs. It counts from the
-	// start of the worker process. The worker can run a few more jobs before it is replaced.
+	// Number of jobs after which a worker is replaced, including failed and snoozed jobs. It counts from the start of
+	// the worker process. The worker can run a few more jobs before it is replaced.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000000",message="recycle.maxJobs must be between 1 and 1000000000 jobs"
 	MaxJobs *int32 `json:"maxJobs,omitempty"`

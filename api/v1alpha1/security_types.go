@@ -4,16 +4,17 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // Security restricts access to the pods of a Producer and of its pools.
 type Security struct {
-	// How the producer, its workers and the operator connect. With MutualTLS, they encrypt their traffic and refuse all other
-	// clients. The operator makes and rotates the keys. The intake is not affected. If unset, it is `Plain`. A change
-	// pauses dispatch and replaces all pods, so it needs a queue on a volume or in PostgreSQL.
+	// How the producer, its workers and the operator connect to each other. With MutualTLS, they encrypt their traffic
+	// and refuse all other clients, and the operator creates and rotates the keys. The intake is not affected. A change
+	// pauses dispatch and replaces all pods, so it is allowed only with a queue on a volume or in PostgreSQL. Defaults
+	// to Plain.
 	// +optional
 	// +kubebuilder:validation:Enum=Plain;MutualTLS
 	Transport Transport `json:"transport,omitempty"`
 
-	// If set, the operator creates NetworkPolicies that close the pods of the Producer and of its pools to other
-	// clients. `networkPolicy: {}` admits this namespace to the intake and the metrics. The cluster's network plug-in
-	// must enforce NetworkPolicies. A change replaces no pod.
+	// If set, the operator creates NetworkPolicies that restrict connections to the pods of the Producer and of its
+	// pools. With `networkPolicy: {}`, only pods of this namespace can reach the intake and the metrics. The cluster's
+	// network plug-in must enforce NetworkPolicies. A change replaces no pod.
 	// +optional
 	NetworkPolicy *NetworkPolicy `json:"networkPolicy,omitempty"`
 }

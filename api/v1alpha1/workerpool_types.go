@@ -13,8 +13,8 @@ import (
 // +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.worker.handler.exec) || !has(self.template.spec) || self.template.spec.containers.all(c, c.name != 'worker' || (!has(c.command) || c.command.size() == 0) && (!has(c.args) || c.args.size() == 0))",message="template.spec.containers: worker must have no command or args with handler.exec, because they would not run: move them to worker.handler.exec.command"
 // +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.worker.handler.exec) || !has(self.template.spec) || self.template.spec.containers.all(c, c.name != 'workpull-agent')",message="template.spec.containers must have no workpull-agent with handler.exec, because the agent runs in the container worker: move its settings there"
 type WorkerPoolSpec struct {
-	// The Producer whose jobs the workers run, such as `producerRef: {name: jobs}`. It must be in the same
-	// namespace, and cannot be changed later.
+	// The Producer whose jobs the workers run, such as `producerRef: {name: mails}`. It must be in the same namespace,
+	// and cannot be changed later. Any pool of a Producer can get any of its jobs.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="producerRef is immutable; create another WorkerPool for the other Producer"
 	ProducerRef ProducerReference `json:"producerRef"`
@@ -37,8 +37,8 @@ type WorkerPoolSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="weight must be between 0 and 1000"
 	Weight int32 `json:"weight,omitempty"`
 
-	// Removes all workers, with or without spec.autoscaling. Busy workers finish their jobs first. The Producer
-	// still accepts jobs. Set it to false to get workers again.
+	// Removes all workers, with or without spec.autoscaling. Busy workers finish their jobs first, and the Producer
+	// still accepts jobs. `kubectl workpull pause` sets this field, and `kubectl workpull resume` removes it.
 	// +optional
 	Suspend bool `json:"suspend,omitempty"`
 
@@ -61,8 +61,8 @@ type WorkerPoolSpec struct {
 	// +optional
 	Strategy RolloutStrategy `json:"strategy,omitzero"`
 
-	// Pauses rollouts: a change of the template reaches no worker until this is false again. New pods are created
-	// from the template that was rolled out last.
+	// Holds rollouts: a change of the template reaches no worker until this is false again. New pods are created from
+	// the template that was rolled out last. Workers keep running jobs. To stop that, use spec.suspend.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
 
@@ -151,9 +151,9 @@ type Worker struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 10000",message="flowControlWindow must be between 1 and 10000 jobs"
 	FlowControlWindow int32 `json:"flowControlWindow,omitempty"`
 
-	// How workers connect to the producer. Attached workers connect to its address, and any number of them can
-	// start or die at once. Member workers join its GoAkt cluster, so their actors can be addressed by name. Use
-	// Member only for up to a few tens of workers. A change replaces the pods.
+	// How workers connect to the producer. Attached suits nearly all pools, and any number of such workers can start or
+	// die at once. Member is for Go workers whose GoAkt actors must be addressable by name. These join the producer's
+	// GoAkt cluster, which suits up to a few tens of workers. A change replaces the pods.
 	// +optional
 	// +kubebuilder:default=Attached
 	Membership Membership `json:"membership,omitempty"`
@@ -236,8 +236,9 @@ type WorkerPoolStatus struct {
 	// +optional
 	Template *TemplateStatus `json:"template,omitempty"`
 
-	// Highest number of workers that were available at once during the rollout, up to the desired number. To make
-	// room on a full cluster, the rollout goes at most one below it. Absent while no worker needs to be replaced.
+	// Highest number of workers that were available at once during the current rollout, up to the desired number. When
+	// the rollout has to make room on a full cluster, it goes at most one worker below this number. Absent while no
+	// worker needs to be replaced.
 	// +optional
 	RolloutBaseline int32 `json:"rolloutBaseline,omitempty"`
 
@@ -245,8 +246,8 @@ type WorkerPoolStatus struct {
 	// +optional
 	FailedReplicas int32 `json:"failedReplicas"`
 
-	// Why a pool with spec.autoscaling has its number of workers. A change of the desired number, and a change to
-	// or from ProducerUnknown, is written at once. Other changes are written at most every 5 s.
+	// Why a pool with spec.autoscaling has its number of workers. It is updated at once when the desired number
+	// changes, or the producer stops or starts answering. Otherwise it is updated at most every 5 s.
 	// +optional
 	LastDecision *ScalingDecision `json:"lastDecision,omitempty"`
 

@@ -189,7 +189,7 @@ const (
 // Identity of a producer pod in its Lease.
 func Identity(podName, podUID string) string { return podName + "_" + podUID }
 
-// Default ports. docs/reference/environment.md is generated from these comments.
+// Default ports. docs/reference/pods.md has a row for each.
 const (
 	// DefaultIntakePort: HTTP on the producer. Clients submit jobs here.
 	DefaultIntakePort = 8080

@@ -62,8 +62,8 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: Producer accepts jobs over HTTP, keeps them in a queue, and dispatches
-          each job to one worker at a time.
+        description: Producer is a server that holds one queue. It accepts jobs from
+          your application over HTTP, and dispatches each job to one worker at a time.
         properties:
           apiVersion:
             description: 'APIVersion defines the versioned schema of this representation
@@ -100,9 +100,8 @@ spec:
                         minProperties: 1
                     default: {}
                     description: Delay before a failed job is retried. It doubles
-                      with each attempt. Jitter makes it up to a quarter longer, or
-                      shorter near backoff.max. It is always between backoff.initial
-                      and backoff.max.
+                      with each attempt, and varies at random by up to a quarter.
+                      It is always between backoff.initial and backoff.max.
                     properties:
                       initial:
                         anyOf:
@@ -174,8 +173,9 @@ spec:
                         maximum: 0
                         minimum: 1
                     description: Maximum number of jobs of one group that run at once,
-                      at all workers together. It does not apply to jobs without a
-                      group. Defaults to no limit.
+                      across all workers. A group is a name, such as a tenant's, that
+                      a client gives its jobs. Jobs without a group are not limited.
+                      Defaults to no limit.
                     format: int32
                     nullable: true
                     type: integer
@@ -191,10 +191,12 @@ spec:
                         maxLength: 0
                         minLength: 1
                     description: Time limit of one attempt, such as `30s` or `2h`.
-                      A handler that exceeds it is told to stop, and is restarted
-                      if it has not after 30 s. The attempt fails unless the handler
-                      still completes it. A job can have its own limit. Defaults to
-                      no limit.
+                      After it, the handler is told to stop, and the attempt fails
+                      unless the handler still completes it. If the handler is still
+                      running 30 s later, the worker finishes its other jobs and restarts
+                      it. An HTTP route that does not stop when its connection closes
+                      can keep running beside the retry, unless its pool sets handler.http.ignoresCancellation.
+                      A client can set another limit for a job. Defaults to no limit.
                     maxLength: 20
                     nullable: true
                     type: string
@@ -213,10 +215,10 @@ spec:
                         minimum: 1
                     default: 10
                     description: 'Maximum number of attempts of a job. An attempt
-                      counts if the worker rejects the job, or dies while it runs
-                      the job. After the last attempt the job is a dead letter: it
-                      is kept, and not retried. A job that crashes its worker can
-                      run up to two more times. A job can have its own maximum.'
+                      counts if the handler fails, or the worker dies while it runs
+                      the job. After the last attempt the job is dead: it is kept,
+                      and not retried. A job that crashes its worker can run up to
+                      two more times. A client can set another maximum for a job.'
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -231,7 +233,7 @@ spec:
                         minProperties: 1
                     default: {}
                     description: How a failed queue operation, such as a database
-                      write, is retried before the intake stops accepting jobs.
+                      write, is retried before the producer stops accepting jobs.
                     properties:
                       attempts:
                         anyOf:
@@ -274,9 +276,9 @@ spec:
                     - not:
                         maxProperties: 0
                         minProperties: 1
-                    description: Limits how many jobs start in an interval, at all
-                      workers together. A retry counts as a start. Pools grow only
-                      as far as this rate needs. Defaults to no limit.
+                    description: Limits how many jobs start in an interval, across
+                      all workers. A retry counts as a start. Pools grow only as far
+                      as this rate needs. Defaults to no limit.
                     nullable: true
                     properties:
                       interval:
@@ -322,12 +324,11 @@ spec:
                     - not:
                         maxProperties: 0
                         minProperties: 1
-                    description: 'Keeps the result of each confirmed job, for `GET
-                      /v1/jobs/{id}/result`. Write `results: {}` for the defaults.
+                    description: 'Keeps the result of each successful job, so that
+                      clients can fetch it. Write `results: {}` for the defaults.
                       Without this field, no results are kept. A change replaces the
                       producer''s pods, so a memory or ephemeral queue loses its jobs
-                      and results. Producers and workers of v0.2.0 and earlier ignore
-                      it.'
+                      and results.'
                     nullable: true
                     properties:
                       maxBytes:
@@ -336,8 +337,8 @@ spec:
                         - type: string
                         default: 256Ki
                         description: Maximum size of a result, such as `256Ki` or
-                          `1Mi`. A larger result is not kept, and its job is still
-                          confirmed.
+                          `1Mi`. A larger result is discarded, but its job still counts
+                          as done.
                         oneOf:
                         - enum:
                           - a quantity such as 256Ki
@@ -366,10 +367,9 @@ spec:
                             maxLength: 0
                             minLength: 1
                         default: 1h
-                        description: How long a result is kept after its job is confirmed,
-                          such as `1h`. The job's id is remembered as long as its
-                          result, so a job with that id does not run again. queue.memory
-                          keeps only the latest 64 MiB of results.
+                        description: How long a result is kept after its job has succeeded,
+                          such as `1h`. Until then, a new job with the same id does
+                          not run. queue.memory keeps only the latest 64 MiB of results.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -407,7 +407,8 @@ spec:
                     maxProperties: 0
                     minProperties: 1
                 default: {}
-                description: The HTTP endpoint to which clients submit jobs.
+                description: The intake is the producer's HTTP API, to which your
+                  application submits jobs.
                 properties:
                   auth:
                     anyOf:
@@ -417,11 +418,12 @@ spec:
                     - not:
                         maxProperties: 0
                         minProperties: 1
-                    description: 'If set, the intake serves only the listed callers.
-                      `auth: {}` admits none. The admin port and the kubectl plug-in
-                      still work. A change of the callers replaces no pod. Any other
-                      change replaces the producer''s pods, so that needs a queue
-                      on a volume or in PostgreSQL.'
+                    description: 'If set, the intake requires authentication and admits
+                      only the listed callers. `auth: {}` admits none, but `kubectl
+                      workpull` still works, because it uses the producer''s admin
+                      port. You can change the callers at any time. Any other change
+                      replaces the producer''s pods, so it is allowed only with a
+                      queue on a volume or in PostgreSQL.'
                     nullable: true
                     properties:
                       apiKeysSecretName:
@@ -470,8 +472,10 @@ spec:
                               - not:
                                   maxLength: 0
                                   minLength: 1
-                              description: Name of an entry in the Secret `apiKeysSecretName`.
-                                Each line of that entry is a key of at least 32 characters.
+                              description: Admits clients that send an API key. This
+                                is the name of an entry in the Secret `apiKeysSecretName`,
+                                and not the key itself. Each line of that entry is
+                                a key of at least 32 characters.
                               maxLength: 253
                               nullable: true
                               type: string
@@ -486,9 +490,10 @@ spec:
                               - not:
                                   maxItems: 0
                                   minItems: 1
-                              description: '`Submit` posts jobs and batches. `Read`
-                                gets jobs, results and the status. `Operate` uses
-                                all routes.'
+                              description: What the caller may do. `Submit` allows
+                                it to submit jobs and batches. `Read` allows it to
+                                read jobs, results and the status. `Operate` allows
+                                everything.
                               items:
                                 description: CallerRole is a set of the intake's routes.
                                 enum:
@@ -511,8 +516,8 @@ spec:
                               - not:
                                   maxProperties: 0
                                   minProperties: 1
-                              description: Admits the tokens of this ServiceAccount
-                                for the audience `workpull.dev/NAMESPACE/PRODUCER`.
+                              description: Admits clients that send a token of this
+                                ServiceAccount. The token must have the audience `workpull.dev/NAMESPACE/PRODUCER`.
                               nullable: true
                               properties:
                                 name:
@@ -599,11 +604,11 @@ spec:
                         maximum: 0
                         minimum: 1
                     default: 10000
-                    description: Maximum number of accepted jobs that may wait. Beyond
-                      it, the intake answers 429. Scheduled jobs and those with a
-                      delay of more than 30 s do not count until they are due. Higher
-                      priorities, small groups and the jobs that handlers submit have
-                      room beyond it.
+                    description: Maximum number of waiting jobs. Beyond it, the intake
+                      refuses new jobs with status 429. Scheduled jobs, and jobs whose
+                      retry is delayed by more than 30 s, count only when they are
+                      due. The intake allows some more for jobs with a higher priority,
+                      jobs of small groups, and jobs that handlers submit.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -824,8 +829,8 @@ spec:
                         maxProperties: 0
                         minProperties: 1
                     description: If set, the intake serves only HTTPS. A change replaces
-                      the producer's pods, so that needs a queue on a volume or in
-                      PostgreSQL.
+                      the producer's pods, so it is allowed only with a queue on a
+                      volume or in PostgreSQL.
                     nullable: true
                     properties:
                       secretName:
@@ -1178,9 +1183,9 @@ spec:
                     - not:
                         maxProperties: 0
                         minProperties: 1
-                    description: 'Keeps jobs in the producer''s memory only. A restart
-                      of the producer loses all jobs that no worker has confirmed.
-                      It has no fields: write `memory: {}`.'
+                    description: 'Keeps jobs only in the producer''s memory, so a
+                      restart of the producer loses all unfinished jobs. It has no
+                      fields: write `memory: {}`.'
                     nullable: true
                     type: object
                   postgres:
@@ -1282,8 +1287,8 @@ spec:
                 - not:
                     maxProperties: 0
                     minProperties: 1
-                description: Who may connect to the pods of the Producer and of its
-                  pools. If unset, all clients may.
+                description: Restricts and encrypts connections to the pods of the
+                  Producer and of its pools. If unset, any client may connect.
                 nullable: true
                 properties:
                   networkPolicy:
@@ -1295,10 +1300,10 @@ spec:
                         maxProperties: 0
                         minProperties: 1
                     description: 'If set, the operator creates NetworkPolicies that
-                      close the pods of the Producer and of its pools to other clients.
-                      `networkPolicy: {}` admits this namespace to the intake and
-                      the metrics. The cluster''s network plug-in must enforce NetworkPolicies.
-                      A change replaces no pod.'
+                      restrict connections to the pods of the Producer and of its
+                      pools. With `networkPolicy: {}`, only pods of this namespace
+                      can reach the intake and the metrics. The cluster''s network
+                      plug-in must enforce NetworkPolicies. A change replaces no pod.'
                     nullable: true
                     properties:
                       intakeFrom:
@@ -2000,12 +2005,12 @@ spec:
                     type: object
                     x-kubernetes-map-type: atomic
                   transport:
-                    description: How the producer, its workers and the operator connect.
-                      With MutualTLS, they encrypt their traffic and refuse all other
-                      clients. The operator makes and rotates the keys. The intake
-                      is not affected. If unset, it is `Plain`. A change pauses dispatch
-                      and replaces all pods, so it needs a queue on a volume or in
-                      PostgreSQL.
+                    description: How the producer, its workers and the operator connect
+                      to each other. With MutualTLS, they encrypt their traffic and
+                      refuse all other clients, and the operator creates and rotates
+                      the keys. The intake is not affected. A change pauses dispatch
+                      and replaces all pods, so it is allowed only with a queue on
+                      a volume or in PostgreSQL. Defaults to Plain.
                     enum:
                     - Plain
                     - MutualTLS
@@ -2020,8 +2025,8 @@ spec:
                     minProperties: 1
                 description: Template of the producer's pods. The operator adds environment
                   variables, ports and probes to the container named "producer". If
-                  there is no template, or that container has no image, the operator's
-                  stock producer image runs.
+                  there is no template, or that container has no image, the pods run
+                  the default producer image.
                 nullable: true
                 properties:
                   metadata:
@@ -7874,8 +7879,8 @@ spec:
                   Absent while the producer does not report them to the operator.
                 properties:
                   blocked:
-                    description: Those of the waiting jobs that cannot start because
-                      of delivery.groupConcurrency. It is absent if there are none.
+                    description: Waiting jobs that cannot start because of delivery.groupConcurrency.
+                      Absent if there are none.
                     format: int64
                     type: integer
                   buffered:
@@ -7897,12 +7902,13 @@ spec:
                     format: int64
                     type: integer
                   scheduled:
-                    description: Jobs that wait for their run-at time. It is absent
+                    description: Jobs that are scheduled for a later time. Absent
                       if there are none.
                     format: int64
                     type: integer
                   waiting:
-                    description: Jobs that are not dispatched to a worker.
+                    description: Jobs that are due and have not been dispatched to
+                      a worker.
                     format: int64
                     type: integer
                 type: object
@@ -7912,8 +7918,8 @@ spec:
                 format: int64
                 type: integer
               transport:
-                description: The transport that new pods get. It is absent if spec.security.transport
-                  is unset and the pods are plain.
+                description: The value of spec.security.transport with which new pods
+                  are created. Absent if that field is unset and the pods use no TLS.
                 type: string
             type: object
         required:

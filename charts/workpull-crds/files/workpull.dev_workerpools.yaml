@@ -353,9 +353,9 @@ spec:
                         maximum: 0
                         minimum: 1
                     default: 60
-                    description: How long fewer workers must have been needed before
-                      the surplus is removed. If this is shorter than the time between
-                      two jobs, a pod is created and deleted for each job.
+                    description: How long surplus workers are kept before they are
+                      removed. If this is shorter than the time between two jobs,
+                      a pod is created and deleted for each job.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -371,9 +371,9 @@ spec:
                         maximum: 0
                         minimum: 1
                     description: Maximum number of workers. When you lower it, busy
-                      workers finish their jobs before they are removed. A rollout
-                      can add maxSurge pods. Retired workers that are leaving a node
-                      do not count.
+                      workers finish their jobs before they are removed. The pool
+                      can have more pods during a rollout (see maxSurge), and while
+                      workers finish their jobs on a node that they must leave.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -546,10 +546,10 @@ spec:
                       not:
                         maximum: 0
                         minimum: 1
-                    description: Idle workers to keep above the need while the Producer
-                      has jobs, so that new jobs do not wait for a pod. They are removed
-                      with the other workers, so the pool still scales to zero. maxReplicas
-                      includes them. Defaults to 0.
+                    description: Number of additional idle workers to keep while the
+                      Producer has jobs, so that new jobs do not wait for a pod. They
+                      are removed with the other workers, so the pool still scales
+                      to zero. They count towards maxReplicas. Defaults to 0.
                     format: int32
                     nullable: true
                     type: integer
@@ -567,9 +567,9 @@ spec:
                         minimum: 1
                     description: Time in which the waiting jobs should be finished.
                       A lower value creates more workers. The operator measures how
-                      long jobs take. Until the first job has finished, it plans one
-                      slot for each job. Not used with targetJobsPerSlot. Defaults
-                      to 30.
+                      long jobs take. Until the first job has finished, it plans enough
+                      workers to run all jobs at once. Not used with targetJobsPerSlot.
+                      Defaults to 30.
                     format: int32
                     nullable: true
                     type: integer
@@ -683,9 +683,10 @@ spec:
                 - enum:
                   - true
                   - false
-                description: 'Pauses rollouts: a change of the template reaches no
+                description: 'Holds rollouts: a change of the template reaches no
                   worker until this is false again. New pods are created from the
-                  template that was rolled out last.'
+                  template that was rolled out last. Workers keep running jobs. To
+                  stop that, use spec.suspend.'
                 nullable: true
                 type: boolean
               producerRef:
@@ -696,8 +697,8 @@ spec:
                     maxProperties: 0
                     minProperties: 1
                 description: 'The Producer whose jobs the workers run, such as `producerRef:
-                  {name: jobs}`. It must be in the same namespace, and cannot be changed
-                  later.'
+                  {name: mails}`. It must be in the same namespace, and cannot be
+                  changed later. Any pool of a Producer can get any of its jobs.'
                 properties:
                   name:
                     anyOf:
@@ -781,7 +782,7 @@ spec:
                         maximum: 0
                         minimum: 1
                     description: Number of jobs after which a worker is replaced,
-                      including rejected and snoozed jobs. It counts from the start
+                      including failed and snoozed jobs. It counts from the start
                       of the worker process. The worker can run a few more jobs before
                       it is replaced.
                     format: int32
@@ -902,9 +903,10 @@ spec:
                         - type: integer
                         - type: string
                         description: Maximum number of the desired workers that may
-                          be unavailable. Retired workers count as unavailable. A
-                          percentage is rounded down. Defaults to 0, or to 1 if maxSurge
-                          is 0 or the cluster has no room for another pod.
+                          be unavailable. Old workers that are finishing their jobs
+                          count as unavailable. A percentage is rounded down. Defaults
+                          to 0, or to 1 if maxSurge is 0 or the cluster has no room
+                          for another pod.
                         maximum: 2147483647
                         minimum: -2147483648
                         nullable: true
@@ -939,10 +941,10 @@ spec:
                     - enum:
                       - true
                       - false
-                    description: Runs one worker of a new template even if the pool
-                      needs none, until a pod of that template has been ready. The
-                      pool is not Ready before that, so `--wait` of Helm 4 fails for
-                      a broken template at zero workers too.
+                    description: Starts one worker of a new template even if the pool
+                      needs none, and keeps it until it has been ready. The pool is
+                      not Ready before that, so Helm 4's `--wait` fails for a broken
+                      template even in a pool without jobs.
                     nullable: true
                     type: boolean
                   type:
@@ -972,8 +974,9 @@ spec:
                   - true
                   - false
                 description: Removes all workers, with or without spec.autoscaling.
-                  Busy workers finish their jobs first. The Producer still accepts
-                  jobs. Set it to false to get workers again.
+                  Busy workers finish their jobs first, and the Producer still accepts
+                  jobs. `kubectl workpull pause` sets this field, and `kubectl workpull
+                  resume` removes it.
                 nullable: true
                 type: boolean
               template:
@@ -6875,12 +6878,12 @@ spec:
                             - enum:
                               - true
                               - false
-                            description: Treats a 2xx with neither Content-Length
-                              nor chunks as complete when its connection closes, even
-                              if the server ends then. Set it for a server that exits
-                              after a job, if the agent cannot read its exit code.
-                              A crash in the middle of such an answer then also confirms
-                              the job.
+                            description: Set this for a server that exits after each
+                              job and sends neither Content-Length nor a chunked body,
+                              if the agent cannot read its exit code. A 2xx response
+                              then counts as complete when the connection closes,
+                              even if the server exits. A crash in the middle of such
+                              a response also counts as a success.
                             nullable: true
                             type: boolean
                           failOn:
@@ -6891,8 +6894,8 @@ spec:
                                 maxProperties: 0
                                 minProperties: 1
                             description: 'Fails the attempt if the JSON body of a
-                              2xx reports a failure, such as `{field: status, value:
-                              failed}`.'
+                              2xx response reports a failure, such as `{field: status,
+                              value: failed}`.'
                             nullable: true
                             properties:
                               field:
@@ -6923,10 +6926,10 @@ spec:
                                 - not:
                                     maxLength: 0
                                     minLength: 1
-                                description: The value, such as `failed`. Write a
-                                  number or a boolean in quotes, such as `"false"`.
-                                  Without a value, the attempt fails if the field
-                                  is there and is not null, false, 0 or empty.
+                                description: Value that means a failure, such as `failed`.
+                                  Write a number or a boolean in quotes, such as `"false"`.
+                                  If unset, the attempt fails if the field exists
+                                  and is not null, false, 0 or empty.
                                 maxLength: 128
                                 nullable: true
                                 type: string
@@ -6955,10 +6958,11 @@ spec:
                             - not:
                                 maxProperties: 0
                                 minProperties: 1
-                            description: 'Headers of each request, such as `{Host:
-                              shop.example.com, X-Forwarded-Proto: https}`. They replace
-                              those of the same name, including the job''s Content-Type.
-                              The values are visible in the pool and in its pods.'
+                            description: 'Headers to add to each request, such as
+                              `{Host: shop.example.com, X-Forwarded-Proto: https}`.
+                              They replace headers of the same name, including the
+                              job''s Content-Type. Every user who can read the pool
+                              or its pods can see the values.'
                             maxProperties: 16
                             nullable: true
                             type: object
@@ -6984,13 +6988,15 @@ spec:
                             - enum:
                               - true
                               - false
-                            description: Set it unless the route stops when its connection
-                              closes. After a cancellation or a time-out, the agent
-                              then leaves the connection open. The job keeps its slot
-                              until the answer, which counts as usual, or until the
-                              handler is restarted after 30 s. Without it, Node.js
-                              and uvicorn seem to have stopped at once, and the route
-                              runs beside the next job.
+                            description: Set this unless your route stops its work
+                              when the connection closes. When a job is canceled or
+                              times out, the agent then leaves the connection open
+                              and waits for the response, which counts as usual. If
+                              none comes within 30 s, the worker finishes its other
+                              jobs and restarts the handler. Without this field, servers
+                              such as Node.js and uvicorn appear to have stopped at
+                              once, while the route keeps running beside the next
+                              job.
                             nullable: true
                             type: boolean
                           keepAlive:
@@ -7000,11 +7006,11 @@ spec:
                             - enum:
                               - true
                               - false
-                            description: Uses a connection for several jobs, which
+                            description: Reuses a connection for several jobs, which
                               makes short jobs faster. The server must read the whole
-                              body of each request. A job that gets no answer on such
-                              a connection is sent again at once, and spends no attempt
-                              for that.
+                              body of each request. If a job gets no response on a
+                              reused connection, it is sent again at once without
+                              using up an attempt, so it can run twice.
                             nullable: true
                             type: boolean
                           path:
@@ -7054,8 +7060,8 @@ spec:
                                 maxLength: 0
                                 minLength: 1
                             description: Path that shows whether the server is ready,
-                              such as `/health`. The server gets no job while a GET
-                              of it is not answered with 2xx. Without it, the server
+                              such as `/health`. The server gets jobs only while it
+                              answers a GET of this path with 2xx. If unset, the server
                               is ready when its port is open.
                             maxLength: 1024
                             nullable: true
@@ -7073,9 +7079,10 @@ spec:
                                 maxItems: 0
                                 minItems: 1
                             description: Status codes with which the server says that
-                              it is loading or busy, such as `[503, 409]`. The job
-                              spends no attempt. The worker takes no jobs for the
-                              time in Retry-After, or else for 1 s.
+                              it is loading or busy, such as `[503, 409]`. Such an
+                              answer does not use up an attempt. The worker then takes
+                              no jobs for the time in the Retry-After header, or else
+                              for 1 s.
                             items:
                               anyOf:
                               - enum:
@@ -7120,11 +7127,12 @@ spec:
                         (has(self.pull) ? 1 : 0) <= 1'
                   membership:
                     default: Attached
-                    description: How workers connect to the producer. Attached workers
-                      connect to its address, and any number of them can start or
-                      die at once. Member workers join its GoAkt cluster, so their
-                      actors can be addressed by name. Use Member only for up to a
-                      few tens of workers. A change replaces the pods.
+                    description: How workers connect to the producer. Attached suits
+                      nearly all pools, and any number of such workers can start or
+                      die at once. Member is for Go workers whose GoAkt actors must
+                      be addressable by name. These join the producer's GoAkt cluster,
+                      which suits up to a few tens of workers. A change replaces the
+                      pods.
                     enum:
                     - Attached
                     - Member
@@ -7268,8 +7276,9 @@ spec:
                 type: integer
               lastDecision:
                 description: Why a pool with spec.autoscaling has its number of workers.
-                  A change of the desired number, and a change to or from ProducerUnknown,
-                  is written at once. Other changes are written at most every 5 s.
+                  It is updated at once when the desired number changes, or the producer
+                  stops or starts answering. Otherwise it is updated at most every
+                  5 s.
                 properties:
                   buffered:
                     description: Number of jobs that are dispatched to a worker and
@@ -7289,17 +7298,17 @@ spec:
                         - ScheduleMax: The jobs need more workers than the maxReplicas of an active schedule allows.
                         - ScheduleMin: The jobs need fewer workers than the minReplicas of an active schedule.
                         - Suspended: spec.suspend is true. All workers are removed. Busy workers finish first.
-                        - Jobs: There is one slot for each job, and for those that may arrive while a pod starts.
+                        - Jobs: More workers would be idle, because the pool can already run all jobs at once.
                         - RateLimit: More workers would be idle, because of the Producer's delivery.rateLimit.
                         - GroupConcurrency: More workers would be idle, because of the Producer's delivery.groupConcurrency.
-                        - SpareReplicas: The pool has autoscaling.spareReplicas workers above the need.
+                        - SpareReplicas: The pool keeps additional idle workers, because of autoscaling.spareReplicas.
                         - Busy: Fewer workers are needed, and the surplus workers are finishing their jobs.
                         - IdleTime: More workers were needed within the last idleTimeoutSeconds.
                         - RecentArrival: A free slot and the spare workers are kept, because a job arrived within idleTimeoutSeconds.
-                        - ScheduledJob: The workers for one job run already, because a scheduled job is due soon.
+                        - ScheduledJob: Workers were started ahead of time, because a scheduled job is due soon.
                         - UntriedTemplate: One worker runs although none is needed, because of strategy.tryTemplate.
-                        - ScaleUpPolicy: behavior.scaleUp allows no more workers yet.
-                        - ScaleDownPolicy: behavior.scaleDown allows no fewer workers yet.
+                        - ScaleUpPolicy: behavior.scaleUp does not allow the pool to grow further yet.
+                        - ScaleDownPolicy: behavior.scaleDown does not allow the pool to shrink further yet.
                         - Stabilized: A stabilization window of autoscaling.behavior keeps an earlier number.
                         - StuckPods: Pods cannot be scheduled, fail or are not ready, or the API server refuses more pods.
                         - NoProgress: The workers that were added last did not raise the throughput.
@@ -7347,9 +7356,9 @@ spec:
                 type: integer
               rolloutBaseline:
                 description: Highest number of workers that were available at once
-                  during the rollout, up to the desired number. To make room on a
-                  full cluster, the rollout goes at most one below it. Absent while
-                  no worker needs to be replaced.
+                  during the current rollout, up to the desired number. When the rollout
+                  has to make room on a full cluster, it goes at most one worker below
+                  this number. Absent while no worker needs to be replaced.
                 format: int32
                 type: integer
               selector:
@@ -7378,10 +7387,10 @@ spec:
                       in the label workpull.dev/revision.
                     type: string
                   state:
-                    description: Trying while the first pods start. Untried if the
-                      pool needed no workers before one was ready. Failed if a pod
-                      has failed and none has been ready. Proven when a pod has been
-                      ready for spec.minReadySeconds.
+                    description: The state is Trying while the template's first pods
+                      start, and Proven once one has been ready for spec.minReadySeconds.
+                      It is Failed if a pod failed before any was ready, and Untried
+                      if the pool has needed no workers.
                     type: string
                 type: object
               terminatingReplicas:

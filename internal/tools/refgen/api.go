@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -34,6 +35,8 @@ type table struct {
 	Fields            []field
 	// Rules are the messages of the validation rules that no row shows.
 	Rules []string
+	// properties identify the table's type, which other fields may have too.
+	properties map[string]schema
 }
 
 // field is one row. Type, Default and Description are Markdown.
@@ -100,7 +103,7 @@ func parseKind(text []byte) (*kind, error) {
 }
 
 func (k *kind) addTable(path string, s *schema) error {
-	t := &table{Path: path, Description: s.Description, Status: strings.HasPrefix(path, "status")}
+	t := &table{Path: path, Description: s.Description, Status: strings.HasPrefix(path, "status"), properties: s.Properties}
 	k.Tables = append(k.Tables, t)
 	t.addRules(s)
 	return k.addFields(t, path, s)
@@ -131,8 +134,17 @@ func (k *kind) addField(t *table, path string, s *schema, required bool) error {
 	f := field{Path: path, Type: cmp.Or(foreign[path], typeOf(s))}
 	f.Default, f.Description = describe(path, s, required)
 	ownTable := foreign[path] == "" && countFields(s) >= ownTableFrom
-	if ownTable {
+	if same := k.tableOf(s); same != nil {
+		f.Type = fmt.Sprintf("[%s](#%s)", f.Type, anchor(k.Name+" "+same.Path))
+		f.Description += " It has the same fields as " + code(same.Path) + "."
+		t.Fields = append(t.Fields, f)
+		return nil
+	}
+	if ownTable { // which begins with the whole description
 		f.Type = fmt.Sprintf("[%s](#%s)", f.Type, anchor(k.Name+" "+path))
+		if first, _, more := strings.Cut(f.Description, ". "); more {
+			f.Description = first + "."
+		}
 	}
 	if values := allowedValues(s); len(values) > 0 {
 		f.Type += ": " + strings.Join(values, "; ")
@@ -146,6 +158,16 @@ func (k *kind) addField(t *table, path string, s *schema, required bool) error {
 		return nil
 	}
 	return k.addFields(t, path, s)
+}
+
+// tableOf returns the table that already lists the fields of an object's type, or nil.
+func (k *kind) tableOf(s *schema) *table {
+	for _, t := range k.Tables {
+		if len(s.Properties) > 0 && reflect.DeepEqual(t.properties, s.Properties) {
+			return t
+		}
+	}
+	return nil
 }
 
 func (t *table) addRules(s *schema) {

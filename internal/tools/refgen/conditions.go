@@ -21,6 +21,9 @@ type term struct {
 	Producer, WorkerPool []string
 }
 
+// reserved reports whether the operator never uses the term. The page leaves such terms out.
+func (t term) reserved() bool { return strings.HasPrefix(t.Meaning, "Reserved") }
+
 // reasons are the reasons of one const block.
 type reasons struct {
 	Heading string
@@ -41,7 +44,7 @@ func readConditions(repo fs.FS, kinds []*kind) (*conditions, error) {
 	for _, c := range all {
 		t, err := parseTerm(c)
 		switch {
-		case err != nil:
+		case err != nil, t.reserved():
 		case strings.HasPrefix(c.name, "Condition"):
 			page.Types = append(page.Types, t)
 		case strings.HasPrefix(c.name, "Event"):
@@ -69,7 +72,7 @@ func parseTerm(c constant) (term, error) {
 	if meaning == "" {
 		return t, fmt.Errorf("no description: want a comment that begins with %q", c.name+": ")
 	}
-	if places == "" && !strings.HasPrefix(meaning, "Reserved") {
+	if places == "" && !t.reserved() {
 		return t, fmt.Errorf("the comment does not say where %s appears: want a line for Producer, WorkerPool or both", t.Name)
 	}
 	for line := range strings.Lines(places) {

@@ -16,12 +16,7 @@ import (
 // variable is an environment variable or a flag. Values, Default and SetBy are Markdown.
 type variable struct{ Name, Values, Default, SetBy, Meaning string }
 
-type port struct{ Number, Variable, Meaning string }
-
-type environment struct {
-	Shared, Producer, Worker, Agent, Flags []variable
-	Ports                                  []port
-}
+type environment struct{ Shared, Producer, Worker, Agent, Flags []variable }
 
 var variableName = regexp.MustCompile(`^WORKPULL_[A-Z_]+$`)
 
@@ -38,10 +33,7 @@ func readEnvironment(repo fs.FS, kinds []*kind) (*environment, error) {
 	if err := page.checkComplete(repo); err != nil {
 		return nil, err
 	}
-	if page.Flags, err = readFlags(repo); err != nil {
-		return nil, err
-	}
-	page.Ports, err = readPorts(repo)
+	page.Flags, err = readFlags(repo)
 	return &page, err
 }
 
@@ -133,28 +125,4 @@ func readFlags(repo fs.FS) ([]variable, error) {
 		return nil
 	})
 	return all, err
-}
-
-func readPorts(repo fs.FS) ([]port, error) {
-	const file = "runtime/podenv/podenv.go"
-	all, err := constants(repo, file)
-	if err != nil {
-		return nil, err
-	}
-	values := map[string]string{}
-	for _, c := range all {
-		values[c.name] = c.value
-	}
-	var ports []port
-	for _, c := range all {
-		name, ok := strings.CutPrefix(c.name, "Default")
-		if !ok || !strings.HasSuffix(name, "Port") {
-			continue
-		}
-		if c.doc == "" {
-			return nil, fmt.Errorf("%s: %s has no description: want a comment that begins with %q", file, c.name, c.name+": ")
-		}
-		ports = append(ports, port{Number: c.value, Variable: values[name], Meaning: c.doc})
-	}
-	return ports, nil
 }

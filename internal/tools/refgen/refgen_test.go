@@ -43,7 +43,6 @@ func TestIncompleteSourceIsRefused(t *testing.T) {
 		"setting without usage":     {settings, `\z`, "type more struct { New int `env:\"WORKPULL_NEW\"` }", "WORKPULL_NEW has no description"},
 		"variable without setting":  {podenv, `\z`, `const New = "WORKPULL_NEW"`, "WORKPULL_NEW has no description"},
 		"setting of unknown field":  {settings, `from:"spec.weight"`, `from:"spec.mass"`, `WORKPULL_WEIGHT is "spec.mass"`},
-		"port without comment":      {podenv, `\z`, `const DefaultNewPort = 9005`, "DefaultNewPort has no description"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			text, err := fs.ReadFile(repo, tt.path)
@@ -67,13 +66,41 @@ func TestFieldsShowTypeBoundsAndDefault(t *testing.T) {
 		"| `spec.producerRef.name`<br>string: 1 to 40 characters | required |",
 		"| `spec.strategy.rollingUpdate.maxSurge`<br>integer or percentage: 0 to 1000, or 0% to 100% | `25%` |",
 		"| `spec.eviction.safe`<br>string: `Always`, `OnUpgrade`, `Never` | see description |",
-		"| `spec.autoscaling.behavior.scaleUp.policies[].value`<br>integer: at least 1 | required |",
+		"| `spec.autoscaling.behavior.scaleDown.policies[].value`<br>integer: at least 1 | required |",
 		"| `status.lastDecision.time`<br>timestamp |",
 		"- a schedule must set minReplicas, maxReplicas or both\n",
 	} {
 		require.True(t, strings.Contains(pages["api.md"], row), "api.md lacks %s", row)
 	}
 	require.NotRegexp(t, "\\| `(spec\\.template\\.|status\\.conditions\\[)", pages["api.md"], "Kubernetes' own types are not listed")
+}
+
+func TestPagesLeaveOutRepeatedTypesAndReservedReasons(t *testing.T) {
+	pages, err := generate(repo)
+	require.NoError(t, err)
+	require.Contains(t, pages["api.md"], "| `spec.autoscaling.behavior.scaleUp`<br>[object](#workerpool-specautoscalingbehaviorscaledown) |")
+	require.NotContains(t, pages["api.md"], "`spec.autoscaling.behavior.scaleUp.")
+	require.NotContains(t, pages["conditions.md"], "CreateFailed")
+}
+
+// The table of ports is written by hand, because it also has ports that no constant names.
+func TestTheTableOfPortsHasEveryDefaultPort(t *testing.T) {
+	page, err := fs.ReadFile(repo, "docs/reference/pods.md")
+	require.NoError(t, err)
+	all, err := constants(repo, "runtime/podenv/podenv.go")
+	require.NoError(t, err)
+	var ports []string
+	for _, c := range all {
+		if strings.HasPrefix(c.name, "Default") && strings.HasSuffix(c.name, "Port") {
+			ports = append(ports, c.value)
+		}
+	}
+	var rows []string
+	for _, row := range regexp.MustCompile(`(?m)^\| (\d{4})\b`).FindAllStringSubmatch(string(page), -1) {
+		rows = append(rows, row[1])
+	}
+	require.NotEmpty(t, ports)
+	require.ElementsMatch(t, ports, rows)
 }
 
 func TestPagesAreMarkedAndTheirHeadingsDiffer(t *testing.T) {
