@@ -95,7 +95,7 @@ func Run(ctx context.Context, o *Options) error {
 	if err := m.startServer(ctx, background); err != nil {
 		return err
 	}
-	m.say("The page with pools and jobs is at %s", m.serverURL)
+	m.say("The dashboard is at %s", m.serverURL)
 	logger := funcr.New(func(_, line string) { m.say("%s", line) }, funcr.Options{LogInfoLevel: new("")})
 	m.decisions = elastic.StartLocal(logr.NewContext(background, logger), m.pods.of)
 	defer m.shutDown()

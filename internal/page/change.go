@@ -110,5 +110,5 @@ func (s *server) apply(q *query) (changed int, err error) {
 	case q.ID != "":
 		return 0, fmt.Errorf("the job may have been changed or not: %w", err)
 	}
-	return changed, fmt.Errorf("the change was cut after %s, and may have reached more: %w", counted(changed, "job"), err)
+	return changed, fmt.Errorf("the change was interrupted after %s, and may have reached more: %w", counted(changed, "job"), err)
 }

@@ -15,7 +15,7 @@ func (d *demo) wantsAnotherRun(ctx context.Context) bool {
 	if d.keyboard == nil {
 		return false
 	}
-	d.out.say("the page is still at %s", d.page)
+	d.out.say("the dashboard is still at %s", d.page)
 	d.out.say("press Enter to end, or r and Enter to run the jobs again")
 	answer := make(chan string, 1)
 	go func() {

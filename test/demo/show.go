@@ -49,7 +49,7 @@ type demo struct {
 // show takes the pool from zero through the jobs and back to zero, checks the
 // results, and plots the run. A failed run is plotted too.
 func (d *demo) show(ctx context.Context, pictures []picture) (err error) {
-	d.out.say("watch it on the page: %s", d.page)
+	d.out.say("watch it on the dashboard: %s", d.page)
 	// An interrupted run may have left jobs and workers. They stay out of the plot.
 	leftovers := &watcher{observe: d.observe, out: d.out}
 	if err := leftovers.until(ctx, "the pool to be at zero", timeline.Sample.AtZero); err != nil {
