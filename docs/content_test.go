@@ -1,6 +1,7 @@
 package docs_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -31,10 +32,11 @@ func eachExample(t *testing.T, language, prefix string, check func(t *testing.T,
 }
 
 func TestManifestsAreValid(t *testing.T) {
-	const producer = "---\n{apiVersion: workpull.dev/v1alpha1, kind: Producer, metadata: {name: jobs}, spec: {queue: {memory: {}}}}\n"
+	const producer = "---\n{apiVersion: workpull.dev/v1alpha1, kind: Producer, metadata: {name: %s}, spec: {queue: {memory: {}}}}\n"
+	reference := regexp.MustCompile(`producerRef:\s+\{?name: ([\w-]+)`)
 	eachExample(t, "yaml", "apiVersion: workpull.dev/", func(t *testing.T, code string) {
-		if !strings.Contains(code, "kind: Producer") {
-			code += producer
+		if name := reference.FindStringSubmatch(code); name != nil && !strings.Contains(code, "kind: Producer") {
+			code += fmt.Sprintf(producer, name[1])
 		}
 		_, err := manifest.Read([]string{"-"}, strings.NewReader(code))
 		require.NoError(t, err)
