@@ -14,7 +14,7 @@ import (
 
 var servers = flag.String("servers", "", "the folder in which make test-servers has installed the servers")
 
-// app is a row of the manual's table of servers, with its route from the reference.
+// app is a server of docs/guides/servers.md or docs/guides/models.md.
 type app struct {
 	command, settings string
 	file, route       string
@@ -68,26 +68,53 @@ model.write_tensors_to_file()
 END`,
 }
 
-// manualApps returns the table's rows by name. It skips the test if the servers are not installed.
+// manualApps returns the manual's servers by name. It skips the test if they are not installed.
 func manualApps(t *testing.T) map[string]app {
 	t.Helper()
 	if *servers == "" {
 		t.Skip("run make test-servers")
 	}
-	table, err := os.ReadFile("../../docs/guides/servers.md")
-	require.NoError(t, err)
-	reference, err := os.ReadFile("../../docs/reference/servers.md")
-	require.NoError(t, err)
+	const pool = "autoscaling: {minReplicas: 0, maxReplicas: 1}, worker: {concurrency: 2"
 	apps := map[string]app{}
-	for _, row := range regexp.MustCompile("(?m)^\\| \\[(.+?)].*?`(.+?)` \\| `(.+?)`").FindAllStringSubmatch(string(table), -1) {
-		a := app{command: row[2], settings: row[3], setup: setups[row[1]], pool: "autoscaling: {minReplicas: 0, maxReplicas: 1}, worker: {concurrency: 2"}
-		if section := regexp.MustCompile("(?s)## " + row[1] + "\n\nIn `(.+?)`.*?```\\w+\n(.*?)```").FindStringSubmatch(string(reference)); section != nil {
-			a.file, a.route = section[1], section[2]
+	for _, name := range []string{"Django", "FastAPI", "Flask", "Express", "Rails", "PHP"} {
+		text := guideSection(t, "servers.md", name)
+		apps[name] = app{
+			command: strings.TrimSpace(firstMatch(t, text, "(?s)```sh\n(.*?)```")), settings: httpSettings(t, text),
+			file: firstMatch(t, text, ", in `(.+?)`"), route: firstMatch(t, text, "(?s)```\\w+\n(.*?)```"),
+			setup: setups[name], pool: pool,
 		}
-		apps[row[1]] = a
 	}
-	require.Len(t, apps, 7)
+	text := guideSection(t, "models.md", "Run a model server")
+	forShell := strings.NewReplacer(", ", " ", "$(", "${", ")", "}")
+	apps["llama.cpp"] = app{
+		command: forShell.Replace(firstMatch(t, text, `command: \[(.+)]`)), settings: httpSettings(t, text),
+		setup: setups["llama.cpp"], pool: pool,
+	}
 	return apps
+}
+
+// guideSection returns the text under a second-level heading of a guide.
+func guideSection(t *testing.T, page, heading string) string {
+	t.Helper()
+	text, err := os.ReadFile("../../docs/guides/" + page)
+	require.NoError(t, err)
+	return firstMatch(t, string(text), `(?s)\n## `+heading+`\n(.*?)(?:\n## |$)`)
+}
+
+// firstMatch returns the first group of a pattern, which must match.
+func firstMatch(t *testing.T, text, pattern string) string {
+	t.Helper()
+	match := regexp.MustCompile(pattern).FindStringSubmatch(text)
+	require.NotNil(t, match, "nothing matches %s", pattern)
+	return match[1]
+}
+
+// httpSettings returns the first block of handler.http as one line of YAML.
+func httpSettings(t *testing.T, text string) string {
+	t.Helper()
+	indent := firstMatch(t, text, `http:\n( +)`)
+	block := firstMatch(t, text, `http:\n((?:`+indent+`.+\n)+)`)
+	return "{" + strings.ReplaceAll(strings.TrimSpace(block), "\n"+indent, ", ") + "}"
 }
 
 // with replaces text in all parts of the app. The arguments are pairs of a regular expression, which must match, and its replacement.

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// greeting matches the expression with which each route of the reference builds its result.
+// greeting matches the expression with which each route of the manual builds its result.
 const greeting = "f?[\"`]Hello, .*![\"`]"
 
 // raises are expressions that throw an error with the text "smtp".
