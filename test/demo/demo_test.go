@@ -84,7 +84,7 @@ func TestDemoWithoutACluster(t *testing.T) {
 	t.Setenv("TMPDIR", temporary)
 	require.NoError(t, m.up(t.Context()), &out)
 	require.Contains(t, out.String(), "500 are confirmed with the right result, 0 are not")
-	require.Regexp(t, `watch it on the page: http://127\.0\.0\.1:\d+\n`, out.String())
+	require.Regexp(t, `watch it on the dashboard: http://127\.0\.0\.1:\d+\n`, out.String())
 	require.Equal(t, 2, strings.Count(out.String(), "its job ran in thumbnailer-"))
 	log, err := os.ReadFile(m.path(logFile))
 	require.NoError(t, err)
