@@ -7,6 +7,7 @@ type Program string
 const (
 	Aiohttp      Program = "aiohttp" // its path is that of a Python which has the library
 	APIServer    Program = "kube-apiserver"
+	Buildah      Program = "buildah"
 	ChromeDriver Program = "chromedriver"
 	Containerd   Program = "containerd"
 	Curl         Program = "curl"
@@ -29,6 +30,8 @@ const (
 	Setpriv      Program = "setpriv"
 	Setsid       Program = "setsid"
 	SHA256Sum    Program = "sha256sum"
+	TSC          Program = "tsc"  // in a folder node_modules/.bin, whose parent also has the types of Node.js
+	Venv         Program = "venv" // its path is that of a Python which can create a virtual environment, and build a package there without an index
 )
 
 // source says how a program is found, and how a user gets it.
@@ -45,6 +48,9 @@ type source struct {
 
 	get string
 }
+
+// PythonWheels is the folder of Debian's wheels of setuptools and wheel, which [Venv] needs.
+const PythonWheels = "/usr/share/python-wheels"
 
 const recentPython = "import sys; assert sys.version_info >= (3, 10)"
 
@@ -81,8 +87,14 @@ var table = map[Program]source{
 		probe: []string{"-c", recentPython + "; import importlib.util as u; assert u.find_spec('aiohttp')"},
 		get:   "install Python 3.10 or later with aiohttp (Debian: python3-aiohttp), or set AIOHTTP_PYTHON to such a Python",
 	},
+	Venv: {
+		places: []string{"/usr/bin/python3"}, probe: []string{"-c", "import ensurepip, glob; assert glob.glob('" + PythonWheels + "/wheel-*')"},
+		get: "install Debian's python3-venv and python3-wheel-whl",
+	},
+	TSC: {cached: "tools-js-*/node_modules/.bin/tsc", get: "run make lint-js"},
 	// The PATH of a user other than root often lacks the sbin folders.
 	PgBouncer:    {places: []string{"pgbouncer", "/usr/local/sbin/pgbouncer", "/usr/sbin/pgbouncer"}, get: "install PgBouncer (Debian: pgbouncer)"},
+	Buildah:      {places: []string{"buildah"}, get: "install buildah"},
 	ChromeDriver: {places: []string{"chromedriver"}, get: "install Chromium and its driver (Debian: chromium chromium-driver)"},
 	Containerd:   {places: []string{"containerd"}, get: "install containerd"},
 	Curl:         {places: []string{"curl"}, get: "install curl"},

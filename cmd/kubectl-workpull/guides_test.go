@@ -1,0 +1,55 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/guide"
+	"github.com/workpull/operator/internal/testing/programs"
+)
+
+// Installing with pip and npm takes long and needs a registry, so links replace it here.
+// TestGuidesRunAsPrinted in test/e2e runs those commands, the later steps and Go's guide.
+func TestGuidesLeadToAResultOnALaptop(t *testing.T) {
+	t.Parallel()
+	t.Run("python", func(t *testing.T) {
+		t.Parallel()
+		python := guide.Quote(programs.Path(t, programs.Python))
+		followOnLaptop(t, "python", "pip install", python+` -m venv --without-pip .venv
+ln -s "$WORKPULL/client/python/workpull" .`)
+	})
+	t.Run("typescript", func(t *testing.T) {
+		t.Parallel()
+		tsc := programs.Need(t, programs.TSC, programs.Node, programs.NPM)[0]
+		modules := guide.Quote(filepath.Dir(filepath.Dir(tsc)))
+		followOnLaptop(t, "typescript", "npm install", `mkdir src node_modules
+ln -s `+modules+`/{.bin,@types} node_modules
+ln -s "$WORKPULL/client/typescript" node_modules/workpull`)
+	})
+}
+
+// followOnLaptop follows a guide until it builds an image. The block that contains install is replaced with links.
+func followOnLaptop(t *testing.T, page, install, links string) {
+	t.Helper()
+	blocks := guide.Read(t, "../../docs/guides/"+page+".md")
+	find := func(match func(guide.Block) bool) int {
+		i := slices.IndexFunc(blocks, match)
+		require.NotEqual(t, -1, i, "the page has changed")
+		return i
+	}
+	blocks = blocks[:find(func(b guide.Block) bool { return b.Language == "dockerfile" })]
+	blocks[find(func(b guide.Block) bool { return strings.Contains(b.Code, install) })].Code = links
+
+	self, err := os.Executable()
+	require.NoError(t, err)
+	reader := guide.NewReader(t, "../..")
+	reader.Env = []string{"npm_config_offline=true", "npm_config_update_notifier=false"}
+	reader.Provide("go", "") // the test binary is the plug-in
+	reader.Provide("kubectl-workpull", "TEST_ROLE=plugin exec "+guide.Quote(self)+` "$@"`)
+	require.Contains(t, reader.Follow(blocks), "Sent to ann@example.com")
+}

@@ -1,0 +1,63 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/testing/guide"
+	outside "github.com/workpull/operator/internal/testing/programs"
+)
+
+// The guides share the name of their image and of their namespace, so they run one after the other.
+func TestGuidesRunAsPrinted(t *testing.T) {
+	needOperator(t)
+	for _, page := range []string{"python", "typescript", "go"} {
+		t.Run(page, func(t *testing.T) {
+			const namespace = "tutorial"
+			w := &world{TB: t, ctx: t.Context(), ns: namespace}
+			history := watchPods(w)
+			defer func() {
+				if t.Failed() {
+					dump(w.ctx, t, namespace, history)
+					w.deleteNamespace()
+				}
+			}()
+			found := newReader(t).Follow(guide.Read(t, filepath.Join(env.root, "docs", "guides", page+".md")))
+			results := slices.DeleteFunc(found, func(line string) bool { return line != "Sent to ann@example.com" })
+			require.Len(t, results, 2, "one result is from the laptop, and one from the cluster")
+		})
+	}
+}
+
+// newReader returns a user who has the test's caches and settings for Go and npm. Scripts stand in for docker and
+// for make local-install, because there is no Docker daemon, and the operator is installed already.
+func newReader(t *testing.T) *guide.Reader {
+	t.Helper()
+	python := outside.Need(t, outside.Venv, outside.Buildah, outside.Node, outside.NPM)[0]
+	ask := func(name string, args ...string) string {
+		return strings.TrimSpace(succeed(t.Context(), t, name, args...))
+	}
+	config, err := os.UserConfigDir()
+	require.NoError(t, err)
+	gopath, images := t.TempDir(), t.TempDir()
+
+	reader := guide.NewReader(t, env.root)
+	reader.Env = []string{
+		"XDG_CONFIG_HOME=" + config, "GOPATH=" + gopath, "GOBIN=" + filepath.Join(gopath, "bin"),
+		"GOCACHE=" + ask("go", "env", "GOCACHE"), "GOMODCACHE=" + ask("go", "env", "GOMODCACHE"),
+		"PIP_NO_INDEX=1", "PIP_FIND_LINKS=" + outside.PythonWheels,
+		"npm_config_userconfig=" + ask("npm", "config", "get", "userconfig"),
+	}
+	reader.Provide("python3", "exec "+guide.Quote(python)+` "$@"`)
+	reader.Provide("docker", "exec "+guide.Quote(filepath.Join(env.root, "test", "e2e", "docker-build.sh"))+" "+guide.Quote(images)+` "$@"`)
+	reader.Provide("make", `test -f "$2/Makefile"; test "$1 $3 ${4%%=*}" = "-C local-install LOAD"
+HOME=`+guide.Quote(os.Getenv("HOME"))+" exec "+guide.Quote(env.cluster)+" load-image "+guide.Quote(images)+`/"${4#LOAD=}"`)
+	return reader
+}
