@@ -1,0 +1,78 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/client"
+	"github.com/workpull/operator/runtime/worker"
+	"github.com/workpull/operator/runtime/worker/workertest"
+)
+
+func sampleOrder(t *testing.T) string {
+	t.Helper()
+	text, err := os.ReadFile("order.json")
+	require.NoError(t, err)
+	return string(text)
+}
+
+func TestWorker(t *testing.T) {
+	run := func(old, replacement string) workertest.Report {
+		body := strings.Replace(sampleOrder(t), old, replacement, 1)
+		return workertest.Run(t.Context(), worker.JSON(makeInvoice), worker.Job{Body: []byte(body)})
+	}
+	require.Contains(t, string(run("Cup", "<script>").Result.Body), "6 × &lt;script&gt; at €4.75")
+	require.Contains(t, string(run("2450", "2453").Result.Body), "Net €53.03, tax €10.08, total €63.11")
+	require.Equal(t, workertest.Dead, run("DE", "XX").Outcome)
+	require.Equal(t, workertest.Dead, run("2450", "-1").Outcome)
+}
+
+func TestWeb(t *testing.T) {
+	const (
+		id      = `{"id":"invoice-1001",`
+		refusal = `"error":"internal detail","wanted":"something else"}`
+	)
+	valid := sampleOrder(t)
+	for _, c := range []struct {
+		name, request, body string
+		producerStatus      int // 0 if the Producer must get no request
+		producerBody        string
+		status              int
+		answer              string
+	}{
+		{"accepted", "POST /invoices", valid, 202, id + `"state":"waiting"}`, 202, `"/invoices/1001"`},
+		{"no JSON", "POST /invoices", "{", 0, "", 400, "JSON"},
+		{"bad number", "POST /invoices", `{"number":"../1"}`, 0, "", 400, "number"},
+		{"too large", "POST /invoices", valid + strings.Repeat(" ", maxOrderBytes), 0, "", 413, "64 KiB"},
+		{"full backlog", "POST /invoices", valid, 429, "{" + refusal, 503, "busy"},
+		{"refused token", "POST /invoices", valid, 401, "{" + refusal, 500, "internal error"},
+		{"dead job", "POST /invoices", valid, 409, id + `"state":"dead",` + refusal, 409, "could not be made"},
+		{"running", "GET /invoices/1001", "", 200, id + `"state":"running"}`, 202, `"running"`},
+		{"unknown", "GET /invoices/1001", "", 404, "{" + refusal, 404, "no such invoice"},
+		{"no number", "GET /invoices/a%2Fb", "", 0, "", 404, "no such invoice"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			producer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				w.Header().Set("Content-Type", "application/json")
+				w.WriteHeader(c.producerStatus)
+				fmt.Fprint(w, c.producerBody)
+			}))
+			defer producer.Close()
+			invoices, err := client.New(producer.URL, client.Config{RetryFor: -1})
+			require.NoError(t, err)
+
+			method, path, _ := strings.Cut(c.request, " ")
+			got := httptest.NewRecorder()
+			web{invoices}.routes().ServeHTTP(got, httptest.NewRequest(method, path, strings.NewReader(c.body)))
+			require.Equal(t, c.status, got.Code)
+			require.Contains(t, got.Body.String(), c.answer)
+			require.NotContains(t, got.Body.String(), "internal detail")
+		})
+	}
+}
