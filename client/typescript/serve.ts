@@ -1,4 +1,4 @@
-// Serves a function as the HTTP handler of a pool. docs/guides/node.md has the rules.
+// Serves a function as the HTTP handler of a pool. docs/guides/typescript.md has the rules.
 
 import { Connection, type ReceivedJob, type Socket } from "./connection";
 import { builtin } from "./exchange";

@@ -1,5 +1,5 @@
 // Package budget divides a producer's memory limit among everything that grows with its load.
-// docs/operate/memory.md describes the shares for users.
+// docs/operate/sizing.md describes the shares for users.
 package budget
 
 import "math"

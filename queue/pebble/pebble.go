@@ -21,7 +21,7 @@
 // unknown: the store writes nothing more and refuses everything (ErrBroken), until
 // it is closed and opened again. All that was acknowledged is there then.
 //
-// docs/operate/embedded-queue.md describes volumes and full disks, and
+// docs/operate/queues.md describes volumes and full disks, and
 // docs/operate/backup.md describes backup and restore.
 package pebble
 

@@ -80,7 +80,7 @@ func TestPageShowsWhyPodsDoNotWork(t *testing.T) {
 		return nil
 	})
 
-	// These are the rights that docs/reference/plugin.md names, without the watch of pods.
+	// These are the rights that docs/reference/commands.md names, without the watch of pods.
 	w.kubectl("create", "role", "lists", "--verb=get,list", "--resource=producers,workerpools")
 	w.kubectl("create", "role", "pods", "--verb=get", "--resource=pods")
 	w.kubectl("create", "role", "forward", "--verb=create", "--resource=pods/portforward")

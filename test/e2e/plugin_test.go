@@ -170,7 +170,7 @@ func TestPluginOperatesPoolsAndQueues(t *testing.T) {
 	cli.refuses("the admin port, which is off", "jobs", "shut")
 	cli.refuses("queue is in memory", "backup", "shut", backup)
 
-	// These are the rights that docs/reference/plugin.md names.
+	// These are the rights that docs/reference/commands.md names.
 	role := &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Name: "ann", Namespace: w.ns}, Rules: []rbacv1.PolicyRule{
 		{APIGroups: []string{v1alpha1.GroupVersion.Group}, Resources: []string{"producers"}, Verbs: []string{"get"}},
 		{APIGroups: []string{""}, Resources: []string{"pods"}, Verbs: []string{"get"}},

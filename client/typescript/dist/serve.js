@@ -1,5 +1,5 @@
 "use strict";
-// Serves a function as the HTTP handler of a pool. docs/guides/node.md has the rules.
+// Serves a function as the HTTP handler of a pool. docs/guides/typescript.md has the rules.
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.serve = serve;
 const connection_1 = require("./connection");

@@ -51,7 +51,7 @@ var foreign = map[string]string{
 	"spec.security.networkPolicy.metricsFrom": peers,
 }
 
-const peers = "list of [clients](network-policies.md#clients)"
+const peers = "list of [clients](security.md#clients-of-a-networkpolicy)"
 
 // ownTableFrom is the number of fields from which an object gets its own table.
 const ownTableFrom = 3
