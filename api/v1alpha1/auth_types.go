@@ -23,7 +23,8 @@ type IntakeAuth struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')",message="apiKeysSecretName must be the lower-case name of a Secret in the same namespace, such as jobs-keys"
 	APIKeysSecretName string `json:"apiKeysSecretName,omitempty"`
 
-	// The clients and their roles. A change usually takes a few seconds and at most two minutes, and replaces no pod.
+	// The clients and their roles. Each has either serviceAccount or apiKey, and at least one role. A change usually
+	// takes a few seconds and at most two minutes, and replaces no pod.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32

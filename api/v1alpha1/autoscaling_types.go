@@ -7,15 +7,17 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:validation:XValidation:rule="!has(self.minReplicas) || self.minReplicas <= self.maxReplicas",message="autoscaling.minReplicas must not be greater than autoscaling.maxReplicas"
 // +kubebuilder:validation:XValidation:rule="!has(self.targetDrainSeconds) || !has(self.targetJobsPerSlot)",message="set either autoscaling.targetDrainSeconds or autoscaling.targetJobsPerSlot, and remove the other"
 type Autoscaling struct {
-	// Minimum number of workers, even without jobs. With 0, the first job starts the first worker.
+	// Minimum number of workers, even without jobs. With 0, the first job starts the first worker. The minimum must not
+	// exceed maxReplicas.
 	// +optional
 	// +kubebuilder:default=0
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="autoscaling.minReplicas must be between 0 and 1000"
 	MinReplicas *int32 `json:"minReplicas,omitempty"`
 
-	// Maximum number of workers. When you lower it, busy workers finish their jobs before they are removed. The pool
-	// can have more pods during a rollout (see maxSurge), and while workers finish their jobs on a node that they must
-	// leave.
+	// Maximum number of workers. The pool can have more pods during a rollout (see maxSurge), and while workers finish
+	// their jobs on a node that they must leave.
+	//
+	// When you lower it, busy workers finish their jobs before they are removed.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="autoscaling.maxReplicas must be between 0 and 1000"
 	MaxReplicas int32 `json:"maxReplicas"`
@@ -27,9 +29,11 @@ type Autoscaling struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="autoscaling.spareReplicas must be between 0 and 1000"
 	SpareReplicas int32 `json:"spareReplicas,omitempty"`
 
-	// Time in which the waiting jobs should be finished. A lower value creates more workers. The operator measures how
-	// long jobs take. Until the first job has finished, it plans enough workers to run all jobs at once. Not used with
+	// Time in which the waiting jobs should be finished. A lower value creates more workers. Not used with
 	// targetJobsPerSlot. Defaults to 30.
+	//
+	// The operator measures how long jobs take. Until the first job has finished, it plans enough workers to run all
+	// jobs at once.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 86400",message="autoscaling.targetDrainSeconds must be between 1 and 86400 seconds"
 	TargetDrainSeconds *int32 `json:"targetDrainSeconds,omitempty"`
@@ -40,8 +44,9 @@ type Autoscaling struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 100000",message="autoscaling.targetJobsPerSlot must be between 1 and 100000 jobs"
 	TargetJobsPerSlot *int32 `json:"targetJobsPerSlot,omitempty"`
 
-	// How long surplus workers are kept before they are removed. If this is shorter than the time between two jobs, a
-	// pod is created and deleted for each job.
+	// How long surplus workers are kept before they are removed.
+	//
+	// If this is shorter than the time between two jobs, a pod is created and deleted for each job.
 	// +optional
 	// +kubebuilder:default=60
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 86400",message="autoscaling.idleTimeoutSeconds must be between 0 and 86400 seconds"
@@ -169,7 +174,8 @@ type ScalingSchedule struct {
 	// +kubebuilder:validation:XValidation:rule="isCron(self)",message="end must be a cron expression of minute, hour, day of the month, month, and day of the week from 0 to 6, such as 0 20 * * 1-5"
 	End string `json:"end"`
 
-	// Overrides autoscaling.minReplicas. If it is above the maxReplicas in effect, the maximum applies.
+	// Overrides autoscaling.minReplicas. If it is above the maxReplicas in effect, the maximum applies. It must not
+	// exceed this schedule's maxReplicas.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="minReplicas of a schedule must be between 0 and 1000"
 	MinReplicas *int32 `json:"minReplicas,omitempty"`

@@ -22,18 +22,20 @@ type Delivery struct {
 	Backoff Backoff `json:"backoff,omitzero"`
 
 	// Time limit of one attempt, such as `30s` or `2h`. After it, the handler is told to stop, and the attempt fails
-	// unless the handler still completes it. If the handler is still running 30 s later, the worker finishes its other
-	// jobs and restarts it. An HTTP route that does not stop when its connection closes can keep running beside the
-	// retry, unless its pool sets handler.http.ignoresCancellation. A client can set another limit for a job. Defaults
-	// to no limit.
+	// unless the handler still completes it. A client can set another limit for a job. Defaults to no limit.
+	//
+	// If the handler is still running 30 s later, the worker finishes its other jobs and restarts it. An HTTP route
+	// that does not stop when its connection closes can keep running beside the retry, unless its pool sets
+	// handler.http.ignoresCancellation.
 	// +optional
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('168h')",message="jobTimeout must be a duration between 1s and 168h, such as 30s or 2h"
 	JobTimeout *metav1.Duration `json:"jobTimeout,omitempty"`
 
-	// Limits how many jobs start in an interval, across all workers. A retry counts as a start. Pools grow only as far
-	// as this rate needs. Defaults to no limit.
+	// Limits how many jobs start in an interval, across all workers. A retry counts as a start. Defaults to no limit.
+	//
+	// Pools grow only as far as this rate needs.
 	// +optional
 	RateLimit *RateLimit `json:"rateLimit,omitempty"`
 
@@ -121,7 +123,7 @@ type Backoff struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ms|s|m|h))+$') && duration(self) >= duration('1ms') && duration(self) <= duration('24h')",message="backoff.initial must be a duration between 1ms and 24h, such as 1s"
 	Initial metav1.Duration `json:"initial,omitzero"`
 
-	// Maximum delay, such as `1m`.
+	// Maximum delay, such as `1m`. It must be at least backoff.initial.
 	// +optional
 	// +kubebuilder:default="1m"
 	// +kubebuilder:validation:Type=string

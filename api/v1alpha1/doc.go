@@ -5,8 +5,9 @@
 // objects that were stored before a rule existed.
 //
 // The comments of fields are what `kubectl explain` and docs/reference/api.md
-// show, so they name fields as a manifest does. State a default that the schema
-// does not have in a last sentence that begins with "Defaults to".
+// show, so they name fields as a manifest does. The page shows only the first
+// paragraph. State there each rule other than a bound or a format. End it with a
+// sentence that begins with "Defaults to" for a default that the schema lacks.
 //
 // +kubebuilder:object:generate=true
 // +groupName=workpull.dev

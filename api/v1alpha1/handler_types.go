@@ -21,8 +21,8 @@ type Handler struct {
 
 // HTTPHandler describes an HTTP server in the container "worker".
 type HTTPHandler struct {
-	// Number of the port on which the server listens, such as 8080. The container gets it in the variable PORT,
-	// unless the template sets that.
+	// Number of the port on which the server listens, such as 8080. The container gets it in the variable PORT, unless
+	// the template sets that. The ports 8081, 8082 and 9000 are reserved for the agent.
 	// +optional
 	// +kubebuilder:default=8080
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 65535",message="port must be between 1 and 65535"
@@ -52,7 +52,9 @@ type HTTPHandler struct {
 	// The list and the map are pointers, so that programs can compare two values of this type with ==.
 
 	// Status codes with which the server says that it is loading or busy, such as `[503, 409]`. Such an answer does not
-	// use up an attempt. The worker then takes no jobs for the time in the Retry-After header, or else for 1 s.
+	// use up an attempt.
+	//
+	// The worker then takes no jobs for the time in the Retry-After header, or else for 1 s.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
@@ -65,7 +67,8 @@ type HTTPHandler struct {
 
 	// Headers to add to each request, such as `{Host: shop.example.com, X-Forwarded-Proto: https}`. They replace
 	// headers of the same name, including the job's Content-Type. Every user who can read the pool or its pods can see
-	// the values.
+	// the values. A name has at most 128 characters. Connection, Content-Length, Transfer-Encoding, Upgrade and
+	// Workpull-* are reserved.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=16
 	// +kubebuilder:validation:XValidation:rule="self.all(name, name.matches('^[-A-Za-z0-9_.]{1,128}$'))",message="a name must be at most 128 letters, digits, hyphens, underscores and dots, such as X-Forwarded-Proto"
@@ -81,9 +84,11 @@ type HTTPHandler struct {
 	ConfirmOnClose bool `json:"confirmOnClose,omitempty"`
 
 	// Set this unless your route stops its work when the connection closes. When a job is canceled or times out, the
-	// agent then leaves the connection open and waits for the response, which counts as usual. If none comes within 30
-	// s, the worker finishes its other jobs and restarts the handler. Without this field, servers such as Node.js and
-	// uvicorn appear to have stopped at once, while the route keeps running beside the next job.
+	// agent then leaves the connection open and waits for the response, which counts as usual.
+	//
+	// If none comes within 30 s, the worker finishes its other jobs and restarts the handler. Without this field,
+	// servers such as Node.js and uvicorn appear to have stopped at once, while the route keeps running beside the next
+	// job.
 	// +optional
 	IgnoresCancellation bool `json:"ignoresCancellation,omitempty"`
 }
@@ -111,9 +116,11 @@ type FailOn struct {
 
 // ExecHandler is a command that runs once for each job.
 type ExecHandler struct {
-	// The program and its arguments, such as `[python3, job.py]`. It gets the job's body on its standard input. It
-	// runs without a shell, in place of the image's ENTRYPOINT and CMD, and the container "worker" must have no
-	// command or args. Kubernetes replaces `$(NAME)` with the container's variable, and `$$` with `$`.
+	// The program and its arguments, such as `[python3, job.py]`. It gets the job's body on its standard input. It runs
+	// without a shell, in place of the image's ENTRYPOINT and CMD, and the container "worker" must have no command or
+	// args.
+	//
+	// Kubernetes replaces `$(NAME)` with the container's variable, and `$$` with `$`.
 	// +required
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=256

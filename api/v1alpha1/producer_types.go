@@ -48,16 +48,18 @@ type ProducerSpec struct {
 
 // Intake is the HTTP endpoint to which clients submit jobs.
 type Intake struct {
-	// Maximum number of waiting jobs. Beyond it, the intake refuses new jobs with status 429. Scheduled jobs, and jobs
-	// whose retry is delayed by more than 30 s, count only when they are due. The intake allows some more for jobs with
-	// a higher priority, jobs of small groups, and jobs that handlers submit.
+	// Maximum number of waiting jobs. Beyond it, the intake refuses new jobs with status 429.
+	//
+	// Scheduled jobs, and jobs whose retry is delayed by more than 30 s, count only when they are due. The intake
+	// allows some more for jobs with a higher priority, jobs of small groups, and jobs that handlers submit.
 	// +optional
 	// +kubebuilder:default=10000
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000",message="maxPending must be between 1 and 1000000 jobs"
 	MaxPending int32 `json:"maxPending,omitempty"`
 
-	// Maximum size of a job in bytes, without a unit: 1048576 is 1 MiB. The intake answers 413 to a larger job. The
-	// upper bound exists because a message between pods holds at most 16 MiB.
+	// Maximum size of a job in bytes, without a unit: 1048576 is 1 MiB. The intake answers 413 to a larger job.
+	//
+	// The upper bound exists because a message between pods holds at most 16 MiB.
 	// +optional
 	// +kubebuilder:default=1048576
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 15728640",message="maxJobBytes must be between 1 and 15728640 bytes (15 MiB)"
@@ -76,7 +78,7 @@ type Intake struct {
 	// If set, the intake requires authentication and admits only the listed callers. `auth: {}` admits none, but
 	// `kubectl workpull` still works, because it uses the producer's admin port. You can change the callers at any
 	// time. Any other change replaces the producer's pods, so it is allowed only with a queue on a volume or in
-	// PostgreSQL.
+	// PostgreSQL. To remove this field, first change it to `auth: {}`. Authentication cannot be used with hostNetwork.
 	// +optional
 	Auth *IntakeAuth `json:"auth,omitempty"`
 }

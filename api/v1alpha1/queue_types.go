@@ -16,7 +16,8 @@ type Queue struct {
 	// +optional
 	Memory *MemoryQueue `json:"memory,omitempty"`
 
-	// Keeps jobs in a database inside the producer's process, on a dedicated volume.
+	// Keeps jobs in a database inside the producer's process, on a dedicated volume. Set either volumeClaimTemplate or
+	// `ephemeral: true`. You cannot switch later.
 	// +optional
 	Embedded *EmbeddedQueue `json:"embedded,omitempty"`
 
@@ -39,7 +40,8 @@ type EmbeddedQueue struct {
 	// +optional
 	VolumeClaimTemplate *VolumeClaimTemplate `json:"volumeClaimTemplate,omitempty"`
 
-	// What happens to the claim when the Producer is deleted. By default the claim is kept.
+	// What happens to the claim when the Producer is deleted. By default the claim is kept. This field needs
+	// volumeClaimTemplate.
 	// +optional
 	PersistentVolumeClaimRetentionPolicy *ClaimRetentionPolicy `json:"persistentVolumeClaimRetentionPolicy,omitempty"`
 

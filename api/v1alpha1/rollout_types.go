@@ -18,8 +18,9 @@ type RolloutStrategy struct {
 	// +optional
 	RollingUpdate RollingUpdate `json:"rollingUpdate,omitzero"`
 
-	// Starts one worker of a new template even if the pool needs none, and keeps it until it has been ready. The pool
-	// is not Ready before that, so Helm 4's `--wait` fails for a broken template even in a pool without jobs.
+	// Starts one worker of a new template even if the pool needs none, and keeps it until it has been ready.
+	//
+	// The pool is not Ready before that, so Helm 4's `--wait` fails for a broken template even in a pool without jobs.
 	// +optional
 	TryTemplate bool `json:"tryTemplate,omitempty"`
 }
@@ -61,8 +62,8 @@ const (
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.maxSurge) || !has(self.maxUnavailable) || !string(self.maxSurge).matches('^0+%?$') || !string(self.maxUnavailable).matches('^0+%?$')",message="strategy.rollingUpdate.maxSurge and maxUnavailable must not both be 0"
 type RollingUpdate struct {
-	// Maximum number of pods above the desired number of workers. Old workers that are finishing their jobs count.
-	// A percentage is rounded up. Defaults to 25%.
+	// Maximum number of pods above the desired number of workers. Old workers that are finishing their jobs count. A
+	// percentage is rounded up. This field and maxUnavailable cannot both be 0. Defaults to 25%.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 1000 : self.matches('^(100|[0-9]{1,2})%$')",message="strategy.rollingUpdate.maxSurge must be a number from 0 to 1000 or a percentage from 0% to 100%, such as 1 (without quotes) or 25%"
 	MaxSurge *intstr.IntOrString `json:"maxSurge,omitempty"`
@@ -78,7 +79,9 @@ type RollingUpdate struct {
 // Recycle says when a worker is replaced. Both limits can be set.
 type Recycle struct {
 	// Number of jobs after which a worker is replaced, including failed and snoozed jobs. It counts from the start of
-	// the worker process. The worker can run a few more jobs before it is replaced.
+	// the worker process.
+	//
+	// The worker can run a few more jobs before it is replaced.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 1000000000",message="recycle.maxJobs must be between 1 and 1000000000 jobs"
 	MaxJobs *int32 `json:"maxJobs,omitempty"`

@@ -38,16 +38,15 @@ const AnnotationRotate = "workpull.dev/rotate"
 //
 // +structType=atomic
 type NetworkPolicy struct {
-	// Clients that may connect to the intake. If unset, these are all pods of this
-	// namespace.
+	// Clients that may connect to the intake. If unset, these are all pods of this namespace. An empty list is refused.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:XValidation:rule="self.size() > 0",message="intakeFrom must not be empty, which in a NetworkPolicy admits all clients; omit it to admit this namespace, or list clients, such as [{podSelector: {matchLabels: {app: shop}}}]"
 	IntakeFrom []NetworkPeer `json:"intakeFrom,omitzero"`
 
-	// Clients that may read the metrics and health of producers and workers, such as Prometheus. If unset, these are all
-	// pods of this namespace.
+	// Clients that may read the metrics and health of producers and workers, such as Prometheus. If unset, these are
+	// all pods of this namespace. An empty list is refused.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64

@@ -56,8 +56,9 @@ type WorkerPoolSpec struct {
 	// +optional
 	Eviction Eviction `json:"eviction,omitzero"`
 
-	// How workers are replaced when spec.template, worker.handler or worker.membership changes. Old workers get no
-	// more jobs, and are deleted when the producer confirms that they have finished.
+	// How workers are replaced when spec.template, worker.handler or worker.membership changes.
+	//
+	// Old workers get no more jobs, and are deleted when the producer confirms that they have finished.
 	// +optional
 	Strategy RolloutStrategy `json:"strategy,omitzero"`
 
@@ -71,8 +72,8 @@ type WorkerPoolSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 86400",message="minReadySeconds must be between 0 and 86400 seconds"
 	MinReadySeconds int32 `json:"minReadySeconds,omitempty"`
 
-	// How long a rollout may wait for a new worker before the pool reports ProgressDeadlineExceeded. The time in
-	// which old workers finish their jobs does not count.
+	// How long a rollout may wait for a new worker before the pool reports ProgressDeadlineExceeded. The time in which
+	// old workers finish their jobs does not count. The deadline must be greater than minReadySeconds.
 	// +optional
 	// +kubebuilder:default=600
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 86400",message="progressDeadlineSeconds must be between 1 and 86400 seconds"
@@ -89,19 +90,22 @@ type WorkerPoolSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 0 && self <= 1000",message="revisionHistoryLimit must be between 0 and 1000"
 	RevisionHistoryLimit *int32 `json:"revisionHistoryLimit,omitempty"`
 
-	// How long a worker may take to become ready, for example to load a model. After that its pod is replaced. The
-	// time starts when the pod is scheduled, and again when its container restarts. It does not run while the
-	// Producer is unavailable. A worker that stops being ready has the same time to recover, and is then replaced
-	// when it has no job.
+	// How long a worker may take to become ready, for example to load a model. After that its pod is replaced. The time
+	// starts when the pod is scheduled, and again when its container restarts. It does not run while the Producer is
+	// unavailable.
+	//
+	// A worker that stops being ready has the same time to recover, and is then replaced when it has no job.
 	// +optional
 	// +kubebuilder:default=600
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 86400",message="startupDeadlineSeconds must be between 1 and 86400 seconds"
 	StartupDeadlineSeconds *int32 `json:"startupDeadlineSeconds,omitempty"`
 
-	// Template of the worker pods. The container that runs the jobs must be named "worker". The operator adds
-	// environment variables, ports and probes to it, or to the agent's container with an http or pull handler. It
-	// keeps a serviceAccountName that you set. You can copy the template of a Deployment. A change replaces the pods,
-	// which finish their jobs first.
+	// Template of the worker pods. The container that runs the jobs must be named "worker". A change replaces the pods,
+	// which finish their jobs first. The restartPolicy must be absent or Always. With a handler, the worker and the
+	// agent must have no preStop hook. With handler.exec, there must be no container `workpull-agent`.
+	//
+	// The operator adds environment variables, ports and probes to it, or to the agent's container with an http or pull
+	// handler. It keeps a serviceAccountName that you set. You can copy the template of a Deployment.
 	// +required
 	// +kubebuilder:validation:XValidation:rule="has(self.spec) && self.spec.containers.exists(c, c.name == 'worker')",message="template.spec.containers must have a container named \"worker\": rename the container that runs the jobs to \"worker\""
 	// +kubebuilder:validation:XValidation:rule="!has(self.spec) || !has(self.spec.restartPolicy) || self.spec.restartPolicy in ['', 'Always']",message="template.spec.restartPolicy must be absent or Always, because a worker that exits must be restarted"
@@ -153,23 +157,25 @@ type Worker struct {
 
 	// How workers connect to the producer. Attached suits nearly all pools, and any number of such workers can start or
 	// die at once. Member is for Go workers whose GoAkt actors must be addressable by name. These join the producer's
-	// GoAkt cluster, which suits up to a few tens of workers. A change replaces the pods.
+	// GoAkt cluster, which suits up to a few tens of workers. A change replaces the pods. A pool with a handler must be
+	// Attached.
 	// +optional
 	// +kubebuilder:default=Attached
 	Membership Membership `json:"membership,omitempty"`
 
-	// How jobs reach a program in any language, such as `handler: {http: {port: 8080}}`. The operator adds an agent
-	// to the pod, which pulls the jobs and passes them on. If unset, the program must use the Go SDK. A change
-	// replaces the pods.
+	// How jobs reach a program in any language, such as `handler: {http: {port: 8080}}`. Set exactly one of http, exec
+	// and pull. If unset, the program must use the Go SDK. A change replaces the pods.
+	//
+	// The operator adds an agent to the pod, which pulls the jobs and passes them on.
 	// +optional
 	Handler *Handler `json:"handler,omitempty"`
 }
 
 // Drain configures how a worker shuts down when its pod is deleted or evicted.
 type Drain struct {
-	// How long running jobs may continue after the pod is deleted or evicted, such as `30s` or `10m`. The pod's
-	// grace period is this plus 5 s, or that of the template if it is longer. A change restarts no pod, and applies
-	// to pods that are created later.
+	// How long running jobs may continue after the pod is deleted or evicted, such as `30s` or `10m`. The pod's grace
+	// period is this plus 5 s, or that of the template if it is longer. A longer one in the template is refused if it
+	// exceeds 30 s. A change restarts no pod, and applies to pods that are created later.
 	// +optional
 	// +kubebuilder:default="30s"
 	// +kubebuilder:validation:Type=string
@@ -236,9 +242,10 @@ type WorkerPoolStatus struct {
 	// +optional
 	Template *TemplateStatus `json:"template,omitempty"`
 
-	// Highest number of workers that were available at once during the current rollout, up to the desired number. When
-	// the rollout has to make room on a full cluster, it goes at most one worker below this number. Absent while no
-	// worker needs to be replaced.
+	// Highest number of workers that were available at once during the current rollout, up to the desired number.
+	// Absent while no worker needs to be replaced.
+	//
+	// When the rollout has to make room on a full cluster, it goes at most one worker below this number.
 	// +optional
 	RolloutBaseline int32 `json:"rolloutBaseline,omitempty"`
 
@@ -246,8 +253,10 @@ type WorkerPoolStatus struct {
 	// +optional
 	FailedReplicas int32 `json:"failedReplicas"`
 
-	// Why a pool with spec.autoscaling has its number of workers. It is updated at once when the desired number
-	// changes, or the producer stops or starts answering. Otherwise it is updated at most every 5 s.
+	// Why a pool with spec.autoscaling has its number of workers.
+	//
+	// It is updated at once when the desired number changes, or the producer stops or starts answering. Otherwise it is
+	// updated at most every 5 s.
 	// +optional
 	LastDecision *ScalingDecision `json:"lastDecision,omitempty"`
 

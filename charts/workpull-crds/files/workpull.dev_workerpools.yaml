@@ -353,9 +353,10 @@ spec:
                         maximum: 0
                         minimum: 1
                     default: 60
-                    description: How long surplus workers are kept before they are
-                      removed. If this is shorter than the time between two jobs,
-                      a pod is created and deleted for each job.
+                    description: |-
+                      How long surplus workers are kept before they are removed.
+
+                      If this is shorter than the time between two jobs, a pod is created and deleted for each job.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -370,10 +371,10 @@ spec:
                       not:
                         maximum: 0
                         minimum: 1
-                    description: Maximum number of workers. When you lower it, busy
-                      workers finish their jobs before they are removed. The pool
-                      can have more pods during a rollout (see maxSurge), and while
-                      workers finish their jobs on a node that they must leave.
+                    description: |-
+                      Maximum number of workers. The pool can have more pods during a rollout (see maxSurge), and while workers finish their jobs on a node that they must leave.
+
+                      When you lower it, busy workers finish their jobs before they are removed.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -389,7 +390,8 @@ spec:
                         minimum: 1
                     default: 0
                     description: Minimum number of workers, even without jobs. With
-                      0, the first job starts the first worker.
+                      0, the first job starts the first worker. The minimum must not
+                      exceed maxReplicas.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -460,6 +462,7 @@ spec:
                               minimum: 1
                           description: Overrides autoscaling.minReplicas. If it is
                             above the maxReplicas in effect, the maximum applies.
+                            It must not exceed this schedule's maxReplicas.
                           format: int32
                           nullable: true
                           type: integer
@@ -565,11 +568,10 @@ spec:
                       not:
                         maximum: 0
                         minimum: 1
-                    description: Time in which the waiting jobs should be finished.
-                      A lower value creates more workers. The operator measures how
-                      long jobs take. Until the first job has finished, it plans enough
-                      workers to run all jobs at once. Not used with targetJobsPerSlot.
-                      Defaults to 30.
+                    description: |-
+                      Time in which the waiting jobs should be finished. A lower value creates more workers. Not used with targetJobsPerSlot. Defaults to 30.
+
+                      The operator measures how long jobs take. Until the first job has finished, it plans enough workers to run all jobs at once.
                     format: int32
                     nullable: true
                     type: integer
@@ -626,6 +628,7 @@ spec:
                     description: How long running jobs may continue after the pod
                       is deleted or evicted, such as `30s` or `10m`. The pod's grace
                       period is this plus 5 s, or that of the template if it is longer.
+                      A longer one in the template is refused if it exceeds 30 s.
                       A change restarts no pod, and applies to pods that are created
                       later.
                     maxLength: 20
@@ -738,7 +741,8 @@ spec:
                 default: 600
                 description: How long a rollout may wait for a new worker before the
                   pool reports ProgressDeadlineExceeded. The time in which old workers
-                  finish their jobs does not count.
+                  finish their jobs does not count. The deadline must be greater than
+                  minReadySeconds.
                 format: int32
                 type: integer
                 x-kubernetes-validations:
@@ -781,10 +785,10 @@ spec:
                       not:
                         maximum: 0
                         minimum: 1
-                    description: Number of jobs after which a worker is replaced,
-                      including failed and snoozed jobs. It counts from the start
-                      of the worker process. The worker can run a few more jobs before
-                      it is replaced.
+                    description: |-
+                      Number of jobs after which a worker is replaced, including failed and snoozed jobs. It counts from the start of the worker process.
+
+                      The worker can run a few more jobs before it is replaced.
                     format: int32
                     nullable: true
                     type: integer
@@ -834,12 +838,10 @@ spec:
                     maximum: 0
                     minimum: 1
                 default: 600
-                description: How long a worker may take to become ready, for example
-                  to load a model. After that its pod is replaced. The time starts
-                  when the pod is scheduled, and again when its container restarts.
-                  It does not run while the Producer is unavailable. A worker that
-                  stops being ready has the same time to recover, and is then replaced
-                  when it has no job.
+                description: |-
+                  How long a worker may take to become ready, for example to load a model. After that its pod is replaced. The time starts when the pod is scheduled, and again when its container restarts. It does not run while the Producer is unavailable.
+
+                  A worker that stops being ready has the same time to recover, and is then replaced when it has no job.
                 format: int32
                 type: integer
                 x-kubernetes-validations:
@@ -852,9 +854,10 @@ spec:
                 - not:
                     maxProperties: 0
                     minProperties: 1
-                description: How workers are replaced when spec.template, worker.handler
-                  or worker.membership changes. Old workers get no more jobs, and
-                  are deleted when the producer confirms that they have finished.
+                description: |-
+                  How workers are replaced when spec.template, worker.handler or worker.membership changes.
+
+                  Old workers get no more jobs, and are deleted when the producer confirms that they have finished.
                 nullable: true
                 properties:
                   rollingUpdate:
@@ -876,7 +879,8 @@ spec:
                         - type: string
                         description: Maximum number of pods above the desired number
                           of workers. Old workers that are finishing their jobs count.
-                          A percentage is rounded up. Defaults to 25%.
+                          A percentage is rounded up. This field and maxUnavailable
+                          cannot both be 0. Defaults to 25%.
                         maximum: 2147483647
                         minimum: -2147483648
                         nullable: true
@@ -941,10 +945,10 @@ spec:
                     - enum:
                       - true
                       - false
-                    description: Starts one worker of a new template even if the pool
-                      needs none, and keeps it until it has been ready. The pool is
-                      not Ready before that, so Helm 4's `--wait` fails for a broken
-                      template even in a pool without jobs.
+                    description: |-
+                      Starts one worker of a new template even if the pool needs none, and keeps it until it has been ready.
+
+                      The pool is not Ready before that, so Helm 4's `--wait` fails for a broken template even in a pool without jobs.
                     nullable: true
                     type: boolean
                   type:
@@ -986,12 +990,10 @@ spec:
                 - not:
                     maxProperties: 0
                     minProperties: 1
-                description: Template of the worker pods. The container that runs
-                  the jobs must be named "worker". The operator adds environment variables,
-                  ports and probes to it, or to the agent's container with an http
-                  or pull handler. It keeps a serviceAccountName that you set. You
-                  can copy the template of a Deployment. A change replaces the pods,
-                  which finish their jobs first.
+                description: |-
+                  Template of the worker pods. The container that runs the jobs must be named "worker". A change replaces the pods, which finish their jobs first. The restartPolicy must be absent or Always. With a handler, the worker and the agent must have no preStop hook. With handler.exec, there must be no container `workpull-agent`.
+
+                  The operator adds environment variables, ports and probes to it, or to the agent's container with an http or pull handler. It keeps a serviceAccountName that you set. You can copy the template of a Deployment.
                 properties:
                   metadata:
                     anyOf:
@@ -6810,10 +6812,10 @@ spec:
                     - not:
                         maxProperties: 0
                         minProperties: 1
-                    description: 'How jobs reach a program in any language, such as
-                      `handler: {http: {port: 8080}}`. The operator adds an agent
-                      to the pod, which pulls the jobs and passes them on. If unset,
-                      the program must use the Go SDK. A change replaces the pods.'
+                    description: |-
+                      How jobs reach a program in any language, such as `handler: {http: {port: 8080}}`. Set exactly one of http, exec and pull. If unset, the program must use the Go SDK. A change replaces the pods.
+
+                      The operator adds an agent to the pod, which pulls the jobs and passes them on.
                     nullable: true
                     properties:
                       exec:
@@ -6834,12 +6836,10 @@ spec:
                             - not:
                                 maxItems: 0
                                 minItems: 1
-                            description: The program and its arguments, such as `[python3,
-                              job.py]`. It gets the job's body on its standard input.
-                              It runs without a shell, in place of the image's ENTRYPOINT
-                              and CMD, and the container "worker" must have no command
-                              or args. Kubernetes replaces `$(NAME)` with the container's
-                              variable, and `$$` with `$`.
+                            description: |-
+                              The program and its arguments, such as `[python3, job.py]`. It gets the job's body on its standard input. It runs without a shell, in place of the image's ENTRYPOINT and CMD, and the container "worker" must have no command or args.
+
+                              Kubernetes replaces `$(NAME)` with the container's variable, and `$$` with `$`.
                             items:
                               anyOf:
                               - enum:
@@ -6962,7 +6962,9 @@ spec:
                               `{Host: shop.example.com, X-Forwarded-Proto: https}`.
                               They replace headers of the same name, including the
                               job''s Content-Type. Every user who can read the pool
-                              or its pods can see the values.'
+                              or its pods can see the values. A name has at most 128
+                              characters. Connection, Content-Length, Transfer-Encoding,
+                              Upgrade and Workpull-* are reserved.'
                             maxProperties: 16
                             nullable: true
                             type: object
@@ -6988,15 +6990,10 @@ spec:
                             - enum:
                               - true
                               - false
-                            description: Set this unless your route stops its work
-                              when the connection closes. When a job is canceled or
-                              times out, the agent then leaves the connection open
-                              and waits for the response, which counts as usual. If
-                              none comes within 30 s, the worker finishes its other
-                              jobs and restarts the handler. Without this field, servers
-                              such as Node.js and uvicorn appear to have stopped at
-                              once, while the route keeps running beside the next
-                              job.
+                            description: |-
+                              Set this unless your route stops its work when the connection closes. When a job is canceled or times out, the agent then leaves the connection open and waits for the response, which counts as usual.
+
+                              If none comes within 30 s, the worker finishes its other jobs and restarts the handler. Without this field, servers such as Node.js and uvicorn appear to have stopped at once, while the route keeps running beside the next job.
                             nullable: true
                             type: boolean
                           keepAlive:
@@ -7041,7 +7038,8 @@ spec:
                             default: 8080
                             description: Number of the port on which the server listens,
                               such as 8080. The container gets it in the variable
-                              PORT, unless the template sets that.
+                              PORT, unless the template sets that. The ports 8081,
+                              8082 and 9000 are reserved for the agent.
                             format: int32
                             type: integer
                             x-kubernetes-validations:
@@ -7078,11 +7076,10 @@ spec:
                             - not:
                                 maxItems: 0
                                 minItems: 1
-                            description: Status codes with which the server says that
-                              it is loading or busy, such as `[503, 409]`. Such an
-                              answer does not use up an attempt. The worker then takes
-                              no jobs for the time in the Retry-After header, or else
-                              for 1 s.
+                            description: |-
+                              Status codes with which the server says that it is loading or busy, such as `[503, 409]`. Such an answer does not use up an attempt.
+
+                              The worker then takes no jobs for the time in the Retry-After header, or else for 1 s.
                             items:
                               anyOf:
                               - enum:
@@ -7132,7 +7129,7 @@ spec:
                       die at once. Member is for Go workers whose GoAkt actors must
                       be addressable by name. These join the producer's GoAkt cluster,
                       which suits up to a few tens of workers. A change replaces the
-                      pods.
+                      pods. A pool with a handler must be Attached.
                     enum:
                     - Attached
                     - Member
@@ -7275,10 +7272,10 @@ spec:
                 format: int32
                 type: integer
               lastDecision:
-                description: Why a pool with spec.autoscaling has its number of workers.
-                  It is updated at once when the desired number changes, or the producer
-                  stops or starts answering. Otherwise it is updated at most every
-                  5 s.
+                description: |-
+                  Why a pool with spec.autoscaling has its number of workers.
+
+                  It is updated at once when the desired number changes, or the producer stops or starts answering. Otherwise it is updated at most every 5 s.
                 properties:
                   buffered:
                     description: Number of jobs that are dispatched to a worker and
@@ -7355,10 +7352,10 @@ spec:
                 format: int32
                 type: integer
               rolloutBaseline:
-                description: Highest number of workers that were available at once
-                  during the current rollout, up to the desired number. When the rollout
-                  has to make room on a full cluster, it goes at most one worker below
-                  this number. Absent while no worker needs to be replaced.
+                description: |-
+                  Highest number of workers that were available at once during the current rollout, up to the desired number. Absent while no worker needs to be replaced.
+
+                  When the rollout has to make room on a full cluster, it goes at most one worker below this number.
                 format: int32
                 type: integer
               selector:

@@ -129,7 +129,8 @@ spec:
                             maxLength: 0
                             minLength: 1
                         default: 1m
-                        description: Maximum delay, such as `1m`.
+                        description: Maximum delay, such as `1m`. It must be at least
+                          backoff.initial.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -190,13 +191,10 @@ spec:
                     - not:
                         maxLength: 0
                         minLength: 1
-                    description: Time limit of one attempt, such as `30s` or `2h`.
-                      After it, the handler is told to stop, and the attempt fails
-                      unless the handler still completes it. If the handler is still
-                      running 30 s later, the worker finishes its other jobs and restarts
-                      it. An HTTP route that does not stop when its connection closes
-                      can keep running beside the retry, unless its pool sets handler.http.ignoresCancellation.
-                      A client can set another limit for a job. Defaults to no limit.
+                    description: |-
+                      Time limit of one attempt, such as `30s` or `2h`. After it, the handler is told to stop, and the attempt fails unless the handler still completes it. A client can set another limit for a job. Defaults to no limit.
+
+                      If the handler is still running 30 s later, the worker finishes its other jobs and restarts it. An HTTP route that does not stop when its connection closes can keep running beside the retry, unless its pool sets handler.http.ignoresCancellation.
                     maxLength: 20
                     nullable: true
                     type: string
@@ -276,9 +274,10 @@ spec:
                     - not:
                         maxProperties: 0
                         minProperties: 1
-                    description: Limits how many jobs start in an interval, across
-                      all workers. A retry counts as a start. Pools grow only as far
-                      as this rate needs. Defaults to no limit.
+                    description: |-
+                      Limits how many jobs start in an interval, across all workers. A retry counts as a start. Defaults to no limit.
+
+                      Pools grow only as far as this rate needs.
                     nullable: true
                     properties:
                       interval:
@@ -423,7 +422,9 @@ spec:
                       workpull` still works, because it uses the producer''s admin
                       port. You can change the callers at any time. Any other change
                       replaces the producer''s pods, so it is allowed only with a
-                      queue on a volume or in PostgreSQL.'
+                      queue on a volume or in PostgreSQL. To remove this field, first
+                      change it to `auth: {}`. Authentication cannot be used with
+                      hostNetwork.'
                     nullable: true
                     properties:
                       apiKeysSecretName:
@@ -451,9 +452,10 @@ spec:
                         - not:
                             maxItems: 0
                             minItems: 1
-                        description: The clients and their roles. A change usually
-                          takes a few seconds and at most two minutes, and replaces
-                          no pod.
+                        description: The clients and their roles. Each has either
+                          serviceAccount or apiKey, and at least one role. A change
+                          usually takes a few seconds and at most two minutes, and
+                          replaces no pod.
                         items:
                           anyOf:
                           - enum:
@@ -585,10 +587,10 @@ spec:
                         maximum: 0
                         minimum: 1
                     default: 1048576
-                    description: 'Maximum size of a job in bytes, without a unit:
-                      1048576 is 1 MiB. The intake answers 413 to a larger job. The
-                      upper bound exists because a message between pods holds at most
-                      16 MiB.'
+                    description: |-
+                      Maximum size of a job in bytes, without a unit: 1048576 is 1 MiB. The intake answers 413 to a larger job.
+
+                      The upper bound exists because a message between pods holds at most 16 MiB.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -604,11 +606,10 @@ spec:
                         maximum: 0
                         minimum: 1
                     default: 10000
-                    description: Maximum number of waiting jobs. Beyond it, the intake
-                      refuses new jobs with status 429. Scheduled jobs, and jobs whose
-                      retry is delayed by more than 30 s, count only when they are
-                      due. The intake allows some more for jobs with a higher priority,
-                      jobs of small groups, and jobs that handlers submit.
+                    description: |-
+                      Maximum number of waiting jobs. Beyond it, the intake refuses new jobs with status 429.
+
+                      Scheduled jobs, and jobs whose retry is delayed by more than 30 s, count only when they are due. The intake allows some more for jobs with a higher priority, jobs of small groups, and jobs that handlers submit.
                     format: int32
                     type: integer
                     x-kubernetes-validations:
@@ -872,8 +873,9 @@ spec:
                     - not:
                         maxProperties: 0
                         minProperties: 1
-                    description: Keeps jobs in a database inside the producer's process,
-                      on a dedicated volume.
+                    description: 'Keeps jobs in a database inside the producer''s
+                      process, on a dedicated volume. Set either volumeClaimTemplate
+                      or `ephemeral: true`. You cannot switch later.'
                     nullable: true
                     properties:
                       ephemeral:
@@ -897,7 +899,8 @@ spec:
                             maxProperties: 0
                             minProperties: 1
                         description: What happens to the claim when the Producer is
-                          deleted. By default the claim is kept.
+                          deleted. By default the claim is kept. This field needs
+                          volumeClaimTemplate.
                         nullable: true
                         properties:
                           whenDeleted:
@@ -1315,7 +1318,7 @@ spec:
                             maxItems: 0
                             minItems: 1
                         description: Clients that may connect to the intake. If unset,
-                          these are all pods of this namespace.
+                          these are all pods of this namespace. An empty list is refused.
                         items:
                           anyOf:
                           - enum:
@@ -1663,7 +1666,7 @@ spec:
                             minItems: 1
                         description: Clients that may read the metrics and health
                           of producers and workers, such as Prometheus. If unset,
-                          these are all pods of this namespace.
+                          these are all pods of this namespace. An empty list is refused.
                         items:
                           anyOf:
                           - enum:

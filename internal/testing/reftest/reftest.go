@@ -14,7 +14,7 @@ import (
 
 var (
 	heading = regexp.MustCompile(`^## (.+)`)
-	row     = regexp.MustCompile("^\\| `(workpull_\\w+)` \\| (\\w+) \\|([^|]*)\\|(.*)\\|")
+	row     = regexp.MustCompile("^\\| `(workpull_\\w+)`<br>(\\w+)([^|]*)\\|(.*)\\|")
 	family  = regexp.MustCompile(`^# TYPE (\w+) (\w+)`)
 	label   = regexp.MustCompile(`(\w+)="([^"]*)"`)
 )

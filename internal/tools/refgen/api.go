@@ -26,17 +26,23 @@ type kind struct {
 	Tables    []*table
 	// descriptions has the description of each field by its path.
 	descriptions map[string]string
+	// rows has the fields that the page lists, by their paths.
+	rows map[string]listed
+}
+
+// listed is a field's row and its schema.
+type listed struct {
+	field
+	schema *schema
 }
 
 // table lists the fields of one object, and those of the small objects in it.
 type table struct {
 	Path, Description string
-	Status            bool
+	Status, Required  bool
 	Fields            []field
-	// Rules are the messages of the validation rules that no row shows.
-	Rules []string
-	// properties identify the table's type, which other fields may have too.
-	properties map[string]schema
+	// Tables are those of the large objects in it.
+	Tables []*table
 }
 
 // field is one row. Type, Default and Description are Markdown.
@@ -47,14 +53,20 @@ var foreign = map[string]string{
 	"spec.template":     "[PodTemplateSpec](https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/pod-template-v1/#PodTemplateSpec)",
 	"status.conditions": "list of [conditions](conditions.md)",
 
+	"spec.queue.embedded.volumeClaimTemplate.metadata":        "object with `labels` and `annotations`",
+	"spec.queue.embedded.volumeClaimTemplate.spec.dataSource": "object with `apiGroup`, `kind` and `name`",
+
 	"spec.security.networkPolicy.intakeFrom":  peers,
 	"spec.security.networkPolicy.metricsFrom": peers,
 }
 
 const peers = "list of [clients](security.md#clients-of-a-networkpolicy)"
 
-// ownTableFrom is the number of fields from which an object gets its own table.
-const ownTableFrom = 3
+// hasOwnTable reports whether an object is a main part of the spec, or has many fields.
+func hasOwnTable(path string, s *schema) bool {
+	mainPart := strings.HasPrefix(path, "spec.") && strings.Count(path, ".") == 1 && countFields(s) >= 3
+	return foreign[path] == "" && (mainPart || len(s.Properties) >= 8)
+}
 
 func readKinds(repo fs.FS) ([]*kind, error) {
 	files, err := fs.Glob(repo, "config/crd/bases/*.yaml")
@@ -88,32 +100,30 @@ func parseKind(text []byte) (*kind, error) {
 	root := version.Schema.OpenAPIV3Schema
 	k := &kind{
 		Name: names.Kind, APIVersion: crd.Spec.Group + "/" + version.Name, Description: root.Description,
-		Resources: append([]string{names.Plural}, names.ShortNames...), descriptions: map[string]string{},
+		Resources: append([]string{names.Plural}, names.ShortNames...), descriptions: map[string]string{}, rows: map[string]listed{},
 	}
 	for _, r := range root.XValidations {
 		k.Rules = append(k.Rules, r.Message)
 	}
 	for _, part := range []string{"spec", "status"} {
 		s := root.Properties[part]
-		if err := k.addTable(part, &s); err != nil {
+		if err := k.addTable(&table{Path: part}, &s); err != nil {
 			return nil, err
 		}
 	}
 	return k, nil
 }
 
-func (k *kind) addTable(path string, s *schema) error {
-	t := &table{Path: path, Description: s.Description, Status: strings.HasPrefix(path, "status"), properties: s.Properties}
+func (k *kind) addTable(t *table, s *schema) error {
+	t.Description, t.Status = summary(s), strings.HasPrefix(t.Path, "status")
 	k.Tables = append(k.Tables, t)
-	t.addRules(s)
-	return k.addFields(t, path, s)
+	return k.addFields(t, t.Path, s)
 }
 
 // addFields adds the fields of an object, or of a list's items: required fields first, then by name.
 func (k *kind) addFields(t *table, path string, s *schema) error {
 	if s.Items != nil {
 		path, s = path+"[]", s.Items.Schema
-		t.addRules(s)
 	}
 	names := slices.Concat(slices.Sorted(slices.Values(s.Required)), slices.DeleteFunc(slices.Sorted(maps.Keys(s.Properties)),
 		func(name string) bool { return slices.Contains(s.Required, name) }))
@@ -131,51 +141,36 @@ func (k *kind) addField(t *table, path string, s *schema, required bool) error {
 		return fmt.Errorf("%s has no description: add a comment to the field", path)
 	}
 	k.descriptions[path] = s.Description
+	if hasOwnTable(path, s) {
+		own := &table{Path: path, Required: required}
+		t.Tables = append(t.Tables, own)
+		return k.addTable(own, s)
+	}
 	f := field{Path: path, Type: cmp.Or(foreign[path], typeOf(s))}
 	f.Default, f.Description = describe(path, s, required)
-	ownTable := foreign[path] == "" && countFields(s) >= ownTableFrom
-	if same := k.tableOf(s); same != nil {
-		f.Type = fmt.Sprintf("[%s](#%s)", f.Type, anchor(k.Name+" "+same.Path))
-		f.Description += " It has the same fields as " + code(same.Path) + "."
-		t.Fields = append(t.Fields, f)
-		return nil
-	}
-	if ownTable { // which begins with the whole description
-		f.Type = fmt.Sprintf("[%s](#%s)", f.Type, anchor(k.Name+" "+path))
-		if first, _, more := strings.Cut(f.Description, ". "); more {
-			f.Description = first + "."
-		}
-	}
 	if values := allowedValues(s); len(values) > 0 {
 		f.Type += ": " + strings.Join(values, "; ")
 	}
-	t.Fields = append(t.Fields, f)
-	if ownTable {
-		return k.addTable(path, s)
+	same := k.sameType(s)
+	if same != "" {
+		f.Description += " It has the same fields as " + code(same) + "."
 	}
-	t.addRules(s)
-	if foreign[path] != "" {
+	t.Fields = append(t.Fields, f)
+	if same != "" || foreign[path] != "" {
 		return nil
 	}
+	k.rows[path] = listed{f, s}
 	return k.addFields(t, path, s)
 }
 
-// tableOf returns the table that already lists the fields of an object's type, or nil.
-func (k *kind) tableOf(s *schema) *table {
-	for _, t := range k.Tables {
-		if len(s.Properties) > 0 && reflect.DeepEqual(t.properties, s.Properties) {
-			return t
+// sameType returns the path under which the page already lists the fields of an object's type, or "".
+func (k *kind) sameType(s *schema) string {
+	for path, row := range k.rows {
+		if len(s.Properties) > 0 && reflect.DeepEqual(row.schema.Properties, s.Properties) {
+			return path
 		}
 	}
-	return nil
-}
-
-func (t *table) addRules(s *schema) {
-	for _, r := range s.XValidations {
-		if bounds(r.Message) == "" {
-			t.Rules = append(t.Rules, cmp.Or(r.Message, code(r.Rule)))
-		}
-	}
+	return ""
 }
 
 // countFields counts the fields in and below an object or a list's items.
@@ -214,6 +209,7 @@ var boundsMessages = []struct {
 	short   string
 }{
 	{regexp.MustCompile(`^[^;]* must be (?:a duration )?between (\w+) and (\w+)[^;]*$`), "$1 to $2"},
+	{regexp.MustCompile(`^\S+ must be between (\d+) and (\d+); leave [^;]*$`), "$1 to $2"},
 	{regexp.MustCompile(`^[^;]* must be (at least \w+)(?:, [^;]*)?$`), "$1"},
 	{regexp.MustCompile(`^[^;]*, (\d+ to \d+ characters)$`), "$1"},
 	{regexp.MustCompile(`^[^;]* must be a number from (\d+ to \d+) or a percentage from (\S+ to \S+%)(?:, [^;]*)?$`), "$1, or $2"},
@@ -265,18 +261,33 @@ func allowedValues(s *schema) []string {
 // statedDefault matches the last sentence of a description that states a default which the schema lacks.
 var statedDefault = regexp.MustCompile(`\sDefaults\sto\s(\S+)\.$`)
 
+const noLimit = " Defaults to no limit."
+
+// durationExample matches an example of a duration. The page explains durations once.
+var durationExample = regexp.MustCompile(", such as `\\w+`( or `\\w+`)?")
+
+// summary returns the first paragraph of a description. Only kubectl explain shows the others.
+func summary(s *schema) string {
+	first, _, _ := strings.Cut(s.Description, "\n\n")
+	return strings.Join(strings.Fields(first), " ")
+}
+
 // describe returns the default and the description of a field.
 func describe(path string, s *schema, required bool) (defaultValue, description string) {
-	if path == limitedByPath { // its list of values does not fit in a cell
-		first, _, _ := strings.Cut(s.Description, "\n\n")
-		return "", prose(first) + " See [Scaling limits](conditions.md#scaling-limits)."
+	text := summary(s)
+	if path == limitedByPath {
+		return "", prose(text) + " See [Scaling limits](conditions.md#scaling-limits)."
 	}
-	text := strings.Join(strings.Fields(s.Description), " ")
+	if typeOf(s) == "duration" {
+		text = durationExample.ReplaceAllString(text, "")
+	}
 	switch stated := statedDefault.FindStringSubmatch(text); {
 	case required:
 		defaultValue = "required"
 	case s.Default != nil && s.Type != "object":
 		defaultValue = code(strings.Trim(string(s.Default.Raw), `"`))
+	case strings.HasSuffix(text, noLimit):
+		defaultValue, text = "no limit", strings.TrimSuffix(text, noLimit)
 	case stated != nil:
 		defaultValue, text = code(stated[1]), strings.TrimSuffix(text, stated[0])
 	case strings.Contains(text, "Defaults to "):

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io/fs"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -65,10 +66,13 @@ func readConditions(repo fs.FS, kinds []*kind) (*conditions, error) {
 	return &page, err
 }
 
+// aboutMessage matches a last sentence that only describes the message, which the page's reader has before them.
+var aboutMessage = regexp.MustCompile(`\sThe\smessage\s[^.]*\.$`)
+
 // parseTerm reads a comment: the meaning, an empty line, and a line "Kind: place, place" for each kind.
 func parseTerm(c constant) (term, error) {
 	meaning, places, _ := strings.Cut(c.doc, "\n\n")
-	t := term{Name: c.value, Meaning: meaning}
+	t := term{Name: c.value, Meaning: aboutMessage.ReplaceAllString(meaning, "")}
 	if meaning == "" {
 		return t, fmt.Errorf("no description: want a comment that begins with %q", c.name+": ")
 	}

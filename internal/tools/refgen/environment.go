@@ -14,7 +14,11 @@ import (
 )
 
 // variable is an environment variable or a flag. Values, Default and SetBy are Markdown.
-type variable struct{ Name, Values, Default, SetBy, Meaning string }
+type variable struct {
+	Name, Values, Default, SetBy, Meaning string
+	// Mirror is true if a field sets the variable and has the same default. The page then leaves the meaning to api.md.
+	Mirror bool
+}
 
 type environment struct{ Shared, Producer, Worker, Agent, Flags []variable }
 
@@ -84,6 +88,7 @@ func parseSetting(tag reflect.StructTag, kinds []*kind) (variable, error) {
 			return v, fmt.Errorf("the from tag of %s is %q: want operator, pod, or a field of a CRD", v.Name, from)
 		}
 		v.SetBy = code(from)
+		v.Mirror = v.Default != "" && slices.ContainsFunc(kinds, func(k *kind) bool { return k.rows[from].Default == v.Default })
 	}
 	return v, nil
 }

@@ -72,7 +72,7 @@ func generate(repo fs.FS) (map[string]string, error) {
 
 func render(name string, data any) (string, error) {
 	file := name + ".tmpl"
-	functions := template.FuncMap{"prose": prose, "escape": escape, "code": code, "codes": codes, "anchor": anchor}
+	functions := template.FuncMap{"prose": prose, "code": code, "codes": codes, "anchor": anchor}
 	page, err := template.New(file).Option("missingkey=error").Funcs(functions).ParseFS(templates, "pages/"+file)
 	if err != nil {
 		return "", err

@@ -68,7 +68,9 @@ func TestFieldsShowTypeBoundsAndDefault(t *testing.T) {
 		"| `spec.eviction.safe`<br>string: `Always`, `OnUpgrade`, `Never` | see description |",
 		"| `spec.autoscaling.behavior.scaleDown.policies[].value`<br>integer: at least 1 | required |",
 		"| `status.lastDecision.time`<br>timestamp |",
-		"- a schedule must set minReplicas, maxReplicas or both\n",
+		"| `spec.delivery.groupConcurrency`<br>integer: 1 to 1000000 | no limit |",
+		"| `spec.delivery.backoff.max`<br>duration: 1ms to 24h | `1m` | Maximum delay. ",
+		"[`spec.queue`](#producer-specqueue) (required)",
 	} {
 		require.True(t, strings.Contains(pages["api.md"], row), "api.md lacks %s", row)
 	}
@@ -78,7 +80,9 @@ func TestFieldsShowTypeBoundsAndDefault(t *testing.T) {
 func TestPagesLeaveOutRepeatedTypesAndReservedReasons(t *testing.T) {
 	pages, err := generate(repo)
 	require.NoError(t, err)
-	require.Contains(t, pages["api.md"], "| `spec.autoscaling.behavior.scaleUp`<br>[object](#workerpool-specautoscalingbehaviorscaledown) |")
+	require.Contains(t, pages["api.md"], "It has the same fields as `spec.autoscaling.behavior.scaleDown`. |")
+	require.Contains(t, pages["environment.md"], "| `WORKPULL_WEIGHT`<br>0 to 1000 | `0` | `spec.weight` |\n")
+	require.Contains(t, pages["environment.md"], "| `spec.replicas` | Name of the Lease")
 	require.NotContains(t, pages["api.md"], "`spec.autoscaling.behavior.scaleUp.")
 	require.NotContains(t, pages["conditions.md"], "CreateFailed")
 }
