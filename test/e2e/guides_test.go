@@ -54,6 +54,7 @@ func newReader(t *testing.T) *guide.Reader {
 		"GOCACHE=" + ask("go", "env", "GOCACHE"), "GOMODCACHE=" + ask("go", "env", "GOMODCACHE"),
 		"PIP_NO_INDEX=1", "PIP_FIND_LINKS=" + outside.PythonWheels,
 		"npm_config_userconfig=" + ask("npm", "config", "get", "userconfig"),
+		"npm_config_omit_lockfile_registry_resolved=false", // npm's default, without which npm ci needs the network
 	}
 	reader.Provide("python3", "exec "+guide.Quote(python)+` "$@"`)
 	reader.Provide("docker", "exec "+guide.Quote(filepath.Join(env.root, "test", "e2e", "docker-build.sh"))+" "+guide.Quote(images)+` "$@"`)

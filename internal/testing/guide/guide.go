@@ -185,7 +185,7 @@ func (r *Reader) start(commands string) *process {
 	}()
 	r.t.Cleanup(func() {
 		<-p.ended
-		if r.t.Failed() {
+		if r.t.Failed() && p.output() != "" {
 			r.t.Logf("%s\n%s", p.commands, p.output())
 		}
 	})
