@@ -43,11 +43,17 @@ const poll = 50 * time.Millisecond
 // must go (S22). Before that, a failed test's state is written down.
 func newWorld(t testing.TB, name string) *world {
 	t.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
-	t.Cleanup(cancel)
 	var suffix [2]byte
 	_, _ = rand.Read(suffix[:]) // never fails
-	w := &world{TB: t, ctx: ctx, ns: fmt.Sprintf("e2e-%s-%s", name, hex.EncodeToString(suffix[:]))}
+	return newWorldIn(t, fmt.Sprintf("e2e-%s-%s", name, hex.EncodeToString(suffix[:])))
+}
+
+// newWorldIn is newWorld for manifests that name their namespace.
+func newWorldIn(t testing.TB, namespace string) *world {
+	t.Helper()
+	ctx, cancel := context.WithCancel(context.Background())
+	t.Cleanup(cancel)
+	w := &world{TB: t, ctx: ctx, ns: namespace}
 	w.records = filepath.Join(env.records, w.ns)
 	w.must(os.MkdirAll(w.records, 0o755), "make the folder of records")
 	w.must(os.Chmod(w.records, 0o777), "open the folder of records to the workers' user")
