@@ -481,11 +481,11 @@ TEST_TOOLS := $(HELM) $(KUSTOMIZE) assets
 
 .PHONY: tools-setup
 tools-setup:
-	@echo "Looking for Helm, kustomize and the API server. Their first build takes several minutes."
-	@$(MAKE) -s -k $(TEST_TOOLS) || echo "warning: a program could not be built, so its tests cannot run" >&2
+	@echo "Looking for Helm, kustomize, tsc and the API server. Their first build takes several minutes."
+	@$(MAKE) -s -k $(TEST_TOOLS) $(JS_TOOLS) || echo "warning: a program could not be built, so its tests cannot run" >&2
 
 .PHONY: test-setup
-test-setup: $(TEST_TOOLS) $(PROMTOOL) compiler-setup postgres-setup languages-setup browser-setup containerd-setup ## Install the programs that the tests start (needs root on Debian)
+test-setup: $(TEST_TOOLS) $(PROMTOOL) compiler-setup postgres-setup languages-setup $(JS_TOOLS) browser-setup containerd-setup ## Install the programs that the tests start (needs root on Debian)
 
 .PHONY: compiler-setup
 compiler-setup:
@@ -534,6 +534,15 @@ languages-setup:
 	  echo "the tests run Python, JavaScript and curl: installing Debian's$$missing"; \
 	  [ "$$(id -u)" = 0 ] || { echo "not root: install$$missing yourself" >&2; exit 1; }; \
 	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends $$missing; \
+	fi
+
+# The end-to-end test of the language guides builds their images, and installs the Python package without an index.
+.PHONY: guides-setup
+guides-setup:
+	@if ! command -v buildah > /dev/null || ! /usr/bin/python3 -c 'import ensurepip' 2> /dev/null || ! ls /usr/share/python-wheels/wheel-* > /dev/null 2>&1; then \
+	  echo "the tests follow the language guides: installing Debian's buildah, python3-venv and python3-wheel-whl"; \
+	  [ "$$(id -u)" = 0 ] || { echo "not root: install buildah, python3-venv and python3-wheel-whl yourself" >&2; exit 1; }; \
+	  apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends buildah python3-venv python3-wheel-whl; \
 	fi
 
 .PHONY: browser-setup
@@ -616,7 +625,7 @@ e2e-shell-image:
 	  --out "$(CURDIR)/build/images/e2e-shell.tar" --entrypoint /bin/sh
 
 .PHONY: e2e-run
-e2e-run: $(HELM) $(KUSTOMIZE) $(PROMETHEUS)
+e2e-run: $(HELM) $(KUSTOMIZE) $(PROMETHEUS) guides-setup
 	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e go test -tags e2e -count 1 -timeout 90m -v -run '$(RUN)' ./test/e2e
 
 .PHONY: e2e-down

@@ -114,9 +114,14 @@ func (p *plugin) runs() map[string]int {
 // shell returns a command line of a user, in which kubectl workpull is the plug-in and $URL the producer.
 // There is no kubeconfig.
 func (p *plugin) shell(line string) *exec.Cmd {
+	return p.shellUntil(await.Context(p.t), line)
+}
+
+// shellUntil is shell for a command that may run until ctx ends.
+func (p *plugin) shellUntil(ctx context.Context, line string) *exec.Cmd {
 	self, err := os.Executable()
 	require.NoError(p.t, err)
-	command := exec.CommandContext(await.Context(p.t), "sh", "-c", `kubectl() { shift; exec "$0" "$@"; }; `+line, self)
+	command := exec.CommandContext(ctx, "sh", "-c", `kubectl() { shift; exec "$0" "$@"; }; `+line, self)
 	command.Dir = p.command.Dir
 	command.Env = []string{"TEST_ROLE=plugin", "PATH=" + os.Getenv("PATH"), "HOME=" + command.Dir, "URL=" + p.status.Load().Producers[0].URL}
 	testchild.EndWithParent(command)

@@ -22,7 +22,7 @@ import (
 // ui starts kubectl workpull ui, and returns its address and a function that stops it.
 func (p *plugin) ui(flags ...string) (address string, stop func()) {
 	p.t.Helper()
-	command := p.shell("kubectl workpull ui --url $URL " + strings.Join(flags, " "))
+	command := p.shellUntil(p.t.Context(), "kubectl workpull ui --url $URL "+strings.Join(flags, " "))
 	out, err := command.StdoutPipe()
 	require.NoError(p.t, err)
 	require.NoError(p.t, command.Start())

@@ -54,7 +54,9 @@ func differences(o *Options) []string {
 			parts = append(parts, "security.networkPolicy")
 		}
 		ignore("Producer "+p.Name, parts)
-		warn("Producer "+p.Name, p.Warnings())
+		open := *p
+		open.Spec.Intake.Auth = nil // no client sends credentials here, so a warning about them would mislead
+		warn("Producer "+p.Name, open.Warnings())
 	}
 	for _, p := range o.Manifests.Pools {
 		parts := ignoredInPod(&p.Spec.Template.Spec, v1alpha1.WorkerContainer, o.Run[p.Name])

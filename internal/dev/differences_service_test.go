@@ -27,5 +27,8 @@ func TestSettingsOfTheServiceAreNamedAsIgnored(t *testing.T) {
 	require.Equal(t, v1alpha1.TransportPlain, children.TransportOf(&producerPod(p).Spec))
 	p.Spec.Intake.TLS, p.Spec.Intake.Auth = &v1alpha1.IntakeTLS{SecretName: "https"}, &v1alpha1.IntakeAuth{}
 	require.Contains(t, differences(&o), "Ignored in Producer jobs: intake.service, intake.tls, intake.auth, security.transport.")
+	p.Spec.Intake.TLS, p.Spec.Intake.Auth.Callers = nil, []v1alpha1.Caller{{}}
+	require.NotContains(t, differences(&o), "clear text")
+	p.Spec.Intake.TLS = &v1alpha1.IntakeTLS{SecretName: "https"}
 	require.False(t, children.HasCallers(&producerPod(p).Spec) || children.HasHTTPS(&producerPod(p).Spec))
 }
