@@ -15,10 +15,14 @@ import (
 // archiveOf returns the path of an archive for an entry of LOAD. An image of Docker or Podman is saved to file.
 func archiveOf(ctx context.Context, entry, file string) (string, error) {
 	if strings.HasSuffix(entry, ".tar") || filepath.IsAbs(entry) {
-		if info, err := os.Stat(entry); err != nil || !info.Mode().IsRegular() {
-			return "", fmt.Errorf("LOAD names the archive %s, which is not a file: want an absolute path, such as \"$PWD/mailer.tar\"", entry)
+		if info, err := os.Stat(entry); err == nil && info.Mode().IsRegular() {
+			return filepath.Abs(entry)
 		}
-		return filepath.Abs(entry)
+		if filepath.IsAbs(entry) {
+			return "", fmt.Errorf("LOAD names the archive %s, which is not a file: correct the path, or build the archive first", entry)
+		}
+		return "", fmt.Errorf("LOAD names the archive %s, which was not found, because make runs in the clone: "+
+			"want an absolute path, such as \"$PWD/mailer.tar\"", entry)
 	}
 	// Kubernetes pulls an image without a tag, or with latest, from a registry even if the node has it.
 	if ref, err := image.ParseRef(entry); err != nil || ref.Tag() == "latest" {

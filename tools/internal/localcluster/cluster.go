@@ -42,7 +42,8 @@ func findCluster(ctx context.Context, root string) (cluster, error) {
 	c := cluster{context: strings.TrimSpace(name)}
 	text, err := c.kubectl(ctx, "get", "nodes", "--output=json", "--request-timeout=20s")
 	if err != nil {
-		return cluster{}, fmt.Errorf("the cluster of the context %q does not answer: start it, or %s\n%w", c.context, create, err)
+		return cluster{}, fmt.Errorf("the cluster of the context %q does not answer: "+
+			"start it, select another context with kubectl config use-context, or %s\n%w", c.context, create, err)
 	}
 	var nodes struct{ Items []node }
 	if err := json.Unmarshal([]byte(text), &nodes); err != nil {

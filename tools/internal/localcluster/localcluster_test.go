@@ -32,7 +32,7 @@ func TestEntriesOfLoadThatCannotWorkAreRefused(t *testing.T) {
 		"mailer:latest": "want an image with a tag other than latest",
 		"Mailer:1":      "want an image with a tag other than latest",
 		"mailer.tar":    "want an absolute path",
-		folder:          "which is not a file",
+		folder:          "which is not a file: correct the path",
 		"mailer:1":      "neither docker nor podman is in PATH",
 	} {
 		_, err := archiveOf(t.Context(), entry, filepath.Join(folder, "saved.tar"))
