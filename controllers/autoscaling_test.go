@@ -307,7 +307,7 @@ func TestDecisionShowsItsJobsAndItsLimit(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	o, _ := operator(t, ns)
-	pool, producer, _ := staffed(t, o, ns, 2)
+	pool, producer, _ := staffed(t, o, ns, 5) // at its maximum: a further pod would find no node, and count as stuck after a minute
 	producer.Wait(7)
 	server, err := discovery.NewDiscoveryClientForConfig(apiConfig)
 	require.NoError(t, err)
@@ -315,7 +315,7 @@ func TestDecisionShowsItsJobsAndItsLimit(t *testing.T) {
 		quiet(t, o)
 		assert.NoError(c, api.Get(t.Context(), client.ObjectKeyFromObject(pool), pool))
 		d := pool.Status.LastDecision
-		assert.Equal(c, []int64{7, 0, 2}, []int64{ptr.Deref(d.Waiting, -1), ptr.Deref(d.Buffered, -1), ptr.Deref(d.Running, -1)})
+		assert.Equal(c, []int64{7, 0, 5}, []int64{ptr.Deref(d.Waiting, -1), ptr.Deref(d.Buffered, -1), ptr.Deref(d.Running, -1)})
 	})
 	eventually(t, "the limit in the table", func(c *complaints) {
 		quiet(t, o)
