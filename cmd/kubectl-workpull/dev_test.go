@@ -105,7 +105,8 @@ func TestProducerIsRestartedDuringTheDrain(t *testing.T) {
 	p.awaitLog("Restarting jobs-producer")
 	p.finish("a")
 	require.Zero(t, p.exitCode())
-	require.Contains(t, p.log(), "INFO drained", "the worker confirmed its job to the new producer")
+	require.Contains(t, p.log(), "kept=0\n", "the new producer has stored the worker's confirmation")
+	require.NotContains(t, p.log(), "may run again")
 }
 
 func TestIntakeListensOnOneAddressOnly(t *testing.T) {
