@@ -192,7 +192,7 @@ lint-go: $(GOLANGCI_LINT)
 
 .PHONY: lint-js
 lint-js: $(JS_TOOLS)
-	NODE_PATH=$(JS_TOOLS) $(JS_TOOLS)/.bin/eslint --config tools/js/eslint.config.cjs internal/page/static client bench/peers examples/node cmd/kubectl-workpull/testdata/serve
+	NODE_PATH=$(JS_TOOLS) $(JS_TOOLS)/.bin/eslint --config tools/js/eslint.config.cjs internal/plugin/page/static client bench/peers examples/node cmd/kubectl-workpull/testdata/serve
 	$(JS_TOOLS)/.bin/tsc --project tools/js
 	$(JS_TOOLS)/.bin/tsc --project client/typescript --noEmit
 	$(JS_TOOLS)/.bin/tsc --project tools/js/tsconfig.node.json --typeRoots $(JS_TOOLS)/@types

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/job"
 )
 

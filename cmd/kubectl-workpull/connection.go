@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/workpull/operator/internal/httpapi"
-	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/plugin/site"
 )
 
 // connection has the flags that all commands for a cluster or local mode share, and what they lead to.

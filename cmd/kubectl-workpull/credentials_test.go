@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/dev"
+	"github.com/workpull/operator/internal/plugin/dev"
 	"github.com/workpull/operator/internal/testing/testkeys"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/podenv"

@@ -12,10 +12,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/workpull/operator/internal/dev"
-	"github.com/workpull/operator/internal/dev/manifest"
-	"github.com/workpull/operator/internal/page"
-	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/plugin/dev"
+	"github.com/workpull/operator/internal/plugin/dev/manifest"
+	"github.com/workpull/operator/internal/plugin/page"
+	"github.com/workpull/operator/internal/plugin/site"
 )
 
 const agentCommandName = "dev-agent"

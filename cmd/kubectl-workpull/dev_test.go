@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/dev"
+	"github.com/workpull/operator/internal/plugin/dev"
 	"github.com/workpull/operator/internal/testing/await"
 )
 

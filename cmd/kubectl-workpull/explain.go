@@ -13,7 +13,7 @@ import (
 
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
-	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/producer"
 )

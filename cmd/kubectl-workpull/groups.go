@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/job"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/dev"
+	"github.com/workpull/operator/internal/plugin/dev"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/browser"
 )

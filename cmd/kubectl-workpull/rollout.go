@@ -11,7 +11,7 @@ import (
 
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
-	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/plugin/site"
 )
 
 // rolloutInterval is the time between two looks at a rollout.

@@ -13,9 +13,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/jobfile"
 	"github.com/workpull/operator/internal/jobid"
-	"github.com/workpull/operator/internal/submit"
+	"github.com/workpull/operator/internal/plugin/jobfile"
+	"github.com/workpull/operator/internal/plugin/submit"
 )
 
 // maxPayload is the highest spec.intake.maxJobBytes.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/workpull/operator/internal/httpapi"
 	"github.com/workpull/operator/internal/joboption"
-	"github.com/workpull/operator/internal/site"
-	"github.com/workpull/operator/internal/submit"
+	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/internal/plugin/submit"
 )
 
 // optionFlag is a flag of submit that sets an option of each job.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
-	"github.com/workpull/operator/internal/site"
-	"github.com/workpull/operator/internal/submit"
+	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/internal/plugin/submit"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer"
 )

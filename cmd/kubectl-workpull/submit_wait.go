@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/site"
-	"github.com/workpull/operator/internal/submit"
+	"github.com/workpull/operator/internal/plugin/site"
+	"github.com/workpull/operator/internal/plugin/submit"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/producer"
 )

@@ -14,10 +14,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/workpull/operator/api/v1alpha1"
-	"github.com/workpull/operator/internal/dev/console"
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
-	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/plugin/dev/console"
+	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/runtime/producer"
 )
 

@@ -16,8 +16,8 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/podstate"
-	"github.com/workpull/operator/internal/page"
-	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/plugin/page"
+	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/runtime/podenv"
 )
 

@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/workpull/operator/internal/dev"
-	"github.com/workpull/operator/internal/dev/process"
+	"github.com/workpull/operator/internal/plugin/dev"
+	"github.com/workpull/operator/internal/plugin/dev/process"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/runtime/producer"
 )
 

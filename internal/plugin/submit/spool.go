@@ -15,7 +15,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/workpull/operator/internal/jobfile"
+	"github.com/workpull/operator/internal/plugin/jobfile"
 )
 
 // maxProblems is how many bad lines of a file are named.

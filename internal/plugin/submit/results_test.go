@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/internal/jobfile"
+	"github.com/workpull/operator/internal/plugin/jobfile"
 	"github.com/workpull/operator/job"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/workpull/operator/internal/dev/manifest"
-	"github.com/workpull/operator/internal/dev/process"
+	"github.com/workpull/operator/internal/plugin/dev/manifest"
+	"github.com/workpull/operator/internal/plugin/dev/process"
 	"github.com/workpull/operator/runtime/node"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/plugin/site"
 	"github.com/workpull/operator/runtime/producer"
 )
 

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/loopback"
-	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/plugin/site"
 )
 
 //go:embed static templates

@@ -7,7 +7,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/children"
-	"github.com/workpull/operator/internal/dev/manifest"
+	"github.com/workpull/operator/internal/plugin/dev/manifest"
 )
 
 func TestSettingsOfTheServiceAreNamedAsIgnored(t *testing.T) {

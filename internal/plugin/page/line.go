@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/display"
-	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/plugin/site"
 )
 
 // startTime is how long jobs may wait for a first worker before that counts as trouble. A pool at zero needs some.

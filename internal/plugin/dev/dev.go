@@ -19,8 +19,8 @@ import (
 	"github.com/go-logr/logr/funcr"
 
 	"github.com/workpull/operator/controllers/elastic"
-	"github.com/workpull/operator/internal/dev/console"
-	"github.com/workpull/operator/internal/dev/manifest"
+	"github.com/workpull/operator/internal/plugin/dev/console"
+	"github.com/workpull/operator/internal/plugin/dev/manifest"
 )
 
 const (

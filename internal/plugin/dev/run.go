@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/workpull/operator/internal/dev/process"
+	"github.com/workpull/operator/internal/plugin/dev/process"
 	"github.com/workpull/operator/runtime/podenv"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/internal/httpapi"
-	"github.com/workpull/operator/internal/site"
+	"github.com/workpull/operator/internal/plugin/site"
 )
 
 // scripted is a site in virtual time. Its Producer "frozen" never answers.

@@ -24,7 +24,7 @@ spec: {producerRef: {name: jobs}, template: {spec: {containers: [{name: worker, 
 func read(text string) (*Set, error) { return Read([]string{"-"}, strings.NewReader(text)) }
 
 func TestExamplesAreRead(t *testing.T) {
-	s, err := Read([]string{"../../../examples/hello", "../../../examples/thumbnailer/manifests"}, nil)
+	s, err := Read([]string{"../../../../examples/hello", "../../../../examples/thumbnailer/manifests"}, nil)
 	require.NoError(t, err)
 	require.Len(t, s.Pools, 2)
 	require.Empty(t, s.Ignored)

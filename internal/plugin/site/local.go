@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/workpull/operator/internal/dev"
 	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/plugin/dev"
 	"github.com/workpull/operator/internal/stock"
 	"github.com/workpull/operator/runtime/podenv"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/workpull/operator/internal/dev/console"
+	"github.com/workpull/operator/internal/plugin/dev/console"
 )
 
 // sentenceWidth fits a terminal of the usual size.
