@@ -17,9 +17,9 @@ const LongDelay = 30 * time.Second
 
 // admissions is the controller's side of its gate.
 type admissions struct {
-	gate     *admission.Gate // nil without a limit
-	state    admission.State // as the gate knows it
-	sleeping int             // delayed jobs that do not count
+	gate      *admission.Gate // nil without a limit
+	state     admission.State // as the gate knows it
+	uncounted int             // delayed jobs that do not count
 }
 
 // startAdmissions begins to count the jobs of a new session. A durable controller has done its load by then.
@@ -44,7 +44,7 @@ func (j *Job) kind() admission.Kind {
 
 // counts reports whether a job counts against the limit in a state.
 func (j *Job) counts(state jobState) bool {
-	return state == jobWaiting || state == jobDelayed && !j.runs.sleeps
+	return state == jobWaiting || state == jobDelayed && !j.runs.uncounted
 }
 
 // follow counts a change of a job's state. The job is in no line.
@@ -54,11 +54,11 @@ func (a *admissions) follow(j *Job, to jobState) {
 	}
 	before := j.counts(j.state)
 	if t := j.runs; t != nil {
-		if t.sleeps {
-			a.sleeping--
+		if t.uncounted {
+			a.uncounted--
 		}
-		if t.overflow, t.sleeps = false, to == jobDelayed && t.longDelay && a.sleeping < MaxScheduled; t.sleeps {
-			a.sleeping++
+		if t.overflow, t.uncounted = false, to == jobDelayed && t.longDelay && a.uncounted < MaxScheduled; t.uncounted {
+			a.uncounted++
 		}
 	}
 	switch after := j.counts(to); {
@@ -105,7 +105,7 @@ func (p *Producer) memoryLevel() admission.Memory {
 func (p *Producer) Full() bool { return p.counted() >= p.cfg.StoreAhead }
 
 // counted returns the number of jobs that use store-ahead.
-func (p *Producer) counted() int { return p.backlog() + len(p.delayed) - p.admissions.sleeping }
+func (p *Producer) counted() int { return p.length() + len(p.delayed) - p.admissions.uncounted }
 
 // LargeGroups returns the groups for which a full backlog has no room, or nil if it has room for none.
 func (p *Producer) LargeGroups() []string {

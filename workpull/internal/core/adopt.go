@@ -30,48 +30,48 @@ func (h *HeldAttempt) of(j *Job) bool {
 	return h.StoreSequence == 0 || h.StoreSequence == j.StoreSequence
 }
 
-// settles tells that jobs which were loaded are held back.
-func (p *Producer) settles() bool { return p.settled != 0 }
+// holdsBack tells that jobs which were loaded are held back.
+func (p *Producer) holdsBack() bool { return p.holdBackUntil != 0 }
 
 // Hold moves the end of the settling time to d from now. It has no effect once that time is over.
 func (p *Producer) Hold(now, d time.Duration) {
-	if p.settles() {
-		p.settled = now + d
+	if p.holdsBack() {
+		p.holdBackUntil = now + d
 	}
 }
 
-// settle gives out what is still there of the jobs that were loaded, before all
+// endHoldBack gives out what is still there of the jobs that were loaded, before all
 // that came since.
-func (p *Producer) settle(now time.Duration) {
-	if !p.settles() || now < p.settled {
+func (p *Producer) endHoldBack(now time.Duration) {
+	if !p.holdsBack() || now < p.holdBackUntil {
 		return
 	}
-	p.settled = 0
+	p.holdBackUntil = 0
 	p.deadlines.resume()
-	for g := p.groups.all.head; g != nil; g = g.beside.below {
-		for _, s := range g.sublists {
+	for g := p.groups.all.head; g != nil; g = g.node.next {
+		for _, s := range g.lists {
 			if s.length > 0 && s.line == &p.loaded[s.head.priority()] {
-				p.prepend(s, p.line(s.head))
+				p.prepend(s, p.listOf(s.head))
 			}
 		}
 	}
 }
 
 // prepend moves the loaded jobs of a group before its waiting ones.
-func (p *Producer) prepend(loaded, waiting *sublist) {
+func (p *Producer) prepend(loaded, waiting *groupList) {
 	for j := waiting.head; j != nil; j = waiting.head {
 		waiting.remove(j)
 		loaded.pushBack(j)
 	}
-	waiting.pool, loaded.pool = loaded.pool, pool{}
+	waiting.jobList, loaded.jobList = loaded.jobList, jobList{}
 	waiting.group.index()
 }
 
-// takeUp lets the attempt that a worker holds go on under its binding. It has
+// adopt lets the attempt that a worker holds go on under its binding. It has
 // to be one of an earlier epoch, of a job that nobody else has.
-func (p *Producer) takeUp(now time.Duration, b *binding) {
+func (p *Producer) adopt(now time.Duration, b *binding) {
 	h := b.reg.Held
-	if h == nil || p.cfg.Settle == 0 || h.Epoch == 0 || h.Epoch >= p.lane.epoch {
+	if h == nil || p.cfg.Settle == 0 || h.Epoch == 0 || h.Epoch >= p.storage.epoch {
 		return
 	}
 	j := p.jobs.Get(h.ID)
@@ -81,19 +81,19 @@ func (p *Producer) takeUp(now time.Duration, b *binding) {
 	if p.cfg.Keeps && h.current(j) {
 		p.catchUp(j, h)
 	}
-	p.line(j).remove(j)
+	p.listOf(j).remove(j)
 	p.place(now, b, j)
-	b.alone, b.adopted, b.occupied = j.solo, h, false
-	p.started(now, b, b.dispatched)
+	b.runsIsolated, b.adopted, b.occupied = j.isolated, h, false
+	p.noteStarted(now, b, b.dispatched)
 	p.adopted++
 	p.deadlines.watch(j) // it may be postponed
 }
 
-// outdated tells that the late outcome of an attempt of an earlier epoch
+// fromEarlierEpoch tells that the late outcome of an attempt of an earlier epoch
 // comes from a worker that is bound by now. It counts, whoever gave the job
 // out (B6).
-func (p *Producer) outdated(from Peer, epoch uint64) bool {
-	return epoch > 0 && epoch < p.lane.epoch && p.byPeer[from] != nil
+func (p *Producer) fromEarlierEpoch(from Peer, epoch uint64) bool {
+	return epoch > 0 && epoch < p.storage.epoch && p.byPeer[from] != nil
 }
 
 // Held names the attempt that a delivery is.
@@ -105,16 +105,16 @@ func (d *Delivery) Held() HeldAttempt {
 // given out without a queue cannot be told from others after a restart.
 func (c *Consumer) held() *HeldAttempt {
 	r := c.running
-	if r == nil || r.announced != 0 || r.disowned || r.delivery.Epoch == 0 {
+	if r == nil || r.announced != 0 || r.queueReplaced || r.delivery.Epoch == 0 {
 		return nil
 	}
 	h := r.delivery.Held()
 	return &h
 }
 
-// goOn takes up the attempt that the new binding begins with: it runs on, or
+// continueAdopted takes up the attempt that the new binding begins with: it runs on, or
 // has an outcome by now, or is given back.
-func (c *Consumer) goOn(h *HeldAttempt) {
+func (c *Consumer) continueAdopted(h *HeldAttempt) {
 	sequence := c.confirmed + 1
 	c.highest = sequence
 	if r := c.running; r != nil && r.stale && h.is(r.delivery.Epoch, r.delivery.Token) {
@@ -138,22 +138,22 @@ func (c *Consumer) goOn(h *HeldAttempt) {
 	c.advance(sequence)
 }
 
-// older tells that a producer of a lower epoch answers while that of the higher
+// fromReplacedProducer tells that a producer of a lower epoch answers while that of the higher
 // one was heard within a lease: it does not know yet that it was replaced (B6).
 // A queue that was made anew begins its epochs again, hence the lease.
-func (c *Consumer) older(now time.Duration, epoch uint64) bool {
+func (c *Consumer) fromReplacedProducer(now time.Duration, epoch uint64) bool {
 	return epoch > 0 && epoch < c.epoch && now-c.heardAt < max(c.lease, time.Millisecond)
 }
 
-// early are the registrations that wait until the queue is loaded, one for each address.
-type early struct {
-	list []successor
+// parkedRegistrations are the registrations that wait until the queue is loaded, one for each address.
+type parkedRegistrations struct {
+	list []pendingRegistration
 	at   map[Peer]int
 }
 
 // put adds a registration, in place of an earlier one from the same address: that controller
 // may be gone.
-func (e *early) put(s successor) {
+func (e *parkedRegistrations) put(s pendingRegistration) {
 	if i, again := e.at[s.peer]; again {
 		e.list[i] = s
 		return

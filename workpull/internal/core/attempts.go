@@ -32,12 +32,12 @@ func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what strin
 func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 	p.failedAt(now, b.pod, j)
 	if (x.Unanswered || x.timedOut()) && b.othersHold() { // a time-out hides that the job got no answer
-		b.process.ended = p.tokens
+		b.process.lastDeathToken = p.lastToken
 	}
 	if x.Unanswered {
 		p.crashes.note(now, b, j)
 	}
-	if x.Unanswered && b.company(j) {
+	if x.Unanswered && b.sharedProcess(j) {
 		p.requeued++
 		j.runs.interruptions++
 		p.suspect(now, b, j)
@@ -52,7 +52,7 @@ func (p *Producer) charge(now time.Duration, b *binding, j *Job, reason string) 
 	p.addFailure(j.editRuns(), Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason})
 	b.failed++
 	j.Attempt++
-	p.unsaved(j)
+	p.markUnsaved(j)
 }
 
 // charged returns the number of charged attempts.
@@ -87,7 +87,7 @@ func (p *Producer) retry(now time.Duration, j *Job) {
 	t := j.editRuns()
 	t.due, t.snoozed = now+p.jitter(j, p.backoff(j.charged())), false
 	p.delay(now, j)
-	p.unsaved(j)
+	p.markUnsaved(j)
 }
 
 // snooze delays a job for the time that its worker asked for, or else for the longest backoff.
@@ -99,7 +99,7 @@ func (p *Producer) snooze(now time.Duration, j *Job, after time.Duration) {
 	t := j.editRuns()
 	t.due, t.snoozed = now+min(max(after, MinSnooze), MaxSnooze), true
 	p.delay(now, j)
-	p.unsaved(j)
+	p.markUnsaved(j)
 }
 
 // delay lets a job wait until it is due.
@@ -127,10 +127,10 @@ func (p *Producer) jitter(j *Job, backoff time.Duration) time.Duration {
 
 // markDead makes a job a dead letter.
 func (p *Producer) markDead(j *Job) {
-	j.editRuns().misses = nil // a redrive forgets them
+	j.editRuns().podFailures = nil // a redrive forgets them
 	p.setState(j, jobDead)
 	p.dead.pushBack(j)
-	p.unsaved(j)
+	p.markUnsaved(j)
 	p.emit(Effect{Kind: DeadLettered, Session: p.session, Job: j})
 }
 
@@ -142,7 +142,7 @@ func (p *Producer) Drop(now time.Duration, id string) bool {
 	}
 	p.dead.remove(j)
 	p.drop(now, j)
-	p.pumpLane(now)
+	p.writeNext(now)
 	return true
 }
 

@@ -13,12 +13,12 @@ type binding struct {
 	pod           *pod
 	countedUsable bool // usable, as it is in the sums of the pod and the producer
 
-	process      *process
-	countedHeld  int  // what it holds, as it is in the sum of the process
-	countedAlone bool // alone, as it is in the sum of the process
+	process         *process
+	countedHeld     int  // what it holds, as it is in the sum of the process
+	countedIsolated bool // alone, as it is in the sum of the process
 
-	slot  int           // place in registration order
-	heard time.Duration // on the lease clock
+	position int           // place in registration order
+	heard    time.Duration // on the lease clock
 
 	// A send has failed at failedAt, on the lease clock, and the worker has not asked for jobs since.
 	// It does so after each answer to a registration, so its other messages do not show that it can be reached.
@@ -27,48 +27,48 @@ type binding struct {
 	unreached, reached, ignored bool
 	failedAt                    time.Duration
 
-	control    uint64 // highest control number seen
-	confirmed  uint64 // every sequence up to here is done
-	dispatched uint64 // highest sequence given out
-	requested  uint64 // granted demand: nothing beyond is sent (rule 41)
-	jobs       ring   // confirmed+1 … dispatched; nil where an exception left nothing
-	held       int    // jobs that are not nil
-	bytes      int    // of their payloads, each rounded up to a power of two
-	transit    transit
-	counted    int // free demand as it is in the producer's sum
+	control       uint64 // highest control number seen
+	confirmed     uint64 // every sequence up to here is done
+	dispatched    uint64 // highest sequence given out
+	requested     uint64 // granted demand: nothing beyond is sent (rule 41)
+	jobs          ring   // confirmed+1 … dispatched; nil where an exception left nothing
+	held          int    // jobs that are not nil
+	bytes         int    // of their payloads, each rounded up to a power of two
+	transit       transit
+	countedDemand int // free demand as it is in the producer's sum
 
-	progressed time.Duration // when it last confirmed, or began to hold a job
-	service    time.Duration // how long a job takes there; 0 is not known
-	depth      int           // how many jobs it should hold
-	stuck      bool          // no progress within its patience
-	recalls    []recall      // asked for and not answered
-	recallNext uint64        // next sequence to ask for
-	expecting  bool          // a recalled job is on its way to this one
-	canceled   []uint64      // sequences of canceled jobs; each tick removes those that have ended
+	progressedAt   time.Duration // when it last confirmed, or began to hold a job
+	serviceTime    time.Duration // how long a job takes there; 0 is not known
+	depth          int           // how many jobs it should hold
+	stuck          bool          // no progress within its patience
+	recalls        []recall      // asked for and not answered
+	recallNext     uint64        // next sequence to ask for
+	awaitsRecalled bool          // a recalled job is on its way to this one
+	canceled       []uint64      // sequences of canceled jobs; each tick removes those that have ended
 
-	emptied time.Duration // when it last came to hold nothing
-	done    uint64        // jobs that the worker has finished, including under earlier registrations
-	failed  uint64        // attempts that were charged here
+	idleSince time.Duration // when it last came to hold nothing
+	done      uint64        // jobs that the worker has finished, including under earlier registrations
+	failed    uint64        // attempts that were charged here
 
-	used    bool // has ever been given a job
-	stacked bool // is among the unused workers of its process
-	beside  neighbours[*binding]
+	used       bool // has ever been given a job
+	listedIdle bool // is among the unused workers of its process
+	node       listNode[*binding]
 
-	started   uint64        // highest sequence known to have been given to the worker
-	startedAt time.Duration // when that became known
-	starting  bool          // its job counts against the rate limit, and its start is not reported
-	alone     bool          // runs a suspect: its process takes nothing besides
-	adopted   *HeldAttempt  // went on as the first sequence (B15)
-	retired   bool          // is given nothing until it is released (B13)
-	unready   bool          // its pod fails its readiness probe
-	occupied  bool          // runs a job of another binding, or one that has ended
-	suspended bool          // a send failed and the worker has not answered since
-	draining  bool
-	podEnded  bool // its pod was reported to have ended
-	doubted   bool // there was news of its end, and it has not spoken since
-	probing   bool
-	news      bool // came while it was being probed: the answer may be older
-	ended     bool
+	started      uint64        // highest sequence known to have been given to the worker
+	startedAt    time.Duration // when that became known
+	starting     bool          // its job counts against the rate limit, and its start is not reported
+	runsIsolated bool          // runs a suspect: its process takes nothing besides
+	adopted      *HeldAttempt  // went on as the first sequence (B15)
+	retired      bool          // is given nothing until it is released (B13)
+	unready      bool          // its pod fails its readiness probe
+	occupied     bool          // runs a job of another binding, or one that has ended
+	suspended    bool          // a send failed and the worker has not answered since
+	draining     bool
+	podEnded     bool // its pod was reported to have ended
+	doubted      bool // there was news of its end, and it has not spoken since
+	probing      bool
+	news         bool // came while it was being probed: the answer may be older
+	ended        bool
 }
 
 // recall is a buffered job that was asked back for a worker that holds nothing.
@@ -85,14 +85,14 @@ func (b *binding) hear(at time.Duration) {
 	}
 }
 
-// runsEnded reports whether the worker still runs a job that another worker has confirmed.
-func (b *binding) runsEnded() bool {
+// runsConfirmedJob reports whether the worker still runs a job that another worker has confirmed.
+func (b *binding) runsConfirmedJob() bool {
 	return b.started > b.confirmed && b.started <= b.dispatched && b.job(b.started) == nil
 }
 
-// takes reports whether the worker may be given jobs, if it asks for any.
-func (b *binding) takes() bool {
-	if b.suspended || b.draining || b.ended || b.retired || b.occupied || b.alone || b.pod.paused() {
+// takesJobs reports whether the worker may be given jobs, if it asks for any.
+func (b *binding) takesJobs() bool {
+	if b.suspended || b.draining || b.ended || b.retired || b.occupied || b.runsIsolated || b.pod.paused() {
 		return false
 	}
 	return !b.process.closed()
@@ -106,16 +106,16 @@ func (b *binding) holds() int {
 	return b.held
 }
 
-// free is the demand that is not used up.
-func (b *binding) free() int {
-	if !b.takes() || b.process.congested || b.requested <= b.dispatched {
+// freeDemand is the demand that is not used up.
+func (b *binding) freeDemand() int {
+	if !b.takesJobs() || b.process.congested || b.requested <= b.dispatched {
 		return 0
 	}
 	return int(b.requested - b.dispatched)
 }
 
-// ahead is how much work lies at a worker beside what runs there, in time.
-const ahead = 10 * time.Millisecond
+// bufferedWork is how much work lies at a worker beside what runs there, in time.
+const bufferedWork = 10 * time.Millisecond
 
 // minDepth is the running job and the next one. A new worker has this depth until it confirms a job.
 const minDepth = 2
@@ -127,11 +127,11 @@ const minDepth = 2
 // next job are on their way, and no more, since what lies behind a slow job has to be recalled.
 // Demand remains what the worker granted.
 func (b *binding) measure(took time.Duration) {
-	if b.service != 0 {
-		took = b.service + (min(took, 4*b.service+time.Millisecond)-b.service)/8
+	if b.serviceTime != 0 {
+		took = b.serviceTime + (min(took, 4*b.serviceTime+time.Millisecond)-b.serviceTime)/8
 	}
-	b.service = max(1, took)
-	b.depth = int(min(MaxWindow, max(minDepth, 1+ahead/b.service)))
+	b.serviceTime = max(1, took)
+	b.depth = int(min(MaxWindow, max(minDepth, 1+bufferedWork/b.serviceTime)))
 }
 
 // job returns the job under a sequence, or nil.
@@ -175,9 +175,9 @@ func (b *binding) hasRoom(limit int) bool {
 	return b.held < b.depth && (b.held < minDepth || b.bytes < limit)
 }
 
-// loaded tells whether a buffered job might be recalled from here. The job
+// hasRecallable tells whether a buffered job might be recalled from here. The job
 // right above the confirmed ones runs.
-func (b *binding) loaded() bool {
+func (b *binding) hasRecallable() bool {
 	return b.holds() > 1 && !b.ended && !b.suspended && !b.draining && max(b.recallNext, b.confirmed+2) <= b.dispatched
 }
 

@@ -25,39 +25,39 @@ const (
 	firstPause, lastPause = 5 * time.Second, 5 * time.Minute
 )
 
-// blame is what is known against a pod.
-type blame struct {
+// failureStreak is what is known against a pod.
+type failureStreak struct {
 	streak        int
 	began, failed time.Duration // the first and the last failure of the streak
 	evidence      int
-	// after is the highest token of all jobs when the evidence was complete or the last pause
+	// afterToken is the highest token of all jobs when the evidence was complete or the last pause
 	// began. Only a later job can pause the pod: an earlier one may have met an outage of all pods.
-	after  uint64
-	trial  bool          // its next job decides on a pause, and may be one that it has failed
-	pauses int           // in this streak
-	until  time.Duration // the end of the pause, 0 if there is none
+	afterToken uint64
+	trial      bool          // its next job decides on a pause, and may be one that it has failed
+	pauses     int           // in this streak
+	until      time.Duration // the end of the pause, 0 if there is none
 }
 
-func (o *blame) paused() bool { return o.until != 0 }
+func (o *failureStreak) paused() bool { return o.until != 0 }
 
 // has reports whether a failure at this pod is one of its streak.
-func (o *blame) has(m miss) bool { return o.streak > 0 && m.at >= o.began }
+func (o *failureStreak) has(m podFailure) bool { return o.streak > 0 && m.at >= o.began }
 
 // failedAt notes that a job has failed or got no answer at a pod, and pauses the pod if that is
 // due. A job that other pods have failed too may be a bad one, and pauses none.
 func (p *Producer) failedAt(now time.Duration, o *pod, j *Job) {
 	t := j.editRuns()
-	elsewhere := slices.ContainsFunc(t.misses, func(m miss) bool { return m.pod != o.name })
-	t.misses, t.waitsSince = keepLast(append(t.misses, miss{pod: o.name, at: now})), 0
+	elsewhere := slices.ContainsFunc(t.podFailures, func(m podFailure) bool { return m.pod != o.name })
+	t.podFailures, t.waitsSince = keepLast(append(t.podFailures, podFailure{pod: o.name, at: now})), 0
 	if o.streak++; o.streak == 1 {
 		o.began = now
 	}
 	o.failed = now
 	o.failures++
-	if o.evidence < longStreak || j.token <= o.after || elsewhere {
+	if o.evidence < longStreak || j.token <= o.afterToken || elsewhere {
 		return
 	}
-	o.after, o.until = p.tokens, now+min(lastPause, firstPause<<min(o.pauses, 16))
+	o.afterToken, o.until = p.lastToken, now+min(lastPause, firstPause<<min(o.pauses, 16))
 	o.pauses++
 	p.indexPod(o)
 }
@@ -65,7 +65,7 @@ func (p *Producer) failedAt(now time.Duration, o *pod, j *Job) {
 // confirmedAt notes that a pod has confirmed a job. That ends its streak. If the pod has been
 // doing well, it is also evidence against the pods that failed the job.
 func (p *Producer) confirmedAt(now time.Duration, o *pod, j *Job) {
-	if o.pauses > 0 && j.token <= o.after { // a long job may have begun before the pod broke
+	if o.pauses > 0 && j.token <= o.afterToken { // a long job may have begun before the pod broke
 		return
 	}
 	o.failures, o.worked = 0, true
@@ -81,7 +81,7 @@ func (p *Producer) confirmedAt(now time.Duration, o *pod, j *Job) {
 		return
 	}
 	var counted []*pod
-	for _, m := range slices.Backward(j.runs.misses) {
+	for _, m := range slices.Backward(j.runs.podFailures) {
 		other := p.pods[m.pod]
 		if other == nil || other == o || slices.Contains(counted, other) {
 			continue
@@ -90,7 +90,7 @@ func (p *Producer) confirmedAt(now time.Duration, o *pod, j *Job) {
 		other.probation = probation
 		if trusted && other.has(m) && m.at >= o.recovered { // else both failed alike
 			if other.evidence++; other.evidence == longStreak {
-				other.after, other.trial = p.tokens, true
+				other.afterToken, other.trial = p.lastToken, true
 			}
 		}
 	}
@@ -99,14 +99,14 @@ func (p *Producer) confirmedAt(now time.Duration, o *pod, j *Job) {
 // endStreak forgets a pod's failures, and ends its pause.
 func (p *Producer) endStreak(o *pod) {
 	blamed := o.pauses > 0
-	o.blame = blame{}
+	o.failureStreak = failureStreak{}
 	if blamed {
 		p.indexPod(o)
 	}
 }
 
-// expireBlame gives a pod jobs again once its pause is over, and forgets old failures.
-func (p *Producer) expireBlame(now time.Duration, o *pod) {
+// expirePause gives a pod jobs again once its pause is over, and forgets old failures.
+func (p *Producer) expirePause(now time.Duration, o *pod) {
 	if o.streak > 0 && now-o.failed > podMemory {
 		p.endStreak(o)
 	}

@@ -33,7 +33,7 @@ func (p *Producer) wasCanceled(id string) bool {
 // run it or have finished it. Only a later Cancel can tell how such a job ends.
 func (p *Producer) HeldBack(now time.Duration, id string) bool {
 	j := p.jobs.Get(id)
-	return j != nil && j.state == jobWaiting && j.loaded && now < p.settled
+	return j != nil && j.state == jobWaiting && j.loaded && now < p.holdBackUntil
 }
 
 // Cancel cancels a job and returns it. It returns nil if the controller does not hold the job,
@@ -60,7 +60,7 @@ func (p *Producer) cancel(now time.Duration, j *Job) bool {
 	j.canceled = true
 	if b := j.binding; b != nil {
 		b.canceled = append(b.canceled, j.sequence)
-		p.unsaved(j)
+		p.markUnsaved(j)
 		p.sendCancel(b, j.sequence)
 	} else {
 		p.unlist(j)
@@ -79,7 +79,7 @@ func (p *Producer) unlist(j *Job) {
 	case jobScheduled:
 		p.scheduled.remove(j)
 	case jobWaiting:
-		p.line(j).remove(j)
+		p.listOf(j).remove(j)
 	case jobDead:
 		p.dead.remove(j)
 	case jobDelayed:
@@ -97,7 +97,7 @@ func (p *Producer) drop(now time.Duration, j *Job) {
 func (p *Producer) dropReturned(now time.Duration, b *binding, x Exception, j *Job) {
 	if x.Kind != Recalled {
 		if b.done++; p.pastDeadline(now, j) {
-			p.overload.cutOff(now, p.lifetime(j), now-b.progressed)
+			p.overload.cutOff(now, p.lifetime(j), now-b.progressedAt)
 		}
 	}
 	p.endRecalls(b, func(r recall) bool { return r.sequence == x.Sequence })
@@ -126,7 +126,7 @@ func (p *Producer) completeOnceSaved(now time.Duration, j *Job) {
 		return
 	}
 	p.setState(j, jobEnding)
-	p.unsaved(j)
+	p.markUnsaved(j)
 }
 
 // repeatCancels asks a worker again to stop the canceled jobs that it still holds or runs.
@@ -149,7 +149,7 @@ func (p *Producer) sendCancel(b *binding, sequence uint64) {
 // Cancel returns a job that has not started, as Recall does. If the job runs, the worker actor is told
 // once to stop it.
 func (c *Consumer) Cancel(now time.Duration, from Peer, session, binding, sequence uint64) {
-	if r := c.running; c.current(from, session, binding) && r != nil && r.named() == sequence {
+	if r := c.running; c.current(from, session, binding) && r != nil && r.cancelSequence() == sequence {
 		switch {
 		case r.announced != 0: // the worker actor does not have it yet
 			c.running = nil
@@ -161,8 +161,8 @@ func (c *Consumer) Cancel(now time.Duration, from Peer, session, binding, sequen
 	c.Recall(now, from, session, binding, sequence)
 }
 
-// named is the sequence by which a Cancel names the job.
-func (r *running) named() uint64 {
+// cancelSequence is the sequence by which a Cancel names the job.
+func (r *running) cancelSequence() uint64 {
 	if r.stale {
 		return staleRun
 	}
@@ -177,9 +177,9 @@ func (c *Consumer) runningID() string {
 	return ""
 }
 
-// abandon returns the canceled job of a worker actor that was restarted.
-func (c *Consumer) abandon(now time.Duration) {
+// returnCanceled returns the canceled job of a worker actor that was restarted.
+func (c *Consumer) returnCanceled(now time.Duration) {
 	sequence := c.running.sequence
 	c.running = nil
-	c.giveBack(now, sequence)
+	c.returnJob(now, sequence)
 }

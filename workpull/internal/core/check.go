@@ -33,9 +33,9 @@ func (p *Producer) Check() error {
 		return err
 	}
 	demand := 0
-	for slot, b := range p.slots {
+	for slot, b := range p.ordered {
 		if b == nil {
-			if p.eligible.has(slot) || p.quiet.has(slot) || p.idle.has(slot) || p.fresh.has(slot) || p.stuck.has(slot) || p.emptying.has(slot) {
+			if p.eligible.has(slot) || p.emptyProcesses.has(slot) || p.recallTargets.has(slot) || p.buffering.has(slot) || p.stuck.has(slot) || p.emptying.has(slot) {
 				return fmt.Errorf("slot %d is empty and in a set", slot)
 			}
 			continue
@@ -43,14 +43,14 @@ func (p *Producer) Check() error {
 		if err := p.checkBinding(slot, b); err != nil {
 			return fmt.Errorf("binding %d of %s: %w", b.id, b.reg.Identity, err)
 		}
-		demand += b.free()
+		demand += b.freeDemand()
 	}
 	switch {
 	case demand != p.demand:
 		return fmt.Errorf("demand is %d, counted %d", p.demand, demand)
 	case len(p.bindings) != len(p.byPeer) || len(p.bindings) != len(p.byIdentity):
 		return fmt.Errorf("%d bindings, %d peers, %d identities", len(p.bindings), len(p.byPeer), len(p.byIdentity))
-	case !p.stopped && !p.resultsFull() && !p.expiring && !p.atRateLimit && !p.starts.reservation.awaited() && p.waiting.open() > 0 && !p.awaitsMemory() && !p.eligible.empty() && (p.unbuffered == 0 || p.unused.first(nil) != nil): // rules 42, 51
+	case !p.stopped && !p.resultsFull() && !p.expiring && !p.atRateLimit && !p.rate.reservation.awaited() && p.waiting.open() > 0 && !p.awaitsMemory() && !p.eligible.empty() && (p.unbuffered == 0 || p.idle.first(nil) != nil): // rules 42, 51
 		return fmt.Errorf("%d jobs wait and there is demand for %d", p.waiting.length(), demand)
 	}
 	if err := p.checkProcesses(); err != nil {
@@ -59,7 +59,7 @@ func (p *Producer) Check() error {
 	if err := p.checkPods(); err != nil {
 		return err
 	}
-	if err := p.unused.check(p.slots); err != nil {
+	if err := p.idle.check(p.ordered); err != nil {
 		return err
 	}
 	return p.checkCredits()
@@ -67,7 +67,7 @@ func (p *Producer) Check() error {
 
 // checkCatalog checks that the catalog has the held jobs in order, and at most as many finished ones.
 func (p *Producer) checkCatalog() error {
-	c, finished := &p.catalog, 0
+	c, finished := &p.bySequence, 0
 	for i, j := range c.jobs {
 		if j.state == jobFinished {
 			finished++
@@ -119,9 +119,9 @@ func (p *Producer) checkAges() error {
 // checkProcesses compares the sums of processes with their bindings, and the sets with the sums.
 func (p *Producer) checkProcesses() error {
 	reserved, bindings, remote := 0, 0, 0
-	for slot, b := range p.slots {
+	for slot, b := range p.ordered {
 		if b == nil || b.process.bindings[0] != b {
-			if p.quiet.has(slot) || p.emptying.has(slot) {
+			if p.emptyProcesses.has(slot) || p.emptying.has(slot) {
 				return fmt.Errorf("slot %d is no process's first, and stands for one", slot)
 			}
 			continue
@@ -129,14 +129,14 @@ func (p *Producer) checkProcesses() error {
 		h := b.process
 		held, able, suspects := 0, 0, 0
 		for i, o := range h.bindings {
-			if o.process != h || o.reg.Host != b.reg.Host || p.slots[o.slot] != o || i > 0 && o.slot <= h.bindings[i-1].slot {
+			if o.process != h || o.reg.Host != b.reg.Host || p.ordered[o.position] != o || i > 0 && o.position <= h.bindings[i-1].position {
 				return fmt.Errorf("binding %d of %q is among those of %q, in place %d", o.id, o.reg.Host, b.reg.Host, i)
 			}
 			held += o.holds()
-			if o.free() > 0 {
+			if o.freeDemand() > 0 {
 				able++
 			}
-			if o.alone {
+			if o.runsIsolated {
 				suspects++
 			}
 		}
@@ -148,16 +148,16 @@ func (p *Producer) checkProcesses() error {
 		}
 		bindings += len(h.bindings)
 		switch {
-		case held != h.held || able != h.able || suspects != h.suspects:
-			return fmt.Errorf("process %q holds %d jobs, %d of them suspects, and %d workers ask for some; counted %d, %d, %d", b.reg.Host, h.held, h.suspects, h.able, held, suspects, able)
-		case p.quiet.has(slot) != (held == 0 && able > 0) || p.emptying.has(slot) != h.emptying || h.emptying && held == 0:
+		case held != h.held || able != h.withDemand || suspects != h.isolated:
+			return fmt.Errorf("process %q holds %d jobs, %d of them suspects, and %d workers ask for some; counted %d, %d, %d", b.reg.Host, h.held, h.isolated, h.withDemand, held, suspects, able)
+		case p.emptyProcesses.has(slot) != (held == 0 && able > 0) || p.emptying.has(slot) != h.emptying || h.emptying && held == 0:
 			return fmt.Errorf("process %q is in the wrong sets: it holds %d, is emptied: %v", b.reg.Host, held, h.emptying)
 		case b.reg.Host != "" && p.processes[b.reg.Host] != h || b.reg.Host == "" && len(h.bindings) > 1:
 			return fmt.Errorf("process %q of %d workers is another", b.reg.Host, len(h.bindings))
 		}
 	}
-	if reserved != p.reserved || bindings != len(p.bindings) || remote != len(p.processes) {
-		return fmt.Errorf("%d processes are emptied, counted %d; %d of %d workers have one; %d are far away, counted %d", p.reserved, reserved, bindings, len(p.bindings), len(p.processes), remote)
+	if reserved != p.emptyingCount || bindings != len(p.bindings) || remote != len(p.processes) {
+		return fmt.Errorf("%d processes are emptied, counted %d; %d of %d workers have one; %d are far away, counted %d", p.emptyingCount, reserved, bindings, len(p.bindings), len(p.processes), remote)
 	}
 	return nil
 }
@@ -187,14 +187,14 @@ func (p *Producer) checkPods() error {
 }
 
 // check compares the stacks with the workers in them.
-func (u unused) check(slots []*binding) error {
+func (u idleRanking) check(slots []*binding) error {
 	stacked, processes := 0, map[*process]bool{}
 	for _, b := range slots {
 		if b == nil {
 			continue
 		}
 		processes[b.process] = true
-		if b.stacked {
+		if b.listedIdle {
 			stacked++
 		}
 	}
@@ -225,13 +225,13 @@ func (u unused) check(slots []*binding) error {
 
 // check returns how many unused workers the rank has.
 func (r *rank) check() (stacked int, err error) {
-	for _, s := range []*stack[*process]{&r.busy, &r.idle} {
-		for h := s.head; h != nil; h = h.beside.below {
-			if h.rank != r || h.stack != s || h.unused.empty() || h.preferred() != (s == &r.busy) {
-				return 0, fmt.Errorf("process %q holds %d jobs and is in the wrong stack", h.unused.head.reg.Host, h.held)
+	for _, s := range []*linkedList[*process]{&r.busy, &r.idle} {
+		for h := s.head; h != nil; h = h.node.next {
+			if h.rank != r || h.list != s || h.idle.empty() || h.busy() != (s == &r.busy) {
+				return 0, fmt.Errorf("process %q holds %d jobs and is in the wrong stack", h.idle.head.reg.Host, h.held)
 			}
-			for b := h.unused.head; b != nil; b = b.beside.below {
-				if stacked++; b.process != h || !b.stacked {
+			for b := h.idle.head; b != nil; b = b.node.next {
+				if stacked++; b.process != h || !b.listedIdle {
 					return 0, fmt.Errorf("binding %d of %s is among the unused ones of another process", b.id, b.reg.Identity)
 				}
 			}
@@ -263,14 +263,14 @@ func (p *Producer) checkJobs() error {
 	}
 	type list struct {
 		name  string
-		list  *pool
+		list  *jobList
 		state jobState
 		all   int // jobs in the lists of that state
 	}
 	lists := []list{{"dead", &p.dead, jobDead, p.dead.length}}
-	for g := p.groups.all.head; g != nil; g = g.beside.below {
-		for _, s := range g.sublists {
-			lists = append(lists, list{"backlog", &s.pool, jobWaiting, p.backlog()})
+	for g := p.groups.all.head; g != nil; g = g.node.next {
+		for _, s := range g.lists {
+			lists = append(lists, list{"backlog", &s.jobList, jobWaiting, p.length()})
 		}
 	}
 	for _, l := range lists {
@@ -300,7 +300,7 @@ func (p *Producer) checkJobs() error {
 }
 
 func (p *Producer) checkBinding(slot int, b *binding) error {
-	if b.slot != slot || b.ended || p.bindings[b.id] != b || p.byPeer[b.peer] != b || p.byIdentity[b.reg.Identity] != b {
+	if b.position != slot || b.ended || p.bindings[b.id] != b || p.byPeer[b.peer] != b || p.byIdentity[b.reg.Identity] != b {
 		return fmt.Errorf("is in slot %d, ended: %v, or is not found by its names", slot, b.ended)
 	}
 	if uint64(b.jobs.length) != b.dispatched-b.confirmed {
@@ -317,18 +317,18 @@ func (p *Producer) checkBinding(slot int, b *binding) error {
 			return fmt.Errorf("%s is in place %d with sequence %d, in state %d", j.ID, i, j.sequence, j.state)
 		}
 	}
-	free := b.free() > 0
+	free := b.freeDemand() > 0
 	switch {
 	case held != b.held || bytes != b.bytes:
 		return fmt.Errorf("holds %d jobs of %d bytes, counted %d of %d", b.held, b.bytes, held, bytes)
-	case b.counted != b.free():
-		return fmt.Errorf("counts for a demand of %d, which is %d", b.counted, b.free())
+	case b.countedDemand != b.freeDemand():
+		return fmt.Errorf("counts for a demand of %d, which is %d", b.countedDemand, b.freeDemand())
 	case b.retired != p.retired.has(b.reg.Identity):
 		return fmt.Errorf("is retired: %v", b.retired)
-	case p.eligible.has(slot) != (free && b.hasRoom(p.Budget.Slot)) || b.stacked != (free && held == 0):
-		return fmt.Errorf("is in the wrong sets: demand %d, held %d", b.free(), held)
-	case p.idle.has(slot) != (free && held == 0 && !b.expecting) || p.fresh.has(slot) != (b.loaded() && !b.stuck) || p.stuck.has(slot) != (b.loaded() && b.stuck):
-		return fmt.Errorf("is in the wrong sets of recall: demand %d, held %d", b.free(), held)
+	case p.eligible.has(slot) != (free && b.hasRoom(p.Budget.Slot)) || b.listedIdle != (free && held == 0):
+		return fmt.Errorf("is in the wrong sets: demand %d, held %d", b.freeDemand(), held)
+	case p.recallTargets.has(slot) != (free && held == 0 && !b.awaitsRecalled) || p.buffering.has(slot) != (b.hasRecallable() && !b.stuck) || p.stuck.has(slot) != (b.hasRecallable() && b.stuck):
+		return fmt.Errorf("is in the wrong sets of recall: demand %d, held %d", b.freeDemand(), held)
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ func (p *Producer) checkGroups() error {
 		}
 	}
 	var sums groupSums
-	for g := all.all.head; g != nil; g = g.beside.below {
+	for g := all.all.head; g != nil; g = g.node.next {
 		if r := recounts[g]; r == nil || r.waiting != g.waiting || r.delayed != g.delayed || r.dispatched != g.dispatched {
 			return fmt.Errorf("group %+v, counted %+v", *g, r)
 		}
@@ -32,20 +32,20 @@ func (p *Producer) checkGroups() error {
 		}
 	}
 	starting := 0
-	for _, b := range p.slots {
+	for _, b := range p.ordered {
 		if b != nil && b.starting {
 			starting++
 		}
 	}
-	if starting != p.starts.unreported {
-		return fmt.Errorf("%d starts are not reported, counted %d", p.starts.unreported, starting)
+	if starting != p.rate.unreported {
+		return fmt.Errorf("%d starts are not reported, counted %d", p.rate.unreported, starting)
 	}
 	return nil
 }
 
 func (l *line) check() error {
 	open := 0
-	for s := l.turns.head; s != nil; s = s.beside.below {
+	for s := l.turns.head; s != nil; s = s.node.next {
 		if g := s.group; s.length == 0 || g.limit > 0 && g.dispatched >= g.limit {
 			return fmt.Errorf("group %q has a turn with %d jobs, while %d are dispatched", g.name, s.length, g.dispatched)
 		}

@@ -8,13 +8,13 @@ import (
 // checkMemory recounts the payloads, the records and the bytes on their way, and compares them with the budget.
 func (p *Producer) checkMemory() error {
 	var needed, spare int
-	var recount records
+	var recount memoryEstimate
 	for j := range p.jobs.All() {
 		recount.count(j, !p.cfg.Pages, 1)
-		recount.bytes += j.readRuns().counted
+		recount.bytes += j.readRuns().countedBytes
 		switch list := p.payloads.listFor(j.state); {
-		case j.fetching != slices.Contains(p.fetch.jobs, j), j.readRuns().lost && (j.state != jobDispatched || !slices.Contains(p.lost, j)):
-			return fmt.Errorf("job %s is in the state %s; being fetched: %v, lost: %v", j.ID, j.state, j.fetching, j.readRuns().lost)
+		case j.fetching != slices.Contains(p.fetch.jobs, j), j.readRuns().awaitsResend && (j.state != jobDispatched || !slices.Contains(p.resends, j)):
+			return fmt.Errorf("job %s is in the state %s; being fetched: %v, lost: %v", j.ID, j.state, j.fetching, j.readRuns().awaitsResend)
 		case j.payload == nil:
 		case list == &p.payloads.needed:
 			needed += j.payload.weight()
@@ -30,8 +30,8 @@ func (p *Producer) checkMemory() error {
 		}
 	}
 	switch c := &p.payloads; {
-	case recount != p.records:
-		return fmt.Errorf("the jobs have %d bytes, counted %d", p.records.bytes, recount.bytes)
+	case recount != p.memory:
+		return fmt.Errorf("the jobs have %d bytes, counted %d", p.memory.bytes, recount.bytes)
 	case needed != c.needed.bytes || spare != c.spare.bytes:
 		return fmt.Errorf("%d bytes of payloads are needed and %d spare, counted %d and %d", c.needed.bytes, c.spare.bytes, needed, spare)
 	case needed+spare > p.Budget.Payloads && !p.stopped:

@@ -20,8 +20,8 @@ func (p *Producer) checkOptions() error {
 	switch {
 	case scheduled != p.scheduled.length:
 		return fmt.Errorf("%d jobs are scheduled, counted %d", p.scheduled.length, scheduled)
-	case recount.booked != p.booked:
-		return fmt.Errorf("jobs with a run-at time: %+v, counted %+v", p.booked, recount.booked)
+	case recount.withRunAt != p.withRunAt:
+		return fmt.Errorf("jobs with a run-at time: %+v, counted %+v", p.withRunAt, recount.withRunAt)
 	case recount.ages.byPriority != p.ages.byPriority:
 		return fmt.Errorf("unstarted jobs by priority: %v, counted %v", p.ages.byPriority, recount.ages.byPriority)
 	}

@@ -23,8 +23,8 @@ func (w wallTime) time() time.Time {
 	return time.Unix(0, int64(w)).UTC()
 }
 
-// timed is a job with its run-at time or its deadline.
-type timed struct {
+// timedJob is a job with its run-at time or its deadline.
+type timedJob struct {
 	at  wallTime
 	job *Job
 }

@@ -49,29 +49,29 @@ type Consumer struct {
 
 	announces bool // the producer's successors announce themselves
 
-	heard, spoke     bool // since the last tick
-	silent           int  // silent ticks in a row
-	waited, patience int  // ticks since the latest registration, and how many it may stay open
-	overdue          bool // it was open during a whole silent tick
-	heartbeats       uint // registrations after silence
+	heard, sent              bool // since the last tick
+	silent                   int  // silent ticks in a row
+	waitedTicks, answerTicks int  // ticks since the latest registration, and how many it may stay open
+	overdue                  bool // it was open during a whole silent tick
+	heartbeats               uint // registrations after silence
 
-	control     uint64
-	confirmed   uint64 // every sequence up to here is done
-	reported    uint64 // confirmed and, in begun, started, as last sent
-	begun       uint64
-	requested   uint64      // granted demand
-	topUpAt     uint64      // confirmed at the last request
-	highest     uint64      // highest sequence received
-	buffer      []*Delivery // by sequence, modulo its length
-	buffered    int
-	running     *running // nil, or points to runningSlot, which saves an allocation for each job
-	runningSlot running
-	skips       map[uint64]struct{} // sequences above confirmed with nothing to do
-	exceptions  []exception
-	results     unacknowledged
-	flushing    bool
-	lastAsk     time.Duration
-	asked       bool
+	control           uint64
+	confirmed         uint64 // every sequence up to here is done
+	reportedConfirmed uint64 // confirmed and, in begun, started, as last sent
+	reportedStarted   uint64
+	requested         uint64      // granted demand
+	topUpAt           uint64      // confirmed at the last request
+	highest           uint64      // highest sequence received
+	buffer            []*Delivery // by sequence, modulo its length
+	buffered          int
+	running           *running // nil, or points to runningSlot, which saves an allocation for each job
+	runningSlot       running
+	skips             map[uint64]struct{} // sequences above confirmed with nothing to do
+	exceptions        []exception
+	results           unacknowledged
+	flushing          bool
+	gapAskedAt        time.Duration
+	gapAsked          bool
 
 	epoch    uint64        // of the producer
 	heardAt  time.Duration // when it was heard last
@@ -94,7 +94,7 @@ type running struct {
 	sequence         uint64        // in the present binding
 	began            time.Duration // when the worker actor got it first
 	stale            bool
-	disowned         bool   // its queue is no more
+	queueReplaced    bool   // its queue is no more
 	canceled         bool   // the worker actor was told to stop it
 	announced        uint64 // control number that announced it, until that is acknowledged: the worker does not have it yet
 }
@@ -144,29 +144,29 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 	if g.Nonce < c.nonce && c.current(from, session, binding) { // the later one may wait behind a large send
 		c.hear(now)
 	}
-	if from != c.producer || g.Nonce != c.nonce || session == 0 || binding == 0 || c.older(now, g.Epoch) {
+	if from != c.producer || g.Nonce != c.nonce || session == 0 || binding == 0 || c.fromReplacedProducer(now, g.Epoch) {
 		return
 	}
 	if session != c.session || binding != c.binding {
 		if c.answered { // by two sessions, of which a copy reached the later one: it is not known which that is
 			return
 		}
-		c.forget()
+		c.forgetBinding()
 		c.session, c.binding = session, binding
-		c.confirmed, c.reported, c.requested, c.highest, c.topUpAt = g.Confirmed, g.Confirmed, g.Confirmed, g.Confirmed, g.Confirmed
-		c.disown(g.Epoch)
+		c.confirmed, c.reportedConfirmed, c.requested, c.highest, c.topUpAt = g.Confirmed, g.Confirmed, g.Confirmed, g.Confirmed, g.Confirmed
+		c.forgetReplacedQueue(g.Epoch)
 		// One that comes back to a binding, from that of a controller which was replaced.
 		if r := c.running; r != nil && r.session == session && r.binding == binding && r.delivery.Sequence == g.Confirmed+1 {
-			r.stale, r.disowned, r.sequence, c.highest = false, false, g.Confirmed+1, g.Confirmed+1
+			r.stale, r.queueReplaced, r.sequence, c.highest = false, false, g.Confirmed+1, g.Confirmed+1
 		}
 		if g.Adopted != nil {
-			c.goOn(g.Adopted)
+			c.continueAdopted(g.Adopted)
 		}
 		c.repeatOutcomes(now, g.Adopted)
 	}
 	c.answered, c.renewedAt, c.overdue, c.announces = true, c.nonceAt, false, g.Announces
-	c.patience = min(c.waited+1, maxPatience) // the next answer may take as long
-	if g.Epoch > 0 {                          // else the producer has no queue, or has not loaded it yet
+	c.answerTicks = min(c.waitedTicks+1, maxAnswerTicks) // the next answer may take as long
+	if g.Epoch > 0 {                                     // else the producer has no queue, or has not loaded it yet
 		c.epoch = g.Epoch
 	}
 	c.hear(now)
@@ -183,13 +183,13 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 	c.request(now, true)
 }
 
-// forget drops everything that belongs to the binding that was. Control numbers
+// forgetBinding drops everything that belongs to the binding that was. Control numbers
 // go on: it may come back to that binding, from that of a controller which was
 // replaced.
-func (c *Consumer) forget() {
+func (c *Consumer) forgetBinding() {
 	clear(c.buffer)
 	clear(c.skips)
-	c.session, c.binding, c.begun, c.buffered, c.exceptions = 0, 0, 0, 0, nil
+	c.session, c.binding, c.reportedStarted, c.buffered, c.exceptions = 0, 0, 0, 0, nil
 	c.results = unacknowledged{}
 	switch {
 	case c.running == nil:
@@ -238,7 +238,7 @@ func (c *Consumer) Batch(now time.Duration, from Peer, session, binding uint64, 
 		case d.Skip:
 			c.skip(d.Sequence)
 		default:
-			c.keep(d)
+			c.bufferJob(d)
 		}
 	}
 	if repeat {
@@ -251,11 +251,11 @@ func (c *Consumer) Batch(now time.Duration, from Peer, session, binding uint64, 
 	c.setFlush()
 }
 
-func (c *Consumer) keep(d *Delivery) {
+func (c *Consumer) bufferJob(d *Delivery) {
 	if _, skipped := c.skips[d.Sequence]; skipped { // recalled before it came
 		return
 	}
-	place := c.place(d.Sequence)
+	place := c.bufferPlace(d.Sequence)
 	if *place != nil && (*place).Sequence == d.Sequence {
 		return
 	}
@@ -264,13 +264,13 @@ func (c *Consumer) keep(d *Delivery) {
 	c.highest = max(c.highest, d.Sequence)
 }
 
-func (c *Consumer) place(sequence uint64) **Delivery {
+func (c *Consumer) bufferPlace(sequence uint64) **Delivery {
 	return &c.buffer[sequence%uint64(len(c.buffer))]
 }
 
 // unbuffer takes a sequence out of the buffer; nil is none.
 func (c *Consumer) unbuffer(sequence uint64) *Delivery {
-	place := c.place(sequence)
+	place := c.bufferPlace(sequence)
 	d := *place
 	if d == nil || d.Sequence != sequence {
 		return nil
@@ -303,10 +303,10 @@ func (c *Consumer) deliver(now time.Duration) {
 // begin gives the worker actor its job, and starts the time-out.
 func (c *Consumer) begin(now time.Duration) {
 	c.running.began = now
-	c.tell()
+	c.emitDeliver()
 }
 
-func (c *Consumer) tell() {
+func (c *Consumer) emitDeliver() {
 	r := c.running
 	c.emit(Effect{Kind: Deliver, Session: r.session, Binding: r.binding, Sequence: r.delivery.Sequence, Delivery: r.delivery})
 }
@@ -342,15 +342,15 @@ func (c *Consumer) Recall(now time.Duration, from Peer, session, binding, sequen
 	}
 	c.hear(now)
 	if _, skipped := c.skips[sequence]; !skipped && sequence >= c.expected() && sequence <= c.requested {
-		c.giveBack(now, sequence)
+		c.returnJob(now, sequence)
 		return
 	}
 	c.ack()
 }
 
-// giveBack returns a job that the worker actor does not have. A draining worker returns it
+// returnJob returns a job that the worker actor does not have. A draining worker returns it
 // with its farewell.
-func (c *Consumer) giveBack(now time.Duration, sequence uint64) {
+func (c *Consumer) returnJob(now time.Duration, sequence uint64) {
 	if !c.draining {
 		c.exceptions = append(c.exceptions, exception{Exception: Exception{Sequence: sequence, Kind: Recalled}})
 		c.skip(sequence)
@@ -371,7 +371,7 @@ func (c *Consumer) gap() bool {
 
 // askForGap asks at most once per interval (rule 79).
 func (c *Consumer) askForGap(now time.Duration) {
-	if c.asked && now-c.lastAsk < c.cfg.ResendInterval {
+	if c.gapAsked && now-c.gapAskedAt < c.cfg.ResendInterval {
 		return
 	}
 	c.request(now, true)
@@ -403,7 +403,7 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 	r = new(*r) // the next job overwrites the slot
 	c.running, c.runningSlot = nil, running{}
 	c.done++
-	r.blameTimeout(now, declined)
+	r.explainTimeout(now, declined)
 	result = result.Within(r.delivery.ResultLimit)
 	o := r.outcome(now, declined, result)
 	c.outcomes.note(o)
@@ -414,8 +414,8 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 			declined.Sequence = r.sequence // it differs from that of the delivery after an adoption
 			c.exceptions = append(c.exceptions, exception{Exception: *declined})
 		}
-	} else if !r.disowned && c.producer != "" { // B6
-		c.tellLate(&o)
+	} else if !r.queueReplaced && c.producer != "" { // B6
+		c.sendLate(&o)
 	}
 	if c.draining {
 		c.afterDrainStep()
@@ -423,15 +423,15 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 	}
 	c.deliver(now)
 	if r.stale {
-		c.unoccupied()
+		c.reportIdle()
 	} else {
 		c.report(now, declined != nil)
 	}
 }
 
-// unoccupied tells the producer at once that the job of another binding is over: it gave the
+// reportIdle tells the producer at once that the job of another binding is over: it gave the
 // worker none meanwhile.
-func (c *Consumer) unoccupied() {
+func (c *Consumer) reportIdle() {
 	if c.session != 0 {
 		c.ack()
 	}
@@ -462,7 +462,7 @@ func (c *Consumer) setFlush() {
 }
 
 func (c *Consumer) unreported() bool {
-	return c.session != 0 && (c.reported < c.confirmed || c.begun < c.expected()-1)
+	return c.session != 0 && (c.reportedConfirmed < c.confirmed || c.reportedStarted < c.expected()-1)
 }
 
 // Flush sends what waited for company.
@@ -480,9 +480,9 @@ func (c *Consumer) HandlerRestarted(now time.Duration) {
 	switch {
 	case c.running == nil || c.running.announced != 0:
 	case c.holds() && c.running.canceled:
-		c.abandon(now)
+		c.returnCanceled(now)
 	case !c.running.stale:
-		c.tell()
+		c.emitDeliver()
 	default:
 		c.running = nil
 		if c.draining {
@@ -490,7 +490,7 @@ func (c *Consumer) HandlerRestarted(now time.Duration) {
 			return
 		}
 		c.deliver(now)
-		c.unoccupied()
+		c.reportIdle()
 	}
 }
 
@@ -500,8 +500,8 @@ func (c *Consumer) ProducerStopped(_ time.Duration, peer Peer) {
 	if peer != c.producer {
 		return
 	}
-	c.forget()
-	c.confirmed, c.reported, c.requested, c.highest, c.topUpAt = 0, 0, 0, 0, 0
+	c.forgetBinding()
+	c.confirmed, c.reportedConfirmed, c.requested, c.highest, c.topUpAt = 0, 0, 0, 0, 0
 	c.silent = silentTicks
 }
 

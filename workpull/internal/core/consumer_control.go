@@ -19,7 +19,7 @@ func (c *Consumer) request(now time.Duration, viaTimeout bool) {
 	if kind == postponedResend {
 		m.ViaTimeout = true
 		m.Received = c.received()
-		c.asked, c.lastAsk = true, now
+		c.gapAsked, c.gapAskedAt = true, now
 	}
 	c.send(m)
 }
@@ -94,8 +94,8 @@ func asRejections(exceptions []Exception) {
 }
 
 func (c *Consumer) send(m *Control) {
-	c.reported, c.begun = m.Confirmed, m.Started
-	c.spoke = true
+	c.reportedConfirmed, c.reportedStarted = m.Confirmed, m.Started
+	c.sent = true
 	c.emit(Effect{Kind: SendControl, Peer: c.producer, Message: m})
 }
 
@@ -114,7 +114,7 @@ func (c *Consumer) received() []Range {
 	}
 	for s := c.expected(); s <= c.highest; s++ {
 		_, skipped := c.skips[s]
-		if d := *c.place(s); skipped || d != nil && d.Sequence == s {
+		if d := *c.bufferPlace(s); skipped || d != nil && d.Sequence == s {
 			add(s)
 		}
 	}
@@ -169,7 +169,7 @@ func (c *Consumer) Resume(now time.Duration, incarnation string) {
 	if !c.drained {
 		return
 	}
-	c.forget()
+	c.forgetBinding()
 	c.cfg.Incarnation = incarnation
 	c.draining, c.drained, c.drainSent = false, false, 0
 	c.renew(now)

@@ -19,9 +19,9 @@ const silentTicks = 3
 // registers at every second tick, hence the tick is half as long again.
 const heartbeatsPerLease = 3
 
-// maxPatience bounds the ticks for which a registration stays open. Only the latest one counts,
+// maxAnswerTicks bounds the ticks for which a registration stays open. Only the latest one counts,
 // so a worker that registered at each tick would never hear a slow producer.
-const maxPatience = 4
+const maxAnswerTicks = 4
 
 // heartbeatsPerLook is how many heartbeats a quiet worker sends for each routine look-up.
 const heartbeatsPerLook = 5
@@ -44,15 +44,15 @@ func (c *Consumer) Lost() bool { return c.session == 0 || c.overdue }
 // Tick does one thing: register after silence, a third of the lease or a large result, repeat a farewell
 // that was not acknowledged, ask for a gap, or give a sign of life (rule 84).
 func (c *Consumer) Tick(now time.Duration) {
-	heard, spoke := c.heard, c.spoke
-	c.heard, c.spoke = false, false
+	heard, spoke := c.heard, c.sent
+	c.heard, c.sent = false, false
 	c.outcomes.trim(c.storedBefore())
 	if !heard || c.session == 0 {
 		c.silent = min(c.silent+1, silentTicks)
 	}
 	switch {
 	case c.session == 0 || !c.answered:
-		c.insist(now, heard)
+		c.repeatRegistration(now, heard)
 	case !heard:
 		c.renew(now)
 		if c.heartbeats++; c.heartbeats%heartbeatsPerLook == 0 && !c.announces {
@@ -73,12 +73,12 @@ func (c *Consumer) Tick(now time.Duration) {
 	}
 }
 
-// insist repeats a registration after its patience, which doubles each time. Until then, a
+// repeatRegistration repeats a registration after its patience, which doubles each time. Until then, a
 // confirmation keeps the lease.
-func (c *Consumer) insist(now time.Duration, heard bool) {
-	switch c.waited++; {
-	case c.waited >= c.patience:
-		c.patience = min(2*c.waited, maxPatience)
+func (c *Consumer) repeatRegistration(now time.Duration, heard bool) {
+	switch c.waitedTicks++; {
+	case c.waitedTicks >= c.answerTicks:
+		c.answerTicks = min(2*c.waitedTicks, maxAnswerTicks)
 		c.renew(now)
 	case c.results.inTransit(): // an Ack that confirms nothing needs no result, and gets no ControlAck
 		c.emit(Effect{Kind: SendControl, Peer: c.producer, Message: c.emptyMessage(Ack)})
@@ -112,7 +112,7 @@ func (c *Consumer) Resolved(now time.Duration, producer Peer) {
 	c.resolving = false
 	if producer != "" && (producer != c.producer || c.answered) {
 		if producer != c.producer {
-			c.producer, c.patience = producer, 1
+			c.producer, c.answerTicks = producer, 1
 		}
 		c.renew(now)
 	}
@@ -125,7 +125,7 @@ func (c *Consumer) renew(now time.Duration) {
 		return
 	}
 	c.nonce++
-	c.nonceAt, c.waited, c.answered, c.spoke = now, 0, false, true
+	c.nonceAt, c.waitedTicks, c.answered, c.sent = now, 0, false, true
 	c.emit(Effect{Kind: SendRegister, Peer: c.producer, Registration: &Registration{
 		Producer: c.cfg.Producer, Endpoint: c.cfg.Endpoint, Identity: c.cfg.Identity,
 		Incarnation: c.cfg.Incarnation, Host: c.cfg.Host, Nonce: c.nonce, Draining: c.draining, RetiredBy: c.retiredBy, Held: c.held(),

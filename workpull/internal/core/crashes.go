@@ -50,12 +50,12 @@ func (p *Producer) ExplainCrash(now time.Duration, pod string, at time.Duration,
 		}
 		if i := slices.IndexFunc(j.Failures(), func(f Failure) bool { return f.Attempt == c.attempt && f.At == c.noticed }); i >= 0 {
 			j.runs.failures[i].Reason = cause
-			p.records.recount(j.runs, j.state)
-			p.unsaved(j)
+			p.memory.recount(j.runs, j.state)
+			p.markUnsaved(j)
 		}
 	}
 	if len(ids) > 0 {
-		p.pumpLane(now)
+		p.writeNext(now)
 	}
 	return ids
 }

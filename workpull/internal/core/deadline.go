@@ -12,7 +12,7 @@ import (
 // deadlines is a heap, the soonest first. The entry of a finished job stays until it is the first, or
 // until the heap has doubled.
 type deadlines struct {
-	entries   []timed
+	entries   []timedJob
 	tidied    int    // the length after finished jobs were last removed
 	postponed []*Job // were held back at their deadlines
 }
@@ -20,7 +20,7 @@ type deadlines struct {
 func (d *deadlines) Len() int           { return len(d.entries) }
 func (d *deadlines) Less(i, j int) bool { return d.entries[i].at < d.entries[j].at }
 func (d *deadlines) Swap(i, j int)      { d.entries[i], d.entries[j] = d.entries[j], d.entries[i] }
-func (d *deadlines) Push(x any)         { d.entries = append(d.entries, x.(timed)) }
+func (d *deadlines) Push(x any)         { d.entries = append(d.entries, x.(timedJob)) }
 
 // Pop returns nothing, because callers read the first entry before.
 func (d *deadlines) Pop() any {
@@ -35,11 +35,11 @@ func (d *deadlines) watch(j *Job) {
 		return
 	}
 	if d.tidied = min(d.tidied, d.Len()); d.Len() > 2*d.tidied {
-		d.entries = slices.DeleteFunc(d.entries, func(e timed) bool { return e.job.state == jobFinished })
+		d.entries = slices.DeleteFunc(d.entries, func(e timedJob) bool { return e.job.state == jobFinished })
 		d.tidied = d.Len()
 		heap.Init(d)
 	}
-	heap.Push(d, timed{at, j})
+	heap.Push(d, timedJob{at, j})
 }
 
 // resume watches the postponed jobs again.
@@ -77,7 +77,7 @@ func (p *Producer) expire(now time.Duration) (more bool) {
 		}
 		heap.Pop(d)
 		switch {
-		case j.state == jobWaiting && j.loaded && p.settles(): // a worker may have finished it in time
+		case j.state == jobWaiting && j.loaded && p.holdsBack(): // a worker may have finished it in time
 			d.postponed = append(d.postponed, j)
 		case j.state != jobDead:
 			p.cancel(now, j)

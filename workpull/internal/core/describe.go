@@ -32,15 +32,15 @@ func (p *Producer) Describe(j *Job) job.Info {
 // whyWaiting returns what keeps a waiting job from an idle worker, or lets younger jobs pass it.
 func (p *Producer) whyWaiting(j *Job) job.Detail {
 	switch now := p.lastTick; {
-	case p.line(j).closed:
+	case p.listOf(j).closed:
 		return job.GroupFull
-	case p.atRateLimit || p.starts.reservation.awaited():
+	case p.atRateLimit || p.rate.reservation.awaited():
 		return job.RateLimited
-	case p.settles() && (j.loaded || j.solo):
+	case p.holdsBack() && (j.loaded || j.isolated):
 		return job.HeldBack
-	case j.solo:
+	case j.isolated:
 		return job.RunsAlone
-	case j.readRuns().aside && len(p.avoided(now, j)) > 0:
+	case j.readRuns().setAside && len(p.avoided(now, j)) > 0:
 		return job.OtherPod
 	case p.overflow.children.open > 0 && !j.readRuns().overflow && p.isParent(j):
 		return job.ChildrenFirst
@@ -84,7 +84,7 @@ func (j *Job) State() (job.State, job.Detail) {
 }
 
 // Alone reports whether the job goes to a process that holds nothing else.
-func (j *Job) Alone() bool { return j.solo }
+func (j *Job) Alone() bool { return j.isolated }
 
 // Worker returns the identity of the worker that has the job, or "".
 func (j *Job) Worker() string {

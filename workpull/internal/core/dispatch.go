@@ -11,28 +11,28 @@ import (
 // dispatch assigns jobs until none is left, or no worker is free for the next (rules 42-44).
 func (p *Producer) dispatch(now time.Duration) {
 	p.stopBuffering(now)
-	if p.solos.length+p.reserved > 0 {
-		p.dispatchSolos(now)
+	if p.isolated.length+p.emptyingCount > 0 {
+		p.dispatchIsolated(now)
 	}
 	for p.rateWait(now) == 0 {
-		turn := p.preferred
+		turn := p.turns
 		due, b := p.next(now)
 		j, b := p.childOr(now, due, b)
 		if b == nil {
 			return
 		}
-		if !p.sendable(j) || !p.starts.reserved(now, p.cfg.RateLimit) {
-			p.preferred = turn // it keeps its turn
+		if !p.sendable(j) || !p.rate.reserved(now, p.cfg.RateLimit) {
+			p.turns = turn // it keeps its turn
 			return
 		}
 		if b.dispatched == math.MaxUint64 {
 			p.fail(StageProtocol, fmt.Errorf("worker %s: %w", b.reg.Identity, ErrExhausted))
 			return
 		}
-		p.turn = b.slot + 1
+		p.nextPosition = b.position + 1
 		order := j.order()
 		if p.takeTurn(j); due != nil && due != j {
-			p.line(due).endTurn()
+			p.listOf(due).endTurn()
 		}
 		p.countUnbuffered()
 		p.assign(now, b, j)
@@ -61,13 +61,13 @@ func (p *Producer) match(now time.Duration, priority int) (*Job, *binding) {
 		if j == nil {
 			return nil, nil
 		}
-		b := p.choose()
+		b := p.nextWorker()
 		switch {
 		case b == nil:
 			return nil, nil
 		case retry != nil && !p.avoids(now, retry, b):
 			return retry, b
-		case !slices.Contains(p.missedPods(j), b.pod):
+		case !slices.Contains(p.podsThatFailed(j), b.pod):
 			return j, b
 		}
 		if idle := p.idleFor(now, j); idle != nil {
@@ -80,19 +80,19 @@ func (p *Producer) match(now time.Duration, priority int) (*Job, *binding) {
 	}
 }
 
-// choose returns the next worker with free demand, in registration order. With packed dispatch, idle
+// nextWorker returns the next worker with free demand, in registration order. With packed dispatch, idle
 // workers come first, in the order of unused. While nothing is buffered, it returns only idle workers.
-func (p *Producer) choose() *binding {
+func (p *Producer) nextWorker() *binding {
 	if p.unbuffered > 0 {
-		return p.unused.first(nil)
+		return p.idle.first(nil)
 	}
 	if p.cfg.Packed {
-		if b := p.unused.first(nil); b != nil {
+		if b := p.idle.first(nil); b != nil {
 			return b
 		}
 	}
-	if slot, ok := p.eligible.next(p.turn); ok {
-		return p.slots[slot]
+	if slot, ok := p.eligible.next(p.nextPosition); ok {
+		return p.ordered[slot]
 	}
 	return nil
 }
@@ -108,16 +108,16 @@ func (p *Producer) assign(now time.Duration, b *binding, j *Job) {
 // place gives a job the next sequence of a binding.
 func (p *Producer) place(now time.Duration, b *binding, j *Job) {
 	b.dispatched++
-	p.tokens++
+	p.lastToken++
 	b.used, b.process.used, b.pod.trial = true, true, false
 	p.setState(j, jobDispatched)
-	j.binding, j.sequence, j.token = b, b.dispatched, p.tokens
+	j.binding, j.sequence, j.token = b, b.dispatched, p.lastToken
 	b.jobs.push(j)
 	b.held++
 	j.sizeBits = uint8(bits.Len(uint(len(j.Body().Value))))
 	b.bytes += 1 << j.sizeBits
 	if b.held == 1 {
-		b.progressed = now
+		b.progressedAt = now
 	}
 }
 
@@ -125,8 +125,8 @@ func (p *Producer) send(b *binding, j *Job) {
 	p.emit(Effect{
 		Kind: Dispatch, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Sequence: j.sequence,
 		Delivery: &Delivery{
-			Sequence: j.sequence, ID: j.ID, Attempt: j.Attempt, Token: j.token, Epoch: p.lane.epoch, StoreSequence: j.StoreSequence,
-			Revision: j.Revision(), Payload: j.Body(), Announce: j.solo, Timeout: p.timeout(j), ResultLimit: p.cfg.Results.MaxBytes,
+			Sequence: j.sequence, ID: j.ID, Attempt: j.Attempt, Token: j.token, Epoch: p.storage.epoch, StoreSequence: j.StoreSequence,
+			Revision: j.Revision(), Payload: j.Body(), Announce: j.isolated, Timeout: p.timeout(j), ResultLimit: p.cfg.Results.MaxBytes,
 		},
 	})
 	p.beginSend(b, j)

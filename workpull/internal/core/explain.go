@@ -50,7 +50,7 @@ func (p *Producer) Explain(id string) (Explanation, bool) {
 	if j == nil {
 		return Explanation{}, false
 	}
-	s := Explanation{State: j.Phase(), Worker: j.Worker(), Attempt: j.Attempt, Interruptions: j.Interruptions(), Failures: j.Failures(), Alone: j.solo, Canceled: j.canceled}
+	s := Explanation{State: j.Phase(), Worker: j.Worker(), Attempt: j.Attempt, Interruptions: j.Interruptions(), Failures: j.Failures(), Alone: j.isolated, Canceled: j.canceled}
 	if j.state == jobDelayed {
 		s.Due = j.runs.due
 	}

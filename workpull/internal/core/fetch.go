@@ -22,8 +22,8 @@ const (
 
 // readAhead is what the controller knows of the next payloads of a line.
 type readAhead struct {
-	page int // how many payloads make a page, by the last fetch; 0 before the first
-	lead int // dispatches until the next look, which is due below 0
+	page      int // how many payloads make a page, by the last fetch; 0 before the first
+	untilLook int // dispatches until the next look, which is due below 0
 }
 
 func (r *readAhead) pageLength() int { return cmp.Or(r.page, firstPage) }
@@ -40,22 +40,22 @@ func (p *Producer) pageBytes() int { return max(1, min(p.cfg.PageBytes, p.Budget
 // sendable reports whether a line's first job can be dispatched now. It has a missing payload fetched.
 func (p *Producer) sendable(j *Job) bool {
 	if p.payloads.lacks(j) {
-		p.line(j).line.lead = -1
+		p.listOf(j).line.untilLook = -1
 		return false
 	}
 	return p.sending.admits(j, p.Budget.Sending)
 }
 
-// page frees the payloads beyond the budget, and begins the next fetch when none is under way.
-func (p *Producer) page() {
+// prefetch frees the payloads beyond the budget, and begins the next fetch when none is under way.
+func (p *Producer) prefetch() {
 	if !p.cfg.Pages {
 		return
 	}
 	p.payloads.trim(p.Budget.Payloads)
 	if p.fetch.number == 0 {
-		p.beginFetch(p.lostWithoutPayload(), nil)
+		p.beginFetch(p.resendsWithoutPayload(), nil)
 	}
-	p.lookAhead(&p.solos)
+	p.lookAhead(&p.isolated)
 	p.lookAhead(&p.overflow.children)
 	for i := range priorities {
 		p.lookAhead(&p.retries[i])
@@ -65,7 +65,7 @@ func (p *Producer) page() {
 
 // lookAhead fetches a page of a line's next payloads, unless a page of them is in memory.
 func (p *Producer) lookAhead(l *line) {
-	if l.lead >= 0 || l.open == 0 || p.fetch.number != 0 {
+	if l.untilLook >= 0 || l.open == 0 || p.fetch.number != 0 {
 		return
 	}
 	var lacking []*Job
@@ -80,7 +80,7 @@ func (p *Producer) lookAhead(l *line) {
 			break
 		}
 	}
-	l.lead = (present - 1) / 2
+	l.untilLook = (present - 1) / 2
 	p.beginFetch(lacking, &l.readAhead)
 }
 
@@ -88,13 +88,13 @@ func (p *Producer) beginFetch(jobs []*Job, of *readAhead) {
 	if len(jobs) == 0 {
 		return
 	}
-	p.lane.last++
-	p.fetch = fetch{number: p.lane.last, jobs: jobs, of: of}
+	p.storage.lastNumber++
+	p.fetch = fetch{number: p.storage.lastNumber, jobs: jobs, of: of}
 	ids := make([]string, len(jobs))
 	for i, j := range jobs {
 		ids[i], j.fetching = j.ID, true
 	}
-	p.emit(Effect{Kind: Fetch, Session: p.session, Operation: &QueueOperation{Number: p.lane.last, Epoch: p.lane.epoch, Fetches: ids, FetchBytes: p.pageBytes()}})
+	p.emit(Effect{Kind: Fetch, Session: p.session, Operation: &QueueOperation{Number: p.storage.lastNumber, Epoch: p.storage.epoch, Fetches: ids, FetchBytes: p.pageBytes()}})
 }
 
 // Fetched answers Fetch with its first payloads, of which there is at least one. A stale answer changes
@@ -112,13 +112,13 @@ func (p *Producer) Fetched(now time.Duration, session, number uint64, payloads [
 		return
 	}
 	if err != nil {
-		p.reset(now, fresh)
+		p.restart(now, fresh)
 		return
 	}
 	p.fetch = fetch{}
 	for _, j := range f.jobs {
 		if j.fetching = false; j.state == jobConfirming { // since the fetch began
-			p.lane.confirms = append(p.lane.confirms, j)
+			p.storage.confirms = append(p.storage.confirms, j)
 		}
 	}
 	bytes := 0
@@ -128,8 +128,8 @@ func (p *Producer) Fetched(now time.Duration, session, number uint64, payloads [
 	}
 	if f.of != nil {
 		f.of.page = max(1, min(maxPage, p.pageBytes()/(bytes/len(payloads))))
-		f.of.lead += (len(payloads) - 1) / 2
+		f.of.untilLook += (len(payloads) - 1) / 2
 	}
-	p.sendLost(now)
+	p.sendResends(now)
 	p.pump(now)
 }

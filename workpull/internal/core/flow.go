@@ -35,8 +35,8 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	b.occupied = m.Occupied
 	p.takeExceptions(now, b, m)
 	p.confirm(now, b, m.Confirmed, m.Results)
-	p.started(now, b, min(m.Started, b.dispatched))
-	p.settleRecalls(b, max(m.Started, m.Confirmed))
+	p.noteStarted(now, b, min(m.Started, b.dispatched))
+	p.endStartedRecalls(b, max(m.Started, m.Confirmed))
 	switch m.Kind {
 	case Request:
 		b.requested = m.RequestedUpTo // rule 39
@@ -50,9 +50,9 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 		p.pump(now)
 		return
 	}
-	b.occupied = b.occupied || b.runsEnded()
+	b.occupied = b.occupied || b.runsConfirmedJob()
 	if held > 0 && b.holds() == 0 {
-		b.emptied = now
+		b.idleSince = now
 	}
 	p.index(b)
 	if m.ViaTimeout {
@@ -64,8 +64,8 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	p.pump(now)
 }
 
-// started notes that the worker has started the jobs up to a sequence.
-func (p *Producer) started(now time.Duration, b *binding, upTo uint64) {
+// noteStarted notes that the worker has started the jobs up to a sequence.
+func (p *Producer) noteStarted(now time.Duration, b *binding, upTo uint64) {
 	for s := upTo; s > max(b.started, b.confirmed); s-- {
 		if j := b.job(s); j != nil {
 			p.ages.remove(j)
@@ -124,12 +124,12 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 
 // confirm removes the confirmed prefix in order (rules 37, 38).
 func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results []SequenceResult) {
-	since, held := b.progressed, b.held
+	since, held := b.progressedAt, b.held
 	takenUp := b.adopted != nil && b.confirmed == 0 // it began before this controller did
 	var took time.Duration                          // by each job
 	if upTo > b.confirmed {
 		took = (now - since) / time.Duration(upTo-b.confirmed)
-		b.progressed, b.stuck = now, false
+		b.progressedAt, b.stuck = now, false
 	}
 	for b.confirmed < upTo {
 		b.confirmed++
@@ -141,7 +141,7 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 		b.done++
 		b.process.demoted, p.declinedInARow = false, 0
 		p.overload.completed(now, p.lifetime(j), took)
-		p.excuseMisses(b, j)
+		p.excusePodFailures(b, j)
 		p.confirmedAt(now, b.pod, j)
 		p.succeed(now, j, resultOf(results, b.confirmed))
 	}
@@ -154,28 +154,28 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 
 // complete finishes a job. With a queue, it first has the queue store the confirmation (rule 38, B10).
 func (p *Producer) complete(now time.Duration, j *Job) {
-	if p.lane.durable {
+	if p.storage.durable {
 		p.setState(j, jobConfirming)
 		if !j.fetching { // else Fetched does this
-			p.lane.confirms = append(p.lane.confirms, j)
+			p.storage.confirms = append(p.storage.confirms, j)
 		}
 		return
 	}
-	p.done(now, j)
+	p.finish(now, j)
 }
 
-// done finishes a job.
-func (p *Producer) done(now time.Duration, j *Job) {
+// finish finishes a job.
+func (p *Producer) finish(now time.Duration, j *Job) {
 	f := finished{job: j, origin: p.Origin, at: now, expired: p.hasExpired(now, j)}
 	p.book(j, -1)
-	p.records.count(j, !p.cfg.Pages, -1)
+	p.memory.count(j, !p.cfg.Pages, -1)
 	p.setState(j, jobFinished)
 	j.runs = nil
 	p.release(j)
 	if r := p.results.of[j]; r != nil {
 		p.results.set(j, nil)
 		f.retention = p.cfg.Results.Retention
-		if !p.lane.durable {
+		if !p.storage.durable {
 			f.result = r
 		}
 	}

@@ -17,12 +17,12 @@ type group struct {
 	name                         string
 	limit                        int // 0 is none
 	waiting, delayed, dispatched int
-	sublists                     []*sublist
+	lists                        []*groupList
 	lastTurn                     [priorities]uint64 // the token of its last dispatch, or the latest when the group began
-	beside                       neighbours[*group]
+	node                         listNode[*group]
 }
 
-func (g *group) neighbours() *neighbours[*group] { return &g.beside }
+func (g *group) listNode() *listNode[*group] { return &g.node }
 
 // blocked counts the waiting jobs for which the group has no place.
 func (g *group) blocked() int {
@@ -35,12 +35,12 @@ func (g *group) blocked() int {
 // index closes the sublists for whose jobs the group has no place, and opens the others.
 func (g *group) index() {
 	taken := g.dispatched
-	for _, s := range g.sublists {
+	for _, s := range g.lists {
 		if s.reserves {
 			taken += s.length
 		}
 	}
-	for _, s := range g.sublists {
+	for _, s := range g.lists {
 		s.closed = g.limit > 0 && (g.dispatched >= g.limit || !s.reserves && taken >= g.limit)
 		s.index()
 	}
@@ -62,8 +62,8 @@ func (n *GroupNames) Has(name string) bool {
 // groups has all groups, and sums over them.
 type groups struct {
 	*GroupNames
-	none group         // the jobs without a group
-	all  stack[*group] // in the order in which they began
+	none group              // the jobs without a group
+	all  linkedList[*group] // in the order in which they began
 	groupSums
 }
 
@@ -119,7 +119,7 @@ func (p *Producer) countInGroup(j *Job, to jobState) {
 	all := &p.groups
 	g := all.of(j)
 	if g == nil {
-		g = &group{name: j.Group(), limit: p.cfg.GroupConcurrency, lastTurn: [...]uint64{p.tokens, p.tokens, p.tokens}}
+		g = &group{name: j.Group(), limit: p.cfg.GroupConcurrency, lastTurn: [...]uint64{p.lastToken, p.lastToken, p.lastToken}}
 		all.begin(g)
 	}
 	all.add(g, -1)
@@ -158,7 +158,7 @@ func (all *groups) start(cfg *ProducerConfig) {
 // tune applies a configuration to every group.
 func (all *groups) tune(cfg *ProducerConfig) {
 	all.groupSums = groupSums{}
-	for g := all.all.head; g != nil; g = g.beside.below {
+	for g := all.all.head; g != nil; g = g.node.next {
 		if g.name != "" {
 			g.limit = cfg.GroupConcurrency
 		}
@@ -167,28 +167,28 @@ func (all *groups) tune(cfg *ProducerConfig) {
 	}
 }
 
-// sublist returns a group's part of a line.
-func (p *Producer) sublist(g *group, l *line) *sublist {
-	for _, s := range g.sublists {
+// groupList returns a group's part of a line.
+func (p *Producer) groupList(g *group, l *line) *groupList {
+	for _, s := range g.lists {
 		if s.line == l {
 			return s
 		}
 	}
-	s := &sublist{line: l, group: g, reserves: l == &p.solos}
+	s := &groupList{line: l, group: g, reserves: l == &p.isolated}
 	for i := range p.loaded {
 		s.reserves = s.reserves || l == &p.loaded[i]
 	}
-	g.sublists = append(g.sublists, s)
+	g.lists = append(g.lists, s)
 	return s
 }
 
 // takeTurn removes a job from its line for a dispatch. Its group then comes last for that priority.
 func (p *Producer) takeTurn(j *Job) {
-	from, priority := p.line(j), j.priority()
+	from, priority := p.listOf(j), j.priority()
 	from.remove(j)
-	from.line.lead--
-	from.group.lastTurn[priority] = p.tokens + 1
-	for _, s := range from.group.sublists {
+	from.line.untilLook--
+	from.group.lastTurn[priority] = p.lastToken + 1
+	for _, s := range from.group.lists {
 		if s == from || s.line == &p.waiting[priority] || s.line == &p.retries[priority] {
 			s.endTurn()
 		}

@@ -106,21 +106,21 @@ func (h *handshakes) each(f func(*handshake)) {
 
 // openCredits asks the producer actor for as many jobs as are wanted (rule 4, B7, B8).
 func (p *Producer) openCredits() {
-	for p.handshakes.open < min(p.cfg.Credits, p.wanted()) {
+	for p.handshakes.open < min(p.cfg.Credits, p.creditsWanted()) {
 		p.retell(p.handshakes.grant())
 	}
 }
 
-// wanted returns how many credits may be open. Without a limit, the backlog may cover the demand and the store-ahead.
+// creditsWanted returns how many credits may be open. Without a limit, the backlog may cover the demand and the store-ahead.
 // Delayed jobs and those that wait for another pod use up store-ahead, because they take memory too.
-func (p *Producer) wanted() int {
+func (p *Producer) creditsWanted() int {
 	switch {
 	case p.Gate != nil: // the producer actor has reserved a place for each job
 		return p.cfg.Credits
 	case p.Limited: // one is for scheduled jobs and small groups
 		return max(1, p.cfg.StoreAhead-p.counted())
 	}
-	return max(0, p.cfg.StoreAhead-len(p.delayed)-p.retries.length()) + p.demand - (p.backlog() - p.retries.length())
+	return max(0, p.cfg.StoreAhead-len(p.delayed)-p.retries.length()) + p.demand - (p.length() - p.retries.length())
 }
 
 // gatedRetry is how often the credits of a controller with a gate are repeated. All of them are open at rest.
@@ -170,13 +170,13 @@ func (p *Producer) Produced(now time.Duration, from Peer, session, token uint64,
 		return
 	}
 	h.id, h.payload, h.receipt = id, payload, receipt
-	switch job := p.known(now, id); {
+	switch job := p.heldOrRemembered(now, id); {
 	case job != nil:
 		p.answer(h, job, true)
-	case p.lane.durable:
+	case p.storage.durable:
 		h.state = storing
-		p.lane.stores = append(p.lane.stores, token)
-		p.pumpLane(now)
+		p.storage.stores = append(p.storage.stores, token)
+		p.writeNext(now)
 	case p.cursor == math.MaxUint64: // rule 19
 		p.fail(StageProtocol, ErrExhausted)
 	default:
@@ -206,13 +206,13 @@ func (p *Producer) StoredAck(now time.Duration, from Peer, session, token uint64
 		return
 	case h.state == accepting: // a duplicate
 		return
-	case p.lane.durable:
+	case p.storage.durable:
 		p.accept(now, h)
 	default:
 		a := h.acceptance()
 		p.handshakes.complete(h)
 		p.admit(now, a.job)
-		p.repeat(a)
+		p.repeatConfirmation(a)
 	}
 	p.pump(now)
 }

@@ -192,8 +192,8 @@ func (p *Producer) sessionHistory() *History {
 	return p.History
 }
 
-// known returns the job that is held or remembered under an id, or nil.
-func (p *Producer) known(now time.Duration, id string) *Job {
+// heldOrRemembered returns the job that is held or remembered under an id, or nil.
+func (p *Producer) heldOrRemembered(now time.Duration, id string) *Job {
 	if j := p.jobs.Get(id); j != nil || p.history == nil {
 		return j
 	}

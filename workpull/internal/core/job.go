@@ -21,7 +21,7 @@ type Job struct {
 	accepting     bool     // its accept waits or is under way
 	dropped       bool     // ends without DeliveryConfirmed
 	canceled      bool     // is never dispatched again
-	solo          bool     // goes to a worker that holds nothing else
+	isolated      bool     // goes to a worker that holds nothing else
 	loaded        bool     // came from the queue when this session began
 	fetching      bool     // its payload is being fetched
 	unsaved       bool     // its progress waits to be kept
@@ -109,8 +109,8 @@ func (p *Producer) setState(j *Job, to jobState) {
 	}
 	p.payloads.move(j, to)
 	if t := j.runs; t != nil {
-		t.lost = false
-		p.records.recount(t, to)
+		t.awaitsResend = false
+		p.memory.recount(t, to)
 	}
 	j.state = to
 	if to != jobWaiting && to != jobDispatched {
@@ -122,22 +122,22 @@ func (p *Producer) setState(j *Job, to jobState) {
 type runHistory struct {
 	interruptions uint32
 	failures      []Failure
-	past          []attempt     // attempts that may still have an outcome, the last maxHistory
+	openAttempts  []openAttempt // attempts that may still have an outcome, the last maxHistory
 	deaths        uint32        // workers that died while they held it
-	lived         time.Duration // the longest time for which it ran in a process that died
+	longestRun    time.Duration // the longest time for which it ran in a process that died
 	due           time.Duration
 	revision      Revision
 	snoozed       bool // due is the end of a snooze, not of a backoff
 	longDelay     bool // its latest delay is above LongDelay
-	sleeps        bool // is delayed, and does not count against the limit
+	uncounted     bool // is delayed, and does not count against the limit
 	overflow      bool // is a child in the line of that name
 	canceledDead  bool // it was dead when it was canceled
 	heapIndex     int
-	misses        []miss        // the last maxHistory
+	podFailures   []podFailure  // the last maxHistory
 	waitsSince    time.Duration // when it began to wait for another pod, 0 before that
-	aside         bool          // is in the list of retries, if it is waiting
-	lost          bool          // is dispatched, and waits to be sent again
-	counted       int           // its bytes in the records
+	setAside      bool          // is in the list of retries, if it is waiting
+	awaitsResend  bool          // is dispatched, and waits to be sent again
+	countedBytes  int           // its bytes in the records
 }
 
 // Failure is one charged attempt of a job.
@@ -150,8 +150,8 @@ type Failure struct {
 	Reason string
 }
 
-// attempt is a run that ended without an outcome. It may continue at its worker.
-type attempt struct {
+// openAttempt is a run that ended without an outcome. It may continue at its worker.
+type openAttempt struct {
 	token uint64
 	peer  Peer
 }

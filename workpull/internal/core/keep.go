@@ -9,11 +9,11 @@ import (
 // controller. A job does not wait for that write. A requeue without a charge writes nothing, so
 // interruptions and deaths are stored with the next charge.
 
-// unsaved notes that the queue has to store the job's progress.
-func (p *Producer) unsaved(j *Job) {
+// markUnsaved notes that the queue has to store the job's progress.
+func (p *Producer) markUnsaved(j *Job) {
 	if p.cfg.Keeps && !j.unsaved {
 		j.unsaved = true
-		p.lane.saves = append(p.lane.saves, j)
+		p.storage.saves = append(p.storage.saves, j)
 	}
 }
 
@@ -32,7 +32,7 @@ func (j *Job) progress() *Progress {
 // saving takes up to n jobs whose progress is not stored. It skips those that are confirming or
 // finished.
 func (p *Producer) saving(n int) []*Job {
-	l := &p.lane
+	l := &p.storage
 	var taken []*Job
 	for len(l.saves) > 0 && len(taken) < n {
 		j := l.saves[0]
@@ -47,16 +47,16 @@ func (p *Producer) saving(n int) []*Job {
 
 // save begins to store unsaved progress, and reports whether there was any.
 func (p *Producer) save() bool {
-	c := commit{saves: p.saving(maxBatch)}
+	c := write{saves: p.saving(maxBatch)}
 	if len(c.saves) == 0 {
 		return false
 	}
-	p.lane.last++
-	c.operation = &QueueOperation{Number: p.lane.last, Epoch: p.lane.epoch}
+	p.storage.lastNumber++
+	c.operation = &QueueOperation{Number: p.storage.lastNumber, Epoch: p.storage.epoch}
 	for _, j := range c.saves {
 		c.operation.Saves = append(c.operation.Saves, SavedProgress{ID: j.ID, Progress: j.progress()})
 	}
-	p.lane.under = c
+	p.storage.underWay = c
 	p.emit(Effect{Kind: Save, Session: p.session, Operation: c.operation})
 	return true
 }
@@ -73,23 +73,23 @@ func (p *Producer) saved(now time.Duration, j *Job) {
 // confirmed or dropped job must be gone from the queue. A queue that keeps no progress has nothing to
 // store of a redrive.
 func (p *Producer) Kept(id string) bool {
-	if p.stopped || p.lane.loading {
+	if p.stopped || p.storage.loading {
 		return false
 	}
 	j := p.jobs.Get(id)
-	if j == nil || !p.lane.durable {
+	if j == nil || !p.storage.durable {
 		return true
 	}
-	return !j.unsaved && !j.dropped && j.state != jobConfirming && !slices.Contains(p.lane.under.saves, j)
+	return !j.unsaved && !j.dropped && j.state != jobConfirming && !slices.Contains(p.storage.underWay.saves, j)
 }
 
 // Unsaved returns the ids of the jobs whose progress the queue does not have yet, and of the
 // dropped jobs that it has not removed yet. A removal can wait for the fetch of the job's payload.
 func (p *Producer) Unsaved() (ids []string) {
-	for _, j := range slices.Concat(p.lane.under.saves, p.lane.saves) {
+	for _, j := range slices.Concat(p.storage.underWay.saves, p.storage.saves) {
 		ids = append(ids, j.ID)
 	}
-	for _, j := range slices.Concat(p.lane.under.confirms, p.lane.confirms, p.fetch.jobs) {
+	for _, j := range slices.Concat(p.storage.underWay.confirms, p.storage.confirms, p.fetch.jobs) {
 		if j.dropped && j.state == jobConfirming {
 			ids = append(ids, j.ID)
 		}
@@ -99,15 +99,15 @@ func (p *Producer) Unsaved() (ids []string) {
 
 // OutcomesStored reports whether the queue has every confirmation and all progress.
 func (p *Producer) OutcomesStored() bool {
-	l := &p.lane
-	return len(l.confirms)+len(l.under.confirms)+len(l.saves)+len(l.under.saves) == 0 &&
+	l := &p.storage
+	return len(l.confirms)+len(l.underWay.confirms)+len(l.saves)+len(l.underWay.saves) == 0 &&
 		!slices.ContainsFunc(p.fetch.jobs, func(j *Job) bool { return j.state == jobConfirming })
 }
 
 // watchStall notes at each tick if no outcome waits for the queue.
 func (p *Producer) watchStall(now time.Duration) {
 	if p.OutcomesStored() {
-		p.lane.movedAt = now
+		p.storage.movedAt = now
 	}
 }
 
@@ -117,21 +117,21 @@ func (p *Producer) stalled() time.Duration {
 	if p.OutcomesStored() {
 		return 0
 	}
-	return max(0, p.lastTick-p.lane.movedAt)
+	return max(0, p.lastTick-p.storage.movedAt)
 }
 
-// resume restores a job's progress, and reports whether the job stays out of the backlog. A clock that
+// restoreProgress restores a job's progress, and reports whether the job stays out of the backlog. A clock that
 // was set back delays it by at most the longest backoff or snooze.
-func (p *Producer) resume(now time.Duration, j *Job, k *Progress) (elsewhere bool) {
+func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (elsewhere bool) {
 	j.Attempt = max(1, k.Attempt)
 	t := j.editRuns()
 	t.interruptions, t.deaths, t.failures = k.Interruptions, k.Deaths, keepLast(k.Failures)
 	for _, f := range t.failures {
 		if !k.Dead {
-			t.misses = append(t.misses, miss{pod: podName(f.Worker), at: f.At})
+			t.podFailures = append(t.podFailures, podFailure{pod: podName(f.Worker), at: f.At})
 		}
 	}
-	j.solo = k.Deaths >= deathsBeforeSolo
+	j.isolated = k.Deaths >= deathsBeforeIsolation
 	switch {
 	case k.Dropped:
 		j.dropped, j.canceled = true, k.Canceled

@@ -19,13 +19,13 @@ import (
 // maxBatch bounds the operations of one commit, of each kind. The accepts that go with stores do not count.
 const maxBatch = 1024
 
-// lane is the producer controller's side of its queue.
-type lane struct {
-	durable bool
-	loading bool
-	epoch   uint64
-	own     uint64 // the epoch that this controller had when it restarted (B16)
-	last    uint64 // number of the last operation
+// storage is the producer controller's side of its queue.
+type storage struct {
+	durable    bool
+	loading    bool
+	epoch      uint64
+	ownEpoch   uint64 // the epoch that this controller had when it restarted (B16)
+	lastNumber uint64 // number of the last operation
 
 	stores   []uint64 // tokens of handshakes that wait to be stored
 	accepts  []acceptance
@@ -33,15 +33,15 @@ type lane struct {
 	saves    []*Job // whose progress the queue shall keep
 	// full is set if the queue had no room for more jobs. It is offered none until the next tick. closed
 	// is set if it also refused an operation without new jobs. It gets no operation until then.
-	full, closed bool
-	// few bounds the jobs that a commit stores after the queue was full: it may have room
+	full, blocked bool
+	// storeLimit bounds the jobs that a commit stores after the queue was full: it may have room
 	// for some of them. 0 is no bound.
-	few int
-	// committed tells that the last operation was no save.
-	committed bool
-	under     commit // what is under way
-	// rideUntil is the time until which confirmations wait for another write. See ride.go.
-	rideUntil time.Duration
+	storeLimit int
+	// lastWasCommit tells that the last operation was no save.
+	lastWasCommit bool
+	underWay      write // what is under way
+	// delayUntil is the time until which confirmations wait for another write. See ride.go.
+	delayUntil time.Duration
 	// movedAt is when a write last succeeded, or no outcome waited for one.
 	movedAt time.Duration
 
@@ -50,8 +50,8 @@ type lane struct {
 	dropped map[string]struct{}
 }
 
-// commit is the operation under way.
-type commit struct {
+// write is the operation under way.
+type write struct {
 	operation *QueueOperation
 	stores    []uint64
 	accepts   []acceptance
@@ -69,11 +69,11 @@ type acceptance struct {
 // load asks for the queue's state, under a new epoch. A controller that restarts loads the queue only
 // if no other writer has taken it (B16).
 func (p *Producer) load() {
-	p.lane.loading = true
-	p.lane.last++
-	o := &QueueOperation{Number: p.lane.last}
+	p.storage.loading = true
+	p.storage.lastNumber++
+	o := &QueueOperation{Number: p.storage.lastNumber}
 	if p.cfg.Reloads {
-		o.Epoch = p.lane.own
+		o.Epoch = p.storage.ownEpoch
 	}
 	p.emit(Effect{Kind: Load, Session: p.session, Operation: o})
 }
@@ -81,7 +81,7 @@ func (p *Producer) load() {
 // Loaded answers Load. The loaded jobs form the backlog in store order, and the cursor continues (rule
 // 55). A load that has failed all its attempts ends the controller (rule 56).
 func (p *Producer) Loaded(now time.Duration, session, number uint64, state QueueState, epoch uint64, err error) {
-	if p.stopped || session != p.session || !p.lane.loading || number != p.lane.last { // rules 57, 63
+	if p.stopped || session != p.session || !p.storage.loading || number != p.storage.lastNumber { // rules 57, 63
 		return
 	}
 	var queue *LoadedQueue
@@ -92,28 +92,28 @@ func (p *Producer) Loaded(now time.Duration, session, number uint64, state Queue
 		p.fail(StageLoad, err)
 		return
 	}
-	p.lane.loading = false
-	p.takeOver(now, &queue.State, queue.Epoch)
-	waiting := p.early.list
-	p.early = early{}
+	p.storage.loading = false
+	p.holdLoaded(now, &queue.State, queue.Epoch)
+	waiting := p.parked.list
+	p.parked = parkedRegistrations{}
 	for _, r := range waiting {
 		p.Verified(now, r.peer, r.reg, true, r.binding)
 	}
 	p.pump(now)
 }
 
-// takeOver holds the jobs of a loaded queue. Jobs that are stored and not accepted run too. Only a
+// holdLoaded holds the jobs of a loaded queue. Jobs that are stored and not accepted run too. Only a
 // resubmission accepts them, so that it still finds its first write (B1).
-func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) {
+func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64) {
 	p.startAdmissions()
-	p.lane.epoch, p.cursor = epoch, state.Cursor
-	p.lane.movedAt = now
-	p.starts.takeOver(now, p.cfg.RateLimit, state.Starts, epoch, p.lane.own)
+	p.storage.epoch, p.cursor = epoch, state.Cursor
+	p.storage.movedAt = now
+	p.rate.takeOver(now, p.cfg.RateLimit, state.Starts, epoch, p.storage.ownEpoch)
 	if p.cfg.Settle > 0 && state.Len > 0 {
-		p.settled = now + p.cfg.Settle
+		p.holdBackUntil = now + p.cfg.Settle
 	}
-	p.jobs, p.catalog.jobs = idindex.WithRoom[*Job](state.Len), make([]*Job, 0, state.Len)
-	var scheduled []timed
+	p.jobs, p.bySequence.jobs = idindex.WithRoom[*Job](state.Len), make([]*Job, 0, state.Len)
+	var scheduled []timedJob
 	for i := range state.Len {
 		s := state.Job(i)
 		j := &Job{ID: s.ID, StoreSequence: s.Sequence, Attempt: 1, accepted: s.Accepted, loaded: true}
@@ -129,49 +129,49 @@ func (p *Producer) takeOver(now time.Duration, state *QueueState, epoch uint64) 
 		p.hold(j)
 		p.deadlines.watch(j)
 		if s.Progress == nil && p.schedule(now, j) {
-			scheduled = append(scheduled, timed{j.runAt(), j})
-		} else if s.Progress == nil || !p.resume(now, j, s.Progress) {
+			scheduled = append(scheduled, timedJob{j.runAt(), j})
+		} else if s.Progress == nil || !p.restoreProgress(now, j, s.Progress) {
 			p.enqueue(now, j)
 		}
 	}
 	p.scheduled.addAll(scheduled)
 }
 
-// pumpLane begins the next operation when none is under way.
-func (p *Producer) pumpLane(now time.Duration) {
-	l := &p.lane
-	if !l.durable || l.loading || l.closed || l.under.operation != nil || p.stopped {
+// writeNext begins the next operation when none is under way.
+func (p *Producer) writeNext(now time.Duration) {
+	l := &p.storage
+	if !l.durable || l.loading || l.blocked || l.underWay.operation != nil || p.stopped {
 		return
 	}
 	waits := len(l.accepts)+len(l.confirms) > 0 || len(l.stores) > 0 && !l.full
-	if len(l.saves) > 0 && (l.committed || !waits) { // in turn
-		l.committed = false
+	if len(l.saves) > 0 && (l.lastWasCommit || !waits) { // in turn
+		l.lastWasCommit = false
 		if p.save() {
 			return
 		}
 	}
 	idle := !waits || p.awaitsRide(now)
-	if (idle || l.committed) && p.starts.unsaved(now, p.cfg.RateLimit) {
-		l.committed = false
-		l.last++
-		starts := &StoredStarts{Epoch: l.epoch, Tallies: p.starts.save(now, p.wallAtZero, p.cfg.RateLimit)}
-		l.under.operation = &QueueOperation{Number: l.last, Epoch: l.epoch, Starts: starts}
-		p.emit(Effect{Kind: Save, Session: p.session, Operation: l.under.operation})
+	if (idle || l.lastWasCommit) && p.rate.unsaved(now, p.cfg.RateLimit) {
+		l.lastWasCommit = false
+		l.lastNumber++
+		starts := &StoredStarts{Epoch: l.epoch, Tallies: p.rate.save(now, p.wallAtZero, p.cfg.RateLimit)}
+		l.underWay.operation = &QueueOperation{Number: l.lastNumber, Epoch: l.epoch, Starts: starts}
+		p.emit(Effect{Kind: Save, Session: p.session, Operation: l.underWay.operation})
 		return
 	}
 	if idle {
 		return
 	}
-	l.committed = true
+	l.lastWasCommit = true
 	n := 1
 	if p.cfg.Batches {
 		n = maxBatch
 	}
-	var c commit
+	var c write
 	if !l.full {
 		stores := n
-		if l.few > 0 {
-			stores = min(n, l.few)
+		if l.storeLimit > 0 {
+			stores = min(n, l.storeLimit)
 		}
 		c.stores, l.stores = split(l.stores, stores)
 	}
@@ -185,8 +185,8 @@ func (p *Producer) pumpLane(now time.Duration) {
 		p.fail(StageProtocol, ErrExhausted)
 		return
 	}
-	l.last++
-	o := &QueueOperation{Number: l.last, Epoch: l.epoch}
+	l.lastNumber++
+	o := &QueueOperation{Number: l.lastNumber, Epoch: l.epoch}
 	o.Stores, o.Accepts, o.Confirms = slices.Grow(o.Stores, len(c.stores)), slices.Grow(o.Accepts, len(c.accepts)), slices.Grow(o.Confirms, len(c.confirms))
 	for i, token := range c.stores {
 		h := p.handshakes.find(token)
@@ -208,7 +208,7 @@ func (p *Producer) pumpLane(now time.Duration) {
 	}
 	o.Results = p.results.byID(c.confirms)
 	c.operation = o
-	l.under = c
+	l.underWay = c
 	p.emit(Effect{Kind: Commit, Session: p.session, Operation: o})
 }
 
@@ -224,7 +224,7 @@ func split[T any](from []T, n int) (front, rest []T) {
 // 63). After an error that is neither a fence nor a conflict, the queue's content is unknown. The
 // controller then restarts under the random session fresh (rule 62).
 func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes []StoreOutcome, err error, fresh uint64) {
-	o := p.lane.under.operation
+	o := p.storage.underWay.operation
 	if p.stopped || session != p.session || o == nil || o.Number != number {
 		return
 	}
@@ -236,30 +236,30 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 		return
 	}
 	if errors.Is(err, ErrQueueFull) {
-		p.askAgain()
+		p.retrySmaller()
 		p.pump(now)
 		return
 	}
 	if err != nil || p.unclear(o, outcomes) {
-		p.reset(now, fresh)
+		p.restart(now, fresh)
 		return
 	}
-	c := p.lane.under
-	p.lane.under, p.lane.movedAt = commit{}, now
+	c := p.storage.underWay
+	p.storage.underWay, p.storage.movedAt = write{}, now
 	if o.Starts != nil {
-		p.starts.reservation.granted = true
+		p.rate.reservation.granted = true
 	}
-	if l := &p.lane; l.few > 0 && len(c.stores) > 0 {
-		if l.few *= 2; l.few > maxBatch {
-			l.few = 0
+	if l := &p.storage; l.storeLimit > 0 && len(c.stores) > 0 {
+		if l.storeLimit *= 2; l.storeLimit > maxBatch {
+			l.storeLimit = 0
 		}
 	}
 	for i, token := range c.stores {
-		p.stored(now, p.handshakes.find(token), &outcomes[i])
+		p.storeCommitted(now, p.handshakes.find(token), &outcomes[i])
 	}
 	p.committedAsOne(now, &c)
 	for _, a := range c.accepts {
-		p.acceptedJob(now, a)
+		p.acceptCommitted(now, a)
 	}
 	for _, j := range c.confirms {
 		p.confirmedJob(now, j)
@@ -270,19 +270,19 @@ func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes
 	p.pump(now)
 }
 
-// askAgain retries the commit that a full queue has refused, with half as many new jobs. If a single
+// retrySmaller retries the commit that a full queue has refused, with half as many new jobs. If a single
 // job was refused, the rest is tried without new jobs, because confirmations make room.
-func (p *Producer) askAgain() {
-	l := &p.lane
-	c := l.under
-	l.under = commit{}
-	l.few = max(1, len(c.stores)/2)
-	l.full, l.closed = len(c.stores) <= 1, len(c.stores) == 0
+func (p *Producer) retrySmaller() {
+	l := &p.storage
+	c := l.underWay
+	l.underWay = write{}
+	l.storeLimit = max(1, len(c.stores)/2)
+	l.full, l.blocked = len(c.stores) <= 1, len(c.stores) == 0
 	l.stores = append(c.stores, l.stores...)
 	l.accepts = append(c.accepts, l.accepts...)
 	l.confirms = append(c.confirms, l.confirms...)
 	for _, j := range c.saves {
-		p.unsaved(j)
+		p.markUnsaved(j)
 	}
 }
 
@@ -298,14 +298,14 @@ func (p *Producer) unclear(o *QueueOperation, outcomes []StoreOutcome) bool {
 	return false
 }
 
-// stored continues with what the queue returned, never with what was proposed (rules 12, 13).
-func (p *Producer) stored(now time.Duration, h *handshake, s *StoreOutcome) {
+// storeCommitted continues with what the queue returned, never with what was proposed (rules 12, 13).
+func (p *Producer) storeCommitted(now time.Duration, h *handshake, s *StoreOutcome) {
 	p.cursor = max(p.cursor, s.Sequence)
 	switch job := p.jobs.Get(h.id); {
 	case job != nil:
 		p.answer(h, job, true)
 	case s.Already: // and not held: it is done, whether or not it was accepted, and runs no more (rule 16, B1)
-		_, dropped := p.lane.dropped[h.id]
+		_, dropped := p.storage.dropped[h.id]
 		job = &Job{ID: h.id, StoreSequence: s.Sequence, dropped: dropped || s.Dropped}
 		p.setState(job, jobFinished)
 		p.answer(h, job, true)
@@ -328,11 +328,11 @@ func (p *Producer) accept(now time.Duration, h *handshake) {
 		if job.accepted {
 			p.admit(now, job)
 		}
-		p.repeat(a)
+		p.repeatConfirmation(a)
 		return
 	}
 	job.accepting = true
-	p.lane.accepts = append(p.lane.accepts, a)
+	p.storage.accepts = append(p.storage.accepts, a)
 	if p.cfg.Batches {
 		p.handshakes.complete(h)
 		p.admit(now, job)
@@ -341,19 +341,19 @@ func (p *Producer) accept(now time.Duration, h *handshake) {
 	h.state = accepting
 }
 
-// acceptedJob notes that the queue has stored an acceptance.
-func (p *Producer) acceptedJob(now time.Duration, a acceptance) {
+// acceptCommitted notes that the queue has stored an acceptance.
+func (p *Producer) acceptCommitted(now time.Duration, a acceptance) {
 	j := a.job
 	j.accepted, j.accepting = true, false
 	if h := p.handshakes.find(a.token); h != nil && h.state == accepting {
 		p.handshakes.complete(h)
 	}
 	p.admit(now, j)
-	p.repeat(a)
+	p.repeatConfirmation(a)
 }
 
-// repeat repeats the confirmation of a job that was done before it was submitted again (B9).
-func (p *Producer) repeat(a acceptance) {
+// repeatConfirmation repeats the confirmation of a job that was done before it was submitted again (B9).
+func (p *Producer) repeatConfirmation(a acceptance) {
 	if a.repeats {
 		p.tellConfirmed(a.job)
 	}
@@ -375,23 +375,23 @@ func (p *Producer) admit(now time.Duration, j *Job) {
 // confirmedJob finishes a job whose confirmation the queue has stored (B10).
 func (p *Producer) confirmedJob(now time.Duration, j *Job) {
 	if j.dropped && !p.cfg.Keeps {
-		p.lane.dropped[j.ID] = struct{}{}
+		p.storage.dropped[j.ID] = struct{}{}
 	}
-	p.done(now, j)
+	p.finish(now, j)
 }
 
 // Reload restarts the controller under the random session fresh, as a failed commit does. It has no effect unless
 // the controller has loaded its queue under that epoch.
 func (p *Producer) Reload(now time.Duration, epoch, fresh uint64) {
-	if !p.stopped && epoch != 0 && epoch == p.lane.epoch {
-		p.reset(now, fresh)
+	if !p.stopped && epoch != 0 && epoch == p.storage.epoch {
+		p.restart(now, fresh)
 	}
 }
 
-// reset restarts the controller. Every binding ends, and the queue is loaded again under a new epoch
+// restart restarts the controller. Every binding ends, and the queue is loaded again under a new epoch
 // (rule 62).
-func (p *Producer) reset(now time.Duration, session uint64) {
-	for _, b := range p.slots {
+func (p *Producer) restart(now time.Duration, session uint64) {
+	for _, b := range p.ordered {
 		if b != nil {
 			p.emit(Effect{Kind: Unbound, Peer: b.peer, Link: &b.link, Binding: b.id, Registration: &b.reg, Reason: ReasonProducer})
 		}
@@ -405,6 +405,6 @@ func (p *Producer) reset(now time.Duration, session uint64) {
 
 // QueueSettled reports whether no load or write is pending.
 func (p *Producer) QueueSettled() bool {
-	l := &p.lane
-	return !l.loading && l.under.operation == nil && len(l.stores)+len(l.accepts)+len(l.confirms)+len(l.saves) == 0
+	l := &p.storage
+	return !l.loading && l.underWay.operation == nil && len(l.stores)+len(l.accepts)+len(l.confirms)+len(l.saves) == 0
 }

@@ -11,11 +11,11 @@ type endedBinding struct {
 	binding    *binding
 	at         time.Duration
 	dispatched uint64
-	held       []heldJob
+	held       []lostAttempt
 }
 
-// heldJob is a job that an ended binding held.
-type heldJob struct {
+// lostAttempt is a job that an ended binding held.
+type lostAttempt struct {
 	sequence uint64
 	HeldAttempt
 }
@@ -36,7 +36,7 @@ func (p *Producer) lateControl(now time.Duration, from Peer, m *Control) {
 			kept = append(kept, h)
 			continue
 		}
-		p.late(now, from, e.binding, &o)
+		p.applyLate(now, from, e.binding, &o)
 	}
 	e.held = kept
 }
@@ -54,16 +54,16 @@ func (p *Producer) forgetEnded(now time.Duration) {
 // report it, and not if its binding ended for a violation (rule 49). An attempt under an earlier controller
 // of the same queue counts too (B15).
 func (p *Producer) Late(now time.Duration, from Peer, o *Outcome) {
-	p.late(now, from, p.byPeer[from], o)
+	p.applyLate(now, from, p.byPeer[from], o)
 }
 
-// late is Late. The binding is the worker's present or ended one, or nil.
-func (p *Producer) late(now time.Duration, from Peer, b *binding, o *Outcome) {
+// applyLate is Late. The binding is the worker's present or ended one, or nil.
+func (p *Producer) applyLate(now time.Duration, from Peer, b *binding, o *Outcome) {
 	j := p.jobs.Get(o.ID)
 	if p.stopped || j == nil || !o.of(j) || j.state == jobConfirming || j.state == jobStored || j.state == jobEnding {
 		return
 	}
-	if !p.outdated(from, o.Epoch) && (o.Session != p.session || !slices.Contains(j.readRuns().past, attempt{token: o.Token, peer: from})) {
+	if !p.fromEarlierEpoch(from, o.Epoch) && (o.Session != p.session || !slices.Contains(j.readRuns().openAttempts, openAttempt{token: o.Token, peer: from})) {
 		return
 	}
 	switch {
@@ -97,7 +97,7 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 	default:
 		p.rejected++
 		t := j.editRuns()
-		t.misses, t.waitsSince = keepLast(append(t.misses, miss{pod: b.pod.name, at: o.Ended})), 0
+		t.podFailures, t.waitsSince = keepLast(append(t.podFailures, podFailure{pod: b.pod.name, at: o.Ended})), 0
 		p.charge(o.Ended, b, j, x.Reason)
 		p.retry(o.Ended, j)
 	}
@@ -105,7 +105,7 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 		// The job may have run again since. The least new revision lets that outcome count too.
 		p.unlist(j)
 		j.runs.revision = o.Revision + 1
-		p.rejoin(now, j)
+		p.endDelay(now, j)
 	}
 	p.pump(now)
 }
@@ -118,8 +118,8 @@ func (p *Producer) confirmLate(now time.Duration, j *Job, result *Result) {
 	p.unlist(j)
 	if b := j.binding; b != nil {
 		b.take(j.sequence)
-		if b.occupied = b.occupied || b.runsEnded(); b.holds() == 0 {
-			b.emptied = now
+		if b.occupied = b.occupied || b.runsConfirmedJob(); b.holds() == 0 {
+			b.idleSince = now
 		}
 		p.index(b)
 		p.emit(Effect{Kind: Recall, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Sequence: j.sequence})

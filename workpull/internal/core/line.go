@@ -7,11 +7,11 @@ import (
 
 // line is a list of waiting jobs in which groups take turns. It has a sublist for each group.
 type line struct {
-	turns    stack[*sublist] // the sublists that have jobs and are not closed, the next on top
-	length   int             // jobs
-	open     int             // jobs in turns
-	sublists int             // that have jobs
-	inTurns  int             // sublists
+	turns   linkedList[*groupList] // the sublists that have jobs and are not closed, the next on top
+	length  int                    // jobs
+	open    int                    // jobs in turns
+	lists   int                    // that have jobs
+	inTurns int                    // sublists
 	readAhead
 }
 
@@ -34,7 +34,7 @@ func (l *line) upcoming(n int) iter.Seq[*Job] {
 		for s := l.turns.head; s != nil || len(later) > 0; {
 			var c cursor
 			if s != nil {
-				c, s = cursor{s.first(), n / s.sharers()}, s.beside.below
+				c, s = cursor{s.first(), n / s.sharers()}, s.node.next
 			} else {
 				c, later = later[0], later[1:]
 			}
@@ -56,52 +56,52 @@ func (l *line) upcoming(n int) iter.Seq[*Job] {
 
 // sharers is the number of groups that have their turns with this one. A group that can be full also
 // shares with those that are full now.
-func (s *sublist) sharers() int {
+func (s *groupList) sharers() int {
 	if s.group.limit > 0 {
-		return s.line.sublists
+		return s.line.lists
 	}
 	return s.line.inTurns
 }
 
-// sublist has the jobs of one group in one line.
-type sublist struct {
-	pool
+// groupList has the jobs of one group in one line.
+type groupList struct {
+	jobList
 	line     *line
 	group    *group
-	beside   neighbours[*sublist]
+	node     listNode[*groupList]
 	counted  int  // its length, as it is in the sums of the line
 	reserves bool // its jobs take places of their group while they wait
 	closed   bool // its group has no place for them
 	inTurns  bool
 
 	// The jobs before timely were short of time. It is the first job while passing is set. See overload.go.
-	timely  *Job
-	passing bool
+	firstInTime *Job
+	skipping    bool
 }
 
 // first returns the job that is next when the group has its turn.
-func (s *sublist) first() *Job {
-	if s.passing {
-		return s.timely
+func (s *groupList) first() *Job {
+	if s.skipping {
+		return s.firstInTime
 	}
 	return s.head
 }
 
-func (s *sublist) neighbours() *neighbours[*sublist] { return &s.beside }
+func (s *groupList) listNode() *listNode[*groupList] { return &s.node }
 
-func (s *sublist) pushBack(j *Job)  { s.pool.pushBack(j); s.changed() }
-func (s *sublist) pushFront(j *Job) { s.pool.pushFront(j); s.changed() }
+func (s *groupList) pushBack(j *Job)  { s.jobList.pushBack(j); s.changed() }
+func (s *groupList) pushFront(j *Job) { s.jobList.pushFront(j); s.changed() }
 
-func (s *sublist) remove(j *Job) {
-	if s.passing = false; j == s.timely {
-		s.timely = cmp.Or(j.next, j.prev)
+func (s *groupList) remove(j *Job) {
+	if s.skipping = false; j == s.firstInTime {
+		s.firstInTime = cmp.Or(j.next, j.prev)
 	}
-	s.pool.remove(j)
+	s.jobList.remove(j)
 	s.changed()
 }
 
 // changed updates the line and the group after the jobs have changed.
-func (s *sublist) changed() {
+func (s *groupList) changed() {
 	if s.group.limit > 0 {
 		s.group.index()
 	} else {
@@ -110,10 +110,10 @@ func (s *sublist) changed() {
 }
 
 // index updates the line's sums and turns.
-func (s *sublist) index() {
+func (s *groupList) index() {
 	l := s.line
 	if s.length > 0 != (s.counted > 0) {
-		l.sublists += sign(s.length > 0)
+		l.lists += sign(s.length > 0)
 	}
 	if s.inTurns {
 		l.open += s.length - s.counted
@@ -129,14 +129,14 @@ func (s *sublist) index() {
 }
 
 // endTurn moves the sublist behind the others.
-func (s *sublist) endTurn() {
-	if s.beside.below != nil {
+func (s *groupList) endTurn() {
+	if s.node.next != nil {
 		s.leaveTurns()
 		s.joinTurns()
 	}
 }
 
-func (s *sublist) joinTurns() {
+func (s *groupList) joinTurns() {
 	l := s.line
 	l.turns.put(s, false)
 	l.inTurns++
@@ -144,7 +144,7 @@ func (s *sublist) joinTurns() {
 	s.inTurns = true
 }
 
-func (s *sublist) leaveTurns() {
+func (s *groupList) leaveTurns() {
 	l := s.line
 	l.turns.remove(s)
 	l.inTurns--

@@ -11,9 +11,9 @@ import (
 // MaxExamined bounds the jobs that one call of List looks at.
 const MaxExamined = 1000
 
-// catalog has every held job in the order of store sequences, so that a list can continue anywhere.
+// sequenceIndex has every held job in the order of store sequences, so that a list can continue anywhere.
 // Finished jobs behind a held one stay until they are the majority, which makes removal constant work on average.
-type catalog struct {
+type sequenceIndex struct {
 	jobs     []*Job
 	finished int
 }
@@ -22,14 +22,14 @@ type catalog struct {
 func (p *Producer) hold(j *Job) {
 	p.jobs.Put(j)
 	p.book(j, 1)
-	p.records.count(j, !p.cfg.Pages, 1)
-	p.catalog.jobs = append(p.catalog.jobs, j)
+	p.memory.count(j, !p.cfg.Pages, 1)
+	p.bySequence.jobs = append(p.bySequence.jobs, j)
 }
 
 // release removes a job that has finished.
 func (p *Producer) release(j *Job) {
 	p.jobs.Delete(j.ID)
-	c := &p.catalog
+	c := &p.bySequence
 	for c.finished++; len(c.jobs) > 0 && c.jobs[0].state == jobFinished; c.finished-- {
 		c.jobs[0], c.jobs = nil, c.jobs[1:]
 	}
@@ -58,7 +58,7 @@ func (p *Producer) List(in Span, state job.State, prefix, group string, limit in
 	if state == "" && prefix == "" && group == "" {
 		ended = jobFinished
 	}
-	all := p.catalog.jobs
+	all := p.bySequence.jobs
 	first := sort.Search(len(all), func(i int) bool { return all[i].StoreSequence > in.After })
 	for i, j := range all[first:] {
 		if j.StoreSequence > in.Last {

@@ -31,13 +31,13 @@ func (p *Producer) setOptions(j *Job, options *job.Options) {
 	}
 	rest := *options
 	rest.RunAt = time.Time{}
-	shared := p.shared[rest.Group]
+	shared := p.sharedOptions[rest.Group]
 	if shared == nil || rest != *shared.Options {
 		shared = &Receipt{Options: new(rest)}
-		if p.shared == nil || len(p.shared) > MaxGroups {
-			p.shared = map[string]*Receipt{}
+		if p.sharedOptions == nil || len(p.sharedOptions) > MaxGroups {
+			p.sharedOptions = map[string]*Receipt{}
 		}
-		p.shared[rest.Group] = shared
+		p.sharedOptions[rest.Group] = shared
 	}
 	if j.loaded {
 		j.receipt, j.storedOrRunAt = shared, int64(wallTimeOf(options.RunAt))

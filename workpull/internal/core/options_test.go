@@ -64,13 +64,13 @@ func TestManyJobsWithOneTimeTakeSeveralTurns(t *testing.T) {
 	require.Equal(t, 1, p.scheduled.length)
 	require.Contains(t, p.Take(), Effect{Kind: SetAlarm})
 	p.AlarmDue(time.Second)
-	require.Equal(t, timedPerTurn+1, p.backlog())
+	require.Equal(t, timedPerTurn+1, p.length())
 	require.Equal(t, 2*time.Second, p.Alarm())
 
 	p.Verified(time.Second, "w", Registration{Producer: "jobs", Identity: "w"}, true, 1)
 	p.Control(2*time.Second, "w", &Control{Session: session1, Binding: 1, Number: 1, Kind: Request, RequestedUpTo: 1})
 	require.Equal(t, 1, p.demand)
-	require.Equal(t, 1, p.backlog(), "the expired job that is left is not dispatched")
+	require.Equal(t, 1, p.length(), "the expired job that is left is not dispatched")
 	p.AlarmDue(2 * time.Second)
 	require.Zero(t, p.jobs.Len())
 }

@@ -68,22 +68,22 @@ type outcomes struct {
 	list   []outcome
 	oldest int // its place in a full list
 
-	results, reasons sized
+	results, reasons sizedPlaces
 }
 
-// sized has the places of some outcomes in the list, the oldest first, and the sum of their sizes.
-type sized struct {
+// sizedPlaces has the places of some outcomes in the list, the oldest first, and the sum of their sizes.
+type sizedPlaces struct {
 	places []int
 	bytes  int
 }
 
-func (s *sized) add(place, bytes int) {
+func (s *sizedPlaces) add(place, bytes int) {
 	if bytes > 0 {
 		s.places, s.bytes = append(s.places, place), s.bytes+bytes
 	}
 }
 
-func (s *sized) removeOldest(bytes int) { s.places, s.bytes = s.places[1:], s.bytes-bytes }
+func (s *sizedPlaces) removeOldest(bytes int) { s.places, s.bytes = s.places[1:], s.bytes-bytes }
 
 func (o *outcomes) note(x outcome) {
 	place := len(o.list)
@@ -126,14 +126,14 @@ func (o *outcomes) trim(storedBefore time.Duration) {
 	}
 }
 
-// lasting reports whether the job is known beyond doubt to another session.
-func (o *outcome) lasting() bool { return o.Epoch != 0 && o.StoreSequence != 0 }
+// identifiable reports whether the job is known beyond doubt to another session.
+func (o *outcome) identifiable() bool { return o.Epoch != 0 && o.StoreSequence != 0 }
 
 // Unheard reports whether a job has ended since the producer was heard last. The next
 // controller gives it out again unless it learns the outcome from this worker.
 func (c *Consumer) Unheard() bool {
 	return slices.ContainsFunc(c.outcomes.list, func(o outcome) bool {
-		return !o.void && o.lasting() && o.at > c.heardAt
+		return !o.void && o.identifiable() && o.at > c.heardAt
 	})
 }
 
@@ -149,32 +149,32 @@ func (c *Consumer) repeatOutcomes(now time.Duration, adopted *HeldAttempt) {
 	for i := range c.outcomes.list {
 		o := &c.outcomes.list[(c.outcomes.oldest+i)%len(c.outcomes.list)]
 		switch {
-		case o.at < c.storedBefore(), o.Session != c.session && !o.lasting():
+		case o.at < c.storedBefore(), o.Session != c.session && !o.identifiable():
 			continue
 		case adopted != nil && adopted.is(o.Epoch, o.Token):
 			continue
 		}
 		o.at = now
-		c.tellLate(o)
+		c.sendLate(o)
 	}
 }
 
-// tellLate sends an outcome whose binding has ended.
-func (c *Consumer) tellLate(o *outcome) {
+// sendLate sends an outcome whose binding has ended.
+func (c *Consumer) sendLate(o *outcome) {
 	if !o.void {
 		c.emit(Effect{Kind: SendLate, Peer: c.producer, Outcome: new(o.Outcome)})
 	}
 }
 
-// disown forgets what a queue gave out that was replaced by a new one. Epochs of a queue
+// forgetReplacedQueue forgets what a queue gave out that was replaced by a new one. Epochs of a queue
 // only rise, so another session of the same epoch or a lower one has another queue. That
 // may hold other jobs under the same MessageIDs and store sequences.
-func (c *Consumer) disown(epoch uint64) {
+func (c *Consumer) forgetReplacedQueue(epoch uint64) {
 	if epoch == 0 {
 		return
 	}
 	if r := c.running; r != nil && r.session != c.session && r.delivery.Epoch >= epoch {
-		r.disowned = true
+		r.queueReplaced = true
 	}
 	for i := range c.outcomes.list {
 		if o := &c.outcomes.list[i]; o.Session != c.session && o.Epoch >= epoch {

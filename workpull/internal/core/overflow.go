@@ -51,12 +51,12 @@ func (p *Producer) watchChildren(now time.Duration) {
 		o.parents = map[admission.Kind]bool{}
 	}
 	o.open = starved
-	for _, b := range p.slots {
+	for _, b := range p.ordered {
 		if b == nil || b.held == 0 {
 			continue
 		}
 		j := b.first()
-		if starved && now-b.progressed >= overflowAfter {
+		if starved && now-b.progressedAt >= overflowAfter {
 			o.parents[j.kind()] = true
 		}
 		o.open = o.open || p.isParent(j)
@@ -67,9 +67,9 @@ func (p *Producer) watchChildren(now time.Duration) {
 // turns of parents, children get one dispatch in ten.
 func (p *Producer) childOr(now time.Duration, j *Job, b *binding) (*Job, *binding) {
 	o := &p.overflow
-	if o.children.open == 0 || j != nil && !p.isParent(j) && p.tokens%(lowerTurn+1) != 0 {
+	if o.children.open == 0 || j != nil && !p.isParent(j) && p.lastToken%(lowerTurn+1) != 0 {
 		return j, b
 	}
 	p.passOver(now, &o.children)
-	return o.children.head(), p.choose()
+	return o.children.head(), p.nextWorker()
 }

@@ -22,8 +22,8 @@ const (
 type overload struct {
 	kinds   [64]*runTimes
 	waiting [64]int // jobs of each kind
-	// tight is set if a job since the last tick had too little time to wait in a worker's buffer.
-	tight bool
+	// nearDeadline is set if a job since the last tick had too little time to wait in a worker's buffer.
+	nearDeadline bool
 }
 
 // runTimes describes the runs of one kind of job. A few long runs can take most of the time, so the longest one counts.
@@ -96,7 +96,7 @@ func (o *overload) need(now, lifetime time.Duration) time.Duration {
 		return 0
 	}
 	longest := max(t.longest, t.earlier)
-	return min(longest+longest/4+2*ahead, lifetime-lifetime/16)
+	return min(longest+longest/4+2*bufferedWork, lifetime-lifetime/16)
 }
 
 func (p *Producer) timeLeft(now time.Duration, j *Job) time.Duration {
@@ -111,10 +111,10 @@ func (p *Producer) shortOfTime(now time.Duration, j *Job) bool {
 // passOver gives the turn of a line to a job that has time to finish, if there is one. A group gives
 // its turn only to another job with a deadline, so a wrong estimate cannot starve it.
 func (p *Producer) passOver(now time.Duration, l *line) {
-	var short []*sublist
+	var short []*groupList
 	s := l.turns.head
-	for looked := 0; s != nil && looked < groupsPerTurn; s, looked = s.beside.below, looked+1 {
-		if !p.findTimely(now, s) {
+	for looked := 0; s != nil && looked < groupsPerTurn; s, looked = s.node.next, looked+1 {
+		if !p.findInTime(now, s) {
 			short = append(short, s)
 		} else if looked == 0 || s.first().deadline() != 0 {
 			l.turns.remove(s)
@@ -129,27 +129,27 @@ func (p *Producer) passOver(now time.Duration, l *line) {
 	}
 	if j := l.head(); j != nil && j.deadline() != 0 {
 		need := p.overload.need(now, p.lifetime(j))
-		p.overload.tight = p.overload.tight || need > 4*ahead && p.timeLeft(now, j) < 2*need
+		p.overload.nearDeadline = p.overload.nearDeadline || need > 4*bufferedWork && p.timeLeft(now, j) < 2*need
 	}
 }
 
-// findTimely makes a group's first job one that has time to finish, or else its newest. It reports which.
-func (p *Producer) findTimely(now time.Duration, s *sublist) bool {
-	if s.passing = false; !p.shortOfTime(now, s.first()) {
+// findInTime makes a group's first job one that has time to finish, or else its newest. It reports which.
+func (p *Producer) findInTime(now time.Duration, s *groupList) bool {
+	if s.skipping = false; !p.shortOfTime(now, s.first()) {
 		return true
 	}
-	if s.timely == nil {
-		s.timely = s.first()
+	if s.firstInTime == nil {
+		s.firstInTime = s.first()
 	}
-	s.passing = true
+	s.skipping = true
 	for range passedPerTurn {
-		if !p.shortOfTime(now, s.timely) {
+		if !p.shortOfTime(now, s.firstInTime) {
 			return true
 		}
-		if s.timely.next == nil {
+		if s.firstInTime.next == nil {
 			break
 		}
-		s.timely = s.timely.next
+		s.firstInTime = s.firstInTime.next
 	}
 	return false
 }

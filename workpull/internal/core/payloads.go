@@ -11,15 +11,15 @@ func (p *Payload) weight() int { return payloadOverhead + len(p.Value) }
 // resident is a job's payload while it is in memory.
 type resident struct {
 	Payload
-	job    *Job
-	beside neighbours[*resident]
+	job  *Job
+	node listNode[*resident]
 }
 
-func (r *resident) neighbours() *neighbours[*resident] { return &r.beside }
+func (r *resident) listNode() *listNode[*resident] { return &r.node }
 
 // residents is a list of payloads, the oldest first.
 type residents struct {
-	stack[*resident]
+	linkedList[*resident]
 	bytes int
 }
 

@@ -16,7 +16,7 @@ type pod struct {
 	probation int           // its next confirmations that are no evidence
 	failures  int           // since its last confirmation; unlike the streak, they are never too old
 	worked    bool          // it has confirmed a job
-	blame
+	failureStreak
 }
 
 // podMemory is how long a pod's failures count after the last one. It is longer than the longest
@@ -42,8 +42,8 @@ func (p *Producer) joinPod(b *binding) {
 	b.pod.bindings = append(b.pod.bindings, b)
 }
 
-// partPod removes a binding that has ended from its pod.
-func (p *Producer) partPod(b *binding) {
+// leavePod removes a binding that has ended from its pod.
+func (p *Producer) leavePod(b *binding) {
 	b.pod.bindings = slices.DeleteFunc(b.pod.bindings, func(o *binding) bool { return o == b })
 }
 
@@ -84,7 +84,7 @@ func (p *Producer) SetUnready(now time.Duration, pods []string) {
 	for _, name := range pods {
 		p.unready[name] = true
 	}
-	for _, b := range p.slots {
+	for _, b := range p.ordered {
 		if b != nil && b.unready != p.unready[b.pod.name] {
 			b.unready = !b.unready
 			p.setRank(b.process, b.weight())

@@ -1,15 +1,15 @@
 package core
 
-// pool is the list of waiting jobs, oldest first. Every operation is constant
+// jobList is the list of waiting jobs, oldest first. Every operation is constant
 // time; a job is in at most one pool.
-type pool struct {
+type jobList struct {
 	head, tail *Job
 	length     int
 	// returned is the job that was requeued last, while it is in the list.
 	returned *Job
 }
 
-func (l *pool) pushBack(j *Job) {
+func (l *jobList) pushBack(j *Job) {
 	j.prev, j.next = l.tail, nil
 	if l.tail == nil {
 		l.head = j
@@ -26,7 +26,7 @@ const maxPassed = 1024
 // pushFront puts a returned job at the head, but behind the older jobs there (rule 47). The search
 // begins at the job that returned before it, which is usually its neighbour. So jobs keep their
 // order, unless they return more than maxPassed apart.
-func (l *pool) pushFront(j *Job) {
+func (l *jobList) pushFront(j *Job) {
 	j.prev, j.next = nil, l.head
 	if r := l.returned; r != nil {
 		j.prev, j.next = r.prev, r
@@ -54,7 +54,7 @@ func (l *pool) pushFront(j *Job) {
 	l.length++
 }
 
-func (l *pool) remove(j *Job) {
+func (l *jobList) remove(j *Job) {
 	if j.prev == nil {
 		l.head = j.next
 	} else {
@@ -72,24 +72,24 @@ func (l *pool) remove(j *Job) {
 	l.length--
 }
 
-// delayed is a heap of jobs that wait for their backoff, soonest first.
-type delayed []*Job
+// delayHeap is a heap of jobs that wait for their backoff, soonest first.
+type delayHeap []*Job
 
-func (h delayed) Len() int           { return len(h) }
-func (h delayed) Less(i, j int) bool { return h[i].runs.due < h[j].runs.due }
-func (h delayed) Swap(i, j int) {
+func (h delayHeap) Len() int           { return len(h) }
+func (h delayHeap) Less(i, j int) bool { return h[i].runs.due < h[j].runs.due }
+func (h delayHeap) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
 	h[i].runs.heapIndex, h[j].runs.heapIndex = i, j
 }
 
 // Push and Pop implement heap.Interface.
-func (h *delayed) Push(x any) {
+func (h *delayHeap) Push(x any) {
 	j := x.(*Job)
 	j.runs.heapIndex = len(*h)
 	*h = append(*h, j)
 }
 
-func (h *delayed) Pop() any {
+func (h *delayHeap) Pop() any {
 	old := *h
 	j := old[len(old)-1]
 	old[len(old)-1] = nil

@@ -48,14 +48,14 @@ func (j *Job) priority() int {
 	return normalLine
 }
 
-// preferred counts the dispatches by which a lower priority earns its turn.
-type preferred struct {
+// priorityTurns counts the dispatches by which a lower priority earns its turn.
+type priorityTurns struct {
 	higher int // since a lower line had a turn
 	normal int // such turns since the low line had one
 }
 
 // lowerHadTurn counts a dispatch that passed a higher line.
-func (n *preferred) lowerHadTurn(priority int) {
+func (n *priorityTurns) lowerHadTurn(priority int) {
 	if n.higher, n.normal = 0, n.normal+1; priority == lowLine {
 		n.normal = 0
 	}
@@ -68,7 +68,7 @@ func (p *Producer) heads() (highest, lower *Job) {
 		case j == nil:
 		case highest == nil:
 			highest = j
-		case lower == nil || p.preferred.normal >= lowerTurn:
+		case lower == nil || p.turns.normal >= lowerTurn:
 			lower = j
 		}
 	}
@@ -79,7 +79,7 @@ func (p *Producer) heads() (highest, lower *Job) {
 // passed over only if all its jobs wait for another pod.
 func (p *Producer) next(now time.Duration) (*Job, *binding) {
 	if n := &p.ages.byPriority; n[highLine]+n[lowLine] == 0 { // the usual case, kept fast
-		p.preferred = preferred{}
+		p.turns = priorityTurns{}
 		return p.match(now, normalLine)
 	}
 	first, lower := p.heads()
@@ -88,19 +88,19 @@ func (p *Producer) next(now time.Duration) (*Job, *binding) {
 		return nil, nil
 	case lower == nil:
 		if p.groups.blocked == 0 { // else a full group may have lower jobs
-			p.preferred.higher = 0
+			p.turns.higher = 0
 		}
 		return p.match(now, first.priority())
-	case p.preferred.higher >= lowerTurn:
+	case p.turns.higher >= lowerTurn:
 		first = lower
 	}
 	for _, priority := range [...]int{first.priority(), highLine, normalLine, lowLine} {
 		j, b := p.match(now, priority)
 		switch {
 		case b != nil && priority == lower.priority():
-			p.preferred.lowerHadTurn(priority)
+			p.turns.lowerHadTurn(priority)
 		case b != nil:
-			p.preferred.higher++
+			p.turns.higher++
 		case p.waiting[priority].open == 0:
 			continue
 		}
@@ -109,24 +109,24 @@ func (p *Producer) next(now time.Duration) (*Job, *binding) {
 	return nil, nil
 }
 
-// ordered reports whether the producer has to choose each job at the moment of its start.
-func (p *Producer) ordered() bool {
+// choosesEachStart reports whether the producer has to choose each job at the moment of its start.
+func (p *Producer) choosesEachStart() bool {
 	n := &p.ages.byPriority
 	return max(n[highLine], n[normalLine], n[lowLine]) < n[highLine]+n[normalLine]+n[lowLine] ||
-		p.rateLimited() || p.overload.tight || p.overflow.children.length > 0 || len(p.groups.byName) > 0 && p.backlog() > p.groups.none.waiting
+		p.rateLimited() || p.overload.nearDeadline || p.overflow.children.length > 0 || len(p.groups.byName) > 0 && p.length() > p.groups.none.waiting
 }
 
 // stopBuffering recalls all buffered jobs when ordered becomes true.
 func (p *Producer) stopBuffering(now time.Duration) {
-	if p.unbuffered > 0 || !p.ordered() {
+	if p.unbuffered > 0 || !p.choosesEachStart() {
 		return
 	}
 	p.unbuffered = 1
-	for _, b := range p.slots {
+	for _, b := range p.ordered {
 		if b != nil {
 			p.unbuffered += unbufferedRounds * (1 + b.held)
-			for b.loaded() {
-				p.takeBack(now, b)
+			for b.hasRecallable() {
+				p.recallBuffered(now, b)
 			}
 		}
 	}
@@ -134,7 +134,7 @@ func (p *Producer) stopBuffering(now time.Duration) {
 
 // countUnbuffered counts a dispatch. Buffering begins again when the count is used up and ordered is false.
 func (p *Producer) countUnbuffered() {
-	if p.unbuffered > 1 || p.unbuffered == 1 && !p.ordered() {
+	if p.unbuffered > 1 || p.unbuffered == 1 && !p.choosesEachStart() {
 		p.unbuffered--
 	}
 }

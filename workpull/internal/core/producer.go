@@ -109,42 +109,42 @@ type Producer struct {
 	illegal    illegalChanges
 
 	handshakes handshakes
-	lane       lane
+	storage    storage
 	cursor     uint64 // last store sequence
 
-	jobs       idindex.Index[*Job] // every job held, by MessageID
-	waiting    lines
-	retries    lines // reached the head of waiting when only pods that had failed them were free
-	loaded     lines // loaded jobs, until the time settled (B15)
-	settled    time.Duration
-	catalog    catalog
-	history    *History // nil if nothing is remembered
-	records    records
-	payloads   payloads
-	fetch      fetch
-	sending    sending
-	lost       []*Job // that wait to be sent again, if their flag says so
-	results    unstored
-	solos      line          // suspects: each goes to a process that holds nothing else (B3)
-	solosSince time.Duration // since when they wait for an empty process
-	patience   time.Duration // how long a process may take to run empty for them
-	delayed    delayed
-	dead       pool
+	jobs          idindex.Index[*Job] // every job held, by MessageID
+	waiting       lines
+	retries       lines // reached the head of waiting when only pods that had failed them were free
+	loaded        lines // loaded jobs, until the time settled (B15)
+	holdBackUntil time.Duration
+	bySequence    sequenceIndex
+	history       *History // nil if nothing is remembered
+	memory        memoryEstimate
+	payloads      payloads
+	fetch         fetch
+	sending       sending
+	resends       []*Job // that wait to be sent again, if their flag says so
+	results       pendingResults
+	isolated      line          // suspects: each goes to a process that holds nothing else (B3)
+	isolatedSince time.Duration // since when they wait for an empty process
+	emptyTimeout  time.Duration // how long a process may take to run empty for them
+	delayed       delayHeap
+	dead          jobList
 
-	shared     map[string]*Receipt // by group: has the options of the last job that had any
-	scheduled  timetable
-	booked     booked
-	deadlines  deadlines
-	overload   overload
-	alarm      time.Duration // 0 is none
-	expiring   bool          // expired jobs were left for a later turn, so no job is dispatched
-	preferred  preferred
-	unbuffered int // dispatches that are left until workers buffer jobs again
+	sharedOptions map[string]*Receipt // by group: has the options of the last job that had any
+	scheduled     timetable
+	withRunAt     runAtUsage
+	deadlines     deadlines
+	overload      overload
+	alarm         time.Duration // 0 is none
+	expiring      bool          // expired jobs were left for a later turn, so no job is dispatched
+	turns         priorityTurns
+	unbuffered    int // dispatches that are left until workers buffer jobs again
 
 	admissions  admissions
 	overflow    overflow
 	groups      groups
-	starts      starts
+	rate        rateLimiter
 	atRateLimit bool // at the last pump
 
 	declinedInARow int // see Snapshot
@@ -161,24 +161,24 @@ type Producer struct {
 	pods       map[string]*pod     // by name
 	unready    map[string]bool     // names of pods
 	verifying  map[Peer]struct{}
-	early      early // verified before the queue was loaded (B15)
-	successors map[uint64]successor
+	parked     parkedRegistrations // verified before the queue was loaded (B15)
+	successors map[uint64]pendingRegistration
 	ended      map[uint64]*endedBinding
 
-	slots []*binding // in registration order, nil where one ended
-	sets
-	unused     unused
-	retired    retired
-	turn       int  // slot to look at next (rule 42)
-	recallTurn int  // slot to look at next, for a worker that is stuck
-	recallSet  bool // RecallDue is on its way
-	reserved   int  // processes that run empty for a suspect
-	demand     int  // free demand of all bindings
-	usable     int  // bindings for which a retry may wait
-	tokens     uint64
+	ordered []*binding // in registration order, nil where one ended
+	positionSets
+	idle           idleRanking
+	retired        retirements
+	nextPosition   int  // slot to look at next (rule 42)
+	nextStuckCheck int  // slot to look at next, for a worker that is stuck
+	recallTimerSet bool // RecallDue is on its way
+	emptyingCount  int  // processes that run empty for a suspect
+	demand         int  // free demand of all bindings
+	usable         int  // bindings for which a retry may wait
+	lastToken      uint64
 
-	lastTick time.Duration
-	paused   time.Duration // time for which ticks came late: leases stood still
+	lastTick   time.Duration
+	leasePause time.Duration // time for which ticks came late: leases stood still
 
 	accepted, confirmed, requeued, rejected, snoozed, recalled, adopted uint64
 	arrived, arrivedBlocked                                             uint64
@@ -187,9 +187,9 @@ type Producer struct {
 	worked                                                              time.Duration // the sum of these times
 }
 
-// successor is a verified registration that waits for a probe of the binding
+// pendingRegistration is a verified registration that waits for a probe of the binding
 // that holds its identity at another address (B14).
-type successor struct {
+type pendingRegistration struct {
 	peer    Peer
 	reg     Registration
 	binding uint64
@@ -258,41 +258,41 @@ func NewProducer(cfg ProducerConfig) (*Producer, error) {
 // Start begins an incarnation under a new session. It discards all jobs and bindings, and earlier
 // timers become stale (rule 2). If queue is nil, a durable controller loads it first (rules 55, 56).
 func (p *Producer) Start(now time.Duration, session uint64, queue *LoadedQueue) {
-	own := p.lane.epoch
-	if p.lane.loading {
-		own = p.lane.own
+	own := p.storage.epoch
+	if p.storage.loading {
+		own = p.storage.ownEpoch
 	}
 	*p = Producer{
 		Local: p.Local, cfg: p.cfg, out: p.out[:0], taken: p.taken,
-		session:      session,
-		generation:   p.generation + 1,
-		bindings:     map[uint64]*binding{},
-		byPeer:       map[Peer]*binding{},
-		byIdentity:   map[string]*binding{},
-		processes:    map[string]*process{},
-		pods:         map[string]*pod{},
-		verifying:    map[Peer]struct{}{},
-		successors:   map[uint64]successor{},
-		ended:        map[uint64]*endedBinding{},
-		retired:      retired{workers: map[string]bool{}, pods: map[string]bool{}},
-		results:      unstored{of: map[*Job]*Result{}},
-		lastTick:     now,
-		solosSince:   now,
-		patience:     firstPatience,
-		history:      p.sessionHistory(),
-		lastCanceled: NewHistory(maxCanceled, 0),
-		starts:       p.starts.forNextSession(),
-		payloads:     payloads{cached: p.cfg.Pages},
-		sending:      p.sending,
+		session:       session,
+		generation:    p.generation + 1,
+		bindings:      map[uint64]*binding{},
+		byPeer:        map[Peer]*binding{},
+		byIdentity:    map[string]*binding{},
+		processes:     map[string]*process{},
+		pods:          map[string]*pod{},
+		verifying:     map[Peer]struct{}{},
+		successors:    map[uint64]pendingRegistration{},
+		ended:         map[uint64]*endedBinding{},
+		retired:       retirements{workers: map[string]bool{}, pods: map[string]bool{}},
+		results:       pendingResults{of: map[*Job]*Result{}},
+		lastTick:      now,
+		isolatedSince: now,
+		emptyTimeout:  firstEmptyTimeout,
+		history:       p.sessionHistory(),
+		lastCanceled:  NewHistory(maxCanceled, 0),
+		rate:          p.rate.forNextSession(),
+		payloads:      payloads{cached: p.cfg.Pages},
+		sending:       p.sending,
 	}
 	p.groups.start(&p.cfg)
 	if p.cfg.Durable {
-		p.lane = lane{durable: true, own: own, dropped: map[string]struct{}{}}
+		p.storage = storage{durable: true, ownEpoch: own, dropped: map[string]struct{}{}}
 		if queue == nil {
 			p.load()
 			return
 		}
-		p.takeOver(now, &queue.State, queue.Epoch)
+		p.holdLoaded(now, &queue.State, queue.Epoch)
 	} else {
 		p.startAdmissions()
 	}
@@ -303,7 +303,7 @@ func (p *Producer) Start(now time.Duration, session uint64, queue *LoadedQueue) 
 func (p *Producer) Session() uint64 { return p.session }
 
 // Epoch of the queue, 0 without one.
-func (p *Producer) Epoch() uint64 { return p.lane.epoch }
+func (p *Producer) Epoch() uint64 { return p.storage.epoch }
 
 // Generation is that of the timer; it rises with each Start (rule 18).
 func (p *Producer) Generation() uint64 { return p.generation }
@@ -334,10 +334,10 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		return
 	}
 	if late := now - p.lastTick - p.cfg.RetryInterval; late > 0 {
-		p.paused += late // B5: the controller's pause uses up no lease
+		p.leasePause += late // B5: the controller's pause uses up no lease
 	}
 	p.lastTick = now
-	p.lane.full, p.lane.closed, p.overload.tight = false, false, false
+	p.storage.full, p.storage.blocked, p.overload.nearDeadline = false, false, false
 	p.watchStall(now)
 	p.retellAll(now)
 	p.forgetEnded(now)
@@ -346,9 +346,9 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		p.history.expire(p.Origin.Add(now))
 	}
 	p.forgetPods(now)
-	p.settle(now)
+	p.endHoldBack(now)
 	p.requeueDue(now)
-	for _, b := range p.slots {
+	for _, b := range p.ordered {
 		if b == nil {
 			continue
 		}
@@ -364,12 +364,12 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 		}
 		p.expireRecalls(now, b)
 		p.repeatCancels(b)
-		p.expireBlame(now, b.pod)
+		p.expirePause(now, b.pod)
 		if b.retired || b.pod.paused() || p.unbuffered > 0 {
-			p.takeBack(now, b)
+			p.recallBuffered(now, b)
 		}
-		p.acquit(now, b)
-		if b.starting && now-b.progressed >= StartPatience {
+		p.endIsolation(now, b)
+		if b.starting && now-b.progressedAt >= StartReportTimeout {
 			p.countStart(b)
 			b.process.demote()
 		}
@@ -377,27 +377,27 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	for i := range p.retries {
 		p.rotate(now, &p.retries[i])
 	}
-	p.rotate(now, &p.solos)
+	p.rotate(now, &p.isolated)
 	p.makeRoom(now)
 	p.watchChildren(now)
-	if p.backlog() == 0 {
+	if p.length() == 0 {
 		clear(p.overload.waiting[:])
 	}
 	p.pump(now)
 }
 
 // leaseClock returns the time without the pauses of the controller's own process.
-func (p *Producer) leaseClock(now time.Duration) time.Duration { return now - p.paused }
+func (p *Producer) leaseClock(now time.Duration) time.Duration { return now - p.leasePause }
 
 // pump dispatches jobs, and then asks for more (rules 4, 51).
 func (p *Producer) pump(now time.Duration) {
-	if p.stopped || p.lane.loading {
+	if p.stopped || p.storage.loading {
 		return
 	}
 	if p.scheduled.length+p.deadlines.Len() > 0 || p.expiring {
 		p.followClock(now)
 	}
-	p.starts.reservation.wanted = false // until a job asks again
+	p.rate.reservation.wanted = false // until a job asks again
 	p.invite()
 	if !p.resultsFull() && !p.expiring {
 		p.dispatch(now)
@@ -410,34 +410,34 @@ func (p *Producer) pump(now time.Duration) {
 	}
 	p.tellGate()
 	p.openCredits()
-	p.page()
-	p.pumpLane(now)
+	p.prefetch()
+	p.writeNext(now)
 	p.considerRecall(now)
 }
 
-// sets index the bindings by their state.
-type sets struct {
-	eligible slotSet // free demand, and holds no more than it should
-	idle     slotSet // free demand, holds nothing, and nothing is recalled for it
-	fresh    slotSet // holds a buffered job that might be recalled
-	stuck    slotSet // holds one behind a job that does not progress
+// positionSets index the bindings by their state.
+type positionSets struct {
+	eligible      positionSet // free demand, and holds no more than it should
+	recallTargets positionSet // free demand, holds nothing, and nothing is recalled for it
+	buffering     positionSet // holds a buffered job that might be recalled
+	stuck         positionSet // holds one behind a job that does not progress
 
 	// Sets of processes, each by the slot of its first binding.
-	quiet    slotSet // holds no job, and some binding has free demand
-	emptying slotSet // runs empty for a suspect
+	emptyProcesses positionSet // holds no job, and some binding has free demand
+	emptying       positionSet // runs empty for a suspect
 }
 
 // index brings the sums and the sets up to date after b changed. Where that opens or
 // closes its process, the other slots there change with it.
 func (p *Producer) index(b *binding) {
 	if b.held == 0 || b.ended {
-		b.alone = false
+		b.runsIsolated = false
 	}
 	if b.starting && (b.held == 0 || b.started >= b.dispatched) {
 		p.countStart(b)
 	}
 	p.countUsable(b)
-	if p.count(b) {
+	if p.countInProcess(b) {
 		for _, o := range b.process.bindings {
 			p.indexBinding(o)
 		}
@@ -449,16 +449,16 @@ func (p *Producer) index(b *binding) {
 
 // indexBinding brings the sets of bindings up to date, and the sums of free demand.
 func (p *Producer) indexBinding(b *binding) {
-	free := b.free()
-	if free > 0 != (b.counted > 0) {
-		b.process.able += sign(free > 0)
+	free := b.freeDemand()
+	if free > 0 != (b.countedDemand > 0) {
+		b.process.withDemand += sign(free > 0)
 	}
-	p.demand += free - b.counted
-	b.counted = free
-	p.eligible.put(b.slot, free > 0 && b.hasRoom(p.Budget.Slot))
-	b.process.indexUnused(b, free > 0 && b.held == 0)
-	p.idle.put(b.slot, free > 0 && b.held == 0 && !b.expecting)
-	loaded := b.loaded()
-	p.fresh.put(b.slot, loaded && !b.stuck)
-	p.stuck.put(b.slot, loaded && b.stuck)
+	p.demand += free - b.countedDemand
+	b.countedDemand = free
+	p.eligible.put(b.position, free > 0 && b.hasRoom(p.Budget.Slot))
+	b.process.indexIdle(b, free > 0 && b.held == 0)
+	p.recallTargets.put(b.position, free > 0 && b.held == 0 && !b.awaitsRecalled)
+	loaded := b.hasRecallable()
+	p.buffering.put(b.position, loaded && !b.stuck)
+	p.stuck.put(b.position, loaded && b.stuck)
 }

@@ -58,7 +58,7 @@ func (l RateLimit) reservedAtOnce() int {
 }
 
 // reserved reports whether the stored count covers one more start. Otherwise it asks for a reservation.
-func (s *starts) reserved(now time.Duration, limit RateLimit) bool {
+func (s *rateLimiter) reserved(now time.Duration, limit RateLimit) bool {
 	if !s.stored || limit.Jobs == 0 {
 		return true
 	}
@@ -70,14 +70,14 @@ func (s *starts) reserved(now time.Duration, limit RateLimit) bool {
 }
 
 // unsaved reports whether a job waits for a reservation, the last one has ended partly unused, or the limit has changed.
-func (s *starts) unsaved(now time.Duration, limit RateLimit) bool {
+func (s *rateLimiter) unsaved(now time.Duration, limit RateLimit) bool {
 	r := &s.reservation
 	return s.stored && limit.Jobs > 0 && (r.wanted || now > r.until && r.used < r.jobs || r.limit != limit && s.own() > 0)
 }
 
 // save returns the tallies that the queue shall store. They include a new reservation if a job waits for one.
 // The caller grants it when they are stored.
-func (s *starts) save(now time.Duration, wallAtZero wallTime, limit RateLimit) []Tally {
+func (s *rateLimiter) save(now time.Duration, wallAtZero wallTime, limit RateLimit) []Tally {
 	next := reservation{limit: limit, until: now + reservationTime}
 	if s.reservation.wanted {
 		next.jobs = limit.reservedAtOnce()
@@ -99,7 +99,7 @@ func (s *starts) save(now time.Duration, wallAtZero wallTime, limit RateLimit) [
 		all, times = append(all, Tally{n, times[n-1], limit.Interval}), times[n:]
 	}
 	if open := s.reported + s.unreported + next.jobs; open > 0 {
-		all = append(all, Tally{open, next.until + StartPatience, limit.Interval})
+		all = append(all, Tally{open, next.until + StartReportTimeout, limit.Interval})
 	}
 	slices.SortFunc(all, func(a, b Tally) int { return cmp.Or(cmp.Compare(a.Interval, b.Interval), cmp.Compare(a.At, b.At)) })
 	merged := all[:0]

@@ -11,7 +11,7 @@ const day = 24 * time.Hour
 
 // quota runs the starts of a controller against a queue that stores each write at once.
 type quota struct {
-	starts
+	rateLimiter
 	now    time.Duration
 	limit  RateLimit
 	queue  StoredStarts
@@ -26,7 +26,7 @@ func newQuota(limit RateLimit) *quota {
 
 // kill continues with a new controller.
 func (q *quota) kill() {
-	q.starts = starts{}
+	q.rateLimiter = rateLimiter{}
 	q.takeOver(q.now, q.limit, &q.queue, q.queue.Epoch+1, 0)
 }
 

@@ -19,13 +19,13 @@ const recallTimeout = time.Second
 // considerRecall recalls jobs for idle workers. While a worker is idle or jobs wait, it asks for
 // RecallDue if a worker with buffered jobs may become stuck.
 func (p *Producer) considerRecall(now time.Duration) {
-	if p.suspectNext(now) || p.waiting.open() == 0 && p.idle.empty() {
+	if p.isolatedJobIsNext(now) || p.waiting.open() == 0 && p.recallTargets.empty() {
 		return
 	}
-	if !p.recallSet && !p.fresh.empty() && len(p.bindings) > 1 {
+	if !p.recallTimerSet && !p.buffering.empty() && len(p.bindings) > 1 {
 		p.findStuck(now)
-		if !p.fresh.empty() {
-			p.recallSet = true
+		if !p.buffering.empty() {
+			p.recallTimerSet = true
 			p.emit(Effect{Kind: SetRecall})
 		}
 	}
@@ -33,8 +33,8 @@ func (p *Producer) considerRecall(now time.Duration) {
 		return
 	}
 	for looked, slot := 0, 0; looked < recallsPerTurn && !p.stuck.empty(); looked++ {
-		next, ok := p.idle.seek(slot)
-		if !ok || !p.recallOldest(now, p.slots[next], math.MaxUint64, 0) {
+		next, ok := p.recallTargets.seek(slot)
+		if !ok || !p.recallOldest(now, p.ordered[next], math.MaxUint64, 0) {
 			return
 		}
 		slot = next + 1
@@ -43,16 +43,16 @@ func (p *Producer) considerRecall(now time.Duration) {
 
 // RecallDue looks once more for workers that are stuck.
 func (p *Producer) RecallDue(now time.Duration) {
-	p.recallSet = false
+	p.recallTimerSet = false
 	if !p.stopped {
 		p.considerRecall(now)
 	}
 }
 
-// patience is how long a worker may show no progress until it counts as stuck. A worker with short jobs confirms
+// stuckAfter is how long a worker may show no progress until it counts as stuck. A worker with short jobs confirms
 // many in one message, so it is silent for FlushDelay, and for longer on a busy machine.
-func (b *binding) patience() time.Duration {
-	if b.service > 0 && b.service < FlushDelay {
+func (b *binding) stuckAfter() time.Duration {
+	if b.serviceTime > 0 && b.serviceTime < FlushDelay {
 		return 4 * FlushDelay
 	}
 	return RecallDelay
@@ -61,12 +61,12 @@ func (b *binding) patience() time.Duration {
 // findStuck finds the workers that have shown no progress for too long.
 func (p *Producer) findStuck(now time.Duration) {
 	for range recallsPerTurn {
-		slot, ok := p.fresh.next(p.recallTurn)
+		slot, ok := p.buffering.next(p.nextStuckCheck)
 		if !ok {
 			break
 		}
-		p.recallTurn = slot + 1
-		if b := p.slots[slot]; now-b.progressed >= b.patience() {
+		p.nextStuckCheck = slot + 1
+		if b := p.ordered[slot]; now-b.progressedAt >= b.stuckAfter() {
 			b.stuck = true
 			p.index(b)
 		}
@@ -76,7 +76,7 @@ func (p *Producer) findStuck(now time.Duration) {
 // recallOlder recalls a job that is older than the one just dispatched, if it is buffered behind a job
 // that is unusually slow for its worker. It goes to the head of the backlog.
 func (p *Producer) recallOlder(now time.Duration, than uint64) {
-	if !p.stuck.empty() && !p.suspectNext(now) {
+	if !p.stuck.empty() && !p.isolatedJobIsNext(now) {
 		p.recallOldest(now, nil, than, 2)
 	}
 }
@@ -90,10 +90,10 @@ func (p *Producer) recallOldest(now time.Duration, target *binding, below uint64
 	looked := 0
 	for slot, ok := p.stuck.seek(0); ok && looked < recallsPerTurn; slot, ok = p.stuck.seek(slot + 1) {
 		looked++
-		b := p.slots[slot]
+		b := p.ordered[slot]
 		if s := b.recallable(); s == 0 {
 			p.index(b)
-		} else if j := b.job(s); j.StoreSequence < below && now-b.progressed >= times*b.service && !b.transit.underWay(s) {
+		} else if j := b.job(s); j.StoreSequence < below && now-b.progressedAt >= times*b.serviceTime && !b.transit.underWay(s) {
 			from, sequence, below = b, s, j.StoreSequence
 		}
 	}
@@ -105,7 +105,7 @@ func (p *Producer) recallOldest(now time.Duration, target *binding, below uint64
 	r := recall{sequence: sequence, at: now}
 	if target != nil {
 		r.target = target.id
-		p.expect(target, true)
+		p.awaitRecalled(target, true)
 	}
 	from.recalls = append(from.recalls, r)
 	p.sendRecall(from, sequence)
@@ -116,18 +116,18 @@ func (p *Producer) sendRecall(b *binding, sequence uint64) {
 	p.emit(Effect{Kind: Recall, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id, Sequence: sequence})
 }
 
-// suspectNext reports whether an empty process is free for the next suspect, whose payload
+// isolatedJobIsNext reports whether an empty process is free for the next suspect, whose payload
 // is still being fetched. Nothing is recalled for workers meanwhile, since it could go there.
-func (p *Producer) suspectNext(now time.Duration) bool {
-	return p.solos.open > 0 && p.roomFor(now, p.solos.head()) != nil
+func (p *Producer) isolatedJobIsNext(now time.Duration) bool {
+	return p.isolated.open > 0 && p.emptyProcessFor(now, p.isolated.head()) != nil
 }
 
-// takeBack recalls the jobs that a worker has not started, because it is retired or paused,
+// recallBuffered recalls the jobs that a worker has not started, because it is retired or paused,
 // its process runs empty, or workers must not buffer. The last one is recalled first, so that the worker starts
 // no job out of order.
-func (p *Producer) takeBack(now time.Duration, b *binding) {
+func (p *Producer) recallBuffered(now time.Duration, b *binding) {
 	first := len(b.recalls)
-	for len(b.recalls)-first < recallsPerTurn && b.loaded() {
+	for len(b.recalls)-first < recallsPerTurn && b.hasRecallable() {
 		s := b.recallable()
 		if s == 0 {
 			break
@@ -154,13 +154,13 @@ func (b *binding) recallable() uint64 {
 	return s
 }
 
-func (p *Producer) expect(target *binding, expecting bool) {
-	target.expecting = expecting
+func (p *Producer) awaitRecalled(target *binding, expecting bool) {
+	target.awaitsRecalled = expecting
 	p.index(target)
 }
 
-// settleRecalls ends the recalls of jobs that have started.
-func (p *Producer) settleRecalls(b *binding, started uint64) {
+// endStartedRecalls ends the recalls of jobs that have started.
+func (p *Producer) endStartedRecalls(b *binding, started uint64) {
 	p.endRecalls(b, func(r recall) bool { return r.sequence <= started })
 }
 
@@ -184,7 +184,7 @@ func (p *Producer) endRecalls(b *binding, over func(recall) bool) bool {
 			continue
 		}
 		if target := p.bindings[r.target]; target != nil {
-			p.expect(target, false)
+			p.awaitRecalled(target, false)
 		}
 	}
 	ended := len(kept) < len(b.recalls)

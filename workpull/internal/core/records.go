@@ -11,19 +11,19 @@ const shortReason = 60
 // Each job that the controller holds takes memory, also a scheduled or a dead one. These estimates include
 // the queue's index, and the copies that exist while a restart loads the jobs.
 const (
-	jobBytes     = 256 // beside its id
-	optionsBytes = 160
-	groupBytes   = 640
-	historyBytes = 384 // of a job that has run without success
-	failureBytes = 192 // beside its reason
-	missBytes    = 48
+	jobBytes        = 256 // beside its id
+	optionsBytes    = 160
+	groupBytes      = 640
+	historyBytes    = 384 // of a job that has run without success
+	failureBytes    = 192 // beside its reason
+	podFailureBytes = 48
 )
 
-// records estimates the memory of the held jobs, in bytes.
-type records struct{ bytes int }
+// memoryEstimate estimates the memory of the held jobs, in bytes.
+type memoryEstimate struct{ bytes int }
 
 // count adds a job without its history if n is 1, and removes it if n is -1.
-func (r *records) count(j *Job, withPayload bool, n int) {
+func (r *memoryEstimate) count(j *Job, withPayload bool, n int) {
 	r.bytes += n * (jobBytes + len(j.ID))
 	if j.receipt.options() != nil {
 		r.bytes += n * optionsBytes
@@ -34,16 +34,16 @@ func (r *records) count(j *Job, withPayload bool, n int) {
 }
 
 // recount follows the history of a job that changes its state.
-func (r *records) recount(t *runHistory, to jobState) {
-	r.bytes -= t.counted
-	if t.counted = 0; to != jobFinished {
-		t.counted = t.bytes()
+func (r *memoryEstimate) recount(t *runHistory, to jobState) {
+	r.bytes -= t.countedBytes
+	if t.countedBytes = 0; to != jobFinished {
+		t.countedBytes = t.bytes()
 	}
-	r.bytes += t.counted
+	r.bytes += t.countedBytes
 }
 
 func (t *runHistory) bytes() int {
-	bytes := historyBytes + missBytes*(len(t.misses)+len(t.past))
+	bytes := historyBytes + podFailureBytes*(len(t.podFailures)+len(t.openAttempts))
 	for i, f := range t.failures {
 		if bytes += failureBytes; i == 0 || f.Reason != t.failures[i-1].Reason {
 			bytes += len(f.Reason)
@@ -62,13 +62,13 @@ func (p *Producer) addFailure(t *runHistory, f Failure) {
 		f.Reason = t.failures[last].Reason // they share its memory
 	}
 	if p.JobBytes() >= p.Budget.Jobs/2 {
-		t.failures, t.misses = nil, slices.Clone(t.misses[max(0, len(t.misses)-2):])
+		t.failures, t.podFailures = nil, slices.Clone(t.podFailures[max(0, len(t.podFailures)-2):])
 	}
 	t.failures = keepLast(append(t.failures, f))
 }
 
 // JobBytes estimates the memory of the held jobs and their groups.
-func (p *Producer) JobBytes() int { return p.records.bytes + groupBytes*len(p.groups.byName) }
+func (p *Producer) JobBytes() int { return p.memory.bytes + groupBytes*len(p.groups.byName) }
 
 // MemoryFull reports whether the held jobs have used up their budget.
 func (p *Producer) MemoryFull() bool { return p.JobBytes() >= p.Budget.Jobs }

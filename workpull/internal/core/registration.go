@@ -50,7 +50,7 @@ func (p *Producer) acknowledge(b *binding) {
 	}
 	p.emit(Effect{
 		Kind: RegisterAck, Peer: b.peer, Link: &b.link, Session: p.session, Binding: b.id,
-		Grant: &Grant{Confirmed: b.confirmed, Nonce: b.reg.Nonce, Lease: p.cfg.Lease, Retired: b.retired, Epoch: p.lane.epoch, Adopted: adopted, Snoozes: true, Announces: p.cfg.Announces, Stalled: p.stalled()},
+		Grant: &Grant{Confirmed: b.confirmed, Nonce: b.reg.Nonce, Lease: p.cfg.Lease, Retired: b.retired, Epoch: p.storage.epoch, Adopted: adopted, Snoozes: true, Announces: p.cfg.Announces, Stalled: p.stalled()},
 	})
 }
 
@@ -65,8 +65,8 @@ func (p *Producer) Verified(now time.Duration, from Peer, r Registration, ok boo
 		return
 	}
 	delete(p.verifying, from)
-	if ok && p.lane.loading && p.cfg.Settle > 0 { // what it runs may be in the queue (B15)
-		p.early.put(successor{peer: from, reg: r, binding: id})
+	if ok && p.storage.loading && p.cfg.Settle > 0 { // what it runs may be in the queue (B15)
+		p.parked.put(pendingRegistration{peer: from, reg: r, binding: id})
 		return
 	}
 	if !ok || id == 0 || p.bindings[id] != nil { // rule 22
@@ -78,7 +78,7 @@ func (p *Producer) Verified(now time.Duration, from Peer, r Registration, ok boo
 	}
 	if b := p.byIdentity[r.Identity]; b != nil {
 		if b.reg.Host != r.Host {
-			p.successors[b.id] = successor{peer: from, reg: r, binding: id}
+			p.successors[b.id] = pendingRegistration{peer: from, reg: r, binding: id}
 			p.probe(b)
 			return
 		}
@@ -92,45 +92,45 @@ func (p *Producer) bind(now time.Duration, from Peer, r Registration, id uint64)
 	if old := p.byPeer[from]; old != nil { // the same address under another identity or incarnation
 		p.end(now, old, ReasonReplaced)
 	}
-	b := &binding{id: id, peer: from, reg: r, since: now, emptied: now, heard: p.leaseClock(now), draining: r.Draining, done: r.Done, occupied: r.Occupied, depth: minDepth}
+	b := &binding{id: id, peer: from, reg: r, since: now, idleSince: now, heard: p.leaseClock(now), draining: r.Draining, done: r.Done, occupied: r.Occupied, depth: minDepth}
 	if r.RetiredBy != 0 && r.RetiredBy != p.session {
 		p.retired.workers[r.Identity] = true
 	}
 	b.retired = p.retired.has(r.Identity)
-	p.compactSlots()
-	b.slot = len(p.slots)
-	p.slots = append(p.slots, b)
+	p.compact()
+	b.position = len(p.ordered)
+	p.ordered = append(p.ordered, b)
 	p.bindings[id], p.byPeer[from], p.byIdentity[r.Identity] = b, b, b
 	p.joinPod(b)
-	p.join(b)
+	p.joinProcess(b)
 	p.emit(Effect{Kind: Bound, Peer: from, Link: &b.link, Binding: id, Registration: &b.reg})
-	p.takeUp(now, b)
+	p.adopt(now, b)
 	p.index(b)
 	p.acknowledge(b)
 	p.repeatCancels(b)
 }
 
-// compactSlots removes the empty slots once they are the majority, which is constant work on average.
-func (p *Producer) compactSlots() {
-	if len(p.slots) < 64 || len(p.slots) < 2*len(p.bindings) {
+// compact removes the empty slots once they are the majority, which is constant work on average.
+func (p *Producer) compact() {
+	if len(p.ordered) < 64 || len(p.ordered) < 2*len(p.bindings) {
 		return
 	}
 	turn := 0
-	p.sets = sets{}
-	kept := p.slots[:0]
-	for slot, b := range p.slots {
+	p.positionSets = positionSets{}
+	kept := p.ordered[:0]
+	for slot, b := range p.ordered {
 		if b == nil {
 			continue
 		}
-		if slot < p.turn {
+		if slot < p.nextPosition {
 			turn = len(kept) + 1
 		}
-		b.slot = len(kept)
+		b.position = len(kept)
 		kept = append(kept, b)
 		p.index(b)
 	}
-	clear(p.slots[len(kept):])
-	p.slots, p.turn, p.recallTurn = kept, turn, 0
+	clear(p.ordered[len(kept):])
+	p.ordered, p.nextPosition, p.nextStuckCheck = kept, turn, 0
 }
 
 // end removes a binding, and requeues its unconfirmed jobs in order (rules 46, 47). The next worker
@@ -147,9 +147,9 @@ func (p *Producer) end(now time.Duration, b *binding, why Reason) {
 	if p.byIdentity[b.reg.Identity] == b {
 		delete(p.byIdentity, b.reg.Identity)
 	}
-	p.slots[b.slot] = nil
-	p.part(b)
-	p.partPod(b)
+	p.ordered[b.position] = nil
+	p.leaveProcess(b)
+	p.leavePod(b)
 	p.emit(Effect{Kind: Unbound, Peer: b.peer, Link: &b.link, Binding: b.id, Registration: &b.reg, Reason: why, Sequence: uint64(held)})
 }
 
@@ -190,7 +190,7 @@ func (p *Producer) PeerLost(_ time.Duration, host string) {
 // PodEnded tells that a pod has ended or was deleted, and returns the number of its workers. They are probed, and
 // those that do not answer lose their bindings. The address of such a pod often refuses nothing and stays silent.
 func (p *Producer) PodEnded(pod string) (workers int) {
-	for _, b := range p.slots {
+	for _, b := range p.ordered {
 		if b != nil && !p.stopped && podOf(b.reg.Identity) == pod {
 			workers++
 			b.podEnded = true

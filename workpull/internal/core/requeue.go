@@ -8,34 +8,34 @@ import (
 
 // This file has the ways into the backlog.
 
-// line returns the list in which a job waits.
-func (p *Producer) line(j *Job) *sublist {
+// listOf returns the list in which a job waits.
+func (p *Producer) listOf(j *Job) *groupList {
 	l := &p.waiting[j.priority()]
 	switch {
-	case j.solo:
-		l = &p.solos
+	case j.isolated:
+		l = &p.isolated
 	case j.runs != nil && j.runs.overflow:
 		l = &p.overflow.children
-	case j.runs != nil && j.runs.aside:
+	case j.runs != nil && j.runs.setAside:
 		l = &p.retries[j.priority()]
-	case j.loaded && p.settles():
+	case j.loaded && p.holdsBack():
 		l = &p.loaded[j.priority()]
 	}
-	return p.sublist(p.groups.of(j), l)
+	return p.groupList(p.groups.of(j), l)
 }
 
 // allLines returns the lines of all waiting jobs.
 func (p *Producer) allLines() []*line {
-	all := []*line{&p.solos, &p.overflow.children}
+	all := []*line{&p.isolated, &p.overflow.children}
 	for i := range priorities {
 		all = append(all, &p.retries[i], &p.waiting[i], &p.loaded[i])
 	}
 	return all
 }
 
-// backlog counts the jobs in all lines.
-func (p *Producer) backlog() int {
-	return p.waiting.length() + p.retries.length() + p.loaded.length() + p.solos.length + p.overflow.children.length
+// length counts the jobs in all lines.
+func (p *Producer) length() int {
+	return p.waiting.length() + p.retries.length() + p.loaded.length() + p.isolated.length + p.overflow.children.length
 }
 
 // wait marks a job as waiting.
@@ -43,14 +43,14 @@ func (p *Producer) wait(now time.Duration, j *Job) {
 	p.setState(j, jobWaiting)
 	p.ages.add(now, j)
 	if j.runs != nil {
-		j.runs.aside = false
+		j.runs.setAside = false
 	}
 }
 
 // enqueue puts a job at the end of the backlog.
 func (p *Producer) enqueue(now time.Duration, j *Job) {
 	p.wait(now, j)
-	l := p.line(j)
+	l := p.listOf(j)
 	p.payloads.append(j, l.tail, p.Budget.Payloads)
 	l.pushBack(j)
 }
@@ -66,7 +66,7 @@ func (p *Producer) arrive(now time.Duration, j *Job) {
 // requeue puts a job at the head of the backlog, behind the older jobs there.
 func (p *Producer) requeue(now time.Duration, j *Job) {
 	p.wait(now, j)
-	p.line(j).pushFront(j)
+	p.listOf(j).pushFront(j)
 }
 
 // takeLast removes the last sequence from a binding, and returns its job for a requeue. It returns
@@ -98,9 +98,9 @@ func (p *Producer) requeueUnstarted(now time.Duration, b *binding, keep uint64) 
 // requeueAll requeues the jobs of a binding that has ended.
 func (p *Producer) requeueAll(now time.Duration, b *binding, why Reason) {
 	// A worker that says its end, or is watched, ends alone: its process lives on.
-	alone := b.held == 1 && (why == ReasonStopped || !b.company(b.first()))
+	alone := b.held == 1 && (why == ReasonStopped || !b.sharedProcess(b.first()))
 	if b.holds() > 0 {
-		b.process.ended = p.tokens
+		b.process.lastDeathToken = p.lastToken
 	}
 	e := &endedBinding{binding: b, at: now, dispatched: b.dispatched}
 	for b.jobs.length > 0 {
@@ -110,8 +110,8 @@ func (p *Producer) requeueAll(now time.Duration, b *binding, why Reason) {
 		}
 		if why != ReasonIllegal { // it may continue there, and then its outcome counts
 			t := j.editRuns()
-			t.past = keepLast(append(t.past, attempt{token: j.token, peer: b.peer}))
-			e.held = append(e.held, heldJob{j.sequence, HeldAttempt{ID: j.ID, Token: j.token, Attempt: j.Attempt, Revision: j.Revision()}})
+			t.openAttempts = keepLast(append(t.openAttempts, openAttempt{token: j.token, peer: b.peer}))
+			e.held = append(e.held, lostAttempt{j.sequence, HeldAttempt{ID: j.ID, Token: j.token, Attempt: j.Attempt, Revision: j.Revision()}})
 		}
 		p.requeueLost(now, b, j, why, alone)
 	}
@@ -145,7 +145,7 @@ func (p *Producer) requeueLost(now time.Duration, b *binding, j *Job, why Reason
 	case !killed && j.Interruptions() < maxInterruptions:
 		j.editRuns().interruptions++
 		p.requeue(now, j)
-	case !alone || !j.solo:
+	case !alone || !j.isolated:
 		j.editRuns().interruptions++
 		p.suspect(now, b, j)
 	case killed:
@@ -165,10 +165,10 @@ func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint6
 		b.recalls = slices.Delete(b.recalls, i, i+1)
 	}
 	if target != nil {
-		p.expect(target, false)
+		p.awaitRecalled(target, false)
 	}
 	switch {
-	case target == nil || p.cfg.Packed || p.unbuffered > 0 || target.held > 0 || target.free() == 0 || p.pastDeadline(now, j):
+	case target == nil || p.cfg.Packed || p.unbuffered > 0 || target.held > 0 || target.freeDemand() == 0 || p.pastDeadline(now, j):
 		p.requeue(now, j)
 	case p.payloads.lacks(j) || !p.sending.admits(j, p.Budget.Sending):
 		p.requeue(now, j)
@@ -176,7 +176,7 @@ func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint6
 		p.assign(now, target, j)
 	default:
 		p.requeue(now, j)
-		if p.line(j).line == &p.waiting[j.priority()] { // from there it would return to a busy worker
+		if p.listOf(j).line == &p.waiting[j.priority()] { // from there it would return to a busy worker
 			p.setAside(now, j)
 		}
 	}
@@ -185,13 +185,13 @@ func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint6
 // requeueDue moves the delayed jobs that are due to the backlog.
 func (p *Producer) requeueDue(now time.Duration) {
 	for len(p.delayed) > 0 && p.delayed[0].runs.due <= now {
-		p.rejoin(now, heap.Pop(&p.delayed).(*Job))
+		p.endDelay(now, heap.Pop(&p.delayed).(*Job))
 	}
 }
 
-// rejoin ends a job's delay. The job keeps its place after its first failure, and always if it has a deadline.
+// endDelay ends a job's delay. The job keeps its place after its first failure, and always if it has a deadline.
 // Later retries join the end, so that jobs which keep failing cannot take all slots.
-func (p *Producer) rejoin(now time.Duration, j *Job) {
+func (p *Producer) endDelay(now time.Duration, j *Job) {
 	if j.deadline() != 0 || !j.runs.snoozed && j.charged() == 1 {
 		p.requeue(now, j)
 	} else {
@@ -208,14 +208,14 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 	}
 	p.unlist(j)
 	p.revise(j, now)
-	p.unsaved(j)
+	p.markUnsaved(j)
 	if j.state == jobScheduled {
 		p.arrived++
 	}
 	if j.state == jobDead {
-		j.Attempt, j.solo = 1, false
+		j.Attempt, j.isolated = 1, false
 		t := j.editRuns()
-		t.failures, t.misses, t.deaths = nil, nil, 0
+		t.failures, t.podFailures, t.deaths = nil, nil, 0
 		p.deadlines.watch(j) // the clock may have been set back since its entry was removed
 	}
 	p.enqueue(now, j)

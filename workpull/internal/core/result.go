@@ -157,16 +157,16 @@ func (u *unacknowledged) release(control, confirmed uint64) {
 	})
 }
 
-// unstored are the results of the jobs that are confirmed and not finished. They are not in the Job,
+// pendingResults are the results of the jobs that are confirmed and not finished. They are not in the Job,
 // which stays small that way.
-type unstored struct {
+type pendingResults struct {
 	of       map[*Job]*Result
 	bytes    int
 	refusals refusals
 }
 
 // set replaces a job's result. Nil removes it.
-func (u *unstored) set(j *Job, r *Result) {
+func (u *pendingResults) set(j *Job, r *Result) {
 	u.bytes += r.size() - u.of[j].size()
 	if r == nil {
 		delete(u.of, j)
@@ -180,7 +180,7 @@ func (p *Producer) resultsFull() bool {
 }
 
 // fitting returns how many of the first jobs go into one commit, at most n.
-func (u *unstored) fitting(jobs []*Job, n int) int {
+func (u *pendingResults) fitting(jobs []*Job, n int) int {
 	bytes := 0
 	for i := 0; u.bytes > maxCommitted && i < min(n, len(jobs)); i++ {
 		if bytes += u.of[jobs[i]].size(); bytes > maxCommitted {
@@ -191,7 +191,7 @@ func (u *unstored) fitting(jobs []*Job, n int) int {
 }
 
 // byID returns the results of some jobs, or nil if they have none.
-func (u *unstored) byID(jobs []*Job) (results map[string]*Result) {
+func (u *pendingResults) byID(jobs []*Job) (results map[string]*Result) {
 	for _, j := range jobs {
 		if r := u.of[j]; r != nil {
 			if results == nil {

@@ -27,13 +27,15 @@ type PodRetirement struct {
 	Workers, Held int
 }
 
-// retired are the workers that are given nothing, whether they have a binding or not.
-type retired struct {
+// retirements are the workers that are given nothing, whether they have a binding or not.
+type retirements struct {
 	workers map[string]bool // by identity
 	pods    map[string]bool
 }
 
-func (r *retired) has(identity string) bool { return r.workers[identity] || r.pods[podOf(identity)] }
+func (r *retirements) has(identity string) bool {
+	return r.workers[identity] || r.pods[podOf(identity)]
+}
 
 // podOf is what the identities of all workers in one pod begin with: the part before the
 // first slash.
@@ -72,7 +74,7 @@ func (p *Producer) RetirePods(now time.Duration, pods []string) []PodRetirement 
 		p.retired.pods[pod] = true
 		known[pod] = &PodRetirement{Session: p.session}
 	}
-	for _, b := range p.slots {
+	for _, b := range p.ordered {
 		if b == nil {
 			continue
 		}
@@ -97,7 +99,7 @@ func (p *Producer) ReleasePods(now time.Duration, pods []string) {
 		delete(p.retired.pods, pod)
 	}
 	maps.DeleteFunc(p.retired.workers, func(identity string, _ bool) bool { return named[podOf(identity)] })
-	for _, b := range p.slots {
+	for _, b := range p.ordered {
 		if b != nil && named[podOf(b.reg.Identity)] {
 			p.changeRetirement(now, b)
 		}
@@ -119,6 +121,6 @@ func (p *Producer) changeRetirement(now time.Duration, b *binding) {
 	}
 	p.acknowledge(b)
 	if retired {
-		p.takeBack(now, b)
+		p.recallBuffered(now, b)
 	}
 }

@@ -11,25 +11,25 @@ import (
 // The wait lasts a few seconds, so that a long job on one pod does not keep another pod idle. It
 // is longer only if the job's own pod looks broken, and it always leaves time before the job's deadline.
 
-// RetryPatience is how long a retry waits for another pod, unless the longest backoff is shorter.
-const RetryPatience = 5 * time.Second
+// OtherPodWait is how long a retry waits for another pod, unless the longest backoff is shorter.
+const OtherPodWait = 5 * time.Second
 
 // failingMemory is how long a pod counts as failing after its last failure, unless the longest backoff is shorter.
 // A pod that gets no job cannot show that it works again.
 const failingMemory = time.Minute
 
-// miss is a run that failed or got no answer, whether it was charged or not.
-type miss struct {
+// podFailure is a run that failed or got no answer, whether it was charged or not.
+type podFailure struct {
 	pod string
 	at  time.Duration
 }
 
-// missedPods returns the known pods at which a job has missed, the latest first.
-func (p *Producer) missedPods(j *Job) (pods []*pod) {
+// podsThatFailed returns the known pods at which a job has missed, the latest first.
+func (p *Producer) podsThatFailed(j *Job) (pods []*pod) {
 	if j.runs == nil {
 		return nil
 	}
-	for _, m := range slices.Backward(j.runs.misses) {
+	for _, m := range slices.Backward(j.runs.podFailures) {
 		if o := p.pods[m.pod]; o != nil && !slices.Contains(pods, o) {
 			pods = append(pods, o)
 		}
@@ -41,7 +41,7 @@ func (p *Producer) missedPods(j *Job) (pods []*pod) {
 // if all have failed the job, the one that did so longest ago. A pod on trial gets one of its
 // jobs back, because it may have failed all that there are.
 func (p *Producer) avoided(now time.Duration, j *Job) []*pod {
-	pods := p.missedPods(j)
+	pods := p.podsThatFailed(j)
 	if len(pods) == 0 || len(pods) == 1 && pods[0].trial && !p.lastAttempt(j) {
 		return nil
 	}
@@ -62,10 +62,10 @@ func (p *Producer) avoids(now time.Duration, j *Job, b *binding) bool {
 // idleFor returns an idle worker for a retry, or nil. A pod that has not failed the job comes
 // first, even one for which the job would not wait.
 func (p *Producer) idleFor(now time.Duration, j *Job) *binding {
-	if b := p.unused.first(p.missedPods(j)); b != nil {
+	if b := p.idle.first(p.podsThatFailed(j)); b != nil {
 		return b
 	}
-	return p.unused.first(p.avoided(now, j))
+	return p.idle.first(p.avoided(now, j))
 }
 
 func (p *Producer) lastAttempt(j *Job) bool {
@@ -101,7 +101,7 @@ func (p *Producer) looksBroken(now time.Duration, o *pod, j *Job) bool {
 
 // overdue reports whether a job has waited long enough for another pod.
 func (p *Producer) overdue(now time.Duration, j *Job) bool {
-	return j.runs.waitsSince != 0 && now-j.runs.waitsSince >= min(RetryPatience, p.cfg.LastBackoff)
+	return j.runs.waitsSince != 0 && now-j.runs.waitsSince >= min(OtherPodWait, p.cfg.LastBackoff)
 }
 
 // awaitOtherPod starts the wait of a job that avoids a pod, unless it has begun.
@@ -113,10 +113,10 @@ func (t *runHistory) awaitOtherPod(now time.Duration) {
 
 // setAside moves a job from the backlog to the list of retries.
 func (p *Producer) setAside(now time.Duration, j *Job) {
-	p.line(j).remove(j)
+	p.listOf(j).remove(j)
 	j.runs.awaitOtherPod(now)
-	j.runs.aside = true
-	p.line(j).pushBack(j)
+	j.runs.setAside = true
+	p.listOf(j).pushBack(j)
 }
 
 // rotate moves the head of a list to its end if it is overdue and still avoids a pod. It would
@@ -143,7 +143,7 @@ func (p *Producer) avoidedSlots(now time.Duration) (slots int) {
 		}
 		for _, o := range p.avoided(now, j) {
 			for _, b := range o.bindings {
-				if b.stacked {
+				if b.listedIdle {
 					slots++
 				}
 			}

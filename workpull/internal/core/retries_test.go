@@ -19,8 +19,8 @@ func TestHowLongARetryWaitsForABusyPod(t *testing.T) {
 		attempts, failures int
 		lifetime, want     time.Duration // from the last failure to the retry
 	}{
-		{"a few seconds, whatever the longest backoff is", 25, 1, 0, time.Second + RetryPatience},
-		{"also for the last attempt", 2, 1, 0, time.Second + RetryPatience},
+		{"a few seconds, whatever the longest backoff is", 25, 1, 0, time.Second + OtherPodWait},
+		{"also for the last attempt", 2, 1, 0, time.Second + OtherPodWait},
 		{"to the end, if the last attempt would be the third at that pod", 3, 2, 0, 10*time.Minute - 7*time.Second},
 		{"half of the time that is left until the deadline", 25, 1, 5 * time.Second, 3 * time.Second},
 		{"nine tenths of it, if the last attempt keeps away from a broken pod", 3, 2, 48 * time.Second, 38 * time.Second},
@@ -154,7 +154,7 @@ func TestASuspectThatWaitsForAnotherPodDoesNotBlockOtherSuspects(t *testing.T) {
 	for job, at := range map[int]time.Duration{1: time.Second, 2: 30 * time.Second} {
 		w.after(at, func() {
 			w.p.cursor++
-			j := &Job{ID: strconv.Itoa(job), StoreSequence: w.p.cursor, Attempt: 1, payload: &resident{}, solo: true}
+			j := &Job{ID: strconv.Itoa(job), StoreSequence: w.p.cursor, Attempt: 1, payload: &resident{}, isolated: true}
 			w.p.hold(j)
 			w.p.enqueue(w.now, j)
 		})

@@ -31,6 +31,6 @@ func (h *HeldAttempt) current(j *Job) bool {
 func (p *Producer) catchUp(j *Job, h *HeldAttempt) {
 	if h.Revision > j.Revision() || h.Attempt > j.Attempt {
 		j.Attempt, j.editRuns().revision = h.Attempt, h.Revision
-		p.unsaved(j)
+		p.markUnsaved(j)
 	}
 }

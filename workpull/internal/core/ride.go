@@ -25,27 +25,27 @@ func (p *Producer) acceptWithStores(o *QueueOperation) {
 }
 
 // committedAsOne notes what a commit has accepted, and how long the next one may wait. The jobs still need their StoredAck.
-func (p *Producer) committedAsOne(now time.Duration, c *commit) {
-	switch l := &p.lane; {
+func (p *Producer) committedAsOne(now time.Duration, c *write) {
+	switch l := &p.storage; {
 	case !p.oneCommit():
 	case len(c.stores) > 0:
-		l.rideUntil = now + storeWait
+		l.delayUntil = now + storeWait
 		for _, token := range c.stores {
 			p.handshakes.find(token).job.accepted = true
 		}
 	case len(c.saves) > 0: // a caller may wait for the confirmation that ends a drop
-		l.rideUntil = now
+		l.delayUntil = now
 	default:
-		l.rideUntil = now + confirmWait
+		l.delayUntil = now + confirmWait
 	}
 }
 
 // awaitsRide reports whether the pending writes wait for others, and sets the alarm that ends the wait.
 func (p *Producer) awaitsRide(now time.Duration) bool {
-	l := &p.lane
-	if now >= l.rideUntil || len(l.stores)+len(l.saves) > 0 || len(l.confirms) >= maxBatch || p.resultsFull() {
+	l := &p.storage
+	if now >= l.delayUntil || len(l.stores)+len(l.saves) > 0 || len(l.confirms) >= maxBatch || p.resultsFull() {
 		return false
 	}
-	p.setAlarm(now, p.wall(l.rideUntil))
+	p.setAlarm(now, p.wall(l.delayUntil))
 	return true
 }

@@ -35,9 +35,9 @@ import (
 // and a second more. It is then unlikely to be the cause, so the other slots take jobs again. If
 // the process dies after all, no job is charged, and the job runs alone for longer the next time.
 
-// firstPatience is how long a process may take to run empty, even for suspects that have
+// firstEmptyTimeout is how long a process may take to run empty, even for suspects that have
 // just begun to wait.
-const firstPatience = 10 * time.Second
+const firstEmptyTimeout = 10 * time.Second
 
 // makeRoom lets processes run empty while suspects wait and no process is empty. It begins
 // with the process that is expected to be empty first, and closes none while half of them
@@ -54,8 +54,8 @@ const firstPatience = 10 * time.Second
 // The next process is given twice the patience, so that a suspect finds its place in the
 // end, unless no job ever ends.
 func (p *Producer) makeRoom(now time.Duration) {
-	if p.solos.open == 0 || p.settles() {
-		p.solosSince, p.patience = now, firstPatience
+	if p.isolated.open == 0 || p.holdsBack() {
+		p.isolatedSince, p.emptyTimeout = now, firstEmptyTimeout
 		return
 	}
 	type candidate struct {
@@ -63,54 +63,54 @@ func (p *Producer) makeRoom(now time.Duration) {
 		rest    time.Duration
 	}
 	var open []candidate
-	avoided := p.avoided(now, p.solos.head())
+	avoided := p.avoided(now, p.isolated.head())
 	processes, closed, longer := 0, 0, time.Duration(0)
-	for _, b := range p.slots {
+	for _, b := range p.ordered {
 		if b == nil || b.process.bindings[0] != b {
 			continue
 		}
 		h := b.process
-		if h.emptying && now >= h.deadline {
-			p.empty(h, false)
-			longer = max(longer, 2*h.patience)
+		if h.emptying && now >= h.emptyBy {
+			p.setEmptying(h, false)
+			longer = max(longer, 2*h.emptyTimeout)
 		}
 		processes++
 		if h.closed() {
 			closed++
-		} else if h.held > 0 && slices.ContainsFunc(h.bindings, (*binding).takes) && !slices.Contains(avoided, b.pod) {
-			open = append(open, candidate{h, h.rest(now)})
+		} else if h.held > 0 && slices.ContainsFunc(h.bindings, (*binding).takesJobs) && !slices.Contains(avoided, b.pod) {
+			open = append(open, candidate{h, h.timeToEmpty(now)})
 		}
 	}
 	if longer > 0 { // a process failed to run empty
-		p.solosSince, p.patience = now, max(p.patience, longer)
+		p.isolatedSince, p.emptyTimeout = now, max(p.emptyTimeout, longer)
 	}
-	allowed := now - p.solosSince
-	if p.patience == firstPatience { // none has failed since a suspect found its place
-		allowed = max(allowed, firstPatience)
+	allowed := now - p.isolatedSince
+	if p.emptyTimeout == firstEmptyTimeout { // none has failed since a suspect found its place
+		allowed = max(allowed, firstEmptyTimeout)
 	}
 	slices.SortStableFunc(open, func(a, b candidate) int { return cmp.Compare(a.rest, b.rest) })
 	for _, c := range open {
-		if p.suspectNext(now) || p.reserved >= p.solos.open || closed >= max(1, processes/2) || c.rest > allowed {
+		if p.isolatedJobIsNext(now) || p.emptyingCount >= p.isolated.open || closed >= max(1, processes/2) || c.rest > allowed {
 			break
 		}
-		p.empty(c.process, true)
-		c.process.patience, c.process.deadline = p.patience, now+max(p.patience, 2*c.rest)
+		p.setEmptying(c.process, true)
+		c.process.emptyTimeout, c.process.emptyBy = p.emptyTimeout, now+max(p.emptyTimeout, 2*c.rest)
 		closed++
 	}
 	for slot, ok := p.emptying.seek(0); ok; slot, ok = p.emptying.seek(slot + 1) {
-		for _, b := range p.slots[slot].process.bindings {
-			p.takeBack(now, b)
+		for _, b := range p.ordered[slot].process.bindings {
+			p.recallBuffered(now, b)
 		}
 	}
 }
 
-// rest is how long a process is expected to need until it is empty, if it gives back what
+// timeToEmpty is how long a process is expected to need until it is empty, if it gives back what
 // it has not started.
-func (h *process) rest(now time.Duration) time.Duration {
+func (h *process) timeToEmpty(now time.Duration) time.Duration {
 	longest := time.Duration(0)
 	for _, b := range h.bindings {
 		if b.held > 0 {
-			longest = max(longest, (b.service - (now - b.progressed)).Abs())
+			longest = max(longest, (b.serviceTime - (now - b.progressedAt)).Abs())
 		}
 	}
 	return longest

@@ -16,23 +16,23 @@ const (
 	MaxScheduledBytes = 256 << 20
 )
 
-// booked counts the held jobs that have a run-at time, and their payloads in memory.
-type booked struct{ jobs, bytes int }
+// runAtUsage counts the held jobs that have a run-at time, and their payloads in memory.
+type runAtUsage struct{ jobs, bytes int }
 
 // book adds a job to the counts if n is 1, and removes it if n is -1.
 func (p *Producer) book(j *Job, n int) {
 	if j.runAt() == 0 {
 		return
 	}
-	p.booked.jobs += n
+	p.withRunAt.jobs += n
 	if !p.cfg.Pages {
-		p.booked.bytes += n * len(j.Body().Value)
+		p.withRunAt.bytes += n * len(j.Body().Value)
 	}
 }
 
 // ScheduleFull reports whether the jobs with a run-at time have reached a limit.
 func (p *Producer) ScheduleFull() bool {
-	return p.booked.jobs >= MaxScheduled || p.booked.bytes >= MaxScheduledBytes
+	return p.withRunAt.jobs >= MaxScheduled || p.withRunAt.bytes >= MaxScheduledBytes
 }
 
 // schedule marks a new or loaded job as scheduled if its run-at time has not come, and reports that. The
@@ -61,7 +61,7 @@ func (p *Producer) Reschedule(now time.Duration, id string, runAt time.Time) boo
 	p.scheduled.remove(j)
 	j.setRunAt(at)
 	p.scheduled.add(j)
-	p.unsaved(j)
+	p.markUnsaved(j)
 	p.pump(now)
 	return true
 }

@@ -83,7 +83,7 @@ func (p *Producer) Sent(now time.Duration, host string, id uint64, bytes int) {
 	}
 	p.countSending(host, -bytes)
 	if !p.stopped {
-		p.sendLost(now)
+		p.sendResends(now)
 		p.pump(now)
 	}
 }
@@ -91,12 +91,12 @@ func (p *Producer) Sent(now time.Duration, host string, id uint64, bytes int) {
 // sendAgain sends a job that its worker lacks, now or as soon as that is possible.
 func (p *Producer) sendAgain(j *Job) {
 	switch {
-	case j.readRuns().lost, j.binding.transit.mayArrive(j.sequence):
+	case j.readRuns().awaitsResend, j.binding.transit.mayArrive(j.sequence):
 	case p.canSend(j):
 		p.send(j.binding, j)
 	default:
-		j.editRuns().lost = true
-		p.lost = append(p.lost, j)
+		j.editRuns().awaitsResend = true
+		p.resends = append(p.resends, j)
 	}
 }
 
@@ -104,11 +104,11 @@ func (p *Producer) canSend(j *Job) bool {
 	return !j.binding.process.congested && !p.payloads.lacks(j) && p.sending.admits(j, p.Budget.Sending)
 }
 
-// sendLost sends the jobs that sendAgain had to keep. They come before new dispatches.
-func (p *Producer) sendLost(now time.Duration) {
-	p.lost = slices.DeleteFunc(p.lost, func(j *Job) bool {
+// sendResends sends the jobs that sendAgain had to keep. They come before new dispatches.
+func (p *Producer) sendResends(now time.Duration) {
+	p.resends = slices.DeleteFunc(p.resends, func(j *Job) bool {
 		switch {
-		case !j.readRuns().lost:
+		case !j.readRuns().awaitsResend:
 			return true
 		case j.canceled || p.pastDeadline(now, j) || j.sequence > j.binding.requested || j.binding.suspended:
 		case p.canSend(j):
@@ -116,18 +116,18 @@ func (p *Producer) sendLost(now time.Duration) {
 		default:
 			return false
 		}
-		j.runs.lost = false
+		j.runs.awaitsResend = false
 		return true
 	})
 }
 
-// lostWithoutPayload returns the first jobs that wait only for their payloads to be sent again.
-func (p *Producer) lostWithoutPayload() (jobs []*Job) {
-	for _, j := range p.lost {
+// resendsWithoutPayload returns the first jobs that wait only for their payloads to be sent again.
+func (p *Producer) resendsWithoutPayload() (jobs []*Job) {
+	for _, j := range p.resends {
 		if len(jobs) == firstPage || p.sending.bytes >= p.Budget.Sending {
 			break
 		}
-		if j.readRuns().lost && j.payload == nil && !j.binding.process.congested && !slices.Contains(jobs, j) {
+		if j.readRuns().awaitsResend && j.payload == nil && !j.binding.process.congested && !slices.Contains(jobs, j) {
 			jobs = append(jobs, j)
 		}
 	}

@@ -2,16 +2,16 @@ package core
 
 import "math/bits"
 
-// slotSet is a set of bindings, as a bitmap over their slots in registration
+// positionSet is a set of bindings, as a bitmap over their slots in registration
 // order with a summary bitmap above it, so that the next one after any slot is
 // found in a few word operations however many there are.
-type slotSet struct {
+type positionSet struct {
 	words   []uint64 // bit s%64 of word s/64: slot s is in the set
 	summary []uint64 // bit w%64 of summary w/64: words[w] is not zero
 	length  int
 }
 
-func (e *slotSet) grow(slot int) {
+func (e *positionSet) grow(slot int) {
 	for len(e.words) <= slot/64 {
 		e.words = append(e.words, 0)
 	}
@@ -21,7 +21,7 @@ func (e *slotSet) grow(slot int) {
 }
 
 // put adds or removes a slot.
-func (e *slotSet) put(slot int, in bool) {
+func (e *positionSet) put(slot int, in bool) {
 	switch {
 	case in == e.has(slot):
 	case in:
@@ -31,14 +31,14 @@ func (e *slotSet) put(slot int, in bool) {
 	}
 }
 
-func (e *slotSet) has(slot int) bool {
+func (e *positionSet) has(slot int) bool {
 	return slot>>6 < len(e.words) && e.words[slot>>6]&(1<<(slot&63)) != 0
 }
 
-func (e *slotSet) empty() bool { return e.length == 0 }
+func (e *positionSet) empty() bool { return e.length == 0 }
 
 // add and remove are for put, which calls them only for a change.
-func (e *slotSet) add(slot int) {
+func (e *positionSet) add(slot int) {
 	e.grow(slot)
 	e.length++
 	w := slot / 64
@@ -46,7 +46,7 @@ func (e *slotSet) add(slot int) {
 	e.summary[w/64] |= 1 << (w % 64)
 }
 
-func (e *slotSet) remove(slot int) {
+func (e *positionSet) remove(slot int) {
 	w := slot / 64
 	e.length--
 	e.words[w] &^= 1 << (slot % 64)
@@ -57,14 +57,14 @@ func (e *slotSet) remove(slot int) {
 
 // next returns the first slot of the set at or after from, going round; ok is
 // false when the set is empty.
-func (e *slotSet) next(from int) (slot int, ok bool) {
+func (e *positionSet) next(from int) (slot int, ok bool) {
 	if s, found := e.seek(from); found {
 		return s, true
 	}
 	return e.seek(0)
 }
 
-func (e *slotSet) seek(from int) (int, bool) {
+func (e *positionSet) seek(from int) (int, bool) {
 	w := from / 64
 	if w >= len(e.words) {
 		return 0, false

@@ -124,13 +124,13 @@ type Pulse struct {
 
 // Pulse returns the pulse in constant time.
 func (p *Producer) Pulse() Pulse {
-	return Pulse{Waiting: p.backlog() > p.groups.blocked, Idle: p.unused.first(nil) != nil}
+	return Pulse{Waiting: p.length() > p.groups.blocked, Idle: p.idle.first(nil) != nil}
 }
 
 // Snapshot counts the jobs in each state, and describes each worker.
 func (p *Producer) Snapshot(now time.Duration) Snapshot {
 	s := Snapshot{
-		Session: p.session, Epoch: p.lane.epoch, Waiting: p.backlog(), Delayed: len(p.delayed), Dead: p.dead.length,
+		Session: p.session, Epoch: p.storage.epoch, Waiting: p.length(), Delayed: len(p.delayed), Dead: p.dead.length,
 		Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued, Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked,
 		Scheduled: p.scheduled.length, NextDue: p.nextDue(now), Arrived: p.arrived, Expired: p.expired,
 		JobMemory:           float64(p.JobBytes()) / float64(max(1, p.Budget.Jobs)),
@@ -144,19 +144,19 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 			s.OldestAge = max(s.OldestAge, p.ages.of(now, j))
 		}
 	}
-	for _, b := range p.slots {
+	for _, b := range p.ordered {
 		if b == nil {
 			continue
 		}
 		w := WorkerSnapshot{
 			Identity: b.reg.Identity, Endpoint: b.reg.Endpoint, Host: b.reg.Host, Peer: b.peer, Binding: b.id,
-			Demand: b.free(), InFlight: b.holds(), Confirmed: b.confirmed, Since: b.since, Done: b.done,
+			Demand: b.freeDemand(), InFlight: b.holds(), Confirmed: b.confirmed, Since: b.since, Done: b.done,
 			Suspended: b.suspended, Draining: b.draining, Retired: b.retired, Uncertain: b.suspended || b.doubted,
 			Failed: b.failed, Pauses: b.pod.pauses, PausedUntil: b.pod.until, Unready: b.unready,
 		}
 		if j := b.first(); j == nil {
 			if !b.occupied {
-				w.IdleSince = b.emptied
+				w.IdleSince = b.idleSince
 			}
 		} else {
 			w.RunningID, w.RunningAttempt = j.ID, j.Attempt

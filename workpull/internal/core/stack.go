@@ -1,49 +1,49 @@
 package core
 
-// stack is a list whose members have the links. Of workers and processes that could take a job, the last used is
+// linkedList is a list whose members have the links. Of workers and processes that could take a job, the last used is
 // on top. One that was never used lies at the bottom: a pool that can shrink should not be woken up.
-type stack[T member[T]] struct{ head, tail T }
+type linkedList[T listMember[T]] struct{ head, tail T }
 
-type member[T any] interface {
+type listMember[T any] interface {
 	comparable
-	neighbours() *neighbours[T]
+	listNode() *listNode[T]
 }
 
-type neighbours[T any] struct{ above, below T }
+type listNode[T any] struct{ prev, next T }
 
-func (s *stack[T]) empty() bool {
+func (s *linkedList[T]) empty() bool {
 	var none T
 	return s.head == none
 }
 
 // put adds a member on top, or at the bottom.
-func (s *stack[T]) put(m T, top bool) {
+func (s *linkedList[T]) put(m T, top bool) {
 	var none T
 	switch {
 	case s.head == none:
 		s.head, s.tail = m, m
 	case top:
-		m.neighbours().below, s.head.neighbours().above = s.head, m
+		m.listNode().next, s.head.listNode().prev = s.head, m
 		s.head = m
 	default:
-		m.neighbours().above, s.tail.neighbours().below = s.tail, m
+		m.listNode().prev, s.tail.listNode().next = s.tail, m
 		s.tail = m
 	}
 }
 
 // remove takes a member out, wherever it lies.
-func (s *stack[T]) remove(m T) {
+func (s *linkedList[T]) remove(m T) {
 	var none T
-	n := m.neighbours()
-	if n.above == none {
-		s.head = n.below
+	n := m.listNode()
+	if n.prev == none {
+		s.head = n.next
 	} else {
-		n.above.neighbours().below = n.below
+		n.prev.listNode().next = n.next
 	}
-	if n.below == none {
-		s.tail = n.above
+	if n.next == none {
+		s.tail = n.prev
 	} else {
-		n.below.neighbours().above = n.above
+		n.next.listNode().prev = n.prev
 	}
-	*n = neighbours[T]{}
+	*n = listNode[T]{}
 }

@@ -193,7 +193,7 @@ func TestPayloadsOfManyGroupsAreFetchedInPagesAndBounded(t *testing.T) {
 			require.LessOrEqual(t, w.p.PayloadBytes(), 8*page, groups)
 		}
 		require.Len(t, slices.Compact(slices.Sorted(slices.Values(w.started))), jobs)
-		require.Less(t, int(w.p.lane.last), jobs/2, "fetches for %d groups", groups)
+		require.Less(t, int(w.p.storage.lastNumber), jobs/2, "fetches for %d groups", groups)
 	}
 }
 

@@ -19,11 +19,11 @@ func (p *Producer) timeout(j *Job) time.Duration {
 	return p.cfg.JobTimeout
 }
 
-// excuseMisses forgets which pods failed a job, if the worker that has confirmed it ignored its time-out.
+// excusePodFailures forgets which pods failed a job, if the worker that has confirmed it ignored its time-out.
 // That success is no evidence against them.
-func (p *Producer) excuseMisses(b *binding, j *Job) {
+func (p *Producer) excusePodFailures(b *binding, j *Job) {
 	if b.reg.IgnoresTimeouts && j.runs != nil && p.timeout(j) > 0 {
-		j.runs.misses = nil
+		j.runs.podFailures = nil
 	}
 }
 
@@ -44,9 +44,9 @@ const timeoutReason = "timed out after "
 
 func (x *Exception) timedOut() bool { return strings.HasPrefix(x.Reason, timeoutReason) }
 
-// blameTimeout makes the time-out the reason of a rejection that comes after the deadline. Any other
+// explainTimeout makes the time-out the reason of a rejection that comes after the deadline. Any other
 // answer was the handler's choice, and stays. A reason that begins with "timed out; " keeps its remark.
-func (r *running) blameTimeout(now time.Duration, x *Exception) {
+func (r *running) explainTimeout(now time.Duration, x *Exception) {
 	if x != nil && x.Kind == Rejected && r.timedOut(now) {
 		remark, remarked := strings.CutPrefix(x.Reason, "timed out; ")
 		x.Reason, x.Unanswered = timeoutReason+job.Duration(r.delivery.Timeout).String(), false

@@ -50,8 +50,8 @@ func (t *timetable) add(j *Job) {
 }
 
 // addAll sorts the jobs first. Each then takes nearly the path of the last, which is in the processor's cache.
-func (t *timetable) addAll(jobs []timed) {
-	slices.SortFunc(jobs, func(a, b timed) int { return cmp.Compare(a.at, b.at) })
+func (t *timetable) addAll(jobs []timedJob) {
+	slices.SortFunc(jobs, func(a, b timedJob) int { return cmp.Compare(a.at, b.at) })
 	for _, e := range jobs {
 		t.add(e.job)
 	}

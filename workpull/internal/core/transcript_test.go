@@ -173,7 +173,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "reload":
 		s.p.Reload(s.now, a.num("epoch", 1), 777)
 	case "loaded":
-		s.p.Loaded(s.now, a.num("session", s.p.session), a.num("operation", s.p.lane.last), a.state(), a.num("epoch", 1), a.err())
+		s.p.Loaded(s.now, a.num("session", s.p.session), a.num("operation", s.p.storage.lastNumber), a.state(), a.num("epoch", 1), a.err())
 	case "committed":
 		s.p.Committed(s.now, a.num("session", s.p.session), a.num("operation", s.under()), a.outcomes(), a.err(), 777)
 	case "fetched":
@@ -192,7 +192,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 		b := s.p.bindings[s.worker(a).binding]
 		b.dispatched, b.confirmed, b.requested = ^uint64(0), ^uint64(0), ^uint64(0)
 		s.p.index(b)
-		s.p.eligible.put(b.slot, true) // as if it had demand: there is no number for it
+		s.p.eligible.put(b.position, true) // as if it had demand: there is no number for it
 	case "register":
 		w := s.worker(a)
 		w.reg.Nonce = a.num("nonce", w.reg.Nonce+1)
@@ -404,10 +404,10 @@ func (s *producerScript) deepen(a args, w *worker) {
 
 // under is the number of the operation under way, or of the last.
 func (s *producerScript) under() uint64 {
-	if o := s.p.lane.under.operation; o != nil {
+	if o := s.p.storage.underWay.operation; o != nil {
 		return o.Number
 	}
-	return s.p.lane.last
+	return s.p.storage.lastNumber
 }
 
 // heldAttempt reads one of the form id@epoch.token, which .sequence and .attempt may follow.

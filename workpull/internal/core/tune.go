@@ -29,7 +29,7 @@ func (p *Producer) Tune(now time.Duration, t Tuning) {
 	if gate := p.admissions.gate; gate != nil {
 		gate.SetLimit(t.StoreAhead)
 	}
-	p.starts.tune(t.RateLimit)
+	p.rate.tune(t.RateLimit)
 	p.lastTick, p.atRateLimit = now, false
 	p.pump(now)
 }

@@ -33,7 +33,7 @@ func (w *World) judgeWait(j *job, s *core.Explanation) {
 		}
 		return
 	}
-	if int(s.Attempt) == w.attemptsOf(j.id) || len(s.Failures) != 1 || s.Interruptions > 0 || w.lastTick-j.awaited.since <= core.RetryPatience {
+	if int(s.Attempt) == w.attemptsOf(j.id) || len(s.Failures) != 1 || s.Interruptions > 0 || w.lastTick-j.awaited.since <= core.OtherPodWait {
 		return
 	}
 	failed := 0

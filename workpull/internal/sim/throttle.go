@@ -85,7 +85,7 @@ func (w *World) judgeReservation(starts *core.StoredStarts) {
 // judgeStart checks the rate at the handlers. It leaves out the starts for which the controller no longer waits,
 // and those of suspects, which are reported before they happen.
 func (w *World) judgeStart(b *binding, d *core.Delivery) {
-	if w.opt.Rate.Jobs == 0 || b.ended || d.Announce || w.now-b.entry(d.Sequence).sent >= core.StartPatience {
+	if w.opt.Rate.Jobs == 0 || b.ended || d.Announce || w.now-b.entry(d.Sequence).sent >= core.StartReportTimeout {
 		return
 	}
 	if s, _ := w.core.Explain(d.ID); s.Binding == b.id {

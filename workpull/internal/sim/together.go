@@ -98,7 +98,7 @@ func (w *World) known(v *process) bool {
 }
 
 // judgeAlone: while a suspect runs, nothing else does in its process (B3), until it has
-// run for far longer than in processes that died, and for Acquittal at least. An attempt that
+// run for far longer than in processes that died, and for MinIsolation at least. An attempt that
 // was adopted may have company that came before it.
 func (w *World) judgeAlone(v *process) {
 	d := &v.running
@@ -118,7 +118,7 @@ func (w *World) judgeAlone(v *process) {
 
 // suspected reports whether a worker runs a suspect that has to be alone in its process.
 func (w *World) suspected(v *process) bool {
-	return v.running.Announce && w.now-v.suspectAt <= core.Acquittal
+	return v.running.Announce && w.now-v.suspectAt <= core.MinIsolation
 }
 
 // judgeAlibi: no job is charged for the end of a process in which others ran that might
