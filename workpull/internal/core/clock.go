@@ -23,50 +23,31 @@ func (w wallTime) time() time.Time {
 	return time.Unix(0, int64(w)).UTC()
 }
 
-// timedJob is a job with its run-at time or its deadline.
-type timedJob struct {
-	at  wallTime
-	job *Job
+// wallClock converts the controller's time to the wall time. Its value is the wall time at the controller's time 0.
+type wallClock wallTime
+
+func (c wallClock) wall(now time.Duration) wallTime { return wallTime(c) + wallTime(now) }
+
+// timeLeft returns the time until the deadline of a job that has one.
+func (c wallClock) timeLeft(now time.Duration, j *Job) time.Duration {
+	return time.Duration(j.deadline() - c.wall(now))
 }
 
-// SetClock says what the wall clock shows at the time now. Call it before Start and before each Tick.
-func (p *Producer) SetClock(now time.Duration, wall time.Time) {
-	p.wallAtZero = wallTimeOf(wall) - wallTime(now)
+func (c wallClock) pastDeadline(now time.Duration, j *Job) bool {
+	at := j.deadline()
+	return at != 0 && at <= c.wall(now)
 }
 
-func (p *Producer) wall(now time.Duration) wallTime { return p.wallAtZero + wallTime(now) }
+// hasExpired reports whether the deadline is the cause of a job's end.
+func (c wallClock) hasExpired(now time.Duration, j *Job) bool {
+	return j.canceled && c.pastDeadline(now, j) && !j.readRuns().canceledDead
+}
 
-// timedPerTurn bounds the jobs that become due in one turn, and those that expire. A million can have one time.
-const timedPerTurn = 4096
-
-// alarmStep is the least time until an alarm. The controller handles other messages in that time.
-const alarmStep = time.Millisecond
-
-// followClock handles the run-at times and deadlines that have come, and sets the alarm for the next.
-func (p *Producer) followClock(now time.Duration) {
-	p.expiring = p.expire(now)
-	p.enqueueScheduled(now)
-	if p.deadlines.Len() > 0 {
-		p.setAlarm(now, p.deadlines.entries[0].at)
+// lifetime returns the time from a job's arrival to its deadline, or 0 if it has none. A loaded
+// job counts from the start of the process.
+func (c wallClock) lifetime(j *Job) time.Duration {
+	if j.deadline() == 0 {
+		return 0
 	}
-	if j := p.scheduled.first; j != nil {
-		p.setAlarm(now, j.runAt())
-	}
-}
-
-// setAlarm moves the alarm to a time, unless it rings before that.
-func (p *Producer) setAlarm(now time.Duration, to wallTime) {
-	if at := now + max(alarmStep, time.Duration(to-p.wall(now))); p.alarm == 0 || at < p.alarm {
-		p.alarm = at
-		p.emit(Effect{Kind: SetAlarm})
-	}
-}
-
-// Alarm returns when the caller has to call AlarmDue.
-func (p *Producer) Alarm() time.Duration { return p.alarm }
-
-// AlarmDue answers SetAlarm. A call at another time does no harm.
-func (p *Producer) AlarmDue(now time.Duration) {
-	p.alarm = 0
-	p.pump(now)
+	return max(1, time.Duration(j.deadline()-max(j.runAt(), c.wall(j.storedAt()))))
 }

@@ -9,38 +9,34 @@ import (
 type ConsumerConfig struct {
 	// Producer is the name of the producer endpoint to follow.
 	Producer string
-	// Endpoint is the name of the worker endpoint, Identity what tells it
-	// from all others (rule 27), Incarnation what tells this start of its
-	// controller from earlier ones, Host the host:port of its actor system.
+	// Endpoint is the name of the worker endpoint, and Identity distinguishes it from all others. Incarnation
+	// distinguishes this start of its controller from earlier ones. Host is the host:port of its actor system.
 	Endpoint, Identity, Incarnation, Host string
-	// Actor is the address of the worker actor; confirmations from anybody
-	// else are dropped (rule 81).
+	// Actor is the address of the worker actor. Confirmations from other senders are dropped.
 	Actor Peer
-	// Window is the demand granted and the capacity of the buffer, in jobs,
-	// 1 to MaxWindow.
+	// Window is the most jobs that the worker asks for and holds, 1 to MaxWindow.
 	Window int
-	// ResendInterval is the tick: the cadence of registrations while there is
-	// silence, and the least time between two requests for a gap.
+	// ResendInterval is the time between two ticks. It is also the least time between two requests for missing jobs.
 	ResendInterval time.Duration
 	// Weight orders workers for packed dispatch; the greatest comes first. Zero is left out when an
 	// endpoint moves, because members of the first release refuse a field that they do not know.
 	Weight uint32 `json:",omitempty"`
-	// FirstNonce is where the nonces of this incarnation begin: at random, so
-	// that an answer to an earlier incarnation at the same address is not
-	// taken for one to this (rule 75).
+	// FirstNonce is the number after which the registrations of this incarnation count. It should be random, so
+	// that an answer to an earlier incarnation at the same address is not mistaken for one to this.
 	FirstNonce uint64
 }
 
-// Consumer is the consumer controller of one worker endpoint.
+// Consumer is the controller of one worker. It asks the producer for jobs, buffers them, gives them to the worker actor
+// one at a time in the order of their sequences, and reports their outcomes.
 type Consumer struct {
-	cfg        ConsumerConfig
-	out, taken []Effect
+	cfg ConsumerConfig
+	out effects
 
-	producer  Peer // where it was resolved
+	producer  Peer // the address of the producer's controller
 	resolving bool
-	nonce     uint64
+	nonce     uint64        // of the latest registration
 	nonceAt   time.Duration // when that registration was sent
-	answered  bool          // the registration of that nonce was; no job starts before that (B15)
+	answered  bool          // it has been answered; no job starts before that
 	renewedAt time.Duration // when the last answered registration was sent: the lease began no earlier
 	session   uint64        // 0 while there is no binding
 	binding   uint64
@@ -49,54 +45,52 @@ type Consumer struct {
 
 	announces bool // the producer's successors announce themselves
 
-	heard, sent              bool // since the last tick
-	silent                   int  // silent ticks in a row
-	waitedTicks, answerTicks int  // ticks since the latest registration, and how many it may stay open
-	overdue                  bool // it was open during a whole silent tick
+	heard, sent              bool // a message, since the last tick
+	silent                   int  // ticks in a row without a message from the producer
+	waitedTicks, answerTicks int  // ticks since the latest registration, and how many it may stay unanswered
+	overdue                  bool // it was unanswered during a whole silent tick
 	heartbeats               uint // registrations after silence
 
-	control           uint64
+	control           uint64 // number of the last control message
 	confirmed         uint64 // every sequence up to here is done
-	reportedConfirmed uint64 // confirmed and, in begun, started, as last sent
+	reportedConfirmed uint64 // as in the last control message
 	reportedStarted   uint64
-	requested         uint64      // granted demand
-	topUpAt           uint64      // confirmed at the last request
+	requested         uint64      // highest sequence that was asked for
+	topUpAt           uint64      // the value of confirmed at the last request
 	highest           uint64      // highest sequence received
 	buffer            []*Delivery // by sequence, modulo its length
 	buffered          int
 	running           *running // nil, or points to runningSlot, which saves an allocation for each job
 	runningSlot       running
-	skips             map[uint64]struct{} // sequences above confirmed with nothing to do
+	skips             map[uint64]struct{} // sequences above confirmed that have no job
 	exceptions        []exception
 	results           unacknowledged
-	flushing          bool
+	flushing          bool // Flush is on its way
 	gapAskedAt        time.Duration
 	gapAsked          bool
 
-	epoch    uint64        // of the producer
-	heardAt  time.Duration // when it was heard last
+	epoch    uint64        // of the producer's queue
+	heardAt  time.Duration // when the producer was last heard
 	stalled  time.Duration // as its last Grant said
-	outcomes outcomes      // of the last attempts (B15)
+	outcomes outcomes      // of the last attempts
 	done     uint64        // jobs that the worker has finished
 
-	retiredBy uint64 // session that said last that this worker is retired (B13)
+	retiredBy uint64 // the session that last said that this worker is retired
 	draining  bool
 	drainSent uint64 // control number of the last Drain
 	drained   bool
 }
 
-// running is the one delivery that the worker actor has (rule 80). It is stale
-// when the binding it came through is over: its outcome is a late one,
-// and the worker is busy until it is there.
+// running is the one job that the worker actor has.
 type running struct {
 	session, binding uint64
 	delivery         *Delivery
 	sequence         uint64        // in the present binding
-	began            time.Duration // when the worker actor got it first
-	stale            bool
-	queueReplaced    bool   // its queue is no more
-	canceled         bool   // the worker actor was told to stop it
-	announced        uint64 // control number that announced it, until that is acknowledged: the worker does not have it yet
+	began            time.Duration // when the worker actor first got it
+	stale            bool          // its binding has ended, so its outcome is a late one
+	queueReplaced    bool          // the queue that it came from was replaced by a new one
+	canceled         bool          // the worker actor was told to stop it
+	announced        uint64        // number of the unacknowledged control message that announces its start; the worker actor does not have it yet
 }
 
 type exception struct {
@@ -104,7 +98,7 @@ type exception struct {
 	control uint64 // first control message that carried it, 0 before
 }
 
-// NewConsumer returns a consumer controller that waits for Start (rule 73).
+// NewConsumer returns a consumer controller that waits for Start.
 func NewConsumer(cfg ConsumerConfig) (*Consumer, error) {
 	switch {
 	case cfg.Producer == "":
@@ -124,90 +118,18 @@ func NewConsumer(cfg ConsumerConfig) (*Consumer, error) {
 	}, nil
 }
 
-// Start begins to look for the producer (rule 74).
+// Start begins to look for the producer.
 func (c *Consumer) Start(time.Duration) { c.Look() }
 
-// Take returns what is to be done, in order, and forgets it. The slice is
-// valid until the next Take.
-func (c *Consumer) Take() []Effect {
-	clear(c.taken)
-	c.out, c.taken = c.taken[:0], c.out
-	return c.taken
-}
+// Take returns the pending effects in order, and forgets them. The slice is valid until the next Take.
+func (c *Consumer) Take() []Effect { return c.out.take() }
 
-func (c *Consumer) emit(e Effect) { c.out = append(c.out, e) }
-
-// RegisterAck is the producer's answer, taken only from where the producer was
-// resolved and only for the latest registration (rule 75). A new session or
-// binding begins afresh; the same one goes on where it was (rule 76).
-func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding uint64, g Grant) {
-	if g.Nonce < c.nonce && c.current(from, session, binding) { // the later one may wait behind a large send
-		c.hear(now)
-	}
-	if from != c.producer || g.Nonce != c.nonce || session == 0 || binding == 0 || c.fromReplacedProducer(now, g.Epoch) {
-		return
-	}
-	if session != c.session || binding != c.binding {
-		if c.answered { // by two sessions, of which a copy reached the later one: it is not known which that is
-			return
-		}
-		c.forgetBinding()
-		c.session, c.binding = session, binding
-		c.confirmed, c.reportedConfirmed, c.requested, c.highest, c.topUpAt = g.Confirmed, g.Confirmed, g.Confirmed, g.Confirmed, g.Confirmed
-		c.forgetReplacedQueue(g.Epoch)
-		// One that comes back to a binding, from that of a controller which was replaced.
-		if r := c.running; r != nil && r.session == session && r.binding == binding && r.delivery.Sequence == g.Confirmed+1 {
-			r.stale, r.queueReplaced, r.sequence, c.highest = false, false, g.Confirmed+1, g.Confirmed+1
-		}
-		if g.Adopted != nil {
-			c.continueAdopted(g.Adopted)
-		}
-		c.repeatOutcomes(now, g.Adopted)
-	}
-	c.answered, c.renewedAt, c.overdue, c.announces = true, c.nonceAt, false, g.Announces
-	c.answerTicks = min(c.waitedTicks+1, maxAnswerTicks) // the next answer may take as long
-	if g.Epoch > 0 {                                     // else the producer has no queue, or has not loaded it yet
-		c.epoch = g.Epoch
-	}
-	c.hear(now)
-	c.results.registered(g)
-	c.lease, c.retiredBy, c.snoozes, c.stalled = g.Lease, 0, g.Snoozes, g.Stalled
-	if g.Retired {
-		c.retiredBy = session
-	}
-	if c.draining {
-		c.sendDrain()
-		return
-	}
-	c.deliver(now)
-	c.request(now, true)
-}
-
-// forgetBinding drops everything that belongs to the binding that was. Control numbers
-// go on: it may come back to that binding, from that of a controller which was
-// replaced.
-func (c *Consumer) forgetBinding() {
-	clear(c.buffer)
-	clear(c.skips)
-	c.session, c.binding, c.reportedStarted, c.buffered, c.exceptions = 0, 0, 0, 0, nil
-	c.results = unacknowledged{}
-	switch {
-	case c.running == nil:
-	case c.running.announced != 0:
-		c.running = nil
-	default:
-		c.running.stale = true
-	}
-}
-
-// hear notes a sign of life of the producer.
-func (c *Consumer) hear(now time.Duration) { c.heard, c.silent, c.heardAt = true, 0, now }
-
+// current reports whether a message is from the producer, and for the present binding.
 func (c *Consumer) current(from Peer, session, binding uint64) bool {
 	return c.session != 0 && from == c.producer && session == c.session && binding == c.binding
 }
 
-// expected is the next sequence to hand to the worker.
+// expected returns the next sequence to give to the worker actor.
 func (c *Consumer) expected() uint64 {
 	if c.holds() {
 		return c.confirmed + 2
@@ -215,26 +137,25 @@ func (c *Consumer) expected() uint64 {
 	return c.confirmed + 1
 }
 
-// holds tells whether the worker runs a delivery of the present binding.
+// holds reports whether the worker runs a job of the present binding.
 func (c *Consumer) holds() bool { return c.running != nil && !c.running.stale }
 
-// Batch brings jobs of the binding, which nobody changes any more (rules 77,
-// 78).
+// Batch receives jobs of the binding. They must not be changed any more.
 func (c *Consumer) Batch(now time.Duration, from Peer, session, binding uint64, jobs []*Delivery) {
 	if !c.current(from, session, binding) {
 		return
 	}
 	c.hear(now)
 	if c.draining {
-		return // handed back already
+		return // the Drain message has returned them
 	}
 	repeat := false
 	for _, d := range jobs {
 		switch {
-		case d.Sequence > c.requested: // outside the grant
+		case d.Sequence > c.requested: // it was not asked for
 		case d.Sequence <= c.confirmed:
 			repeat = true
-		case d.Sequence < c.expected(): // equal to the one in flight
+		case d.Sequence < c.expected(): // it is running
 		case d.Skip:
 			c.skip(d.Sequence)
 		default:
@@ -268,7 +189,7 @@ func (c *Consumer) bufferPlace(sequence uint64) **Delivery {
 	return &c.buffer[sequence%uint64(len(c.buffer))]
 }
 
-// unbuffer takes a sequence out of the buffer; nil is none.
+// unbuffer removes the job of a sequence from the buffer, and returns it or nil.
 func (c *Consumer) unbuffer(sequence uint64) *Delivery {
 	place := c.bufferPlace(sequence)
 	d := *place
@@ -280,9 +201,8 @@ func (c *Consumer) unbuffer(sequence uint64) *Delivery {
 	return d
 }
 
-// deliver hands the next job to the worker when it is idle and the job is there. While a
-// registration is open no job starts: it names the job that runs, and the producer might
-// give a later one to another worker.
+// deliver starts the next job if the worker is idle and has that job. No job starts while a registration is
+// unanswered. The registration names the running job, so the producer might give a later one to another worker.
 func (c *Consumer) deliver(now time.Duration) {
 	if c.running != nil || c.buffered == 0 || !c.answered || !c.leased(now) || c.results.full() {
 		return
@@ -308,11 +228,10 @@ func (c *Consumer) begin(now time.Duration) {
 
 func (c *Consumer) emitDeliver() {
 	r := c.running
-	c.emit(Effect{Kind: Deliver, Session: r.session, Binding: r.binding, Sequence: r.delivery.Sequence, Delivery: r.delivery})
+	c.out.add(Effect{Kind: Deliver, Session: r.session, Binding: r.binding, Sequence: r.delivery.Sequence, Delivery: r.delivery})
 }
 
-// skip leaves a tombstone: there is nothing to do under this sequence, though
-// it may still arrive.
+// skip notes that a sequence has no job any more, although that job may still arrive.
 func (c *Consumer) skip(sequence uint64) {
 	c.unbuffer(sequence)
 	c.skips[sequence] = struct{}{}
@@ -322,7 +241,7 @@ func (c *Consumer) skip(sequence uint64) {
 	}
 }
 
-// advance moves the confirmed sequences up, over tombstones too.
+// advance confirms the sequences up to one, and the skipped ones that follow it.
 func (c *Consumer) advance(to uint64) {
 	c.confirmed = to
 	for len(c.skips) > 0 {
@@ -334,8 +253,7 @@ func (c *Consumer) advance(to uint64) {
 	}
 }
 
-// Recall gives back a job that has not started; what has is kept. Either way
-// the producer hears at once (B4).
+// Recall returns a job to the producer, unless it has started. The producer gets an answer at once in both cases.
 func (c *Consumer) Recall(now time.Duration, from Peer, session, binding, sequence uint64) {
 	if !c.current(from, session, binding) {
 		return
@@ -348,8 +266,7 @@ func (c *Consumer) Recall(now time.Duration, from Peer, session, binding, sequen
 	c.ack()
 }
 
-// returnJob returns a job that the worker actor does not have. A draining worker returns it
-// with its farewell.
+// returnJob returns a job that the worker actor does not have. A draining worker returns it with its Drain message.
 func (c *Consumer) returnJob(now time.Duration, sequence uint64) {
 	if !c.draining {
 		c.exceptions = append(c.exceptions, exception{Exception: Exception{Sequence: sequence, Kind: Recalled}})
@@ -364,12 +281,50 @@ func (c *Consumer) returnJob(now time.Duration, sequence uint64) {
 	c.ack()
 }
 
-// gap tells whether a sequence is missing below the highest received.
+// Cancel returns a job that has not started, as Recall does. If the job runs, the worker actor is told
+// once to stop it.
+func (c *Consumer) Cancel(now time.Duration, from Peer, session, binding, sequence uint64) {
+	if r := c.running; c.current(from, session, binding) && r != nil && r.cancelSequence() == sequence {
+		switch {
+		case r.announced != 0: // the worker actor does not have it yet
+			c.running = nil
+		case !r.canceled:
+			r.canceled = true
+			c.out.add(Effect{Kind: Interrupt, Session: r.session, Binding: r.binding, Sequence: r.delivery.Sequence, Delivery: r.delivery})
+		}
+	}
+	c.Recall(now, from, session, binding, sequence)
+}
+
+// cancelSequence is the sequence by which a Cancel names the job.
+func (r *running) cancelSequence() uint64 {
+	if r.stale {
+		return staleRun
+	}
+	return r.sequence
+}
+
+// runningID is the MessageID of the job that the worker actor has, or "".
+func (c *Consumer) runningID() string {
+	if r := c.running; r != nil && r.announced == 0 {
+		return r.delivery.ID
+	}
+	return ""
+}
+
+// returnCanceled returns the canceled job of a worker actor that was restarted.
+func (c *Consumer) returnCanceled(now time.Duration) {
+	sequence := c.running.sequence
+	c.running = nil
+	c.returnJob(now, sequence)
+}
+
+// gap reports whether a sequence is missing below the highest received.
 func (c *Consumer) gap() bool {
 	return c.highest >= c.expected() && uint64(c.buffered+len(c.skips)) < c.highest-c.expected()+1
 }
 
-// askForGap asks at most once per interval (rule 79).
+// askForGap asks for the missing jobs, at most once in a ResendInterval.
 func (c *Consumer) askForGap(now time.Duration) {
 	if c.gapAsked && now-c.gapAskedAt < c.cfg.ResendInterval {
 		return
@@ -377,14 +332,12 @@ func (c *Consumer) askForGap(now time.Duration) {
 	c.request(now, true)
 }
 
-// Confirmed is the worker's confirmation. One that does not match the delivery
-// in flight is dropped (rule 81). The result may be nil.
+// Confirmed is the worker actor's confirmation. One that does not match the running job is dropped. The result may be nil.
 func (c *Consumer) Confirmed(now time.Duration, from Peer, session, binding, sequence uint64, id string, result *Result) {
 	c.finish(now, from, session, binding, sequence, id, nil, result)
 }
 
-// Rejected tells that the worker did not do the job, or that it could not be
-// decoded (rule 85); the producer gives it out again later.
+// Rejected reports that the job has failed, or could not be decoded. The producer retries it later.
 func (c *Consumer) Rejected(now time.Duration, from Peer, session, binding, sequence uint64, id, reason string) {
 	c.Declined(now, from, session, binding, id, Exception{Sequence: sequence, Kind: Rejected, Reason: reason})
 }
@@ -414,7 +367,7 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 			declined.Sequence = r.sequence // it differs from that of the delivery after an adoption
 			c.exceptions = append(c.exceptions, exception{Exception: *declined})
 		}
-	} else if !r.queueReplaced && c.producer != "" { // B6
+	} else if !r.queueReplaced && c.producer != "" {
 		c.sendLate(&o)
 	}
 	if c.draining {
@@ -429,53 +382,8 @@ func (c *Consumer) finish(now time.Duration, from Peer, session, binding, sequen
 	}
 }
 
-// reportIdle tells the producer at once that the job of another binding is over: it gave the
-// worker none meanwhile.
-func (c *Consumer) reportIdle() {
-	if c.session != 0 {
-		c.ack()
-	}
-}
-
-// report tells the producer of a confirmation, in company where it can: with a
-// request once half the window is used up, at once when nothing is left to do,
-// else within FlushDelay (rules 79, 82, 83).
-func (c *Consumer) report(now time.Duration, urgent bool) {
-	switch {
-	case c.running == nil && c.gap():
-		c.request(now, true)
-	case 2*(c.confirmed-c.topUpAt) >= uint64(c.cfg.Window):
-		c.request(now, false)
-	case urgent || c.running == nil:
-		c.ack()
-	}
-	c.setFlush()
-}
-
-// setFlush sees to it that the producer knows within FlushDelay what is done
-// and what has started (rule 83, B3).
-func (c *Consumer) setFlush() {
-	if !c.flushing && c.unreported() {
-		c.flushing = true
-		c.emit(Effect{Kind: SetFlush})
-	}
-}
-
-func (c *Consumer) unreported() bool {
-	return c.session != 0 && (c.reportedConfirmed < c.confirmed || c.reportedStarted < c.expected()-1)
-}
-
-// Flush sends what waited for company.
-func (c *Consumer) Flush(time.Duration) {
-	c.flushing = false
-	if c.unreported() {
-		c.ack()
-	}
-}
-
-// HandlerRestarted tells that the worker actor was restarted: the delivery it
-// had is told again. This is the only way that a worker is told twice (B2).
-// A canceled job is given back instead. Any other job keeps its deadline.
+// HandlerRestarted reports that the worker actor was restarted. It gets its job again, with the same deadline. This is the
+// only case in which a worker actor gets one delivery twice. A canceled job is returned instead.
 func (c *Consumer) HandlerRestarted(now time.Duration) {
 	switch {
 	case c.running == nil || c.running.announced != 0:
@@ -494,20 +402,9 @@ func (c *Consumer) HandlerRestarted(now time.Duration) {
 	}
 }
 
-// ProducerStopped tells that the watched producer controller on this node
-// ended. The ticks go on and find its successor (rule 86).
-func (c *Consumer) ProducerStopped(_ time.Duration, peer Peer) {
-	if peer != c.producer {
-		return
-	}
-	c.forgetBinding()
-	c.confirmed, c.reportedConfirmed, c.requested, c.highest, c.topUpAt = 0, 0, 0, 0, 0
-	c.silent = silentTicks
-}
-
 // ConsumerStatus is the state of a consumer controller at one moment.
 type ConsumerStatus struct {
-	// Registered: it has a binding and the producer answered of late.
+	// Registered is set if it has a binding and the producer has answered recently.
 	Registered, Draining bool
 	Session, Binding     uint64
 	// InFlightID is the MessageID of the job that runs, if one does.
@@ -518,7 +415,7 @@ type ConsumerStatus struct {
 	Confirmed uint64
 }
 
-// Status tells what the controller holds.
+// Status returns the state of the controller.
 func (c *Consumer) Status() ConsumerStatus {
 	s := ConsumerStatus{
 		Registered: c.session != 0 && c.silent < silentTicks, Draining: c.draining,
@@ -528,4 +425,32 @@ func (c *Consumer) Status() ConsumerStatus {
 		s.InFlightID = c.running.delivery.ID
 	}
 	return s
+}
+
+// Check recounts the controller's sums, and reports the first that is wrong. It takes time in
+// proportion to the window, and is for tests.
+func (c *Consumer) Check() error {
+	buffered := 0
+	for i := range c.buffer {
+		if c.buffer[i] == nil {
+			continue
+		}
+		s := c.buffer[i].Sequence
+		buffered++
+		if s < c.expected() || s > c.requested || s > c.highest || s%uint64(len(c.buffer)) != uint64(i) {
+			return fmt.Errorf("sequence %d is kept in place %d, wanted %d to %d, highest %d", s, i, c.expected(), c.requested, c.highest)
+		}
+		if _, skipped := c.skips[s]; skipped {
+			return fmt.Errorf("sequence %d is kept and skipped", s)
+		}
+	}
+	if buffered != c.buffered {
+		return fmt.Errorf("%d jobs are kept, counted %d", c.buffered, buffered)
+	}
+	for s := range c.skips {
+		if s < c.expected() || s > c.highest {
+			return fmt.Errorf("sequence %d is skipped, wanted %d to %d", s, c.expected(), c.highest)
+		}
+	}
+	return nil
 }

@@ -2,8 +2,7 @@ package core
 
 import "time"
 
-// request grants the window anew; viaTimeout asks to resend what is missing
-// (rules 39, 40, 79).
+// request asks for a whole window of jobs beyond the confirmed ones. With viaTimeout, it also asks for the missing ones again.
 func (c *Consumer) request(now time.Duration, viaTimeout bool) {
 	kind := max(postponedRequest, c.results.postponed)
 	if viaTimeout {
@@ -24,8 +23,8 @@ func (c *Consumer) request(now time.Duration, viaTimeout bool) {
 	c.send(m)
 }
 
-// ack confirms. A worker that leaves says so with whatever it says: the answer
-// to a later message must not stand for a farewell that was lost (B13).
+// ack confirms the finished jobs. A draining worker sends a Drain instead, so that the acknowledgement of a later message
+// cannot stand for a Drain that was lost.
 func (c *Consumer) ack() {
 	switch {
 	case c.draining:
@@ -35,7 +34,7 @@ func (c *Consumer) ack() {
 	}
 }
 
-// sendPostponed says what had to wait for the acknowledgement of results.
+// sendPostponed sends the message that had to wait for the acknowledgement of results.
 func (c *Consumer) sendPostponed(now time.Duration) {
 	switch {
 	case c.results.postponed >= postponedRequest && !c.draining:
@@ -45,8 +44,7 @@ func (c *Consumer) sendPostponed(now time.Duration) {
 	}
 }
 
-// announce tells that the running delivery is about to start, and asks for an
-// acknowledgement, without which it does not.
+// announce tells the producer that the job is about to start. It starts only when that is acknowledged.
 func (c *Consumer) announce() {
 	m := c.message(Ack)
 	m.Announce = true
@@ -96,10 +94,10 @@ func asRejections(exceptions []Exception) {
 func (c *Consumer) send(m *Control) {
 	c.reportedConfirmed, c.reportedStarted = m.Confirmed, m.Started
 	c.sent = true
-	c.emit(Effect{Kind: SendControl, Peer: c.producer, Message: m})
+	c.out.add(Effect{Kind: SendControl, Peer: c.producer, Message: m})
 }
 
-// received lists what is held above the confirmed sequences.
+// received lists the sequences above the confirmed ones that the worker has.
 func (c *Consumer) received() []Range {
 	var ranges []Range
 	add := func(s uint64) {
@@ -121,9 +119,8 @@ func (c *Consumer) received() []Range {
 	return ranges
 }
 
-// ControlAck tells that the producer has taken in every control message up to
-// a number: its exceptions and results need not be repeated, and a farewell is
-// complete once nothing runs.
+// ControlAck reports that the producer has received every control message up to a number. Their exceptions and
+// results need not be repeated, and a drain is complete once no job runs.
 func (c *Consumer) ControlAck(now time.Duration, from Peer, session, binding, control uint64) {
 	if !c.current(from, session, binding) || control > c.control {
 		return
@@ -149,9 +146,49 @@ func (c *Consumer) ControlAck(now time.Duration, from Peer, session, binding, co
 	}
 }
 
-// Drain takes no more jobs and hands back at once what has not started; what
-// runs goes on. Drained follows when nothing is held and the producer has
-// taken in the last confirmation (B13).
+// reportIdle tells the producer at once that the job of an earlier binding has ended, because it sends no jobs until then.
+func (c *Consumer) reportIdle() {
+	if c.session != 0 {
+		c.ack()
+	}
+}
+
+// report tells the producer of an outcome. It sends a request once half of the window is used, and an Ack if the outcome
+// is urgent or the worker is idle. Otherwise the outcome waits up to FlushDelay, to share a message with later ones.
+func (c *Consumer) report(now time.Duration, urgent bool) {
+	switch {
+	case c.running == nil && c.gap():
+		c.request(now, true)
+	case 2*(c.confirmed-c.topUpAt) >= uint64(c.cfg.Window):
+		c.request(now, false)
+	case urgent || c.running == nil:
+		c.ack()
+	}
+	c.setFlush()
+}
+
+// setFlush makes sure that the producer learns within FlushDelay which jobs are done and which have started.
+func (c *Consumer) setFlush() {
+	if !c.flushing && c.unreported() {
+		c.flushing = true
+		c.out.add(Effect{Kind: SetFlush})
+	}
+}
+
+func (c *Consumer) unreported() bool {
+	return c.session != 0 && (c.reportedConfirmed < c.confirmed || c.reportedStarted < c.expected()-1)
+}
+
+// Flush answers SetFlush. It sends what has not been reported yet.
+func (c *Consumer) Flush(time.Duration) {
+	c.flushing = false
+	if c.unreported() {
+		c.ack()
+	}
+}
+
+// Drain takes no more jobs, and returns the buffered ones at once. The running job continues. The effect Drained
+// follows when no job is left, and the producer has acknowledged the last outcome.
 func (c *Consumer) Drain(time.Duration) {
 	if c.draining {
 		return
@@ -175,8 +212,7 @@ func (c *Consumer) Resume(now time.Duration, incarnation string) {
 	c.renew(now)
 }
 
-// afterDrainStep says farewell, again with each outcome, so that the producer
-// has both what is handed back and the last confirmation.
+// afterDrainStep sends a Drain at the start of a drain and with each outcome, or ends the drain of a worker without a binding.
 func (c *Consumer) afterDrainStep() {
 	if c.session != 0 {
 		c.sendDrain()
@@ -200,9 +236,8 @@ func (c *Consumer) sendDrain() {
 	c.send(m)
 }
 
-// Stop tells the producer that this controller ends, so that what it holds
-// goes elsewhere at once, even while its handler runs (rule 46). Nothing
-// repeats it: where it is lost the producer finds out by a probe or the lease.
+// Stop tells the producer that this controller ends. Its jobs are requeued at once, even while its handler runs. The
+// message is not repeated. If it is lost, the producer finds out by a probe or the lease.
 func (c *Consumer) Stop(time.Duration) {
 	if c.session != 0 {
 		c.send(c.message(Stop))
@@ -214,5 +249,5 @@ func (c *Consumer) finishDrain() {
 		return
 	}
 	c.drained = true
-	c.emit(Effect{Kind: Drained})
+	c.out.add(Effect{Kind: Drained})
 }

@@ -179,26 +179,3 @@ func (h *History) Total() uint64 {
 	defer h.mu.Unlock()
 	return h.total
 }
-
-// Finished returns the history of this session, or nil if it has none.
-func (p *Producer) Finished() *History { return p.history }
-
-// sessionHistory returns the history of a new session, or nil if it needs none. Without one from the
-// caller, the controller keeps the deduplication window itself, unless its queue does.
-func (p *Producer) sessionHistory() *History {
-	if p.History == nil && p.cfg.Remembered() > 0 && !p.cfg.Remembers {
-		return NewHistory(0, p.cfg.Remembered())
-	}
-	return p.History
-}
-
-// heldOrRemembered returns the job that is held or remembered under an id, or nil.
-func (p *Producer) heldOrRemembered(now time.Duration, id string) *Job {
-	if j := p.jobs.Get(id); j != nil || p.history == nil {
-		return j
-	}
-	if f := p.history.find(p.Origin.Add(now), id); f != nil {
-		return f.job
-	}
-	return nil
-}

@@ -10,17 +10,15 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// Errors of a queue that are never tried again and end the controller
-// (rules 60, 61).
+// These errors of a queue end the controller. The operation is not tried again.
 var (
-	// ErrQueueFenced: another writer owns the queue by now.
+	// ErrQueueFenced means that another writer owns the queue by now.
 	ErrQueueFenced = errors.New("the queue is fenced: another writer loaded it later")
-	// ErrQueueConflict: the operation contradicts what is stored.
+	// ErrQueueConflict means that the operation contradicts what is stored.
 	ErrQueueConflict = errors.New("the operation conflicts with what the queue has stored")
 )
 
-// ErrQueueFull tells that there is no room for more jobs, and that nothing of the
-// operation was done.
+// ErrQueueFull means that the queue has no room for more jobs. It has done no part of the operation.
 var ErrQueueFull = errors.New("the queue has no room for more jobs")
 
 // StoredJob is a job as its queue has it.
@@ -28,17 +26,17 @@ type StoredJob struct {
 	ID       string
 	Sequence uint64
 	Payload  Payload
-	// Accepted tells whether the producer actor acknowledged Stored (B1).
+	// Accepted is set if the producer actor acknowledged Stored.
 	Accepted bool
-	// Paged tells that the payload is left with the queue (B11).
+	// Paged is set if the payload stays in the queue until it is fetched.
 	Paged bool
-	// Progress is what the queue kept of its attempts, if anything (B3).
+	// Progress is what the queue kept of its attempts, if anything.
 	Progress *Progress
 	// Options may be shared between jobs, and must not be changed. Nil is none.
 	Options *job.Options
 }
 
-// Progress is what a queue keeps of a job's attempts (B3).
+// Progress is what a queue keeps of a job's attempts.
 type Progress struct {
 	// Attempt, Interruptions and Failures are those of the job; Deaths counts
 	// the workers that died while they held it.
@@ -83,7 +81,7 @@ func StateOf(cursor uint64, jobs []StoredJob) QueueState {
 	return QueueState{Cursor: cursor, Len: len(jobs), Job: func(i int) StoredJob { return jobs[i] }}
 }
 
-// Validate checks the order, ids and payloads of the jobs (rule 67).
+// Validate checks the order, ids and payloads of the jobs.
 func (s *QueueState) Validate() error {
 	return CheckState(s.Cursor, s.Len, func(i int) (string, uint64, bool) {
 		j := s.Job(i)
@@ -91,7 +89,7 @@ func (s *QueueState) Validate() error {
 	})
 }
 
-// CheckState validates the n jobs of a state (rule 67). Payload is set if a job has one, in memory or in the queue.
+// CheckState validates the n jobs of a state. Payload is set if a job has one, in memory or in the queue.
 func CheckState(cursor uint64, n int, job func(i int) (id string, sequence uint64, payload bool)) error {
 	// Sorted hashes show which ids may repeat. They take less memory than a map of all ids.
 	seed, hashes := maphash.MakeSeed(), make([]uint64, n)
@@ -123,13 +121,13 @@ func CheckState(cursor uint64, n int, job func(i int) (id string, sequence uint6
 }
 
 // LoadedQueue is a queue that was loaded before the controller starts, so that
-// a load that fails fails its spawn (rule 56). Its state is valid.
+// a load that fails fails its spawn. Its state is valid.
 type LoadedQueue struct {
 	State QueueState
 	Epoch uint64
 }
 
-// NewLoadedQueue validates the result of a load (rules 65, 67).
+// NewLoadedQueue validates the result of a load.
 func NewLoadedQueue(state QueueState, epoch uint64) (*LoadedQueue, error) {
 	if epoch == 0 {
 		return nil, fmt.Errorf("epoch 0, wanted one above all before: %w", ErrQueueConflict)
@@ -147,8 +145,8 @@ func NewLoadedQueue(state QueueState, epoch uint64) (*LoadedQueue, error) {
 type QueueOperation struct {
 	// Number of the operation within the session, and Epoch that owns it.
 	Number, Epoch uint64
-	// Stores carry the proposed sequence, the cursor and one, if the queue
-	// takes no batches; otherwise the queue gives the sequences (rule 68).
+	// Stores propose the sequence after the cursor if the queue takes no
+	// batches. Otherwise the queue chooses the sequences.
 	Stores []StoredJob
 	// Accepts and Confirms are MessageIDs, and so are Fetches, those whose
 	// payloads are wanted.
@@ -188,13 +186,13 @@ func (o *QueueOperation) stage() Stage {
 type StoreOutcome struct {
 	Sequence uint64
 	// Payload of the first write; it may be left out when that is the one just
-	// stored (rule 12).
+	// stored.
 	Payload Payload
-	// Already tells that the MessageID was stored before (rule 69).
+	// Already is set if the MessageID was stored before.
 	Already bool
 	// Dropped is set if that job was dropped.
 	Dropped bool
-	// Unclear tells that it may be this very operation that stored it, in an
+	// Unclear is set if this very operation may have stored the job, in an
 	// attempt whose answer was lost.
 	Unclear bool
 }

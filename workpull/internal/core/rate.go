@@ -23,11 +23,12 @@ const StartReportTimeout = time.Second
 // maxRatePause bounds the pause after a takeover from a controller that did not store its starts.
 const maxRatePause = time.Minute
 
-// rateLimiter are the attempts that count against the rate limit.
+// rateLimiter has the attempts that count against the rate limit. Its count is never below the true number of starts in
+// the last interval, also after a restart. The limit can change, so each call passes it.
 type rateLimiter struct {
-	unreported int
-	reported   int             // since the last pump, which adds them to times
-	times      []time.Duration // of the reports in the last interval, in order
+	pending int             // dispatched jobs that are not in times yet
+	times   []time.Duration // of the reported starts in the last interval, in order
+	atLimit bool            // no job could start at the last call of follow
 
 	loaded     []Tally // the starts of earlier sessions, in the order in which they stop counting
 	loadedJobs int     // their sum
@@ -35,15 +36,12 @@ type rateLimiter struct {
 	stored      bool // the queue stores the starts, so each needs a reservation
 	reservation reservation
 
-	tookOver   bool // the queue from a controller whose starts are not known
+	tookOver   bool // the queue came from a controller whose starts are not known
 	tookOverAt time.Duration
 }
 
-// forNextSession returns the starts without those that a binding would report.
-func (s rateLimiter) forNextSession() rateLimiter {
-	s.unreported, s.reported = 0, s.reported+s.unreported
-	return s
-}
+// restart begins a session. The starts of the last one still count.
+func (s *rateLimiter) restart() { s.atLimit = false }
 
 // takeOver continues with the starts that a loaded queue has, if it stores any. Own is the controller's last epoch.
 func (s *rateLimiter) takeOver(now time.Duration, limit RateLimit, stored *StoredStarts, epoch, own uint64) {
@@ -63,11 +61,12 @@ func (s *rateLimiter) takeOver(now time.Duration, limit RateLimit, stored *Store
 
 // tune follows a change of the limit.
 func (s *rateLimiter) tune(limit RateLimit) {
+	s.atLimit = false
 	slices.SortFunc(s.loaded, func(a, b Tally) int { return cmp.Compare(a.end(limit), b.end(limit)) })
 }
 
-// own counts the starts that are not loaded.
-func (s *rateLimiter) own() int { return len(s.times) + s.reported + s.unreported }
+// own counts the starts of this controller, without the loaded ones.
+func (s *rateLimiter) own() int { return len(s.times) + s.pending }
 
 // forget removes the times that no longer count.
 func (s *rateLimiter) forget(now time.Duration, limit RateLimit) {
@@ -92,30 +91,11 @@ func (s *rateLimiter) roomAt(now time.Duration, limit RateLimit) time.Duration {
 	return now + limit.Interval
 }
 
-func (p *Producer) rateLimited() bool { return p.cfg.RateLimit.Jobs > 0 }
-
-// expectStart counts a dispatch to an idle worker.
-func (p *Producer) expectStart(b *binding) {
-	if p.rateLimited() {
-		b.starting = true
-		p.rate.unreported++
-		p.rate.reservation.used++
-	}
-}
-
-// countStart notes that the worker's job has started by now, if it ever does.
-func (p *Producer) countStart(b *binding) {
-	b.starting = false
-	p.rate.unreported--
-	p.rate.reported++
-}
-
-// rateWait returns how long the rate limit holds the next job at least. It is 0 if that may start now.
-func (p *Producer) rateWait(now time.Duration) time.Duration {
-	if !p.rateLimited() {
+// wait returns how long the limit holds the next job at least. It is 0 if that job may start now.
+func (s *rateLimiter) wait(now time.Duration, limit RateLimit) time.Duration {
+	if limit.Jobs == 0 {
 		return 0
 	}
-	s, limit := &p.rate, p.cfg.RateLimit
 	until := max(now, s.roomAt(now, limit))
 	if s.tookOver {
 		until = max(until, s.tookOverAt+min(limit.Interval, maxRatePause))
@@ -123,14 +103,19 @@ func (p *Producer) rateWait(now time.Duration) time.Duration {
 	return until - now
 }
 
-// followRate records the reported starts and forgets old ones. It sets the alarm if jobs wait for the rate limit.
-func (p *Producer) followRate(now time.Duration) {
-	s := &p.rate
-	for s.forget(now, p.cfg.RateLimit); s.reported > 0; s.reported-- {
+// countDispatch counts a job from its dispatch on.
+func (s *rateLimiter) countDispatch() {
+	s.pending++
+	s.reservation.used++
+}
+
+// follow records that all dispatched jobs have started by now, except the unreported ones. It forgets the old
+// starts, and returns the wait of the next job.
+func (s *rateLimiter) follow(now time.Duration, limit RateLimit, unreported int) time.Duration {
+	for s.forget(now, limit); s.pending > unreported; s.pending-- {
 		s.times = append(s.times, now)
 	}
-	wait := p.rateWait(now)
-	if p.atRateLimit = wait > 0; p.atRateLimit && p.length() > 0 {
-		p.setAlarm(now, p.wall(now+wait))
-	}
+	wait := s.wait(now, limit)
+	s.atLimit = wait > 0
+	return wait
 }

@@ -69,6 +69,12 @@ func (s *rateLimiter) reserved(now time.Duration, limit RateLimit) bool {
 	return !r.wanted
 }
 
+// forgetRequest withdraws the request for a reservation, until a job asks again.
+func (s *rateLimiter) forgetRequest() { s.reservation.wanted = false }
+
+// grant notes that the queue has stored the reservation.
+func (s *rateLimiter) grant() { s.reservation.granted = true }
+
 // unsaved reports whether a job waits for a reservation, the last one has ended partly unused, or the limit has changed.
 func (s *rateLimiter) unsaved(now time.Duration, limit RateLimit) bool {
 	r := &s.reservation
@@ -77,7 +83,7 @@ func (s *rateLimiter) unsaved(now time.Duration, limit RateLimit) bool {
 
 // save returns the tallies that the queue shall store. They include a new reservation if a job waits for one.
 // The caller grants it when they are stored.
-func (s *rateLimiter) save(now time.Duration, wallAtZero wallTime, limit RateLimit) []Tally {
+func (s *rateLimiter) save(now time.Duration, clock wallClock, limit RateLimit) []Tally {
 	next := reservation{limit: limit, until: now + reservationTime}
 	if s.reservation.wanted {
 		next.jobs = limit.reservedAtOnce()
@@ -91,14 +97,14 @@ func (s *rateLimiter) save(now time.Duration, wallAtZero wallTime, limit RateLim
 	// The parts follow the wall clock. Otherwise each restart could move a tally into a later part.
 	endOfPart := func(at, interval time.Duration) time.Duration {
 		part := max(1, interval/talliesPerInterval)
-		return at + part - (time.Duration(wallAtZero)+at)%part
+		return at + part - time.Duration(clock.wall(at))%part
 	}
 	all := slices.Clone(s.loaded)
 	for times := s.times; len(times) > 0; {
 		n, _ := slices.BinarySearch(times, endOfPart(times[0], limit.Interval))
 		all, times = append(all, Tally{n, times[n-1], limit.Interval}), times[n:]
 	}
-	if open := s.reported + s.unreported + next.jobs; open > 0 {
+	if open := s.pending + next.jobs; open > 0 {
 		all = append(all, Tally{open, next.until + StartReportTimeout, limit.Interval})
 	}
 	slices.SortFunc(all, func(a, b Tally) int { return cmp.Or(cmp.Compare(a.Interval, b.Interval), cmp.Compare(a.At, b.At)) })

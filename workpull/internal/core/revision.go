@@ -1,7 +1,5 @@
 package core
 
-import "time"
-
 // A worker repeats a failure, a snooze or a "dead" without knowing whether the queue has it. It must count
 // once, and must not undo a redrive. So each dispatch carries the job's revision, and the outcome returns it.
 
@@ -18,19 +16,7 @@ func (j *Job) Revision() Revision {
 	return j.runs.revision
 }
 
-// revise gives a new revision to a job that is due at a time.
-func (p *Producer) revise(j *Job, due time.Duration) { j.editRuns().revision = Revision(p.wall(due)) }
-
 // current reports whether the job has no progress that is later than the attempt's dispatch.
 func (h *HeldAttempt) current(j *Job) bool {
 	return h.Revision >= j.Revision() && h.Attempt >= j.Attempt
-}
-
-// catchUp restores the progress that a job had at the dispatch of a current attempt, if the queue had not
-// stored it. The failures between are counted, but their reasons are lost.
-func (p *Producer) catchUp(j *Job, h *HeldAttempt) {
-	if h.Revision > j.Revision() || h.Attempt > j.Attempt {
-		j.Attempt, j.editRuns().revision = h.Attempt, h.Revision
-		p.markUnsaved(j)
-	}
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/workpull/operator/internal/fullgroups"
 )
 
-// Snapshot is the state of a producer controller at one moment (B12). It costs
+// Snapshot is the state of a producer controller at one moment. It costs
 // time in proportion to the workers, not to the jobs.
 type Snapshot struct {
 	// Session of the controller, and Epoch of its queue, 0 without one.
@@ -72,7 +72,7 @@ type WorkerSnapshot struct {
 	// is the next to, and RunningAttempt its attempt.
 	RunningID      string
 	RunningAttempt uint32
-	// Running tells that it is known to have started, and RunningSince when
+	// Running is set if that job is known to have started, and RunningSince when
 	// the controller learned that.
 	Running      bool
 	RunningSince time.Duration
@@ -89,7 +89,7 @@ type WorkerSnapshot struct {
 	Uncertain bool
 	// Failed counts the attempts that were charged under this binding.
 	Failed uint64
-	// Pauses counts the pauses of its pod since that last confirmed a job. PausedUntil is the
+	// Pauses counts the pauses of its pod since the pod last confirmed a job. PausedUntil is the
 	// end of the present pause, 0 if there is none.
 	Pauses      int
 	PausedUntil time.Duration
@@ -97,81 +97,8 @@ type WorkerSnapshot struct {
 	Unready bool
 }
 
-// Totals are what a session has counted, in jobs.
-type Totals struct {
-	Session                                                    uint64
-	Accepted, Confirmed, Requeued, Rejected, Recalled, Adopted uint64
-	// Timed, Worked, Arrived and ArrivedBlocked are as in a Snapshot.
-	Timed                   uint64
-	Worked                  time.Duration
-	Arrived, ArrivedBlocked uint64
-}
-
-// Totals returns the totals in constant time.
-func (p *Producer) Totals() Totals {
-	return Totals{
-		Session: p.session, Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued,
-		Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked, Arrived: p.arrived, ArrivedBlocked: p.arrivedBlocked,
-	}
-}
-
-// Pulse is the state by which a pool wakes up and goes to sleep.
+// Pulse is the little that the autoscaler needs to start an empty pool at once, and to see that a worker is idle.
 type Pulse struct {
-	// Waiting: some job has no worker and is not blocked. Idle: some worker holds nothing and asks
-	// for a job.
+	// Waiting is set if a job has no worker and is not blocked. Idle is set if a worker holds no job and asks for one.
 	Waiting, Idle bool
-}
-
-// Pulse returns the pulse in constant time.
-func (p *Producer) Pulse() Pulse {
-	return Pulse{Waiting: p.length() > p.groups.blocked, Idle: p.idle.first(nil) != nil}
-}
-
-// Snapshot counts the jobs in each state, and describes each worker.
-func (p *Producer) Snapshot(now time.Duration) Snapshot {
-	s := Snapshot{
-		Session: p.session, Epoch: p.storage.epoch, Waiting: p.length(), Delayed: len(p.delayed), Dead: p.dead.length,
-		Accepted: p.accepted, Confirmed: p.confirmed, Requeued: p.requeued, Rejected: p.rejected, Recalled: p.recalled, Adopted: p.adopted, Timed: p.timed, Worked: p.worked,
-		Scheduled: p.scheduled.length, NextDue: p.nextDue(now), Arrived: p.arrived, Expired: p.expired,
-		JobMemory:           float64(p.JobBytes()) / float64(max(1, p.Budget.Jobs)),
-		IllegalStateChanges: p.illegal.count, DeadlineSlots: p.overload.slots(), AvoidedSlots: p.avoidedSlots(now),
-		Groups: len(p.groups.byName), FullGroups: p.groups.full, FullGroupClasses: p.groups.classes, Blocked: p.groups.blocked, ArrivedBlocked: p.arrivedBlocked,
-		GroupConcurrency: p.cfg.GroupConcurrency, RateLimit: p.cfg.RateLimit, RateWait: p.rateWait(now), DeclinedInARow: p.declinedInARow,
-		Snoozed: p.snoozed, Canceled: p.canceled, UnstartedAge: p.ages.highest(now), Workers: make([]WorkerSnapshot, 0, len(p.bindings)),
-	}
-	for _, l := range p.allLines() {
-		if j := l.head(); j != nil {
-			s.OldestAge = max(s.OldestAge, p.ages.of(now, j))
-		}
-	}
-	for _, b := range p.ordered {
-		if b == nil {
-			continue
-		}
-		w := WorkerSnapshot{
-			Identity: b.reg.Identity, Endpoint: b.reg.Endpoint, Host: b.reg.Host, Peer: b.peer, Binding: b.id,
-			Demand: b.freeDemand(), InFlight: b.holds(), Confirmed: b.confirmed, Since: b.since, Done: b.done,
-			Suspended: b.suspended, Draining: b.draining, Retired: b.retired, Uncertain: b.suspended || b.doubted,
-			Failed: b.failed, Pauses: b.pod.pauses, PausedUntil: b.pod.until, Unready: b.unready,
-		}
-		if j := b.first(); j == nil {
-			if !b.occupied {
-				w.IdleSince = b.idleSince
-			}
-		} else {
-			w.RunningID, w.RunningAttempt = j.ID, j.Attempt
-			if w.Running = j.sequence <= b.started; w.Running {
-				w.RunningSince = b.startedAt
-				s.Running++
-				s.RunningAge = max(s.RunningAge, now-b.startedAt)
-			}
-		}
-		if b.occupied {
-			s.RunningAge = max(s.RunningAge, now-b.since)
-		}
-		s.InFlight += b.held
-		s.Workers = append(s.Workers, w)
-	}
-	s.Buffered = s.InFlight - s.Running
-	return s
 }

@@ -104,7 +104,7 @@ func TestGroupHasItsTurnAmongRetriesThatWaitForAnotherPod(t *testing.T) {
 	w.submitAll(600)
 	for n := -1; n > -9; n-- { // the failing pod is paused for some of them
 		w.play(5 * time.Second)
-		require.Greater(t, w.p.retries.length(), 50)
+		require.Greater(t, w.p.backlog.retries.length(), 50)
 		w.submit(0, n)
 		w.play(3 * time.Second) // one backoff, and the end of a running job
 		require.Contains(t, healthy, n)
@@ -176,7 +176,7 @@ func TestRateLimitChangesWhileJobsRun(t *testing.T) {
 
 // usePages gives the controller a queue that returns payloads, and memory for eight pages of a number of jobs.
 func (w *throttled) usePages(jobs int) {
-	w.p.cfg.Pages, w.p.payloads.cached, w.p.Budget.Payloads = true, true, 8*jobs*(payloadOverhead+1)
+	w.p.cfg.Pages, w.p.held.payloads.cached, w.p.Budget.Payloads = true, true, 8*jobs*(payloadOverhead+1)
 }
 
 func TestPayloadsOfManyGroupsAreFetchedInPagesAndBounded(t *testing.T) {
@@ -229,9 +229,9 @@ func TestOnlyTheSuccessorOfAnotherControllerPauses(t *testing.T) {
 	require.NoError(t, err)
 	p.Start(0, 1, &LoadedQueue{Epoch: 2})
 	p.Tune(time.Second, Tuning{RetryInterval: time.Second, RateLimit: RateLimit{5, time.Minute}})
-	require.Equal(t, 59*time.Second, p.rateWait(time.Second), "the limit came after the start")
+	require.Equal(t, 59*time.Second, p.rate.wait(time.Second, p.cfg.RateLimit), "the limit came after the start")
 	p.Start(time.Hour, 2, &LoadedQueue{Epoch: 3})
-	require.Zero(t, p.rateWait(time.Hour))
+	require.Zero(t, p.rate.wait(time.Hour, p.cfg.RateLimit))
 }
 
 func TestOneSickPodDoesNotUseUpALimit(t *testing.T) {
@@ -246,8 +246,8 @@ func TestOneSickPodDoesNotUseUpALimit(t *testing.T) {
 		w.handler = func(pod, _ int) (time.Duration, bool) { return 200 * time.Millisecond, pod == 0 }
 		w.submitAll(1000)
 		w.play(500 * time.Millisecond)
-		require.Equal(t, c.sickPod == "fails" || c.sickPod == "snoozes" && c.cfg == rate, w.p.declinedInARow > 0, c)
+		require.Equal(t, c.sickPod == "fails" || c.sickPod == "snoozes" && c.cfg == rate, w.p.totals.declinedInARow > 0, c)
 		w.play(10 * time.Second)
-		require.Greater(t, int(w.p.confirmed), 30, c)
+		require.Greater(t, int(w.p.Totals().Confirmed), 30, c)
 	}
 }

@@ -62,8 +62,8 @@ func (s *producerScript) list(a args) string {
 func TestAListExaminesABoundedNumberOfJobs(t *testing.T) {
 	p := newRig(t, ProducerConfig{}, 0, 0).p
 	for range MaxExamined + 1 {
-		p.cursor++
-		p.hold(&Job{ID: strconv.FormatUint(p.cursor, 10), StoreSequence: p.cursor})
+		p.storage.cursor++
+		p.held.add(&Job{ID: strconv.FormatUint(p.storage.cursor, 10), StoreSequence: p.storage.cursor})
 	}
 	if found, rest := p.List(p.All(), job.Dead, "", "", 1); len(found) > 0 || rest != (Span{After: MaxExamined, Last: MaxExamined + 1}) {
 		t.Errorf("found %d jobs, and %+v is left", len(found), rest)

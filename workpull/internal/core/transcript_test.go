@@ -177,22 +177,22 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "committed":
 		s.p.Committed(s.now, a.num("session", s.p.session), a.num("operation", s.under()), a.outcomes(), a.err(), 777)
 	case "fetched":
-		payloads := make([]Payload, a.num("payloads", uint64(len(s.p.fetch.jobs))))
+		payloads := make([]Payload, a.num("payloads", uint64(len(s.p.storage.fetch.jobs))))
 		for i := range payloads {
 			payloads[i] = Payload{TypeURL: "job", Value: make([]byte, a.num("size", 1))}
 		}
-		s.p.Fetched(s.now, a.num("session", s.p.session), a.num("operation", s.p.fetch.number), payloads, a.err(), 777)
+		s.p.Fetched(s.now, a.num("session", s.p.session), a.num("operation", s.p.storage.fetch.number), payloads, a.err(), 777)
 	case "sent":
 		s.p.Sent(s.now, a.first(), a.num("binding", 0), int(a.num("bytes", 0)))
 	case "memory":
 		return fmt.Sprintf("jobs=%d full=%v payloads=%d", s.p.JobBytes(), s.p.MemoryFull(), s.p.PayloadBytes())
 	case "exhaust":
-		s.p.cursor = ^uint64(0)
+		s.p.storage.cursor = ^uint64(0)
 	case "exhaust-worker":
-		b := s.p.bindings[s.worker(a).binding]
+		b := s.p.workers.bindings[s.worker(a).binding]
 		b.dispatched, b.confirmed, b.requested = ^uint64(0), ^uint64(0), ^uint64(0)
-		s.p.index(b)
-		s.p.eligible.put(b.position, true) // as if it had demand: there is no number for it
+		s.p.workers.index(b)
+		s.p.workers.eligible.put(b.position, true) // as if it had demand: there is no number for it
 	case "register":
 		w := s.worker(a)
 		w.reg.Nonce = a.num("nonce", w.reg.Nonce+1)
@@ -397,7 +397,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) string {
 
 // deepen lets a worker hold its whole window from the start, as after very short jobs, unless the script calls it new.
 func (s *producerScript) deepen(a args, w *worker) {
-	if b := s.p.bindings[w.binding]; b != nil && !a.has("new") {
+	if b := s.p.workers.bindings[w.binding]; b != nil && !a.has("new") {
 		b.depth = MaxWindow
 	}
 }

@@ -1,0 +1,176 @@
+package core
+
+import (
+	"container/heap"
+	"time"
+)
+
+// backlog has the jobs that no worker has, and decides which of them is next.
+//
+// Each scheduled, waiting, delayed or dead job is in exactly one of its lists. A waiting job is in the one that
+// listOf returns. The counts by group, age and deadline agree with the states of the jobs, because follow sees each change.
+// So a caller removes a job from its list, changes its state, and then adds it to the list for that state.
+type backlog struct {
+	waiting  lines
+	retries  lines // reached the head of waiting when only pods that had failed them were free
+	loaded   lines // came from the queue, and are held back until holdBackUntil
+	isolated line  // may have ended a process, so each goes to a process that holds no other job
+	overflow overflow
+
+	scheduled timetable
+	delayed   delayHeap
+	dead      jobList
+
+	holdBackUntil time.Duration // 0 if no job is held back
+
+	groups     groups
+	turns      priorityTurns
+	ages       ages
+	deadlines  deadlines
+	overload   overload
+	admissions admissions
+}
+
+// reset empties the backlog. A backlog has pointers to its own lists, so it must not be copied afterwards.
+func (bl *backlog) reset(groupConcurrency int) {
+	*bl = backlog{}
+	bl.groups.start(groupConcurrency)
+}
+
+// tune applies new limits.
+func (bl *backlog) tune(groupConcurrency, storeAhead int) {
+	bl.groups.tune(groupConcurrency)
+	if gate := bl.admissions.gate; gate != nil {
+		gate.SetLimit(storeAhead)
+	}
+}
+
+// follow counts the change of a job's state, before it is made. The job is in no list. LastToken is that of the latest dispatch.
+func (bl *backlog) follow(j *Job, to jobState, lastToken uint64, clock wallClock) {
+	bl.groups.follow(j, to, lastToken)
+	bl.admissions.follow(j, to)
+	if (j.state == jobWaiting || to == jobWaiting) && j.deadline() != 0 {
+		bl.overload.count(clock.lifetime(j), sign(to == jobWaiting))
+	}
+	if to != jobWaiting && to != jobDispatched {
+		bl.ages.remove(j)
+	}
+}
+
+// listOf returns the list in which a job waits.
+func (bl *backlog) listOf(j *Job) *groupList {
+	l := &bl.waiting[j.priority()]
+	switch {
+	case j.isolated:
+		l = &bl.isolated
+	case j.runs != nil && j.runs.overflow:
+		l = &bl.overflow.children
+	case j.runs != nil && j.runs.setAside:
+		l = &bl.retries[j.priority()]
+	case j.loaded && bl.holdsBack():
+		l = &bl.loaded[j.priority()]
+	}
+	return bl.groupList(bl.groups.of(j), l)
+}
+
+// allLines returns the lines of all waiting jobs.
+func (bl *backlog) allLines() []*line {
+	all := []*line{&bl.isolated, &bl.overflow.children}
+	for i := range priorities {
+		all = append(all, &bl.retries[i], &bl.waiting[i], &bl.loaded[i])
+	}
+	return all
+}
+
+// length counts the waiting jobs.
+func (bl *backlog) length() int {
+	return bl.waiting.length() + bl.retries.length() + bl.loaded.length() + bl.isolated.length + bl.overflow.children.length
+}
+
+// pushBack adds a waiting job at the end of its list.
+func (bl *backlog) pushBack(now time.Duration, j *Job) {
+	bl.beginWait(now, j)
+	bl.listOf(j).pushBack(j)
+}
+
+// pushFront adds a waiting job at the head of its list, behind the older jobs there.
+func (bl *backlog) pushFront(now time.Duration, j *Job) {
+	bl.beginWait(now, j)
+	bl.listOf(j).pushFront(j)
+}
+
+func (bl *backlog) beginWait(now time.Duration, j *Job) {
+	bl.ages.add(now, j)
+	if j.runs != nil {
+		j.runs.setAside = false
+	}
+}
+
+// remove takes a scheduled, waiting, delayed or dead job out of its list. It does nothing with any other job.
+func (bl *backlog) remove(j *Job) {
+	switch j.state {
+	case jobScheduled:
+		bl.scheduled.remove(j)
+	case jobWaiting:
+		bl.listOf(j).remove(j)
+	case jobDead:
+		bl.dead.remove(j)
+	case jobDelayed:
+		heap.Remove(&bl.delayed, j.runs.heapIndex)
+	}
+}
+
+// addDelayed adds a delayed job, whose due time is set.
+func (bl *backlog) addDelayed(j *Job) { heap.Push(&bl.delayed, j) }
+
+// takeDelayed removes and returns a delayed job that is due, or nil.
+func (bl *backlog) takeDelayed(now time.Duration) *Job {
+	if len(bl.delayed) == 0 || bl.delayed[0].runs.due > now {
+		return nil
+	}
+	return heap.Pop(&bl.delayed).(*Job)
+}
+
+// takeScheduled removes and returns a scheduled job that is due, or nil.
+func (bl *backlog) takeScheduled(now wallTime) *Job {
+	j := bl.scheduled.first
+	if j == nil || j.runAt() > now {
+		return nil
+	}
+	bl.scheduled.remove(j)
+	return j
+}
+
+// setAside moves a waiting job to the line of retries.
+func (bl *backlog) setAside(now time.Duration, j *Job) {
+	bl.listOf(j).remove(j)
+	j.runs.awaitOtherPod(now)
+	j.runs.setAside = true
+	bl.listOf(j).pushBack(j)
+}
+
+// moveBack moves the head of a line to its end.
+func (l *line) moveBack() {
+	j, s := l.head(), l.turns.head
+	s.remove(j)
+	s.pushBack(j)
+	s.endTurn()
+}
+
+// tick forgets the estimates that hold only until the next tick.
+func (bl *backlog) tick() { bl.overload.nearDeadline = false }
+
+// describe fills in what a snapshot says of the jobs without a worker.
+func (bl *backlog) describe(now time.Duration, clock wallClock, s *Snapshot) {
+	s.Waiting, s.Delayed, s.Dead, s.Scheduled = bl.length(), len(bl.delayed), bl.dead.length, bl.scheduled.length
+	s.Groups, s.FullGroups, s.FullGroupClasses, s.Blocked = len(bl.groups.byName), bl.groups.full, bl.groups.classes, bl.groups.blocked
+	s.DeadlineSlots, s.UnstartedAge = bl.overload.slots(), bl.ages.highest(now)
+	if j := bl.scheduled.first; j != nil {
+		s.NextDue = max(0, time.Duration(j.runAt()-clock.wall(now)))
+	}
+	for _, l := range bl.allLines() {
+		if j := l.head(); j != nil {
+			s.OldestAge = max(s.OldestAge, bl.ages.of(now, j))
+		}
+	}
+}

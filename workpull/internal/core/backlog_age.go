@@ -1,0 +1,83 @@
+package core
+
+import "time"
+
+// The age of a job that has not started counts from when the job was accepted, loaded, due
+// or redriven. Dispatch, recall and requeue do not change it. A job loses its age when it starts,
+// so an interrupted job counts from its requeue.
+//
+// A job has no room for a time. Jobs that begin to wait together form a cohort, which has the
+// time of its first job. An age is therefore too high by less than ageStep, or than a thousandth
+// of the highest age when the job began to wait.
+
+const (
+	// ageStep is the least time between two cohorts.
+	ageStep = 10 * time.Millisecond
+	// ageParts divides the highest age to give the time between two cohorts.
+	ageParts = 1000
+	// maxCohorts is where the numbers of cohorts wrap. The time between cohorts grows with the
+	// highest age, so the longest Duration has room for only 22,000 of them.
+	maxCohorts = 1 << 15
+)
+
+// ages counts the waiting and buffered jobs by cohort, and by priority.
+type ages struct {
+	cohorts []cohort // the oldest first; the first has jobs, unless it is the only one
+	removed uint16   // cohorts before the first, modulo maxCohorts
+
+	byPriority [priorities]int
+}
+
+type cohort struct {
+	since time.Duration
+	jobs  int
+}
+
+// add puts a job into the newest cohort, unless the job has an age already.
+func (a *ages) add(now time.Duration, j *Job) {
+	if j.cohort != 0 {
+		return
+	}
+	last := len(a.cohorts) - 1
+	if last < 0 || a.cohorts[last].jobs > 0 && now-a.cohorts[last].since >= max(ageStep, a.highest(now)/ageParts) {
+		a.cohorts = append(a.cohorts, cohort{})
+		last++
+	}
+	c := &a.cohorts[last]
+	if c.jobs == 0 {
+		c.since = now
+	}
+	c.jobs++
+	a.byPriority[j.priority()]++
+	j.cohort = 1 + (a.removed+uint16(last))%maxCohorts
+}
+
+// remove takes a job out of its cohort, if it is in one.
+func (a *ages) remove(j *Job) {
+	if j.cohort == 0 {
+		return
+	}
+	a.cohorts[a.index(j)].jobs--
+	a.byPriority[j.priority()]--
+	j.cohort = 0
+	for len(a.cohorts) > 1 && a.cohorts[0].jobs == 0 {
+		a.cohorts = a.cohorts[1:]
+		a.removed = (a.removed + 1) % maxCohorts
+	}
+}
+
+// index is the position of the job's cohort.
+func (a *ages) index(j *Job) uint16 { return (j.cohort - 1 - a.removed) % maxCohorts }
+
+// of is the age of a job that has not started.
+func (a *ages) of(now time.Duration, j *Job) time.Duration {
+	return now - a.cohorts[a.index(j)].since
+}
+
+// highest is the age of the oldest job that has not started, or 0 if there is none.
+func (a *ages) highest(now time.Duration) time.Duration {
+	if len(a.cohorts) == 0 || a.cohorts[0].jobs == 0 {
+		return 0
+	}
+	return now - a.cohorts[0].since
+}

@@ -1,0 +1,141 @@
+package core
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+)
+
+// check compares the lists and the counts with the states of all held jobs, and reports the first that is wrong.
+func (bl *backlog) check(held *heldJobs) error {
+	jobs := held.jobs.All()
+	if gate := bl.admissions.gate; gate != nil && gate.Jobs() != bl.counted() {
+		return fmt.Errorf("the gate has %d jobs, counted %d", gate.Jobs(), bl.counted())
+	}
+	for _, l := range bl.allLines() {
+		if err := l.check(); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(bl.checkLists(held), bl.scheduled.check(jobs), bl.ages.check(jobs), bl.groups.check(jobs))
+}
+
+// checkLists verifies that the lists have exactly the waiting, dead and delayed jobs.
+func (bl *backlog) checkLists(held *heldJobs) error {
+	var count [jobFinished + 1]int
+	for j := range held.jobs.All() {
+		count[j.state]++
+	}
+	type list struct {
+		name  string
+		list  *jobList
+		state jobState
+		all   int // jobs in the lists of that state
+	}
+	lists := []list{{"dead", &bl.dead, jobDead, bl.dead.length}}
+	for g := bl.groups.all.head; g != nil; g = g.node.next {
+		for _, s := range g.lists {
+			lists = append(lists, list{"backlog", &s.jobList, jobWaiting, bl.length()})
+		}
+	}
+	for _, l := range lists {
+		n := 0
+		for j := l.list.head; j != nil; j = j.next {
+			if n++; j.state != l.state || !held.has(j) || n > l.list.length {
+				return fmt.Errorf("%s: %s is among the %d, in state %d", l.name, j.ID, l.list.length, j.state)
+			}
+		}
+		if n != l.list.length || l.all != count[l.state] {
+			return fmt.Errorf("%s: %d jobs, counted %d, %d are in that state", l.name, l.list.length, n, count[l.state])
+		}
+	}
+	for i, j := range bl.delayed {
+		if j.state != jobDelayed || j.runs.heapIndex != i || !held.has(j) {
+			return fmt.Errorf("delayed: %s is at %d, in state %d", j.ID, i, j.state)
+		}
+	}
+	if len(bl.delayed) != count[jobDelayed] {
+		return fmt.Errorf("%d jobs are delayed, %d are in that state", len(bl.delayed), count[jobDelayed])
+	}
+	return nil
+}
+
+func (l *line) check() error {
+	open := 0
+	for s := l.turns.head; s != nil; s = s.node.next {
+		if g := s.group; s.length == 0 || g.limit > 0 && g.dispatched >= g.limit {
+			return fmt.Errorf("group %q has a turn with %d jobs, while %d are dispatched", g.name, s.length, g.dispatched)
+		}
+		open += s.length
+	}
+	if open != l.open {
+		return fmt.Errorf("a line has %d open jobs, counted %d", l.open, open)
+	}
+	return nil
+}
+
+// check verifies that the timetable has exactly the scheduled jobs.
+func (t *timetable) check(jobs iter.Seq[*Job]) error {
+	scheduled := 0
+	for j := range jobs {
+		if j.state != jobScheduled {
+			continue
+		}
+		if scheduled++; *t.link(j) != j || dueBefore(j, t.first) {
+			return fmt.Errorf("scheduled job %s is not in its place", j.ID)
+		}
+	}
+	if scheduled != t.length {
+		return fmt.Errorf("%d jobs are scheduled, counted %d", t.length, scheduled)
+	}
+	return nil
+}
+
+// check verifies that the cohorts count the waiting and buffered jobs, and no others.
+func (a *ages) check(jobs iter.Seq[*Job]) error {
+	var byPriority [priorities]int
+	counted := make([]int, len(a.cohorts))
+	for j := range jobs {
+		unstarted := j.state == jobWaiting || j.state == jobDispatched && j.sequence > j.binding.started
+		if unstarted != (j.cohort != 0) {
+			return fmt.Errorf("job %s is in state %d and in cohort %d", j.ID, j.state, j.cohort)
+		}
+		if unstarted {
+			counted[a.index(j)]++
+			byPriority[j.priority()]++
+		}
+	}
+	for i, c := range a.cohorts {
+		if c.jobs != counted[i] {
+			return fmt.Errorf("the cohort of %v has %d jobs, counted %d", c.since, c.jobs, counted[i])
+		}
+	}
+	if byPriority != a.byPriority {
+		return fmt.Errorf("unstarted jobs by priority: %v, counted %v", a.byPriority, byPriority)
+	}
+	return nil
+}
+
+// check recounts the jobs of each group, and the sums.
+func (all *groups) check(jobs iter.Seq[*Job]) error {
+	recounts := map[*group]*group{&all.none: {}}
+	for j := range jobs {
+		if g := all.of(j); 1<<j.state&inGroup != 0 {
+			if recounts[g] == nil {
+				recounts[g] = &group{}
+			}
+			recounts[g].count(j.state, 1)
+		}
+	}
+	var sums groupSums
+	for g := all.all.head; g != nil; g = g.node.next {
+		if r := recounts[g]; r == nil || r.waiting != g.waiting || r.delayed != g.delayed || r.dispatched != g.dispatched {
+			return fmt.Errorf("group %+v, counted %+v", *g, r)
+		}
+		sums.add(g, 1)
+	}
+	if sums != all.groupSums || len(recounts) != len(all.byName)+1 {
+		return fmt.Errorf("%d groups have %+v, counted %d with %+v", len(all.byName), all.groupSums, len(recounts)-1, sums)
+	}
+	return nil
+}

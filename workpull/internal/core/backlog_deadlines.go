@@ -1,0 +1,75 @@
+package core
+
+import (
+	"container/heap"
+	"slices"
+)
+
+// deadlines is a heap of the held jobs that have a deadline, the soonest first. The entry of a finished job stays
+// until it is the first, or until the heap has doubled.
+type deadlines struct {
+	entries   []timedJob
+	tidied    int    // the length after finished jobs were last removed
+	postponed []*Job // were held back at their deadlines
+}
+
+func (d *deadlines) Len() int { return len(d.entries) }
+
+func (d *deadlines) Less(i, j int) bool { return d.entries[i].at < d.entries[j].at }
+
+func (d *deadlines) Swap(i, j int) { d.entries[i], d.entries[j] = d.entries[j], d.entries[i] }
+
+func (d *deadlines) Push(x any) { d.entries = append(d.entries, x.(timedJob)) }
+
+// Pop returns nothing, because callers read the first entry before.
+func (d *deadlines) Pop() any {
+	d.entries = slices.Delete(d.entries, d.Len()-1, d.Len())
+	return nil
+}
+
+// watch adds a job's deadline, if it has one.
+func (d *deadlines) watch(j *Job) {
+	at := j.deadline()
+	if at == 0 {
+		return
+	}
+	if d.tidied = min(d.tidied, d.Len()); d.Len() > 2*d.tidied {
+		d.entries = slices.DeleteFunc(d.entries, func(e timedJob) bool { return e.job.state == jobFinished })
+		d.tidied = d.Len()
+		heap.Init(d)
+	}
+	heap.Push(d, timedJob{at, j})
+}
+
+// resume watches the postponed jobs again.
+func (d *deadlines) resume() {
+	for _, j := range d.postponed {
+		d.watch(j)
+	}
+	d.postponed = nil
+}
+
+// first returns the job whose entry is first, if that entry can go: its deadline has passed, or the job has finished.
+func (d *deadlines) first(now wallTime) (j *Job, passed bool) {
+	if d.Len() == 0 {
+		return nil, false
+	}
+	j, passed = d.entries[0].job, d.entries[0].at <= now
+	if !passed && j.state != jobFinished {
+		return nil, false
+	}
+	return j, passed
+}
+
+// popDeadline removes the first entry, and reports whether its job has to be canceled now. A dead job stays, because its
+// failures are worth reading. A job that is held back is postponed, because a worker may have finished it in time.
+func (bl *backlog) popDeadline() (cancel bool) {
+	d := &bl.deadlines
+	j := d.entries[0].job
+	heap.Pop(d)
+	if j.state == jobWaiting && j.loaded && bl.holdsBack() {
+		d.postponed = append(d.postponed, j)
+		return false
+	}
+	return j.state != jobDead
+}

@@ -1,0 +1,193 @@
+package core
+
+import (
+	"sync"
+
+	"github.com/workpull/operator/internal/fullgroups"
+)
+
+// Groups take turns in each line, and each has GroupConcurrency places for dispatched jobs. The jobs
+// without a group take turns as one more group, which has no limit.
+//
+// Two kinds of waiting jobs take a place too. A loaded job may still run at a worker. A suspect needs an
+// empty process, and the group's other jobs would take each free place before it finds one.
+
+// group exists while it has waiting, delayed or dispatched jobs.
+type group struct {
+	name                         string
+	limit                        int // 0 is none
+	waiting, delayed, dispatched int
+	lists                        []*groupList
+	lastTurn                     [priorities]uint64 // the token of its last dispatch, or the latest when the group began
+	node                         listNode[*group]
+}
+
+func (g *group) listNode() *listNode[*group] { return &g.node }
+
+// blocked counts the waiting jobs for which the group has no place.
+func (g *group) blocked() int {
+	if g.limit == 0 {
+		return 0
+	}
+	return max(0, g.waiting-max(0, g.limit-g.dispatched))
+}
+
+// index closes the lists for whose jobs the group has no place, and opens the others.
+func (g *group) index() {
+	taken := g.dispatched
+	for _, s := range g.lists {
+		if s.reserves {
+			taken += s.length
+		}
+	}
+	for _, s := range g.lists {
+		s.closed = g.limit > 0 && (g.dispatched >= g.limit || !s.reserves && taken >= g.limit)
+		s.index()
+	}
+}
+
+// GroupNames are the groups of a session. The controller is the only writer, so it reads without the lock.
+type GroupNames struct {
+	mu     sync.Mutex
+	byName map[string]*group
+}
+
+// Has reports whether a group exists. Any goroutine may call it.
+func (n *GroupNames) Has(name string) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.byName[name] != nil
+}
+
+// groups has all groups, and sums over them.
+type groups struct {
+	*GroupNames
+	limit int                // of the dispatched jobs of each named group; 0 is none
+	none  group              // the jobs without a group
+	all   linkedList[*group] // in the order in which they began
+	groupSums
+}
+
+type groupSums struct {
+	blocked, full int // jobs, and the groups that have any
+	classes       fullgroups.Classes
+}
+
+// add adds a group to the sums if n is 1, and removes it if n is -1.
+func (s *groupSums) add(g *group, n int) {
+	if blocked := g.blocked(); blocked > 0 {
+		s.blocked += n * blocked
+		s.full += n
+		s.classes.Add(fullgroups.Class{Slots: g.limit, Dispatched: g.dispatched, Blocked: blocked}, n)
+	}
+}
+
+// of returns the group of a job, or nil if that does not exist now.
+func (all *groups) of(j *Job) *group {
+	if name := j.Group(); name != "" {
+		return all.byName[name]
+	}
+	return &all.none
+}
+
+// inGroup has a bit for each state that a group counts.
+const inGroup = 1<<jobWaiting | 1<<jobDelayed | 1<<jobDispatched
+
+func (g *group) count(state jobState, n int) {
+	switch state {
+	case jobWaiting:
+		g.waiting += n
+	case jobDelayed:
+		g.delayed += n
+	case jobDispatched:
+		g.dispatched += n
+	}
+}
+
+// follow counts a change of a job's state. The job is in no line.
+func (all *groups) follow(j *Job, to jobState, lastToken uint64) {
+	if (1<<j.state|1<<to)&inGroup == 0 {
+		return
+	}
+	g := all.of(j)
+	if g == nil {
+		g = &group{name: j.Group(), limit: all.limit, lastTurn: [...]uint64{lastToken, lastToken, lastToken}}
+		all.begin(g)
+	}
+	all.add(g, -1)
+	g.count(j.state, -1)
+	g.count(to, 1)
+	all.add(g, 1)
+	switch {
+	case g.name != "" && g.waiting+g.delayed+g.dispatched == 0:
+		all.end(g)
+	case g.limit > 0:
+		g.index()
+	}
+}
+
+func (all *groups) begin(g *group) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	all.byName[g.name] = g
+	all.all.put(g, false)
+}
+
+func (all *groups) end(g *group) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	delete(all.byName, g.name)
+	all.all.remove(g)
+}
+
+// start discards all groups.
+func (all *groups) start(limit int) {
+	*all = groups{GroupNames: &GroupNames{byName: map[string]*group{}}}
+	all.all.put(&all.none, false)
+	all.tune(limit)
+}
+
+// tune gives every group a limit.
+func (all *groups) tune(limit int) {
+	all.limit, all.groupSums = limit, groupSums{}
+	for g := all.all.head; g != nil; g = g.node.next {
+		if g.name != "" {
+			g.limit = limit
+		}
+		all.add(g, 1)
+		g.index()
+	}
+}
+
+// groupList returns a group's part of a line.
+func (bl *backlog) groupList(g *group, l *line) *groupList {
+	for _, s := range g.lists {
+		if s.line == l {
+			return s
+		}
+	}
+	s := &groupList{line: l, group: g, reserves: l == &bl.isolated}
+	for i := range bl.loaded {
+		s.reserves = s.reserves || l == &bl.loaded[i]
+	}
+	g.lists = append(g.lists, s)
+	return s
+}
+
+// takeTurn removes a job from its line for the dispatch with a token. Its group then comes last for that priority.
+func (bl *backlog) takeTurn(j *Job, token uint64) {
+	from, priority := bl.listOf(j), j.priority()
+	from.remove(j)
+	from.line.untilLook--
+	from.group.lastTurn[priority] = token
+	for _, s := range from.group.lists {
+		if s == from || s.line == &bl.waiting[priority] || s.line == &bl.retries[priority] {
+			s.endTurn()
+		}
+	}
+}
+
+// hasTurnBefore reports whether the group of a job has waited longer for a dispatch than that of another.
+func (bl *backlog) hasTurnBefore(j, other *Job) bool {
+	return bl.groups.of(j).lastTurn[j.priority()] < bl.groups.of(other).lastTurn[j.priority()]
+}

@@ -1,0 +1,154 @@
+package core
+
+import (
+	"cmp"
+	"iter"
+)
+
+// line is a waiting line in which groups take turns. It has a list of jobs for each group.
+type line struct {
+	turns   linkedList[*groupList] // the lists that have jobs and are not closed, the next at the head
+	length  int                    // jobs in all lists
+	open    int                    // jobs in the lists of turns
+	lists   int                    // lists that have jobs
+	inTurns int                    // lists in turns
+	readAhead
+}
+
+// head returns the job that has the turn, or nil.
+func (l *line) head() *Job {
+	if l.turns.head == nil {
+		return nil
+	}
+	return l.turns.head.first()
+}
+
+// upcoming yields the jobs in the order of their turns. Each group has an equal part of n, and at least one job.
+func (l *line) upcoming(n int) iter.Seq[*Job] {
+	type cursor struct {
+		job  *Job
+		left int
+	}
+	return func(yield func(*Job) bool) {
+		var later []cursor
+		for s := l.turns.head; s != nil || len(later) > 0; {
+			var c cursor
+			if s != nil {
+				c, s = cursor{s.first(), n / s.sharers()}, s.node.next
+			} else {
+				c, later = later[0], later[1:]
+			}
+			for s == nil && len(later) == 0 && c.left > 1 && c.job.next != nil { // no other group is left
+				if !yield(c.job) {
+					return
+				}
+				c = cursor{c.job.next, c.left - 1}
+			}
+			if !yield(c.job) {
+				return
+			}
+			if c.left > 1 && c.job.next != nil {
+				later = append(later, cursor{c.job.next, c.left - 1})
+			}
+		}
+	}
+}
+
+// sharers is the number of groups that have their turns with this one. A group that can be full also
+// shares with those that are full now.
+func (s *groupList) sharers() int {
+	if s.group.limit > 0 {
+		return s.line.lists
+	}
+	return s.line.inTurns
+}
+
+// groupList has the jobs of one group in one line.
+type groupList struct {
+	jobList
+	line     *line
+	group    *group
+	node     listNode[*groupList]
+	counted  int  // its length, as it is in the sums of the line
+	reserves bool // its jobs count against the limit of their group while they wait
+	closed   bool // its group is at that limit
+	inTurns  bool
+
+	// The jobs before firstInTime were short of time. They are skipped while skipping is set.
+	firstInTime *Job
+	skipping    bool
+}
+
+// first returns the job that is next when the group has its turn.
+func (s *groupList) first() *Job {
+	if s.skipping {
+		return s.firstInTime
+	}
+	return s.head
+}
+
+func (s *groupList) listNode() *listNode[*groupList] { return &s.node }
+
+func (s *groupList) pushBack(j *Job) { s.jobList.pushBack(j); s.changed() }
+
+func (s *groupList) pushFront(j *Job) { s.jobList.pushFront(j); s.changed() }
+
+func (s *groupList) remove(j *Job) {
+	if s.skipping = false; j == s.firstInTime {
+		s.firstInTime = cmp.Or(j.next, j.prev)
+	}
+	s.jobList.remove(j)
+	s.changed()
+}
+
+// changed updates the line and the group after the jobs have changed.
+func (s *groupList) changed() {
+	if s.group.limit > 0 {
+		s.group.index()
+	} else {
+		s.index()
+	}
+}
+
+// index updates the line's sums and turns.
+func (s *groupList) index() {
+	l := s.line
+	if s.length > 0 != (s.counted > 0) {
+		l.lists += sign(s.length > 0)
+	}
+	if s.inTurns {
+		l.open += s.length - s.counted
+	}
+	l.length += s.length - s.counted
+	s.counted = s.length
+	switch open := s.length > 0 && !s.closed; {
+	case open && !s.inTurns:
+		s.joinTurns()
+	case !open && s.inTurns:
+		s.leaveTurns()
+	}
+}
+
+// endTurn moves the list behind the others.
+func (s *groupList) endTurn() {
+	if s.node.next != nil {
+		s.leaveTurns()
+		s.joinTurns()
+	}
+}
+
+func (s *groupList) joinTurns() {
+	l := s.line
+	l.turns.put(s, false)
+	l.inTurns++
+	l.open += s.counted
+	s.inTurns = true
+}
+
+func (s *groupList) leaveTurns() {
+	l := s.line
+	l.turns.remove(s)
+	l.inTurns--
+	l.open -= s.counted
+	s.inTurns = false
+}

@@ -1,0 +1,173 @@
+package core
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// A worker repeats its last outcomes to a new controller. They may have been on their way when the last one
+// ended, or not yet in the queue.
+const (
+	// minOutcomes is how many outcomes a worker remembers at least.
+	minOutcomes = 256
+	// CommitTime is how long a controller may take to store an outcome that it has
+	// received, unless it says that its queue is stalled. Older ones are not repeated.
+	CommitTime = 30 * time.Second
+	// maxRepeatable bounds the results of a worker's outcomes beside the latest, in bytes. It is above
+	// maxUnacknowledged, so that only acknowledged results are forgotten.
+	maxRepeatable = 1 << 20
+	// maxReasons bounds the long reasons of a worker's outcomes beside the latest, in bytes. Older ones are shortened.
+	maxReasons = 64 << 10
+)
+
+// outcome is an Outcome that a worker remembers.
+type outcome struct {
+	Outcome
+	at   time.Duration // when it ended, or was told to a new controller
+	void bool          // it counts only in its binding
+}
+
+// outcome returns what became of the job. A rejection is void if the job was canceled, or got no
+// answer. Only the job's binding shows whether such an attempt is charged.
+func (r *running) outcome(now time.Duration, declined *Exception, result *Result) outcome {
+	return outcome{
+		Outcome: Outcome{HeldAttempt: r.delivery.Held(), Session: r.session, Declined: declined, Result: result, Ended: now},
+		at:      now,
+		void:    declined != nil && declined.Kind == Rejected && (declined.Unanswered || r.canceled),
+	}
+}
+
+// longReason returns the bytes of a reason that can be shortened, or 0.
+func (o *outcome) longReason() int {
+	if o.Declined == nil || len(o.Declined.Reason) <= shortReason+len("…") {
+		return 0
+	}
+	return len(o.Declined.Reason)
+}
+
+// Outcomes returns how many outcomes a worker with a window remembers. Without a producer, it finishes at most
+// a window of jobs. The outcomes of another window may have been on their way.
+func Outcomes(window int) int { return max(minOutcomes, 2*window) }
+
+// outcomes are the last ones of a worker. Once there are as many as it remembers, each new
+// one takes the place of the oldest.
+type outcomes struct {
+	most   int
+	list   []outcome
+	oldest int // its place in a full list
+
+	results, reasons sizedPlaces
+}
+
+// sizedPlaces has the places of some outcomes in the list, the oldest first, and the sum of their sizes.
+type sizedPlaces struct {
+	places []int
+	bytes  int
+}
+
+func (s *sizedPlaces) add(place, bytes int) {
+	if bytes > 0 {
+		s.places, s.bytes = append(s.places, place), s.bytes+bytes
+	}
+}
+
+func (s *sizedPlaces) removeOldest(bytes int) { s.places, s.bytes = s.places[1:], s.bytes-bytes }
+
+func (o *outcomes) note(x outcome) {
+	place := len(o.list)
+	if place < o.most {
+		o.list = append(o.list, outcome{})
+	} else {
+		place, o.oldest = o.oldest, (o.oldest+1)%o.most
+	}
+	for o.list[place].Result != nil || x.Result != nil && o.results.bytes > maxRepeatable {
+		o.forgetResult()
+	}
+	for o.list[place].longReason() > 0 || o.reasons.bytes > maxReasons {
+		o.shortenReason()
+	}
+	o.list[place] = x
+	o.results.add(place, x.Result.size())
+	o.reasons.add(place, x.longReason())
+}
+
+// forgetResult forgets the oldest outcome that has a result. If the producer has lost that confirmation, the
+// job runs again.
+func (o *outcomes) forgetResult() {
+	x := &o.list[o.results.places[0]]
+	o.results.removeOldest(x.Result.size())
+	*x = outcome{}
+}
+
+// shortenReason shortens the oldest long reason. It replaces the exception, which a message may share.
+func (o *outcomes) shortenReason() {
+	x := &o.list[o.reasons.places[0]]
+	o.reasons.removeOldest(x.longReason())
+	x.Declined = new(*x.Declined)
+	x.Declined.Reason = strings.ToValidUTF8(x.Declined.Reason[:shortReason], "") + "…"
+}
+
+// trim frees the results that are too old to be repeated.
+func (o *outcomes) trim(storedBefore time.Duration) {
+	for len(o.results.places) > 0 && o.list[o.results.places[0]].at < storedBefore {
+		o.forgetResult()
+	}
+}
+
+// identifiable reports whether another session can tell the job from a later one with its MessageID.
+func (o *outcome) identifiable() bool { return o.Epoch != 0 && o.StoreSequence != 0 }
+
+// Unheard reports whether a job has ended since the producer was last heard. The next
+// controller dispatches it again, unless it learns the outcome from this worker.
+func (c *Consumer) Unheard() bool {
+	return slices.ContainsFunc(c.outcomes.list, func(o outcome) bool {
+		return !o.void && o.identifiable() && o.at > c.heardAt
+	})
+}
+
+// storedBefore returns the time before which the worker takes its outcomes for stored.
+func (c *Consumer) storedBefore() time.Duration { return c.heardAt - c.stalled - CommitTime }
+
+// repeatOutcomes tells the controller of a new binding the outcomes that may not be stored, the oldest first.
+// The adopted attempt is left out, because the new binding has a sequence for it.
+//
+// Another session is told only of attempts that carry epoch and store sequence. Without
+// them the outcome could be taken for that of a job that was submitted again under the same MessageID.
+func (c *Consumer) repeatOutcomes(now time.Duration, adopted *HeldAttempt) {
+	for i := range c.outcomes.list {
+		o := &c.outcomes.list[(c.outcomes.oldest+i)%len(c.outcomes.list)]
+		switch {
+		case o.at < c.storedBefore(), o.Session != c.session && !o.identifiable():
+			continue
+		case adopted != nil && adopted.is(o.Epoch, o.Token):
+			continue
+		}
+		o.at = now
+		c.sendLate(o)
+	}
+}
+
+// sendLate sends an outcome whose binding has ended.
+func (c *Consumer) sendLate(o *outcome) {
+	if !o.void {
+		c.out.add(Effect{Kind: SendLate, Peer: c.producer, Outcome: new(o.Outcome)})
+	}
+}
+
+// forgetReplacedQueue forgets the attempts that came from a queue which was replaced by a new one. The epochs of a
+// queue only rise, so another session with the same or a lower epoch has another queue. That
+// may hold other jobs under the same MessageIDs and store sequences.
+func (c *Consumer) forgetReplacedQueue(epoch uint64) {
+	if epoch == 0 {
+		return
+	}
+	if r := c.running; r != nil && r.session != c.session && r.delivery.Epoch >= epoch {
+		r.queueReplaced = true
+	}
+	for i := range c.outcomes.list {
+		if o := &c.outcomes.list[i]; o.Session != c.session && o.Epoch >= epoch {
+			o.Epoch = 0
+		}
+	}
+}

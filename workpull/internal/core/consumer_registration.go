@@ -1,0 +1,245 @@
+package core
+
+import "time"
+
+// A worker's heartbeat is a registration. It goes to the controller that the worker knows, so
+// it needs no look-up. The worker looks for its producer when a registration gets no answer, or
+// when the caller has news. A producer that was replaced can still answer. So a quiet
+// worker also looks now and then, unless its producer's successors announce themselves.
+//
+// The producer counts the lease from the arrival of a message. The worker counts it from when it
+// sent the last registration that was answered, which is no later. It starts no job after that
+// lease, because the producer may have requeued the job.
+
+// silentTicks is after how many ticks without a message from the producer a worker no longer counts as registered.
+const silentTicks = 3
+
+// heartbeatsPerLease is how many heartbeats a lease spans. A quiet worker registers at every second tick.
+const heartbeatsPerLease = 3
+
+// maxAnswerTicks bounds the ticks for which a registration stays open. Only the latest one counts,
+// so a worker that registered at each tick would never hear a slow producer.
+const maxAnswerTicks = 4
+
+// heartbeatsPerLook is how many heartbeats a quiet worker sends for each routine look-up.
+const heartbeatsPerLook = 5
+
+// Interval returns the time between two ticks. A short lease shortens it, so that a quiet worker is heard three times within the lease.
+func (c *Consumer) Interval() time.Duration {
+	if c.lease == 0 {
+		return c.cfg.ResendInterval
+	}
+	return min(c.cfg.ResendInterval, max(time.Millisecond, c.lease/(2*heartbeatsPerLease)))
+}
+
+// leased reports whether the lease cannot have ended.
+func (c *Consumer) leased(now time.Duration) bool { return now-c.renewedAt < c.lease }
+
+// Lost reports whether the worker has no binding, or has waited a whole tick for an answer.
+func (c *Consumer) Lost() bool { return c.session == 0 || c.overdue }
+
+// Tick sends at most one message. It registers after silence, after a third of the lease, or behind a large result.
+// Otherwise it repeats what was not acknowledged, asks for missing jobs, or sends a sign of life.
+func (c *Consumer) Tick(now time.Duration) {
+	heard, spoke := c.heard, c.sent
+	c.heard, c.sent = false, false
+	c.outcomes.trim(c.storedBefore())
+	if !heard || c.session == 0 {
+		c.silent = min(c.silent+1, silentTicks)
+	}
+	switch {
+	case c.session == 0 || !c.answered:
+		c.repeatRegistration(now, heard)
+	case !heard:
+		c.renew(now)
+		if c.heartbeats++; c.heartbeats%heartbeatsPerLook == 0 && !c.announces {
+			c.Look()
+		}
+	case now-c.renewedAt >= c.lease/heartbeatsPerLease:
+		c.renew(now)
+	case c.results.inTransit() && (c.results.full() || !spoke):
+		c.renew(now)
+	case c.draining && !c.drained:
+		c.sendDrain()
+	case c.running != nil && c.running.announced != 0:
+		c.announce()
+	case c.gap():
+		c.askForGap(now)
+	case len(c.exceptions) > 0 || len(c.results.list) > 0 || !spoke:
+		c.ack()
+	}
+}
+
+// repeatRegistration registers again if the last registration has waited for its number of ticks, which doubles each time.
+// Until then, a control message keeps the lease.
+func (c *Consumer) repeatRegistration(now time.Duration, heard bool) {
+	switch c.waitedTicks++; {
+	case c.waitedTicks >= c.answerTicks:
+		c.answerTicks = min(2*c.waitedTicks, maxAnswerTicks)
+		c.renew(now)
+	case c.results.inTransit(): // an Ack that confirms nothing needs no result, and gets no ControlAck
+		c.out.add(Effect{Kind: SendControl, Peer: c.producer, Message: c.emptyMessage(Ack)})
+	case c.session != 0:
+		c.ack()
+	}
+	if c.overdue = !heard; c.Lost() {
+		c.Look()
+	}
+}
+
+// Look looks for the producer, unless a look-up is under way.
+func (c *Consumer) Look() {
+	if !c.resolving {
+		c.resolving = true
+		c.out.add(Effect{Kind: Resolve})
+	}
+}
+
+// SendFailed reports that a message may not have reached the producer. The worker looks for it at
+// once. After a second silent tick, only the ticks do.
+func (c *Consumer) SendFailed() {
+	if c.silent <= 1 {
+		c.Look()
+	}
+}
+
+// Resolved answers a Resolve with the address of the producer's controller, or with none.
+// The worker registers there, unless it already waits for that controller's answer.
+func (c *Consumer) Resolved(now time.Duration, producer Peer) {
+	c.resolving = false
+	if producer != "" && (producer != c.producer || c.answered) {
+		if producer != c.producer {
+			c.producer, c.answerTicks = producer, 1
+		}
+		c.renew(now)
+	}
+}
+
+// renew registers with the known controller, if there is one. Every registration has a nonce of
+// its own.
+func (c *Consumer) renew(now time.Duration) {
+	if c.producer == "" {
+		return
+	}
+	c.nonce++
+	c.nonceAt, c.waitedTicks, c.answered, c.sent = now, 0, false, true
+	c.out.add(Effect{Kind: SendRegister, Peer: c.producer, Registration: &Registration{
+		Producer: c.cfg.Producer, Endpoint: c.cfg.Endpoint, Identity: c.cfg.Identity,
+		Incarnation: c.cfg.Incarnation, Host: c.cfg.Host, Nonce: c.nonce, Draining: c.draining, RetiredBy: c.retiredBy, Held: c.held(),
+		Occupied: c.running != nil && c.running.announced == 0, RunningID: c.runningID(), Weight: c.cfg.Weight, Done: c.done,
+	}})
+}
+
+// RegisterAck is the producer's answer. It counts only from the resolved address, and only for the latest
+// registration. A new session or binding begins without jobs. The same binding continues where it was.
+func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding uint64, g Grant) {
+	if g.Nonce < c.nonce && c.current(from, session, binding) { // the later one may wait behind a large send
+		c.hear(now)
+	}
+	if from != c.producer || g.Nonce != c.nonce || session == 0 || binding == 0 || c.fromReplacedProducer(now, g.Epoch) {
+		return
+	}
+	if session != c.session || binding != c.binding {
+		if c.answered { // two sessions have answered one registration, and it is not known which is the later
+			return
+		}
+		c.forgetBinding()
+		c.session, c.binding = session, binding
+		c.confirmed, c.reportedConfirmed, c.requested, c.highest, c.topUpAt = g.Confirmed, g.Confirmed, g.Confirmed, g.Confirmed, g.Confirmed
+		c.forgetReplacedQueue(g.Epoch)
+		// The worker may return to an earlier binding, after a replaced controller has answered it.
+		if r := c.running; r != nil && r.session == session && r.binding == binding && r.delivery.Sequence == g.Confirmed+1 {
+			r.stale, r.queueReplaced, r.sequence, c.highest = false, false, g.Confirmed+1, g.Confirmed+1
+		}
+		if g.Adopted != nil {
+			c.continueAdopted(g.Adopted)
+		}
+		c.repeatOutcomes(now, g.Adopted)
+	}
+	c.answered, c.renewedAt, c.overdue, c.announces = true, c.nonceAt, false, g.Announces
+	c.answerTicks = min(c.waitedTicks+1, maxAnswerTicks) // the next answer may take as long
+	if g.Epoch > 0 {                                     // else the producer has no queue, or has not loaded it yet
+		c.epoch = g.Epoch
+	}
+	c.hear(now)
+	c.results.registered(g)
+	c.lease, c.retiredBy, c.snoozes, c.stalled = g.Lease, 0, g.Snoozes, g.Stalled
+	if g.Retired {
+		c.retiredBy = session
+	}
+	if c.draining {
+		c.sendDrain()
+		return
+	}
+	c.deliver(now)
+	c.request(now, true)
+}
+
+// forgetBinding drops all that belongs to the last binding. Control numbers continue, because the worker may return to that binding.
+func (c *Consumer) forgetBinding() {
+	clear(c.buffer)
+	clear(c.skips)
+	c.session, c.binding, c.reportedStarted, c.buffered, c.exceptions = 0, 0, 0, 0, nil
+	c.results = unacknowledged{}
+	switch {
+	case c.running == nil:
+	case c.running.announced != 0:
+		c.running = nil
+	default:
+		c.running.stale = true
+	}
+}
+
+// hear notes a sign of life of the producer.
+func (c *Consumer) hear(now time.Duration) { c.heard, c.silent, c.heardAt = true, 0, now }
+
+// fromReplacedProducer reports whether an answer has a lower epoch than a producer that was heard within the last lease.
+// Its sender does not know yet that it was replaced. After a lease, a lower epoch means that the queue is a new one.
+func (c *Consumer) fromReplacedProducer(now time.Duration, epoch uint64) bool {
+	return epoch > 0 && epoch < c.epoch && now-c.heardAt < max(c.lease, time.Millisecond)
+}
+
+// held returns the running attempt for a registration, or nil. An attempt without a queue cannot be told from others after a restart.
+func (c *Consumer) held() *HeldAttempt {
+	r := c.running
+	if r == nil || r.announced != 0 || r.queueReplaced || r.delivery.Epoch == 0 {
+		return nil
+	}
+	h := r.delivery.Held()
+	return &h
+}
+
+// continueAdopted makes an attempt the first sequence of the new binding. The attempt still runs, has an outcome by now, or is returned.
+func (c *Consumer) continueAdopted(h *HeldAttempt) {
+	sequence := c.confirmed + 1
+	c.highest = sequence
+	if r := c.running; r != nil && r.stale && h.is(r.delivery.Epoch, r.delivery.Token) {
+		r.stale, r.sequence = false, sequence
+		return
+	}
+	x := Exception{Sequence: sequence, Kind: Recalled}
+	for _, o := range c.outcomes.list {
+		if !h.is(o.Epoch, o.Token) {
+			continue
+		}
+		if o.Declined == nil {
+			c.results.add(sequence, o.Result)
+			c.advance(sequence)
+			return
+		}
+		x = *o.Declined
+		x.Sequence = sequence
+	}
+	c.exceptions = append(c.exceptions, exception{Exception: x})
+	c.advance(sequence)
+}
+
+// ProducerStopped reports that the watched producer controller on this node has ended. The ticks continue, and find its successor.
+func (c *Consumer) ProducerStopped(_ time.Duration, peer Peer) {
+	if peer != c.producer {
+		return
+	}
+	c.forgetBinding()
+	c.confirmed, c.reportedConfirmed, c.requested, c.highest, c.topUpAt = 0, 0, 0, 0, 0
+	c.silent = silentTicks
+}

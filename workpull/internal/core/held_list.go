@@ -1,0 +1,59 @@
+package core
+
+import (
+	"slices"
+	"sort"
+
+	"github.com/workpull/operator/job"
+)
+
+// MaxExamined bounds the jobs that one call of List looks at.
+const MaxExamined = 1000
+
+// Span is the store sequences, or the numbers in a History, above After and up to Last.
+type Span struct{ After, Last uint64 }
+
+// sequenceIndex has every held job in the order of store sequences, so that a list can continue anywhere.
+// Finished jobs behind a held one stay until they are the majority, which makes removal constant work on average.
+type sequenceIndex struct {
+	jobs     []*Job
+	finished int
+}
+
+// countFinished notes that one of the jobs has finished.
+func (x *sequenceIndex) countFinished() {
+	for x.finished++; len(x.jobs) > 0 && x.jobs[0].state == jobFinished; x.finished-- {
+		x.jobs[0], x.jobs = nil, x.jobs[1:]
+	}
+	if x.finished <= len(x.jobs)/2 {
+		return
+	}
+	x.jobs, x.finished = slices.DeleteFunc(x.jobs, func(j *Job) bool { return j.state == jobFinished }), 0
+	if cap(x.jobs) > 4*max(len(x.jobs), MaxExamined) {
+		x.jobs = slices.Clone(x.jobs)
+	}
+}
+
+// list does the work of Producer.List.
+func (held *heldJobs) list(in Span, state job.State, prefix, group string, limit int) (found []*Job, rest Span) {
+	ended := jobEnding
+	if state == "" && prefix == "" && group == "" {
+		ended = jobFinished
+	}
+	all := held.bySequence.jobs
+	first := sort.Search(len(all), func(i int) bool { return all[i].StoreSequence > in.After })
+	for i, j := range all[first:] {
+		if j.StoreSequence > in.Last {
+			break
+		}
+		is, _ := j.State()
+		selected := j.state < ended && (state == "" || is == state) && j.has(prefix, group)
+		if i == MaxExamined || selected && len(found) == limit {
+			return found, in
+		}
+		if in.After = j.StoreSequence; selected {
+			found = append(found, j)
+		}
+	}
+	return found, Span{After: in.Last, Last: in.Last}
+}

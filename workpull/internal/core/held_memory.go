@@ -1,0 +1,104 @@
+package core
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// shortReason is the bytes of a reason that are kept when the budget is used up.
+const shortReason = 60
+
+// Each job that the controller holds takes memory, also a scheduled or a dead one. These estimates include
+// the queue's index, and the copies that exist while a restart loads the jobs.
+const (
+	jobBytes        = 256 // beside its id
+	optionsBytes    = 160
+	groupBytes      = 640
+	historyBytes    = 384 // of a job that has run without success
+	failureBytes    = 192 // beside its reason
+	podFailureBytes = 48
+)
+
+// memoryEstimate estimates the memory of the held jobs, in bytes.
+type memoryEstimate struct{ bytes int }
+
+// count adds a job without its history if n is 1, and removes it if n is -1.
+func (m *memoryEstimate) count(j *Job, withPayload bool, n int) {
+	m.bytes += n * (jobBytes + len(j.ID))
+	if j.receipt.options() != nil {
+		m.bytes += n * optionsBytes
+	}
+	if withPayload {
+		m.bytes += n * len(j.Body().Value)
+	}
+}
+
+// recount follows the history of a job that changes its state.
+func (m *memoryEstimate) recount(t *runHistory, to jobState) {
+	m.bytes -= t.countedBytes
+	if t.countedBytes = 0; to != jobFinished {
+		t.countedBytes = t.bytes()
+	}
+	m.bytes += t.countedBytes
+}
+
+func (t *runHistory) bytes() int {
+	bytes := historyBytes + podFailureBytes*(len(t.podFailures)+len(t.openAttempts))
+	for i, f := range t.failures {
+		if bytes += failureBytes; i == 0 || f.Reason != t.failures[i-1].Reason {
+			bytes += len(f.Reason)
+		}
+	}
+	return bytes
+}
+
+// addFailure records a failure of a job. The histories of accepted jobs could outgrow the limit of their bytes. So once
+// half of it is used, a job keeps only its latest failure. Once all is used, it keeps only the start of the reason.
+func (t *runHistory) addFailure(f Failure, used, limit int) {
+	if used >= limit && len(f.Reason) > shortReason {
+		f.Reason = strings.ToValidUTF8(f.Reason[:shortReason], "") + "…"
+	}
+	if last := len(t.failures) - 1; last >= 0 && t.failures[last].Reason == f.Reason {
+		f.Reason = t.failures[last].Reason // they share its memory
+	}
+	if used >= limit/2 {
+		t.failures, t.podFailures = nil, slices.Clone(t.podFailures[max(0, len(t.podFailures)-2):])
+	}
+	t.failures = keepLast(append(t.failures, f))
+}
+
+// replaceReason replaces the reason of the failure that was charged to an attempt at a time. It reports whether the job has that failure.
+func (held *heldJobs) replaceReason(j *Job, attempt uint32, at time.Duration, reason string) bool {
+	i := slices.IndexFunc(j.Failures(), func(f Failure) bool { return f.Attempt == attempt && f.At == at })
+	if i < 0 {
+		return false
+	}
+	j.runs.failures[i].Reason = reason
+	held.memory.recount(j.runs, j.state)
+	return true
+}
+
+// Limits of the held jobs that have a run-at time. These jobs still count when they are due. Otherwise a
+// run-at time one second ahead would pass the limit of the backlog.
+const (
+	MaxScheduled = 1_000_000
+	// MaxScheduledBytes bounds their payloads, unless the queue returns payloads.
+	MaxScheduledBytes = 256 << 20
+)
+
+// runAtUsage counts the held jobs that have a run-at time, and their payloads in memory.
+type runAtUsage struct{ jobs, bytes int }
+
+// count adds a job if n is 1, and removes it if n is -1.
+func (u *runAtUsage) count(j *Job, withPayload bool, n int) {
+	if j.runAt() == 0 {
+		return
+	}
+	u.jobs += n
+	if withPayload {
+		u.bytes += n * len(j.Body().Value)
+	}
+}
+
+func (u *runAtUsage) full() bool { return u.jobs >= MaxScheduled || u.bytes >= MaxScheduledBytes }

@@ -1,0 +1,104 @@
+package core
+
+// If the queue returns payloads, those in memory are only a cache. Any of them can be freed at the
+// end of a turn, and is fetched when it is needed again.
+
+// payloadOverhead is what a payload counts beside its bytes. It also bounds the number of tiny ones.
+const payloadOverhead = 512
+
+func (p *Payload) weight() int { return payloadOverhead + len(p.Value) }
+
+// resident is a job's payload while it is in memory.
+type resident struct {
+	Payload
+	job  *Job
+	node listNode[*resident]
+}
+
+func (r *resident) listNode() *listNode[*resident] { return &r.node }
+
+// residents is a list of payloads, the oldest first.
+type residents struct {
+	linkedList[*resident]
+	bytes int
+}
+
+// payloads owns the payloads of all jobs.
+type payloads struct {
+	cached bool      // the queue returns payloads; otherwise none is freed before its job has finished
+	needed residents // of waiting jobs
+	spare  residents // of jobs that were dispatched, and need theirs only for another send or attempt
+}
+
+// listFor returns the list for the payloads of jobs in a state, or nil.
+func (c *payloads) listFor(state jobState) *residents {
+	switch {
+	case !c.cached:
+	case state == jobWaiting:
+		return &c.needed
+	case state == jobDispatched, state == jobDelayed, state == jobDead:
+		return &c.spare
+	}
+	return nil
+}
+
+// set gives a job its payload.
+func (c *payloads) set(j *Job, payload Payload) {
+	j.payload = &resident{Payload: payload, job: j}
+	if j.state != jobStored { // until then, the producer actor's credits bound the payloads
+		c.link(j, j.state)
+	}
+}
+
+// move follows a job to its next state.
+func (c *payloads) move(j *Job, to jobState) {
+	if j.payload != nil {
+		c.unlink(j)
+		c.link(j, to)
+	}
+}
+
+// link adds a payload to the list for a state, or frees it if a job in that state has no use for it.
+func (c *payloads) link(j *Job, state jobState) {
+	if l := c.listFor(state); l != nil {
+		l.put(j.payload, false)
+		l.bytes += j.payload.weight()
+	} else if c.cached || state == jobFinished {
+		j.payload = nil
+	}
+}
+
+func (c *payloads) unlink(j *Job) {
+	if l := c.listFor(j.state); l != nil {
+		l.remove(j.payload)
+		l.bytes -= j.payload.weight()
+	}
+}
+
+func (c *payloads) free(j *Job) {
+	c.unlink(j)
+	j.payload = nil
+}
+
+// lacks reports whether only the queue has a job's payload.
+func (c *payloads) lacks(j *Job) bool { return c.cached && j.payload == nil }
+
+// freeIfFarBack frees the payload of a job that joins a list behind another, unless it will be needed soon. It is
+// kept only if the job before it has its own, and leaves half of the limit to fetched and dispatched payloads.
+func (c *payloads) freeIfFarBack(j, before *Job, limit int) {
+	if c.cached && j.payload != nil && (c.needed.bytes > limit/2 || before != nil && before.payload == nil && !before.fetching) {
+		c.free(j)
+	}
+}
+
+// trim frees payloads until they are within a limit, the spare ones first. The oldest of the needed ones
+// is that of a job which others have overtaken for the longest time.
+func (c *payloads) trim(limit int) {
+	for c.needed.bytes+c.spare.bytes > limit {
+		if c.spare.empty() {
+			c.free(c.needed.head.job)
+		} else {
+			c.free(c.spare.head.job)
+		}
+	}
+}

@@ -1,0 +1,125 @@
+package core
+
+import (
+	"time"
+
+	"github.com/workpull/operator/job"
+)
+
+// State returns the state that users see, and its detail.
+func (j *Job) State() (job.State, job.Detail) {
+	switch j.state {
+	case jobScheduled:
+		return job.Scheduled, ""
+	case jobStored:
+		return job.Waiting, job.Stored
+	case jobWaiting:
+		return job.Waiting, ""
+	case jobDispatched:
+		if j.sequence > j.binding.started {
+			return job.Waiting, job.Buffered
+		}
+		return job.Running, ""
+	case jobDelayed:
+		if j.runs.snoozed {
+			return job.Delayed, job.Snoozed
+		}
+		return job.Delayed, job.Backoff
+	case jobDead:
+		return job.Dead, ""
+	case jobEnding, jobConfirming: // a restart can still undo the end
+		if j.dropped {
+			return job.Waiting, job.Confirming
+		}
+		return job.Running, job.Confirming
+	}
+	if j.dropped {
+		return job.Dropped, ""
+	}
+	return job.Confirmed, ""
+}
+
+// describe reads nothing of a finished job that can still change.
+func (j *Job) describe(origin time.Time) job.Info {
+	at := func(d time.Duration) time.Time { return origin.Add(d).UTC() }
+	info := job.Info{ID: j.ID, Attempt: int(j.Attempt)}
+	if stored := j.storedAt(); stored != 0 {
+		info.Accepted = at(stored)
+	}
+	if r := j.receipt; r != nil && r.Received != 0 {
+		info.Received, info.Digest = at(r.Received), r.Digest
+	}
+	if o := j.receipt.options(); o != nil {
+		info.Options = *o
+		info.RunAt = j.runAt().time()
+	}
+	if info.State, info.Detail = j.State(); info.State.Finished() {
+		return info
+	}
+	info.Interruptions, info.Canceling = int(j.Interruptions()), j.canceled
+	failures := j.Failures()
+	info.Failures = DescribeFailures(origin, failures[max(0, len(failures)-job.MaxFailures):])
+	switch j.state {
+	case jobScheduled:
+		info.Due = info.RunAt
+	case jobDelayed:
+		info.Due = at(j.runs.due)
+	case jobDead:
+		info.Attempt-- // there is no next one
+	case jobDispatched:
+		if info.State == job.Running {
+			info.Worker, info.Started = j.Worker(), at(j.binding.startedAt)
+		}
+	}
+	if len(failures) > 0 && (j.state == jobDelayed || j.state == jobDead) {
+		info.Reason = failures[len(failures)-1].Reason
+	}
+	return info
+}
+
+// DescribeFailures returns failures in their public form.
+func DescribeFailures(origin time.Time, failures []Failure) []job.Failure {
+	list := make([]job.Failure, len(failures))
+	for i, f := range failures {
+		list[i] = job.Failure{Attempt: int(f.Attempt), Worker: f.Worker, Time: origin.Add(f.At).UTC(), Reason: f.Reason}
+	}
+	return list
+}
+
+// Explanation has a job's internal fields, for transcripts and the simulation.
+type Explanation struct {
+	// State is one of the constants below.
+	State string
+	// Worker is the identity of the worker that has it, Binding and Sequence
+	// under what number.
+	Worker            string
+	Binding, Sequence uint64
+	// Attempt is the attempt under way, or the next one.
+	Attempt       uint32
+	Interruptions uint32
+	Failures      []Failure
+	// Due is when a delayed job is due.
+	Due             time.Duration
+	Alone, Canceled bool
+}
+
+// The results of Phase.
+const (
+	StateStored     = string(job.Stored)
+	StateScheduled  = string(job.Scheduled)
+	StateWaiting    = string(job.Waiting)
+	StateBuffered   = string(job.Buffered)
+	StateRunning    = string(job.Running)
+	StateDelayed    = string(job.Delayed)
+	StateDead       = string(job.Dead)
+	StateConfirming = string(job.Confirming)
+)
+
+// Phase returns the detail of the job's state, or the state if it is delayed or has no detail.
+func (j *Job) Phase() string {
+	state, detail := j.State()
+	if detail == "" || state == job.Delayed {
+		return string(state)
+	}
+	return string(detail)
+}

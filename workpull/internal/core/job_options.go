@@ -1,0 +1,88 @@
+package core
+
+import (
+	"time"
+
+	"github.com/workpull/operator/internal/admission"
+	"github.com/workpull/operator/job"
+)
+
+// A million jobs can have the same options but for their run-at times. So a job keeps that time apart, and
+// shares the other options with its neighbours in its group.
+
+// Receipt is what the producer actor gave with a job, beside its payload. The queue stores only the options.
+type Receipt struct {
+	Received time.Duration // 0 is unknown
+	Digest   uint64
+	Options  *job.Options // nil is none; it lacks RunAt once the job is stored
+	runAt    wallTime
+}
+
+func (r *Receipt) options() *job.Options {
+	if r == nil {
+		return nil
+	}
+	return r.Options
+}
+
+// runAt returns the job's run-at time, or 0.
+func (j *Job) runAt() wallTime {
+	switch {
+	case j.loaded:
+		return wallTime(j.storedOrRunAt)
+	case j.receipt != nil:
+		return j.receipt.runAt
+	}
+	return 0
+}
+
+// setRunAt replaces the run-at time of a job that has one.
+func (j *Job) setRunAt(at wallTime) {
+	if j.loaded {
+		j.storedOrRunAt = int64(at)
+	} else {
+		j.receipt.runAt = at
+	}
+}
+
+// storedAt returns when the job was stored, or 0 if it was loaded.
+func (j *Job) storedAt() time.Duration {
+	if j.loaded {
+		return 0
+	}
+	return time.Duration(j.storedOrRunAt)
+}
+
+func (j *Job) deadline() wallTime {
+	if o := j.receipt.options(); o != nil {
+		return wallTimeOf(o.Deadline)
+	}
+	return 0
+}
+
+// Group returns the name of the job's group, or "".
+func (j *Job) Group() string {
+	if o := j.receipt.options(); o != nil {
+		return o.Group
+	}
+	return ""
+}
+
+// priority returns the number of the job's line.
+func (j *Job) priority() int {
+	switch o := j.receipt.options(); {
+	case o == nil:
+	case o.Priority == job.High:
+		return highLine
+	case o.Priority == job.Low:
+		return lowLine
+	}
+	return normalLine
+}
+
+func (j *Job) kind() admission.Kind {
+	if o := j.receipt.options(); o != nil {
+		return admission.Kind{Group: o.Group, Priority: o.Priority}.Normalized()
+	}
+	return admission.Kind{Priority: job.Normal}
+}

@@ -1,0 +1,116 @@
+package core
+
+import "time"
+
+// maxHistory bounds the failures that a job remembers, and its attempts without an outcome.
+const maxHistory = 32
+
+// runHistory records the runs of a job that did not succeed.
+type runHistory struct {
+	interruptions uint32
+	failures      []Failure
+	openAttempts  []openAttempt // the last maxHistory
+	deaths        uint32        // workers that died while they held the job
+	longestRun    time.Duration // the longest time for which it ran in a process that died
+	due           time.Duration // the end of its backoff or snooze
+	revision      Revision
+	snoozed       bool // due is the end of a snooze, not of a backoff
+	longDelay     bool // its latest delay is above LongDelay
+	uncounted     bool // it is delayed, and does not count against the limit of the backlog
+	overflow      bool // it is a child job beyond the limit, and waits in the overflow
+	canceledDead  bool // it was dead when it was canceled
+	heapIndex     int
+	podFailures   []podFailure  // the last maxHistory
+	waitsSince    time.Duration // when it began to wait for another pod, 0 before that
+	setAside      bool          // it is in a line of retries, if it is waiting
+	awaitsResend  bool          // it is dispatched, and waits to be sent again
+	countedBytes  int           // its share of the memoryEstimate
+}
+
+// Failure is one charged attempt of a job.
+type Failure struct {
+	Attempt uint32
+	// Worker is the identity of the worker that had it.
+	Worker string
+	// At is when the producer learned of it, or when the worker answered if the outcome was late.
+	At     time.Duration
+	Reason string
+}
+
+// openAttempt is a run whose binding ended before it had an outcome. It may continue at its worker.
+type openAttempt struct {
+	token uint64
+	peer  Peer
+}
+
+// podFailure is a run that failed or got no answer, whether it was charged or not.
+type podFailure struct {
+	pod string
+	at  time.Duration
+}
+
+// Interruptions counts the runs that were cut short without a charge, as by a lost node.
+func (j *Job) Interruptions() uint32 { return j.readRuns().interruptions }
+
+// Failures are the charged attempts, the last maxHistory of them.
+func (j *Job) Failures() []Failure { return j.readRuns().failures }
+
+// charged returns the number of charged attempts.
+func (j *Job) charged() int { return int(j.Attempt - 1) }
+
+// readRuns returns a copy of the job's history, which is empty for most jobs.
+func (j *Job) readRuns() runHistory {
+	if j.runs == nil {
+		return runHistory{}
+	}
+	return *j.runs
+}
+
+// editRuns returns the job's history, and creates it if there is none.
+func (j *Job) editRuns() *runHistory {
+	if j.runs == nil {
+		j.runs = &runHistory{}
+	}
+	return j.runs
+}
+
+// keepLast bounds the memory of a job that is retried without limit.
+func keepLast[T any](list []T) []T {
+	if len(list) > maxHistory {
+		return append(list[:0], list[len(list)-maxHistory:]...)
+	}
+	return list
+}
+
+// notePodFailure records that the job has failed or got no answer at a pod. Its wait for another pod begins anew.
+func (t *runHistory) notePodFailure(pod string, at time.Duration) {
+	t.podFailures, t.waitsSince = keepLast(append(t.podFailures, podFailure{pod: pod, at: at})), 0
+}
+
+// noteDeath counts the death of a process that held the job.
+func (j *Job) noteDeath(now time.Duration, b *binding) {
+	t := j.editRuns()
+	t.deaths++
+	if j.sequence <= b.started {
+		t.longestRun = max(t.longestRun, now-b.startedAt)
+	}
+}
+
+// awaitOtherPod starts the wait of a job that avoids a pod, unless it has begun.
+func (t *runHistory) awaitOtherPod(now time.Duration) {
+	if t.waitsSince == 0 {
+		t.waitsSince = max(1, now)
+	}
+}
+
+// progress returns what the queue stores of the job's attempts.
+func (j *Job) progress() *Progress {
+	t := j.readRuns()
+	return &Progress{
+		Attempt: j.Attempt, Interruptions: t.interruptions, Deaths: t.deaths,
+		Failures: append([]Failure(nil), t.failures...), Due: t.due, Revision: t.revision,
+		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped || j.canceled,
+		Snoozed: j.state == jobDelayed && t.snoozed, Canceled: j.canceled, Done: j.state == jobEnding && !j.dropped,
+		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled,
+	}
+}

@@ -1,0 +1,218 @@
+package core
+
+import "time"
+
+// Limits of the protocol.
+const (
+	// MaxWindow is the largest flow-control window and the furthest that a
+	// worker may ask beyond what it has confirmed, in jobs.
+	MaxWindow = 10_000
+	// FlushDelay is how long a confirmation may wait to be sent with others.
+	FlushDelay = 5 * time.Millisecond
+	// RecallDelay is how long a worker must be idle, and how long the job before a buffered one must have
+	// run, until the buffered one is recalled. It keeps short jobs from being moved between workers.
+	// A worker with very short jobs gets more patience.
+	RecallDelay = 2 * time.Millisecond
+	// DefaultLease is how long a worker's controller may be silent before it
+	// loses its binding.
+	DefaultLease = 15 * time.Second
+	// MinSnooze and MaxSnooze bound the time for which a worker can snooze a job.
+	MinSnooze = time.Second
+	MaxSnooze = 24 * time.Hour
+)
+
+// Peer is the address of a controller as its transport writes it. It is empty if there is none.
+type Peer string
+
+// Payload is a job's encoded message. The controller owns it, and it must not be changed.
+type Payload struct {
+	TypeURL string
+	Value   []byte
+}
+
+// Registration describes a consumer controller to its producer.
+type Registration struct {
+	// Producer is the name of the producer endpoint it follows.
+	Producer string
+	// Endpoint is the name of its worker endpoint.
+	Endpoint string
+	// Identity names the worker endpoint. An identity has at most one binding.
+	Identity string
+	// Incarnation is drawn at each start of the consumer controller.
+	Incarnation string
+	// Nonce counts the registrations of one incarnation from 1.
+	Nonce uint64
+	// Draining workers take no more jobs.
+	Draining bool
+	// RetiredBy is the session of the producer that retired the worker, or 0. The worker
+	// remembers it, so that it stays retired when the producer restarts.
+	RetiredBy uint64
+	// Host is the host:port of the worker's actor system; empty when local.
+	Host string
+	// Held is the attempt that the worker runs, if it runs any.
+	Held *HeldAttempt
+	// Occupied is set if the worker runs a job. Held names it only if a queue has it.
+	Occupied bool
+	// RunningID is the MessageID of that job. Older workers leave it empty.
+	RunningID string
+	// Weight orders workers for packed dispatch; the greatest comes first.
+	Weight uint32
+	// Done counts the jobs that the worker has finished under earlier registrations.
+	Done uint64
+	// IgnoresTimeouts is set for a worker that is older than time-outs.
+	IgnoresTimeouts bool
+}
+
+// Grant is the answer to a registration.
+type Grant struct {
+	Confirmed uint64
+	Nonce     uint64
+	Lease     time.Duration
+	Retired   bool
+	// Epoch of the producer's queue, 0 without one.
+	Epoch uint64
+	// Adopted is the attempt that continues as the binding's first sequence, or nil.
+	Adopted *HeldAttempt
+	// Snoozes reports whether the producer knows the exceptions Snoozed and Dead.
+	Snoozes bool
+	// Announces is that of the ProducerConfig.
+	Announces bool
+	// Stalled is how long the queue has stored nothing while outcomes wait for it.
+	Stalled time.Duration
+}
+
+// ControlKind is the kind of a Control message.
+type ControlKind uint8
+
+// Kinds of Control messages.
+const (
+	// Request replaces the granted demand.
+	Request ControlKind = iota + 1
+	// Ack confirms only.
+	Ack
+	// Drain returns the jobs above KeepUpTo, and takes no more.
+	Drain
+	// Stop ends the binding: the controller ends, whatever the worker runs.
+	Stop
+)
+
+// Control is a message from a consumer controller to its producer controller.
+type Control struct {
+	Session   uint64
+	Binding   uint64
+	Nonce     uint64
+	Number    uint64
+	Kind      ControlKind
+	Confirmed uint64
+	// Started is the highest sequence that the worker was given or that is
+	// done.
+	Started uint64
+	// Announce is set if the worker waits for the acknowledgement before it starts the job of Started.
+	Announce bool
+	// Occupied is set if the worker still runs a job that it was given through
+	// another binding.
+	Occupied bool
+	// RequestedUpTo is set in a Request.
+	RequestedUpTo uint64
+	// ViaTimeout asks to resend what Received lacks.
+	ViaTimeout bool
+	// Received lists sequences above Confirmed, as closed intervals.
+	Received []Range
+	// KeepUpTo is set in a Drain.
+	KeepUpTo uint64
+	// Exceptions that are not acknowledged yet.
+	Exceptions []Exception
+	// Results of confirmed sequences that are not acknowledged yet, in ascending order.
+	Results []SequenceResult
+}
+
+// Range is the closed interval [First, Last] of sequences.
+type Range struct{ First, Last uint64 }
+
+// ExceptionKind says why a worker did not complete a job.
+type ExceptionKind uint8
+
+// Kinds of exceptions.
+const (
+	// Rejected: the worker actor refused it, or it could not be decoded.
+	Rejected ExceptionKind = iota + 1
+	// Recalled: it had not started when it was recalled.
+	Recalled
+	// Snoozed: the job is due again after Exception.After. No attempt is charged.
+	Snoozed
+	// Dead: the job cannot succeed, and becomes a dead letter at once.
+	Dead
+)
+
+// Exception names a job that the worker did not complete. A confirmation of later sequences does not cover it.
+type Exception struct {
+	Sequence uint64
+	Kind     ExceptionKind
+	Reason   string
+	After    time.Duration // of a snooze; 0 means the longest backoff
+	// Unanswered marks a rejection of a job whose process gave no answer. A job in another
+	// slot may be the cause.
+	Unanswered bool
+}
+
+// Delivery is a job under its binding's sequence, as a consumer controller
+// receives it. One value may be read by several goroutines.
+type Delivery struct {
+	Sequence uint64
+	ID       string
+	// Token numbers every dispatch of a session, and Epoch the sessions of a queue, 0 without one.
+	Token uint64
+	Epoch uint64
+	// StoreSequence and Revision are those of the job.
+	StoreSequence uint64
+	Revision      Revision
+	Payload       Payload
+	// Timeout bounds the attempt; 0 is none.
+	Timeout time.Duration
+	// ResultLimit bounds the body of the result, in bytes. With 0, the producer keeps no result.
+	ResultLimit int
+	// Attempt counts charged attempts, from 1. It shares a word of memory with the flags.
+	Attempt uint32
+	// Skip is set if the sequence has no job any more.
+	Skip bool
+	// Announce is set if the start must be announced and acknowledged before the worker actor gets the
+	// job. The producer then knows for certain whether it ran.
+	Announce bool
+}
+
+// HeldAttempt is an attempt that a worker runs, under the epoch and the token of
+// its dispatch.
+type HeldAttempt struct {
+	ID           string
+	Epoch, Token uint64
+	// StoreSequence identifies the job among all that were submitted under the MessageID.
+	// It is 0 if a node of an earlier release sent the attempt.
+	StoreSequence uint64
+	// Attempt and Revision are those of the job at the dispatch. An earlier release sends neither.
+	Attempt  uint32
+	Revision Revision
+}
+
+// is reports whether it is the attempt of that epoch and token.
+func (h *HeldAttempt) is(epoch, token uint64) bool { return h.Epoch == epoch && h.Token == token }
+
+// of reports whether it is an attempt of the job, and not of an earlier one under the
+// same MessageID.
+func (h *HeldAttempt) of(j *Job) bool {
+	return h.StoreSequence == 0 || h.StoreSequence == j.StoreSequence
+}
+
+// Held returns the attempt that the delivery begins.
+func (d *Delivery) Held() HeldAttempt {
+	return HeldAttempt{ID: d.ID, Epoch: d.Epoch, Token: d.Token, StoreSequence: d.StoreSequence, Attempt: d.Attempt, Revision: d.Revision}
+}
+
+// Outcome is how an attempt has ended.
+type Outcome struct {
+	HeldAttempt
+	Session  uint64     // that dispatched the attempt
+	Declined *Exception // nil for a confirmation
+	Result   *Result
+	// Ended is when the worker actor answered, on the clock of the controller that has this value.
+	Ended time.Duration
+}

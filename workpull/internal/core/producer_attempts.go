@@ -1,0 +1,201 @@
+package core
+
+import (
+	"slices"
+	"time"
+)
+
+// A job is charged an attempt when its worker rejects it, or dies while it is the only job of that process.
+// docs/decisions/003-attempts-and-suspects.md has the reasons.
+//
+// When a process dies with several jobs, none is charged. Each becomes a suspect, and a job that is a suspect twice is
+// isolated. The producer learns of the ends of a process's workers one after the other. So a job counts as the only one if no
+// other worker there holds a job, and none that held one has ended since the job was dispatched.
+//
+// Two kinds of workers are charged one by one. A worker that reports its own end has a process that lives on. A worker in
+// the producer's process cannot end that process without ending the producer, which then charges no job.
+//
+// A worker's process may also pass its jobs to another one, such as an HTTP server. If that gives no answer, the worker
+// says so. The job is a suspect if other workers of the process held jobs, and is charged otherwise.
+
+// maxInterruptions is how often a job can be interrupted before each further time counts as a death.
+const maxInterruptions = 20
+
+// deathsBeforeIsolation is the number of worker deaths after which a suspect runs alone. One death says
+// little, and running alone costs throughput.
+const deathsBeforeIsolation = 2
+
+// requeueLost requeues a job whose binding has ended. After the death of a worker that was not
+// leaving, the job is charged or becomes a suspect. Every other end is an interruption.
+//
+// A job can cause its interruptions too: the kubelet kills a pod that fills its disk, and a job may
+// be longer than any drain. So a job becomes a suspect if its pod was killed, or if it is
+// interrupted very often. It is charged only once it runs alone.
+func (p *Producer) requeueLost(now time.Duration, b *binding, j *Job, why Reason, alone bool) {
+	vanished := why == ReasonGone || why == ReasonReplaced
+	died := (vanished || why == ReasonStopped) && !b.draining
+	killed := vanished && b.draining || why == ReasonPodEnded
+	ran := j.sequence <= b.started
+	switch {
+	case died && (!alone || !ran): // it may have run, for less time than the worker needs to report a start
+		if ran {
+			p.workers.failedAt(now, b.pod, j)
+			p.workers.crashes.note(now, b, j)
+		}
+		p.suspect(now, b, j)
+	case died:
+		p.chargeDeath(now, b, j, string(why))
+	case !ran:
+		p.requeue(now, j)
+	case !killed && j.Interruptions() < maxInterruptions:
+		j.editRuns().interruptions++
+		p.requeue(now, j)
+	case !alone || !j.isolated:
+		j.editRuns().interruptions++
+		p.suspect(now, b, j)
+	case killed:
+		p.chargeDeath(now, b, j, "pod evicted or killed")
+	default:
+		p.chargeDeath(now, b, j, "interrupted too often: "+string(why))
+	}
+}
+
+// suspect requeues a job that may have ended its process, without a charge.
+func (p *Producer) suspect(now time.Duration, b *binding, j *Job) {
+	j.noteDeath(now, b)
+	j.isolated = j.isolated || j.runs.deaths >= deathsBeforeIsolation
+	p.requeue(now, j)
+}
+
+// chargeDeath charges a job that ran alone when its worker ended. After the first death the job is
+// requeued without a backoff, because most deaths have other causes.
+func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what string) {
+	j.noteDeath(now, b)
+	p.workers.crashes.note(now, b, j)
+	p.charge(now, b, j, what+" while it ran")
+	p.workers.failedAt(now, b.pod, j)
+	if j.runs.deaths > 1 || p.cfg.exhausted(j) {
+		p.retry(now, j)
+		return
+	}
+	p.requeue(now, j)
+}
+
+// reject charges a job that its worker has failed. If the job got no answer while other jobs ran
+// in its process, it becomes a suspect instead.
+func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
+	p.workers.failedAt(now, b.pod, j)
+	if (x.Unanswered || x.timedOut()) && b.othersHold() { // a time-out hides that the job got no answer
+		p.workers.noteDeath(b.process)
+	}
+	if x.Unanswered {
+		p.workers.crashes.note(now, b, j)
+	}
+	if x.Unanswered && b.sharedProcess(j) {
+		p.totals.count(jobsRequeued)
+		j.runs.interruptions++
+		p.suspect(now, b, j)
+		return
+	}
+	p.totals.count(jobsRejected)
+	p.charge(now, b, j, x.Reason)
+	p.retry(now, j)
+}
+
+// charge counts the job's current attempt as failed.
+func (p *Producer) charge(now time.Duration, b *binding, j *Job, reason string) {
+	j.editRuns().addFailure(Failure{Attempt: j.Attempt, Worker: b.reg.Identity, At: now, Reason: reason}, p.JobBytes(), p.Budget.Jobs)
+	b.countFailure()
+	j.Attempt++
+	p.storage.markUnsaved(j)
+}
+
+// retry delays a charged job for its backoff, or makes it a dead letter if it has no attempt left.
+func (p *Producer) retry(now time.Duration, j *Job) {
+	if p.cfg.exhausted(j) {
+		p.markDead(j)
+		return
+	}
+	t := j.editRuns()
+	t.due, t.snoozed = now+p.jitter(j, p.cfg.backoff(j.charged())), false
+	p.delay(now, j)
+	p.storage.markUnsaved(j)
+}
+
+// snooze delays a job for the time that its worker asked for, or else for the longest backoff.
+// It charges no attempt.
+func (p *Producer) snooze(now time.Duration, j *Job, after time.Duration) {
+	p.totals.count(jobsSnoozed)
+	if after == 0 {
+		after = p.cfg.LastBackoff
+	}
+	t := j.editRuns()
+	t.due, t.snoozed = now+min(max(after, MinSnooze), MaxSnooze), true
+	p.delay(now, j)
+	p.storage.markUnsaved(j)
+}
+
+// delay lets a job wait until it is due.
+func (p *Producer) delay(now time.Duration, j *Job) {
+	j.runs.longDelay = j.runs.due-now > LongDelay
+	p.setState(j, jobDelayed)
+	p.revise(j, j.runs.due)
+	p.backlog.addDelayed(j)
+}
+
+// revise gives a new revision to a job that is due at a time.
+func (p *Producer) revise(j *Job, due time.Duration) {
+	j.editRuns().revision = Revision(p.clock.wall(due))
+}
+
+// jitter lengthens a backoff by up to a quarter, so that jobs which failed together are not retried together.
+// Near the longest backoff it shortens it instead. The result stays between the first and the longest.
+func (p *Producer) jitter(j *Job, backoff time.Duration) time.Duration {
+	if !p.Jitter {
+		return backoff
+	}
+	longest := backoff + min(backoff/4, p.cfg.LastBackoff-backoff)
+	shortest := max(longest-backoff/4, p.cfg.FirstBackoff)
+	return shortest + time.Duration(scramble(p.session+j.token)%uint64(max(0, longest-shortest)+1))
+}
+
+// markDead makes a job a dead letter.
+func (p *Producer) markDead(j *Job) {
+	j.editRuns().podFailures = nil // a redrive forgets them
+	p.setState(j, jobDead)
+	p.backlog.dead.pushBack(j)
+	p.storage.markUnsaved(j)
+	p.out.add(Effect{Kind: DeadLettered, Session: p.session, Job: j})
+}
+
+// Drop forgets a dead letter. It reports whether there was one with that id.
+func (p *Producer) Drop(now time.Duration, id string) bool {
+	j := p.held.get(id)
+	if p.stopped || j == nil || j.state != jobDead {
+		return false
+	}
+	p.backlog.remove(j)
+	p.drop(now, j)
+	p.writeNext(now)
+	return true
+}
+
+// ExplainCrash says why a process in a pod ended at a time, and returns the ids of the jobs that it ran. Those that were
+// charged for it get the cause as the reason of their failure.
+func (p *Producer) ExplainCrash(now time.Duration, pod string, at time.Duration, cause string) (ids []string) {
+	for _, c := range p.workers.crashes.runs {
+		if p.stopped || !c.during(pod, at) {
+			continue
+		}
+		if !slices.Contains(ids, c.id) {
+			ids = append(ids, c.id)
+		}
+		if j := p.held.get(c.id); j != nil && p.held.replaceReason(j, c.attempt, c.noticed, cause) {
+			p.storage.markUnsaved(j)
+		}
+	}
+	if len(ids) > 0 {
+		p.writeNext(now)
+	}
+	return ids
+}

@@ -1,0 +1,113 @@
+package core
+
+import (
+	"slices"
+	"time"
+)
+
+// A retry goes to a pod that has not failed the job. If such pods are busy, the job leaves the
+// backlog for the list of retries, and takes the next free place at one of them.
+//
+// The wait lasts a few seconds, so that a long job on one pod does not keep another pod idle. It
+// is longer only if the job's own pod looks broken, and it always leaves time before the job's deadline.
+
+// OtherPodWait is how long a retry waits for another pod, unless the longest backoff is shorter.
+const OtherPodWait = 5 * time.Second
+
+// failingMemory is how long a pod counts as failing after its last failure, unless the longest backoff is shorter.
+// A pod that gets no job cannot show that it works again.
+const failingMemory = time.Minute
+
+// avoided returns the pods that a job must not go to now. It leaves at least one usable pod:
+// if all have failed the job, the one that did so longest ago. A pod on trial gets one of its
+// jobs back, because it may have failed all that there are.
+func (p *Producer) avoided(now time.Duration, j *Job) []*pod {
+	pods := p.workers.podsThatFailed(j)
+	if len(pods) == 0 || len(pods) == 1 && pods[0].trial && !p.cfg.lastAttempt(j) {
+		return nil
+	}
+	rest := p.workers.usable
+	return slices.DeleteFunc(pods, func(o *pod) bool {
+		if o.usable == rest || !p.keepsAway(now, j, o) {
+			return true
+		}
+		rest -= o.usable
+		return false
+	})
+}
+
+func (p *Producer) avoids(now time.Duration, j *Job, b *binding) bool {
+	return slices.Contains(p.avoided(now, j), b.pod)
+}
+
+// idleFor returns an idle worker for a retry, or nil. A pod that has not failed the job comes
+// first, even one for which the job would not wait.
+func (p *Producer) idleFor(now time.Duration, j *Job) *binding {
+	if b := p.workers.idle.first(p.workers.podsThatFailed(j)); b != nil {
+		return b
+	}
+	return p.workers.idle.first(p.avoided(now, j))
+}
+
+// keepsAway reports whether a job still waits for another pod, after this pod has failed it. It leaves half of the time until
+// its deadline for further attempts. A last attempt would only be lost at a broken pod, so it waits while it could still finish.
+func (p *Producer) keepsAway(now time.Duration, j *Job, o *pod) bool {
+	broken := p.cfg.looksBroken(now, o, j)
+	switch waited := now - j.runs.waitsSince; {
+	case j.runs.waitsSince == 0:
+		return true
+	case !broken && p.cfg.overdue(now, j):
+		return false
+	case j.deadline() == 0:
+		return true
+	case broken && p.cfg.lastAttempt(j):
+		return p.clock.timeLeft(now, j) > max(waited/9, p.backlog.overload.need(now, p.clock.lifetime(j))+p.cfg.RetryInterval)
+	default:
+		return p.clock.timeLeft(now, j) > waited
+	}
+}
+
+// looksBroken reports whether a pod that has failed a job is likely to fail it again. The last attempt needs less evidence,
+// because a mistake makes the job dead: no confirmation yet, two failures in a row, or a recent one that another pod has confirmed.
+func (c *ProducerConfig) looksBroken(now time.Duration, o *pod, j *Job) bool {
+	if c.lastAttempt(j) {
+		return !o.worked || o.failures > 1 || o.probation > 0
+	}
+	return o.streak >= longStreak && now < o.failed+min(c.LastBackoff, failingMemory)
+}
+
+// overdue reports whether a job has waited long enough for another pod.
+func (c *ProducerConfig) overdue(now time.Duration, j *Job) bool {
+	return j.runs.waitsSince != 0 && now-j.runs.waitsSince >= min(OtherPodWait, c.LastBackoff)
+}
+
+// rotate moves the head of a line to its end if it is overdue and still avoids a pod. It would
+// keep the jobs behind it from that pod.
+func (p *Producer) rotate(now time.Duration, l *line) {
+	j := l.head()
+	if j == nil || len(p.avoided(now, j)) == 0 {
+		return
+	}
+	if j.runs.awaitOtherPod(now); p.cfg.overdue(now, j) && l.open > 1 {
+		l.moveBack()
+	}
+}
+
+// avoidedSlots counts the idle workers from which an overdue last attempt keeps away.
+func (p *Producer) avoidedSlots(now time.Duration) (slots int) {
+	for i := range p.backlog.retries {
+		j := p.backlog.retries[i].head()
+		if j == nil || !p.cfg.lastAttempt(j) || !p.cfg.overdue(now, j) {
+			continue
+		}
+		for _, o := range p.avoided(now, j) {
+			for _, b := range o.bindings {
+				if b.counted.idle {
+					slots++
+				}
+			}
+		}
+		break
+	}
+	return slots
+}

@@ -1,0 +1,67 @@
+package core
+
+import "time"
+
+// A canceled job is never dispatched again. If no worker has it, it is dropped at once. Otherwise it
+// stays with its binding until the worker answers, so that the worker counts as busy while its
+// handler runs. A confirmation still counts then, and any other end drops the job. The queue
+// stores the job as dropped from the start, so a restart forgets no cancellation.
+//
+// A job that is dropped with its binding, by a restart, or while it waits may still run at a
+// worker that lost its binding. That worker names the job when it registers again, and is told
+// to stop it. Its confirmation does not count.
+
+// maxCanceled is how many canceled jobs the controller remembers after it has dropped them.
+const maxCanceled = 10_000
+
+// Cancel cancels a job and returns it. It returns nil if the controller does not hold the job,
+// or has not accepted it yet. A job that is already ending does not change.
+func (p *Producer) Cancel(now time.Duration, id string) *Job {
+	j := p.held.get(id)
+	if p.stopped || j == nil || j.state == jobStored {
+		return nil
+	}
+	if p.cancel(now, j) {
+		p.pump(now)
+	}
+	return j
+}
+
+// cancel reports whether it has changed the job.
+func (p *Producer) cancel(now time.Duration, j *Job) bool {
+	if j.canceled || j.state >= jobEnding {
+		return false
+	}
+	if j.state == jobDead {
+		j.editRuns().canceledDead = true
+	}
+	j.canceled = true
+	if j.binding != nil {
+		p.storage.markUnsaved(j)
+		p.workers.cancel(j)
+	} else {
+		p.backlog.remove(j)
+		p.drop(now, j)
+	}
+	return true
+}
+
+// dropReturned drops a canceled job that its worker has not completed. No attempt is charged.
+func (p *Producer) dropReturned(now time.Duration, b *binding, x Exception, j *Job) {
+	if x.Kind != Recalled && p.clock.pastDeadline(now, j) {
+		p.backlog.overload.cutOff(now, p.clock.lifetime(j), now-b.progressedAt)
+	}
+	p.workers.endRecalls(b, func(r recall) bool { return r.sequence == x.Sequence })
+	p.drop(now, j)
+}
+
+// runsCanceled reports whether a worker runs a job of an earlier binding, and the latest job with that MessageID was canceled.
+func (p *Producer) runsCanceled(b *binding) bool {
+	if !b.occupied {
+		return false
+	}
+	if j := p.held.get(b.reg.RunningID); j != nil {
+		return j.canceled
+	}
+	return p.lastCanceled.find(p.Origin, b.reg.RunningID) != nil
+}

@@ -1,0 +1,103 @@
+package core
+
+import "time"
+
+// A job with a run-at time is scheduled until then. It is in no line, so it is no demand and uses no
+// store-ahead. Once the queue has its progress, that says whether it is still scheduled, and until when.
+//
+// A job is canceled at its deadline. A canceled job that is dropped after its deadline counts as expired.
+
+// timedPerTurn bounds the jobs that become due in one turn, and those that expire. A million can have one time.
+const timedPerTurn = 4096
+
+// alarmStep is the least time until an alarm. The controller handles other messages in that time.
+const alarmStep = time.Millisecond
+
+// SetClock says what the wall clock shows at the time now. Call it before Start and before each Tick.
+func (p *Producer) SetClock(now time.Duration, wall time.Time) {
+	p.clock = wallClock(wallTimeOf(wall) - wallTime(now))
+}
+
+// followClock handles the run-at times and deadlines that have come, and sets the alarm for the next.
+func (p *Producer) followClock(now time.Duration) {
+	p.expiring = p.expire(now)
+	p.enqueueScheduled(now)
+	if p.backlog.deadlines.Len() > 0 {
+		p.setAlarm(now, p.backlog.deadlines.entries[0].at)
+	}
+	if j := p.backlog.scheduled.first; j != nil {
+		p.setAlarm(now, j.runAt())
+	}
+}
+
+// expire cancels the jobs whose deadline has passed. It reports whether it has left some for a later turn.
+func (p *Producer) expire(now time.Duration) (more bool) {
+	for n := 0; ; n++ {
+		j, passed := p.backlog.deadlines.first(p.clock.wall(now))
+		if j == nil || n == timedPerTurn {
+			return passed
+		}
+		if p.backlog.popDeadline() {
+			p.cancel(now, j)
+		}
+	}
+}
+
+// enqueueScheduled moves scheduled jobs that are due to the backlog.
+func (p *Producer) enqueueScheduled(now time.Duration) {
+	for range timedPerTurn {
+		j := p.backlog.takeScheduled(p.clock.wall(now))
+		if j == nil {
+			return
+		}
+		p.arrive(now, j)
+	}
+}
+
+// schedule marks a new or loaded job as scheduled if its run-at time has not come, and reports that. The
+// caller then adds it to the timetable.
+func (p *Producer) schedule(now time.Duration, j *Job) bool {
+	if at := j.runAt(); at == 0 || at <= p.clock.wall(now) {
+		return false
+	}
+	p.setState(j, jobScheduled)
+	return true
+}
+
+// Reschedule gives a scheduled job another run-at time, which must be before its deadline. It reports whether
+// the job now has that time.
+func (p *Producer) Reschedule(now time.Duration, id string, runAt time.Time) bool {
+	j, at := p.held.get(id), wallTimeOf(runAt)
+	if p.stopped || j == nil || at == 0 {
+		return false
+	}
+	if j.state != jobScheduled || j.runAt() == at {
+		return j.runAt() == at
+	}
+	if deadline := j.receipt.Options.Deadline; !deadline.IsZero() && !deadline.After(runAt) {
+		return false
+	}
+	p.backlog.scheduled.remove(j)
+	j.setRunAt(at)
+	p.backlog.scheduled.add(j)
+	p.storage.markUnsaved(j)
+	p.pump(now)
+	return true
+}
+
+// setAlarm moves the alarm to a time, unless it rings before that.
+func (p *Producer) setAlarm(now time.Duration, to wallTime) {
+	if at := now + max(alarmStep, time.Duration(to-p.clock.wall(now))); p.alarm == 0 || at < p.alarm {
+		p.alarm = at
+		p.out.add(Effect{Kind: SetAlarm})
+	}
+}
+
+// Alarm returns when the caller has to call AlarmDue.
+func (p *Producer) Alarm() time.Duration { return p.alarm }
+
+// AlarmDue answers SetAlarm. A call at another time does no harm.
+func (p *Producer) AlarmDue(now time.Duration) {
+	p.alarm = 0
+	p.pump(now)
+}

@@ -1,0 +1,206 @@
+package core
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/workpull/operator/internal/admission"
+	"github.com/workpull/operator/internal/budget"
+	"github.com/workpull/operator/job"
+)
+
+// ProducerConfig is the configuration of a producer controller.
+type ProducerConfig struct {
+	// Name of the producer endpoint; registrations for others are dropped.
+	Name string
+	// Actor is the address of the producer actor. Handshake messages from other senders are dropped (rules
+	// 6, 15).
+	Actor Peer
+	// RetryInterval is the tick at which RequestNext and Stored are sent
+	// again.
+	RetryInterval time.Duration
+	// Credits is how many RequestNext may be open at once; 0 is 1.
+	Credits int
+	// StoreAhead is how many jobs are accepted beyond demand.
+	StoreAhead int
+	// Lease of a worker's controller; 0 is DefaultLease.
+	Lease time.Duration
+	// Durable is set if jobs are stored in a queue. The controller loads it first, and has it store,
+	// accept and confirm each job. Batches is set if it takes many of these in one commit, and chooses the sequences.
+	Durable, Batches bool
+	// Pages, Keeps, Remembers and Reloads are set if the queue returns payloads, keeps jobs'
+	// progress, remembers finished jobs and has a conditional load.
+	Pages, Keeps, Remembers, Reloads bool
+	// PageBytes is about how much is asked for at once; 0 is 4 MiB.
+	PageBytes int
+	// Window is how long the MessageID of a finished job stays known. With 0, the queue decides.
+	Window time.Duration
+	// Settle is how long loaded jobs are held back, so that workers can name those that they run.
+	// With 0, no job is held back or adopted.
+	Settle time.Duration
+	// Confirmations asks for DeliveryConfirmed.
+	Confirmations bool
+	// Packed prefers idle workers: first by the greatest weight, then those of a busy process, then the
+	// one used last. So other processes stay idle and can be removed. The default is round-robin (rule
+	// 42).
+	Packed bool
+	// Announces promises that a successor of this producer announces itself to the workers. False is
+	// left out when an endpoint moves, because older members refuse a field that they do not know.
+	Announces bool `json:",omitempty"`
+	// MaxAttempts is after how many charged attempts a job becomes a dead
+	// letter; 0 is never.
+	MaxAttempts int
+	// FirstBackoff and LastBackoff are how long a job waits after its first
+	// charged attempt and at most; it doubles in between. Zero values are one
+	// second and one minute.
+	FirstBackoff, LastBackoff time.Duration
+	// JobTimeout bounds an attempt of a job without a time-out of its own; 0 is none. Zero is left out
+	// when an endpoint moves, as for Announces.
+	JobTimeout time.Duration `json:",omitempty"`
+	// Results says which results are kept. Zero is left out, as for Announces.
+	Results Results `json:",omitzero"`
+	// RateLimit bounds the starts, and GroupConcurrency the dispatched jobs of each group. Zero is no
+	// limit, and is left out as for Announces.
+	RateLimit        RateLimit `json:",omitzero"`
+	GroupConcurrency int       `json:",omitempty"`
+}
+
+// Local holds the settings that do not move with a relocated endpoint. Set them before Start.
+type Local struct {
+	// Origin is the wall time at which the controller's time is 0.
+	Origin time.Time
+	// History remembers finished jobs beyond a session, in place of the controller's own memory
+	// of the Window. It may be nil.
+	History *History
+	// Budget bounds the memory. NewProducer sets that of a process without a limit.
+	Budget budget.Budget
+	// Limited makes StoreAhead a limit of the waiting and delayed jobs, whatever the demand is.
+	Limited bool
+	// Gate is set with Limited if the producer actor reserves a place there for each job.
+	Gate *admission.Gate
+	// OneCommit stores and accepts a job in one commit, if the queue takes batches.
+	OneCommit bool
+	// ReportsFinished asks for the effect Finished.
+	ReportsFinished bool
+	// Jitter varies backoffs.
+	Jitter bool
+
+	clock wallClock // as SetClock said last
+}
+
+// Default backoff of a job after a charged attempt.
+const (
+	DefaultFirstBackoff = time.Second
+	DefaultLastBackoff  = time.Minute
+)
+
+// withDefaults returns the configuration with its zero values replaced, or an error if it is invalid.
+func withDefaults(cfg ProducerConfig) (ProducerConfig, error) {
+	switch {
+	case cfg.Name == "":
+		return cfg, fmt.Errorf("producer name: is empty, wanted the endpoint's name")
+	case cfg.Actor == "":
+		return cfg, fmt.Errorf("producer actor: no address, wanted a live local actor")
+	case cfg.RetryInterval <= 0:
+		return cfg, fmt.Errorf("retry interval: is %v, wanted more than zero", cfg.RetryInterval)
+	case cfg.Credits < 0:
+		return cfg, fmt.Errorf("credits: is %d, wanted at least one", cfg.Credits)
+	case cfg.StoreAhead < 0:
+		return cfg, fmt.Errorf("store-ahead: is %d, wanted zero or more", cfg.StoreAhead)
+	case cfg.MaxAttempts < 0:
+		return cfg, fmt.Errorf("attempts: at most %d, wanted at least one, or zero for no end", cfg.MaxAttempts)
+	case cfg.FirstBackoff < 0 || cfg.LastBackoff < 0:
+		return cfg, fmt.Errorf("backoff: from %v to %v, wanted more than zero", cfg.FirstBackoff, cfg.LastBackoff)
+	case cfg.Batches && !cfg.Durable:
+		return cfg, fmt.Errorf("batches: there is no queue that takes them")
+	case (cfg.Pages || cfg.Keeps || cfg.Remembers || cfg.Reloads || cfg.Settle != 0) && !cfg.Durable:
+		return cfg, fmt.Errorf("a queue's abilities: there is no queue")
+	case cfg.PageBytes < 0:
+		return cfg, fmt.Errorf("page: is %d bytes, wanted more than zero", cfg.PageBytes)
+	case cfg.Window < 0 || cfg.Settle < 0:
+		return cfg, fmt.Errorf("deduplication window %v, settling time %v: wanted zero or more", cfg.Window, cfg.Settle)
+	case cfg.JobTimeout < 0:
+		return cfg, fmt.Errorf("job time-out: is %v, wanted zero or more", cfg.JobTimeout)
+	case cfg.Results != Results{} && (cfg.Results.Retention <= 0 || cfg.Results.MaxBytes < 1 || cfg.Results.MaxBytes > job.MaxResultBytes):
+		return cfg, fmt.Errorf("results: at most %d bytes for %v, wanted 1 to %d bytes for more than zero", cfg.Results.MaxBytes, cfg.Results.Retention, job.MaxResultBytes)
+	case cfg.RateLimit != RateLimit{} && (cfg.RateLimit.Jobs < 1 || cfg.RateLimit.Interval <= 0):
+		return cfg, fmt.Errorf("rate limit: %d jobs in %v, wanted more than zero of both", cfg.RateLimit.Jobs, cfg.RateLimit.Interval)
+	case cfg.GroupConcurrency < 0:
+		return cfg, fmt.Errorf("group concurrency: is %d, wanted zero or more", cfg.GroupConcurrency)
+	case cfg.Lease < 0:
+		return cfg, fmt.Errorf("lease: is %v, wanted more than zero", cfg.Lease)
+	}
+	if cfg.Credits == 0 {
+		cfg.Credits = 1
+	}
+	if cfg.PageBytes == 0 {
+		cfg.PageBytes = defaultPageBytes
+	}
+	if cfg.Lease == 0 {
+		cfg.Lease = DefaultLease
+	}
+	if cfg.FirstBackoff == 0 {
+		cfg.FirstBackoff = DefaultFirstBackoff
+	}
+	if cfg.LastBackoff == 0 {
+		cfg.LastBackoff = max(DefaultLastBackoff, cfg.FirstBackoff)
+	}
+	if cfg.LastBackoff < cfg.FirstBackoff {
+		return cfg, fmt.Errorf("backoff: from %v to %v, wanted the last not below the first", cfg.FirstBackoff, cfg.LastBackoff)
+	}
+	return cfg, nil
+}
+
+// Remembered returns how long the MessageID of a finished job stays known.
+func (c *ProducerConfig) Remembered() time.Duration { return max(c.Window, c.Results.Retention) }
+
+// maxAttempts returns the job's limit of attempts, or 0.
+func (c *ProducerConfig) maxAttempts(j *Job) int {
+	if o := j.receipt.options(); o != nil && o.MaxAttempts > 0 {
+		return o.MaxAttempts
+	}
+	return c.MaxAttempts
+}
+
+// exhausted reports whether a job has used all its attempts.
+func (c *ProducerConfig) exhausted(j *Job) bool {
+	return c.maxAttempts(j) > 0 && j.charged() >= c.maxAttempts(j)
+}
+
+// lastAttempt reports whether a job is dead if its current or next attempt fails.
+func (c *ProducerConfig) lastAttempt(j *Job) bool {
+	return c.maxAttempts(j) > 0 && int(j.Attempt) >= c.maxAttempts(j)
+}
+
+// backoff returns the pause after some failures.
+func (c *ProducerConfig) backoff(failures int) time.Duration {
+	return min(c.LastBackoff, c.FirstBackoff<<min(failures-1, 16))
+}
+
+// timeout returns the time-out of a job's next attempt, or 0.
+func (c *ProducerConfig) timeout(j *Job) time.Duration {
+	if o := j.receipt.options(); o != nil && o.Timeout > 0 {
+		return time.Duration(o.Timeout)
+	}
+	return c.JobTimeout
+}
+
+func (c *ProducerConfig) rateLimited() bool { return c.RateLimit.Jobs > 0 }
+
+// Tuning is the part of a ProducerConfig that can change while the controller runs.
+type Tuning struct {
+	RetryInterval             time.Duration
+	StoreAhead, MaxAttempts   int
+	FirstBackoff, LastBackoff time.Duration
+	JobTimeout                time.Duration
+	RateLimit                 RateLimit
+	GroupConcurrency          int
+}
+
+// Over returns a configuration with this tuning.
+func (t Tuning) Over(cfg ProducerConfig) ProducerConfig {
+	cfg.RetryInterval, cfg.StoreAhead, cfg.MaxAttempts = t.RetryInterval, t.StoreAhead, t.MaxAttempts
+	cfg.FirstBackoff, cfg.LastBackoff, cfg.JobTimeout = t.FirstBackoff, t.LastBackoff, t.JobTimeout
+	cfg.RateLimit, cfg.GroupConcurrency = t.RateLimit, t.GroupConcurrency
+	return cfg
+}

@@ -1,0 +1,116 @@
+package core
+
+import "time"
+
+// Control handles a worker's demand, confirmation, drain or stop. It drops a message of another session, binding or
+// sender, and one that is older than the last.
+func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
+	if p.stopped || m.Session != p.session {
+		return
+	}
+	w := &p.workers
+	b := w.bindings[m.Binding]
+	switch {
+	case b == nil:
+		p.lateControl(now, from, m)
+		return
+	case !b.accepts(from, m):
+		return
+	case !b.legal(m): // only this binding ends
+		p.end(now, b, ReasonIllegal)
+		p.pump(now)
+		return
+	case p.storage.results.refuses(b, m, p.Budget.Results): // the worker repeats the message
+		w.hear(now, b)
+		return
+	}
+	held := b.holds()
+	w.beginControl(now, b, m)
+	p.takeExceptions(now, b, m)
+	p.confirm(now, b, m.Confirmed, m.Results)
+	p.noteStarted(now, b, min(m.Started, b.dispatched))
+	w.endStartedRecalls(b, max(m.Started, m.Confirmed))
+	switch m.Kind {
+	case Request:
+		b.grantDemand(m.RequestedUpTo)
+	case Drain:
+		b.drain()
+		p.requeueUnstarted(now, b, max(m.KeepUpTo, b.confirmed))
+		w.dropRecalls(b)
+	case Stop: // jobs that it has not started are not suspected of its end
+		p.requeueUnstarted(now, b, max(b.started, b.confirmed))
+		p.end(now, b, ReasonStopped)
+		p.pump(now)
+		return
+	}
+	w.settle(now, b, held)
+	if m.ViaTimeout {
+		p.resend(now, b, m.Received)
+	}
+	if m.Kind == Drain || m.Announce || len(m.Exceptions) > 0 || len(m.Results) > 0 {
+		w.send(ControlAck, b).Control = m.Number
+	}
+	p.pump(now)
+}
+
+// noteStarted notes that the worker has started the jobs up to a sequence.
+func (p *Producer) noteStarted(now time.Duration, b *binding, upTo uint64) {
+	for s := upTo; s > max(b.started, b.confirmed); s-- {
+		if j := b.job(s); j != nil {
+			p.backlog.ages.remove(j)
+		}
+	}
+	b.start(now, upTo)
+}
+
+// takeExceptions handles the jobs that the worker did not complete.
+func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
+	for _, x := range m.Exceptions {
+		switch j := b.takeReturned(x); {
+		case j == nil:
+		case j.canceled:
+			p.dropReturned(now, b, x, j)
+		case x.Kind == Recalled:
+			p.totals.count(jobsRecalled)
+			p.requeueRecalled(now, b, x.Sequence, j)
+		case x.Kind == Snoozed:
+			p.totals.countDeclined()
+			b.process.demote()
+			p.snooze(now, j, x.After)
+		case x.Kind == Dead:
+			p.totals.count(jobsRejected)
+			p.charge(now, b, j, x.Reason)
+			p.markDead(j)
+		default:
+			p.totals.countDeclined()
+			p.reject(now, b, j, x)
+		}
+	}
+}
+
+// confirm completes a worker's jobs up to a sequence, in order.
+func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results []SequenceResult) {
+	if upTo <= b.confirmed {
+		return
+	}
+	elapsed, held := now-b.progressedAt, b.held
+	adopted := b.adopted != nil && b.confirmed == 0   // it began before this controller did
+	took := elapsed / time.Duration(upTo-b.confirmed) // by each job
+	for b.confirmed < upTo {
+		j := b.confirmNext(now)
+		if j == nil {
+			continue
+		}
+		p.totals.endDeclined()
+		p.backlog.overload.completed(now, p.clock.lifetime(j), took)
+		if b.reg.IgnoresTimeouts && j.runs != nil && p.cfg.timeout(j) > 0 {
+			j.runs.podFailures = nil // a success without the time-out is no evidence against the pods that failed the job
+		}
+		p.workers.confirmedAt(now, b.pod, j)
+		p.succeed(now, j, resultOf(results, b.confirmed))
+	}
+	if completed := held - b.held; completed > 0 && !adopted {
+		b.measure(elapsed / time.Duration(completed))
+		p.totals.countWork(completed, elapsed)
+	}
+}

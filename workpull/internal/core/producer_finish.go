@@ -1,0 +1,80 @@
+package core
+
+import "time"
+
+// succeed ends a job that a worker has confirmed. If it was canceled, the queue has it as
+// dropped, which is corrected to done first.
+func (p *Producer) succeed(now time.Duration, j *Job, result *Result) {
+	if result = result.Within(p.cfg.Results.MaxBytes); result != nil {
+		p.storage.results.set(j, result)
+	}
+	if !j.canceled {
+		p.complete(now, j)
+		return
+	}
+	j.canceled = false
+	p.completeOnceSaved(now, j)
+}
+
+// completeOnceSaved completes a job after a queue that keeps progress has stored whether the
+// job was dropped.
+func (p *Producer) completeOnceSaved(now time.Duration, j *Job) {
+	if !p.cfg.Keeps {
+		p.complete(now, j)
+		return
+	}
+	p.setState(j, jobEnding)
+	p.storage.markUnsaved(j)
+}
+
+// drop gives up a job that is in no list and at no worker.
+func (p *Producer) drop(now time.Duration, j *Job) {
+	j.dropped = true
+	p.completeOnceSaved(now, j)
+}
+
+// complete finishes a job. With a queue, it first has the queue store the confirmation.
+func (p *Producer) complete(now time.Duration, j *Job) {
+	if !p.cfg.Durable {
+		p.finish(now, j)
+		return
+	}
+	p.setState(j, jobConfirming)
+	p.storage.confirm(j)
+}
+
+// finish stops holding a job whose end is final, and reports that end.
+func (p *Producer) finish(now time.Duration, j *Job) {
+	f := finished{job: j, origin: p.Origin, at: now, expired: p.clock.hasExpired(now, j)}
+	p.backlog.follow(j, jobFinished, p.workers.lastToken, p.clock)
+	p.held.finish(j)
+	p.totals.countFinished(j, f.expired)
+	if r := p.storage.results.of[j]; r != nil {
+		p.storage.results.set(j, nil)
+		f.retention = p.cfg.Results.Retention
+		if !p.cfg.Durable {
+			f.result = r
+		}
+	}
+	if p.history != nil {
+		p.history.add(f)
+	}
+	if p.ReportsFinished {
+		p.out.add(Effect{Kind: Finished, Session: p.session, Job: j})
+	}
+	if j.canceled {
+		p.lastCanceled.add(f)
+		if p.cfg.Confirmations {
+			p.out.add(Effect{Kind: DeliveryCanceled, Session: p.session, Job: j})
+		}
+	}
+	if !j.dropped {
+		p.tellConfirmed(j)
+	}
+}
+
+func (p *Producer) tellConfirmed(j *Job) {
+	if p.cfg.Confirmations {
+		p.out.add(Effect{Kind: DeliveryConfirmed, Session: p.session, Job: j})
+	}
+}

@@ -1,0 +1,181 @@
+package core
+
+import "time"
+
+// creditsWanted returns how many credits may be open. Without a limit, the backlog may cover the demand and the store-ahead.
+// Delayed jobs and those that wait for another pod use up store-ahead, because they take memory too.
+func (p *Producer) creditsWanted() int {
+	switch {
+	case p.Gate != nil: // the producer actor has reserved a place for each job
+		return p.cfg.Credits
+	case p.Limited: // one is for scheduled jobs and small groups
+		return max(1, p.cfg.StoreAhead-p.backlog.counted())
+	}
+	return max(0, p.cfg.StoreAhead-len(p.backlog.delayed)-p.backlog.retries.length()) + p.workers.demand - (p.backlog.length() - p.backlog.retries.length())
+}
+
+// gatedRetry is how often the credits of a controller with a gate are repeated. All of them are open at rest.
+const gatedRetry = 5 * time.Second
+
+// repeatHandshakes repeats at a tick what the producer actor has not answered.
+func (p *Producer) repeatHandshakes(now time.Duration) {
+	if p.Gate == nil {
+		p.handshakes.repeat(now, 0)
+	} else {
+		p.handshakes.repeat(now, gatedRetry)
+	}
+}
+
+// Produced is the producer actor's answer to a RequestNext. The payload must not be changed any more. The receipt may be nil.
+func (p *Producer) Produced(now time.Duration, from Peer, session, token uint64, id string, payload Payload, receipt *Receipt) {
+	if p.stopped || from != p.cfg.Actor || session != p.session {
+		return
+	}
+	if !p.handshakes.wasGranted(token) {
+		p.fail(StageProtocol, violation("Produced %q carries token %d, which was never granted", id, token))
+		return
+	}
+	h := p.handshakes.find(token)
+	switch {
+	case h == nil || h.state == done: // a late repeat
+		return
+	case h.state != granted && h.id != id:
+		p.fail(StageProtocol, violation("token %d was answered with %q before and with %q now", token, h.id, id))
+		return
+	case h.state != granted: // an exact repeat
+		return
+	}
+	h.produced(id, payload, receipt)
+	if j := p.heldOrRemembered(now, id); j != nil {
+		p.handshakes.markStored(h, j, true)
+	} else if p.cfg.Durable {
+		p.storage.store(token)
+		p.writeNext(now)
+	} else if sequence, ok := p.storage.nextSequence(); ok {
+		p.holdNew(now, h, sequence, payload)
+	} else {
+		p.fail(StageProtocol, ErrExhausted)
+	}
+}
+
+// heldOrRemembered returns the job that is held or remembered under an id, or nil.
+func (p *Producer) heldOrRemembered(now time.Duration, id string) *Job {
+	if j := p.held.get(id); j != nil || p.history == nil {
+		return j
+	}
+	if f := p.history.find(p.Origin.Add(now), id); f != nil {
+		return f.job
+	}
+	return nil
+}
+
+// holdNew holds the job that a handshake has stored, and tells the producer actor.
+func (p *Producer) holdNew(now time.Duration, h *handshake, sequence uint64, payload Payload) {
+	j := &Job{ID: h.id, StoreSequence: sequence, Attempt: 1, storedOrRunAt: int64(now), receipt: h.receipt}
+	p.held.payloads.set(j, payload)
+	p.held.setOptions(j, h.receipt.options())
+	p.held.add(j)
+	p.handshakes.markStored(h, j, false)
+}
+
+// storeCommitted continues a handshake with what the queue returned, never with what was proposed.
+func (p *Producer) storeCommitted(now time.Duration, h *handshake, s *StoreOutcome) {
+	switch j := p.held.get(h.id); {
+	case j != nil:
+		p.handshakes.markStored(h, j, true)
+	case s.Already: // it is not held, so it has finished and does not run again
+		_, dropped := p.storage.dropped[h.id]
+		j = &Job{ID: h.id, StoreSequence: s.Sequence, dropped: dropped || s.Dropped}
+		p.setState(j, jobFinished)
+		p.handshakes.markStored(h, j, true)
+	case s.Payload.TypeURL != "":
+		p.holdNew(now, h, s.Sequence, s.Payload)
+	default:
+		p.holdNew(now, h, s.Sequence, h.payload)
+	}
+	if p.storage.queue.oneCommit { // the job still needs its StoredAck
+		h.job.accepted = true
+	}
+}
+
+// StoredAck completes a handshake. The job is accepted, and a new one joins the backlog.
+func (p *Producer) StoredAck(now time.Duration, from Peer, session, token uint64) {
+	if p.stopped || from != p.cfg.Actor || session != p.session {
+		return
+	}
+	if !p.handshakes.wasGranted(token) {
+		p.fail(StageProtocol, violation("StoredAck carries token %d, which was never granted", token))
+		return
+	}
+	h := p.handshakes.find(token)
+	if h == nil || h.state == done { // a duplicate
+		return
+	}
+	switch {
+	case h.state == granted || h.state == storing:
+		p.fail(StageProtocol, violation("StoredAck for token %d came before Stored", token))
+		return
+	case h.state == accepting: // a duplicate
+		return
+	case p.cfg.Durable:
+		p.accept(now, h)
+	default:
+		a := h.acceptance()
+		p.handshakes.complete(h)
+		p.admit(now, a.job)
+		p.repeatConfirmation(a)
+	}
+	p.pump(now)
+}
+
+// accept has the queue store that the producer actor acknowledged the job. With batches, that can be
+// part of any later commit, because a stored job is not lost.
+func (p *Producer) accept(now time.Duration, h *handshake) {
+	j, a := h.job, h.acceptance()
+	if j.accepted || j.accepting { // by its store, or by an earlier submission
+		p.handshakes.complete(h)
+		if j.accepted {
+			p.admit(now, j)
+		}
+		p.repeatConfirmation(a)
+		return
+	}
+	p.storage.accept(a)
+	if p.cfg.Batches {
+		p.handshakes.complete(h)
+		p.admit(now, j)
+		return
+	}
+	h.awaitAccept()
+}
+
+// acceptCommitted notes that the queue has stored an acceptance.
+func (p *Producer) acceptCommitted(now time.Duration, a acceptance) {
+	j := a.job
+	j.accepted, j.accepting = true, false
+	if h := p.handshakes.find(a.token); h != nil && h.state == accepting {
+		p.handshakes.complete(h)
+	}
+	p.admit(now, j)
+	p.repeatConfirmation(a)
+}
+
+// repeatConfirmation repeats the confirmation of a job that was done before it was submitted again.
+func (p *Producer) repeatConfirmation(a acceptance) {
+	if a.repeats {
+		p.tellConfirmed(a.job)
+	}
+}
+
+// admit adds an accepted job to the backlog or the schedule, once.
+func (p *Producer) admit(now time.Duration, j *Job) {
+	if j.state == jobStored && p.held.has(j) {
+		p.totals.count(jobsAccepted)
+		p.backlog.deadlines.watch(j)
+		if p.schedule(now, j) {
+			p.backlog.scheduled.add(j)
+		} else {
+			p.arrive(now, j)
+		}
+	}
+}

@@ -1,0 +1,100 @@
+package core
+
+import "time"
+
+// enqueue puts a job at the end of the backlog.
+func (p *Producer) enqueue(now time.Duration, j *Job) {
+	p.setState(j, jobWaiting)
+	p.backlog.pushBack(now, j)
+	p.held.payloads.freeIfFarBack(j, j.prev, p.Budget.Payloads)
+}
+
+// arrive enqueues a job that was accepted or has become due.
+func (p *Producer) arrive(now time.Duration, j *Job) {
+	blocked := p.backlog.groups.blocked
+	p.enqueue(now, j)
+	p.totals.countArrival(p.backlog.groups.blocked > blocked)
+}
+
+// requeue puts a job at the head of the backlog, behind the older jobs there.
+func (p *Producer) requeue(now time.Duration, j *Job) {
+	p.setState(j, jobWaiting)
+	p.backlog.pushFront(now, j)
+}
+
+// takeLast removes the last sequence from a binding, and returns its job for a requeue. It returns
+// nil if the sequence has no job, or a canceled one, which it drops.
+func (p *Producer) takeLast(now time.Duration, b *binding) *Job {
+	j := b.takeLast()
+	if j == nil {
+		return nil
+	}
+	if j.canceled {
+		p.drop(now, j)
+		return nil
+	}
+	p.totals.count(jobsRequeued)
+	return j
+}
+
+// requeueUnstarted requeues the jobs above a sequence, which a leaving worker has not started.
+func (p *Producer) requeueUnstarted(now time.Duration, b *binding, keep uint64) {
+	for b.dispatched > keep && b.jobs.length > 0 {
+		if j := p.takeLast(now, b); j != nil {
+			p.requeue(now, j)
+		}
+	}
+}
+
+// requeueRecalled dispatches a recalled job to the worker for which it was recalled. It requeues
+// the job if that worker is busy by now, or if packed dispatch may find a better one. It also does so
+// if another priority may have the turn, or the job has expired.
+func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint64, j *Job) {
+	switch target := p.workers.answerRecall(b, sequence); {
+	case target == nil || p.cfg.Packed || !p.workers.buffers() || target.held > 0 || target.freeDemand() == 0 || p.clock.pastDeadline(now, j):
+		p.requeue(now, j)
+	case p.held.payloads.lacks(j) || !p.workers.admitsSend(j):
+		p.requeue(now, j)
+	case !p.avoids(now, j, target):
+		p.assign(now, target, j)
+	default:
+		p.requeue(now, j)
+		if p.backlog.listOf(j).line == &p.backlog.waiting[j.priority()] { // from there it would return to a busy worker
+			p.backlog.setAside(now, j)
+		}
+	}
+}
+
+// endDelay ends a job's delay. The job keeps its place after its first failure, and always if it has a deadline.
+// Later retries join the end, so that jobs which keep failing cannot take all slots.
+func (p *Producer) endDelay(now time.Duration, j *Job) {
+	if j.deadline() != 0 || !j.runs.snoozed && j.charged() == 1 {
+		p.requeue(now, j)
+	} else {
+		p.enqueue(now, j)
+	}
+}
+
+// Redrive puts a dead, delayed or scheduled job at the end of the backlog, and reports whether there was
+// one. A dead job gets all its attempts again. A job whose deadline has passed does not change.
+func (p *Producer) Redrive(now time.Duration, id string) bool {
+	j := p.held.get(id)
+	if p.stopped || j == nil || j.state != jobDead && j.state != jobDelayed && j.state != jobScheduled || p.clock.pastDeadline(now, j) {
+		return false
+	}
+	p.backlog.remove(j)
+	p.revise(j, now)
+	p.storage.markUnsaved(j)
+	if j.state == jobScheduled {
+		p.totals.countArrival(false)
+	}
+	if j.state == jobDead {
+		j.Attempt, j.isolated = 1, false
+		t := j.editRuns()
+		t.failures, t.podFailures, t.deaths = nil, nil, 0
+		p.backlog.deadlines.watch(j) // the clock may have been set back since its entry was removed
+	}
+	p.enqueue(now, j)
+	p.pump(now)
+	return true
+}

@@ -1,0 +1,242 @@
+package core
+
+import (
+	"errors"
+	"fmt"
+	"time"
+)
+
+// Loaded answers Load. The loaded jobs form the backlog in store order. An error ends the controller, because the caller
+// has tried again already.
+func (p *Producer) Loaded(now time.Duration, session, number uint64, state QueueState, epoch uint64, err error) {
+	if p.stopped || session != p.session || !p.storage.loading || number != p.storage.lastNumber {
+		return
+	}
+	var queue *LoadedQueue
+	if err == nil {
+		queue, err = NewLoadedQueue(state, epoch)
+	}
+	if err != nil {
+		p.fail(StageLoad, err)
+		return
+	}
+	p.holdLoaded(now, &queue.State, queue.Epoch)
+	for _, r := range p.workers.parked.take() {
+		p.Verified(now, r.peer, r.reg, true, r.binding)
+	}
+	p.pump(now)
+}
+
+// holdLoaded holds the jobs of a loaded queue. Jobs that are stored and not accepted run too. Only a
+// resubmission accepts them, so that it still finds its first write.
+func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64) {
+	p.openGate()
+	p.storage.loaded(now, epoch, state.Cursor)
+	p.rate.takeOver(now, p.cfg.RateLimit, state.Starts, epoch, p.storage.ownEpoch)
+	if p.cfg.Settle > 0 && state.Len > 0 {
+		p.backlog.holdBack(now + p.cfg.Settle)
+	}
+	p.held.reserve(state.Len)
+	var scheduled []timedJob
+	for i := range state.Len {
+		s := state.Job(i)
+		j := &Job{ID: s.ID, StoreSequence: s.Sequence, Attempt: 1, accepted: s.Accepted, loaded: true}
+		if !s.Paged {
+			p.held.payloads.set(j, s.Payload)
+		}
+		p.held.setOptions(j, s.Options)
+		if k := s.Progress; k != nil && !k.RunAt.IsZero() {
+			if j.setRunAt(wallTimeOf(k.RunAt)); k.Scheduled {
+				s.Progress = nil
+			}
+		}
+		p.held.add(j)
+		p.backlog.deadlines.watch(j)
+		if s.Progress == nil && p.schedule(now, j) {
+			scheduled = append(scheduled, timedJob{j.runAt(), j})
+		} else if s.Progress == nil || !p.restoreProgress(now, j, s.Progress) {
+			p.enqueue(now, j)
+		}
+	}
+	p.backlog.scheduled.addAll(scheduled)
+}
+
+// restoreProgress restores a job's progress, and reports whether the job stays out of the backlog. A clock that
+// was set back delays it by at most the longest backoff or snooze.
+func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (elsewhere bool) {
+	j.Attempt = max(1, k.Attempt)
+	t := j.editRuns()
+	t.interruptions, t.deaths, t.failures = k.Interruptions, k.Deaths, keepLast(k.Failures)
+	for _, f := range t.failures {
+		if !k.Dead {
+			t.podFailures = append(t.podFailures, podFailure{pod: podName(f.Worker), at: f.At})
+		}
+	}
+	j.isolated = k.Deaths >= deathsBeforeIsolation
+	switch {
+	case k.Dropped:
+		j.dropped, j.canceled = true, k.Canceled
+		p.complete(now, j)
+	case k.Done && p.cfg.Results.MaxBytes > 0: // its result is lost, so the cancellation counts
+		j.canceled = true
+		p.drop(now, j)
+	case k.Done:
+		p.complete(now, j)
+	case k.Dead:
+		p.setState(j, jobDead)
+		p.backlog.dead.pushBack(j)
+	case k.Snoozed && k.Due > now:
+		t.due, t.snoozed = min(k.Due, now+MaxSnooze), true
+		p.delay(now, j)
+	case k.Delayed && k.Due > now:
+		t.due = min(k.Due, now+p.cfg.LastBackoff)
+		p.delay(now, j)
+	}
+	t.revision = k.Revision // whatever the clock says now
+	return j.state != jobStored
+}
+
+// Hold makes the loaded jobs wait for d from now. It has no effect once they have been released.
+func (p *Producer) Hold(now, d time.Duration) {
+	if p.backlog.holdsBack() {
+		p.backlog.holdBack(now + d)
+	}
+}
+
+// Reload restarts the controller under the random session fresh, as a failed commit does. It has no effect unless
+// the controller has loaded its queue under that epoch.
+func (p *Producer) Reload(now time.Duration, epoch, fresh uint64) {
+	if !p.stopped && epoch != 0 && epoch == p.storage.epoch {
+		p.restart(now, fresh)
+	}
+}
+
+// writeNext begins the next write to the queue, unless one is under way.
+func (p *Producer) writeNext(now time.Duration) {
+	s := &p.storage
+	if p.stopped || !s.canWrite() || s.beginSave() {
+		return
+	}
+	commit := s.commitPending()
+	if commit && s.delaysCommit(now, p.Budget.Results) {
+		commit = false
+		p.setAlarm(now, p.clock.wall(s.delayUntil))
+	}
+	switch {
+	case (!commit || s.lastWasCommit) && p.rate.unsaved(now, p.cfg.RateLimit):
+		s.beginSaveStarts(p.rate.save(now, p.clock, p.cfg.RateLimit))
+	case commit:
+		if err := s.beginCommit(&p.handshakes); err != nil {
+			p.fail(StageProtocol, err)
+		}
+	}
+}
+
+// Committed answers Commit and Save, with one outcome for each store. A stale answer changes nothing. After an
+// error that is neither a fence nor a conflict, the queue's content is unknown. The controller then restarts under
+// the random session fresh.
+func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes []StoreOutcome, err error, fresh uint64) {
+	o := p.storage.underWay.operation
+	if p.stopped || session != p.session || o == nil || o.Number != number {
+		return
+	}
+	if err == nil && len(outcomes) != len(o.Stores) {
+		err = fmt.Errorf("%d outcomes of %d stores: %w", len(outcomes), len(o.Stores), ErrQueueConflict)
+	}
+	if errors.Is(err, ErrQueueFenced) || errors.Is(err, ErrQueueConflict) {
+		p.fail(o.stage(), err)
+		return
+	}
+	if errors.Is(err, ErrQueueFull) {
+		p.storage.retrySmaller()
+		p.pump(now)
+		return
+	}
+	if err != nil || p.unclear(o, outcomes) {
+		p.restart(now, fresh)
+		return
+	}
+	c := p.storage.endWrite(now, outcomes)
+	if o.Starts != nil {
+		p.rate.grant()
+	}
+	for i, token := range c.stores {
+		p.storeCommitted(now, p.handshakes.find(token), &outcomes[i])
+	}
+	for _, a := range c.accepts {
+		p.acceptCommitted(now, a)
+	}
+	for _, j := range c.confirms {
+		p.storage.rememberDrop(j)
+		p.finish(now, j)
+	}
+	for _, j := range c.saves {
+		if j.state == jobEnding && !j.unsaved { // otherwise it has changed since the write began
+			p.complete(now, j)
+		}
+	}
+	p.pump(now)
+}
+
+// unclear reports whether an outcome has two explanations: the job was done before it was
+// submitted, or this operation stored it in an attempt whose answer was lost. The queue
+// knows the job in both cases, and the controller holds it in neither.
+func (p *Producer) unclear(o *QueueOperation, outcomes []StoreOutcome) bool {
+	for i := range outcomes {
+		if outcomes[i].Unclear && p.held.get(o.Stores[i].ID) == nil {
+			return true
+		}
+	}
+	return false
+}
+
+// pageBytes returns about how much is fetched at once.
+func (p *Producer) pageBytes() int { return max(1, min(p.cfg.PageBytes, p.Budget.Payloads/8)) }
+
+// prefetch frees the payloads beyond the budget, and begins the next fetch unless one is under way. Payloads that workers lack come first.
+func (p *Producer) prefetch() {
+	if !p.cfg.Pages {
+		return
+	}
+	p.held.payloads.trim(p.Budget.Payloads)
+	if p.storage.fetch.number != 0 {
+		return
+	}
+	var of *readAhead
+	jobs := p.workers.resendsWithoutPayload()
+	if len(jobs) == 0 {
+		jobs, of = p.backlog.nextPage(p.pageBytes())
+	}
+	p.storage.beginFetch(jobs, of, p.pageBytes())
+}
+
+// Fetched answers Fetch with its first payloads, of which there is at least one. A stale answer changes
+// nothing. Errors and the session fresh are as in Committed.
+func (p *Producer) Fetched(now time.Duration, session, number uint64, payloads []Payload, err error, fresh uint64) {
+	f := p.storage.fetch
+	if p.stopped || session != p.session || f.number == 0 || number != f.number {
+		return
+	}
+	if err == nil && (len(payloads) == 0 || len(payloads) > len(f.jobs)) {
+		err = fmt.Errorf("the queue returned %d payloads, wanted 1 to %d: %w", len(payloads), len(f.jobs), ErrQueueConflict)
+	}
+	if errors.Is(err, ErrQueueFenced) || errors.Is(err, ErrQueueConflict) {
+		p.fail(StageLoad, err)
+		return
+	}
+	if err != nil {
+		p.restart(now, fresh)
+		return
+	}
+	p.storage.endFetch()
+	bytes := 0
+	for i, payload := range payloads {
+		p.held.payloads.set(f.jobs[i], payload)
+		bytes += payload.weight()
+	}
+	if f.of != nil {
+		f.of.fetched(len(payloads), bytes, p.pageBytes())
+	}
+	p.sendResends(now)
+	p.pump(now)
+}

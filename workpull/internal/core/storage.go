@@ -1,0 +1,182 @@
+package core
+
+import (
+	"fmt"
+	"iter"
+	"math"
+	"slices"
+	"time"
+)
+
+// storage runs the controller's operations on its durable queue. Without a queue, it only numbers the jobs and passes
+// their results on.
+//
+// At most one write is under way, and beside it at most one fetch. Stores and accepts go before confirmations, and
+// confirmations keep their order. A queue that takes batches gets all pending writes in one commit. A write is
+// pending or under way until the queue has answered it, so none is lost when the queue is full.
+//
+// The caller retries the operations, so an error that arrives here is final.
+type storage struct {
+	out     *effects
+	session uint64
+	queue   abilities
+
+	loading    bool
+	epoch      uint64 // under which the queue was loaded
+	ownEpoch   uint64 // the epoch that this controller had when it restarted
+	lastNumber uint64 // of an operation
+	cursor     uint64 // the highest store sequence
+
+	pending  batch
+	underWay write
+	fetch    fetch
+	results  pendingResults
+	room     queueRoom
+
+	lastWasCommit bool          // the last write was no save, so a save has the next turn
+	delayUntil    time.Duration // until then, confirmations wait to share a commit
+	movedAt       time.Duration // when a write last succeeded, or no outcome waited for one
+
+	// dropped are the MessageIDs of dropped jobs, if the queue keeps no progress. The queue has them as
+	// confirmed, but a resubmission must not get a confirmation.
+	dropped map[string]struct{}
+}
+
+// abilities says what a queue can do. ProducerConfig and Local describe each.
+type abilities struct{ durable, batches, keeps, reloads, oneCommit bool }
+
+// batch is a set of changes to the queue.
+type batch struct {
+	stores   []uint64 // the tokens of the handshakes whose jobs are to be stored
+	accepts  []acceptance
+	confirms []*Job
+	saves    []*Job // whose progress is to be stored
+}
+
+// write is a batch that the queue is carrying out. Its operation is nil if there is none.
+type write struct {
+	operation *QueueOperation
+	batch
+}
+
+// acceptance is a job whose acknowledgement is to be stored, and the handshake that waits for that.
+type acceptance struct {
+	job     *Job
+	token   uint64
+	repeats bool
+}
+
+// restart begins a session without operations. It keeps only the epoch, on which the next load depends.
+func (s *storage) restart(out *effects, session uint64, queue abilities) {
+	own := s.epoch
+	if s.loading {
+		own = s.ownEpoch
+	}
+	*s = storage{
+		out: out, session: session, queue: queue, ownEpoch: own,
+		results: pendingResults{of: map[*Job]*Result{}}, dropped: map[string]struct{}{},
+	}
+}
+
+// newOperation returns an empty operation with the next number.
+func (s *storage) newOperation() *QueueOperation {
+	s.lastNumber++
+	return &QueueOperation{Number: s.lastNumber, Epoch: s.epoch}
+}
+
+// load asks for the queue's state, under a new epoch. A controller that restarts loads the queue only
+// if no other writer has taken it since.
+func (s *storage) load() {
+	s.loading = true
+	o := s.newOperation()
+	if s.queue.reloads {
+		o.Epoch = s.ownEpoch
+	}
+	s.out.add(Effect{Kind: Load, Session: s.session, Operation: o})
+}
+
+// loaded continues from the state of a loaded queue.
+func (s *storage) loaded(now time.Duration, epoch, cursor uint64) {
+	s.loading, s.epoch, s.cursor, s.movedAt = false, epoch, cursor, now
+}
+
+// nextSequence returns the store sequence of a new job if there is no queue. It reports false if all are used.
+func (s *storage) nextSequence() (uint64, bool) {
+	if s.cursor == math.MaxUint64 {
+		return 0, false
+	}
+	s.cursor++
+	return s.cursor, true
+}
+
+// store has the queue store the job of a handshake.
+func (s *storage) store(token uint64) { s.pending.stores = append(s.pending.stores, token) }
+
+// accept has the queue store that the producer actor has acknowledged a job.
+func (s *storage) accept(a acceptance) {
+	a.job.accepting = true
+	s.pending.accepts = append(s.pending.accepts, a)
+}
+
+// confirm has the queue remove a job that has ended. If its payload is being fetched, endFetch does this.
+func (s *storage) confirm(j *Job) {
+	if !j.fetching {
+		s.pending.confirms = append(s.pending.confirms, j)
+	}
+}
+
+// rememberDrop notes that the queue has removed a dropped job, unless the queue remembers that itself.
+func (s *storage) rememberDrop(j *Job) {
+	if j.dropped && !s.queue.keeps {
+		s.dropped[j.ID] = struct{}{}
+	}
+}
+
+// tick lets a full queue be tried again, and frees the room of results that have not come.
+func (s *storage) tick(now time.Duration) {
+	s.room.full, s.room.blocked = false, false
+	if s.outcomesStored() {
+		s.movedAt = now
+	}
+	s.results.refusals.expire()
+}
+
+// idle reports whether no load or write is pending.
+func (s *storage) idle() bool {
+	n := &s.pending
+	return !s.loading && s.underWay.operation == nil && len(n.stores)+len(n.accepts)+len(n.confirms)+len(n.saves) == 0
+}
+
+// outcomesStored reports whether the queue has every confirmation and all progress.
+func (s *storage) outcomesStored() bool {
+	return len(s.pending.confirms)+len(s.underWay.confirms)+len(s.pending.saves)+len(s.underWay.saves) == 0 &&
+		!slices.ContainsFunc(s.fetch.jobs, func(j *Job) bool { return j.state == jobConfirming })
+}
+
+// stalled returns how long the queue had stored nothing at the last tick, while outcomes waited for it.
+// Workers remember their outcomes for that much longer.
+func (s *storage) stalled(lastTick time.Duration) time.Duration {
+	if s.outcomesStored() {
+		return 0
+	}
+	return max(0, lastTick-s.movedAt)
+}
+
+// check verifies the jobs that are being fetched, and that only confirmed jobs have a pending result.
+func (s *storage) check(jobs iter.Seq[*Job]) error {
+	for j := range jobs {
+		if j.fetching != slices.Contains(s.fetch.jobs, j) {
+			return fmt.Errorf("job %s is in the state %s; being fetched: %v", j.ID, j.state, j.fetching)
+		}
+	}
+	bytes := 0
+	for j, r := range s.results.of {
+		if bytes += r.size(); j.dropped || j.state != jobEnding && j.state != jobConfirming {
+			return fmt.Errorf("job %s has an unstored result in state %d; dropped: %v", j.ID, j.state, j.dropped)
+		}
+	}
+	if bytes != s.results.bytes {
+		return fmt.Errorf("unstored results have %d bytes, counted %d", s.results.bytes, bytes)
+	}
+	return nil
+}

@@ -1,0 +1,145 @@
+package core
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+)
+
+// maxBatch bounds the operations of one commit, of each kind. The accepts that go with stores do not count.
+const maxBatch = 1024
+
+// With OneCommit, one commit stores and accepts a job. Its confirmation waits briefly for the commit of a later
+// job, which would otherwise wait for two syncs. Without a later job, it gets a second commit.
+const (
+	// storeWait is how long after a store the confirmations wait for the next one. A client that submits jobs one
+	// after the other sends the next within that time.
+	storeWait = 2 * time.Millisecond
+	// confirmWait is how long after a commit without stores the confirmations wait for more.
+	confirmWait = 10 * time.Millisecond
+)
+
+// queueRoom is what a full queue has shown of its room.
+type queueRoom struct {
+	full    bool // it has refused a single new job, so it is offered none until the next tick
+	blocked bool // it has refused a write without new jobs, so it gets no write until the next tick
+	limit   int  // of the new jobs in a commit, since it may have room for only a few; 0 is none
+}
+
+// canWrite reports whether a write may begin now.
+func (s *storage) canWrite() bool {
+	return s.queue.durable && !s.loading && !s.room.blocked && s.underWay.operation == nil
+}
+
+// commitPending reports whether a commit would have anything to write.
+func (s *storage) commitPending() bool {
+	return len(s.pending.accepts)+len(s.pending.confirms) > 0 || len(s.pending.stores) > 0 && !s.room.full
+}
+
+// delaysCommit reports whether the pending confirmations should wait until delayUntil, to share a commit with other writes.
+func (s *storage) delaysCommit(now time.Duration, resultBudget int) bool {
+	n := &s.pending
+	return now < s.delayUntil && len(n.stores)+len(n.saves) == 0 && len(n.confirms) < maxBatch && !s.results.full(resultBudget)
+}
+
+// beginCommit gives the queue as many pending stores, accepts and confirmations as it takes at once.
+func (s *storage) beginCommit(handshakes *handshakes) error {
+	s.lastWasCommit = true
+	c := s.takeBatch()
+	if uint64(len(c.stores)) > math.MaxUint64-s.cursor {
+		return ErrExhausted
+	}
+	o := s.newOperation()
+	o.Stores, o.Accepts, o.Confirms = slices.Grow(o.Stores, len(c.stores)), slices.Grow(o.Accepts, len(c.accepts)), slices.Grow(o.Confirms, len(c.confirms))
+	for i, token := range c.stores {
+		h := handshakes.find(token)
+		j := StoredJob{ID: h.id, Payload: h.payload, Options: h.receipt.options()}
+		if !s.queue.batches {
+			j.Sequence = s.cursor + 1 + uint64(i)
+		}
+		o.Stores = append(o.Stores, j)
+	}
+	for _, a := range c.accepts {
+		o.Accepts = append(o.Accepts, a.job.ID)
+		if a.job.state == jobFinished {
+			o.Finished = append(o.Finished, a.job.ID)
+		}
+	}
+	if s.queue.oneCommit {
+		for i := range o.Stores {
+			o.Accepts = append(o.Accepts, o.Stores[i].ID)
+		}
+	}
+	for _, j := range c.confirms {
+		o.Confirms = append(o.Confirms, j.ID)
+	}
+	o.Results = s.results.byID(c.confirms)
+	s.underWay = write{o, c}
+	s.out.add(Effect{Kind: Commit, Session: s.session, Operation: o})
+	return nil
+}
+
+// takeBatch removes the changes of the next commit from the pending ones. A queue without batches gets one change.
+func (s *storage) takeBatch() (c batch) {
+	n, pending := 1, &s.pending
+	if s.queue.batches {
+		n = maxBatch
+	}
+	if !s.room.full {
+		c.stores, pending.stores = split(pending.stores, min(n, cmp.Or(s.room.limit, n)))
+	}
+	if s.queue.batches || len(c.stores) == 0 {
+		c.accepts, pending.accepts = split(pending.accepts, n)
+	}
+	if s.queue.batches || len(c.stores)+len(c.accepts) == 0 {
+		c.confirms, pending.confirms = split(pending.confirms, s.results.fitting(pending.confirms, n))
+	}
+	return c
+}
+
+// split takes up to n elements from the front of a slice.
+func split[T any](from []T, n int) (front, rest []T) {
+	if n >= len(from) {
+		return from, nil
+	}
+	return from[:n:n], from[n:]
+}
+
+// endWrite notes that the write under way has succeeded, and returns its changes.
+func (s *storage) endWrite(now time.Duration, outcomes []StoreOutcome) batch {
+	c := s.underWay.batch
+	s.underWay, s.movedAt = write{}, now
+	for i := range outcomes {
+		s.cursor = max(s.cursor, outcomes[i].Sequence)
+	}
+	if r := &s.room; r.limit > 0 && len(c.stores) > 0 {
+		if r.limit *= 2; r.limit > maxBatch {
+			r.limit = 0
+		}
+	}
+	switch {
+	case !s.queue.oneCommit:
+	case len(c.stores) > 0:
+		s.delayUntil = now + storeWait
+	case len(c.saves) > 0: // a caller may wait for the confirmation that ends a drop
+		s.delayUntil = now
+	default:
+		s.delayUntil = now + confirmWait
+	}
+	return c
+}
+
+// retrySmaller makes the write that a full queue has refused pending again. The next commit has half as many new jobs. If a
+// single job was refused, the rest is tried without new jobs, because confirmations make room.
+func (s *storage) retrySmaller() {
+	c, pending := s.underWay.batch, &s.pending
+	s.underWay = write{}
+	s.room = queueRoom{limit: max(1, len(c.stores)/2), full: len(c.stores) <= 1, blocked: len(c.stores) == 0}
+	pending.stores = append(c.stores, pending.stores...)
+	pending.accepts = append(c.accepts, pending.accepts...)
+	pending.confirms = append(c.confirms, pending.confirms...)
+	for _, j := range c.saves {
+		s.markUnsaved(j)
+	}
+}

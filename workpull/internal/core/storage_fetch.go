@@ -1,0 +1,38 @@
+package core
+
+// The size of a payload is unknown until it is fetched. So a fetch names its jobs and a number of bytes,
+// and the queue may answer with only the first payloads.
+
+// defaultPageBytes is about how much is fetched at once.
+const defaultPageBytes = 4 << 20
+
+// fetch is the fetch under way. Its number is 0 if there is none.
+type fetch struct {
+	number uint64
+	jobs   []*Job
+	of     *readAhead // that of the jobs' line; nil for payloads that are to be sent again
+}
+
+// beginFetch asks the queue for the payloads of some jobs, if there are any. No fetch may be under way.
+func (s *storage) beginFetch(jobs []*Job, of *readAhead, pageBytes int) {
+	if len(jobs) == 0 {
+		return
+	}
+	o := s.newOperation()
+	s.fetch = fetch{number: o.Number, jobs: jobs, of: of}
+	o.Fetches, o.FetchBytes = make([]string, len(jobs)), pageBytes
+	for i, j := range jobs {
+		o.Fetches[i], j.fetching = j.ID, true
+	}
+	s.out.add(Effect{Kind: Fetch, Session: s.session, Operation: o})
+}
+
+// endFetch notes that the fetch under way has succeeded. Jobs that have ended meanwhile are confirmed now.
+func (s *storage) endFetch() {
+	for _, j := range s.fetch.jobs {
+		if j.fetching = false; j.state == jobConfirming {
+			s.confirm(j)
+		}
+	}
+	s.fetch = fetch{}
+}

@@ -1,0 +1,72 @@
+package core
+
+import "slices"
+
+// The queue stores a job's progress, so that attempts, backoff and dead letters outlive the
+// controller. A job does not wait for that write. A requeue without a charge writes nothing, so
+// interruptions and deaths are stored with the next charge.
+
+// markUnsaved notes that the queue has to store the job's progress.
+func (s *storage) markUnsaved(j *Job) {
+	if s.queue.keeps && !j.unsaved {
+		j.unsaved = true
+		s.pending.saves = append(s.pending.saves, j)
+	}
+}
+
+// beginSave begins to store the unsaved progress, and reports whether it did. Saves and commits take turns.
+func (s *storage) beginSave() bool {
+	if len(s.pending.saves) == 0 || !s.lastWasCommit && s.commitPending() {
+		return false
+	}
+	s.lastWasCommit = false
+	jobs := s.takeSaves()
+	if len(jobs) == 0 {
+		return false
+	}
+	o := s.newOperation()
+	for _, j := range jobs {
+		o.Saves = append(o.Saves, SavedProgress{ID: j.ID, Progress: j.progress()})
+	}
+	s.underWay = write{o, batch{saves: jobs}}
+	s.out.add(Effect{Kind: Save, Session: s.session, Operation: o})
+	return true
+}
+
+// takeSaves removes up to maxBatch jobs from the pending saves. It skips those that are confirming or finished.
+func (s *storage) takeSaves() (jobs []*Job) {
+	for pending := &s.pending; len(pending.saves) > 0 && len(jobs) < maxBatch; pending.saves = pending.saves[1:] {
+		j := pending.saves[0]
+		if j.unsaved = false; j.state != jobConfirming && j.state != jobFinished {
+			jobs = append(jobs, j)
+		}
+	}
+	return jobs
+}
+
+// beginSaveStarts begins to store the starts that count against the rate limit.
+func (s *storage) beginSaveStarts(tallies []Tally) {
+	s.lastWasCommit = false
+	o := s.newOperation()
+	o.Starts = &StoredStarts{Epoch: s.epoch, Tallies: tallies}
+	s.underWay = write{operation: o}
+	s.out.add(Effect{Kind: Save, Session: s.session, Operation: o})
+}
+
+// kept reports whether the queue has the last change of a held job.
+func (s *storage) kept(j *Job) bool {
+	return !s.queue.durable || !j.unsaved && !j.dropped && j.state != jobConfirming && !slices.Contains(s.underWay.saves, j)
+}
+
+// unsavedIDs does the work of Producer.Unsaved.
+func (s *storage) unsavedIDs() (ids []string) {
+	for _, j := range slices.Concat(s.underWay.saves, s.pending.saves) {
+		ids = append(ids, j.ID)
+	}
+	for _, j := range slices.Concat(s.underWay.confirms, s.pending.confirms, s.fetch.jobs) {
+		if j.dropped && j.state == jobConfirming {
+			ids = append(ids, j.ID)
+		}
+	}
+	return ids
+}

@@ -1,0 +1,93 @@
+package core
+
+import "time"
+
+// totals counts what has happened to jobs in one session. Its counters only rise, except declinedInARow.
+type totals struct {
+	counts [counters]uint64
+
+	timed  uint64        // confirmed jobs whose time at their worker is known
+	worked time.Duration // the sum of these times
+
+	declinedInARow int // runs that were rejected or snoozed since a worker last confirmed a job
+}
+
+// counter names one of the totals. Snapshot describes them.
+type counter uint8
+
+const (
+	jobsAccepted counter = iota
+	jobsArrived
+	jobsArrivedBlocked
+	jobsAdopted
+	jobsRecalled
+	jobsRequeued
+	jobsRejected
+	jobsSnoozed
+	jobsConfirmed
+	jobsCanceled
+	jobsExpired
+	counters
+)
+
+func (t *totals) count(c counter) { t.counts[c]++ }
+
+// countArrival counts a job that was accepted or has become due. It is blocked if its group is full.
+func (t *totals) countArrival(blocked bool) {
+	t.count(jobsArrived)
+	if blocked {
+		t.count(jobsArrivedBlocked)
+	}
+}
+
+// countDeclined counts a run that its worker has rejected or snoozed.
+func (t *totals) countDeclined() { t.declinedInARow++ }
+
+// endDeclined notes that a worker has confirmed a job.
+func (t *totals) endDeclined() { t.declinedInARow = 0 }
+
+// countWork counts jobs that a worker has completed one after the other in a time.
+func (t *totals) countWork(jobs int, took time.Duration) {
+	t.timed += uint64(jobs)
+	t.worked += took
+}
+
+// countFinished counts a job that is no longer held. A dead job that was dropped has no counter.
+func (t *totals) countFinished(j *Job, expired bool) {
+	switch {
+	case expired:
+		t.count(jobsExpired)
+	case j.canceled:
+		t.count(jobsCanceled)
+	}
+	if !j.dropped {
+		t.count(jobsConfirmed)
+	}
+}
+
+// Totals are what a session has counted, in jobs.
+type Totals struct {
+	Session                                                    uint64
+	Accepted, Confirmed, Requeued, Rejected, Recalled, Adopted uint64
+	// Timed, Worked, Arrived and ArrivedBlocked are as in a Snapshot.
+	Timed                   uint64
+	Worked                  time.Duration
+	Arrived, ArrivedBlocked uint64
+}
+
+func (t *totals) report(session uint64) Totals {
+	n := &t.counts
+	return Totals{
+		Session: session, Accepted: n[jobsAccepted], Confirmed: n[jobsConfirmed], Requeued: n[jobsRequeued], Rejected: n[jobsRejected],
+		Recalled: n[jobsRecalled], Adopted: n[jobsAdopted], Timed: t.timed, Worked: t.worked, Arrived: n[jobsArrived], ArrivedBlocked: n[jobsArrivedBlocked],
+	}
+}
+
+// describe fills in the totals of a snapshot.
+func (t *totals) describe(s *Snapshot) {
+	n := &t.counts
+	s.Accepted, s.Arrived, s.ArrivedBlocked, s.Adopted = n[jobsAccepted], n[jobsArrived], n[jobsArrivedBlocked], n[jobsAdopted]
+	s.Recalled, s.Requeued, s.Rejected, s.Snoozed = n[jobsRecalled], n[jobsRequeued], n[jobsRejected], n[jobsSnoozed]
+	s.Confirmed, s.Canceled, s.Expired = n[jobsConfirmed], n[jobsCanceled], n[jobsExpired]
+	s.Timed, s.Worked, s.DeclinedInARow = t.timed, t.worked, t.declinedInARow
+}

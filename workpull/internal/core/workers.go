@@ -1,0 +1,232 @@
+package core
+
+import (
+	"iter"
+	"math/bits"
+	"slices"
+	"time"
+)
+
+// workers has the registered workers, and the jobs that each of them holds.
+//
+// A worker has at most one binding, which is found by its id, its address and its identity. Each binding belongs to
+// one process and one pod. A dispatched job is at exactly one binding. The sets and sums by which dispatch finds a
+// worker in constant time agree with the bindings, once index was called for each binding that has changed.
+type workers struct {
+	out     *effects
+	session uint64
+	limits  workerLimits
+
+	registrations
+	ordered   []*binding          // in registration order, nil where one has ended
+	processes map[string]*process // by Host
+	pods      map[string]*pod     // by name
+	unready   map[string]bool     // names of pods
+	retired   retirements
+
+	positionSets
+	idle     idleRanking
+	demand   int // free demand of all bindings
+	usable   int // bindings for which a retry may wait
+	starting int // bindings whose job counts against the rate limit, and has not reported its start
+
+	lastToken    uint64        // of the latest dispatch
+	nextPosition int           // at which round-robin dispatch continues
+	leasePause   time.Duration // by which ticks came late in all
+
+	recalls   recallState
+	isolation isolation
+	sending   sending
+	resends   []*Job // wait to be sent again, if their flag says so
+	crashes   crashes
+}
+
+// workerLimits are the settings that concern workers. They do not change in a session.
+type workerLimits struct {
+	lease        time.Duration
+	packed       bool
+	bufferBytes  int // of the payloads at one worker
+	sendingBytes int // of the payloads that are on their way to all workers
+}
+
+// restart begins a session without workers. It keeps only the count of the payloads that are still on their way.
+func (w *workers) restart(now time.Duration, out *effects, session uint64, limits workerLimits) {
+	*w = workers{
+		out: out, session: session, limits: limits, sending: w.sending,
+		registrations: newRegistrations(),
+		processes:     map[string]*process{},
+		pods:          map[string]*pod{},
+		retired:       retirements{workers: map[string]bool{}, pods: map[string]bool{}},
+		isolation:     isolation{since: now, timeout: firstEmptyTimeout},
+	}
+}
+
+// all yields the bindings in registration order. The caller may end them on the way.
+func (w *workers) all(yield func(*binding) bool) {
+	for _, b := range w.ordered {
+		if b != nil && !yield(b) {
+			return
+		}
+	}
+}
+
+// send adds a message to a worker to the effects. The caller may set further fields until the next effect is added.
+func (w *workers) send(kind Kind, b *binding) *Effect {
+	w.out.add(Effect{Kind: kind, Peer: b.peer, Link: &b.link, Session: w.session, Binding: b.id})
+	return &w.out.pending[len(w.out.pending)-1]
+}
+
+// nextWorker returns the next worker with free demand in registration order, or nil. With packed dispatch, idle
+// workers come first, in the order of the idleRanking. While workers buffer no jobs, it returns only idle ones.
+func (w *workers) nextWorker() *binding {
+	if !w.buffers() {
+		return w.idle.first(nil)
+	}
+	if w.limits.packed {
+		if b := w.idle.first(nil); b != nil {
+			return b
+		}
+	}
+	if position, ok := w.eligible.next(w.nextPosition); ok {
+		return w.ordered[position]
+	}
+	return nil
+}
+
+// endTurn makes round-robin dispatch continue behind a worker.
+func (w *workers) endTurn(b *binding) { w.nextPosition = b.position + 1 }
+
+// place gives a dispatched job the next sequence of a binding, and the next token.
+func (w *workers) place(now time.Duration, b *binding, j *Job) {
+	b.dispatched++
+	w.lastToken++
+	b.used, b.process.used, b.pod.trial = true, true, false
+	j.binding, j.sequence, j.token = b, b.dispatched, w.lastToken
+	b.jobs.push(j)
+	b.held++
+	j.sizeBits = uint8(bits.Len(uint(len(j.Body().Value))))
+	b.bytes += 1 << j.sizeBits
+	if b.held == 1 {
+		b.progressedAt = now
+	}
+}
+
+// adopt lets an attempt that the worker began under an earlier producer continue as its first sequence.
+func (w *workers) adopt(now time.Duration, b *binding, j *Job) {
+	w.place(now, b, j)
+	b.runsIsolated, b.adopted, b.occupied = j.isolated, b.reg.Held, false
+}
+
+// expectStart counts the job of an idle worker as starting, until the worker reports its start.
+func (w *workers) expectStart(b *binding) {
+	b.starting = true
+	w.starting++
+}
+
+// countStart notes that the worker's job has started by now, if it ever does.
+func (w *workers) countStart(b *binding) {
+	b.starting = false
+	w.starting--
+}
+
+// beginControl takes the first part of a valid control message: its number, and that the worker lives.
+func (w *workers) beginControl(now time.Duration, b *binding, m *Control) {
+	b.control, b.occupied = m.Number, m.Occupied
+	if m.Kind != Ack {
+		b.reach.answered()
+	}
+	w.hear(now, b)
+}
+
+// settle updates a binding after jobs have left it. Held is what it held before.
+func (w *workers) settle(now time.Duration, b *binding, held int) {
+	b.occupied = b.occupied || b.runsConfirmedJob()
+	if held > 0 && b.holds() == 0 {
+		b.idleSince = now
+	}
+	w.index(b)
+}
+
+// withdraw takes a job from its worker, because another worker has confirmed it. A job that has started runs on.
+func (w *workers) withdraw(now time.Duration, j *Job) {
+	b := j.binding
+	held := b.holds()
+	b.take(j.sequence)
+	w.settle(now, b, held)
+	w.sendRecall(b, j.sequence)
+}
+
+// staleRun is the sequence in a Cancel that stands for the job of an earlier binding.
+const staleRun = 0
+
+// cancel asks a worker to return or stop a job that it holds. Each tick repeats that until the job has left the binding.
+func (w *workers) cancel(j *Job) {
+	j.binding.canceled = append(j.binding.canceled, j.sequence)
+	w.sendCancel(j.binding, j.sequence)
+}
+
+// repeatCancels asks a worker again to stop the canceled jobs that it still holds. Stale is set if it also
+// runs a canceled job of an earlier binding.
+func (w *workers) repeatCancels(b *binding, stale bool) {
+	b.canceled = slices.DeleteFunc(b.canceled, func(sequence uint64) bool { return b.job(sequence) == nil })
+	for _, sequence := range b.canceled {
+		w.sendCancel(b, sequence)
+	}
+	if stale {
+		w.sendCancel(b, staleRun)
+	}
+}
+
+func (w *workers) sendCancel(b *binding, sequence uint64) {
+	if !b.reach.suspended {
+		w.send(Cancel, b).Sequence = sequence
+	}
+}
+
+// tick repeats what a worker with a valid lease has not answered, and ends its waits that are over. Stale is that of repeatCancels.
+func (w *workers) tick(now time.Duration, b *binding, stale bool) {
+	b.reach.tick(w.leaseClock(now), w.limits.lease)
+	if b.reach.doubted {
+		w.probe(b)
+	}
+	w.expireRecalls(now, b)
+	w.repeatCancels(b, stale)
+	w.expirePause(now, b.pod)
+	if b.retired || b.pod.paused() || !w.buffers() {
+		w.recallBuffered(now, b)
+	}
+	w.endIsolation(now, b)
+	if b.starting && now-b.progressedAt >= StartReportTimeout {
+		w.countStart(b)
+		b.process.demote()
+	}
+}
+
+// running yields the oldest job of each worker, and the time since that worker last made progress.
+func (w *workers) running(now time.Duration) iter.Seq2[*Job, time.Duration] {
+	return func(yield func(*Job, time.Duration) bool) {
+		for b := range w.all {
+			if b.held > 0 && !yield(b.first(), now-b.progressedAt) {
+				return
+			}
+		}
+	}
+}
+
+// describe fills in what a snapshot says of the workers and their jobs.
+func (w *workers) describe(now time.Duration, s *Snapshot) {
+	s.Workers = make([]WorkerSnapshot, 0, len(w.bindings))
+	for b := range w.all {
+		worker := b.describe()
+		if worker.Running {
+			s.Running++
+			s.RunningAge = max(s.RunningAge, now-b.startedAt)
+		}
+		if b.occupied {
+			s.RunningAge = max(s.RunningAge, now-b.since)
+		}
+		s.InFlight += b.held
+		s.Workers = append(s.Workers, worker)
+	}
+	s.Buffered = s.InFlight - s.Running
+}

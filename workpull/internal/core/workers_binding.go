@@ -1,0 +1,267 @@
+package core
+
+import "time"
+
+// binding is what the producer controller knows of one registered worker. The worker's jobs have sequences, which
+// count from 1 in each binding.
+type binding struct {
+	id       uint64
+	peer     Peer
+	link     Link
+	reg      Registration
+	since    time.Duration // when it was bound
+	position int           // in registration order
+	pod      *pod
+	process  *process
+	reach    reachability
+
+	control    uint64        // highest number of a control message
+	confirmed  uint64        // every sequence up to here is done
+	started    uint64        // highest sequence that is known to have started
+	startedAt  time.Duration // when that became known
+	dispatched uint64        // highest sequence that has a job
+	requested  uint64        // highest sequence that the worker has asked for; no later one is sent
+	jobs       ring          // confirmed+1 … dispatched; nil where a job was returned
+	held       int           // jobs that are not nil
+	bytes      int           // of their payloads, each rounded up to a power of two
+	canceled   []uint64      // sequences of canceled jobs; each tick removes those that have ended
+	adopted    *HeldAttempt  // began under an earlier producer, and continues as the first sequence
+	transit    transit
+
+	progressedAt time.Duration // when it last confirmed, or began to hold a job
+	serviceTime  time.Duration // how long a job takes there; 0 is not known
+	depth        int           // how many jobs it should hold
+	idleSince    time.Duration // when it last came to hold no job
+	done         uint64        // jobs that the worker has finished, including under earlier registrations
+	failed       uint64        // attempts that were charged here
+
+	recalls        []recall // that are not answered yet
+	recallNext     uint64   // next sequence to recall
+	stuck          bool     // its running job is slow, so the jobs behind it may be recalled
+	awaitsRecalled bool     // another worker was asked to return a job for this one
+
+	used         bool // it has ever been given a job
+	starting     bool // its job counts against the rate limit, and its start is not reported
+	runsIsolated bool // its job must run alone, so its process takes no other
+	occupied     bool // it runs a job of another binding, or one that has ended
+	retired      bool // it gets no jobs until it is released
+	unready      bool // its pod fails its readiness probe
+	draining     bool
+	ended        bool
+
+	counted indexed
+	node    listNode[*binding] // among the idle workers of its process
+}
+
+func (b *binding) listNode() *listNode[*binding] { return &b.node }
+
+// accepts reports whether a control message is from this worker, and later than the last one. A later nonce is accepted,
+// because its registration is on its way or was lost.
+func (b *binding) accepts(from Peer, m *Control) bool {
+	return b.peer == from && m.Nonce >= b.reg.Nonce && m.Number > b.control
+}
+
+// legal reports whether a control message confirms only dispatched jobs, and asks for no more than a window.
+func (b *binding) legal(m *Control) bool {
+	if m.Confirmed > b.dispatched {
+		return false
+	}
+	if m.Kind != Request {
+		return true
+	}
+	return m.RequestedUpTo >= m.Confirmed && m.RequestedUpTo-m.Confirmed <= MaxWindow
+}
+
+// grantDemand replaces the highest sequence that the worker has asked for.
+func (b *binding) grantDemand(upTo uint64) { b.requested = upTo }
+
+// drain stops dispatch to the worker for good.
+func (b *binding) drain() { b.draining = true }
+
+// start notes that the worker has started the jobs up to a sequence.
+func (b *binding) start(now time.Duration, upTo uint64) {
+	if upTo > b.started {
+		b.started, b.startedAt = upTo, now
+	}
+}
+
+// confirmNext removes the first sequence, which the worker has confirmed. It returns its job, or nil if that was returned.
+func (b *binding) confirmNext(now time.Duration) *Job {
+	b.progressedAt, b.stuck = now, false
+	b.confirmed++
+	j := b.jobs.popFront()
+	if j != nil {
+		b.release(j)
+		b.done++
+		b.process.demoted = false
+	}
+	return j
+}
+
+// takeReturned removes the job that an exception names. It returns nil if the job has left already, because the
+// worker repeats an exception until it is acknowledged.
+func (b *binding) takeReturned(x Exception) *Job {
+	j := b.take(x.Sequence)
+	if j != nil && x.Kind != Recalled {
+		b.done++
+	}
+	return j
+}
+
+// takeLast removes the last sequence. It returns its job, or nil if it has none.
+func (b *binding) takeLast() *Job {
+	j := b.jobs.popBack()
+	b.dispatched--
+	if j != nil {
+		b.release(j)
+	}
+	return j
+}
+
+// countFailure counts an attempt that was charged at this worker.
+func (b *binding) countFailure() { b.failed++ }
+
+// runsConfirmedJob reports whether the worker still runs a job that another worker has confirmed.
+func (b *binding) runsConfirmedJob() bool {
+	return b.started > b.confirmed && b.started <= b.dispatched && b.job(b.started) == nil
+}
+
+// takesJobs reports whether the worker may be given jobs, if it asks for any.
+func (b *binding) takesJobs() bool {
+	if b.reach.suspended || b.draining || b.ended || b.retired || b.occupied || b.runsIsolated || b.pod.paused() {
+		return false
+	}
+	return !b.process.closed()
+}
+
+// holds returns how many jobs the worker may hold, including one of an earlier binding.
+func (b *binding) holds() int {
+	if b.occupied {
+		return b.held + 1
+	}
+	return b.held
+}
+
+// freeDemand returns how many more jobs the worker may be sent.
+func (b *binding) freeDemand() int {
+	if !b.takesJobs() || b.process.congested || b.requested <= b.dispatched {
+		return 0
+	}
+	return int(b.requested - b.dispatched)
+}
+
+// bufferedWork is how long the jobs in a worker's buffer should last.
+const bufferedWork = 10 * time.Millisecond
+
+// minDepth is the running job and the next one. A new worker has this depth until it confirms a job.
+const minDepth = 2
+
+// measure notes how long a confirmed job took. One that takes far longer than others counts for
+// no more than four of them.
+//
+// It sets the depth. The worker should have enough jobs to stay busy while its confirmation and the next job
+// are on their way. It should have no more, because the jobs behind a slow one have to be recalled.
+func (b *binding) measure(took time.Duration) {
+	if b.serviceTime != 0 {
+		took = b.serviceTime + (min(took, 4*b.serviceTime+time.Millisecond)-b.serviceTime)/8
+	}
+	b.serviceTime = max(1, took)
+	b.depth = int(min(MaxWindow, max(minDepth, 1+bufferedWork/b.serviceTime)))
+}
+
+// job returns the job under a sequence, or nil.
+func (b *binding) job(sequence uint64) *Job {
+	if sequence <= b.confirmed || sequence > b.dispatched {
+		return nil
+	}
+	return *b.jobs.at(int(sequence - b.confirmed - 1))
+}
+
+// first returns the oldest job that the binding holds, or nil.
+func (b *binding) first() *Job {
+	for i := range b.jobs.length {
+		if j := *b.jobs.at(i); j != nil {
+			return j
+		}
+	}
+	return nil
+}
+
+// take empties the place of a sequence and returns the job that was there.
+func (b *binding) take(sequence uint64) *Job {
+	j := b.job(sequence)
+	if j != nil {
+		*b.jobs.at(int(sequence - b.confirmed - 1)) = nil
+		b.release(j)
+	}
+	return j
+}
+
+// release stops counting a job that has left its place.
+func (b *binding) release(j *Job) {
+	b.held--
+	b.bytes -= 1 << j.sizeBits
+	j.binding = nil
+}
+
+// hasRoom reports whether the worker should hold another job. Beyond the running job and the next one, the
+// payloads must be below a limit in bytes.
+func (b *binding) hasRoom(limit int) bool {
+	return b.held < b.depth && (b.held < minDepth || b.bytes < limit)
+}
+
+func (b *binding) describe() WorkerSnapshot {
+	s := WorkerSnapshot{
+		Identity: b.reg.Identity, Endpoint: b.reg.Endpoint, Host: b.reg.Host, Peer: b.peer, Binding: b.id,
+		Demand: b.freeDemand(), InFlight: b.holds(), Confirmed: b.confirmed, Since: b.since, Done: b.done,
+		Suspended: b.reach.suspended, Draining: b.draining, Retired: b.retired, Uncertain: b.reach.suspended || b.reach.doubted,
+		Failed: b.failed, Pauses: b.pod.pauses, PausedUntil: b.pod.until, Unready: b.unready,
+	}
+	if j := b.first(); j != nil {
+		s.RunningID, s.RunningAttempt = j.ID, j.Attempt
+		if s.Running = j.sequence <= b.started; s.Running {
+			s.RunningSince = b.startedAt
+		}
+	} else if !b.occupied {
+		s.IdleSince = b.idleSince
+	}
+	return s
+}
+
+// ring is a queue of jobs in sequence order with constant-time access by
+// position. It grows by doubling and keeps its room.
+type ring struct {
+	buf          []*Job
+	head, length int
+}
+
+func (r *ring) at(i int) **Job { return &r.buf[(r.head+i)&(len(r.buf)-1)] }
+
+func (r *ring) push(j *Job) {
+	if r.length == len(r.buf) {
+		grown := make([]*Job, max(4, 2*len(r.buf)))
+		for i := range r.length {
+			grown[i] = *r.at(i)
+		}
+		r.buf, r.head = grown, 0
+	}
+	r.length++
+	*r.at(r.length - 1) = j
+}
+
+func (r *ring) popFront() *Job {
+	p := r.at(0)
+	j := *p
+	*p = nil
+	r.head = (r.head + 1) & (len(r.buf) - 1)
+	r.length--
+	return j
+}
+
+func (r *ring) popBack() *Job {
+	p := r.at(r.length - 1)
+	j := *p
+	*p = nil
+	r.length--
+	return j
+}

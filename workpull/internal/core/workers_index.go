@@ -1,0 +1,125 @@
+package core
+
+// positionSets index the bindings by their state.
+type positionSets struct {
+	eligible      positionSet // has free demand, and holds no more than it should
+	recallTargets positionSet // has free demand, holds no job, and awaits no recalled one
+	buffering     positionSet // has a buffered job that could be recalled, and is not stuck
+	stuck         positionSet // has such a job behind a slow one
+
+	// These are sets of processes, each by the position of its first binding.
+	emptyProcesses positionSet // holds no job, and one of its workers has free demand
+	emptying       positionSet // gets no jobs, so that it becomes empty
+}
+
+// indexed is what a binding contributes to the sums and lists, as of the last call of index.
+type indexed struct {
+	demand, held           int
+	usable, isolated, idle bool
+}
+
+// index updates the sums and the sets after a binding has changed. If that opens or
+// closes its process, the other workers there change too.
+func (w *workers) index(b *binding) {
+	if b.held == 0 || b.ended {
+		b.runsIsolated = false
+	}
+	if b.starting && (b.held == 0 || b.started >= b.dispatched) {
+		w.countStart(b)
+	}
+	w.countUsable(b)
+	if w.countInProcess(b) {
+		for _, o := range b.process.bindings {
+			w.indexBinding(o)
+		}
+	} else {
+		w.indexBinding(b)
+	}
+	w.indexProcess(b.process)
+}
+
+// indexBinding updates the sets of bindings, and the sums of free demand.
+func (w *workers) indexBinding(b *binding) {
+	free := b.freeDemand()
+	if free > 0 != (b.counted.demand > 0) {
+		b.process.withDemand += sign(free > 0)
+	}
+	w.demand += free - b.counted.demand
+	b.counted.demand = free
+	w.eligible.put(b.position, free > 0 && b.hasRoom(w.limits.bufferBytes))
+	b.process.indexIdle(b, free > 0 && b.held == 0)
+	w.recallTargets.put(b.position, free > 0 && b.held == 0 && !b.awaitsRecalled)
+	recallable := b.hasRecallable()
+	w.buffering.put(b.position, recallable && !b.stuck)
+	w.stuck.put(b.position, recallable && b.stuck)
+}
+
+// countUsable updates the sums of usable workers.
+func (w *workers) countUsable(b *binding) {
+	if usable := b.usable(); usable != b.counted.usable {
+		b.counted.usable = usable
+		b.pod.usable += sign(usable)
+		w.usable += sign(usable)
+	}
+}
+
+// countInProcess updates the sums of a binding's process, and reports whether that has opened or closed the process.
+func (w *workers) countInProcess(b *binding) bool {
+	h := b.process
+	closed := h.closed()
+	h.held += b.holds() - b.counted.held
+	b.counted.held = b.holds()
+	if b.runsIsolated != b.counted.isolated {
+		b.counted.isolated = b.runsIsolated
+		h.isolated += sign(b.runsIsolated)
+	}
+	if h.held == 0 {
+		w.markEmptying(h, false)
+	}
+	return h.closed() != closed
+}
+
+// indexProcess updates the sets of processes.
+func (w *workers) indexProcess(h *process) {
+	w.emptyProcesses.put(h.position(), h.held == 0 && h.withDemand > 0)
+	w.emptying.put(h.position(), h.emptying)
+	h.relist()
+}
+
+// indexAll updates the sets after a change that concerns all workers of a process.
+func (w *workers) indexAll(h *process) {
+	for _, b := range h.bindings {
+		w.indexBinding(b)
+	}
+	w.indexProcess(h)
+}
+
+// indexPod updates the sets after a pod was paused or resumed.
+func (w *workers) indexPod(o *pod) {
+	for _, b := range o.bindings {
+		w.index(b)
+	}
+}
+
+// compact removes the gaps from the registration order once they are the majority, which is constant work on average.
+func (w *workers) compact() {
+	if len(w.ordered) < 64 || len(w.ordered) < 2*len(w.bindings) {
+		return
+	}
+	next := 0
+	w.positionSets = positionSets{}
+	kept := w.ordered[:0]
+	for position, b := range w.ordered {
+		if b == nil {
+			continue
+		}
+		if position < w.nextPosition {
+			next = len(kept) + 1
+		}
+		b.position = len(kept)
+		kept = append(kept, b)
+		w.index(b)
+	}
+	clear(w.ordered[len(kept):])
+	w.ordered, w.nextPosition, w.recalls.nextPosition = kept, next, 0
+}

@@ -1,0 +1,151 @@
+package core
+
+import "time"
+
+// reachability says whether a worker can be reached. It has one method for each event, and all times are on the lease clock.
+//
+// The two directions fail apart. A worker asks for jobs after each answer to a registration, so only such a request
+// shows that it hears the producer. After a failed send it gets no jobs until that request. If none comes for a
+// lease, its other messages are ignored, so its binding ends a lease later. That does not happen if a later send has
+// arrived, because the request may wait behind a large result.
+//
+// A worker that may have ended is doubted. It is probed at each tick until it sends a message, because a node
+// that is about to end may still answer a probe as alive, or not at all.
+type reachability struct {
+	heardAt   time.Duration
+	suspended bool // it gets no jobs
+
+	failedAt    time.Duration
+	sendFailed  bool // a send has failed at failedAt, and the worker has not asked for jobs since
+	sendArrived bool // a later send has arrived
+	ignored     bool // its messages do not renew its lease
+
+	doubted    bool // there was news of its end, and it has sent nothing since
+	podEnded   bool // that news was the end of its pod
+	probing    bool
+	probeStale bool // news came during the probe, so the answer may be older than the news
+}
+
+// hear notes a message from the worker.
+func (r *reachability) hear(now time.Duration) {
+	if !r.ignored {
+		r.heardAt, r.suspended, r.doubted, r.probeStale = now, r.sendFailed, false, false
+	}
+}
+
+// answered notes a message that the worker sends only when it has heard the producer. Call it before hear.
+func (r *reachability) answered() { r.sendFailed, r.ignored = false, false }
+
+// failSend notes that a message to the worker may be lost.
+func (r *reachability) failSend(now time.Duration) {
+	if !r.sendFailed || r.sendArrived {
+		r.sendFailed, r.sendArrived, r.failedAt = true, false, now
+	}
+	r.suspend()
+}
+
+// arrive notes that a message has arrived at the worker after a failed send.
+func (r *reachability) arrive() { r.sendArrived = true }
+
+// suspend stops dispatch to the worker until its next message.
+func (r *reachability) suspend() { r.suspended = true }
+
+// doubt notes news that the worker may have ended.
+func (r *reachability) doubt() { r.doubted, r.probeStale = true, r.probing }
+
+// endPod notes that the worker's pod has ended.
+func (r *reachability) endPod() { r.podEnded = true }
+
+// beginProbe reports whether a probe should be sent. At most one is under way.
+func (r *reachability) beginProbe() bool {
+	was := r.probing
+	r.probing = true
+	return !was
+}
+
+// endProbe takes the result of a probe. It returns why the worker is gone, or "" if it may live. In that case,
+// again is set if the result is older than the latest news. Silence counts as gone only if the pod has ended.
+func (r *reachability) endProbe(result ProbeResult) (gone Reason, again bool) {
+	r.probing = false
+	switch {
+	case result == Gone:
+		return ReasonGone, false
+	case result == Unknown && r.podEnded && r.doubted:
+		return ReasonPodEnded, false
+	}
+	again, r.probeStale = r.probeStale, false
+	return "", again
+}
+
+// expired reports whether the worker has been silent for longer than its lease.
+func (r *reachability) expired(now, lease time.Duration) bool { return now-r.heardAt > lease }
+
+// tick begins to ignore a worker that has not heard the producer for a lease.
+func (r *reachability) tick(now, lease time.Duration) {
+	if r.ignored = r.sendFailed && !r.sendArrived && now-r.failedAt > lease; r.ignored {
+		r.heardAt = min(r.heardAt, now) // a message before a late tick lies in the future
+	}
+}
+
+// leaseClock returns the time without the pauses of the controller's own process.
+func (w *workers) leaseClock(now time.Duration) time.Duration { return now - w.leasePause }
+
+// pauseLeases notes that a tick came late by some time. A pause of the controller uses up no lease.
+func (w *workers) pauseLeases(late time.Duration) { w.leasePause += max(0, late) }
+
+// hear notes a message from a worker.
+func (w *workers) hear(now time.Duration, b *binding) { b.reach.hear(w.leaseClock(now)) }
+
+func (w *workers) leaseExpired(now time.Duration, b *binding) bool {
+	return b.reach.expired(w.leaseClock(now), w.limits.lease)
+}
+
+// sendFailed stops dispatch to a worker that may have missed a message, and probes it.
+func (w *workers) sendFailed(now time.Duration, b *binding) {
+	b.reach.failSend(w.leaseClock(now))
+	w.index(b)
+	w.doubt(b)
+}
+
+// doubt probes a worker that may have ended.
+func (w *workers) doubt(b *binding) {
+	b.reach.doubt()
+	w.probe(b)
+}
+
+// doubtProcess probes the other workers of a process in which one is gone. None of them gets jobs until it sends
+// a message. If the process is dead, those jobs would be suspected of its death without having run.
+func (w *workers) doubtProcess(h *process) {
+	for _, b := range h.bindings {
+		b.reach.suspend()
+		w.index(b)
+		w.doubt(b)
+	}
+}
+
+// doubtPod probes the workers of a pod that has ended, and returns their number.
+func (w *workers) doubtPod(pod string) (workers int) {
+	for b := range w.all {
+		if podOf(b.reg.Identity) == pod {
+			workers++
+			b.reach.endPod()
+			w.doubt(b)
+		}
+	}
+	return workers
+}
+
+func (w *workers) probe(b *binding) {
+	if b.reach.beginProbe() {
+		w.out.add(Effect{Kind: Probe, Peer: b.peer, Binding: b.id, Registration: &b.reg})
+	}
+}
+
+// probed takes the result of a probe, and returns why the worker is gone, or "".
+func (w *workers) probed(b *binding, result ProbeResult) Reason {
+	gone, again := b.reach.endProbe(result)
+	if again {
+		w.probe(b)
+	}
+	return gone
+}

@@ -1,0 +1,231 @@
+package core
+
+import (
+	"math"
+	"slices"
+	"time"
+)
+
+// If the backlog is empty and a worker is idle, the oldest job that is buffered behind a slow one is
+// recalled for that worker. Otherwise such a job returns to the head of the backlog when a
+// younger one is dispatched. The busy worker's controller answers before the job moves.
+
+// recallsPerTurn bounds the work of one turn, in workers looked at.
+const recallsPerTurn = 64
+
+// recallTimeout is when an unanswered recall is forgotten and may be repeated.
+const recallTimeout = time.Second
+
+// unbufferedRounds is how many jobs are dispatched without buffering, at least, for each worker and each job
+// that it held. It bounds the recalls that rare urgent jobs cause to a share of the dispatches.
+const unbufferedRounds = 4
+
+// recall is a request to return a buffered job.
+type recall struct {
+	sequence uint64
+	target   uint64 // the id of the idle binding that the job is meant for, or 0
+	at       time.Duration
+}
+
+// recallState is what the recalls of all workers share.
+type recallState struct {
+	nextPosition int  // at which the search for stuck workers continues
+	timerSet     bool // RecallDue is on its way
+	unbuffered   int  // dispatches that are left until workers buffer jobs again
+}
+
+// recallForIdle recalls jobs for the idle workers, unless other jobs wait. While a worker is idle or jobs
+// wait, it asks for RecallDue if a worker with buffered jobs may become stuck.
+func (w *workers) recallForIdle(now time.Duration, jobsWait bool) {
+	if !jobsWait && w.recallTargets.empty() {
+		return
+	}
+	if !w.recalls.timerSet && !w.buffering.empty() && len(w.bindings) > 1 {
+		w.findStuck(now)
+		if !w.buffering.empty() {
+			w.recalls.timerSet = true
+			w.out.add(Effect{Kind: SetRecall})
+		}
+	}
+	if jobsWait {
+		return
+	}
+	for looked, position := 0, 0; looked < recallsPerTurn && !w.stuck.empty(); looked++ {
+		next, ok := w.recallTargets.seek(position)
+		if !ok || !w.recallOldest(now, w.ordered[next], math.MaxUint64, 0) {
+			return
+		}
+		position = next + 1
+	}
+}
+
+// recallTimerFired notes that RecallDue has come.
+func (w *workers) recallTimerFired() { w.recalls.timerSet = false }
+
+// stuckAfter returns how long a worker may show no progress until it counts as stuck. A worker with short jobs confirms
+// many in one message, so it is silent for FlushDelay, and for longer on a busy machine.
+func (b *binding) stuckAfter() time.Duration {
+	if b.serviceTime > 0 && b.serviceTime < FlushDelay {
+		return 4 * FlushDelay
+	}
+	return RecallDelay
+}
+
+// findStuck finds the workers that have shown no progress for too long.
+func (w *workers) findStuck(now time.Duration) {
+	for range recallsPerTurn {
+		position, ok := w.buffering.next(w.recalls.nextPosition)
+		if !ok {
+			break
+		}
+		w.recalls.nextPosition = position + 1
+		if b := w.ordered[position]; now-b.progressedAt >= b.stuckAfter() {
+			b.stuck = true
+			w.index(b)
+		}
+	}
+}
+
+// recallOlder recalls a job that is older than the one just dispatched, if it is buffered behind a job
+// that is unusually slow for its worker. It goes to the head of the backlog.
+func (w *workers) recallOlder(now time.Duration, than uint64) { w.recallOldest(now, nil, than, 2) }
+
+// recallOldest recalls the oldest buffered job of a stuck worker, for target unless that is nil. The
+// job's store sequence must be less than below. The running job must have taken times as long as usual
+// at that worker. A job that is still on its way stays, because it would cross the link twice.
+func (w *workers) recallOldest(now time.Duration, target *binding, below uint64, times time.Duration) bool {
+	var from *binding
+	var sequence uint64
+	looked := 0
+	for position, ok := w.stuck.seek(0); ok && looked < recallsPerTurn; position, ok = w.stuck.seek(position + 1) {
+		looked++
+		b := w.ordered[position]
+		if s := b.recallable(); s == 0 {
+			w.index(b)
+		} else if j := b.job(s); j.StoreSequence < below && now-b.progressedAt >= times*b.serviceTime && !b.transit.underWay(s) {
+			from, sequence, below = b, s, j.StoreSequence
+		}
+	}
+	if from == nil {
+		return false
+	}
+	from.recallNext = sequence + 1
+	w.index(from)
+	r := recall{sequence: sequence, at: now}
+	if target != nil {
+		r.target = target.id
+		w.awaitRecalled(target, true)
+	}
+	from.recalls = append(from.recalls, r)
+	w.sendRecall(from, sequence)
+	return true
+}
+
+func (w *workers) sendRecall(b *binding, sequence uint64) { w.send(Recall, b).Sequence = sequence }
+
+// recallBuffered recalls the jobs that a worker has not started. The last one is recalled first, so that the worker starts
+// no job out of order.
+func (w *workers) recallBuffered(now time.Duration, b *binding) {
+	first := len(b.recalls)
+	for len(b.recalls)-first < recallsPerTurn && b.hasRecallable() {
+		s := b.recallable()
+		if s == 0 {
+			break
+		}
+		b.recallNext = s + 1
+		b.recalls = append(b.recalls, recall{sequence: s, at: now})
+	}
+	for _, r := range slices.Backward(b.recalls[first:]) {
+		w.sendRecall(b, r.sequence)
+	}
+	w.index(b)
+}
+
+// hasRecallable reports whether the worker may have a buffered job that could be recalled. Its first unconfirmed job runs.
+func (b *binding) hasRecallable() bool {
+	return b.holds() > 1 && !b.ended && !b.reach.suspended && !b.draining && max(b.recallNext, b.confirmed+2) <= b.dispatched
+}
+
+// recallable returns the next sequence that may be recalled, or 0. The first unconfirmed job runs.
+func (b *binding) recallable() uint64 {
+	s := max(b.recallNext, b.confirmed+2)
+	for s <= b.dispatched && b.job(s) == nil {
+		s++
+	}
+	b.recallNext = s
+	if s > b.dispatched {
+		return 0
+	}
+	return s
+}
+
+func (w *workers) awaitRecalled(target *binding, awaits bool) {
+	target.awaitsRecalled = awaits
+	w.index(target)
+}
+
+// answerRecall ends the recall of a job that the worker has returned. It returns the worker that the job was meant for, or nil.
+func (w *workers) answerRecall(b *binding, sequence uint64) (target *binding) {
+	if i := slices.IndexFunc(b.recalls, func(r recall) bool { return r.sequence == sequence }); i >= 0 {
+		target = w.bindings[b.recalls[i].target]
+		b.recalls = slices.Delete(b.recalls, i, i+1)
+	}
+	if target != nil {
+		w.awaitRecalled(target, false)
+	}
+	return target
+}
+
+// endStartedRecalls ends the recalls of jobs that have started.
+func (w *workers) endStartedRecalls(b *binding, started uint64) {
+	w.endRecalls(b, func(r recall) bool { return r.sequence <= started })
+}
+
+// expireRecalls forgets unanswered recalls, so that they can be repeated.
+func (w *workers) expireRecalls(now time.Duration, b *binding) {
+	if w.endRecalls(b, func(r recall) bool { return now-r.at > recallTimeout }) {
+		b.recallNext = 0
+		w.index(b)
+	}
+}
+
+func (w *workers) dropRecalls(b *binding) {
+	w.endRecalls(b, func(recall) bool { return true })
+}
+
+func (w *workers) endRecalls(b *binding, over func(recall) bool) bool {
+	kept := b.recalls[:0]
+	for _, r := range b.recalls {
+		if !over(r) {
+			kept = append(kept, r)
+			continue
+		}
+		if target := w.bindings[r.target]; target != nil {
+			w.awaitRecalled(target, false)
+		}
+	}
+	ended := len(kept) < len(b.recalls)
+	b.recalls = kept
+	return ended
+}
+
+// buffers reports whether workers may hold jobs behind their running one.
+func (w *workers) buffers() bool { return w.recalls.unbuffered == 0 }
+
+// stopBuffering recalls all buffered jobs. Only idle workers get jobs for a while.
+func (w *workers) stopBuffering(now time.Duration) {
+	w.recalls.unbuffered = 1
+	for b := range w.all {
+		w.recalls.unbuffered += unbufferedRounds * (1 + b.held)
+		for b.hasRecallable() {
+			w.recallBuffered(now, b)
+		}
+	}
+}
+
+// countUnbuffered counts a dispatch without buffering. Buffering begins again when the count is used up, unless the cause remains.
+func (w *workers) countUnbuffered(causeRemains bool) {
+	if w.recalls.unbuffered > 1 || !causeRemains {
+		w.recalls.unbuffered--
+	}
+}
