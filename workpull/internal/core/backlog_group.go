@@ -9,7 +9,7 @@ import (
 // Groups take turns in each line, and each has GroupConcurrency places for dispatched jobs. The jobs
 // without a group take turns as one more group, which has no limit.
 //
-// Two kinds of waiting jobs take a place too. A loaded job may still run at a worker. A suspect needs an
+// Two kinds of waiting jobs take a place too. A loaded job may still run at a worker. An isolated job needs an
 // empty process, and the group's other jobs would take each free place before it finds one.
 
 // group exists while it has waiting, delayed or dispatched jobs.

@@ -11,7 +11,7 @@ const (
 	FlushDelay = 5 * time.Millisecond
 	// RecallDelay is how long a worker must be idle, and how long the job before a buffered one must have
 	// run, until the buffered one is recalled. It keeps short jobs from being moved between workers.
-	// A worker with very short jobs gets more patience.
+	// A worker with very short jobs is given longer.
 	RecallDelay = 2 * time.Millisecond
 	// DefaultLease is how long a worker's controller may be silent before it
 	// loses its binding.

@@ -13,17 +13,15 @@ import (
 type ProducerConfig struct {
 	// Name of the producer endpoint; registrations for others are dropped.
 	Name string
-	// Actor is the address of the producer actor. Handshake messages from other senders are dropped (rules
-	// 6, 15).
+	// Actor is the address of the producer actor. Handshake messages from other senders are dropped.
 	Actor Peer
-	// RetryInterval is the tick at which RequestNext and Stored are sent
-	// again.
+	// RetryInterval is the time between two ticks. Each tick repeats an unanswered RequestNext or Stored.
 	RetryInterval time.Duration
 	// Credits is how many RequestNext may be open at once; 0 is 1.
 	Credits int
 	// StoreAhead is how many jobs are accepted beyond demand.
 	StoreAhead int
-	// Lease of a worker's controller; 0 is DefaultLease.
+	// Lease is how long a worker may be silent before it loses its binding; 0 is DefaultLease.
 	Lease time.Duration
 	// Durable is set if jobs are stored in a queue. The controller loads it first, and has it store,
 	// accept and confirm each job. Batches is set if it takes many of these in one commit, and chooses the sequences.
@@ -31,7 +29,7 @@ type ProducerConfig struct {
 	// Pages, Keeps, Remembers and Reloads are set if the queue returns payloads, keeps jobs'
 	// progress, remembers finished jobs and has a conditional load.
 	Pages, Keeps, Remembers, Reloads bool
-	// PageBytes is about how much is asked for at once; 0 is 4 MiB.
+	// PageBytes is about how many bytes of payloads are fetched at once; 0 is 4 MiB.
 	PageBytes int
 	// Window is how long the MessageID of a finished job stays known. With 0, the queue decides.
 	Window time.Duration
@@ -41,8 +39,7 @@ type ProducerConfig struct {
 	// Confirmations asks for DeliveryConfirmed.
 	Confirmations bool
 	// Packed prefers idle workers: first by the greatest weight, then those of a busy process, then the
-	// one used last. So other processes stay idle and can be removed. The default is round-robin (rule
-	// 42).
+	// one used last. So other processes stay idle and can be removed. The default is round-robin.
 	Packed bool
 	// Announces promises that a successor of this producer announces itself to the workers. False is
 	// left out when an endpoint moves, because older members refuse a field that they do not know.

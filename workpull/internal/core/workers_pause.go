@@ -19,7 +19,7 @@ const (
 	longStreak = 5
 	// probation is how many jobs a pod must confirm, after another pod has confirmed one of its
 	// failures, before its confirmations are evidence again. Pods that fail alike at random
-	// thus do not blame each other.
+	// thus are not paused because of each other.
 	probation = 3
 
 	firstPause, lastPause = 5 * time.Second, 5 * time.Minute

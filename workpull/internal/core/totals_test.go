@@ -1,0 +1,49 @@
+package core
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestEachTotalIsReportedUnderItsName(t *testing.T) {
+	var all totals
+	for c := range counters {
+		for range c + 1 {
+			all.count(c)
+		}
+	}
+	all.countWork(12, time.Second)
+	all.countDeclined()
+
+	var s Snapshot
+	all.describe(&s)
+	require.Equal(t, Snapshot{
+		Accepted: 1, Arrived: 2, ArrivedBlocked: 3, Adopted: 4, Recalled: 5, Requeued: 6, Rejected: 7, Snoozed: 8,
+		Confirmed: 9, Canceled: 10, Expired: 11, Timed: 12, Worked: time.Second, DeclinedInARow: 1,
+	}, s)
+	require.Equal(t, Totals{
+		Session: 99, Accepted: 1, Arrived: 2, ArrivedBlocked: 3, Adopted: 4, Recalled: 5, Requeued: 6, Rejected: 7,
+		Confirmed: 9, Timed: 12, Worked: time.Second,
+	}, all.report(99))
+}
+
+func TestAFinishedJobCountsAtMostOnce(t *testing.T) {
+	for name, c := range map[string]struct {
+		job     Job
+		expired bool
+		want    Snapshot
+	}{
+		"confirmed":        {want: Snapshot{Confirmed: 1}},
+		"canceled":         {job: Job{canceled: true, dropped: true}, want: Snapshot{Canceled: 1}},
+		"expired":          {job: Job{canceled: true, dropped: true}, expired: true, want: Snapshot{Expired: 1}},
+		"dead and dropped": {job: Job{dropped: true}},
+	} {
+		var all totals
+		var s Snapshot
+		all.countFinished(&c.job, c.expired)
+		all.describe(&s)
+		require.Equal(t, c.want, s, name)
+	}
+}
