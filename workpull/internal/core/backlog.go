@@ -12,9 +12,9 @@ import (
 // So a caller removes a job from its list, changes its state, and then adds it to the list for that state.
 type backlog struct {
 	waiting  lines
-	retries  lines // reached the head of waiting when only pods that had failed them were free
-	loaded   lines // came from the queue, and are held back until holdBackUntil
-	isolated line  // may have ended a process, so each goes to a process that holds no other job
+	retries  lines // jobs that were set aside, because only pods that had failed them were free
+	loaded   lines // jobs that came from the queue, and are held back until holdBackUntil
+	isolated line  // jobs that may have ended a process, and so must run alone
 	overflow overflow
 
 	scheduled timetable
@@ -45,7 +45,8 @@ func (bl *backlog) tune(groupConcurrency, storeAhead int) {
 	}
 }
 
-// follow counts the change of a job's state, before it is made. The job is in no list. LastToken is that of the latest dispatch.
+// follow updates the counts by group, age and deadline before a job changes to the state to. The job must be in no
+// list. The argument lastToken is the token of the latest dispatch.
 func (bl *backlog) follow(j *Job, to jobState, lastToken uint64, clock wallClock) {
 	bl.groups.follow(j, to, lastToken)
 	bl.admissions.follow(j, to)

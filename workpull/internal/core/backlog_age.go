@@ -6,17 +6,17 @@ import "time"
 // or redriven. Dispatch, recall and requeue do not change it. A job loses its age when it starts,
 // so an interrupted job counts from its requeue.
 //
-// A job has no room for a time. Jobs that begin to wait together form a cohort, which has the
-// time of its first job. An age is therefore too high by less than ageStep, or than a thousandth
-// of the highest age when the job began to wait.
+// A Job is kept too small to store the time at which it began to wait. Instead, jobs that begin to wait together form a
+// cohort, which stores the time of its first job. An age can therefore be too high. The error is less than ageStep or a
+// thousandth of the highest age when the job began to wait, whichever is greater.
 
 const (
 	// ageStep is the least time between two cohorts.
 	ageStep = 10 * time.Millisecond
 	// ageParts divides the highest age to give the time between two cohorts.
 	ageParts = 1000
-	// maxCohorts is where the numbers of cohorts wrap. The time between cohorts grows with the
-	// highest age, so the longest Duration has room for only 22,000 of them.
+	// maxCohorts is the modulus of the cohort numbers. It is large enough, because the time between cohorts grows with
+	// the highest age: even the longest Duration spans only 22,000 cohorts.
 	maxCohorts = 1 << 15
 )
 

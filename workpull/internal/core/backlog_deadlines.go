@@ -9,8 +9,8 @@ import (
 // until it is the first, or until the heap has doubled.
 type deadlines struct {
 	entries   []timedJob
-	tidied    int    // the length after finished jobs were last removed
-	postponed []*Job // were held back at their deadlines
+	tidied    int    // the length of the heap after finished jobs were last removed
+	postponed []*Job // jobs whose deadlines passed while they were held back
 }
 
 func (d *deadlines) Len() int { return len(d.entries) }
@@ -21,7 +21,7 @@ func (d *deadlines) Swap(i, j int) { d.entries[i], d.entries[j] = d.entries[j], 
 
 func (d *deadlines) Push(x any) { d.entries = append(d.entries, x.(timedJob)) }
 
-// Pop returns nothing, because callers read the first entry before.
+// Pop implements heap.Interface. It returns nil, because callers read the first entry before they pop it.
 func (d *deadlines) Pop() any {
 	d.entries = slices.Delete(d.entries, d.Len()-1, d.Len())
 	return nil
@@ -49,7 +49,8 @@ func (d *deadlines) resume() {
 	d.postponed = nil
 }
 
-// first returns the job whose entry is first, if that entry can go: its deadline has passed, or the job has finished.
+// first returns the job of the first entry if that entry can be removed, and nil otherwise. An entry can be removed
+// when its deadline has passed or its job has finished.
 func (d *deadlines) first(now wallTime) (j *Job, passed bool) {
 	if d.Len() == 0 {
 		return nil, false
@@ -61,8 +62,9 @@ func (d *deadlines) first(now wallTime) (j *Job, passed bool) {
 	return j, passed
 }
 
-// popDeadline removes the first entry, and reports whether its job has to be canceled now. A dead job stays, because its
-// failures are worth reading. A job that is held back is postponed, because a worker may have finished it in time.
+// popDeadline removes the first entry, and reports whether its job must be canceled now. A dead job is not canceled,
+// because its failures are worth reading. The deadline of a held-back job is postponed, because a worker may have
+// finished the job in time.
 func (bl *backlog) popDeadline() (cancel bool) {
 	d := &bl.deadlines
 	j := d.entries[0].job

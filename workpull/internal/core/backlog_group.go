@@ -9,16 +9,17 @@ import (
 // Groups take turns in each line, and each has GroupConcurrency places for dispatched jobs. The jobs
 // without a group take turns as one more group, which has no limit.
 //
-// Two kinds of waiting jobs take a place too. A loaded job may still run at a worker. An isolated job needs an
-// empty process, and the group's other jobs would take each free place before it finds one.
+// Two kinds of waiting jobs also occupy one of these places. A loaded job that is held back does, because it may still
+// run at a worker. An isolated job does, because the group's other jobs would otherwise take each free place before it
+// finds an empty process.
 
-// group exists while it has waiting, delayed or dispatched jobs.
+// group counts the jobs of one group. A named group exists only while it has waiting, delayed or dispatched jobs.
 type group struct {
 	name                         string
 	limit                        int // 0 is none
 	waiting, delayed, dispatched int
 	lists                        []*groupList
-	lastTurn                     [priorities]uint64 // the token of its last dispatch, or the latest when the group began
+	lastTurn                     [priorities]uint64 // by priority: the token of its last dispatch, or the latest token when it began
 	node                         listNode[*group]
 }
 
@@ -32,7 +33,7 @@ func (g *group) blocked() int {
 	return max(0, g.waiting-max(0, g.limit-g.dispatched))
 }
 
-// index closes the lists for whose jobs the group has no place, and opens the others.
+// index closes the group's lists whose jobs would exceed its concurrency limit, and opens its other lists.
 func (g *group) index() {
 	taken := g.dispatched
 	for _, s := range g.lists {
@@ -46,7 +47,7 @@ func (g *group) index() {
 	}
 }
 
-// GroupNames are the groups of a session. The controller is the only writer, so it reads without the lock.
+// GroupNames is the set of the groups in a session. The controller is the only writer, so it reads without the lock.
 type GroupNames struct {
 	mu     sync.Mutex
 	byName map[string]*group
@@ -69,7 +70,7 @@ type groups struct {
 }
 
 type groupSums struct {
-	blocked, full int // jobs, and the groups that have any
+	blocked, full int // the blocked jobs, and the groups that have blocked jobs
 	classes       fullgroups.Classes
 }
 
@@ -174,7 +175,8 @@ func (bl *backlog) groupList(g *group, l *line) *groupList {
 	return s
 }
 
-// takeTurn removes a job from its line for the dispatch with a token. Its group then comes last for that priority.
+// takeTurn removes a job from its line, because the job is about to be dispatched under token. The job's group then
+// moves behind the other groups of that priority.
 func (bl *backlog) takeTurn(j *Job, token uint64) {
 	from, priority := bl.listOf(j), j.priority()
 	from.remove(j)
@@ -187,7 +189,7 @@ func (bl *backlog) takeTurn(j *Job, token uint64) {
 	}
 }
 
-// hasTurnBefore reports whether the group of a job has waited longer for a dispatch than that of another.
+// hasTurnBefore reports whether the group of j has waited longer for a dispatch than the group of other.
 func (bl *backlog) hasTurnBefore(j, other *Job) bool {
 	return bl.groups.of(j).lastTurn[j.priority()] < bl.groups.of(other).lastTurn[j.priority()]
 }

@@ -6,8 +6,9 @@ import (
 	"github.com/workpull/operator/internal/admission"
 )
 
-// A limited controller tells a gate which jobs count against the limit: the waiting ones, and those with a short delay.
-// The producer actor asks that gate before it submits a job.
+// With Local.Limited, the controller tells an admission gate which jobs count against the limit of the backlog. These
+// are the waiting jobs, and the jobs with a short delay. The producer actor reserves a place at that gate before it
+// submits a job.
 
 // MaxGroups is the limit of the groups that have waiting, delayed or dispatched jobs.
 const MaxGroups = 100_000
@@ -15,10 +16,10 @@ const MaxGroups = 100_000
 // LongDelay is the longest backoff or snooze during which a job counts against the limit.
 const LongDelay = 30 * time.Second
 
-// admissions is the controller's side of its gate.
+// admissions keeps the admission gate informed of the controller's jobs and memory.
 type admissions struct {
 	gate      *admission.Gate // nil without a limit
-	state     admission.State // as the gate knows it
+	state     admission.State // the state that the gate was last told
 	uncounted int             // delayed jobs that do not count
 }
 
@@ -54,7 +55,7 @@ func (a *admissions) follow(j *Job, to jobState) {
 		if a.gate.Enter(j.ID, j.kind()) {
 			j.editRuns().overflow = true
 		}
-	case j.state == jobStored && to == jobScheduled: // the intake's clock may have shown a later time
+	case j.state == jobStored && to == jobScheduled: // the intake may have taken the job to be due, and reserved a place
 		a.gate.Release(j.ID)
 	case before != after:
 		a.gate.Count(j.kind(), sign(after))
@@ -64,7 +65,7 @@ func (a *admissions) follow(j *Job, to jobState) {
 // counted returns the number of jobs that count against the limit.
 func (bl *backlog) counted() int { return bl.length() + len(bl.delayed) - bl.admissions.uncounted }
 
-// updateGate tells the gate how much of its memory the jobs use, and whether the overflow has room.
+// updateGate tells the gate how much of their memory budget the jobs use, and whether the overflow has room.
 func (bl *backlog) updateGate(bytes, budget int) {
 	a := &bl.admissions
 	if a.gate == nil {

@@ -5,7 +5,7 @@ import (
 	"iter"
 )
 
-// line is a waiting line in which groups take turns. It has a list of jobs for each group.
+// line is a sequence of waiting jobs in which groups take turns. It has one list of jobs for each group.
 type line struct {
 	turns   linkedList[*groupList] // the lists that have jobs and are not closed, the next at the head
 	length  int                    // jobs in all lists
@@ -23,7 +23,8 @@ func (l *line) head() *Job {
 	return l.turns.head.first()
 }
 
-// upcoming yields the jobs in the order of their turns. Each group has an equal part of n, and at least one job.
+// upcoming yields about n of the next jobs, in the order in which they would be dispatched. Each group contributes an
+// equal share of n, and at least one job.
 func (l *line) upcoming(n int) iter.Seq[*Job] {
 	type cursor struct {
 		job  *Job
@@ -54,8 +55,8 @@ func (l *line) upcoming(n int) iter.Seq[*Job] {
 	}
 }
 
-// sharers is the number of groups that have their turns with this one. A group that can be full also
-// shares with those that are full now.
+// sharers returns the number of groups among which upcoming divides its jobs, including this one. For a group with a
+// concurrency limit, the groups that are at their limits now count too.
 func (s *groupList) sharers() int {
 	if s.group.limit > 0 {
 		return s.line.lists
@@ -69,12 +70,13 @@ type groupList struct {
 	line     *line
 	group    *group
 	node     listNode[*groupList]
-	counted  int  // its length, as it is in the sums of the line
+	counted  int  // its length as last added to the sums of the line
 	reserves bool // its jobs count against the limit of their group while they wait
 	closed   bool // its group is at that limit
 	inTurns  bool
 
-	// The jobs before firstInTime were short of time. They are skipped while skipping is set.
+	// firstInTime is where the search for a job that can meet its deadline continues. The jobs before it were short of
+	// time, and are skipped while skipping is set.
 	firstInTime *Job
 	skipping    bool
 }

@@ -22,9 +22,9 @@ func (l *jobList) pushBack(j *Job) {
 // maxPassed bounds the jobs that pushFront looks at.
 const maxPassed = 1024
 
-// pushFront puts a returned job at the head, but behind the older jobs there. The search
-// begins at the job that returned before it, which is usually its neighbour. So jobs keep their
-// order, unless they return more than maxPassed apart.
+// pushFront puts a requeued job at the head of the list, but behind any older jobs there. The search for its place
+// begins at the previously requeued job, which is usually its neighbour. Jobs thus keep their order, unless the two
+// places are more than maxPassed jobs apart.
 func (l *jobList) pushFront(j *Job) {
 	j.prev, j.next = nil, l.head
 	if r := l.returned; r != nil {

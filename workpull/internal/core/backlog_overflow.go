@@ -7,17 +7,19 @@ import (
 	"github.com/workpull/operator/internal/admission"
 )
 
-// A handler may submit child jobs, and wait until they are accepted. If the backlog is full of other parents, all
-// handlers would wait forever. So when children have been refused for a while, the backlog overflows: it takes them all,
-// and dispatches them before further parents. It then holds the children of the running parents, and not of all parents.
+// A handler may submit child jobs and wait until they are accepted. If the backlog is full of other parents, all
+// handlers would wait forever. So when child jobs have been refused for a while, the backlog overflows: it accepts them
+// beyond its limit, and dispatches them before further parents. The overflow thus holds only the children of the
+// running parents.
 //
-// No job says that it is a parent. The jobs that run while children are refused count as parents, and
-// so do all jobs of the same group and priority.
+// The controller cannot see whether a job is a parent. It treats the jobs that run while children are refused as
+// parents, and also all other jobs of the same group and priority.
 
 const (
-	// overflowAfter is how long children are refused until the backlog overflows.
+	// overflowAfter is how long child jobs must have been refused before the backlog overflows.
 	overflowAfter = 3 * time.Second
-	// parentMemory is how long the kinds of parents are remembered after the last child has left the overflow.
+	// parentMemory is how long the parents' groups and priorities are remembered after the last child job has left the
+	// overflow.
 	parentMemory = time.Minute
 )
 
@@ -29,14 +31,16 @@ type overflow struct {
 	used     time.Duration // the last tick at which children were refused or waited
 }
 
-// isParent reports whether a job gives its turn to the children. Parents may each have a group of their own. So if
-// the overflow keeps growing or memory is short, all jobs do, except high ones.
+// isParent reports whether a job must give its turn to the child jobs in the overflow. Each parent may have a group of
+// its own, which the controller has not seen run yet. So if the overflow is large or memory is short, every job counts
+// as a parent unless it has high priority.
 func (o *overflow) isParent(j *Job, shortOfMemory bool) bool {
 	large := o.children.length > admission.ChildRoom || shortOfMemory
 	return o.parents[j.kind()] || large && j.priority() != highLine
 }
 
-// watchChildren decides at a tick whether the backlog overflows. Running yields each running job, and for how long it has run.
+// watchChildren decides at each tick whether the backlog overflows. The argument running yields each running job and
+// how long it has run.
 func (bl *backlog) watchChildren(now time.Duration, atRateLimit, shortOfMemory bool, running iter.Seq2[*Job, time.Duration]) {
 	o, gate := &bl.overflow, bl.admissions.gate
 	starved := gate != nil && gate.Starved(now) >= overflowAfter && !atRateLimit

@@ -11,27 +11,30 @@ import (
 // is not. It keeps its place, and runs if no better job waits.
 
 const (
-	// periodRuns is the least number of runs in a period. A period also lasts at least one lifetime.
+	// periodRuns is the least number of runs in one measuring period of runTimes. A period also lasts at least one job
+	// lifetime.
 	periodRuns = 128
 	// passedPerTurn and groupsPerTurn bound the jobs and the groups that one dispatch passes over.
 	passedPerTurn, groupsPerTurn = 1024, 64
 )
 
-// overload estimates how long jobs with deadlines take. Jobs whose lifetimes have the same power of two count as
-// one kind, so that reports of an hour say nothing about calls of a second.
+// overload estimates how long jobs with deadlines take to run. It keeps one estimate for each kind of job. Here a kind
+// means the jobs whose lifetimes round to the same power of two, and not the header "kind". Reports with an hour to
+// finish thus do not distort the estimate for calls with a second.
 type overload struct {
 	kinds   [64]*runTimes
 	waiting [64]int // jobs of each kind
-	// nearDeadline is set if a job since the last tick had too little time to wait in a worker's buffer.
+	// nearDeadline is set if, since the last tick, a job was too near its deadline to wait in a worker's buffer.
 	nearDeadline bool
 }
 
-// runTimes describes the runs of one kind of job. A few long runs can take most of the time, so the longest one counts.
+// runTimes describes the recent runs of the jobs with similar lifetimes. The estimate uses the longest run, because a
+// few long runs can take most of the time.
 type runTimes struct {
-	longest, earlier time.Duration // run of this period, and of the one before
+	longest, earlier time.Duration // the longest run of this period, and of the period before
 	runs             int           // of this period
 	began, last      time.Duration // the start of this period, and the end of the latest run
-	// slots is the part of a slot in which a job would finish in half of its lifetime. It is a moving mean.
+	// slots is the moving mean of the share of a slot that one job needs to finish in half of its lifetime.
 	slots float64
 }
 
@@ -52,16 +55,17 @@ func (o *overload) completed(now, lifetime, took time.Duration) {
 	t.slots += (slots - t.slots) / 16
 }
 
-// count adds a waiting job if n is 1, and removes it if n is -1. A job's kind changes if the clock is set.
+// count adds a waiting job if n is 1, and removes it if n is -1. The count stops at 0, because a job's lifetime can
+// change when the wall clock is adjusted.
 func (o *overload) count(lifetime time.Duration, n int) {
 	waiting := &o.waiting[bits.Len64(uint64(lifetime))]
 	*waiting = max(0, *waiting+n)
 }
 
-// forgetWaiting corrects the counts when no job waits. They can be wrong after the clock was set.
+// forgetWaiting resets the counts when no job waits. They can be wrong after the wall clock was adjusted.
 func (o *overload) forgetWaiting() { clear(o.waiting[:]) }
 
-// slots returns the DeadlineSlots of a Snapshot. A kind of job counts once one of them has run.
+// slots returns Snapshot.DeadlineSlots. Waiting jobs count only once a job with a similar lifetime has run.
 func (o *overload) slots() int {
 	sum := 0.0
 	for kind, t := range o.kinds {
@@ -72,18 +76,21 @@ func (o *overload) slots() int {
 	return int(math.Ceil(sum))
 }
 
-// cutOff records a run that its deadline has ended. It is taken to have needed twice as long. No order of dispatch
-// could have saved a run that had most of its lifetime, so that one does not count.
+// cutOff records a run that was stopped at its job's deadline. The job is assumed to have needed twice as long, but the
+// doubling stops at half of its lifetime. A run that had three quarters of the lifetime is ignored, because no order of
+// dispatch could have saved it.
 func (o *overload) cutOff(now, lifetime, took time.Duration) {
 	if took < lifetime-lifetime/4 {
 		o.completed(now, lifetime, max(took, min(2*took, lifetime/2)))
 	}
 }
 
-// stale reports whether the runs are too old. A wrong estimate could otherwise keep the jobs from running that would correct it.
+// stale reports whether the latest run ended more than two lifetimes ago. An estimate must expire, because a wrong one
+// could hold back the very jobs whose runs would correct it.
 func (t *runTimes) stale(now, lifetime time.Duration) bool { return (now-t.last)/2 > lifetime }
 
-// need returns the time that a job should have left at its dispatch, or 0 if that is unknown. A new job always has enough.
+// need returns how much time a job should have left at its dispatch, or 0 if there is no estimate. The result is less
+// than the lifetime, so a new job always has enough time.
 func (o *overload) need(now, lifetime time.Duration) time.Duration {
 	t := o.kinds[bits.Len64(uint64(lifetime))]
 	if t == nil || t.stale(now, lifetime) {
@@ -98,8 +105,8 @@ func (bl *backlog) shortOfTime(now time.Duration, clock wallClock, j *Job) bool 
 	return j.deadline() != 0 && clock.timeLeft(now, j) < bl.overload.need(now, clock.lifetime(j))
 }
 
-// passOver gives the turn of a line to a job that has time to finish, if there is one. A group gives
-// its turn only to another job with a deadline, so a wrong estimate cannot starve it.
+// passOver gives the turn in a line to a job that has time to finish, if there is one. A group loses its turn only to
+// another job with a deadline, so a wrong estimate cannot starve the group.
 func (bl *backlog) passOver(now time.Duration, clock wallClock, l *line) {
 	var short []*groupList
 	s := l.turns.head
@@ -123,7 +130,9 @@ func (bl *backlog) passOver(now time.Duration, clock wallClock, l *line) {
 	}
 }
 
-// findInTime makes a group's first job one that has time to finish, or else its newest. It reports which.
+// findInTime skips the jobs at the front of a group's list that are short of time, and reports whether it found a job
+// with enough time. If not, the list offers the job at which the search stopped. That is the newest job, unless the
+// search reached passedPerTurn.
 func (bl *backlog) findInTime(now time.Duration, clock wallClock, s *groupList) bool {
 	if s.skipping = false; !bl.shortOfTime(now, clock, s.first()) {
 		return true

@@ -2,8 +2,9 @@ package core
 
 import "time"
 
-// Each priority has its own line, and its own list of retries. Jobs come from the highest priority that has
-// any, but one dispatch in ten goes to the lower ones. Of those, again one in ten goes to the lowest.
+// Each priority has its own line of waiting jobs and its own line of retries. The next job comes from the highest
+// priority that has any, but one dispatch in ten goes to the lower priorities. One in ten of those dispatches goes to
+// the lowest priority.
 //
 // A worker runs its buffered jobs in order, so a buffered job would start before a later one of a higher
 // priority. Therefore workers buffer nothing while unstarted jobs differ in priority. The same holds while
@@ -19,7 +20,7 @@ const (
 // noLine stands for no priority.
 const noLine = -1
 
-// lowerTurn is after how many jobs of a higher line the lower lines have a turn.
+// lowerTurn is how many jobs of a higher priority are dispatched before a lower priority gets one turn.
 const lowerTurn = 9
 
 // lines are the waiting jobs, by priority.
@@ -32,12 +33,13 @@ func (l *lines) open() int { return l[highLine].open + l[normalLine].open + l[lo
 
 // priorityTurns counts the dispatches by which a lower priority earns its turn.
 type priorityTurns struct {
-	higher int // since a lower line had a turn
-	normal int // such turns since the low line had one
+	higher int // dispatches since a lower priority last had a turn
+	normal int // turns of a lower priority since the low priority last had one
 }
 
-// duePriorities returns the priority whose turn it is, or noLine if no job can start. If several
-// priorities have such jobs, it also returns the lower one that is earning its turn. Otherwise that is noLine.
+// duePriorities returns as due the priority whose turn it is, or noLine if no job can start. If several priorities have
+// jobs that can start, lower is the one that gets the next turn reserved for lower priorities. Otherwise lower is
+// noLine.
 func (bl *backlog) duePriorities() (due, lower int) {
 	if n := &bl.ages.byPriority; n[highLine]+n[lowLine] == 0 { // the usual case, kept fast
 		bl.turns = priorityTurns{}
@@ -56,7 +58,7 @@ func (bl *backlog) duePriorities() (due, lower int) {
 	switch {
 	case due == noLine:
 	case lower == noLine:
-		if bl.groups.blocked == 0 { // else a full group may have lower jobs
+		if bl.groups.blocked == 0 { // otherwise a full group may still have jobs of a lower priority
 			bl.turns.higher = 0
 		}
 	case bl.turns.higher >= lowerTurn:
@@ -65,7 +67,7 @@ func (bl *backlog) duePriorities() (due, lower int) {
 	return due, lower
 }
 
-// countTurn counts a dispatch of a priority, while a lower one was earning its turn.
+// countTurn counts a dispatch from priority while jobs of the priority lower were waiting for their turn.
 func (bl *backlog) countTurn(priority, lower int) {
 	n := &bl.turns
 	if priority != lower {
@@ -77,7 +79,7 @@ func (bl *backlog) countTurn(priority, lower int) {
 	}
 }
 
-// restoreTurns undoes the count of a job that could not be dispatched, so that it keeps its turn.
+// restoreTurns undoes countTurn for a job that could not be dispatched, so that its priority keeps the turn.
 func (bl *backlog) restoreTurns(before priorityTurns) { bl.turns = before }
 
 // candidates returns the first retry that was set aside and the first other job of a priority. Either may be nil.

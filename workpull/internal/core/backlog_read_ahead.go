@@ -2,16 +2,16 @@ package core
 
 import "cmp"
 
-// Only dispatch causes fetches, so a producer at rest makes none. After some dispatches from a line, the
-// controller looks at the line's next jobs, and fetches a page of the payloads that they lack.
+// Only dispatches cause payloads to be fetched, so an idle producer fetches nothing. After some dispatches from a line,
+// the controller looks ahead at the line's next jobs. It fetches one page of the payloads that they lack.
 
-// firstPage and maxPage are how many payloads of a line are asked for at first, and at most.
+// firstPage is the number of payloads in a line's first fetch, and maxPage is the most in any fetch.
 const firstPage, maxPage = 16, 1024
 
 // readAhead is what the controller knows of the next payloads of a line.
 type readAhead struct {
-	page      int // how many payloads make a page, by the last fetch; 0 before the first
-	untilLook int // dispatches until the next look, which is due below 0
+	page      int // payloads in a page, estimated from the last fetch; 0 before the first fetch
+	untilLook int // dispatches until the next look-ahead, which is due when this is negative
 }
 
 func (r *readAhead) pageLength() int { return cmp.Or(r.page, firstPage) }

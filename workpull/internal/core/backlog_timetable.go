@@ -25,7 +25,8 @@ func dueBefore(a, b *Job) bool {
 // heavier reports whether a belongs nearer to the root than b.
 func heavier(a, b *Job) bool { return scramble(a.StoreSequence) > scramble(b.StoreSequence) }
 
-// link returns the pointer that leads to a job, or that will.
+// link returns the pointer in the tree that points to j. If j is not in the tree, it returns the pointer at which j
+// belongs.
 func (t *timetable) link(j *Job) **Job {
 	link := &t.root
 	for *link != nil && heavier(*link, j) {
@@ -48,7 +49,8 @@ func (t *timetable) add(j *Job) {
 	}
 }
 
-// addAll sorts the jobs first. Each then takes nearly the path of the last, which is in the processor's cache.
+// addAll adds many jobs. It sorts them first, so that each insertion follows nearly the same path as the one before,
+// which is still in the processor's cache.
 func (t *timetable) addAll(jobs []timedJob) {
 	slices.SortFunc(jobs, func(a, b timedJob) int { return cmp.Compare(a.at, b.at) })
 	for _, e := range jobs {

@@ -2,13 +2,13 @@ package core
 
 import "time"
 
-// Clients give run-at times and deadlines as wall times. So these follow the wall clock when it is set,
-// or when the machine has slept. Leases and backoffs do not.
+// Clients give run-at times and deadlines as wall times. These times therefore follow the wall clock when someone
+// adjusts it, or when the machine has slept. Leases and backoffs use the controller's monotonic time instead.
 
-// wallTime counts nanoseconds since 1970. 0 is no time.
+// wallTime counts nanoseconds since 1970. The value 0 means that no time is set.
 type wallTime int64
 
-// wallTimeOf returns 0 for the zero time. Any other time before 1970 becomes the first one after it.
+// wallTimeOf converts t. It returns 0 for the zero time, and 1 for any other time up to the start of 1970.
 func wallTimeOf(t time.Time) wallTime {
 	if t.IsZero() {
 		return 0
@@ -43,8 +43,8 @@ func (c wallClock) hasExpired(now time.Duration, j *Job) bool {
 	return j.canceled && c.pastDeadline(now, j) && !j.readRuns().canceledDead
 }
 
-// lifetime returns the time from a job's arrival to its deadline, or 0 if it has none. A loaded
-// job counts from the start of the process.
+// lifetime returns the time from a job's arrival to its deadline, or 0 if it has no deadline. A job arrives when it is
+// stored, or at its run-at time if that is later. A loaded job counts as stored at the controller's time 0.
 func (c wallClock) lifetime(j *Job) time.Duration {
 	if j.deadline() == 0 {
 		return 0

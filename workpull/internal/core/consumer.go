@@ -18,11 +18,11 @@ type ConsumerConfig struct {
 	Window int
 	// ResendInterval is the time between two ticks. It is also the least time between two requests for missing jobs.
 	ResendInterval time.Duration
-	// Weight orders workers for packed dispatch; the greatest comes first. Zero is left out when an
-	// endpoint moves, because members of the first release refuse a field that they do not know.
+	// Weight orders workers for packed dispatch; the greatest comes first. Zero is omitted from the JSON when an
+	// endpoint moves to another member, because members of the first release refuse unknown fields.
 	Weight uint32 `json:",omitempty"`
-	// FirstNonce is the number after which the registrations of this incarnation count. It should be random, so
-	// that an answer to an earlier incarnation at the same address is not mistaken for one to this.
+	// FirstNonce is the number after which the nonces of the registrations begin. It should be random, so that an
+	// answer to an earlier incarnation at the same address is not mistaken for an answer to this one.
 	FirstNonce uint64
 }
 
@@ -45,11 +45,11 @@ type Consumer struct {
 
 	announces bool // the producer's successors announce themselves
 
-	heard, sent              bool // a message, since the last tick
+	heard, sent              bool // a message was received, or was sent, since the last tick
 	silent                   int  // ticks in a row without a message from the producer
 	waitedTicks, answerTicks int  // ticks since the latest registration, and how many it may stay unanswered
-	overdue                  bool // it was unanswered during a whole silent tick
-	heartbeats               uint // registrations after silence
+	overdue                  bool // the registration stayed unanswered for a whole tick without any message
+	heartbeats               uint // the number of registrations sent after a silent tick
 
 	control           uint64 // number of the last control message
 	confirmed         uint64 // every sequence up to here is done
@@ -65,7 +65,7 @@ type Consumer struct {
 	skips             map[uint64]struct{} // sequences above confirmed that have no job
 	exceptions        []exception
 	results           unacknowledged
-	flushing          bool // Flush is on its way
+	flushing          bool // SetFlush was emitted, and Flush has not been called yet
 	gapAskedAt        time.Duration
 	gapAsked          bool
 
@@ -90,7 +90,7 @@ type running struct {
 	stale            bool          // its binding has ended, so its outcome is a late one
 	queueReplaced    bool          // the queue that it came from was replaced by a new one
 	canceled         bool          // the worker actor was told to stop it
-	announced        uint64        // number of the unacknowledged control message that announces its start; the worker actor does not have it yet
+	announced        uint64        // number of the unacknowledged message that announces its start; the job waits for that
 }
 
 type exception struct {
@@ -140,7 +140,7 @@ func (c *Consumer) expected() uint64 {
 // holds reports whether the worker runs a job of the present binding.
 func (c *Consumer) holds() bool { return c.running != nil && !c.running.stale }
 
-// Batch receives jobs of the binding. They must not be changed any more.
+// Batch handles jobs that the producer has dispatched on the binding. The caller must not change them afterwards.
 func (c *Consumer) Batch(now time.Duration, from Peer, session, binding uint64, jobs []*Delivery) {
 	if !c.current(from, session, binding) {
 		return
@@ -201,8 +201,9 @@ func (c *Consumer) unbuffer(sequence uint64) *Delivery {
 	return d
 }
 
-// deliver starts the next job if the worker is idle and has that job. No job starts while a registration is
-// unanswered. The registration names the running job, so the producer might give a later one to another worker.
+// deliver starts the next job if the worker is idle and that job has arrived. No job starts while a registration is
+// unanswered. The producer learns from the registration which job is running, and might dispatch a job that started
+// later to another worker.
 func (c *Consumer) deliver(now time.Duration) {
 	if c.running != nil || c.buffered == 0 || !c.answered || !c.leased(now) || c.results.full() {
 		return
@@ -241,7 +242,7 @@ func (c *Consumer) skip(sequence uint64) {
 	}
 }
 
-// advance confirms the sequences up to one, and the skipped ones that follow it.
+// advance confirms the sequences up to and including to, and any skipped sequences that directly follow.
 func (c *Consumer) advance(to uint64) {
 	c.confirmed = to
 	for len(c.skips) > 0 {
@@ -272,7 +273,7 @@ func (c *Consumer) returnJob(now time.Duration, sequence uint64) {
 		c.exceptions = append(c.exceptions, exception{Exception: Exception{Sequence: sequence, Kind: Recalled}})
 		c.skip(sequence)
 		c.deliver(now) // the one recalled may be all that the next one waited for
-		// No job may be left whose outcome would renew the demand.
+		// If no requested sequence is left, no later outcome would send a request. So ask for more jobs now.
 		if c.confirmed == c.requested {
 			c.request(now, false)
 			return

@@ -2,7 +2,8 @@ package core
 
 import "time"
 
-// request asks for a whole window of jobs beyond the confirmed ones. With viaTimeout, it also asks for the missing ones again.
+// request asks for a whole window of jobs beyond the confirmed ones. If viaTimeout is true, it also asks the producer
+// to send the missing jobs again.
 func (c *Consumer) request(now time.Duration, viaTimeout bool) {
 	kind := max(postponedRequest, c.results.postponed)
 	if viaTimeout {
@@ -23,8 +24,8 @@ func (c *Consumer) request(now time.Duration, viaTimeout bool) {
 	c.send(m)
 }
 
-// ack confirms the finished jobs. A draining worker sends a Drain instead, so that the acknowledgement of a later message
-// cannot stand for a Drain that was lost.
+// ack confirms the finished jobs. A draining worker sends a Drain instead of an Ack. Otherwise the producer's
+// acknowledgement of the Ack could be taken to cover an earlier Drain that was lost.
 func (c *Consumer) ack() {
 	switch {
 	case c.draining:
@@ -146,7 +147,8 @@ func (c *Consumer) ControlAck(now time.Duration, from Peer, session, binding, co
 	}
 }
 
-// reportIdle tells the producer at once that the job of an earlier binding has ended, because it sends no jobs until then.
+// reportIdle tells the producer at once that the job of an earlier binding has ended. The producer dispatches no jobs
+// to this worker until it knows that.
 func (c *Consumer) reportIdle() {
 	if c.session != 0 {
 		c.ack()
@@ -187,8 +189,8 @@ func (c *Consumer) Flush(time.Duration) {
 	}
 }
 
-// Drain takes no more jobs, and returns the buffered ones at once. The running job continues. The effect Drained
-// follows when no job is left, and the producer has acknowledged the last outcome.
+// Drain stops the worker from taking jobs, and returns the buffered ones at once. The running job continues. The effect
+// Drained follows when no job is left and the producer has acknowledged the last outcome.
 func (c *Consumer) Drain(time.Duration) {
 	if c.draining {
 		return
@@ -212,7 +214,8 @@ func (c *Consumer) Resume(now time.Duration, incarnation string) {
 	c.renew(now)
 }
 
-// afterDrainStep sends a Drain at the start of a drain and with each outcome, or ends the drain of a worker without a binding.
+// afterDrainStep runs at the start of a drain and after each outcome during it. A worker with a binding sends a Drain
+// message. A worker without a binding completes its drain if it runs no job.
 func (c *Consumer) afterDrainStep() {
 	if c.session != 0 {
 		c.sendDrain()

@@ -6,30 +6,31 @@ import (
 	"time"
 )
 
-// A worker repeats its last outcomes to a new controller. They may have been on their way when the last one
-// ended, or not yet in the queue.
+// A worker repeats its latest outcomes to a new producer controller. The previous controller may have ended before it
+// received them, or before the queue stored them.
 const (
 	// minOutcomes is how many outcomes a worker remembers at least.
 	minOutcomes = 256
-	// CommitTime is how long a controller may take to store an outcome that it has
-	// received, unless it says that its queue is stalled. Older ones are not repeated.
+	// CommitTime is how long a producer controller may take to store an outcome that it has received. Grant.Stalled
+	// extends this time. A worker assumes that older outcomes are stored, and does not repeat them.
 	CommitTime = 30 * time.Second
-	// maxRepeatable bounds the results of a worker's outcomes beside the latest, in bytes. It is above
-	// maxUnacknowledged, so that only acknowledged results are forgotten.
+	// maxRepeatable bounds the total bytes of the results in a worker's remembered outcomes, not counting the latest.
+	// It is above maxUnacknowledged, so that only acknowledged results are forgotten.
 	maxRepeatable = 1 << 20
-	// maxReasons bounds the long reasons of a worker's outcomes beside the latest, in bytes. Older ones are shortened.
+	// maxReasons bounds the total bytes of the long failure reasons in a worker's remembered outcomes, not counting the
+	// latest. Beyond it, the oldest reasons are shortened.
 	maxReasons = 64 << 10
 )
 
 // outcome is an Outcome that a worker remembers.
 type outcome struct {
 	Outcome
-	at   time.Duration // when it ended, or was told to a new controller
-	void bool          // it counts only in its binding
+	at   time.Duration // when the attempt ended, or when the outcome was last repeated
+	void bool          // the outcome counts only within its own binding, and is never sent late
 }
 
-// outcome returns what became of the job. A rejection is void if the job was canceled, or got no
-// answer. Only the job's binding shows whether such an attempt is charged.
+// outcome returns the outcome of the running job. A rejection is void if the job was canceled or got no answer. The
+// producer needs the job's binding to decide whether such an attempt is charged.
 func (r *running) outcome(now time.Duration, declined *Exception, result *Result) outcome {
 	return outcome{
 		Outcome: Outcome{HeldAttempt: r.delivery.Held(), Session: r.session, Declined: declined, Result: result, Ended: now},
@@ -46,12 +47,12 @@ func (o *outcome) longReason() int {
 	return len(o.Declined.Reason)
 }
 
-// Outcomes returns how many outcomes a worker with a window remembers. Without a producer, it finishes at most
-// a window of jobs. The outcomes of another window may have been on their way.
+// Outcomes returns how many outcomes a worker with the given window remembers. That is two windows, and at least
+// minOutcomes. A worker finishes at most one window of jobs after it has lost its producer. The outcomes of another
+// window may have been on their way at that moment.
 func Outcomes(window int) int { return max(minOutcomes, 2*window) }
 
-// outcomes are the last ones of a worker. Once there are as many as it remembers, each new
-// one takes the place of the oldest.
+// outcomes is a ring buffer of a worker's latest outcomes. Once it is full, each new outcome replaces the oldest.
 type outcomes struct {
 	most   int
 	list   []outcome
@@ -118,22 +119,22 @@ func (o *outcomes) trim(storedBefore time.Duration) {
 // identifiable reports whether another session can tell the job from a later one with its MessageID.
 func (o *outcome) identifiable() bool { return o.Epoch != 0 && o.StoreSequence != 0 }
 
-// Unheard reports whether a job has ended since the producer was last heard. The next
-// controller dispatches it again, unless it learns the outcome from this worker.
+// Unheard reports whether a job has ended since the worker last heard from the producer. The next producer controller
+// dispatches that job again, unless it learns the outcome from this worker.
 func (c *Consumer) Unheard() bool {
 	return slices.ContainsFunc(c.outcomes.list, func(o outcome) bool {
 		return !o.void && o.identifiable() && o.at > c.heardAt
 	})
 }
 
-// storedBefore returns the time before which the worker takes its outcomes for stored.
+// storedBefore returns a time such that the worker assumes all earlier outcomes to be stored.
 func (c *Consumer) storedBefore() time.Duration { return c.heardAt - c.stalled - CommitTime }
 
 // repeatOutcomes tells the controller of a new binding the outcomes that may not be stored, the oldest first.
 // The adopted attempt is left out, because the new binding has a sequence for it.
 //
-// Another session is told only of attempts that carry epoch and store sequence. Without
-// them the outcome could be taken for that of a job that was submitted again under the same MessageID.
+// A different session is told only of attempts that have an epoch and a store sequence. Without these, an outcome could
+// be applied to a later job that was submitted under the same MessageID.
 func (c *Consumer) repeatOutcomes(now time.Duration, adopted *HeldAttempt) {
 	for i := range c.outcomes.list {
 		o := &c.outcomes.list[(c.outcomes.oldest+i)%len(c.outcomes.list)]
@@ -155,9 +156,9 @@ func (c *Consumer) sendLate(o *outcome) {
 	}
 }
 
-// forgetReplacedQueue forgets the attempts that came from a queue which was replaced by a new one. The epochs of a
-// queue only rise, so another session with the same or a lower epoch has another queue. That
-// may hold other jobs under the same MessageIDs and store sequences.
+// forgetReplacedQueue keeps the attempts from a replaced queue from being reported to the new queue's producer. The
+// epochs of one queue only rise, so a different session with the same or a lower epoch must have a different queue.
+// That queue may hold other jobs under the same MessageIDs and store sequences.
 func (c *Consumer) forgetReplacedQueue(epoch uint64) {
 	if epoch == 0 {
 		return

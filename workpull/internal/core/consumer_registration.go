@@ -2,23 +2,24 @@ package core
 
 import "time"
 
-// A worker's heartbeat is a registration. It goes to the controller that the worker knows, so
-// it needs no look-up. The worker looks for its producer when a registration gets no answer, or
-// when the caller has news. A producer that was replaced can still answer. So a quiet
-// worker also looks now and then, unless its producer's successors announce themselves.
+// A worker sends registrations as its heartbeat. They go to the producer controller that the worker already knows, so
+// they need no look-up. The worker looks up its producer when a registration gets no answer, or when the caller calls
+// Look. A producer that was replaced can still answer heartbeats. A quiet worker therefore also looks it up now and
+// then, unless the producer's successors announce themselves.
 //
 // The producer counts the lease from the arrival of a message. The worker counts it from when it
 // sent the last registration that was answered, which is no later. It starts no job after that
 // lease, because the producer may have requeued the job.
 
-// silentTicks is after how many ticks without a message from the producer a worker no longer counts as registered.
+// silentTicks is the number of ticks without a message from the producer after which a worker no longer counts as
+// registered.
 const silentTicks = 3
 
 // heartbeatsPerLease is how many heartbeats a lease spans. A quiet worker registers at every second tick.
 const heartbeatsPerLease = 3
 
-// maxAnswerTicks bounds the ticks for which a registration stays open. Only the latest one counts,
-// so a worker that registered at each tick would never hear a slow producer.
+// maxAnswerTicks bounds how many ticks a worker waits for an answer before it registers again. Only the answer to the
+// latest registration counts, so a worker that registered at every tick would never hear a slow producer.
 const maxAnswerTicks = 4
 
 // heartbeatsPerLook is how many heartbeats a quiet worker sends for each routine look-up.
@@ -32,14 +33,15 @@ func (c *Consumer) Interval() time.Duration {
 	return min(c.cfg.ResendInterval, max(time.Millisecond, c.lease/(2*heartbeatsPerLease)))
 }
 
-// leased reports whether the lease cannot have ended.
+// leased reports whether the worker's lease is certainly still valid.
 func (c *Consumer) leased(now time.Duration) bool { return now-c.renewedAt < c.lease }
 
 // Lost reports whether the worker has no binding, or has waited a whole tick for an answer.
 func (c *Consumer) Lost() bool { return c.session == 0 || c.overdue }
 
-// Tick sends at most one message. It registers after silence, after a third of the lease, or behind a large result.
-// Otherwise it repeats what was not acknowledged, asks for missing jobs, or sends a sign of life.
+// Tick sends at most one message. The worker registers if it has not heard from the producer since the last tick, or if
+// a third of its lease has passed. It also registers to learn whether a large result has arrived. Otherwise it repeats
+// what was not acknowledged, asks for missing jobs, or sends a sign of life.
 func (c *Consumer) Tick(now time.Duration) {
 	heard, spoke := c.heard, c.sent
 	c.heard, c.sent = false, false
@@ -70,14 +72,15 @@ func (c *Consumer) Tick(now time.Duration) {
 	}
 }
 
-// repeatRegistration registers again if the last registration has waited for its number of ticks, which doubles each time.
-// Until then, a control message keeps the lease.
+// repeatRegistration registers again if the last registration has been unanswered for answerTicks ticks. That wait
+// doubles each time, up to maxAnswerTicks. During the wait, a control message at each tick keeps the lease alive at the
+// producer.
 func (c *Consumer) repeatRegistration(now time.Duration, heard bool) {
 	switch c.waitedTicks++; {
 	case c.waitedTicks >= c.answerTicks:
 		c.answerTicks = min(2*c.waitedTicks, maxAnswerTicks)
 		c.renew(now)
-	case c.results.inTransit(): // an Ack that confirms nothing needs no result, and gets no ControlAck
+	case c.results.inTransit(): // an empty Ack need not repeat the results, and gets no ControlAck
 		c.out.add(Effect{Kind: SendControl, Peer: c.producer, Message: c.emptyMessage(Ack)})
 	case c.session != 0:
 		c.ack()
@@ -87,7 +90,7 @@ func (c *Consumer) repeatRegistration(now time.Duration, heard bool) {
 	}
 }
 
-// Look looks for the producer, unless a look-up is under way.
+// Look asks the caller to look up the producer's address, unless a look-up is under way.
 func (c *Consumer) Look() {
 	if !c.resolving {
 		c.resolving = true
@@ -95,8 +98,8 @@ func (c *Consumer) Look() {
 	}
 }
 
-// SendFailed reports that a message may not have reached the producer. The worker looks for it at
-// once. After a second silent tick, only the ticks do.
+// SendFailed reports that a message may not have reached the producer. The worker looks the producer up at once. If the
+// producer has been silent for two ticks or more, the look-up is left to the next tick.
 func (c *Consumer) SendFailed() {
 	if c.silent <= 1 {
 		c.Look()
@@ -133,7 +136,7 @@ func (c *Consumer) renew(now time.Duration) {
 // RegisterAck is the producer's answer. It counts only from the resolved address, and only for the latest
 // registration. A new session or binding begins without jobs. The same binding continues where it was.
 func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding uint64, g Grant) {
-	if g.Nonce < c.nonce && c.current(from, session, binding) { // the later one may wait behind a large send
+	if g.Nonce < c.nonce && c.current(from, session, binding) { // the answer to the latest one may wait behind a large send
 		c.hear(now)
 	}
 	if from != c.producer || g.Nonce != c.nonce || session == 0 || binding == 0 || c.fromReplacedProducer(now, g.Epoch) {
@@ -158,7 +161,7 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 	}
 	c.answered, c.renewedAt, c.overdue, c.announces = true, c.nonceAt, false, g.Announces
 	c.answerTicks = min(c.waitedTicks+1, maxAnswerTicks) // the next answer may take as long
-	if g.Epoch > 0 {                                     // else the producer has no queue, or has not loaded it yet
+	if g.Epoch > 0 {                                     // 0 means that the producer has no queue, or has not loaded it yet
 		c.epoch = g.Epoch
 	}
 	c.hear(now)
@@ -193,13 +196,15 @@ func (c *Consumer) forgetBinding() {
 // hear notes a sign of life of the producer.
 func (c *Consumer) hear(now time.Duration) { c.heard, c.silent, c.heardAt = true, 0, now }
 
-// fromReplacedProducer reports whether an answer has a lower epoch than a producer that was heard within the last lease.
-// Its sender does not know yet that it was replaced. After a lease, a lower epoch means that the queue is a new one.
+// fromReplacedProducer reports whether an answer comes from a producer that has been replaced and does not know it yet.
+// Such an answer has a lower epoch than a producer that the worker has heard within the last lease. After a lease of
+// silence, a lower epoch means instead that the queue is a new one.
 func (c *Consumer) fromReplacedProducer(now time.Duration, epoch uint64) bool {
 	return epoch > 0 && epoch < c.epoch && now-c.heardAt < max(c.lease, time.Millisecond)
 }
 
-// held returns the running attempt for a registration, or nil. An attempt without a queue cannot be told from others after a restart.
+// held returns the running attempt to name in a registration, or nil. It returns nil for a job that came from no
+// durable queue, because a restarted producer could not identify that attempt.
 func (c *Consumer) held() *HeldAttempt {
 	r := c.running
 	if r == nil || r.announced != 0 || r.queueReplaced || r.delivery.Epoch == 0 {
@@ -209,7 +214,9 @@ func (c *Consumer) held() *HeldAttempt {
 	return &h
 }
 
-// continueAdopted makes an attempt the first sequence of the new binding. The attempt still runs, has an outcome by now, or is returned.
+// continueAdopted makes an adopted attempt the first sequence of the new binding. If the attempt still runs, it
+// continues under that sequence. If it has ended, its outcome is reported under that sequence. If the worker no longer
+// remembers the attempt, it returns the job as recalled.
 func (c *Consumer) continueAdopted(h *HeldAttempt) {
 	sequence := c.confirmed + 1
 	c.highest = sequence

@@ -5,27 +5,28 @@ import (
 	"slices"
 )
 
-// Bounds of the results that a worker repeats, in bytes.
+// These constants bound the results that a worker repeats until the producer acknowledges them, in bytes.
 const (
-	// maxUnacknowledged is how much a worker may have to repeat before it starts no more jobs. So a control
-	// message has at most this much and one more result.
+	// maxUnacknowledged is the size of the unacknowledged results above which a worker starts no more jobs. A control
+	// message thus carries at most this many bytes, plus one more result.
 	maxUnacknowledged = 64 << 10
-	// maxRepeated is how much a worker repeats while it may still be on its way.
+	// maxRepeated is the size up to which a worker repeats results even though they may still be on their way.
 	maxRepeated = 1 << 10
 )
 
-// unacknowledged are the results that a worker repeats, in ascending order.
+// unacknowledged has the results that the producer has not acknowledged, in ascending order of their sequences.
 type unacknowledged struct {
 	list      []sentResult
 	bytes     int
 	sentBytes int    // of those that were sent
 	nonce     uint64 // of the last message that carried them
-	lost      bool   // the answer to a later registration has come, and no acknowledgement
+	lost      bool   // a later registration was answered, so any result that is still here was lost
 
 	postponed postponed
 }
 
-// postponed is the message that a worker has to send when its results are no longer in transit. Each includes those before it.
+// postponed is the kind of message that a worker must send once its results are no longer in transit. Each kind also
+// does the work of the lower ones.
 type postponed uint8
 
 const (
@@ -48,11 +49,13 @@ func (u *unacknowledged) add(sequence uint64, r *Result) {
 
 func (u *unacknowledged) full() bool { return u.bytes > maxUnacknowledged }
 
-// inTransit reports whether large results may be on their way. Each control message would repeat them, and
-// slow a slow network further. So the worker only registers, and the answer shows whether they have arrived.
+// inTransit reports whether large results may still be on their way. Each control message would repeat them, which
+// would burden a slow network further. So the worker sends registrations instead, and the answer shows whether the
+// results have arrived.
 func (u *unacknowledged) inTransit() bool { return u.sentBytes > maxRepeated && !u.lost }
 
-// postpones reports whether a message has to wait, and notes it then.
+// postpones reports whether a message must wait because results are in transit. If so, it records that the message is
+// owed.
 func (u *unacknowledged) postpones(m postponed) bool {
 	if u.inTransit() {
 		u.postponed = max(u.postponed, m)
@@ -60,7 +63,8 @@ func (u *unacknowledged) postpones(m postponed) bool {
 	return u.inTransit()
 }
 
-// registered takes the answer to a registration. A producer that is older than results acknowledges them only so.
+// registered releases the results whose sequences the answer to a registration confirms. A producer of an earlier
+// release that does not support results acknowledges them only in this way.
 func (u *unacknowledged) registered(g Grant) {
 	u.release(0, g.Confirmed)
 	u.lost = g.Nonce > u.nonce

@@ -28,8 +28,9 @@ const timeoutReason = "timed out after "
 
 func (x *Exception) timedOut() bool { return strings.HasPrefix(x.Reason, timeoutReason) }
 
-// explainTimeout makes the time-out the reason of a rejection that comes after the deadline. Any other
-// answer was the handler's choice, and stays. A reason that begins with "timed out; " keeps its remark.
+// explainTimeout replaces the reason of a rejection with "timed out after …" if the attempt has exceeded its time-out.
+// Any other outcome was the handler's choice, and is unchanged. If the reason begins with "timed out; ", the text after
+// that prefix is kept.
 func (r *running) explainTimeout(now time.Duration, x *Exception) {
 	if x != nil && x.Kind == Rejected && r.timedOut(now) {
 		remark, remarked := strings.CutPrefix(x.Reason, "timed out; ")

@@ -19,4 +19,34 @@
 //
 // Any code may read a part, but only the part's own files assign to its fields. No part refers to the Producer.
 // A test checks both rules. The parts share one package, because jobs and bindings point to each other.
+//
+// # Terms
+//
+// The comments use the words of docs/glossary.md, and these:
+//
+//   - The producer actor is the application's actor that submits jobs to the [Producer].
+//   - The worker actor is the application's actor that runs the jobs of one [Consumer], one at a time. In this package,
+//     a worker is one Consumer with its actor, and so is a single slot.
+//   - A session is one run of the producer controller, from a start or restart to the next. It has a random id.
+//   - An epoch numbers the loads of a durable queue. Each load gets a higher epoch, which fences earlier writers.
+//   - A binding is the producer's record of one registered worker. It ends with the session at the latest.
+//   - A sequence numbers the dispatches on one binding, from 1. A worker confirms its jobs by sequence.
+//   - A store sequence numbers the jobs in the order in which they were stored. A job keeps it for life.
+//   - A credit allows the producer actor to submit one job. The effect RequestNext grants it.
+//   - A token is one of two unrelated numbers, which both count from 1 in each session. A handshake's token identifies
+//     a credit. A job's token identifies a dispatch, and orders it among the dispatches to all workers.
+//   - Demand is the sequences that a worker has asked for. Free demand is the part that may still be dispatched.
+//   - Store-ahead is how many jobs the producer accepts beyond the free demand. With Local.Limited, it is the limit of
+//     the backlog instead.
+//   - To charge a job is to count a failed run as one of its attempts.
+//   - A turn is the handling of one event. Where groups, priorities or workers take turns, the turn is the right to the
+//     next dispatch.
+//   - A tick is the periodic event at which a controller repeats unanswered messages and checks its time limits.
+//   - A job's progress is what the queue stores of its runs: attempts, failures, due time, and whether it is dead or
+//     dropped. See [Progress]. A worker makes progress when it confirms a job.
+//   - A line is an ordered part of the backlog, such as the waiting jobs of one priority. Groups take turns in it.
+//   - A suspect is a job that may have killed its worker's process, but is not charged because the cause is unclear.
+//   - An isolated job is a repeated suspect. It is dispatched only to a process that holds no other job.
+//   - A job is adopted when a restarted producer lets a worker continue an attempt from an earlier epoch.
+//   - An outcome is late if it arrives after the binding of its attempt has ended.
 package core

@@ -20,7 +20,8 @@ func (e *effects) take() []Effect {
 // Kind says what an Effect asks for.
 type Kind uint8
 
-// Effects of the producer controller.
+// Effects of the producer controller. Each comment says what the caller must do. Parentheses list the fields of the
+// Effect that are set.
 const (
 	// RequestNext: tell the producer actor that a job is wanted
 	// (Session, Token).
@@ -38,9 +39,9 @@ const (
 	Probe
 	// RegisterAck: send the acknowledgement to Peer (Session, Binding, Grant).
 	RegisterAck
-	// Bound and Unbound: a binding began or ended: watch, or stop watching,
-	// the controller at Peer; on Unbound drop its outbox (Binding, Reason,
-	// and as Sequence the number of jobs that it held).
+	// Bound: a binding has begun, so watch the controller at Peer. Unbound: a binding has ended, so stop watching that
+	// controller and discard the messages that wait to be sent to it (Binding, Reason). In an Unbound, Sequence is the
+	// number of jobs that the binding held.
 	Bound
 	Unbound
 	// Dispatch: send Delivery to Peer as Sequence of Binding.
@@ -49,13 +50,13 @@ const (
 	Recall
 	// SetRecall: call RecallDue after RecallDelay.
 	SetRecall
-	// ControlAck: send the acknowledgement of control message Control to Peer
-	// (Session, Binding, Control).
+	// ControlAck: tell Peer that its control messages up to the number Control have arrived (Session, Binding,
+	// Control).
 	ControlAck
 	// DeadLettered: report that Job has become a dead letter.
 	DeadLettered
-	// Load: load the queue and call Loaded (Session, Operation.Number); with an
-	// Operation.Epoch, only if the queue is still in it.
+	// Load: load the queue and call Loaded (Session, Operation.Number). If Operation.Epoch is not 0, load the queue
+	// only if it still has that epoch.
 	Load
 	// Commit: have the queue carry Operation out and call Committed.
 	Commit
@@ -73,7 +74,7 @@ const (
 	DeliveryCanceled
 	// Finished: report that Job was confirmed or dropped. It needs Local.ReportsFinished.
 	Finished
-	// SetAlarm: call AlarmDue at the time that Alarm returns, in place of any other time.
+	// SetAlarm: call AlarmDue at the time that Alarm returns. This replaces any earlier alarm.
 	SetAlarm
 	// IllegalChange: log that a job changed its state in a way that is not allowed. Reason describes it.
 	IllegalChange
@@ -103,7 +104,7 @@ const (
 // on Kind; it is kept small, since several are made for each job.
 type Effect struct {
 	Kind Kind
-	// Known reports that the job of a Stored existed before it was produced.
+	// Known is set in a Stored effect if the job existed before this submission.
 	Known    bool
 	Peer     Peer
 	Session  uint64
@@ -124,8 +125,8 @@ type Effect struct {
 	*Terminal
 }
 
-// Link is the caller's data for a binding, so that it need not look that up for each job. It lives as
-// long as the binding.
+// Link holds the caller's own data for a binding, so that the caller need not look the data up for each job. A Link
+// lives as long as its binding.
 type Link struct{ Carrier any }
 
 // Terminal is a failure that ends the controller.

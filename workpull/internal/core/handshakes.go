@@ -28,7 +28,8 @@ type handshake struct {
 	id    string // once the producer actor has answered
 	job   *Job   // once stored
 	known bool   // the job existed before
-	// repeats is set if the job was confirmed before Stored. The producer actor is then told so again.
+	// repeats is set if the job was already done when Stored was sent. The producer actor then gets DeliveryConfirmed
+	// again.
 	repeats bool
 	// payload and receipt are kept here until the queue has stored the job.
 	payload Payload

@@ -20,11 +20,11 @@ type heldJobs struct {
 	payloads      payloads
 	memory        memoryEstimate
 	withRunAt     runAtUsage
-	sharedOptions map[string]*Receipt // by group: has the options of the last job that had any
+	sharedOptions map[string]*Receipt // by group: a receipt with the latest options in that group
 	illegal       illegalChanges
 }
 
-// newHeldJobs returns no jobs. Paged is set if the queue returns payloads.
+// newHeldJobs returns an empty set of jobs. The argument paged is true if the queue can return payloads.
 func newHeldJobs(out *effects, paged bool) heldJobs {
 	return heldJobs{out: out, payloads: payloads{cached: paged}}
 }
@@ -69,9 +69,9 @@ type illegalChanges struct {
 	last     error                    // describes the latest reported change
 }
 
-// setState changes a job's state. A change that is not in the table is made all the same, because
-// a panic would lose the jobs of a producer without a queue. It is counted, and the first one between
-// any two states is reported, so that a bug that affects every job does not flood the log.
+// setState changes a job's state. A change that is not in the table is made anyway, because a panic would lose the jobs
+// of a producer without a queue. Every such change is counted. Only the first one between any two states is reported,
+// so that a bug that affects every job does not flood the log.
 func (held *heldJobs) setState(j *Job, to jobState) {
 	if transitions[j.state]&(1<<to) == 0 {
 		if held.illegal.count++; held.illegal.reported[j.state]&(1<<to) == 0 {

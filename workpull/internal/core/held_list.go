@@ -10,11 +10,12 @@ import (
 // MaxExamined bounds the jobs that one call of List looks at.
 const MaxExamined = 1000
 
-// Span is the store sequences, or the numbers in a History, above After and up to Last.
+// Span is a range of store sequences, or of the numbers in a History. It excludes After and includes Last.
 type Span struct{ After, Last uint64 }
 
-// sequenceIndex has every held job in the order of store sequences, so that a list can continue anywhere.
-// Finished jobs behind a held one stay until they are the majority, which makes removal constant work on average.
+// sequenceIndex has every held job in the order of store sequences, so that a listing can continue anywhere. A finished
+// job at the front is removed at once. Other finished jobs stay until they are the majority, so that removal takes
+// constant time on average.
 type sequenceIndex struct {
 	jobs     []*Job
 	finished int

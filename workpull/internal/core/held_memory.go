@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// shortReason is the bytes of a reason that are kept when the budget is used up.
+// shortReason is how many bytes of a failure's reason are kept when the memory budget is used up.
 const shortReason = 60
 
 // Each job that the controller holds takes memory, also a scheduled or a dead one. These estimates include
@@ -34,7 +34,7 @@ func (m *memoryEstimate) count(j *Job, withPayload bool, n int) {
 	}
 }
 
-// recount follows the history of a job that changes its state.
+// recount updates the estimate for a job's run history when the job changes to the state to.
 func (m *memoryEstimate) recount(t *runHistory, to jobState) {
 	m.bytes -= t.countedBytes
 	if t.countedBytes = 0; to != jobFinished {
@@ -53,8 +53,9 @@ func (t *runHistory) bytes() int {
 	return bytes
 }
 
-// addFailure records a failure of a job. The histories of accepted jobs could outgrow the limit of their bytes. So once
-// half of it is used, a job keeps only its latest failure. Once all is used, it keeps only the start of the reason.
+// addFailure records a failure of a job. The arguments used and limit are the memory of all held jobs and its budget,
+// in bytes. The histories of accepted jobs could outgrow that budget. So once half of the budget is used, a job keeps
+// only its latest failure. Once all of it is used, the reason is shortened too.
 func (t *runHistory) addFailure(f Failure, used, limit int) {
 	if used >= limit && len(f.Reason) > shortReason {
 		f.Reason = strings.ToValidUTF8(f.Reason[:shortReason], "") + "…"
@@ -79,8 +80,8 @@ func (held *heldJobs) replaceReason(j *Job, attempt uint32, at time.Duration, re
 	return true
 }
 
-// Limits of the held jobs that have a run-at time. These jobs still count when they are due. Otherwise a
-// run-at time one second ahead would pass the limit of the backlog.
+// Limits of the held jobs that have a run-at time. These jobs still count after they have become due. Otherwise a
+// client could bypass the limit of the backlog with a run-at time one second ahead.
 const (
 	MaxScheduled = 1_000_000
 	// MaxScheduledBytes bounds their payloads, unless the queue returns payloads.

@@ -3,7 +3,8 @@ package core
 // If the queue returns payloads, those in memory are only a cache. Any of them can be freed at the
 // end of a turn, and is fetched when it is needed again.
 
-// payloadOverhead is what a payload counts beside its bytes. It also bounds the number of tiny ones.
+// payloadOverhead is the number of bytes that is added to each payload's size in the budget. It also bounds the number
+// of tiny payloads in memory.
 const payloadOverhead = 512
 
 func (p *Payload) weight() int { return payloadOverhead + len(p.Value) }
@@ -26,8 +27,8 @@ type residents struct {
 // payloads owns the payloads of all jobs.
 type payloads struct {
 	cached bool      // the queue returns payloads; otherwise none is freed before its job has finished
-	needed residents // of waiting jobs
-	spare  residents // of jobs that were dispatched, and need theirs only for another send or attempt
+	needed residents // the payloads of waiting jobs
+	spare  residents // the payloads of dispatched, delayed and dead jobs, which only a resend or a retry needs
 }
 
 // listFor returns the list for the payloads of jobs in a state, or nil.
@@ -83,16 +84,17 @@ func (c *payloads) free(j *Job) {
 // lacks reports whether only the queue has a job's payload.
 func (c *payloads) lacks(j *Job) bool { return c.cached && j.payload == nil }
 
-// freeIfFarBack frees the payload of a job that joins a list behind another, unless it will be needed soon. It is
-// kept only if the job before it has its own, and leaves half of the limit to fetched and dispatched payloads.
+// freeIfFarBack frees the payload of a job that has just joined the end of a list, unless the payload will be needed
+// soon. The payload is freed if the job before it has no payload in memory and is not fetching one. It is also freed if
+// waiting jobs use more than half of the limit, because the other half is for fetched and dispatched payloads.
 func (c *payloads) freeIfFarBack(j, before *Job, limit int) {
 	if c.cached && j.payload != nil && (c.needed.bytes > limit/2 || before != nil && before.payload == nil && !before.fetching) {
 		c.free(j)
 	}
 }
 
-// trim frees payloads until they are within a limit, the spare ones first. The oldest of the needed ones
-// is that of a job which others have overtaken for the longest time.
+// trim frees payloads until they fit into limit bytes. It frees the spare payloads first. Of the needed payloads it
+// frees the oldest, because other jobs have overtaken its job for the longest time.
 func (c *payloads) trim(limit int) {
 	for c.needed.bytes+c.spare.bytes > limit {
 		if c.spare.empty() {

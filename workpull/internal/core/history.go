@@ -15,9 +15,8 @@ const (
 	finishedBytes = 384
 )
 
-// History remembers the latest finished jobs. One controller at a time writes to it, in the turn
-// that finishes a job. Any goroutine may read it. A job stays for as long as its result does, whatever
-// the size and the age are.
+// History remembers the latest finished jobs. One controller at a time writes to it, in the turn that finishes a job.
+// Any goroutine may read it. A job whose result is still kept is remembered even beyond the limits of size and age.
 type History struct {
 	size int           // 0 is no limit
 	age  time.Duration // 0 is no limit
@@ -137,8 +136,9 @@ func (h *History) Lookup(now time.Time, id string) (job.Info, bool) {
 	return f.describe(), true
 }
 
-// List describes at most limit jobs of a span that have a state, a prefix and a group, the latest first. It
-// examines at most MaxExamined, and also returns the rest of the span. The jobs are numbered from 1 to Total.
+// List describes at most limit jobs of a span that match state, prefix and group, the latest first. It examines at most
+// MaxExamined jobs, and also returns the part of the span that it has not examined. The jobs are numbered from 1 to
+// Total.
 func (h *History) List(now time.Time, in Span, state job.State, prefix, group string, limit int) (found []job.Info, rest Span) {
 	part, rest := h.latest(now, in)
 	for _, f := range slices.Backward(part) {

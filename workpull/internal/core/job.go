@@ -10,7 +10,7 @@ import (
 type Job struct {
 	// ID is the MessageID, unique among the jobs that the producer holds.
 	ID string
-	// StoreSequence is the number that Stored carried.
+	// StoreSequence is the job's position in the order in which jobs were stored.
 	StoreSequence uint64
 	payload       *resident // nil while only the queue has it, and when the job is finished
 	// Attempt is the number of the current or next attempt. It is one more than the charged attempts.
@@ -18,19 +18,19 @@ type Job struct {
 
 	state         jobState // only heldJobs.setState changes it
 	accepted      bool     // the queue has stored that the producer actor acknowledged it
-	accepting     bool     // that write waits or is under way
+	accepting     bool     // the write of that acknowledgement is pending or under way
 	dropped       bool     // it ends without DeliveryConfirmed
 	canceled      bool     // it is never dispatched again
 	isolated      bool     // it goes to a process that holds no other job
 	loaded        bool     // it came from the queue when this session began
 	fetching      bool     // its payload is being fetched
 	unsaved       bool     // the queue has yet to store its progress
-	sizeBits      uint8    // its payload has less than 1<<sizeBits bytes, while it is dispatched
+	sizeBits      uint8    // while it is dispatched, its payload counts as 1<<sizeBits bytes
 	cohort        uint16   // number of its cohort from 1, while it is waiting or buffered; else 0
 	binding       *binding // while dispatched
 	sequence      uint64   // while dispatched
-	token         uint64   // the number of its last dispatch, among all of the session
-	storedOrRunAt int64    // storedAt, or runAt for a loaded job, which has no receipt of its own
+	token         uint64   // the token of its latest dispatch in this session, or 0
+	storedOrRunAt int64    // when it was stored; for a loaded job, which shares its receipt, the run-at time
 	receipt       *Receipt
 	runs          *runHistory
 	prev, next    *Job // while scheduled, waiting or dead
@@ -45,21 +45,22 @@ const (
 	// jobStored is the first state. The producer actor was told Stored and has not answered, or
 	// the job is being loaded.
 	jobStored jobState = iota
-	// jobScheduled waits for its run-at time.
+	// jobScheduled means that the job waits for its run-at time.
 	jobScheduled
-	// jobWaiting is in the backlog, in the list that listOf returns.
+	// jobWaiting means that the job waits for a worker, in the list that backlog.listOf returns.
 	jobWaiting
-	// jobDispatched is at a worker, buffered or running.
+	// jobDispatched means that the job is buffered or running at a worker.
 	jobDispatched
-	// jobDelayed waits for the end of its backoff or snooze.
+	// jobDelayed means that the job waits for the end of its backoff or snooze.
 	jobDelayed
 	// jobDead is a dead letter.
 	jobDead
-	// jobEnding was dropped, or confirmed after a cancellation. It waits until the queue has stored which.
+	// jobEnding means that the job was dropped, or was confirmed after a cancellation. The job waits until the queue
+	// has stored which of the two happened.
 	jobEnding
-	// jobConfirming has ended, and waits until the queue has removed it.
+	// jobConfirming means that the job has ended, and waits until the queue has removed it.
 	jobConfirming
-	// jobFinished is not held any more.
+	// jobFinished means that the controller no longer holds the job.
 	jobFinished
 )
 
@@ -67,7 +68,8 @@ func (s jobState) String() string {
 	return [len(transitions)]string{"stored", "scheduled", "waiting", "dispatched", "delayed", "dead", "ending", "confirming", "finished"}[s]
 }
 
-// ends are the steps by which a job ends. It skips those that its queue does not need.
+// ends has a bit for each state through which a job passes as it ends. A job skips the states that its queue does not
+// need.
 const ends = 1<<jobEnding | 1<<jobConfirming | 1<<jobFinished
 
 // transitions has a bit for each state that can follow a state. A late confirmation or a
@@ -96,7 +98,7 @@ func (j *Job) Body() Payload {
 // job.
 func (j *Job) Dropped() bool { return j.dropped }
 
-// Alone reports whether the job goes to a process that holds nothing else.
+// Alone reports whether the job is isolated: it is dispatched only to a process that holds no other job.
 func (j *Job) Alone() bool { return j.isolated }
 
 // Worker returns the identity of the worker that has the job, or "".
@@ -107,8 +109,8 @@ func (j *Job) Worker() string {
 	return j.binding.reg.Identity
 }
 
-// order is lower for an older job. A scheduled job joins the backlog
-// long after it was stored. So until its first dispatch, it is younger than any job that a worker has had.
+// order returns a sort key that is lower for an older job. The key is usually the store sequence. But a scheduled job
+// joins the backlog long after it was stored, so it counts as the youngest job until its first dispatch.
 func (j *Job) order() uint64 {
 	if j.token == 0 && j.runAt() != 0 {
 		return math.MaxUint64
@@ -116,7 +118,8 @@ func (j *Job) order() uint64 {
 	return j.StoreSequence
 }
 
-// has reports whether a job has a prefix and a group. An empty one matches all.
+// has reports whether the job's id begins with prefix and the job belongs to group. An empty argument matches every
+// job.
 func (j *Job) has(prefix, group string) bool {
 	return strings.HasPrefix(j.ID, prefix) && (group == "" || j.Group() == group)
 }

@@ -39,7 +39,8 @@ func (j *Job) State() (job.State, job.Detail) {
 	return job.Confirmed, ""
 }
 
-// describe reads nothing of a finished job that can still change.
+// describe returns the public description of the job. For a finished job it reads only fields that no longer change,
+// because any goroutine may describe the jobs in a History.
 func (j *Job) describe(origin time.Time) job.Info {
 	at := func(d time.Duration) time.Time { return origin.Add(d).UTC() }
 	info := job.Info{ID: j.ID, Attempt: int(j.Attempt)}
@@ -90,8 +91,7 @@ func DescribeFailures(origin time.Time, failures []Failure) []job.Failure {
 type Explanation struct {
 	// State is one of the constants below.
 	State string
-	// Worker is the identity of the worker that has it, Binding and Sequence
-	// under what number.
+	// Worker is the identity of the worker that holds the job. Binding and Sequence identify the job at that worker.
 	Worker            string
 	Binding, Sequence uint64
 	// Attempt is the attempt under way, or the next one.

@@ -7,10 +7,10 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// A million jobs can have the same options but for their run-at times. So a job keeps that time apart, and
-// shares the other options with its neighbours in its group.
+// A million jobs can have options that differ only in the run-at time. A job therefore stores that time separately.
+// Consecutive jobs of a group share one copy of the other options if these are equal.
 
-// Receipt is what the producer actor gave with a job, beside its payload. The queue stores only the options.
+// Receipt holds what the producer actor submitted with a job besides its payload. The queue stores only the options.
 type Receipt struct {
 	Received time.Duration // 0 is unknown
 	Digest   uint64

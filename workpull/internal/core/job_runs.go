@@ -37,7 +37,7 @@ type Failure struct {
 	Reason string
 }
 
-// openAttempt is a run whose binding ended before it had an outcome. It may continue at its worker.
+// openAttempt is a run whose binding ended before the run had an outcome. The worker may still be running the job.
 type openAttempt struct {
 	token uint64
 	peer  Peer
@@ -49,7 +49,7 @@ type podFailure struct {
 	at  time.Duration
 }
 
-// Interruptions counts the runs that were cut short without a charge, as by a lost node.
+// Interruptions counts the runs that ended early and were not charged, for example because a node was lost.
 func (j *Job) Interruptions() uint32 { return j.readRuns().interruptions }
 
 // Failures are the charged attempts, the last maxHistory of them.
@@ -82,7 +82,7 @@ func keepLast[T any](list []T) []T {
 	return list
 }
 
-// notePodFailure records that the job has failed or got no answer at a pod. Its wait for another pod begins anew.
+// notePodFailure records that the job has failed or got no answer at a pod. Its wait for another pod starts again.
 func (t *runHistory) notePodFailure(pod string, at time.Duration) {
 	t.podFailures, t.waitsSince = keepLast(append(t.podFailures, podFailure{pod: pod, at: at})), 0
 }

@@ -4,14 +4,14 @@ import "time"
 
 // Limits of the protocol.
 const (
-	// MaxWindow is the largest flow-control window and the furthest that a
-	// worker may ask beyond what it has confirmed, in jobs.
+	// MaxWindow is the largest flow-control window, in jobs. A worker may ask for at most this many sequences beyond
+	// the last one that it has confirmed.
 	MaxWindow = 10_000
 	// FlushDelay is how long a confirmation may wait to be sent with others.
 	FlushDelay = 5 * time.Millisecond
-	// RecallDelay is how long a worker must be idle, and how long the job before a buffered one must have
-	// run, until the buffered one is recalled. It keeps short jobs from being moved between workers.
-	// A worker with very short jobs is given longer.
+	// RecallDelay is how long a worker must show no progress before its buffered jobs may be recalled for another
+	// worker. The delay keeps short jobs from being moved between workers. A worker with very short jobs is given
+	// longer.
 	RecallDelay = 2 * time.Millisecond
 	// DefaultLease is how long a worker's controller may be silent before it
 	// loses its binding.
@@ -32,15 +32,15 @@ type Payload struct {
 
 // Registration describes a consumer controller to its producer.
 type Registration struct {
-	// Producer is the name of the producer endpoint it follows.
+	// Producer is the name of the producer endpoint from which the worker wants jobs.
 	Producer string
 	// Endpoint is the name of its worker endpoint.
 	Endpoint string
 	// Identity names the worker endpoint. An identity has at most one binding.
 	Identity string
-	// Incarnation is drawn at each start of the consumer controller.
+	// Incarnation is a random value that changes each time the consumer controller starts or resumes after a drain.
 	Incarnation string
-	// Nonce counts the registrations of one incarnation from 1.
+	// Nonce numbers the registrations of one incarnation. It counts up from ConsumerConfig.FirstNonce.
 	Nonce uint64
 	// Draining workers take no more jobs.
 	Draining bool
@@ -51,7 +51,7 @@ type Registration struct {
 	Host string
 	// Held is the attempt that the worker runs, if it runs any.
 	Held *HeldAttempt
-	// Occupied is set if the worker runs a job. Held names it only if a queue has it.
+	// Occupied is set if the worker runs a job. Held names that job only if it came from a durable queue.
 	Occupied bool
 	// RunningID is the MessageID of that job. Older workers leave it empty.
 	RunningID string
@@ -59,7 +59,7 @@ type Registration struct {
 	Weight uint32
 	// Done counts the jobs that the worker has finished under earlier registrations.
 	Done uint64
-	// IgnoresTimeouts is set for a worker that is older than time-outs.
+	// IgnoresTimeouts is set if the worker is of an earlier release that does not support time-outs.
 	IgnoresTimeouts bool
 }
 
@@ -73,9 +73,9 @@ type Grant struct {
 	Epoch uint64
 	// Adopted is the attempt that continues as the binding's first sequence, or nil.
 	Adopted *HeldAttempt
-	// Snoozes reports whether the producer knows the exceptions Snoozed and Dead.
+	// Snoozes is set if the producer understands the exceptions Snoozed and Dead.
 	Snoozes bool
-	// Announces is that of the ProducerConfig.
+	// Announces repeats ProducerConfig.Announces.
 	Announces bool
 	// Stalled is how long the queue has stored nothing while outcomes wait for it.
 	Stalled time.Duration
@@ -86,13 +86,13 @@ type ControlKind uint8
 
 // Kinds of Control messages.
 const (
-	// Request replaces the granted demand.
+	// Request confirms jobs and asks for more. Its RequestedUpTo replaces the worker's earlier demand.
 	Request ControlKind = iota + 1
-	// Ack confirms only.
+	// Ack confirms jobs and leaves the worker's demand unchanged.
 	Ack
-	// Drain returns the jobs above KeepUpTo, and takes no more.
+	// Drain returns the jobs whose sequences are above KeepUpTo. The worker takes no more jobs.
 	Drain
-	// Stop ends the binding: the controller ends, whatever the worker runs.
+	// Stop ends the binding, because the consumer controller is stopping. The worker may still run a job.
 	Stop
 )
 
@@ -104,8 +104,7 @@ type Control struct {
 	Number    uint64
 	Kind      ControlKind
 	Confirmed uint64
-	// Started is the highest sequence that the worker was given or that is
-	// done.
+	// Started is the highest sequence that the worker actor has been given, or that is done.
 	Started uint64
 	// Announce is set if the worker waits for the acknowledgement before it starts the job of Started.
 	Announce bool
@@ -114,15 +113,15 @@ type Control struct {
 	Occupied bool
 	// RequestedUpTo is set in a Request.
 	RequestedUpTo uint64
-	// ViaTimeout asks to resend what Received lacks.
+	// ViaTimeout asks the producer to send the unconfirmed sequences again that are not in Received.
 	ViaTimeout bool
-	// Received lists sequences above Confirmed, as closed intervals.
+	// Received lists the sequences above Confirmed that the worker already has.
 	Received []Range
 	// KeepUpTo is set in a Drain.
 	KeepUpTo uint64
-	// Exceptions that are not acknowledged yet.
+	// Exceptions lists every exception that the producer has not acknowledged yet.
 	Exceptions []Exception
-	// Results of confirmed sequences that are not acknowledged yet, in ascending order.
+	// Results lists the results that the producer has not acknowledged yet, in ascending order of their sequences.
 	Results []SequenceResult
 }
 
@@ -134,13 +133,13 @@ type ExceptionKind uint8
 
 // Kinds of exceptions.
 const (
-	// Rejected: the worker actor refused it, or it could not be decoded.
+	// Rejected means that the handler has failed the job, or that the payload could not be decoded.
 	Rejected ExceptionKind = iota + 1
-	// Recalled: it had not started when it was recalled.
+	// Recalled means that the worker returns the job without having started it.
 	Recalled
-	// Snoozed: the job is due again after Exception.After. No attempt is charged.
+	// Snoozed means that the job is due again after Exception.After. No attempt is charged.
 	Snoozed
-	// Dead: the job cannot succeed, and becomes a dead letter at once.
+	// Dead means that the job cannot succeed. It becomes a dead letter at once.
 	Dead
 )
 
@@ -149,18 +148,17 @@ type Exception struct {
 	Sequence uint64
 	Kind     ExceptionKind
 	Reason   string
-	After    time.Duration // of a snooze; 0 means the longest backoff
-	// Unanswered marks a rejection of a job whose process gave no answer. A job in another
-	// slot may be the cause.
+	After    time.Duration // the length of a snooze; 0 means the longest backoff
+	// Unanswered is set in a rejection if the process that ran the job, such as an HTTP server, gave no answer. A job
+	// in another slot may be the cause.
 	Unanswered bool
 }
 
-// Delivery is a job under its binding's sequence, as a consumer controller
-// receives it. One value may be read by several goroutines.
+// Delivery is a dispatched job as a consumer controller receives it. Several goroutines may read one value.
 type Delivery struct {
 	Sequence uint64
 	ID       string
-	// Token numbers every dispatch of a session, and Epoch the sessions of a queue, 0 without one.
+	// Token is the dispatch token. Epoch is the epoch of the producer's queue, or 0 without a durable queue.
 	Token uint64
 	Epoch uint64
 	// StoreSequence and Revision are those of the job.
@@ -171,7 +169,8 @@ type Delivery struct {
 	Timeout time.Duration
 	// ResultLimit bounds the body of the result, in bytes. With 0, the producer keeps no result.
 	ResultLimit int
-	// Attempt counts charged attempts, from 1. It shares a word of memory with the flags.
+	// Attempt is the number of this attempt, which is one more than the charged attempts. It is a uint32 so that it
+	// shares a word of memory with the flags.
 	Attempt uint32
 	// Skip is set if the sequence has no job any more.
 	Skip bool
@@ -180,15 +179,15 @@ type Delivery struct {
 	Announce bool
 }
 
-// HeldAttempt is an attempt that a worker runs, under the epoch and the token of
-// its dispatch.
+// HeldAttempt identifies an attempt at a worker by the epoch and the token of its dispatch.
 type HeldAttempt struct {
 	ID           string
 	Epoch, Token uint64
 	// StoreSequence identifies the job among all that were submitted under the MessageID.
 	// It is 0 if a node of an earlier release sent the attempt.
 	StoreSequence uint64
-	// Attempt and Revision are those of the job at the dispatch. An earlier release sends neither.
+	// Attempt and Revision are the values that the job had at its dispatch. A worker of an earlier release sends
+	// neither.
 	Attempt  uint32
 	Revision Revision
 }
@@ -210,9 +209,9 @@ func (d *Delivery) Held() HeldAttempt {
 // Outcome is how an attempt has ended.
 type Outcome struct {
 	HeldAttempt
-	Session  uint64     // that dispatched the attempt
+	Session  uint64     // the session that dispatched the attempt
 	Declined *Exception // nil for a confirmation
 	Result   *Result
-	// Ended is when the worker actor answered, on the clock of the controller that has this value.
+	// Ended is when the worker actor answered. Each controller expresses this time on its own clock.
 	Ended time.Duration
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/workpull/operator/internal/budget"
 )
 
-// Producer is the producer controller. It takes each event, asks its parts what follows from it, and moves jobs between
-// them. Each call of Start begins a new session.
+// Producer is the producer controller. It handles each event by consulting its parts and moving jobs between them. Each
+// call of Start begins a new session.
 type Producer struct {
 	Local
 	cfg ProducerConfig
@@ -19,7 +19,7 @@ type Producer struct {
 	stopped    bool
 	lastTick   time.Duration
 	alarm      time.Duration // 0 is none
-	expiring   bool          // expired jobs were left for a later turn, so no job is dispatched
+	expiring   bool          // more expired jobs wait to be canceled, so dispatch is paused
 
 	handshakes handshakes
 	held       heldJobs
@@ -83,8 +83,9 @@ func (p *Producer) restart(now time.Duration, session uint64) {
 	p.out.add(Effect{Kind: Restarted, Session: session})
 }
 
-// sessionHistory returns the history of a new session, or nil if it needs none. Without one from the
-// caller, the controller keeps the deduplication window itself, unless its queue does.
+// sessionHistory returns the history for a new session, or nil if the session needs none. If the caller has supplied no
+// history and the queue does not remember finished jobs, the controller creates a history for deduplication and
+// results.
 func (p *Producer) sessionHistory() *History {
 	if p.History == nil && p.cfg.Remembered() > 0 && !p.cfg.Remembers {
 		return NewHistory(0, p.cfg.Remembered())
@@ -92,7 +93,8 @@ func (p *Producer) sessionHistory() *History {
 	return p.History
 }
 
-// openGate begins to count the jobs of a limited controller. A durable one has loaded its queue by then.
+// openGate starts to count jobs at the admission gate, if Local.Limited is set. A durable controller calls it only once
+// the queue is loaded.
 func (p *Producer) openGate() {
 	if !p.Limited {
 		return
@@ -113,8 +115,8 @@ func (p *Producer) fail(stage Stage, err error) {
 	p.out.add(Effect{Kind: Failed, Session: p.session, Terminal: &Terminal{Stage: stage, Err: err}})
 }
 
-// Tune changes settings for the future. A delayed job keeps its due time, and a dead letter stays one.
-// The caller sets the timer again, since the next tick is a RetryInterval away.
+// Tune changes settings while the controller runs. A delayed job keeps its due time, and a dead job stays dead. The
+// caller must restart its timer, because the controller expects the next tick one RetryInterval from now.
 func (p *Producer) Tune(now time.Duration, t Tuning) {
 	p.cfg, p.lastTick = t.Over(p.cfg), now
 	p.backlog.tune(t.GroupConcurrency, t.StoreAhead)
@@ -122,8 +124,8 @@ func (p *Producer) Tune(now time.Duration, t Tuning) {
 	p.pump(now)
 }
 
-// Tick repeats what has not been answered, requeues the jobs that are due, and checks the leases. A tick
-// of an earlier session is ignored.
+// Tick repeats unanswered messages, returns delayed jobs that are due to the backlog, and ends the bindings whose
+// leases have expired. It ignores a tick whose generation belongs to an earlier session.
 func (p *Producer) Tick(now time.Duration, generation uint64) {
 	if p.stopped || generation != p.generation {
 		return
@@ -161,8 +163,8 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	p.pump(now)
 }
 
-// pump does all that has become possible, at the end of each event. It dispatches jobs, asks the producer actor
-// for more, and begins the next operations on the queue.
+// pump runs at the end of an event, and starts the work that the event has made possible. It dispatches jobs, asks the
+// producer actor for more, and begins the next operations on the queue.
 func (p *Producer) pump(now time.Duration) {
 	if p.stopped || p.storage.loading {
 		return

@@ -8,15 +8,18 @@ import (
 // A job is charged an attempt when its worker rejects it, or dies while it is the only job of that process.
 // docs/decisions/003-attempts-and-suspects.md has the reasons.
 //
-// When a process dies with several jobs, none is charged. Each becomes a suspect, and a job that is a suspect twice is
-// isolated. The producer learns of the ends of a process's workers one after the other. So a job counts as the only one if no
-// other worker there holds a job, and none that held one has ended since the job was dispatched.
+// When a process dies with several jobs, no job is charged. Each job becomes a suspect, and a job that is a suspect
+// twice is isolated. The producer learns of the end of each worker in the process separately. A job therefore counts as
+// the only one on two conditions: no other worker of the process holds a job, and no worker that held one has ended
+// since the job was dispatched.
 //
-// Two kinds of workers are charged one by one. A worker that reports its own end has a process that lives on. A worker in
-// the producer's process cannot end that process without ending the producer, which then charges no job.
+// In two cases the producer ignores the other jobs of the process. If a worker reports its own end, its process is
+// still alive, so the other jobs are not the cause. If a worker runs in the producer's own process, a death of that
+// process ends the producer too, and no job is charged.
 //
-// A worker's process may also pass its jobs to another one, such as an HTTP server. If that gives no answer, the worker
-// says so. The job is a suspect if other workers of the process held jobs, and is charged otherwise.
+// A worker may also pass its jobs to another process, such as an HTTP server. If that process gives no answer, the
+// worker sets Exception.Unanswered. The job becomes a suspect if other workers of the same process held jobs, and is
+// charged otherwise.
 
 // maxInterruptions is how often a job can be interrupted before each further time counts as a death.
 const maxInterruptions = 20
@@ -25,8 +28,8 @@ const maxInterruptions = 20
 // little, and running alone costs throughput.
 const deathsBeforeIsolation = 2
 
-// requeueLost requeues a job whose binding has ended. After the death of a worker that was not
-// leaving, the job is charged or becomes a suspect. Every other end is an interruption.
+// requeueLost handles a job whose binding has ended. If the worker died and was not draining, the job is charged or
+// becomes a suspect. After any other end, the job is requeued, and a run that had started counts as an interruption.
 //
 // A job can cause its interruptions too: the kubelet kills a pod that fills its disk, and a job may
 // be longer than any drain. So a job becomes a suspect if its pod was killed, or if it is
@@ -143,13 +146,13 @@ func (p *Producer) delay(now time.Duration, j *Job) {
 	p.backlog.addDelayed(j)
 }
 
-// revise gives a new revision to a job that is due at a time.
+// revise sets the job's revision to the wall time at which the job is due.
 func (p *Producer) revise(j *Job, due time.Duration) {
 	j.editRuns().revision = Revision(p.clock.wall(due))
 }
 
-// jitter lengthens a backoff by up to a quarter, so that jobs which failed together are not retried together.
-// Near the longest backoff it shortens it instead. The result stays between the first and the longest.
+// jitter lengthens a backoff by up to a quarter, so that jobs which failed together are not retried together. A backoff
+// near LastBackoff is shortened instead. The result stays between FirstBackoff and LastBackoff.
 func (p *Producer) jitter(j *Job, backoff time.Duration) time.Duration {
 	if !p.Jitter {
 		return backoff
@@ -180,8 +183,8 @@ func (p *Producer) Drop(now time.Duration, id string) bool {
 	return true
 }
 
-// ExplainCrash says why a process in a pod ended at a time, and returns the ids of the jobs that it ran. Those that were
-// charged for it get the cause as the reason of their failure.
+// ExplainCrash records the cause of a process's crash in a pod at the given time. It returns the ids of the jobs that
+// the process was running. If such a job was charged for the crash, cause replaces the reason of that failure.
 func (p *Producer) ExplainCrash(now time.Duration, pod string, at time.Duration, cause string) (ids []string) {
 	for _, c := range p.workers.crashes.runs {
 		if p.stopped || !c.during(pod, at) {

@@ -18,9 +18,11 @@ const OtherPodWait = 5 * time.Second
 // A pod that gets no job cannot show that it works again.
 const failingMemory = time.Minute
 
-// avoided returns the pods that a job must not go to now. It leaves at least one usable pod:
-// if all have failed the job, the one that did so longest ago. A pod on trial gets one of its
-// jobs back, because it may have failed all that there are.
+// avoided returns the pods to which a job must not be dispatched now. The list never covers all usable pods. If all of
+// them have failed the job, the pod that failed it longest ago is left out.
+//
+// A pod on trial (see failureStreak.trial) may get a job that only it has failed, unless that is the job's last
+// attempt. The pod may have failed every job there is, and would otherwise get none.
 func (p *Producer) avoided(now time.Duration, j *Job) []*pod {
 	pods := p.workers.podsThatFailed(j)
 	if len(pods) == 0 || len(pods) == 1 && pods[0].trial && !p.cfg.lastAttempt(j) {
@@ -40,8 +42,8 @@ func (p *Producer) avoids(now time.Duration, j *Job, b *binding) bool {
 	return slices.Contains(p.avoided(now, j), b.pod)
 }
 
-// idleFor returns an idle worker for a retry, or nil. A pod that has not failed the job comes
-// first, even one for which the job would not wait.
+// idleFor returns an idle worker for a retry, or nil. It prefers a pod that has not failed the job, even if the job no
+// longer avoids the pods that have.
 func (p *Producer) idleFor(now time.Duration, j *Job) *binding {
 	if b := p.workers.idle.first(p.workers.podsThatFailed(j)); b != nil {
 		return b
@@ -49,8 +51,9 @@ func (p *Producer) idleFor(now time.Duration, j *Job) *binding {
 	return p.workers.idle.first(p.avoided(now, j))
 }
 
-// keepsAway reports whether a job still waits for another pod, after this pod has failed it. It leaves half of the time until
-// its deadline for further attempts. A last attempt would only be lost at a broken pod, so it waits while it could still finish.
+// keepsAway reports whether a job still avoids the pod o, which has failed it. A job with a deadline waits for at most
+// half of its remaining time, and keeps the rest for further attempts. A last attempt would be wasted on a broken pod,
+// so it waits for as long as it could still finish in time.
 func (p *Producer) keepsAway(now time.Duration, j *Job, o *pod) bool {
 	broken := p.cfg.looksBroken(now, o, j)
 	switch waited := now - j.runs.waitsSince; {
@@ -67,8 +70,10 @@ func (p *Producer) keepsAway(now time.Duration, j *Job, o *pod) bool {
 	}
 }
 
-// looksBroken reports whether a pod that has failed a job is likely to fail it again. The last attempt needs less evidence,
-// because a mistake makes the job dead: no confirmation yet, two failures in a row, or a recent one that another pod has confirmed.
+// looksBroken reports whether a pod that has failed a job is likely to fail it again. Normally that takes a long and
+// recent streak of failures. A last attempt needs less evidence, because a mistake makes the job dead. It is then
+// enough that the pod has never confirmed a job, has failed twice in a row, or recently failed a job that another pod
+// confirmed.
 func (c *ProducerConfig) looksBroken(now time.Duration, o *pod, j *Job) bool {
 	if c.lastAttempt(j) {
 		return !o.worked || o.failures > 1 || o.probation > 0
@@ -81,8 +86,8 @@ func (c *ProducerConfig) overdue(now time.Duration, j *Job) bool {
 	return j.runs.waitsSince != 0 && now-j.runs.waitsSince >= min(OtherPodWait, c.LastBackoff)
 }
 
-// rotate moves the head of a line to its end if it is overdue and still avoids a pod. It would
-// keep the jobs behind it from that pod.
+// rotate moves the first job of a line to the back if the job is overdue and still avoids a pod. Otherwise it would
+// keep the jobs behind it from reaching that pod.
 func (p *Producer) rotate(now time.Duration, l *line) {
 	j := l.head()
 	if j == nil || len(p.avoided(now, j)) == 0 {
@@ -93,7 +98,8 @@ func (p *Producer) rotate(now time.Duration, l *line) {
 	}
 }
 
-// avoidedSlots counts the idle workers from which an overdue last attempt keeps away.
+// avoidedSlots counts the idle workers that a retry avoids, if that retry is overdue and is the job's last attempt. It
+// counts for only one such retry, at the head of a line.
 func (p *Producer) avoidedSlots(now time.Duration) (slots int) {
 	for i := range p.backlog.retries {
 		j := p.backlog.retries[i].head()

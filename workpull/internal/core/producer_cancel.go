@@ -27,7 +27,7 @@ func (p *Producer) Cancel(now time.Duration, id string) *Job {
 	return j
 }
 
-// cancel reports whether it has changed the job.
+// cancel cancels a job. It reports false if the job was already canceled or ending.
 func (p *Producer) cancel(now time.Duration, j *Job) bool {
 	if j.canceled || j.state >= jobEnding {
 		return false
@@ -55,7 +55,8 @@ func (p *Producer) dropReturned(now time.Duration, b *binding, x Exception, j *J
 	p.drop(now, j)
 }
 
-// runsCanceled reports whether a worker runs a job of an earlier binding, and the latest job with that MessageID was canceled.
+// runsCanceled reports whether the worker still runs a canceled job that it received under an earlier binding. If
+// several jobs have had the same MessageID, the latest one decides.
 func (p *Producer) runsCanceled(b *binding) bool {
 	if !b.occupied {
 		return false

@@ -2,12 +2,14 @@ package core
 
 import "time"
 
-// A job with a run-at time is scheduled until then. It is in no line, so it is no demand and uses no
-// store-ahead. Once the queue has its progress, that says whether it is still scheduled, and until when.
+// A job with a run-at time is scheduled until that time. A scheduled job is in no line, so it needs no worker and uses
+// no store-ahead. Once the queue has stored the job's progress, that progress says whether the job is still scheduled,
+// and until when.
 //
 // A job is canceled at its deadline. A canceled job that is dropped after its deadline counts as expired.
 
-// timedPerTurn bounds the jobs that become due in one turn, and those that expire. A million can have one time.
+// timedPerTurn bounds how many jobs become due in one turn, and how many expire. A million jobs can have the same
+// run-at time or deadline.
 const timedPerTurn = 4096
 
 // alarmStep is the least time until an alarm. The controller handles other messages in that time.
@@ -54,8 +56,8 @@ func (p *Producer) enqueueScheduled(now time.Duration) {
 	}
 }
 
-// schedule marks a new or loaded job as scheduled if its run-at time has not come, and reports that. The
-// caller then adds it to the timetable.
+// schedule marks a new or loaded job as scheduled if its run-at time is in the future, and reports whether it did. The
+// caller must then add the job to the timetable.
 func (p *Producer) schedule(now time.Duration, j *Job) bool {
 	if at := j.runAt(); at == 0 || at <= p.clock.wall(now) {
 		return false
@@ -85,7 +87,7 @@ func (p *Producer) Reschedule(now time.Duration, id string, runAt time.Time) boo
 	return true
 }
 
-// setAlarm moves the alarm to a time, unless it rings before that.
+// setAlarm sets the alarm to the given time, unless an earlier alarm is set.
 func (p *Producer) setAlarm(now time.Duration, to wallTime) {
 	if at := now + max(alarmStep, time.Duration(to-p.clock.wall(now))); p.alarm == 0 || at < p.alarm {
 		p.alarm = at

@@ -11,7 +11,7 @@ import (
 
 // ProducerConfig is the configuration of a producer controller.
 type ProducerConfig struct {
-	// Name of the producer endpoint; registrations for others are dropped.
+	// Name is the name of the producer endpoint. Registrations for any other name are ignored.
 	Name string
 	// Actor is the address of the producer actor. Handshake messages from other senders are dropped.
 	Actor Peer
@@ -23,41 +23,43 @@ type ProducerConfig struct {
 	StoreAhead int
 	// Lease is how long a worker may be silent before it loses its binding; 0 is DefaultLease.
 	Lease time.Duration
-	// Durable is set if jobs are stored in a queue. The controller loads it first, and has it store,
-	// accept and confirm each job. Batches is set if it takes many of these in one commit, and chooses the sequences.
+	// Durable is set if jobs are stored in a queue. The controller loads the queue first, and has it store, accept and
+	// confirm each job. Batches is set if the queue takes many such changes in one commit. The queue then chooses the
+	// store sequences.
 	Durable, Batches bool
-	// Pages, Keeps, Remembers and Reloads are set if the queue returns payloads, keeps jobs'
-	// progress, remembers finished jobs and has a conditional load.
+	// Pages is set if the queue can return payloads on request. Keeps is set if it stores the progress of jobs.
+	// Remembers is set if it remembers finished jobs. Reloads is set if it can refuse a load when its epoch has
+	// changed.
 	Pages, Keeps, Remembers, Reloads bool
 	// PageBytes is about how many bytes of payloads are fetched at once; 0 is 4 MiB.
 	PageBytes int
 	// Window is how long the MessageID of a finished job stays known. With 0, the queue decides.
 	Window time.Duration
-	// Settle is how long loaded jobs are held back, so that workers can name those that they run.
-	// With 0, no job is held back or adopted.
+	// Settle is how long loaded jobs are held back from dispatch, so that workers can report which of them they still
+	// run. With 0, no job is held back or adopted.
 	Settle time.Duration
 	// Confirmations asks for DeliveryConfirmed.
 	Confirmations bool
-	// Packed prefers idle workers: first by the greatest weight, then those of a busy process, then the
-	// one used last. So other processes stay idle and can be removed. The default is round-robin.
+	// Packed makes dispatch prefer idle workers, in this order: the greatest weight, then a process that is already
+	// busy, then the one used last. Other processes thus stay idle and can be removed. The default is round-robin.
 	Packed bool
-	// Announces promises that a successor of this producer announces itself to the workers. False is
-	// left out when an endpoint moves, because older members refuse a field that they do not know.
+	// Announces promises that a successor of this producer announces itself to the workers.
+	//
+	// The configuration is encoded as JSON when an endpoint moves to another member. The value false is omitted there,
+	// because members of an earlier release refuse unknown fields.
 	Announces bool `json:",omitempty"`
-	// MaxAttempts is after how many charged attempts a job becomes a dead
-	// letter; 0 is never.
+	// MaxAttempts is the number of charged attempts after which a job becomes a dead letter. With 0 there is no limit.
 	MaxAttempts int
-	// FirstBackoff and LastBackoff are how long a job waits after its first
-	// charged attempt and at most; it doubles in between. Zero values are one
-	// second and one minute.
+	// FirstBackoff is how long a job waits after its first charged attempt. The backoff doubles with each further
+	// attempt, at most 16 times, and never exceeds LastBackoff. The defaults are one second and one minute.
 	FirstBackoff, LastBackoff time.Duration
-	// JobTimeout bounds an attempt of a job without a time-out of its own; 0 is none. Zero is left out
-	// when an endpoint moves, as for Announces.
+	// JobTimeout bounds each attempt of a job that has no time-out of its own. Zero means no time-out, and is omitted
+	// from the JSON for the same reason as Announces.
 	JobTimeout time.Duration `json:",omitempty"`
-	// Results says which results are kept. Zero is left out, as for Announces.
+	// Results says which results are kept. The zero value is omitted from the JSON for the same reason as Announces.
 	Results Results `json:",omitzero"`
-	// RateLimit bounds the starts, and GroupConcurrency the dispatched jobs of each group. Zero is no
-	// limit, and is left out as for Announces.
+	// RateLimit bounds how many jobs start in an interval. GroupConcurrency bounds the dispatched jobs of each group.
+	// Zero means no limit, and is omitted from the JSON for the same reason as Announces.
 	RateLimit        RateLimit `json:",omitzero"`
 	GroupConcurrency int       `json:",omitempty"`
 }
@@ -66,14 +68,15 @@ type ProducerConfig struct {
 type Local struct {
 	// Origin is the wall time at which the controller's time is 0.
 	Origin time.Time
-	// History remembers finished jobs beyond a session, in place of the controller's own memory
-	// of the Window. It may be nil.
+	// History remembers finished jobs across sessions. If it is set, the controller keeps no history of its own for
+	// ProducerConfig.Window. It may be nil.
 	History *History
-	// Budget bounds the memory. NewProducer sets that of a process without a limit.
+	// Budget bounds the controller's memory. NewProducer sets it to the budget of a process without a memory limit.
 	Budget budget.Budget
 	// Limited makes StoreAhead a limit of the waiting and delayed jobs, whatever the demand is.
 	Limited bool
-	// Gate is set with Limited if the producer actor reserves a place there for each job.
+	// Gate is the admission gate at which the producer actor reserves a place for each job. It needs Limited, and is
+	// nil if the producer actor reserves no places.
 	Gate *admission.Gate
 	// OneCommit stores and accepts a job in one commit, if the queue takes batches.
 	OneCommit bool
@@ -82,7 +85,7 @@ type Local struct {
 	// Jitter varies backoffs.
 	Jitter bool
 
-	clock wallClock // as SetClock said last
+	clock wallClock // as of the last call of SetClock
 }
 
 // Default backoff of a job after a charged attempt.
@@ -194,7 +197,7 @@ type Tuning struct {
 	GroupConcurrency          int
 }
 
-// Over returns a configuration with this tuning.
+// Over returns a copy of cfg with the settings of t.
 func (t Tuning) Over(cfg ProducerConfig) ProducerConfig {
 	cfg.RetryInterval, cfg.StoreAhead, cfg.MaxAttempts = t.RetryInterval, t.StoreAhead, t.MaxAttempts
 	cfg.FirstBackoff, cfg.LastBackoff, cfg.JobTimeout = t.FirstBackoff, t.LastBackoff, t.JobTimeout

@@ -46,11 +46,12 @@ func (p *Producer) dispatch(now time.Duration) {
 	}
 }
 
-// choosesEachStart reports whether the producer has to choose each job at the moment of its start. Workers then buffer no jobs.
+// choosesEachStart reports whether the producer must choose each job at the moment when a worker can start it. Workers
+// then buffer no jobs.
 func (p *Producer) choosesEachStart() bool { return p.cfg.rateLimited() || p.backlog.reorders() }
 
-// next returns the next job and its worker, or no worker, and counts the job's turn. A priority is
-// passed over only if all its jobs wait for another pod.
+// next returns the next job to dispatch and its worker, and counts the turn of the job's priority. The worker is nil if
+// no job can be dispatched. A priority is skipped only if all its jobs wait for another pod.
 func (p *Producer) next(now time.Duration) (*Job, *binding) {
 	due, lower := p.backlog.duePriorities()
 	switch {
@@ -71,9 +72,10 @@ func (p *Producer) next(now time.Duration) (*Job, *binding) {
 	return nil, nil
 }
 
-// match returns the next job of a priority and its worker, or no worker. A retry that was set aside goes to an
-// idle worker, or takes the place that the head of the backlog would get. It joins no busy worker
-// otherwise, because it would be recalled for the idle one that it avoids.
+// match returns the next job of a priority and its worker. The worker is nil if no job can be dispatched.
+//
+// A retry that was set aside goes to an idle worker, or to the worker that the head of the backlog would get. It goes
+// to no other busy worker, because it would then be recalled for the idle worker that it avoids.
 func (p *Producer) match(now time.Duration, priority int) (*Job, *binding) {
 	for {
 		retry, j := p.backlog.candidates(now, p.clock, priority)
@@ -104,8 +106,8 @@ func (p *Producer) match(now time.Duration, priority int) (*Job, *binding) {
 	}
 }
 
-// childOr returns the child job that is dispatched in place of the next job, or else that job, which may be nil. Children
-// get the turns of parents, and one in ten of the other dispatches.
+// childOr returns a child job from the overflow and its worker, if it is the children's turn. Otherwise it returns j
+// and b, which may be nil. A child job is dispatched in place of every parent, and in place of one in ten other jobs.
 func (p *Producer) childOr(now time.Duration, j *Job, b *binding) (*Job, *binding) {
 	o := &p.backlog.overflow
 	if o.children.open == 0 || j != nil && !o.isParent(j, p.shortOfMemory()) && p.workers.lastToken%(lowerTurn+1) != 0 {
@@ -174,7 +176,7 @@ func (p *Producer) isolatedJobIsNext(now time.Duration) bool {
 	return l.open > 0 && p.workers.emptyProcessFor(p.avoided(now, l.head())) != nil
 }
 
-// makeRoom has processes emptied while isolated jobs wait.
+// makeRoom stops dispatch to some processes while isolated jobs wait, so that these processes become empty.
 func (p *Producer) makeRoom(now time.Duration) {
 	if l := &p.backlog.isolated; l.open == 0 || p.backlog.holdsBack() {
 		p.workers.resetEmptyTimeout(now)

@@ -2,8 +2,8 @@ package core
 
 import "time"
 
-// succeed ends a job that a worker has confirmed. If it was canceled, the queue has it as
-// dropped, which is corrected to done first.
+// succeed ends a job that a worker has confirmed. If the job was canceled, the queue has recorded it as dropped. That
+// record is changed to done first.
 func (p *Producer) succeed(now time.Duration, j *Job, result *Result) {
 	if result = result.Within(p.cfg.Results.MaxBytes); result != nil {
 		p.storage.results.set(j, result)
@@ -16,8 +16,8 @@ func (p *Producer) succeed(now time.Duration, j *Job, result *Result) {
 	p.completeOnceSaved(now, j)
 }
 
-// completeOnceSaved completes a job after a queue that keeps progress has stored whether the
-// job was dropped.
+// completeOnceSaved completes a job. If the queue keeps progress, the job first waits until the queue has stored
+// whether it was dropped.
 func (p *Producer) completeOnceSaved(now time.Duration, j *Job) {
 	if !p.cfg.Keeps {
 		p.complete(now, j)

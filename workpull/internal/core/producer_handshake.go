@@ -2,19 +2,21 @@ package core
 
 import "time"
 
-// creditsWanted returns how many credits may be open. Without a limit, the backlog may cover the demand and the store-ahead.
-// Delayed jobs and those that wait for another pod use up store-ahead, because they take memory too.
+// creditsWanted returns how many credits may be open. Unless Local.Limited is set, the backlog may grow to the workers'
+// free demand plus the store-ahead. Delayed jobs and retries that wait for another pod count against the store-ahead,
+// because they take memory too.
 func (p *Producer) creditsWanted() int {
 	switch {
 	case p.Gate != nil: // the producer actor has reserved a place for each job
 		return p.cfg.Credits
-	case p.Limited: // one is for scheduled jobs and small groups
+	case p.Limited: // a full backlog keeps one credit open, for scheduled jobs and small groups
 		return max(1, p.cfg.StoreAhead-p.backlog.counted())
 	}
 	return max(0, p.cfg.StoreAhead-len(p.backlog.delayed)-p.backlog.retries.length()) + p.workers.demand - (p.backlog.length() - p.backlog.retries.length())
 }
 
-// gatedRetry is how often the credits of a controller with a gate are repeated. All of them are open at rest.
+// gatedRetry is how often a controller with a gate repeats its unanswered credits. Such a controller has all its
+// credits open while no jobs are submitted.
 const gatedRetry = 5 * time.Second
 
 // repeatHandshakes repeats at a tick what the producer actor has not answered.
@@ -78,7 +80,8 @@ func (p *Producer) holdNew(now time.Duration, h *handshake, sequence uint64, pay
 	p.handshakes.markStored(h, j, false)
 }
 
-// storeCommitted continues a handshake with what the queue returned, never with what was proposed.
+// storeCommitted continues a handshake after the queue has stored its job. It uses the store sequence and any payload
+// that the queue returned, in place of those that the controller proposed.
 func (p *Producer) storeCommitted(now time.Duration, h *handshake, s *StoreOutcome) {
 	switch j := p.held.get(h.id); {
 	case j != nil:
@@ -128,11 +131,11 @@ func (p *Producer) StoredAck(now time.Duration, from Peer, session, token uint64
 	p.pump(now)
 }
 
-// accept has the queue store that the producer actor acknowledged the job. With batches, that can be
-// part of any later commit, because a stored job is not lost.
+// accept asks the queue to record that the producer actor has acknowledged the job. If the queue takes batches, the
+// handshake completes at once. The record can be part of any later commit, because a stored job is not lost.
 func (p *Producer) accept(now time.Duration, h *handshake) {
 	j, a := h.job, h.acceptance()
-	if j.accepted || j.accepting { // by its store, or by an earlier submission
+	if j.accepted || j.accepting { // the commit that stored the job, or an earlier submission, covers this
 		p.handshakes.complete(h)
 		if j.accepted {
 			p.admit(now, j)
@@ -167,7 +170,7 @@ func (p *Producer) repeatConfirmation(a acceptance) {
 	}
 }
 
-// admit adds an accepted job to the backlog or the schedule, once.
+// admit adds an accepted job to the backlog, or to the timetable if it is not due yet. A second call has no effect.
 func (p *Producer) admit(now time.Duration, j *Job) {
 	if j.state == jobStored && p.held.has(j) {
 		p.totals.count(jobsAccepted)

@@ -9,10 +9,10 @@ import (
 // Session returns the current session.
 func (p *Producer) Session() uint64 { return p.session }
 
-// Epoch returns that of the queue, or 0 without one.
+// Epoch returns the epoch of the queue, or 0 without a durable queue.
 func (p *Producer) Epoch() uint64 { return p.storage.epoch }
 
-// Generation returns that of the timer. It rises with each session.
+// Generation returns the number that the caller must pass to Tick. It rises with each session.
 func (p *Producer) Generation() uint64 { return p.generation }
 
 // Stopped reports whether a terminal failure has ended the controller.
@@ -45,11 +45,12 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 	return s
 }
 
-// Full reports whether the jobs that count against the limit have reached it. A limited controller has a credit
-// open anyway, unless it loads its queue.
+// Full reports whether the backlog has reached its limit, StoreAhead. With Local.Limited, the controller keeps a credit
+// open even then, except while it loads its queue.
 func (p *Producer) Full() bool { return p.backlog.counted() >= p.cfg.StoreAhead }
 
-// LargeGroups returns the groups for which a full backlog has no room, or nil if it has room for none.
+// LargeGroups returns the groups for whose low-priority jobs a full backlog has no room. It returns nil if there is no
+// such group, if no group has room, or if there is no gate.
 func (p *Producer) LargeGroups() []string {
 	if p.backlog.admissions.gate == nil {
 		return nil
@@ -57,7 +58,7 @@ func (p *Producer) LargeGroups() []string {
 	return p.backlog.admissions.gate.LargeGroups()
 }
 
-// GroupsAtLimit returns the groups if there is no room for another, or nil.
+// GroupsAtLimit returns the names of the groups if their number has reached MaxGroups. Otherwise it returns nil.
 func (p *Producer) GroupsAtLimit() *GroupNames {
 	if len(p.backlog.groups.byName) < MaxGroups {
 		return nil
@@ -120,8 +121,8 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 	return ""
 }
 
-// HeldBack reports whether a job was loaded, and waits for the workers to say whether they
-// run it or have finished it. Only a later Cancel can tell how such a job ends.
+// HeldBack reports whether a loaded job still waits for the workers to report whether they run it or have finished it.
+// Until that wait is over, Cancel cannot tell how the job ends.
 func (p *Producer) HeldBack(now time.Duration, id string) bool {
 	j := p.held.get(id)
 	return j != nil && j.state == jobWaiting && j.loaded && now < p.backlog.holdBackUntil
@@ -137,14 +138,14 @@ func (p *Producer) FindResult(now time.Duration, id string) (found Finding) {
 	return found
 }
 
-// All returns the span of all jobs that are stored by now.
+// All returns the span that covers every job stored so far.
 func (p *Producer) All() Span { return Span{Last: p.storage.cursor} }
 
-// List returns at most limit jobs of a span that have a state, a prefix and a group. An empty one matches all.
-// It also returns the part of the span that it has not examined, which is empty at the end.
+// List returns at most limit jobs of a span that match state, prefix and group. An empty filter matches every job. List
+// also returns the part of the span that it has not examined, which is empty at the end.
 //
-// A selection leaves out the jobs whose end the queue is storing, because nothing can change them. A list of
-// all jobs has them, so that a job which it lacks is finished.
+// A filtered list omits the jobs whose end the queue is storing, because nothing can change them. An unfiltered list
+// includes them, so that a job missing from it is known to be finished.
 func (p *Producer) List(in Span, state job.State, prefix, group string, limit int) (found []*Job, rest Span) {
 	return p.held.list(in, state, prefix, group, limit)
 }

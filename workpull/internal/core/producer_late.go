@@ -16,9 +16,9 @@ func (p *Producer) lateControl(now time.Duration, from Peer, m *Control) {
 	}
 }
 
-// Late takes the outcome of an attempt whose binding has ended. Only the worker that had the attempt can
-// report it, and not if its binding ended for a violation. An attempt under an earlier controller
-// of the same queue counts too.
+// Late handles the outcome of an attempt whose binding has ended. Only the worker that ran the attempt can report it.
+// The outcome is ignored if the binding ended because of a protocol violation. An attempt that an earlier controller of
+// the same queue dispatched counts too.
 func (p *Producer) Late(now time.Duration, from Peer, o *Outcome) {
 	p.applyLate(now, from, p.workers.byPeer[from], o)
 }
@@ -35,8 +35,8 @@ func (p *Producer) applyLate(now time.Duration, from Peer, b *binding, o *Outcom
 	switch {
 	case o.Declined == nil:
 		p.confirmLate(now, j, o.Result)
-	case b == nil: // the worker repeats it when it is bound
-	case o.Session != p.session && !p.cfg.Keeps: // the job has all its attempts again, and a redrive has left no trace
+	case b == nil: // the worker repeats the outcome once it has a binding
+	case o.Session != p.session && !p.cfg.Keeps: // the restart has reset the attempts, and lost any record of a redrive
 	default:
 		p.declineLate(now, b, j, o)
 	}
@@ -48,9 +48,10 @@ func (p *Producer) fromEarlierEpoch(from Peer, epoch uint64) bool {
 	return epoch > 0 && epoch < p.storage.epoch && p.workers.byPeer[from] != nil
 }
 
-// declineLate applies a late failure, snooze or "dead", unless the job's progress is later than the attempt.
-// If the job is dispatched again, that attempt decides. A failure does not add to its pod's streak,
-// because its order among the pod's confirmations is not known.
+// declineLate applies a late rejection, snooze or Dead exception. It ignores the outcome if the job's progress has
+// changed since the attempt was dispatched. It also ignores it if the job has been dispatched again, because the new
+// attempt decides. A late failure does not add to the pod's streak, because its order among the pod's confirmations is
+// unknown.
 func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome) {
 	x := o.Declined
 	if j.state != jobWaiting && j.state != jobDelayed || !o.current(j) || x.Kind == Recalled || x.Unanswered {
@@ -72,7 +73,8 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 		p.retry(o.Ended, j)
 	}
 	if j.state == jobDelayed && j.runs.due <= now {
-		// The job may have run again since. The least new revision lets that outcome count too.
+		// The job may have run again since this attempt. The smallest possible new revision lets the outcome of that
+		// run count too.
 		p.backlog.remove(j)
 		j.runs.revision = o.Revision + 1
 		p.endDelay(now, j)
@@ -94,8 +96,8 @@ func (p *Producer) confirmLate(now time.Duration, j *Job, result *Result) {
 	p.pump(now)
 }
 
-// catchUp restores the progress that a job had at the dispatch of a current attempt, if the queue had not
-// stored it. The failures between are counted, but their reasons are lost.
+// catchUp restores the attempt number and the revision that a job had when h was dispatched, if a restart lost them
+// before the queue stored them. The failures in between are counted, but their reasons are lost.
 func (p *Producer) catchUp(j *Job, h *HeldAttempt) {
 	if h.Revision > j.Revision() || h.Attempt > j.Attempt {
 		j.Attempt, j.editRuns().revision = h.Attempt, h.Revision

@@ -54,14 +54,15 @@ func (p *Producer) inviteResults() {
 
 // Verified answers a Verify. The id is a fresh random one for the binding, and is not zero.
 //
-// An identity has one binding. Another incarnation at the same address replaces it. One at another address
-// does so only if a probe finds the first one gone. So two workers that claim one identity cannot replace each other forever.
+// An identity has at most one binding. A new incarnation on the same host replaces that binding at once. An incarnation
+// on another host replaces it only if a probe finds that the bound worker is gone. Two workers that claim one identity
+// thus cannot replace each other forever.
 func (p *Producer) Verified(now time.Duration, from Peer, r Registration, ok bool, id uint64) {
 	if p.stopped {
 		return
 	}
 	p.workers.endVerify(from)
-	if ok && p.storage.loading && p.cfg.Settle > 0 { // what it runs may be in the queue
+	if ok && p.storage.loading && p.cfg.Settle > 0 { // the job that the worker runs may be in the queue
 		p.workers.parked.put(pendingRegistration{peer: from, reg: r, binding: id})
 		return
 	}
@@ -114,7 +115,7 @@ func (p *Producer) adopt(now time.Duration, b *binding) {
 	p.workers.adopt(now, b, j)
 	p.noteStarted(now, b, b.dispatched)
 	p.totals.count(jobsAdopted)
-	p.backlog.deadlines.watch(j) // it may be postponed
+	p.backlog.deadlines.watch(j) // its deadline may have been postponed while it was held back
 }
 
 // end removes a binding, and requeues its unconfirmed jobs in order. Their outcomes still count if they
@@ -162,8 +163,9 @@ func (p *Producer) PeerLost(_ time.Duration, host string) {
 	}
 }
 
-// PodEnded reports that a pod has ended or was deleted, and returns the number of its workers. They are probed, and
-// those that do not answer lose their bindings. The address of such a pod often refuses nothing and stays silent.
+// PodEnded reports that a pod has ended or was deleted, and returns the number of its workers. These workers are
+// probed, and those that do not answer lose their bindings. Silence is enough, because the address of an ended pod
+// often neither answers nor refuses connections.
 func (p *Producer) PodEnded(pod string) (workers int) {
 	if p.stopped {
 		return 0
@@ -171,8 +173,9 @@ func (p *Producer) PodEnded(pod string) (workers int) {
 	return p.workers.doubtPod(pod)
 }
 
-// Probed answers a Probe. A worker that is gone loses its binding at once, and the others in its process are probed. If it did
-// not answer, the next probe or the lease decides, unless its pod has ended.
+// Probed answers a Probe. A worker that is gone loses its binding at once, and the other workers of its process are
+// probed. A worker that did not answer loses its binding if its pod has ended. Otherwise the next probe or the lease
+// decides.
 func (p *Producer) Probed(now time.Duration, id uint64, result ProbeResult) {
 	b := p.workers.bindings[id]
 	if p.stopped || b == nil {

@@ -46,9 +46,11 @@ func (p *Producer) requeueUnstarted(now time.Duration, b *binding, keep uint64) 
 	}
 }
 
-// requeueRecalled dispatches a recalled job to the worker for which it was recalled. It requeues
-// the job if that worker is busy by now, or if packed dispatch may find a better one. It also does so
-// if another priority may have the turn, or the job has expired.
+// requeueRecalled dispatches a recalled job to the idle worker for which it was recalled, if that is still possible.
+//
+// It requeues the job if there is no such worker, or if that worker is busy by now. It also requeues the job if packed
+// dispatch may find a better worker, or if buffering is off, because another job may then have the turn. The same holds
+// if the job has expired, cannot be sent now, or avoids the worker's pod.
 func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint64, j *Job) {
 	switch target := p.workers.answerRecall(b, sequence); {
 	case target == nil || p.cfg.Packed || !p.workers.buffers() || target.held > 0 || target.freeDemand() == 0 || p.clock.pastDeadline(now, j):
@@ -65,8 +67,8 @@ func (p *Producer) requeueRecalled(now time.Duration, b *binding, sequence uint6
 	}
 }
 
-// endDelay ends a job's delay. The job keeps its place after its first failure, and always if it has a deadline.
-// Later retries join the end, so that jobs which keep failing cannot take all slots.
+// endDelay returns a delayed job to the backlog. The job goes to the head after its first failure, and always if it has
+// a deadline. Later retries and snoozed jobs go to the end, so that jobs which keep failing cannot take all slots.
 func (p *Producer) endDelay(now time.Duration, j *Job) {
 	if j.deadline() != 0 || !j.runs.snoozed && j.charged() == 1 {
 		p.requeue(now, j)

@@ -47,7 +47,8 @@ func (p *Producer) sendResends(now time.Duration) {
 	})
 }
 
-// Sent reports that the oldest sends to a binding at a host have ended or were discarded. Bytes is the sum of their SendingBytes.
+// Sent reports that the oldest sends to the binding id at a host have ended or were discarded. The argument bytes is
+// the sum of their SendingBytes.
 func (p *Producer) Sent(now time.Duration, host string, id uint64, bytes int) {
 	p.workers.endSend(host, id, bytes)
 	if !p.stopped {

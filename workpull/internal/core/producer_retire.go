@@ -23,8 +23,8 @@ func (p *Producer) Release(now time.Duration, identity string) {
 	}
 }
 
-// RetirePods is Retire for every worker in some pods, also for those that register later. It
-// answers in the order of the pods, and looks once at each worker however many pods there are.
+// RetirePods retires every worker in the given pods, including workers that register later. It returns one entry for
+// each pod, in the same order. It visits each worker once, however many pods there are.
 func (p *Producer) RetirePods(now time.Duration, pods []string) []PodRetirement {
 	known := make(map[string]*PodRetirement, len(pods))
 	for _, pod := range pods {

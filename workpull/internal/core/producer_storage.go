@@ -27,8 +27,8 @@ func (p *Producer) Loaded(now time.Duration, session, number uint64, state Queue
 	p.pump(now)
 }
 
-// holdLoaded holds the jobs of a loaded queue. Jobs that are stored and not accepted run too. Only a
-// resubmission accepts them, so that it still finds its first write.
+// holdLoaded takes on the jobs of a loaded queue. A job that was stored but not accepted runs too. Such a job is marked
+// as accepted only when it is submitted again, so that the resubmission still finds the first write in the queue.
 func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64) {
 	p.openGate()
 	p.storage.loaded(now, epoch, state.Cursor)
@@ -61,8 +61,8 @@ func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64
 	p.backlog.scheduled.addAll(scheduled)
 }
 
-// restoreProgress restores a job's progress, and reports whether the job stays out of the backlog. A clock that
-// was set back delays it by at most the longest backoff or snooze.
+// restoreProgress restores a job's progress, and reports whether the job is now dead, delayed or ended instead of
+// waiting. If the wall clock was set back, the job waits no longer than the longest backoff or snooze.
 func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (elsewhere bool) {
 	j.Attempt = max(1, k.Attempt)
 	t := j.editRuns()
@@ -92,19 +92,19 @@ func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (else
 		t.due = min(k.Due, now+p.cfg.LastBackoff)
 		p.delay(now, j)
 	}
-	t.revision = k.Revision // whatever the clock says now
+	t.revision = k.Revision // undo the revision that delay derived from the present clock
 	return j.state != jobStored
 }
 
-// Hold makes the loaded jobs wait for d from now. It has no effect once they have been released.
+// Hold holds the loaded jobs back until d from now. It has no effect once the hold-back has ended.
 func (p *Producer) Hold(now, d time.Duration) {
 	if p.backlog.holdsBack() {
 		p.backlog.holdBack(now + d)
 	}
 }
 
-// Reload restarts the controller under the random session fresh, as a failed commit does. It has no effect unless
-// the controller has loaded its queue under that epoch.
+// Reload restarts the controller, as a failed commit does. The argument fresh is a random id for the new session.
+// Reload has no effect unless the controller has loaded its queue under the given epoch.
 func (p *Producer) Reload(now time.Duration, epoch, fresh uint64) {
 	if !p.stopped && epoch != 0 && epoch == p.storage.epoch {
 		p.restart(now, fresh)
@@ -132,9 +132,10 @@ func (p *Producer) writeNext(now time.Duration) {
 	}
 }
 
-// Committed answers Commit and Save, with one outcome for each store. A stale answer changes nothing. After an
-// error that is neither a fence nor a conflict, the queue's content is unknown. The controller then restarts under
-// the random session fresh.
+// Committed answers Commit and Save, with one outcome for each job that was to be stored. A stale answer changes
+// nothing. ErrQueueFenced and ErrQueueConflict end the controller. After ErrQueueFull, the write is tried again with
+// fewer new jobs. After any other error the queue's content is unknown, so the controller restarts. The argument fresh
+// is a random id for that new session.
 func (p *Producer) Committed(now time.Duration, session, number uint64, outcomes []StoreOutcome, err error, fresh uint64) {
 	o := p.storage.underWay.operation
 	if p.stopped || session != p.session || o == nil || o.Number != number {
@@ -210,8 +211,9 @@ func (p *Producer) prefetch() {
 	p.storage.beginFetch(jobs, of, p.pageBytes())
 }
 
-// Fetched answers Fetch with its first payloads, of which there is at least one. A stale answer changes
-// nothing. Errors and the session fresh are as in Committed.
+// Fetched answers Fetch. The payloads belong to the first of the requested jobs, and there must be at least one. A
+// stale answer changes nothing. ErrQueueFenced and ErrQueueConflict end the controller. Any other error restarts it
+// under the random session id fresh.
 func (p *Producer) Fetched(now time.Duration, session, number uint64, payloads []Payload, err error, fresh uint64) {
 	f := p.storage.fetch
 	if p.stopped || session != p.session || f.number == 0 || number != f.number {

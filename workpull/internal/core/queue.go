@@ -56,23 +56,25 @@ type Progress struct {
 	// Done is set if a worker completed a canceled job. It replaces Dropped, and keeps a
 	// restart from running the job before the queue has its confirmation.
 	Done bool
-	// RunAt replaces the run-at time of the job's options, unless it is zero. Scheduled is set if the job
-	// still waits for it. The other fields are then without meaning.
+	// RunAt replaces the run-at time in the job's options, unless it is zero. Scheduled is set if the job still waits
+	// for that time. The other fields have no meaning in that case.
 	RunAt     time.Time
 	Scheduled bool
 }
 
 // QueueState is what a queue holds when it is loaded.
 type QueueState struct {
-	// Len counts the jobs that are not confirmed. Job returns each, in ascending order of their sequence.
-	// A slice would be one more copy of the backlog. A Valid state is asked for each job only once.
+	// Len counts the jobs that are not confirmed. Job returns the job at index i, in ascending order of store
+	// sequences. It is a function because a slice would be one more copy of the backlog. If Valid is set, Job is called
+	// only once for each index.
 	Len int
 	Job func(i int) StoredJob
-	// Cursor is the last sequence that was given.
+	// Cursor is the highest store sequence that the queue has assigned.
 	Cursor uint64
 	// Starts is nil if the queue does not store the starts that count against the rate limit.
 	Starts *StoredStarts
-	// Valid is set if Validate has passed. It takes a while for a long backlog.
+	// Valid is set if the state has passed Validate, so that the check is not repeated. It takes a while for a long
+	// backlog.
 	Valid bool
 }
 
@@ -89,7 +91,8 @@ func (s *QueueState) Validate() error {
 	})
 }
 
-// CheckState validates the n jobs of a state. Payload is set if a job has one, in memory or in the queue.
+// CheckState validates the n jobs of a queue's state. The function job must report payload as true if the job has a
+// payload, whether in memory or in the queue.
 func CheckState(cursor uint64, n int, job func(i int) (id string, sequence uint64, payload bool)) error {
 	// Sorted hashes show which ids may repeat. They take less memory than a map of all ids.
 	seed, hashes := maphash.MakeSeed(), make([]uint64, n)
@@ -120,8 +123,8 @@ func CheckState(cursor uint64, n int, job func(i int) (id string, sequence uint6
 	return nil
 }
 
-// LoadedQueue is a queue that was loaded before the controller starts, so that
-// a load that fails fails its spawn. Its state is valid.
+// LoadedQueue is the validated state of a queue, with its epoch. The caller can load the queue before the controller
+// starts, so that a failed load makes the spawn of the controller fail.
 type LoadedQueue struct {
 	State QueueState
 	Epoch uint64
@@ -140,27 +143,29 @@ func NewLoadedQueue(state QueueState, epoch uint64) (*LoadedQueue, error) {
 	return &LoadedQueue{State: state, Epoch: epoch}, nil
 }
 
-// QueueOperation is one commit. A plain queue gets one store, one accept or one
-// confirmation; the order within a commit is that of the fields.
+// QueueOperation is one request to the queue: a load, a commit, a fetch or a save. If the queue takes no batches, a
+// commit has exactly one store, accept or confirmation. The queue applies the changes of a commit in the order of the
+// fields.
 type QueueOperation struct {
-	// Number of the operation within the session, and Epoch that owns it.
+	// Number identifies the operation within its session. Epoch is the epoch under which the controller loaded the
+	// queue.
 	Number, Epoch uint64
-	// Stores propose the sequence after the cursor if the queue takes no
-	// batches. Otherwise the queue chooses the sequences.
+	// Stores are the new jobs. If the queue takes no batches, the job proposes the store sequence after the cursor.
+	// Otherwise the queue chooses the store sequences.
 	Stores []StoredJob
-	// Accepts and Confirms are MessageIDs, and so are Fetches, those whose
-	// payloads are wanted.
+	// Accepts, Confirms and Fetches are the MessageIDs of the jobs to accept, of the jobs to confirm, and of the jobs
+	// whose payloads are wanted.
 	Accepts, Confirms, Fetches []string
 	// FetchBytes is the size after which the queue may leave out further payloads.
 	FetchBytes int
-	// Finished are those among the accepts whose jobs were done before they were
-	// submitted: the queue may have forgotten them since.
+	// Finished lists the Accepts whose jobs had already finished when they were submitted again. The queue may have
+	// forgotten these jobs since.
 	Finished []string
 	// Results are those of the Confirms, by MessageID.
 	Results map[string]*Result
 	// Saves are the progress of jobs.
 	Saves []SavedProgress
-	// Starts replace those that the queue has. Such an operation does nothing else.
+	// Starts replaces the stored starts of the rate limit. An operation with Starts changes nothing else.
 	Starts *StoredStarts
 }
 
@@ -185,14 +190,13 @@ func (o *QueueOperation) stage() Stage {
 // StoreOutcome is what a queue answers to one store.
 type StoreOutcome struct {
 	Sequence uint64
-	// Payload of the first write; it may be left out when that is the one just
-	// stored.
+	// Payload is the payload with which the MessageID was first stored. The queue may omit it if this operation has
+	// just stored it.
 	Payload Payload
 	// Already is set if the MessageID was stored before.
 	Already bool
 	// Dropped is set if that job was dropped.
 	Dropped bool
-	// Unclear is set if this very operation may have stored the job, in an
-	// attempt whose answer was lost.
+	// Unclear is set if the operation was retried after a lost answer, and its own earlier try may have stored the job.
 	Unclear bool
 }

@@ -6,9 +6,10 @@ import (
 	"time"
 )
 
-// The rate limit bounds the starts in every interval. A job starts between its dispatch and the report of its
-// start. So it counts from the dispatch until one interval after the report, and a slow network cannot bring the
-// starts of two intervals together. Workers buffer nothing under a rate limit.
+// The rate limit bounds how many jobs start in any interval. The producer knows only that a job starts at some time
+// between its dispatch and the worker's report of the start. A job therefore counts from its dispatch until one
+// interval after that report, so that a slow network cannot bring the starts of two intervals together. Workers buffer
+// no jobs under a rate limit.
 
 // RateLimit lets at most Jobs attempts start in any Interval. The zero value is no limit.
 type RateLimit struct {
@@ -16,8 +17,8 @@ type RateLimit struct {
 	Interval time.Duration
 }
 
-// StartReportTimeout is when the next tick counts a job as started without a report. Otherwise one frozen pod could
-// hold all starts until its lease ends.
+// StartReportTimeout is how long the producer waits for a worker to report a start. After that, the next tick counts
+// the job as started. Otherwise one frozen pod could block all starts until its lease ends.
 const StartReportTimeout = time.Second
 
 // maxRatePause bounds the pause after a takeover from a controller that did not store its starts.
@@ -43,9 +44,11 @@ type rateLimiter struct {
 // restart begins a session. The starts of the last one still count.
 func (s *rateLimiter) restart() { s.atLimit = false }
 
-// takeOver continues with the starts that a loaded queue has, if it stores any. Own is the controller's last epoch.
+// takeOver continues with the starts that a loaded queue has stored, if it stores any. The argument own is this
+// controller's previous epoch. If another controller has used the queue without storing its starts, dispatch pauses for
+// one interval, or for maxRatePause if that is shorter.
 func (s *rateLimiter) takeOver(now time.Duration, limit RateLimit, stored *StoredStarts, epoch, own uint64) {
-	if epoch != own+1 && !stored.CompleteAt(epoch) { // the limit may be set later
+	if epoch != own+1 && !stored.CompleteAt(epoch) { // note this even without a limit, which may be set later
 		s.tookOver, s.tookOverAt = true, now
 	}
 	if stored == nil {
@@ -91,7 +94,8 @@ func (s *rateLimiter) roomAt(now time.Duration, limit RateLimit) time.Duration {
 	return now + limit.Interval
 }
 
-// wait returns how long the limit holds the next job at least. It is 0 if that job may start now.
+// wait returns how long the next job must at least wait because of the rate limit. It returns 0 if the job may start
+// now.
 func (s *rateLimiter) wait(now time.Duration, limit RateLimit) time.Duration {
 	if limit.Jobs == 0 {
 		return 0
@@ -109,8 +113,8 @@ func (s *rateLimiter) countDispatch() {
 	s.reservation.used++
 }
 
-// follow records that all dispatched jobs have started by now, except the unreported ones. It forgets the old
-// starts, and returns the wait of the next job.
+// follow records the dispatched jobs as started now, except for the number unreported whose starts are still awaited.
+// It forgets the starts that no longer count, and returns how long the next job must wait.
 func (s *rateLimiter) follow(now time.Duration, limit RateLimit, unreported int) time.Duration {
 	for s.forget(now, limit); s.pending > unreported; s.pending-- {
 		s.times = append(s.times, now)

@@ -6,15 +6,18 @@ import (
 	"time"
 )
 
-// The queue stores a coarse count of the starts, which is never too low. A job is dispatched only under a
-// reservation that the queue has stored. The next session takes all of the last reservation as used.
+// The queue stores a coarse count of the starts, which is never too low. Before the controller dispatches jobs, it has
+// the queue store a reservation for a number of starts. After a restart, the next session assumes that the whole of the
+// last reservation was used.
 
 const (
 	// reservationTime is how long a reservation is valid.
 	reservationTime = 10 * time.Second
-	// reservationsPerLimit is about how many reservations a burst of the whole limit takes at most.
+	// reservationsPerLimit sets the least size of a reservation. A burst of RateLimit.Jobs starts needs at most about
+	// this many reservations.
 	reservationsPerLimit = 1000
-	// talliesPerInterval is into how many parts an interval is divided. A stored start counts up to one part too long.
+	// talliesPerInterval is the number of parts into which an interval is divided for storage. A stored start counts
+	// for up to one part too long.
 	talliesPerInterval = 100
 )
 
@@ -24,8 +27,8 @@ type Tally struct {
 	At, Interval time.Duration
 }
 
-// end returns when the starts stop counting. A longer interval does not hold for them, because the unused
-// reservation of a limit for a second could use up a limit for a day.
+// end returns when the tally's starts stop counting. If the limit's interval has grown since, the tally keeps its
+// shorter one. Otherwise the unused reservation of a limit per second could use up a limit per day.
 func (t Tally) end(limit RateLimit) time.Duration { return t.At + min(t.Interval, limit.Interval) }
 
 // StoredStarts is what a queue stores of the starts.
@@ -35,8 +38,8 @@ type StoredStarts struct {
 	Tallies []Tally
 }
 
-// CompleteAt reports whether the tallies include the epoch before a loaded one. They do not if a program that
-// stores no starts has had the queue. Nil is incomplete.
+// CompleteAt reports whether the tallies cover the epoch just before the epoch loaded. They do not if a program that
+// stores no starts has used the queue in between. It reports false for nil.
 func (s *StoredStarts) CompleteAt(loaded uint64) bool { return s != nil && s.Epoch+1 == loaded }
 
 // reservation lets a number of jobs start without another write.
@@ -75,7 +78,8 @@ func (s *rateLimiter) forgetRequest() { s.reservation.wanted = false }
 // grant notes that the queue has stored the reservation.
 func (s *rateLimiter) grant() { s.reservation.granted = true }
 
-// unsaved reports whether a job waits for a reservation, the last one has ended partly unused, or the limit has changed.
+// unsaved reports whether the stored starts need a write. They do if a job waits for a reservation, if the last
+// reservation has expired partly unused, or if the limit has changed.
 func (s *rateLimiter) unsaved(now time.Duration, limit RateLimit) bool {
 	r := &s.reservation
 	return s.stored && limit.Jobs > 0 && (r.wanted || now > r.until && r.used < r.jobs || r.limit != limit && s.own() > 0)

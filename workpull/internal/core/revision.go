@@ -1,7 +1,8 @@
 package core
 
-// A worker repeats a failure, a snooze or a "dead" without knowing whether the queue has it. It must count
-// once, and must not undo a redrive. So each dispatch carries the job's revision, and the outcome returns it.
+// A worker repeats a rejection, a snooze or a Dead exception without knowing whether the queue has stored it. Such an
+// outcome must count only once, and must not undo a redrive. Each dispatch therefore carries the job's revision, and
+// the worker sends that revision back with the outcome.
 
 // Revision orders the changes of a job's progress. Each backoff, snooze and redrive gives the job a revision above
 // those of its earlier dispatches. It is the wall time at which the job is due, in nanoseconds since 1970, so a

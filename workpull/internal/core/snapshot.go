@@ -9,10 +9,10 @@ import (
 // Snapshot is the state of a producer controller at one moment. It costs
 // time in proportion to the workers, not to the jobs.
 type Snapshot struct {
-	// Session of the controller, and Epoch of its queue, 0 without one.
+	// Session is the controller's session. Epoch is the epoch of its queue, or 0 without a durable queue.
 	Session, Epoch uint64
-	// Waiting jobs have no worker, InFlight jobs are at one, Delayed jobs
-	// wait for their backoff, Dead jobs are out of attempts.
+	// Waiting counts the jobs that wait for a worker, and InFlight the jobs at workers. Delayed counts the jobs that
+	// wait for the end of a backoff or snooze. Dead counts the dead letters.
 	Waiting, InFlight, Delayed, Dead int
 	// Scheduled jobs wait for their run-at time. NextDue is the time until the first of them is due, or 0.
 	Scheduled int
@@ -32,18 +32,19 @@ type Snapshot struct {
 	DeadlineSlots int
 	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
 	AvoidedSlots int
-	// JobMemory is the part of their share of the memory limit that unfinished and dead jobs use. From 1 on, new jobs have no room.
+	// JobMemory is the fraction of their memory budget that the unfinished and dead jobs use. At 1 or above, there is
+	// no room for new jobs.
 	JobMemory float64
 	// Running jobs are those in flight that are known to have started, the
 	// others are Buffered. A worker says within FlushDelay what has started.
 	Running, Buffered int
-	// OldestAge is the age of the oldest of the waiting jobs that are next; 0 when none is next.
-	// UnstartedAge is that of the oldest waiting or buffered job; 0 when there is none.
+	// OldestAge is the highest age among the jobs at the heads of the lines, or 0 if no line has a job that could
+	// start. UnstartedAge is the age of the oldest waiting or buffered job, or 0 if there is none.
 	OldestAge, UnstartedAge time.Duration
 	// RunningAge is how long the longest running job is known to have run; 0 when none runs.
 	// A job of an earlier binding counts from the start of the present one.
 	RunningAge time.Duration
-	// Totals of this incarnation, in jobs.
+	// These are the totals of this session, in jobs.
 	Accepted, Confirmed, Requeued, Rejected, Recalled, Adopted, Snoozed, Canceled, Expired uint64
 	// Arrived counts a scheduled job when it is due, and any other job when it is accepted.
 	// ArrivedBlocked counts those of them that were blocked then.
@@ -63,13 +64,13 @@ type WorkerSnapshot struct {
 	Identity, Endpoint, Host string
 	Peer                     Peer
 	Binding                  uint64
-	// Demand is free demand, InFlight what the worker holds, in jobs. A job of an
-	// earlier binding counts here, and not in the Snapshot's InFlight.
+	// Demand is the worker's free demand, and InFlight is the number of jobs that it holds. A job of an earlier binding
+	// counts here, but not in Snapshot.InFlight.
 	Demand, InFlight int
 	// Confirmed is the highest sequence of the binding that is done.
 	Confirmed uint64
-	// RunningID is the oldest job that the worker holds, the one that runs or
-	// is the next to, and RunningAttempt its attempt.
+	// RunningID is the id of the oldest job that the worker holds, which is running or is about to start.
+	// RunningAttempt is that job's attempt number.
 	RunningID      string
 	RunningAttempt uint32
 	// Running is set if that job is known to have started, and RunningSince when
@@ -84,8 +85,8 @@ type WorkerSnapshot struct {
 	Since               time.Duration
 	Suspended, Draining bool
 	Retired             bool
-	// Uncertain is set if a message to the worker may be lost or it may have ended, and it has sent
-	// nothing since. It may never have received its jobs.
+	// Uncertain is set if the worker may have missed a message or may have ended, and has not been heard from since.
+	// The worker may never have received its jobs.
 	Uncertain bool
 	// Failed counts the attempts that were charged under this binding.
 	Failed uint64
@@ -97,7 +98,8 @@ type WorkerSnapshot struct {
 	Unready bool
 }
 
-// Pulse is the little that the autoscaler needs to start an empty pool at once, and to see that a worker is idle.
+// Pulse is a small summary of the controller's state. The autoscaler uses it to start an empty pool at once, and to see
+// that a worker is idle.
 type Pulse struct {
 	// Waiting is set if a job has no worker and is not blocked. Idle is set if a worker holds no job and asks for one.
 	Waiting, Idle bool

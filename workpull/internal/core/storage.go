@@ -23,8 +23,8 @@ type storage struct {
 
 	loading    bool
 	epoch      uint64 // under which the queue was loaded
-	ownEpoch   uint64 // the epoch that this controller had when it restarted
-	lastNumber uint64 // of an operation
+	ownEpoch   uint64 // the epoch that this controller had before its restart, or 0
+	lastNumber uint64 // the number of the latest operation
 	cursor     uint64 // the highest store sequence
 
 	pending  batch
@@ -33,12 +33,12 @@ type storage struct {
 	results  pendingResults
 	room     queueRoom
 
-	lastWasCommit bool          // the last write was no save, so a save has the next turn
+	lastWasCommit bool          // the last write was a commit, so a save goes next
 	delayUntil    time.Duration // until then, confirmations wait to share a commit
-	movedAt       time.Duration // when a write last succeeded, or no outcome waited for one
+	movedAt       time.Duration // when a write last succeeded, or a tick last found no outcome waiting
 
-	// dropped are the MessageIDs of dropped jobs, if the queue keeps no progress. The queue has them as
-	// confirmed, but a resubmission must not get a confirmation.
+	// dropped has the MessageIDs of dropped jobs if the queue keeps no progress. Such a queue records these jobs as
+	// confirmed, but a resubmission of one must not get DeliveryConfirmed.
 	dropped map[string]struct{}
 }
 
@@ -84,8 +84,8 @@ func (s *storage) newOperation() *QueueOperation {
 	return &QueueOperation{Number: s.lastNumber, Epoch: s.epoch}
 }
 
-// load asks for the queue's state, under a new epoch. A controller that restarts loads the queue only
-// if no other writer has taken it since.
+// load asks the caller to load the queue under a new epoch. After a restart, a queue that supports Reloads is loaded
+// only if no other writer has taken it since.
 func (s *storage) load() {
 	s.loading = true
 	o := s.newOperation()
@@ -109,16 +109,17 @@ func (s *storage) nextSequence() (uint64, bool) {
 	return s.cursor, true
 }
 
-// store has the queue store the job of a handshake.
+// store adds the job of a handshake to the pending writes.
 func (s *storage) store(token uint64) { s.pending.stores = append(s.pending.stores, token) }
 
-// accept has the queue store that the producer actor has acknowledged a job.
+// accept adds a pending write which records that the producer actor has acknowledged a job.
 func (s *storage) accept(a acceptance) {
 	a.job.accepting = true
 	s.pending.accepts = append(s.pending.accepts, a)
 }
 
-// confirm has the queue remove a job that has ended. If its payload is being fetched, endFetch does this.
+// confirm adds a pending write that removes an ended job from the queue. If the job's payload is being fetched,
+// endFetch adds that write later.
 func (s *storage) confirm(j *Job) {
 	if !j.fetching {
 		s.pending.confirms = append(s.pending.confirms, j)
@@ -132,7 +133,8 @@ func (s *storage) rememberDrop(j *Job) {
 	}
 }
 
-// tick lets a full queue be tried again, and frees the room of results that have not come.
+// tick allows writes to a full queue again. It also releases the memory that was reserved for results which workers
+// have not sent.
 func (s *storage) tick(now time.Duration) {
 	s.room.full, s.room.blocked = false, false
 	if s.outcomesStored() {

@@ -7,24 +7,26 @@ import (
 	"time"
 )
 
-// maxBatch bounds the operations of one commit, of each kind. The accepts that go with stores do not count.
+// maxBatch bounds the stores, the accepts and the confirmations of one commit, each separately. The accepts that
+// OneCommit adds for the stores do not count.
 const maxBatch = 1024
 
-// With OneCommit, one commit stores and accepts a job. Its confirmation waits briefly for the commit of a later
-// job, which would otherwise wait for two syncs. Without a later job, it gets a second commit.
+// With OneCommit, one commit both stores and accepts a job. The job's confirmation then waits briefly, so that it can
+// share the commit that stores the next job. Otherwise that next job would wait for two disk syncs. If no job follows
+// in time, the confirmation gets a commit of its own.
 const (
-	// storeWait is how long after a store the confirmations wait for the next one. A client that submits jobs one
-	// after the other sends the next within that time.
+	// storeWait is how long confirmations wait for another store after a commit that stored jobs. A client that submits
+	// jobs one after the other sends its next job within that time.
 	storeWait = 2 * time.Millisecond
-	// confirmWait is how long after a commit without stores the confirmations wait for more.
+	// confirmWait is how long confirmations wait for further writes after a commit that stored no jobs.
 	confirmWait = 10 * time.Millisecond
 )
 
-// queueRoom is what a full queue has shown of its room.
+// queueRoom limits the writes to a queue that has answered ErrQueueFull.
 type queueRoom struct {
 	full    bool // it has refused a single new job, so it is offered none until the next tick
 	blocked bool // it has refused a write without new jobs, so it gets no write until the next tick
-	limit   int  // of the new jobs in a commit, since it may have room for only a few; 0 is none
+	limit   int  // the most new jobs in a commit, since the queue may have room for only a few; 0 is no limit
 }
 
 // canWrite reports whether a write may begin now.
@@ -130,8 +132,9 @@ func (s *storage) endWrite(now time.Duration, outcomes []StoreOutcome) batch {
 	return c
 }
 
-// retrySmaller makes the write that a full queue has refused pending again. The next commit has half as many new jobs. If a
-// single job was refused, the rest is tried without new jobs, because confirmations make room.
+// retrySmaller returns a write that a full queue has refused to the pending writes. The next commit has half as many
+// new jobs. If the queue refused a single new job, the other changes are tried without new jobs, because confirmations
+// make room.
 func (s *storage) retrySmaller() {
 	c, pending := s.underWay.batch, &s.pending
 	s.underWay = write{}

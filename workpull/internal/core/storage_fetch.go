@@ -10,7 +10,7 @@ const defaultPageBytes = 4 << 20
 type fetch struct {
 	number uint64
 	jobs   []*Job
-	of     *readAhead // that of the jobs' line; nil for payloads that are to be sent again
+	of     *readAhead // the read-ahead state of the jobs' line; nil if the payloads are for resends
 }
 
 // beginFetch asks the queue for the payloads of some jobs, if there are any. No fetch may be under way.

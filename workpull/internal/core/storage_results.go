@@ -3,13 +3,14 @@ package core
 // maxCommitted is the size in bytes after which a commit takes no more results.
 const maxCommitted = 4 << 20
 
-// The producer dispatches no job while the results that wait for the queue exceed their budget. Workers still
-// finish the jobs that they have. Beyond these multiples of the budget, it leaves further results with their
-// workers, and then ignores late confirmations, which workers do not repeat.
+// The producer dispatches no job while the results that wait for the queue exceed their budget. Workers still finish
+// the jobs that they hold. Above refusedResults times the budget, the producer refuses further results, which stay with
+// their workers. Above refusedLateResults times the budget, it also ignores late confirmations with results. That limit
+// is higher because workers do not repeat those.
 const refusedResults, refusedLateResults = 2, 4
 
-// pendingResults are the results of the jobs that are confirmed and not finished. They are not in the Job,
-// which stays small that way.
+// pendingResults has the results of the jobs that are confirmed but not finished. The results are kept outside the Job,
+// so that a Job stays small.
 type pendingResults struct {
 	of       map[*Job]*Result
 	bytes    int
@@ -58,8 +59,8 @@ func (all *pendingResults) byID(jobs []*Job) (results map[string]*Result) {
 // Otherwise all would send their results at every tick, and leave no processor time to store any.
 type refusals struct {
 	of      map[*binding]*refusal
-	waiting []*binding // for an invitation, the first at the head
-	invited int        // bytes that are expected
+	waiting []*binding // the workers that wait for an invitation, in order
+	invited int        // the bytes of the results that the invited workers are expected to send
 }
 
 type refusal struct {
@@ -68,7 +69,8 @@ type refusal struct {
 	invited  bool // its results have room now
 }
 
-// refuses reports whether a control message has results for which there is no room. Otherwise they are no longer expected.
+// refuses reports whether a control message carries results for which there is no room. The worker then waits for an
+// invitation. If the worker had been invited, the room reserved for it is released first.
 func (all *pendingResults) refuses(b *binding, m *Control, budget int) bool {
 	if len(m.Results) == 0 {
 		return false
@@ -96,7 +98,8 @@ func (all *pendingResults) refuses(b *binding, m *Control, budget int) bool {
 	return true
 }
 
-// withholds reports whether the answer to a registration has to wait, and notes it then.
+// withholds reports whether the answer to a worker's registration must wait until the worker is invited. If so, it
+// records that the answer is owed.
 func (s *refusals) withholds(b *binding) bool {
 	r := s.of[b]
 	if r != nil {

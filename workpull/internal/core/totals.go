@@ -46,7 +46,7 @@ func (t *totals) countDeclined() { t.declinedInARow++ }
 // endDeclined notes that a worker has confirmed a job.
 func (t *totals) endDeclined() { t.declinedInARow = 0 }
 
-// countWork counts jobs that a worker has completed one after the other in a time.
+// countWork counts jobs that one worker has completed one after the other, and the time that they took together.
 func (t *totals) countWork(jobs int, took time.Duration) {
 	t.timed += uint64(jobs)
 	t.worked += took

@@ -9,9 +9,9 @@ import (
 
 // workers has the registered workers, and the jobs that each of them holds.
 //
-// A worker has at most one binding, which is found by its id, its address and its identity. Each binding belongs to
-// one process and one pod. A dispatched job is at exactly one binding. The sets and sums by which dispatch finds a
-// worker in constant time agree with the bindings, once index was called for each binding that has changed.
+// A worker has at most one binding, which can be found by its id, its address or its identity. Each binding belongs to
+// one process and one pod. A dispatched job belongs to exactly one binding. Sets and sums let dispatch find a worker in
+// constant time. Code that changes a binding must call index to update them.
 type workers struct {
 	out     *effects
 	session uint64
@@ -27,17 +27,17 @@ type workers struct {
 	positionSets
 	idle     idleRanking
 	demand   int // free demand of all bindings
-	usable   int // bindings for which a retry may wait
-	starting int // bindings whose job counts against the rate limit, and has not reported its start
+	usable   int // the number of bindings for which binding.usable is true
+	starting int // bindings whose job counts against the rate limit and is not known to have started
 
-	lastToken    uint64        // of the latest dispatch
-	nextPosition int           // at which round-robin dispatch continues
-	leasePause   time.Duration // by which ticks came late in all
+	lastToken    uint64        // the token of the latest dispatch
+	nextPosition int           // where round-robin dispatch continues in ordered
+	leasePause   time.Duration // the total time by which ticks have come late
 
 	recalls   recallState
 	isolation isolation
 	sending   sending
-	resends   []*Job // wait to be sent again, if their flag says so
+	resends   []*Job // jobs that wait to be sent again; an entry counts only while awaitsResend is set
 	crashes   crashes
 }
 
@@ -61,7 +61,7 @@ func (w *workers) restart(now time.Duration, out *effects, session uint64, limit
 	}
 }
 
-// all yields the bindings in registration order. The caller may end them on the way.
+// all yields the bindings in registration order. The caller may end bindings during the iteration.
 func (w *workers) all(yield func(*binding) bool) {
 	for _, b := range w.ordered {
 		if b != nil && !yield(b) {
@@ -70,7 +70,8 @@ func (w *workers) all(yield func(*binding) bool) {
 	}
 }
 
-// send adds a message to a worker to the effects. The caller may set further fields until the next effect is added.
+// send adds an effect that sends a message to a worker. The caller may set further fields of the effect until the next
+// effect is added.
 func (w *workers) send(kind Kind, b *binding) *Effect {
 	w.out.add(Effect{Kind: kind, Peer: b.peer, Link: &b.link, Session: w.session, Binding: b.id})
 	return &w.out.pending[len(w.out.pending)-1]
@@ -93,7 +94,7 @@ func (w *workers) nextWorker() *binding {
 	return nil
 }
 
-// endTurn makes round-robin dispatch continue behind a worker.
+// endTurn makes round-robin dispatch continue with the worker after b.
 func (w *workers) endTurn(b *binding) { w.nextPosition = b.position + 1 }
 
 // place gives a dispatched job the next sequence of a binding, and the next token.
@@ -123,13 +124,14 @@ func (w *workers) expectStart(b *binding) {
 	w.starting++
 }
 
-// countStart notes that the worker's job has started by now, if it ever does.
+// countStart stops waiting for the worker to report a start. The rate limit then treats the job as started.
 func (w *workers) countStart(b *binding) {
 	b.starting = false
 	w.starting--
 }
 
-// beginControl takes the first part of a valid control message: its number, and that the worker lives.
+// beginControl records the number of a valid control message and its Occupied flag, and notes that the worker is alive.
+// The caller handles the rest of the message.
 func (w *workers) beginControl(now time.Duration, b *binding, m *Control) {
 	b.control, b.occupied = m.Number, m.Occupied
 	if m.Kind != Ack {
@@ -138,7 +140,7 @@ func (w *workers) beginControl(now time.Duration, b *binding, m *Control) {
 	w.hear(now, b)
 }
 
-// settle updates a binding after jobs have left it. Held is what it held before.
+// settle updates a binding after jobs have left it. The argument held is the earlier value of b.holds().
 func (w *workers) settle(now time.Duration, b *binding, held int) {
 	b.occupied = b.occupied || b.runsConfirmedJob()
 	if held > 0 && b.holds() == 0 {
@@ -147,7 +149,8 @@ func (w *workers) settle(now time.Duration, b *binding, held int) {
 	w.index(b)
 }
 
-// withdraw takes a job from its worker, because another worker has confirmed it. A job that has started runs on.
+// withdraw removes a job from its binding and recalls it, because a late confirmation of another attempt has arrived.
+// If the worker has started the job, that run continues.
 func (w *workers) withdraw(now time.Duration, j *Job) {
 	b := j.binding
 	held := b.holds()
@@ -165,8 +168,8 @@ func (w *workers) cancel(j *Job) {
 	w.sendCancel(j.binding, j.sequence)
 }
 
-// repeatCancels asks a worker again to stop the canceled jobs that it still holds. Stale is set if it also
-// runs a canceled job of an earlier binding.
+// repeatCancels asks a worker again to stop the canceled jobs that it still holds. The argument stale is true if the
+// worker also runs a canceled job of an earlier binding.
 func (w *workers) repeatCancels(b *binding, stale bool) {
 	b.canceled = slices.DeleteFunc(b.canceled, func(sequence uint64) bool { return b.job(sequence) == nil })
 	for _, sequence := range b.canceled {
@@ -183,7 +186,9 @@ func (w *workers) sendCancel(b *binding, sequence uint64) {
 	}
 }
 
-// tick repeats what a worker with a valid lease has not answered, and ends its waits that are over. Stale is that of repeatCancels.
+// tick does the periodic work for a worker whose lease is valid. It repeats unanswered probes, recalls and
+// cancellations. It also ends a pause, an isolation or the wait for a start report when its time is over. The argument
+// stale is passed to repeatCancels.
 func (w *workers) tick(now time.Duration, b *binding, stale bool) {
 	b.reach.tick(w.leaseClock(now), w.limits.lease)
 	if b.reach.doubted {

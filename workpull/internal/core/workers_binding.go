@@ -15,27 +15,27 @@ type binding struct {
 	process  *process
 	reach    reachability
 
-	control    uint64        // highest number of a control message
+	control    uint64        // the highest number of a control message received
 	confirmed  uint64        // every sequence up to here is done
 	started    uint64        // highest sequence that is known to have started
 	startedAt  time.Duration // when that became known
 	dispatched uint64        // highest sequence that has a job
 	requested  uint64        // highest sequence that the worker has asked for; no later one is sent
-	jobs       ring          // confirmed+1 … dispatched; nil where a job was returned
-	held       int           // jobs that are not nil
-	bytes      int           // of their payloads, each rounded up to a power of two
+	jobs       ring          // the jobs of confirmed+1 … dispatched; nil where a job has left
+	held       int           // the entries of jobs that are not nil
+	bytes      int           // the size of their payloads, each rounded up to a power of two
 	canceled   []uint64      // sequences of canceled jobs; each tick removes those that have ended
 	adopted    *HeldAttempt  // began under an earlier producer, and continues as the first sequence
 	transit    transit
 
 	progressedAt time.Duration // when it last confirmed, or began to hold a job
-	serviceTime  time.Duration // how long a job takes there; 0 is not known
+	serviceTime  time.Duration // the moving mean of a job's run time at this worker; 0 is unknown
 	depth        int           // how many jobs it should hold
 	idleSince    time.Duration // when it last came to hold no job
 	done         uint64        // jobs that the worker has finished, including under earlier registrations
 	failed       uint64        // attempts that were charged here
 
-	recalls        []recall // that are not answered yet
+	recalls        []recall // recalls that the worker has not answered yet
 	recallNext     uint64   // next sequence to recall
 	stuck          bool     // its running job is slow, so the jobs behind it may be recalled
 	awaitsRecalled bool     // another worker was asked to return a job for this one
@@ -43,7 +43,7 @@ type binding struct {
 	used         bool // it has ever been given a job
 	starting     bool // its job counts against the rate limit, and its start is not reported
 	runsIsolated bool // its job must run alone, so its process takes no other
-	occupied     bool // it runs a job of another binding, or one that has ended
+	occupied     bool // it still runs a job that this binding does not hold
 	retired      bool // it gets no jobs until it is released
 	unready      bool // its pod fails its readiness probe
 	draining     bool
@@ -55,13 +55,13 @@ type binding struct {
 
 func (b *binding) listNode() *listNode[*binding] { return &b.node }
 
-// accepts reports whether a control message is from this worker, and later than the last one. A later nonce is accepted,
-// because its registration is on its way or was lost.
+// accepts reports whether a control message comes from this worker and is newer than the last one. The message may
+// carry a higher nonce than the binding has, because that registration may be on its way or lost.
 func (b *binding) accepts(from Peer, m *Control) bool {
 	return b.peer == from && m.Nonce >= b.reg.Nonce && m.Number > b.control
 }
 
-// legal reports whether a control message confirms only dispatched jobs, and asks for no more than a window.
+// legal reports whether a control message confirms only dispatched jobs, and asks for at most MaxWindow more.
 func (b *binding) legal(m *Control) bool {
 	if m.Confirmed > b.dispatched {
 		return false
@@ -134,7 +134,7 @@ func (b *binding) takesJobs() bool {
 	return !b.process.closed()
 }
 
-// holds returns how many jobs the worker may hold, including one of an earlier binding.
+// holds returns how many jobs may be at the worker now: those of this binding, plus one if the worker is occupied.
 func (b *binding) holds() int {
 	if b.occupied {
 		return b.held + 1
@@ -153,14 +153,16 @@ func (b *binding) freeDemand() int {
 // bufferedWork is how long the jobs in a worker's buffer should last.
 const bufferedWork = 10 * time.Millisecond
 
-// minDepth is the running job and the next one. A new worker has this depth until it confirms a job.
+// minDepth is the least number of jobs that a worker should hold: the running job and the next one. A new worker has
+// this depth until it confirms a job.
 const minDepth = 2
 
-// measure notes how long a confirmed job took. One that takes far longer than others counts for
-// no more than four of them.
+// measure adds the run time of a confirmed job to the worker's serviceTime. An outlier counts as at most about four
+// times the usual run time.
 //
-// It sets the depth. The worker should have enough jobs to stay busy while its confirmation and the next job
-// are on their way. It should have no more, because the jobs behind a slow one have to be recalled.
+// It also sets the depth, which is how many jobs the worker should hold. The worker needs enough jobs to stay busy
+// while a confirmation and the next job cross the network. It should hold no more, because the jobs behind a slow job
+// have to be recalled.
 func (b *binding) measure(took time.Duration) {
 	if b.serviceTime != 0 {
 		took = b.serviceTime + (min(took, 4*b.serviceTime+time.Millisecond)-b.serviceTime)/8
@@ -204,8 +206,8 @@ func (b *binding) release(j *Job) {
 	j.binding = nil
 }
 
-// hasRoom reports whether the worker should hold another job. Beyond the running job and the next one, the
-// payloads must be below a limit in bytes.
+// hasRoom reports whether the worker should get another job. The worker must hold fewer jobs than its depth. If it
+// already holds minDepth jobs, their payloads must also be below limit bytes.
 func (b *binding) hasRoom(limit int) bool {
 	return b.held < b.depth && (b.held < minDepth || b.bytes < limit)
 }
@@ -228,8 +230,8 @@ func (b *binding) describe() WorkerSnapshot {
 	return s
 }
 
-// ring is a queue of jobs in sequence order with constant-time access by
-// position. It grows by doubling and keeps its room.
+// ring is a queue of jobs in sequence order, with constant-time access by position. It grows by doubling and never
+// shrinks.
 type ring struct {
 	buf          []*Job
 	head, length int

@@ -3,13 +3,16 @@ package core
 import "time"
 
 const (
-	// crashesBytes bounds the memory of the remembered crashes, and crashBytes is that of one beside its texts.
+	// crashesBytes bounds the memory of all remembered crashes. crashBytes is the memory of one crash without its
+	// strings.
 	crashesBytes, crashBytes = 256 << 10, 80
-	// crashSlack covers the difference of two machines' clocks, and that Kubernetes rounds times down to seconds.
+	// crashSlack allows for the difference between two machines' clocks, and for Kubernetes rounding times down to
+	// seconds.
 	crashSlack = 2 * time.Second
 )
 
-// crashes has the latest runs that ended with their process, the oldest first. The operator learns later why a process ended.
+// crashes remembers the latest runs that ended because their process died, the oldest first. The operator learns the
+// cause only later, and Producer.ExplainCrash then looks the runs up here.
 type crashes struct {
 	runs  []crash
 	bytes int

@@ -8,16 +8,16 @@ import (
 // idleRanking has the processes with an idle worker, in the order in which packed dispatch uses them. An idle worker
 // could take a job and holds none. Packed dispatch fills one process after the other, so that the others can be removed.
 //
-// The greatest weight comes first. Within a weight, busy processes come first, and then the one that was used last.
-// One that was never used comes last.
+// Processes with the greatest weight come first. Among those of one weight, busy processes come first, and then the
+// process that was used last. A process that was never used comes last.
 type idleRanking []*rank
 
 // rank has the processes of one weight.
 type rank struct {
 	weight    int64
-	processes int                  // all of this weight
-	busy      linkedList[*process] // some other worker of the process holds a job
-	idle      linkedList[*process] // none does, or it is demoted
+	processes int                  // the number of processes with this weight, in a list or not
+	busy      linkedList[*process] // processes with an idle worker, in which another worker holds a job
+	idle      linkedList[*process] // processes with an idle worker that hold no job, or are demoted
 }
 
 // join returns the rank for a new process.
@@ -38,7 +38,8 @@ func (u *idleRanking) leave(r *rank) {
 	}
 }
 
-// first returns the best idle worker outside of some pods, or nil. It passes over no workers but those of these pods.
+// first returns the best idle worker that is not in an avoided pod, or nil. The search visits only that worker and the
+// workers of avoided pods before it.
 func (u idleRanking) first(avoided []*pod) *binding {
 	for _, r := range u {
 		for _, h := range [...]*process{r.busy.head, r.idle.head} {
@@ -78,8 +79,8 @@ func (h *process) relist() {
 
 func (h *process) busy() bool { return h.held > 0 && !h.demoted }
 
-// demote puts a process last among those of its weight, because it has snoozed a job or not started it. Such a
-// process never fills up at a low load or under a limit, so it would get all jobs.
+// demote moves a process behind the others of its weight, because it has snoozed a job or has not started one. Such a
+// process never fills up at a low load or under a limit, so packed dispatch would otherwise send it every job.
 func (h *process) demote() {
 	if h.demoted = true; h.list != nil {
 		h.list.remove(h)

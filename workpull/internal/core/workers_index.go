@@ -2,14 +2,14 @@ package core
 
 // positionSets index the bindings by their state.
 type positionSets struct {
-	eligible      positionSet // has free demand, and holds no more than it should
-	recallTargets positionSet // has free demand, holds no job, and awaits no recalled one
-	buffering     positionSet // has a buffered job that could be recalled, and is not stuck
-	stuck         positionSet // has such a job behind a slow one
+	eligible      positionSet // bindings with free demand and room for another job
+	recallTargets positionSet // bindings with free demand that hold no job and await no recalled job
+	buffering     positionSet // bindings with a buffered job that could be recalled, and that are not stuck
+	stuck         positionSet // bindings with such a job behind a slow one
 
 	// These are sets of processes, each by the position of its first binding.
-	emptyProcesses positionSet // holds no job, and one of its workers has free demand
-	emptying       positionSet // gets no jobs, so that it becomes empty
+	emptyProcesses positionSet // processes that hold no job and have a worker with free demand
+	emptying       positionSet // processes that get no jobs, so that they become empty
 }
 
 // indexed is what a binding contributes to the sums and lists, as of the last call of index.

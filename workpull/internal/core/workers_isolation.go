@@ -14,24 +14,27 @@ import (
 // first, this one gets jobs again. A process is closed while it is emptied or runs an isolated job. At most half of
 // the processes are closed, but one always may be.
 //
-// A long job that ran beside the cause of the deaths is isolated as well. It has its process for itself until it has run
-// there for twice as long as in any process that died, and a second more. It is then unlikely to be the cause, so the other
-// workers take jobs again. If the process dies after all, no job is charged, and the job runs alone for longer the next time.
+// A long job that only happened to run beside the cause of the deaths is isolated as well. An isolated job therefore
+// has its process to itself for a limited time: twice its longest run in a process that died, plus MinIsolation. After
+// that it is unlikely to be the cause, so the other workers of the process take jobs again. If the process then dies
+// beside other jobs, no job is charged, and the job runs alone for longer the next time.
 
 // MinIsolation is the shortest time for which an isolated job runs alone.
 const MinIsolation = time.Second
 
-// firstEmptyTimeout is how long a process may take to become empty, even if the isolated jobs have just begun to wait.
+// firstEmptyTimeout is the initial time that a process gets to become empty. It applies even if the isolated jobs have
+// only just begun to wait.
 const firstEmptyTimeout = 10 * time.Second
 
 // isolation is the state of the search for empty processes.
 type isolation struct {
-	since    time.Duration // since when isolated jobs wait for an empty process
+	since    time.Duration // when the isolated jobs began to wait for an empty process
 	timeout  time.Duration // how long a process may take to become empty
 	emptying int           // processes that are being emptied
 }
 
-// emptyProcessFor returns a worker in a process that holds no job, outside of some pods, or nil. One in an unready pod comes last.
+// emptyProcessFor returns a worker in a process that holds no job, or nil. It skips the avoided pods, and chooses a
+// worker in an unready pod only if there is no other.
 func (w *workers) emptyProcessFor(avoided []*pod) (found *binding) {
 	first, ok := w.emptyProcesses.next(w.nextPosition)
 	if !ok {
@@ -56,35 +59,38 @@ func (w *workers) isolate(now time.Duration, b *binding) {
 	b.runsIsolated = true
 }
 
-// resetEmptyTimeout begins the wait for an empty process anew.
+// resetEmptyTimeout restarts the wait for an empty process, with the initial time-out.
 func (w *workers) resetEmptyTimeout(now time.Duration) {
 	w.isolation.since, w.isolation.timeout = now, firstEmptyTimeout
 }
 
-// endIsolation lets a process take jobs again once its isolated job has run far longer than in any process
-// that died. Otherwise a few long jobs could block a pool of one process.
+// endIsolation lets a process take other jobs again, once its isolated job has run far longer than it did in any
+// process that died. Otherwise a few long jobs could block a pool of one process.
 func (w *workers) endIsolation(now time.Duration, b *binding) {
 	if !b.runsIsolated || b.held == 0 {
 		return
 	}
-	// The job may not have started yet: its worker can still run a job that another
-	// worker has confirmed.
+	// The isolated job may not have started yet. Its worker may still be running an earlier job, which was withdrawn
+	// after a late confirmation.
 	if j := b.first(); j.sequence <= b.started && now-b.startedAt > MinIsolation+2*j.readRuns().longestRun {
 		b.runsIsolated = false
 		w.index(b)
 	}
 }
 
-// makeRoom empties processes for some isolated jobs that wait, unless one is empty already. The first of these jobs avoids
-// some pods. It looks at every binding, so it is called at a tick and not for each job.
+// makeRoom starts to empty processes for the isolated jobs that wait, unless a process is empty already. The argument
+// waiting is the number of these jobs, and avoided lists the pods that the first of them avoids. makeRoom visits every
+// binding, so it is called once a tick and not for each job.
 //
-// It begins with the process that is expected to be empty first. A job is expected to end when the usual time of its
-// worker is over. One that is late is expected to take as long again as it is late. A process is emptied only if it is
-// expected to need no longer than the isolated jobs have waited. So the workers beside a very long job keep working.
+// The process that is expected to be empty soonest is chosen first. A job is expected to take its worker's usual run
+// time. A job that has exceeded that time is expected to continue for as long as the excess. A process is emptied only
+// if it is expected to need no longer than the isolated jobs have waited, or than firstEmptyTimeout at first. The
+// workers beside a very long job thus keep working.
 //
-// A process that takes twice the expected time, and longer than the time-out, gets jobs again. The wait then counts
-// from zero. The job that kept the process busy is late by more than that wait, so its process is not emptied again
-// before that job ends. The next process gets twice the time-out. So an isolated job finds a process, unless no job ever ends.
+// A process gets jobs again if it is still not empty after both the time-out and twice the expected time. The wait of
+// the isolated jobs then counts from zero. The job that kept the process busy has exceeded its usual time by more than
+// that wait, so the process is not chosen again before that job ends. The next process gets twice the time-out. An
+// isolated job therefore finds a process, unless no job ever ends.
 func (w *workers) makeRoom(now time.Duration, waiting int, avoided []*pod) {
 	type candidate struct {
 		process *process
@@ -112,7 +118,7 @@ func (w *workers) makeRoom(now time.Duration, waiting int, avoided []*pod) {
 		w.isolation.since, w.isolation.timeout = now, max(w.isolation.timeout, longer)
 	}
 	allowed := now - w.isolation.since
-	if w.isolation.timeout == firstEmptyTimeout { // none has failed since an isolated job found a process
+	if w.isolation.timeout == firstEmptyTimeout { // no process has timed out since an isolated job last found one
 		allowed = max(allowed, firstEmptyTimeout)
 	}
 	slices.SortStableFunc(open, func(a, b candidate) int { return cmp.Compare(a.rest, b.rest) })
@@ -142,7 +148,8 @@ func (h *process) timeToEmpty(now time.Duration) time.Duration {
 	return longest
 }
 
-// limitEmptying lets processes take jobs again, until no more are emptied than isolated jobs wait.
+// limitEmptying lets processes take jobs again, until the processes being emptied do not outnumber the isolated jobs
+// that wait.
 func (w *workers) limitEmptying(waiting int) {
 	for w.isolation.emptying > waiting {
 		position, ok := w.emptying.seek(0)

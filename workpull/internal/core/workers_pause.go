@@ -8,24 +8,24 @@ import (
 // A pod that fails jobs which other pods confirm is paused
 // (docs/decisions/021-broken-workers.md has the reasons).
 //
-// A streak is the failures of a pod since its last confirmation. The evidence against the pod is
-// the jobs of its streak that other pods have confirmed. With enough evidence, the next job that
-// the pod is given and fails pauses it. So does each failure after a pause, for twice as long.
-// The confirmation of one later job ends all of that.
+// A pod's streak is its failures since its last confirmation. A job of the streak becomes evidence against the pod when
+// another pod confirms it. Once there is enough evidence, the pod is paused if it fails a job that was dispatched
+// afterwards. Each failure after a pause pauses the pod again, for twice as long. When the pod confirms a job, the
+// streak and its evidence are forgotten. After a pause, that must be a job dispatched since the pause began.
 
 const (
-	// longStreak is how many failures make a pod a failing one, and how many of these jobs
-	// other pods must confirm before it is paused.
+	// longStreak is the number of failures in a row after which a pod counts as failing. It is also how many of these
+	// jobs other pods must confirm before the pod can be paused.
 	longStreak = 5
-	// probation is how many jobs a pod must confirm, after another pod has confirmed one of its
-	// failures, before its confirmations are evidence again. Pods that fail alike at random
-	// thus are not paused because of each other.
+	// probation is how many jobs a pod must confirm before its confirmations count as evidence against other pods
+	// again. Probation begins when another pod confirms a job that this pod has failed. It keeps pods that all fail at
+	// random from pausing each other.
 	probation = 3
 
 	firstPause, lastPause = 5 * time.Second, 5 * time.Minute
 )
 
-// failureStreak is what is known against a pod.
+// failureStreak records a pod's failures since its last confirmation, and the pauses that they have caused.
 type failureStreak struct {
 	streak        int
 	began, failed time.Duration // the first and the last failure of the streak
@@ -33,7 +33,7 @@ type failureStreak struct {
 	// afterToken is the token of the latest dispatch when the evidence was complete or the last pause
 	// began. Only a later job can pause the pod: an earlier one may have met an outage of all pods.
 	afterToken uint64
-	trial      bool          // its next job decides on a pause, and may be one that it has failed
+	trial      bool          // the pod is on trial: its next job decides on a pause, and may be one that it has failed
 	pauses     int           // in this streak
 	until      time.Duration // the end of the pause, 0 if there is none
 }
@@ -43,8 +43,8 @@ func (o *failureStreak) paused() bool { return o.until != 0 }
 // has reports whether a failure at this pod is one of its streak.
 func (o *failureStreak) has(m podFailure) bool { return o.streak > 0 && m.at >= o.began }
 
-// failedAt notes that a job has failed or got no answer at a pod, and pauses the pod if that is
-// due. A job that other pods have failed too may be a bad one, and pauses none.
+// failedAt notes that a job has failed or got no answer at a pod. It pauses the pod if there is enough evidence. A job
+// that other pods have failed too pauses no pod, because the job itself may be at fault.
 func (w *workers) failedAt(now time.Duration, o *pod, j *Job) {
 	t := j.editRuns()
 	elsewhere := slices.ContainsFunc(t.podFailures, func(m podFailure) bool { return m.pod != o.name })
@@ -62,8 +62,8 @@ func (w *workers) failedAt(now time.Duration, o *pod, j *Job) {
 	w.indexPod(o)
 }
 
-// confirmedAt notes that a pod has confirmed a job. That ends its streak. If the pod has been
-// doing well, it is also evidence against the pods that failed the job.
+// confirmedAt notes that a pod has confirmed a job, which ends the pod's streak of failures. If the pod had no streak
+// and was not on probation, the confirmation is also evidence against the pods that failed the job.
 func (w *workers) confirmedAt(now time.Duration, o *pod, j *Job) {
 	if o.pauses > 0 && j.token <= o.afterToken { // a long job may have begun before the pod broke
 		return
@@ -88,7 +88,7 @@ func (w *workers) confirmedAt(now time.Duration, o *pod, j *Job) {
 		}
 		counted = append(counted, other)
 		other.probation = probation
-		if trusted && other.has(m) && m.at >= o.recovered { // else both failed alike
+		if trusted && other.has(m) && m.at >= o.recovered { // otherwise both pods may have met the same outage
 			if other.evidence++; other.evidence == longStreak {
 				other.afterToken, other.trial = w.lastToken, true
 			}

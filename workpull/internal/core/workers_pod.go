@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-// pod has the workers whose identities have the same beginning. They can be broken together. A pod
-// outlives their bindings, because a broken process may crash and start again.
+// pod groups the workers for whose identities podName returns the same name. One fault can break all of them. The
+// record outlives their bindings, because a broken process may crash and start again.
 type pod struct {
 	name      string
 	bindings  []*binding
-	usable    int           // bindings for which a retry may wait
+	usable    int           // the number of its bindings for which binding.usable is true
 	recovered time.Duration // when a confirmation last ended a long streak
 	probation int           // how many of its next confirmations are no evidence against other pods
-	failures  int           // since its last confirmation; unlike the streak, they are never too old
+	failures  int           // failures since its last confirmation; unlike the streak, this count never expires
 	worked    bool          // it has confirmed a job
 	failureStreak
 }
@@ -23,8 +23,8 @@ type pod struct {
 // pause, and than the five minutes for which the kubelet may wait before it restarts a container.
 const podMemory = 10 * time.Minute
 
-// podName returns the pod of a worker. The default identity is an actor's address, and the
-// workers of one actor system count as a pod then.
+// podName returns the name of a worker's pod. A worker's default identity is the address of its actor. In that case,
+// the workers of one actor system count as one pod.
 func podName(identity string) string {
 	if strings.HasPrefix(identity, "goakt://") {
 		return identity[:strings.LastIndexByte(identity, '/')]
@@ -62,7 +62,8 @@ func (w *workers) forgetPods(now time.Duration) {
 	}
 }
 
-// usable reports whether the worker is healthy, and takes jobs now or after its present ones.
+// usable reports whether the worker is healthy, and takes jobs now or after its present ones. A retry waits only for
+// usable workers.
 func (b *binding) usable() bool {
 	return !b.reach.suspended && !b.draining && !b.ended && !b.retired && !b.unready && b.pod.pauses == 0
 }

@@ -54,8 +54,8 @@ func (e *positionSet) remove(position int) {
 	}
 }
 
-// next returns the first position of the set at or after from, going round; ok is
-// false when the set is empty.
+// next returns the first position in the set at or after from, and wraps around at the end. It reports false if the set
+// is empty.
 func (e *positionSet) next(from int) (position int, ok bool) {
 	if s, found := e.seek(from); found {
 		return s, true
@@ -63,7 +63,7 @@ func (e *positionSet) next(from int) (position int, ok bool) {
 	return e.seek(0)
 }
 
-// seek returns the first position of the set at or after from, without going round.
+// seek is like next, but does not wrap around.
 func (e *positionSet) seek(from int) (int, bool) {
 	w := from / 64
 	if w >= len(e.words) {

@@ -8,8 +8,8 @@ import (
 // process is one actor system with workers: the bindings whose registrations name the same Host. A job that ends
 // the process ends the jobs of its other workers too, so a death does not show which of them caused it.
 //
-// A binding without a Host is in the producer's own process. That outlives every worker that it
-// sees end, so each such binding counts as a process of its own.
+// A binding without a Host is in the producer's own process. If the producer sees such a worker end, that process is
+// evidently still alive. Each such binding therefore counts as a process of its own.
 type process struct {
 	bindings   []*binding // in registration order
 	held       int        // jobs of all its workers, including those of earlier bindings
@@ -17,25 +17,25 @@ type process struct {
 	isolated   int        // bindings whose job must run alone
 
 	emptying     bool          // it gets no jobs until it holds none, to make room for a job that must run alone
-	emptyBy      time.Duration // when it gets jobs again, empty or not
-	emptyTimeout time.Duration // that was in force when it began to be emptied
+	emptyBy      time.Duration // when emptying is given up, and the process gets jobs again
+	emptyTimeout time.Duration // the value of isolation.timeout when emptying began
 	congested    bool          // it gets no jobs, because too many bytes are on their way to it
 
-	// lastDeathToken is the token of the latest dispatch at the time when a job last ended here without an
-	// answer. Jobs up to that token may have run beside that job.
+	// lastDeathToken is the value of workers.lastToken when a job last ended in this process without an answer. Jobs
+	// with tokens up to this one may have run beside that job.
 	lastDeathToken uint64
 
 	used    bool                  // it has ever been given a job
 	demoted bool                  // it is chosen last, until it confirms a job
 	rank    *rank                 // by the weight of its newest binding
 	idle    linkedList[*binding]  // its workers that could take a job and hold none, the last used first
-	list    *linkedList[*process] // of its rank that it is in, or nil
+	list    *linkedList[*process] // the list of its rank that contains it, or nil
 	node    listNode[*process]
 }
 
 func (h *process) listNode() *listNode[*process] { return &h.node }
 
-// closed reports whether the process takes no jobs for the sake of one that must run alone.
+// closed reports whether the process gets no jobs, because it is being emptied or runs an isolated job.
 func (h *process) closed() bool { return h.emptying || h.isolated > 0 }
 
 // position returns the place of the process in the sets, which is that of its first binding.
@@ -50,7 +50,7 @@ func (w *workers) joinProcess(b *binding) {
 			w.processes[b.reg.Host] = h
 		}
 	}
-	w.setRank(h, b.weight()) // it may have started again at the same address
+	w.setRank(h, b.weight()) // the process may have restarted at the same address with another weight
 	h.bindings = append(h.bindings, b)
 	b.process = h
 }
@@ -83,8 +83,8 @@ func (w *workers) leaveProcess(b *binding) {
 // noteDeath records that a job has ended in a process without an answer.
 func (w *workers) noteDeath(h *process) { h.lastDeathToken = w.lastToken }
 
-// sharedProcess reports whether a job of this binding has run beside others in its process. When a
-// process dies, its jobs return one after the other, so those that have returned already count too.
+// sharedProcess reports whether a job of this binding may have run beside other jobs in its process. When a process
+// dies, its bindings end one after the other. The jobs of the bindings that have already ended therefore count too.
 func (b *binding) sharedProcess(j *Job) bool {
 	return b.othersHold() || j.token <= b.process.lastDeathToken
 }

@@ -4,10 +4,11 @@ import "time"
 
 // reachability says whether a worker can be reached. It has one method for each event, and all times are on the lease clock.
 //
-// The two directions fail apart. A worker asks for jobs after each answer to a registration, so only such a request
-// shows that it hears the producer. After a failed send it gets no jobs until that request. If none comes for a
-// lease, its other messages are ignored, so its binding ends a lease later. That does not happen if a later send has
-// arrived, because the request may wait behind a large result.
+// Each direction of the connection can fail by itself. A worker asks for jobs after each answer to a registration, so
+// only such a request shows that it hears the producer. After a failed send, the worker gets no jobs until that request
+// arrives. If no request arrives within a lease, the worker's other messages are ignored, so its binding ends one lease
+// later. They are not ignored if a later send has reached the worker, because the request may be waiting behind a large
+// result.
 //
 // A worker that may have ended is doubted. It is probed at each tick until it sends a message, because a node
 // that is about to end may still answer a probe as alive, or not at all.
@@ -17,7 +18,7 @@ type reachability struct {
 
 	failedAt    time.Duration
 	sendFailed  bool // a send has failed at failedAt, and the worker has not asked for jobs since
-	sendArrived bool // a later send has arrived
+	sendArrived bool // a message has reached the worker since that failed send
 	ignored     bool // its messages do not renew its lease
 
 	doubted    bool // there was news of its end, and it has sent nothing since
@@ -33,7 +34,8 @@ func (r *reachability) hear(now time.Duration) {
 	}
 }
 
-// answered notes a message that the worker sends only when it has heard the producer. Call it before hear.
+// answered notes a message that the worker sends only after it has heard from the producer. Call it before hear, which
+// would otherwise leave the worker suspended.
 func (r *reachability) answered() { r.sendFailed, r.ignored = false, false }
 
 // failSend notes that a message to the worker may be lost.
@@ -63,8 +65,9 @@ func (r *reachability) beginProbe() bool {
 	return !was
 }
 
-// endProbe takes the result of a probe. It returns why the worker is gone, or "" if it may live. In that case,
-// again is set if the result is older than the latest news. Silence counts as gone only if the pod has ended.
+// endProbe records the result of a probe. It returns the reason why the worker is gone, or "" if the worker may be
+// alive. In the second case, again is true if the probe began before the latest news of the worker's end, and must be
+// repeated. A worker that does not answer counts as gone only if its pod has ended.
 func (r *reachability) endProbe(result ProbeResult) (gone Reason, again bool) {
 	r.probing = false
 	switch {
@@ -83,14 +86,16 @@ func (r *reachability) expired(now, lease time.Duration) bool { return now-r.hea
 // tick begins to ignore a worker that has not heard the producer for a lease.
 func (r *reachability) tick(now, lease time.Duration) {
 	if r.ignored = r.sendFailed && !r.sendArrived && now-r.failedAt > lease; r.ignored {
-		r.heardAt = min(r.heardAt, now) // a message before a late tick lies in the future
+		r.heardAt = min(r.heardAt, now) // after a late tick, heardAt can be ahead of the lease clock
 	}
 }
 
-// leaseClock returns the time without the pauses of the controller's own process.
+// leaseClock returns the time by which leases are measured. It excludes the time for which the controller's own process
+// was paused.
 func (w *workers) leaseClock(now time.Duration) time.Duration { return now - w.leasePause }
 
-// pauseLeases notes that a tick came late by some time. A pause of the controller uses up no lease.
+// pauseLeases notes how late a tick came. That time does not count against any lease, because the controller could not
+// hear its workers.
 func (w *workers) pauseLeases(late time.Duration) { w.leasePause += max(0, late) }
 
 // hear notes a message from a worker.

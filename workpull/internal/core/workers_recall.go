@@ -6,18 +6,20 @@ import (
 	"time"
 )
 
-// If the backlog is empty and a worker is idle, the oldest job that is buffered behind a slow one is
-// recalled for that worker. Otherwise such a job returns to the head of the backlog when a
-// younger one is dispatched. The busy worker's controller answers before the job moves.
+// A buffered job can be stuck behind a slow job. If the backlog is empty and a worker is idle, the oldest such job is
+// recalled for that worker. Otherwise such a job is recalled to the head of the backlog when a younger job is
+// dispatched. The job moves only after the busy worker's controller has answered the recall.
 
-// recallsPerTurn bounds the work of one turn, in workers looked at.
+// recallsPerTurn bounds how many workers one search for a recall visits, and how many jobs one call of recallBuffered
+// recalls.
 const recallsPerTurn = 64
 
-// recallTimeout is when an unanswered recall is forgotten and may be repeated.
+// recallTimeout is the time after which an unanswered recall is forgotten and may be repeated.
 const recallTimeout = time.Second
 
-// unbufferedRounds is how many jobs are dispatched without buffering, at least, for each worker and each job
-// that it held. It bounds the recalls that rare urgent jobs cause to a share of the dispatches.
+// unbufferedRounds sets how long buffering stays off once it has stopped. At least this many jobs are dispatched for
+// each worker, and for each job that the workers held. The recalls that rare urgent jobs cause thus stay a bounded
+// share of all dispatches.
 const unbufferedRounds = 4
 
 // recall is a request to return a buffered job.
@@ -30,12 +32,14 @@ type recall struct {
 // recallState is what the recalls of all workers share.
 type recallState struct {
 	nextPosition int  // at which the search for stuck workers continues
-	timerSet     bool // RecallDue is on its way
+	timerSet     bool // SetRecall was emitted, and RecallDue has not been called yet
 	unbuffered   int  // dispatches that are left until workers buffer jobs again
 }
 
-// recallForIdle recalls jobs for the idle workers, unless other jobs wait. While a worker is idle or jobs
-// wait, it asks for RecallDue if a worker with buffered jobs may become stuck.
+// recallForIdle recalls stuck jobs for the idle workers, unless jobs wait in the backlog.
+//
+// If a worker is idle or jobs wait, it also looks for workers that have become stuck. If other workers still buffer
+// jobs, it emits SetRecall to look again later.
 func (w *workers) recallForIdle(now time.Duration, jobsWait bool) {
 	if !jobsWait && w.recallTargets.empty() {
 		return
@@ -86,13 +90,15 @@ func (w *workers) findStuck(now time.Duration) {
 	}
 }
 
-// recallOlder recalls a job that is older than the one just dispatched, if it is buffered behind a job
-// that is unusually slow for its worker. It goes to the head of the backlog.
+// recallOlder recalls one buffered job that is older than the job just dispatched, whose order is than. The buffered
+// job must be behind a job that has run for twice its worker's usual time. The recalled job goes to the head of the
+// backlog.
 func (w *workers) recallOlder(now time.Duration, than uint64) { w.recallOldest(now, nil, than, 2) }
 
-// recallOldest recalls the oldest buffered job of a stuck worker, for target unless that is nil. The
-// job's store sequence must be less than below. The running job must have taken times as long as usual
-// at that worker. A job that is still on its way stays, because it would cross the link twice.
+// recallOldest recalls the oldest job that is buffered at a stuck worker, and reports whether it found one. The job is
+// meant for the worker target, or for the backlog if target is nil. The job's store sequence must be less than the
+// argument below. The job ahead of it must have run for at least times*serviceTime. A job whose payload is still being
+// sent is not recalled, because the payload would cross the network twice.
 func (w *workers) recallOldest(now time.Duration, target *binding, below uint64, times time.Duration) bool {
 	var from *binding
 	var sequence uint64
@@ -141,12 +147,14 @@ func (w *workers) recallBuffered(now time.Duration, b *binding) {
 	w.index(b)
 }
 
-// hasRecallable reports whether the worker may have a buffered job that could be recalled. Its first unconfirmed job runs.
+// hasRecallable reports whether the worker may have a buffered job that could be recalled. The first unconfirmed
+// sequence is assumed to be running, and is never recalled.
 func (b *binding) hasRecallable() bool {
 	return b.holds() > 1 && !b.ended && !b.reach.suspended && !b.draining && max(b.recallNext, b.confirmed+2) <= b.dispatched
 }
 
-// recallable returns the next sequence that may be recalled, or 0. The first unconfirmed job runs.
+// recallable returns the next sequence that may be recalled, or 0. It never returns the first unconfirmed sequence,
+// which is assumed to be running.
 func (b *binding) recallable() uint64 {
 	s := max(b.recallNext, b.confirmed+2)
 	for s <= b.dispatched && b.job(s) == nil {
@@ -223,7 +231,8 @@ func (w *workers) stopBuffering(now time.Duration) {
 	}
 }
 
-// countUnbuffered counts a dispatch without buffering. Buffering begins again when the count is used up, unless the cause remains.
+// countUnbuffered counts a dispatch while buffering is off. Buffering resumes after the number of dispatches that
+// stopBuffering has set, unless the reason to stop it still holds.
 func (w *workers) countUnbuffered(causeRemains bool) {
 	if w.recalls.unbuffered > 1 || !causeRemains {
 		w.recalls.unbuffered--

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// registrations has the bindings by their names, the workers that wait for a binding, and the bindings that have just ended.
+// registrations indexes the bindings by id, address and identity. It also has the workers that wait for a binding, and
+// the bindings that have just ended.
 type registrations struct {
 	bindings   map[uint64]*binding
 	byPeer     map[Peer]*binding
@@ -13,7 +14,7 @@ type registrations struct {
 
 	verifying  map[Peer]struct{}
 	parked     parkedRegistrations
-	successors map[uint64]pendingRegistration // by the binding that has their identity at another address
+	successors map[uint64]pendingRegistration // by the id of the binding whose identity they claim
 	ended      map[uint64]*endedBinding
 }
 
@@ -39,7 +40,7 @@ func (w *workers) bound(from Peer, r *Registration) *binding {
 	return nil
 }
 
-// verify asks whether a registration is genuine, unless that question is open for its address.
+// verify asks the caller whether a registration is genuine, unless a Verify for the same address is still unanswered.
 func (w *workers) verify(from Peer, r Registration) {
 	if _, underWay := w.verifying[from]; !underWay {
 		w.verifying[from] = struct{}{}
@@ -62,7 +63,8 @@ func (w *workers) takeSuccessor(b *binding) (successor pendingRegistration, ok b
 	return successor, ok
 }
 
-// add creates the binding of a worker whose address and identity have none. The caller then calls index.
+// add creates a binding for a worker. No other binding may have the same address or identity. The caller must then call
+// index.
 func (w *workers) add(now time.Duration, from Peer, r Registration, id uint64) *binding {
 	b := &binding{
 		id: id, peer: from, reg: r, since: now, idleSince: now, reach: reachability{heardAt: w.leaseClock(now)},
@@ -82,16 +84,16 @@ func (w *workers) add(now time.Duration, from Peer, r Registration, id uint64) *
 	return b
 }
 
-// renew takes a further registration of a bound worker, which is its heartbeat. Its sequences and jobs stay. It
-// reports whether the registration should be answered.
+// renew handles a repeated registration of a bound worker, which is its heartbeat. The binding keeps its sequences and
+// its jobs. renew reports whether the registration should be answered.
 func (w *workers) renew(now time.Duration, b *binding, r *Registration) bool {
 	if r.Nonce < b.reg.Nonce { // overtaken by a later one
 		return false
 	}
-	if b.reach.ignored { // an answer would renew the lease that the worker counts
+	if b.reach.ignored { // an answer would make the worker believe that its lease was renewed
 		return false
 	}
-	if r.Nonce > b.reg.Nonce { // a repeated one may have overtaken a request
+	if r.Nonce > b.reg.Nonce { // a duplicate registration may have overtaken the worker's request
 		b.transit.registered()
 	}
 	b.reg.Nonce, b.reg.RunningID = r.Nonce, r.RunningID
@@ -130,7 +132,7 @@ func (w *workers) remove(e *endedBinding, why Reason) {
 	w.reportEnd(b, why, e.held)
 }
 
-// reportEnd tells the caller that a binding has ended with some jobs.
+// reportEnd emits Unbound for a binding. The argument held is the number of jobs that the binding held at its end.
 func (w *workers) reportEnd(b *binding, why Reason, held int) {
 	w.out.add(Effect{Kind: Unbound, Peer: b.peer, Link: &b.link, Binding: b.id, Registration: &b.reg, Reason: why, Sequence: uint64(held)})
 }
@@ -150,7 +152,8 @@ type lostAttempt struct {
 	HeldAttempt
 }
 
-// remember lets an outcome of the job's latest attempt count, because that attempt may continue at the worker.
+// remember records the job's latest attempt, so that a late outcome of it still counts. The worker may still be running
+// that attempt.
 func (e *endedBinding) remember(j *Job) {
 	t := j.editRuns()
 	t.openAttempts = keepLast(append(t.openAttempts, openAttempt{token: j.token, peer: e.binding.peer}))
@@ -189,8 +192,8 @@ type parkedRegistrations struct {
 	at   map[Peer]int
 }
 
-// put adds a registration, in place of an earlier one from the same address: that controller
-// may be gone.
+// put adds a registration. It replaces an earlier registration from the same address, because the controller that sent
+// that one may be gone.
 func (r *parkedRegistrations) put(s pendingRegistration) {
 	if i, again := r.at[s.peer]; again {
 		r.list[i] = s

@@ -4,7 +4,8 @@ import "maps"
 
 // Retirement is what the controller knows of a worker that it was told to retire.
 type Retirement struct {
-	// Session is that of the producer that answers. A new session may know less.
+	// Session is the session of the producer that answers. After a restart, the producer may know less about the
+	// worker.
 	Session uint64
 	// Known reports whether the worker has a binding. A worker without one may still
 	// run a job.

@@ -6,12 +6,15 @@ import "slices"
 // controller counts the large payloads that are on their way, and the caller reports the end of each send.
 
 const (
-	// largePayload is the size from which a payload is counted. The number of jobs at each worker bounds smaller ones.
+	// largePayload is the size in bytes from which a payload is counted. Smaller payloads are bounded by the number of
+	// jobs at each worker.
 	largePayload = 4 << 10
-	// tinyPayload is the size below which a needless copy costs no more than the message around it.
+	// tinyPayload is the size in bytes below which sends are not tracked. Sending such a payload twice costs no more
+	// than the message around it.
 	tinyPayload = 512
-	// These divide the budget. A worker process is sent payloads while less than a twelfth is on its way to it. Once a
-	// third is on its way to all processes, the limit of each is a 96th, so that slow ones leave room for the others.
+	// These are divisors of the budget for sends. A worker process gets more payloads while less than 1/hostShares of
+	// the budget is on its way to it. Once 1/busyShares is on its way to all processes together, that limit falls to
+	// 1/smallHostShares. Slow processes thus leave room for the others.
 	hostShares, smallHostShares, busyShares = 12, 96, 3
 )
 
@@ -21,7 +24,8 @@ type sending struct {
 	byHost map[string]int
 }
 
-// SendingBytes returns what a payload counts while it is on its way to another process.
+// SendingBytes returns how many bytes the payload counts against the budget for sends while it is on its way to another
+// process. A small payload counts as 0.
 func (p *Payload) SendingBytes() int {
 	if len(p.Value) < largePayload {
 		return 0
@@ -111,13 +115,17 @@ func (w *workers) resendsWithoutPayload() (jobs []*Job) {
 	return jobs
 }
 
-// transit has the payloads of a binding that its worker may still receive. The worker asks for what it
-// lacks after each registration, and on a slow link that includes jobs which are on their way. So a payload
-// is sent again only if its send had ended before the registration. The sends end in their order.
-// A payload that is not large counts no bytes: it shares its outbox with the answer, and arrives before that.
+// transit tracks the payloads that were sent on a binding and may not have arrived yet.
+//
+// After each registration, the worker asks for the jobs that it lacks. On a slow network these include jobs that are
+// still on their way. A payload is therefore sent again only if its send had ended before the registration arrived.
+// Sends end in the order in which they began.
+//
+// A payload below largePayload counts as 0 bytes. It goes through the same outbox as the answer to the registration,
+// and so arrives before that answer.
 type transit struct {
 	list         []transfer
-	begun, ended uint64 // bytes of all sends
+	begun, ended uint64 // the total bytes of the sends that have begun, and of those that have ended
 }
 
 type transfer struct {
@@ -125,7 +133,7 @@ type transfer struct {
 	end      uint64 // the value of ended after this send
 }
 
-// begin adds a send, and forgets the first ones if they are confirmed.
+// begin records a send. It also forgets the sends at the front of the list whose sequences are confirmed.
 func (t *transit) begin(sequence uint64, bytes int, confirmed uint64) {
 	for len(t.list) > 0 && t.list[0].sequence <= confirmed {
 		t.list = t.list[1:]
@@ -139,7 +147,7 @@ func (t *transit) registered() {
 	t.list = slices.DeleteFunc(t.list, func(x transfer) bool { return x.end <= t.ended })
 }
 
-// mayArrive reports whether the worker's request for a sequence can be older than its arrival.
+// mayArrive reports whether the payload of a sequence may have been on its way when the worker asked for it again.
 func (t *transit) mayArrive(sequence uint64) bool {
 	return slices.ContainsFunc(t.list, func(x transfer) bool { return x.sequence == sequence })
 }
