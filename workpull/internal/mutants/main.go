@@ -1,7 +1,8 @@
 // Command mutants breaks the controllers in one place at a time and checks
 // that a transcript or the simulation notices. Each mutant is a text and its
-// replacement, applied to a copy that the compiler sees through -overlay; the
-// tree is not touched.
+// replacement. All are compiled into one copy of the package, which the compiler
+// sees through -overlay, and an environment variable selects one for each run
+// of the tests. The tree is not touched.
 //
 //	go run ./workpull/internal/mutants             all of them
 //	go run ./workpull/internal/mutants -only B4    those whose name or rules contain B4
@@ -12,7 +13,6 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"flag"
 	"fmt"
 	"os"
@@ -22,12 +22,11 @@ import (
 	"time"
 )
 
-// mutant is one change to one file of workpull/internal/core.
+// mutant is one change to the body of one function in workpull/internal/core.
 type mutant struct {
 	rules string // what it breaks
 	name  string
-	file  string
-	old   string // occurs exactly once in the file
+	old   string // occurs exactly once in the functions of the package
 	new   string
 }
 
@@ -61,8 +60,19 @@ func run(s settings) error {
 		return fmt.Errorf("no mutant contains %q", s.only)
 	}
 	started := time.Now()
-	outcomes := tryAll(dir, chosen, s)
-	text, alive := render(chosen, outcomes)
+	core, err := readSource(corePackage)
+	if err != nil {
+		return err
+	}
+	overlay, files, err := core.writeOverlay(dir, chosen)
+	if err != nil {
+		return err
+	}
+	stages, err := prepare(dir, overlay, s)
+	if err != nil {
+		return err
+	}
+	text, alive := render(chosen, files, tryAll(stages, chosen, s.parallel))
 	fmt.Print(string(text))
 	fmt.Printf("\n%d mutants, %d killed, in %s\n", len(chosen), len(chosen)-len(alive), time.Since(started).Round(time.Second))
 	if len(alive) > 0 {
@@ -82,15 +92,15 @@ func choose(only string) []mutant {
 }
 
 // tryAll returns what killed each.
-func tryAll(dir string, chosen []mutant, s settings) []string {
+func tryAll(stages []stage, chosen []mutant, parallel int) []string {
 	outcomes := make([]string, len(chosen))
-	places := make(chan struct{}, max(1, s.parallel))
+	places := make(chan struct{}, max(1, parallel))
 	var group sync.WaitGroup
 	for i, m := range chosen {
 		group.Go(func() {
 			places <- struct{}{}
 			defer func() { <-places }()
-			outcome, err := try(context.Background(), dir, i, m, s)
+			outcome, err := try(stages, i+1)
 			if err != nil {
 				outcome = "ERROR: " + err.Error()
 			}
@@ -103,7 +113,7 @@ func tryAll(dir string, chosen []mutant, s settings) []string {
 }
 
 // render writes the list, and names those that were not killed.
-func render(chosen []mutant, outcomes []string) (text []byte, alive []string) {
+func render(chosen []mutant, files, outcomes []string) (text []byte, alive []string) {
 	var b bytes.Buffer
 	fmt.Fprint(&b, `# Mutants
 
@@ -116,7 +126,7 @@ broken.
 |---|---|---|---|
 `)
 	for i, m := range chosen {
-		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", m.rules, m.name, m.file, outcomes[i])
+		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", m.rules, m.name, files[i], outcomes[i])
 		if outcomes[i] == survived || strings.HasPrefix(outcomes[i], "ERROR") {
 			alive = append(alive, m.name+": "+outcomes[i])
 		}

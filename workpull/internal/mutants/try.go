@@ -1,13 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
@@ -15,109 +16,105 @@ import (
 // survived is the outcome of a mutant that no test noticed.
 const survived = "SURVIVED"
 
-// deadline of one test run: a mutant that loops is killed by it.
-const deadline = 5 * time.Minute
+// A mutant counts as looping when a stage takes slowdown times as long as it does without a mutant, plus slack.
+const slowdown, slack = 5, 20 * time.Second
 
-// suite is a package whose tests are to notice.
-type suite struct {
-	name, pkg string
-	gcflags   string
-	runs      [][]string // the arguments of each run of the test program, in order
+// firstSeeds is the length of a short run of the simulation, which kills most mutants that a long one kills.
+const firstSeeds = 20
+
+// stage is one run of a test program.
+type stage struct {
+	suite   string // the name of the tested package
+	program string
+	args    []string
+	took    time.Duration // without a mutant
 }
 
-// try applies a mutant and returns what killed it.
-func try(ctx context.Context, dir string, number int, m mutant, s settings) (string, error) {
-	overlay, err := apply(dir, number, m)
-	if err != nil {
-		return "", err
-	}
-	suites := []suite{
-		// The transcripts detect most mutants within a second, so compiling takes most of the time. It is faster without inlining.
-		{"core", "./workpull/internal/core", "-l -dwarf=false", [][]string{
-			{"-test.timeout=2m", "-test.failfast", "-test.run=^TestTranscripts$"},
-			{"-test.timeout=2m", "-test.failfast", "-test.skip=^TestTranscripts$"},
-		}},
-		{"sim", "./workpull/internal/sim", "-dwarf=false", [][]string{
-			{"-test.timeout=4m", "-test.run=TestSeeds", "-seeds", fmt.Sprint(s.seeds), "-minimise=0"},
-		}},
-	}
-	for _, suite := range suites {
-		if s.by != "" && s.by != suite.name {
+// prepare builds the test programs with the overlay and returns the stages: the transcripts, then the fastest first.
+// Each stage must pass without a mutant, because it would otherwise seem to kill them all.
+func prepare(dir, overlay string, s settings) (stages []stage, err error) {
+	for _, suite := range []string{"core", "sim"} {
+		if s.by != "" && s.by != suite {
 			continue
 		}
-		by, err := suite.test(ctx, filepath.Join(dir, fmt.Sprintf("%d.%s", number, suite.name)), overlay)
-		if err != nil || by != "" {
+		st := stage{suite: suite, program: filepath.Join(dir, suite+".test"), took: time.Minute}
+		if out, err := exec.Command("go", "test", "-c", "-vet=off", "-overlay", overlay, "-o", st.program, st.dir()).CombinedOutput(); err != nil {
+			return nil, fmt.Errorf("build the tests of %s: %w\n%s", suite, err, out)
+		}
+		runs, err := st.runs(s.seeds)
+		if err != nil {
+			return nil, err
+		}
+		for _, st.args = range runs {
+			started := time.Now()
+			if by, err := st.run(0); err != nil {
+				return nil, err
+			} else if by != "" {
+				return nil, fmt.Errorf("a test fails without a mutant: %s", by)
+			}
+			stages = append(stages, stage{suite, st.program, st.args, time.Since(started)})
+		}
+	}
+	if len(stages) == 0 {
+		return nil, fmt.Errorf("-by is %q, wanted core or sim", s.by)
+	}
+	slices.SortFunc(stages[1:], func(a, b stage) int { return cmp.Compare(a.took, b.took) })
+	return stages, nil
+}
+
+// runs returns the arguments of each run of the program.
+func (st stage) runs(seeds int) ([][]string, error) {
+	if st.suite == "sim" {
+		play := func(n int) []string { return []string{"-test.run=TestSeeds", "-minimise=0", "-seeds", fmt.Sprint(n)} }
+		return [][]string{play(min(seeds, firstSeeds)), play(seeds)}, nil
+	}
+	names, err := exec.Command(st.program, "-test.list=^(Test|Fuzz|Example)").Output()
+	if err != nil {
+		return nil, fmt.Errorf("list the tests of %s: %w", st.suite, err)
+	}
+	runs := [][]string{{"-test.run=^TestTranscripts$"}}
+	for name := range strings.FieldsSeq(string(names)) {
+		if name != "TestTranscripts" {
+			runs = append(runs, []string{"-test.run=^" + name + "$"})
+		}
+	}
+	return runs, nil
+}
+
+func (st stage) dir() string { return "./workpull/internal/" + st.suite }
+
+// try returns what killed the mutant with this number.
+func try(stages []stage, number int) (string, error) {
+	for _, st := range stages {
+		if by, err := st.run(number); err != nil || by != "" {
 			return by, err
 		}
 	}
 	return survived, nil
 }
 
-// apply writes the changed file and the overlay that puts it in place.
-func apply(dir string, number int, m mutant) (overlay string, err error) {
-	source, err := filepath.Abs(filepath.Join("workpull", "internal", "core", m.file))
-	if err != nil {
-		return "", fmt.Errorf("find %s: %w", m.file, err)
-	}
-	text, err := os.ReadFile(source)
-	if err != nil {
-		return "", fmt.Errorf("read what is to be changed: %w", err)
-	}
-	if n := strings.Count(string(text), m.old); n != 1 {
-		return "", fmt.Errorf("the text to be changed occurs %d times in %s, wanted once", n, m.file)
-	}
-	changed := filepath.Join(dir, fmt.Sprintf("%d.go", number))
-	if err := os.WriteFile(changed, []byte(strings.Replace(string(text), m.old, m.new, 1)), 0o600); err != nil {
-		return "", fmt.Errorf("write the changed file: %w", err)
-	}
-	replace, err := json.Marshal(map[string]map[string]string{"Replace": {source: changed}})
-	if err != nil {
-		return "", fmt.Errorf("encode the overlay: %w", err)
-	}
-	overlay = filepath.Join(dir, fmt.Sprintf("%d.json", number))
-	if err := os.WriteFile(overlay, replace, 0o600); err != nil {
-		return "", fmt.Errorf("write the overlay: %w", err)
-	}
-	return overlay, nil
-}
-
-// test builds and runs the suite with the overlay and names what failed first;
-// nothing did when by is empty.
-func (s suite) test(ctx context.Context, binary, overlay string) (by string, err error) {
-	build := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-overlay", overlay, "-gcflags="+s.gcflags, "-ldflags=-s -w", "-o", binary, s.pkg)
-	if out, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("does not compile: %w\n%s", err, out)
-	}
-	defer os.Remove(binary)
-	for _, args := range s.runs {
-		if by, err := s.run(ctx, binary, args); err != nil || by != "" {
-			return by, err
-		}
-	}
-	return "", nil
-}
-
-// run runs the test program once, and returns the first failure.
-func (s suite) run(ctx context.Context, binary string, args []string) (by string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, deadline)
+// run runs the stage with a mutant, and returns the first failure or "".
+func (st stage) run(number int) (by string, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), slowdown*st.took+slack)
 	defer cancel()
-	test := exec.CommandContext(ctx, binary, args...)
-	test.Dir = filepath.FromSlash(s.pkg) // as go test does
+	test := exec.CommandContext(ctx, st.program, append([]string{"-test.failfast"}, st.args...)...)
+	test.Dir = st.dir() // as go test does
+	test.Env = append(os.Environ(), fmt.Sprint(mutantVariable, "=", number))
 	out, err := test.CombinedOutput()
 	var failed *exec.ExitError
 	switch {
 	case err == nil:
 		return "", nil
-	case ctx.Err() != nil || strings.Contains(string(out), "panic: test timed out"):
-		return s.name + ": it never ends", nil
+	case ctx.Err() != nil:
+		return st.suite + ": it never ends", nil
 	case !errors.As(err, &failed):
-		return "", fmt.Errorf("run the tests of %s: %w", s.pkg, err)
+		return "", fmt.Errorf("run the tests of %s: %w", st.suite, err)
 	}
-	return s.name + ": " + first(string(out)), nil
+	return st.suite + ": " + first(string(out)), nil
 }
 
 // first is the first failing test with what it says of the invariant that
-// broke, or the first line of a panic.
+// broke, or the first line of a panic or fatal error.
 func first(out string) string {
 	name, invariant := "", ""
 	for line := range strings.Lines(out) {
@@ -130,6 +127,9 @@ func first(out string) string {
 		}
 		if _, rest, ok := strings.Cut(text, "broken invariant: "); ok && invariant == "" {
 			invariant = ", " + rest
+		}
+		if strings.HasPrefix(text, "fatal error: ") && name == "" {
+			return text
 		}
 		if rest, ok := strings.CutPrefix(text, "panic: "); ok && name == "" {
 			rest, _, _ = strings.Cut(rest, " [recovered")

@@ -1,0 +1,42 @@
+package main
+
+// retryMutants are those of retries, paused pods, and jobs that harm their server or pod.
+var retryMutants = []mutant{
+	{"retries", "a retry returns to the pod that failed it", "return false\n\t})", "return true\n\t})"},
+	{"retries", "a retry waits although no other pod is left", "o.usable == rest || ", ""},
+	{"retries", "a last attempt returns to its pod", "o.failures > 1 || ", ""},
+	{"retries", "a last attempt returns to a pod that never worked", "!o.worked || ", ""},
+	{"retries", "a retry waits without a limit", "!broken && p.cfg.overdue(now, j):", "false:"},
+	{"retries", "a retry returns to a pod that fails everything", "o.streak >= longStreak &&", "false &&"},
+	{"retries", "a failing pod gets no second chance", " && now < o.failed+min(c.LastBackoff, failingMemory)", ""},
+	{"retries", "the wait of one attempt counts for the next", "t.notePodFailure(o.name, now)", "since := t.waitsSince; t.notePodFailure(o.name, now); t.waitsSince = since"},
+	{"retries", "a last attempt blocks the list", "p.rotate(now, &p.backlog.retries[i])", "_ = i"},
+	{"retries", "a last attempt blocks the other isolated jobs", "p.rotate(now, &p.backlog.isolated)", ""},
+	{"retries", "waiting retries use up the demand", "(p.backlog.length() - p.backlog.retries.length())", "p.backlog.length()"},
+	{"retries", "a retry passes an idle unready pod by", "p.workers.idle.first(p.workers.podsThatFailed(j));", "p.workers.idle.first(p.avoided(now, j));"},
+	{"retries", "the backlog takes every place before a retry", "retry != nil && !p.avoids(now, retry, b):", "false:"},
+	{"retries", "a recalled retry goes to the pod that failed it", "!p.avoids(now, j, target):", "true:"},
+	{"retries", "an isolated job returns to the pod that failed it", "!slices.Contains(avoided, b.pod) });", "len(avoided) >= 0 });"},
+	{"retries", "an unready pod is chosen first", "int64(b.reg.Weight) - 1<<32", "int64(b.reg.Weight)"},
+	{"retries", "a retry waits for an unready pod", " && !b.unready", ""},
+
+	{"pauses", "a paused pod gets jobs", " || b.pod.paused() {", " {"},
+	{"pauses", "a pod is paused without evidence", "o.evidence", "o.streak"},
+	{"pauses", "the jobs of an outage pause a pod", "other.afterToken, other.trial = w.lastToken,", "other.trial ="},
+	{"pauses", "a pod that has failed all jobs gets no trial", "other.afterToken, other.trial = w.lastToken, true", "other.afterToken = w.lastToken"},
+	{"pauses", "an old job clears a paused pod", "o.pauses > 0 && j.token <= o.afterToken", "false"},
+	{"pauses", "every confirmation is evidence", "trusted && ", ""},
+	{"pauses", "failures in a shared outage are evidence", " && m.at >= o.recovered", ""},
+	{"pauses", "a streak of failures never ends", "o.streak > 0 && now-o.failed > podMemory", "false"},
+	{"pauses", "a job that fails everywhere pauses a pod", "elsewhere {", "elsewhere && false {"},
+	{"pauses", "pauses do not grow", "firstPause<<min(o.pauses, 16))", "firstPause)"},
+	{"pauses", "a pause never ends", "w.expirePause(now, b.pod)", ""},
+	{"pauses", "the evidence waits behind the backlog", "|| !j.runs.snoozed && j.charged() == 1 {", "{"},
+
+	{"harm", "a job without an answer is charged", "x.Unanswered && b.sharedProcess(j)", "false"},
+	{"harm", "a job without an answer is never charged", " && b.sharedProcess(j)", ""},
+	{"harm", "the last job without an answer is charged", "b.othersHold() {", "false {"},
+	{"harm", "an eviction is only an interruption", "vanished && b.draining || why", "why"},
+	{"harm", "interruptions have no limit", "!killed && j.Interruptions() < maxInterruptions:", "!killed:"},
+	{"harm", "the first eviction is charged", "!alone || !j.isolated:", "!alone:"},
+}
