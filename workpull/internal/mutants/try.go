@@ -19,9 +19,6 @@ const survived = "SURVIVED"
 // A mutant counts as looping when a stage takes slowdown times as long as it does without a mutant, plus slack.
 const slowdown, slack = 5, 20 * time.Second
 
-// firstSeeds is the length of a short run of the simulation, which kills most mutants that a long one kills.
-const firstSeeds = 20
-
 // stage is one run of a test program.
 type stage struct {
 	suite   string // the name of the tested package
@@ -37,7 +34,7 @@ func prepare(dir, overlay string, s settings) (stages []stage, err error) {
 		if s.by != "" && s.by != suite {
 			continue
 		}
-		st := stage{suite: suite, program: filepath.Join(dir, suite+".test"), took: time.Minute}
+		st := stage{suite: suite, program: filepath.Join(dir, suite+".test"), took: time.Hour}
 		if out, err := exec.Command("go", "test", "-c", "-vet=off", "-overlay", overlay, "-o", st.program, st.dir()).CombinedOutput(); err != nil {
 			return nil, fmt.Errorf("build the tests of %s: %w\n%s", suite, err, out)
 		}
@@ -65,8 +62,9 @@ func prepare(dir, overlay string, s settings) (stages []stage, err error) {
 // runs returns the arguments of each run of the program.
 func (st stage) runs(seeds int) ([][]string, error) {
 	if st.suite == "sim" {
-		play := func(n int) []string { return []string{"-test.run=TestSeeds", "-minimise=0", "-seeds", fmt.Sprint(n)} }
-		return [][]string{play(min(seeds, firstSeeds)), play(seeds)}, nil
+		play := func(n int) []string { return []string{"-test.run=^TestSeeds$", "-minimise=0", "-seeds", fmt.Sprint(n)} }
+		// A few seeds kill most of the mutants that all seeds kill, so short runs come before the slow tests of core.
+		return [][]string{play(min(seeds, 4)), play(min(seeds, 20)), {"-test.run=^TestSeedsThatFoundFaults$"}, play(seeds)}, nil
 	}
 	names, err := exec.Command(st.program, "-test.list=^(Test|Fuzz|Example)").Output()
 	if err != nil {
