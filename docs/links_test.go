@@ -90,7 +90,7 @@ func TestLinksLeadToFilesAndHeadings(t *testing.T) {
 
 func TestPagesThatCodeNamesExist(t *testing.T) {
 	named := regexp.MustCompile(`\b(docs|evidence)/[\w/-]+\.md`)
-	for _, file := range files(t, "*.go", "*.proto", "*.yaml", "*.json", "*.txt", "*.md", "Makefile") {
+	for _, file := range files(t, "*.go", "*.proto", "*.yaml", "*.json", "*.txt", "*.md", "Makefile", "*.mk") {
 		for _, page := range named.FindAllString(read(t, file), -1) {
 			assert.FileExists(t, path.Join("..", page), "%s names it", file)
 		}

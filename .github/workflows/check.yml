@@ -39,7 +39,7 @@ jobs:
             ~/go/pkg/mod
             ~/.cache/go-build
             ~/.cache/workpull
-          key: ${{ matrix.name }}-${{ hashFiles('**/go.sum', 'Makefile') }}
+          key: ${{ matrix.name }}-${{ hashFiles('**/go.sum', 'Makefile', 'make/*.mk') }}
           restore-keys: ${{ matrix.name }}-
       - name: Install the programs that the tests start
         if: matrix.name == 'test'

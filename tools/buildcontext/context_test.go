@@ -66,7 +66,7 @@ func TestEveryBinaryBuildsFromTheContext(t *testing.T) {
 // TestNoBinaryHasRequestTraces looks for the package that has the linker keep every method of
 // every type, which made the program of a producer's pods half as large again.
 func TestNoBinaryHasRequestTraces(t *testing.T) {
-	makefile, err := os.ReadFile(filepath.Join(root, "Makefile"))
+	makefile, err := os.ReadFile(filepath.Join(root, "make", "settings.mk"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,7 +76,7 @@ func TestNoBinaryHasRequestTraces(t *testing.T) {
 	}
 	wanted := flags.FindSubmatch(makefile)
 	if wanted == nil {
-		t.Fatal("the Makefile has no flags that this test recognises")
+		t.Fatal("make/settings.mk has no flags that this test recognises")
 	}
 	for _, m := range flags.FindAllSubmatch(dockerfile, -1) {
 		if string(m[1]) != string(wanted[1]) {

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -58,8 +59,14 @@ func TestAnUnknownPartIsRefusedBeforeAnyRuns(t *testing.T) {
 }
 
 func TestTheMakefileAndTheWorkflowHaveEveryCheck(t *testing.T) {
-	makefile, err := os.ReadFile("../../Makefile")
+	files, err := filepath.Glob("../../make/*.mk")
 	require.NoError(t, err)
+	var makefile []byte
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		makefile = append(makefile, text...)
+	}
 	workflow, err := os.ReadFile("../../.github/workflows/check-all.yml")
 	require.NoError(t, err)
 	all, err := selected("")

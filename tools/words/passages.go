@@ -9,7 +9,7 @@ import (
 )
 
 var (
-	prose = regexp.MustCompile(`(^|/)Makefile$|\.(go|md|yaml|tpl|json|proto)$|/NOTES\.txt$`)
+	prose = regexp.MustCompile(`(^|/)Makefile$|\.(go|md|yaml|tpl|json|proto|mk)$|/NOTES\.txt$`)
 	// Test data, copies of checked text, and the evidence, which lists tests by their rules.
 	skipped = regexp.MustCompile(`(^|/)testdata/|\.pb\.go$|_test\.go$|^evidence/|^config/crd/bases/|^charts/workpull-crds/files/`)
 	// The strings of these Go files reach users, unless they belong to a test rig.

@@ -121,7 +121,7 @@ func executables(place string) (paths []string) {
 	return paths
 }
 
-// cache returns the folder BIN of the Makefile, which is the same on macOS.
+// cache returns the folder BIN of make/settings.mk, which is the same on macOS.
 func cache() string {
 	user := cmp.Or(os.Getenv("XDG_CACHE_HOME"), filepath.Join(os.Getenv("HOME"), ".cache"))
 	return filepath.Join(cmp.Or(os.Getenv("WORKPULL_CACHE"), filepath.Join(user, "workpull")), "bin")

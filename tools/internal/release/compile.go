@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 )
 
-// buildTags are those of GO_BUILD in the Makefile, which explains them.
+// buildTags are those of GO_BUILD in make/settings.mk, which explains them.
 const buildTags = "grpcnotrace"
 
 // compile builds a package for a platform and returns the path of the program.

@@ -1,0 +1,59 @@
+# The benchmarks. bench/README.md describes them.
+
+##@ Benchmarks
+
+.PHONY: bench
+bench: bench-product bench-workpull bench-queue ## All benchmarks that need no root, one after the other
+
+# BENCH selects rows by a regular expression. bench-product also takes BENCH_FLAGS, such as '-runs 1'.
+BENCH ?= .
+
+BULLMQ := $(BIN)/bench-js-$(firstword $(shell cksum bench/peers/package-lock.json))/node_modules
+
+.PHONY: bench-product
+bench-product: build postgres-setup languages-setup redis-setup $(BULLMQ) ## Measure jobs from submission over HTTP to done beside other job queues, memory and HTTP handlers: a table, and .bench/product.jsonl
+	mkdir -p .bench
+	cd bench/peers && $(GO_BUILD) -o $(CURDIR)/build/bench/peers .
+	cd examples/node && npm install --offline --no-audit --no-fund
+	cd bench && NODE_PATH=$(BULLMQ) go run ./product -dir $(CURDIR)/.bench -run '$(BENCH)' -out $(CURDIR)/.bench/product.jsonl $(BENCH_FLAGS)
+
+.PHONY: bench-headline
+bench-headline: ## Measure only the headline rows of bench-product, and plot the ratios in docs/benchmarks.svg
+	$(MAKE) bench-product BENCH=headline BENCH_FLAGS='-plot $(CURDIR)/docs/benchmarks.svg $(BENCH_FLAGS)'
+
+$(BULLMQ): | languages-setup
+	mkdir -p $(@D) && cp bench/peers/package*.json $(@D) && cd $(@D) && { npm ci --ignore-scripts --no-audit --no-fund || { rm -rf $@; exit 1; }; }
+
+.PHONY: bench-submit
+bench-submit: ## Measure the time and the memory of kubectl workpull submit for large files
+	go test -run '^$$' -bench Submit -benchtime 1x -count 3 -timeout 30m ./cmd/kubectl-workpull
+
+.PHONY: bench-results
+bench-results: ## Measure the rate and the memory of kubectl workpull submit --results
+	go test -run '^$$' -bench Results -benchtime 1x -timeout 60m ./cmd/kubectl-workpull
+
+.PHONY: bench-workpull
+bench-workpull: ## Measure the work-pulling library: a table, and .bench/workpull.jsonl
+	cd bench && go run ./workpull -out $(CURDIR)/.bench/workpull.jsonl
+
+.PHONY: bench-queue
+bench-queue: ## Measure the durable queues: a table, and .bench/queue.jsonl
+	mkdir -p .bench
+	cd bench && go run ./queue -dir $(CURDIR)/.bench -out $(CURDIR)/.bench/queue.jsonl
+
+.PHONY: bench-handler
+bench-handler:
+	$(MAKE) bench-product BENCH='HTTP handler'
+
+ELASTIC := go test -tags e2e -run '^$$' -bench '$(BENCH)' -timeout 60m -v
+
+# The parts run one after the other, so that none takes processor time from another.
+.PHONY: bench-elastic
+bench-elastic: $(KWOK) build ## Measure scaling on a real cluster and with kwok (needs root): a table, and .bench/elastic.jsonl
+	mkdir -p .bench
+	$(ELASTIC) ./controllers/scaling | tee .bench/elastic.txt
+	trap '$(MAKE) e2e-down || true' EXIT; $(MAKE) e2e-up; \
+	E2E_CLUSTER=$(E2E_CLUSTER) WORKPULL_CLUSTER=e2e $(ELASTIC) -benchtime 1x ./test/e2e | tee -a .bench/elastic.txt
+	KUBEBUILDER_ASSETS="$$($(CLUSTER_TOOL) assets)" OPERATOR=$(CURDIR)/build/bin/operator \
+	  $(ELASTIC) -benchtime 1x ./test/load | tee -a .bench/elastic.txt
+	cd bench && go run ./elastic -out $(CURDIR)/.bench/elastic.jsonl < $(CURDIR)/.bench/elastic.txt

@@ -1,0 +1,83 @@
+# Tests that take too long for `make test`. `make check-all` runs most of them.
+
+##@ Slow tests and simulations
+
+.PHONY: test-long
+test-long: test-setup ## The slow tests of the demo, the charts, the ways of installing and the release, which make test leaves out
+	go test -count=1 -vet=off -timeout 30m ./charts ./cmd/operator ./test/demo
+	cd tools && go test -count=1 -vet=off -timeout 30m ./...
+
+.PHONY: race
+race: test-setup ## The tests of all concurrent code with the race detector, including slow ones
+	CC='$(RACE_CC)' CGO_ENABLED=1 go test -race -count=1 -vet=off -timeout 60m $$(go list ./... | grep -vxF "$$(go list $(NO_RACE))")
+
+# The servers of docs/guides/servers.md. Debian's gunicorn is too old, and Debian 12 has no llama.cpp.
+SERVER_PACKAGES := python=3.11 django=5 fastapi uvicorn flask=3 gunicorn=25 gguf 'llama.cpp=*=cpu*'
+SERVERS := $(BIN)/servers-$(firstword $(shell echo $(SERVER_PACKAGES) | cksum))
+
+.PHONY: test-servers
+test-servers: servers-setup ## Run the manual's table of servers with the real ones (needs micromamba or conda, and 1.3 GB)
+	PATH="$(SERVERS)/bin:$$PATH" go test -count 1 -vet=off -v -run '^TestServers' ./cmd/kubectl-workpull -args -servers $(SERVERS)
+
+KILLS ?= 500
+
+.PHONY: crash
+crash: postgres-setup ## Kill producers of each durable queue and check that no job is lost (KILLS=500)
+	KILLS=$(KILLS) go test -count 1 -timeout 60m -v ./queue/internal/crash
+	go test -count 1 -timeout 20m -tags failpoints -run '^TestS33Crash$$' ./queue/postgres
+	go test -tags e2e -count 1 -timeout 20m ./test/restart
+
+.PHONY: memory
+memory: postgres-setup ## Put a producer under heavy loads and check that it stays below 512 MiB (RUN selects loads)
+	go test -tags e2e -count 1 -timeout 2h -v -run '$(RUN)' ./test/memory
+
+.PHONY: link
+link: ## Run jobs across slow and distant links, as root (RUN selects cases)
+	go test -tags e2e -count 1 -timeout 1h -v -run '$(RUN)' ./test/link
+
+.PHONY: mutants verify-mutants
+mutants: ## Inject faults into the state machines, and fail if no test detects one: a table in build/mutants.md
+	@mkdir -p build
+	go run ./workpull/internal/mutants > build/mutants.md
+
+verify-mutants: mutants
+
+# Each fuzz target of the root module, as folder:name.
+FUZZ_TARGETS = $(shell git grep --untracked --no-line-number -oE '^func Fuzz[A-Za-z0-9_]+' -- '*_test.go' ':!bench' ':!test/cluster' ':!tools' | sed -E 's|/[^/]*:func |:|' | sort)
+# FUZZTIME is a number of inputs by default. With a duration, Go's fuzzer sometimes reports its own deadline as a failure.
+FUZZTIME ?= 20000x
+
+.PHONY: fuzz
+fuzz: ## Fuzz each parser of requests, answers, messages and files: make fuzz FUZZTIME=5m
+	@[ -n "$(firstword $(FUZZ_TARGETS))" ] || { echo "found no fuzz target: run this in a Git checkout" >&2; exit 1; }
+	for target in $(FUZZ_TARGETS); do \
+	  go test -vet=off -run '^$$' -fuzz "^$${target#*:}$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 100x "./$${target%%:*}"; \
+	done
+
+.PHONY: sim
+sim: ## Simulate the work-pulling protocol and the operator under faults, with fixed seeds
+	go test -count 1 ./workpull/internal/sim ./controllers/internal/sim
+
+.PHONY: soak-pools
+soak-pools: ## Simulate the operator with new seeds, for DURATION=1h
+	go test -count 1 -timeout 0 ./controllers/internal/sim -run TestSeeds -args -first $(or $(FIRST),100000) -duration $(or $(DURATION),10m)
+
+.PHONY: soak
+soak: ## Simulate the work-pulling protocol with new seeds, for DURATION=1h or SEEDS=100000
+	go test -count 1 -timeout 0 ./workpull/internal/sim -run TestSeeds -v -args -parallel 0 -first $(or $(FIRST),100000) \
+	  $(if $(SEEDS),-seeds $(SEEDS),-duration $(or $(DURATION),10m))
+
+# The same seeds give the same figures, so the results are committed.
+.PHONY: sim-scaling
+sim-scaling: ## Simulate scaling, and compare it with HPA, KEDA and a scaler that knows the future: a table, .bench/scaling.jsonl and evidence/scaling.*
+	go run ./controllers/scaling/sim -out .bench/scaling.jsonl -plot evidence/scaling.svg -page evidence/scaling.md
+
+.PHONY: verify-scaling
+verify-scaling: ## Fail if evidence/scaling.* is out of date
+	before="$$(cksum evidence/scaling.*)"; $(MAKE) sim-scaling; \
+	[ "$$before" = "$$(cksum evidence/scaling.*)" ] || { echo "evidence/scaling.* was out of date: commit the result of make sim-scaling" >&2; exit 1; }
+
+.PHONY: screenshots
+screenshots: browser-setup ## Take pictures of the page, light and dark, into build/screenshots
+	mkdir -p build/screenshots
+	go test -count 1 ./cmd/kubectl-workpull -run TestScreenshots -screenshots $(CURDIR)/build/screenshots

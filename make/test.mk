@@ -1,0 +1,74 @@
+# The parts of `make test`, and the table of protocol rules that is made from its results.
+
+##@ Parts of make test
+
+# internal/tools/testrun runs the tests and records their results here.
+RESULTS := build/test
+TESTRUN := $(CURDIR)/build/bin/testrun
+
+# The packages of test-real, whose tests use real time, processes or servers. Most of them wait a lot, so
+# several run side by side. A test that fails runs again after them, at most twice. All other packages
+# belong to test-exact. Their tests are deterministic, so a failure is final.
+REAL := /operator/(client|cmd/.+|controllers|docs|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|internal/node|node|producer|worker)|test/demo|workpull)$$
+SIDE_BY_SIDE ?= 6
+# The slowest packages start first, so that none of them runs alone at the end.
+SLOWEST := ./controllers ./runtime/producer ./runtime/worker ./cmd/kubectl-workpull ./queue/postgres ./workpull \
+  ./queue/pebble ./cmd/operator ./test/demo ./runtime/node ./runtime/internal/node
+
+# The tests and their servers collect garbage less often, to save time. FAST in settings.mk turns this on.
+test-exact test-real test-modules e2e-smoke: export GOGC := $(if $(FAST),400,100)
+# By default the race detector sleeps for a second at the end of each package.
+test-exact: export GORACE := atexit_sleep_ms=0
+
+# -short leaves out the tests that take minutes or depend on timing.
+# -count=1 turns off Go's cache of results, which does not notice the files that a test's child processes read.
+# -vet=off saves analyzing every dependency again. `make vet` runs those checks.
+# The targets also set RAPID_SEED, which gives property tests the same values in each run. `make race` draws others.
+TEST_FLAGS := -short -count=1 -vet=off -timeout 20m
+
+.PHONY: testrun
+testrun:
+	CGO_ENABLED=0 go build -o $(TESTRUN) ./internal/tools/testrun
+
+# These packages are tested without the race detector, which makes them up to ten times as slow. The charts have
+# no Go code, and the state machines and the simulations use one goroutine. The exception is
+# TestReportAndPlot, which test-exact runs a second time with the race detector.
+NO_RACE := ./charts ./controllers/internal/sim ./workpull/internal/sim ./workpull/internal/core ./controllers/scaling/sim
+
+# The race detector needs a C compiler. Go looks for only one name, which is gcc on Linux.
+GO_CC = $(shell go env CC)
+RACE_CC = $(if $(shell command -v $(firstword $(GO_CC))),$(GO_CC),$(firstword $(shell command -v cc clang gcc) $(GO_CC)))
+
+.PHONY: test-exact
+test-exact: testrun tools-setup ## Run the deterministic tests: state machines, codecs, simulation, scaling, validation, charts
+	CC='$(RACE_CC)' CGO_ENABLED=1 RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/exact.jsonl $$(go list ./... | grep -vE '$(REAL)' | grep -vxF "$$(go list $(NO_RACE))") -- $(TEST_FLAGS) -race
+	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/no-race.jsonl $(NO_RACE) -- $(TEST_FLAGS)
+	CC='$(RACE_CC)' CGO_ENABLED=1 $(TESTRUN) -record $(RESULTS)/sweep.jsonl ./controllers/scaling/sim -- $(TEST_FLAGS) -race -run '^TestReportAndPlot$$'
+
+.PHONY: test-real
+test-real: testrun tools-setup ## Run the tests with real time: actors, processes, queues on disk, and the controllers with an API server
+	go list -export -deps -test ./... > /dev/null # so that no compiler runs beside the tests
+	packages="$$(go list ./... | grep -E '$(REAL)')"; \
+	RAPID_SEED=1 $(TESTRUN) -record $(RESULTS)/real.jsonl -again 2 $(SLOWEST) $$packages -- $(TEST_FLAGS) -p $(SIDE_BY_SIDE)
+
+# The modules test/cluster and bench need Linux.
+.PHONY: test-modules
+test-modules: testrun tools-setup ## Run the tests of the modules tools, test/cluster and bench
+	cd tools && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/tools.jsonl -again 2 ./... -- $(TEST_FLAGS)
+ifeq ($(shell uname),Linux)
+	cd test/cluster && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/test-cluster.jsonl -again 2 ./... -- $(TEST_FLAGS)
+	cd bench && $(TESTRUN) -record $(CURDIR)/$(RESULTS)/bench.jsonl -again 2 ./... -- $(TEST_FLAGS)
+endif
+
+.PHONY: conformance
+conformance: ## Write evidence/conformance.md from the results of `make test`
+	go run ./workpull/internal/conformance
+
+# Reports those errors of verify-conformance that the sources show, without waiting for the tests.
+.PHONY: verify-rules
+verify-rules:
+	go run ./workpull/internal/conformance -early
+
+.PHONY: verify-conformance
+verify-conformance: ## Fail if a protocol rule has no passing test, or evidence/conformance.md is out of date
+	go run ./workpull/internal/conformance -check
