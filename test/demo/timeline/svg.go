@@ -3,25 +3,17 @@ package timeline
 import (
 	"bytes"
 	"fmt"
-	"image/color"
-	"strconv"
-
-	"gonum.org/v1/plot"
-	"gonum.org/v1/plot/plotter"
-	"gonum.org/v1/plot/text"
-	"gonum.org/v1/plot/vg"
-	"gonum.org/v1/plot/vg/draw"
-	"gonum.org/v1/plot/vg/vgsvg"
+	"html"
+	"time"
 )
 
-// Sizes in points.
-const svgWidth, svgHeight, legendWidth, padding = 640, 300, 100, 10
-
-var (
-	orange    = color.RGBA{0xe0, 0x9a, 0x5a, 0xff}
-	blue      = color.RGBA{0x5b, 0x8f, 0xc9, 0xff}
-	lightBlue = color.RGBA{0xc9, 0xdc, 0xf0, 0xff}
-	red       = color.RGBA{0xb0, 0x20, 0x20, 0xff}
+// Sizes in pixels. A panel's origin is its top left corner.
+const (
+	svgWidth, svgHeight     = 640, 300
+	panelLeft, panelTop     = 55, 10
+	panelWidth, panelHeight = 465, 110
+	panelGap                = 30
+	legendLine              = 15
 )
 
 // SVG plots the jobs above the workers, with a vertical line for each event. It
@@ -30,84 +22,104 @@ func (t *Timeline) SVG() ([]byte, error) {
 	if t.Duration() <= 0 {
 		return nil, ErrTooShort
 	}
-	canvas := vgsvg.New(svgWidth, svgHeight)
-	page := draw.New(canvas)
-	page.SetColor(color.White) // keeps the text readable on a dark page
-	page.Fill(page.Path())
-	panels := [][]*plot.Plot{{t.jobsPanel()}, {t.workersPanel()}}
-	tiles := draw.Tiles{Rows: len(panels), Cols: 1, PadTop: padding, PadBottom: padding, PadLeft: padding, PadRight: legendWidth + padding, PadY: padding}
-	for i, row := range plot.Align(panels, tiles, page) {
-		panels[i][0].Draw(row[0])
-	}
-	var b bytes.Buffer
-	if _, err := canvas.WriteTo(&b); err != nil {
-		return nil, fmt.Errorf("encode the SVG: %w", err)
-	}
-	// The library names one font without a fallback. These fonts have the same widths.
-	return bytes.ReplaceAll(b.Bytes(), []byte("Liberation Sans"), []byte("Liberation Sans,Arial,Helvetica,sans-serif")), nil
-}
+	var out bytes.Buffer
+	fmt.Fprintf(&out, `<svg xmlns="http://www.w3.org/2000/svg" width="%[1]dpt" height="%[2]dpt" viewBox="0 0 %[1]d %[2]d" font-family="sans-serif" font-size="10">`+"\n", svgWidth, svgHeight)
+	out.WriteString(`<rect width="100%" height="100%" fill="#fff"/>` + "\n") // keeps the text readable on a dark page
 
-func (t *Timeline) jobsPanel() *plot.Plot {
-	p := newPanel("jobs")
-	t.addSteps(p, "unfinished", Sample.Jobs).FillColor = orange
-	return p
-}
+	jobs := t.openPanel(&out, panelTop, t.Peak(Sample.Jobs))
+	jobs.steps("unfinished", `fill="#e09a5a"`, Sample.Jobs)
+	jobs.close("jobs")
 
-func (t *Timeline) workersPanel() *plot.Plot {
-	p := newPanel("workers")
-	p.X.Label.Text = "seconds"
+	desired := func(s Sample) int { return s.Desired }
+	workers := t.openPanel(&out, panelTop+panelHeight+panelGap, max(t.Peak(Sample.Ready), t.Peak(desired)))
 	// The busy workers cover the ready ones, so the visible rest is the idle ones.
-	t.addSteps(p, "idle", Sample.Ready).FillColor = lightBlue
-	t.addSteps(p, "busy", func(s Sample) int { return s.Busy }).FillColor = blue
-	t.addSteps(p, "desired", func(s Sample) int { return s.Desired }).LineStyle = draw.LineStyle{Color: color.Black, Width: 1.5}
-	top := p.Y.Max * 1.1
+	workers.steps("idle", `fill="#c9dcf0"`, Sample.Ready)
+	workers.steps("busy", `fill="#5b8fc9"`, func(s Sample) int { return s.Busy })
+	workers.steps("desired", `fill="none" stroke="#000" stroke-width="1.5"`, desired)
 	for i, e := range t.Events {
-		mark := &plotter.Line{
-			XYs:       plotter.XYs{{X: e.At.Seconds()}, {X: e.At.Seconds(), Y: top}},
-			LineStyle: draw.LineStyle{Color: red, Width: 1.2, Dashes: []vg.Length{vg.Length(2 + 5*i), 2}},
+		style := fmt.Sprintf(`fill="none" stroke="#b02020" stroke-width="1.2" stroke-dasharray="%d 2"`, 2+5*i)
+		workers.series(e.Label, style, fmt.Sprintf("M%.1f 0V%d", workers.x(e.At), panelHeight))
+	}
+	workers.text(panelWidth/2, panelHeight+30, "middle", "seconds")
+	workers.close("workers")
+
+	out.WriteString("</svg>\n")
+	return out.Bytes(), nil
+}
+
+// panel is one plot of counts over time, with its axes and its legend.
+type panel struct {
+	out      *bytes.Buffer
+	timeline *Timeline
+	peak     int // the greatest count, and at least 1
+	entries  int // in the legend
+}
+
+func (t *Timeline) openPanel(out *bytes.Buffer, top, peak int) *panel {
+	fmt.Fprintf(out, `<g transform="translate(%d %d)">`+"\n", panelLeft, top)
+	return &panel{out: out, timeline: t, peak: max(peak, 1)}
+}
+
+// x puts a time outside the samples at the nearest edge.
+func (p *panel) x(at time.Duration) float64 {
+	return panelWidth * min(max(at.Seconds()/p.timeline.Duration().Seconds(), 0), 1)
+}
+
+// y leaves some room above the peak.
+func (p *panel) y(count int) float64 {
+	return panelHeight * (1 - float64(count)/(1.1*float64(p.peak)))
+}
+
+// steps draws a count, which keeps each value until the next sample.
+func (p *panel) steps(name, style string, count func(Sample) int) {
+	path, last := fmt.Appendf(nil, "M0 %d", panelHeight), 0
+	for _, s := range p.timeline.Samples {
+		if count(s) != last {
+			last = count(s)
+			path = fmt.Appendf(path, "H%.1fV%.1f", p.x(s.At), p.y(last))
 		}
-		p.Add(mark)
-		p.Legend.Add(e.Label, mark)
 	}
-	return p
+	p.series(name, style, fmt.Sprintf("%sH%dV%d", path, panelWidth, panelHeight))
 }
 
-func newPanel(unit string) *plot.Plot {
-	p := plot.New()
-	p.Y.Label.Text = unit
-	p.Y.Min, p.Y.Max = 0, 1
-	p.X.Tick.Marker, p.Y.Tick.Marker = plot.TickerFunc(wholeTicks), plot.TickerFunc(wholeTicks)
-	p.Legend.Top, p.Legend.XOffs, p.Legend.Padding = true, legendWidth, 4
-	for _, style := range []*text.Style{&p.X.Label.TextStyle, &p.Y.Label.TextStyle, &p.X.Tick.Label, &p.Y.Tick.Label, &p.Legend.TextStyle} {
-		style.Font.Variant, style.Font.Size = "Sans", 10
-	}
-	return p
+// series draws a path, and adds its name and a box in its style to the legend.
+func (p *panel) series(name, style, path string) {
+	top := p.entries * legendLine
+	p.entries++
+	fmt.Fprintf(p.out, `<path %s d="%sM%d %dh16v9h-16z"/>`+"\n", style, path, panelWidth+12, top)
+	p.text(panelWidth+34, float64(top+8), "start", name)
 }
 
-// addSteps adds a count to a panel and its legend. The caller sets its style.
-func (t *Timeline) addSteps(p *plot.Plot, name string, count func(Sample) int) *plotter.Line {
-	line := &plotter.Line{StepStyle: plotter.PostStep}
-	for i, s := range t.Samples {
-		if i == 0 || i == len(t.Samples)-1 || count(s) != count(t.Samples[i-1]) {
-			line.XYs = append(line.XYs, plotter.XY{X: s.At.Seconds(), Y: float64(count(s))})
-		}
+// close draws the axes over the series, and ends the panel.
+func (p *panel) close(unit string) {
+	axes := fmt.Appendf(nil, "M0 0V%dH%d", panelHeight, panelWidth)
+	for _, second := range ticks(int(p.timeline.Duration().Seconds())) {
+		x := p.x(time.Duration(second) * time.Second)
+		axes = fmt.Appendf(axes, "M%.1f %dv4", x, panelHeight)
+		p.text(x, panelHeight+15, "middle", fmt.Sprint(second))
 	}
-	p.Add(line)
-	p.Legend.Add(name, line)
-	return line
+	for _, count := range ticks(p.peak) {
+		axes = fmt.Appendf(axes, "M0 %.1fh-4", p.y(count))
+		p.text(-7, p.y(count)+3, "end", fmt.Sprint(count))
+	}
+	fmt.Fprintf(p.out, `<path fill="none" stroke="#000" stroke-width="0.5" d="%s"/>`+"\n", axes)
+	fmt.Fprintf(p.out, `<text transform="translate(-38 %d) rotate(-90)" text-anchor="middle">%s</text>`+"\n</g>\n", panelHeight/2, unit)
 }
 
-// wholeTicks labels an axis from zero with whole numbers. The default ticks
-// would show fractions of a worker.
-func wholeTicks(_, end float64) []plot.Tick {
+func (p *panel) text(x, y float64, anchor, text string) {
+	fmt.Fprintf(p.out, `<text x="%.1f" y="%.1f" text-anchor="%s">%s</text>`+"\n", x, y, anchor, html.EscapeString(text))
+}
+
+// ticks returns round numbers from zero to at most end, for the labels of an axis.
+func ticks(end int) []int {
 	const maxSteps = 8
-	step := 1.0
-	for i := 0; end/step > maxSteps; i++ {
-		step *= []float64{2, 2.5, 2}[i%3] // 2, 5, 10, 20, …
+	step := 1
+	for i := 0; end > maxSteps*step; i++ {
+		step = step * []int{4, 5, 4}[i%3] / 2 // 2, 5, 10, 20, …
 	}
-	var ticks []plot.Tick
-	for value := 0.0; value <= end; value += step {
-		ticks = append(ticks, plot.Tick{Value: value, Label: strconv.Itoa(int(value))})
+	var values []int
+	for value := 0; value <= end; value += step {
+		values = append(values, value)
 	}
-	return ticks
+	return values
 }
