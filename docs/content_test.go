@@ -67,11 +67,13 @@ func TestProductionPagePrintsTheExample(t *testing.T) {
 	require.Contains(t, read(t, "docs/operate/production.md"), "```yaml\n"+read(t, "examples/production/workpull.yaml")+"```\n")
 }
 
+// The programs are not linked, which would take seconds for each. Only a missing main function would fail there.
 func TestProgramsCompile(t *testing.T) {
 	eachExample(t, "go", "package main", func(t *testing.T, code string) {
 		file := filepath.Join(t.TempDir(), "main.go")
 		require.NoError(t, os.WriteFile(file, []byte(code), 0o600))
-		build := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", os.DevNull, file)
+		require.Contains(t, code, "\nfunc main() {")
+		build := exec.CommandContext(t.Context(), "go", "list", "-export", file)
 		build.Env = append(os.Environ(), "CGO_ENABLED=0")
 		out, err := build.CombinedOutput()
 		require.NoError(t, err, "%s", out)

@@ -75,10 +75,11 @@ lint-js: $(JS_TOOLS) ## Run ESLint and tsc
 PYTHON_CLIENT := client/python/workpull $(wildcard client/python/*.py client/testdata/*.py) test/e2e/caller.py
 PYTHON_CLIENT += examples/python/worker.py cmd/kubectl-workpull/testdata/serve/handlers.py
 
+# All clones share mypy's cache, so that it checks the types of the standard library and aiohttp only once.
 .PHONY: lint-python
 lint-python: python-linters-setup ## Run flake8 and mypy
 	flake8 --max-line-length 140 $(PYTHON_CLIENT)
-	mypy --strict --python-version 3.10 --cache-dir build/mypy $(PYTHON_CLIENT)
+	mypy --strict --python-version 3.10 --cache-dir $(WORKPULL_CACHE)/mypy $(PYTHON_CLIENT)
 
 # Older versions of Olric lose members that start together (docs/decisions/001).
 OLRIC_MIN := v0.3.18
