@@ -17,6 +17,9 @@
 //
 // The second form prints the ten slowest packages, the tests that failed and then passed,
 // the programs for which tests were skipped, and the totals of all recorded runs.
+//
+// gotestsum v1.13.0 cannot replace this program. If a test binary exits or is killed during
+// a test, gotestsum reruns only that test and reports success, although the later tests never ran.
 package main
 
 import (
