@@ -51,3 +51,24 @@ jobs:
           flags=(--verify-tag --title "$VERSION" --notes "[Changes]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$VERSION/CHANGELOG.md)")
           if [[ $VERSION == *-* ]]; then flags+=(--prerelease); fi
           gh release create "$VERSION" "${flags[@]}" "build/release/$VERSION"/*
+
+  # This takes long, so the release does not wait for it.
+  mutants:
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache: false
+      - run: make mutants
+      - name: Attach the table of injected faults to the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: gh release upload --clobber "$GITHUB_REF_NAME" build/mutants.md
