@@ -164,6 +164,8 @@ linters:
       forbid:
         - pattern: ^(require|assert)\.(Eventually|EventuallyWithT|Never)f?$
           msg: use internal/testing/await, which has one bound for all tests and shows the last error
+        - pattern: ^reflect\.NewAt$|\.Unsafe(Pointer|Addr)$
+          msg: only internal/goaktcompat reaches private fields
     gocritic:
       disabled-checks: [exitAfterDefer, ifElseChain, singleCaseSwitch]
     # make vet runs the others.
@@ -200,6 +202,9 @@ linters:
         source: "case <-"
       - linters: [errcheck]
         source: "fmt\\.Fprint"
+      - path: internal/goaktcompat/
+        linters: [forbidigo]
+        text: reaches private fields
       - path: _test\.go
         linters: [revive]
 

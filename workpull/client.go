@@ -12,7 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
-	"github.com/workpull/operator/internal/hidden"
+	"github.com/workpull/operator/internal/goaktcompat"
 	"github.com/workpull/operator/workpull/internal/stall"
 )
 
@@ -38,7 +38,7 @@ func (n *node) client() client {
 // called before any Spawn has passed WithRemotingOptions.
 func clientDefaults(system actor.ActorSystem) []remote.RemotingOption {
 	options := []remote.RemotingOption{remote.WithRemotingDialTimeout(dialTimeout)}
-	if own, ok := hidden.Field(system, "remoting").(remote.Remoting); ok {
+	if own := goaktcompat.RemotingClient(system); own != nil {
 		options = append(options, remote.WithRemotingCompression(own.Compression()), remote.WithRemotingTLS(own.TLSConfig()))
 	}
 	return options

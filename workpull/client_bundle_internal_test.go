@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/workpull/operator/internal/goaktcompat"
 	testawait "github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/workpull/internal/bundle"
@@ -55,12 +56,12 @@ func startReceiver(t *testing.T) *receiver {
 	return r
 }
 
-func (r *receiver) envelope(from, to string, texts ...string) envelope {
+func (r *receiver) envelope(from, to string, texts ...string) goaktcompat.Envelope {
 	var messages []proto.Message
 	for _, text := range texts {
 		messages = append(messages, wrapperspb.String(text))
 	}
-	return envelope{address.New(from, "shop", "127.0.0.1", 1), address.New(to, "shop", "127.0.0.1", r.system.Port()), messages}
+	return goaktcompat.Envelope{From: address.New(from, "shop", "127.0.0.1", 1), To: address.New(to, "shop", "127.0.0.1", r.system.Port()), Messages: messages}
 }
 
 func (r *receiver) next(name string) string {
@@ -85,11 +86,11 @@ func TestGoAktDeliversABundleToSeveralActors(t *testing.T) {
 	r := startReceiver(t)
 	c := client{remote.NewRemoting(clientDefaults(r.system)...)}
 	defer c.close()
-	require.NoError(t, c.tellAll(t.Context(), []envelope{r.envelope("x", "a", "1", "2"), r.envelope("y", "b", "3")}))
+	require.NoError(t, c.tellAll(t.Context(), []goaktcompat.Envelope{r.envelope("x", "a", "1", "2"), r.envelope("y", "b", "3")}))
 	require.Equal(t, []string{"1 from x", "2 from x", "3 from y"}, []string{r.next("a"), r.next("a"), r.next("b")})
 
-	for name, bad := range map[string]envelope{"no actor": r.envelope("x", "gone", "4"), "not UTF-8": r.envelope("x", "a", "\xff")} {
-		err := c.tellAll(t.Context(), []envelope{r.envelope("y", "b", "5"), bad})
+	for name, bad := range map[string]goaktcompat.Envelope{"no actor": r.envelope("x", "gone", "4"), "not UTF-8": r.envelope("x", "a", "\xff")} {
+		err := c.tellAll(t.Context(), []goaktcompat.Envelope{r.envelope("y", "b", "5"), bad})
 		require.ErrorIs(t, err, bundle.ErrRefused, name)
 		require.False(t, isBroken(err), name)
 	}

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/workpull/operator/internal/goaktcompat"
 	"github.com/workpull/operator/workpull/internal/bundle"
 	"github.com/workpull/operator/workpull/internal/connpool"
 	"github.com/workpull/operator/workpull/internal/outbox"
@@ -32,7 +33,7 @@ type sharedClient struct {
 	uplink    *outbox.Uplink // of the workers that send there
 	asks      *bundle.Sender[*question]
 	pool      *connpool.Pool[client]
-	tells     *bundle.Sender[envelope]
+	tells     *bundle.Sender[goaktcompat.Envelope]
 	plain     func() bool // reports that the connections have no TLS
 	users     int         // guarded by node.mu
 }
@@ -103,15 +104,15 @@ func (s *sharedClient) close() {
 }
 
 // tell returns when the messages are in the mailbox of the actor. They may arrive twice.
-func (s *sharedClient) tell(ctx context.Context, e envelope) error {
+func (s *sharedClient) tell(ctx context.Context, e goaktcompat.Envelope) error {
 	bytes := 0
-	for _, m := range e.messages {
-		bytes += wrapperBytes + len(e.from.String()) + len(e.to.String()) + proto.Size(m)
+	for _, m := range e.Messages {
+		bytes += wrapperBytes + len(e.From.String()) + len(e.To.String()) + proto.Size(m)
 	}
 	return s.tells.Send(ctx, e, bytes)
 }
 
-func (s *sharedClient) tellAll(ctx context.Context, envelopes func() []envelope) error {
+func (s *sharedClient) tellAll(ctx context.Context, envelopes func() []goaktcompat.Envelope) error {
 	c, err := s.take(ctx)
 	if err != nil {
 		return err

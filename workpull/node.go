@@ -18,6 +18,7 @@ import (
 	"golang.org/x/time/rate"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/workpull/operator/internal/goaktcompat"
 	"github.com/workpull/operator/workpull/internal/core"
 	"github.com/workpull/operator/workpull/internal/outbox"
 	"github.com/workpull/operator/workpull/internal/wire"
@@ -140,7 +141,7 @@ func (n *node) now() time.Duration { return time.Since(n.origin) }
 func (n *node) outbox(from *actor.PID, as role, to *address.Address, cfg outbox.Config) *outbox.Outbox {
 	client, sender := n.clientOf(to), from.Address()
 	cfg.Send = func(ctx context.Context, messages []proto.Message) error {
-		return client.tell(ctx, envelope{sender, to, messages})
+		return client.tell(ctx, goaktcompat.Envelope{From: sender, To: to, Messages: messages})
 	}
 	cfg.TimedOut = func(bytes int) {
 		n.timeouts.Do(func() {

@@ -17,7 +17,7 @@ import (
 	gerrors "github.com/tochemey/goakt/v3/errors"
 	"github.com/tochemey/goakt/v3/remote"
 
-	"github.com/workpull/operator/internal/hidden"
+	"github.com/workpull/operator/internal/goaktcompat"
 	"github.com/workpull/operator/workpull/internal/wire"
 )
 
@@ -125,7 +125,7 @@ func (n *node) free(ctx context.Context, name string) error {
 		return &OptionError{Option: "name", Got: name + " of a live actor at " + holder.HostPort(), Want: "a free name", Err: ErrNameTaken}
 	}
 	n.system.Logger().Infof("removing the stale registry entry of %s at %s", name, holder.HostPort())
-	if err := n.unregister(ctx, name); err != nil {
+	if err := goaktcompat.RemoveActorName(ctx, n.system, name); err != nil {
 		return fmt.Errorf("remove the stale registry entry of %s: %w", name, err)
 	}
 	return nil
@@ -158,18 +158,6 @@ func (n *node) holds(ctx context.Context, holder *address.Address) bool {
 	defer client.close()
 	err = client.tell(asking, n.self(), holder, &wire.Lookup{Actor: holder.Name()})
 	return !isGone(err)
-}
-
-// unregister removes a name from the registry. GoAkt's exported way is to stop an actor of that
-// name, which stops the whole system if a member with a copy of the name is lost.
-func (n *node) unregister(ctx context.Context, name string) error {
-	registry, ok := hidden.Field(n.system, "cluster").(interface {
-		RemoveActor(ctx context.Context, name string) error
-	})
-	if !ok {
-		return errors.New("this version of GoAkt has no known way to remove a name")
-	}
-	return registry.RemoveActor(ctx, name)
 }
 
 func hostPort(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }

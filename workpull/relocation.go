@@ -9,7 +9,7 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/extension"
 
-	"github.com/workpull/operator/internal/hidden"
+	"github.com/workpull/operator/internal/goaktcompat"
 )
 
 // When a member of a cluster leaves in order, its endpoints go to members that
@@ -151,18 +151,12 @@ func endAstray(system actor.ActorSystem, self *actor.PID) {
 		case <-time.After(time.Millisecond):
 		}
 	}
-	if watcher := deathWatch(system); watcher != nil {
+	if watcher := goaktcompat.DeathWatch(system); watcher != nil {
 		watcher.Watch(self) // GoAkt does so only after it has added the actor to the tree
 	}
 	if err := self.Shutdown(ctx); err != nil {
 		system.Logger().Errorf("stop %s: %v", self.Name(), err)
 	}
-}
-
-// deathWatch returns GoAkt's actor that removes stopped actors from the tree, or nil.
-func deathWatch(system actor.ActorSystem) *actor.PID {
-	pid, _ := hidden.Field(system, "deathWatch").(*actor.PID)
-	return pid
 }
 
 const astrayPatience = 10 * time.Second

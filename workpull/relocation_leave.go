@@ -13,6 +13,7 @@ import (
 	gerrors "github.com/tochemey/goakt/v3/errors"
 	"github.com/tochemey/goakt/v3/remote"
 
+	"github.com/workpull/operator/internal/goaktcompat"
 	"github.com/workpull/operator/workpull/internal/wire"
 )
 
@@ -152,7 +153,7 @@ func (n *node) clearName(ctx context.Context, name string) error {
 	if err == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	return n.unregister(ctx, name)
+	return goaktcompat.RemoveActorName(ctx, n.system, name)
 }
 
 // offerTo asks one member and waits until the endpoint is there.

@@ -9,25 +9,14 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/tochemey/goakt/v3/actor"
 	"k8s.io/utils/clock"
 
-	"github.com/workpull/operator/internal/hidden"
+	"github.com/workpull/operator/internal/goaktcompat"
 	"github.com/workpull/operator/runtime/internal/pace"
 )
 
 // acceptPause is the time between two attempts to accept connections during a shortage.
 const acceptPause = 100 * time.Millisecond
-
-// server is GoAkt's remoting server.
-type server interface{ Serve() error }
-
-// serverOf returns the server of a system that has started. GoAkt does not
-// export it. The result is nil for a version of GoAkt that keeps it elsewhere.
-func serverOf(system actor.ActorSystem) server {
-	s, _ := hidden.Field(system, "remoteServer").(server)
-	return s
-}
 
 // fatals handles the errors with which GoAkt wants to end the process.
 //
@@ -45,7 +34,7 @@ type fatals struct {
 
 	once    sync.Once
 	started chan struct{} // closed when server is set
-	server  server
+	server  goaktcompat.Server
 }
 
 func newFatals(logger *slog.Logger, reasons string) *fatals {
@@ -54,7 +43,7 @@ func newFatals(logger *slog.Logger, reasons string) *fatals {
 }
 
 // guard sets the server, which may be nil. Only the first call counts.
-func (f *fatals) guard(s server) {
+func (f *fatals) guard(s goaktcompat.Server) {
 	f.once.Do(func() {
 		f.server = s
 		close(f.started)

@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"k8s.io/utils/clock"
+
+	"github.com/workpull/operator/internal/goaktcompat"
 )
 
 // failing is a server that fails with one error after the other.
@@ -26,7 +28,7 @@ func TestAFatalErrorOfGoAktIsLeftForTheKubelet(t *testing.T) {
 	full := fmt.Errorf("remote server failed: %w", &net.OpError{Op: "accept", Err: syscall.EMFILE})
 	for _, c := range []struct {
 		name   string
-		server server
+		server goaktcompat.Server
 		write  func(bridge)
 		want   string
 	}{

@@ -11,6 +11,8 @@ import (
 	"github.com/tochemey/goakt/v3/actor"
 	"github.com/tochemey/goakt/v3/discovery"
 	"k8s.io/utils/clock"
+
+	"github.com/workpull/operator/internal/goaktcompat"
 )
 
 const (
@@ -53,7 +55,7 @@ func (m *membership) ID() string { return "workpull" }
 // Initialize changes the registry's settings. It is the only call between their
 // creation and their first use.
 func (m *membership) Initialize() error {
-	if registry := registryOf(m.system); registry != nil {
+	if registry := goaktcompat.RegistryConfig(m.system); registry != nil {
 		waitForNoLostMember(registry, m.tls)
 		if m.tls != nil {
 			m.tls.logRegistryRefusals(m.system)

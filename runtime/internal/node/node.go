@@ -15,6 +15,7 @@ import (
 	goakttls "github.com/tochemey/goakt/v3/tls"
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/internal/goaktcompat"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -146,7 +147,7 @@ func start(ctx context.Context, s *Settings, o Options, logger bridge) (*Node, e
 	starting.Lock()
 	err = system.Start(serving)
 	starting.Unlock()
-	n.fatals.guard(serverOf(system))
+	n.fatals.guard(goaktcompat.RemotingServer(system))
 	if err == nil && !started() {
 		n.Stop(ctx)
 		err = ctx.Err()

@@ -7,18 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/tochemey/goakt/v3/actor"
 	olric "github.com/tochemey/olric/config"
-
-	"github.com/workpull/operator/internal/hidden"
 )
-
-// registryOf returns the settings of a starting member's registry. GoAkt does not
-// export them. The result is nil for a version of GoAkt that keeps them elsewhere.
-func registryOf(system actor.ActorSystem) *olric.Config {
-	c, _ := hidden.Field(system, "cluster", "server", "config").(*olric.Config)
-	return c
-}
 
 // waitForNoLostMember changes the settings of a registry that has not joined yet. Its coordinator
 // asks one member after the other before it routes around a lost one, and by default each question

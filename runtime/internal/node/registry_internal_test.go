@@ -11,12 +11,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tochemey/olric"
 
+	"github.com/workpull/operator/internal/goaktcompat"
 	"github.com/workpull/operator/internal/testing/await"
 )
 
 func TestRegistryDialsThroughTheMemberDialer(t *testing.T) {
 	n := startLoneProducer(t, slog.New(slog.DiscardHandler))
-	_, err := olric.NewClusterClient([]string{closed(t)}, olric.WithConfig(registryOf(n.System).Client))
+	_, err := olric.NewClusterClient([]string{closed(t)}, olric.WithConfig(goaktcompat.RegistryConfig(n.System).Client))
 	require.ErrorContains(t, err, "is unreachable", "workpull retries a spawn after this text")
 }
 

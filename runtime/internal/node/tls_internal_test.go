@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tochemey/goakt/v3/actor"
 
+	"github.com/workpull/operator/internal/goaktcompat"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testkeys"
 	"github.com/workpull/operator/internal/testing/testport"
@@ -41,7 +42,7 @@ func TestProducerIsLocatedBeforeTheFirstSpawn(t *testing.T) {
 func TestGossipWithTLSWaitsForNoSilentMember(t *testing.T) {
 	ring := testkeys.Rings(t, "shop/thumbs", 0)[0]
 	n := startWithKeys(t, Producer, testkeys.Write(t, t.TempDir(), ring.Producer, ring.Trust))
-	sender := registryOf(n.System).MemberlistConfig
+	sender := goaktcompat.RegistryConfig(n.System).MemberlistConfig
 	require.Equal(t, time.Second, sender.ProbeInterval)
 	receiver := &memberlist.Config{BindAddr: "127.0.0.1", BindPort: testport.Free(t, 1)[0]}
 	require.NoError(t, n.TLS.takeOverGossip(receiver))

@@ -3,13 +3,10 @@ package node
 import (
 	"crypto/tls"
 	"net"
-	"reflect"
-	"sync"
 
-	"github.com/tidwall/redcon"
 	"github.com/tochemey/goakt/v3/actor"
 
-	"github.com/workpull/operator/internal/hidden"
+	"github.com/workpull/operator/internal/goaktcompat"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -23,25 +20,18 @@ type refusalLog struct {
 	members *membership // has the actor system
 }
 
-// Infof changes the remoting server. This line is GoAkt's only call between the server's creation and its first connection.
+// Infof adds remotingHandshake to the remoting server before its first connection.
 func (l refusalLog) Infof(format string, args ...any) {
-	if format == "Remote server listening on %s" {
-		l.tls.logRemotingRefusals(l.members.system)
+	if format == goaktcompat.ListeningFormat {
+		goaktcompat.WrapAcceptedConns(l.members.system, remotingHandshake{l.tls})
 	}
 	l.bridge.Infof(format, args...)
-}
-
-func (t *TLS) logRemotingRefusals(system actor.ActorSystem) {
-	wrappers := reflect.Indirect(reflect.ValueOf(hidden.Address(hidden.Field(system, "remoteServer", "server"), "connWrappers")))
-	if ours := reflect.ValueOf(remotingHandshake{t}); wrappers.Kind() == reflect.Slice && ours.Type().AssignableTo(wrappers.Type().Elem()) {
-		wrappers.Set(reflect.Append(wrappers, ours))
-	}
 }
 
 // remotingHandshake makes the handshake before GoAkt's first read would.
 type remotingHandshake struct{ tls *TLS }
 
-// Wrap implements GoAkt's ConnWrapper.
+// Wrap implements goaktcompat.ConnWrapper.
 func (h remotingHandshake) Wrap(connection net.Conn) (net.Conn, error) {
 	if secured, ok := connection.(*tls.Conn); ok {
 		return h.tls.finishAccept(podenv.RemotingPortName, secured)
@@ -49,19 +39,7 @@ func (h remotingHandshake) Wrap(connection net.Conn) (net.Conn, error) {
 	return connection, nil
 }
 
-// logRegistryRefusals extends the function that the registry's server calls at the end of each connection.
+// logRegistryRefusals logs the connections to the registry's server that end with a failed handshake.
 func (t *TLS) logRegistryRefusals(system actor.ActorSystem) {
-	server := hidden.Field(system, "cluster", "server", "server", "server", "Server")
-	mu, _ := hidden.Address(server, "mu").(*sync.Mutex)
-	closed, _ := hidden.Address(server, "closed").(*func(redcon.Conn, error))
-	if mu == nil || closed == nil || *closed == nil {
-		return
-	}
-	mu.Lock()
-	defer mu.Unlock()
-	before := *closed
-	*closed = func(connection redcon.Conn, err error) {
-		t.LogRefusal(podenv.PeersPortName, connection.RemoteAddr(), err)
-		before(connection, err)
-	}
+	goaktcompat.OnRegistryConnClosed(system, func(peer string, err error) { t.LogRefusal(podenv.PeersPortName, peer, err) })
 }

@@ -1,11 +1,10 @@
 package stall
 
 import (
-	"crypto/tls"
 	"net"
 	"time"
 
-	"github.com/workpull/operator/internal/hidden"
+	"github.com/workpull/operator/internal/goaktcompat"
 )
 
 // TCP is a connection of GoAkt, which may have TLS and compression. Its progress is known only on Linux.
@@ -24,19 +23,10 @@ type info struct {
 }
 
 func (c TCP) info() info {
-	var inner any = c.Conn
-	for {
-		switch layer := inner.(type) {
-		case nil:
-			return info{}
-		case *net.TCPConn:
-			return infoOf(layer)
-		case *tls.Conn:
-			inner = layer.NetConn()
-		default:
-			inner = hidden.Field(layer, "raw")
-		}
+	if tcp := goaktcompat.TCPConn(c.Conn); tcp != nil {
+		return infoOf(tcp)
 	}
+	return info{}
 }
 
 // Interrupt implements Connection.

@@ -1,10 +1,9 @@
-// Package hidden reaches what GoAkt does not export. Decisions 1, 16, 31 and 33 in docs/decisions give the reasons.
-package hidden
+package goaktcompat
 
 import "reflect"
 
-// Field follows unexported fields that hold pointers, and returns nil if there is no such path.
-func Field(from any, path ...string) any {
+// follow returns the pointer at the end of a path of unexported fields that hold pointers, and nil if there is no such path.
+func follow(from any, path ...string) any {
 	for _, name := range path {
 		value := reflect.Indirect(reflect.ValueOf(from))
 		if value.Kind() != reflect.Struct {
@@ -22,8 +21,8 @@ func Field(from any, path ...string) any {
 	return from
 }
 
-// Address returns a pointer to an unexported field of the struct that from points to, and nil if there is no such field.
-func Address(from any, name string) any {
+// addressOf returns a pointer to an unexported field of the struct that from points to, and nil if there is no such field.
+func addressOf(from any, name string) any {
 	value := reflect.Indirect(reflect.ValueOf(from))
 	if value.Kind() != reflect.Struct {
 		return nil
