@@ -100,6 +100,9 @@ func (p *Pods) Workers(ctx context.Context, producer string) (func() map[string]
 }
 
 // follow lists and watches pods until ctx ends. The pause grows until a watch has lasted.
+//
+// It does not use client-go's reflector. That retries a refused connection without reporting it, and waits for a silent
+// server without a time limit. It also holds all pods of a list in memory, where this holds one page.
 func (p *Pods) follow(ctx context.Context, what string, selector metav1.ListOptions, w podWatcher) {
 	for pause := podPause; ; pause = min(2*pause, podPauseMax) {
 		begun := time.Now()
