@@ -59,7 +59,7 @@ func (c *producerController) reportDead(j *core.Job) {
 		n.events.publishDead(DeadLettered{endpoint: e.spec.name, job: letter})
 		return
 	}
-	ctx, epoch := c.laneCtx, QueueEpoch{c.core.Epoch()}
+	ctx, epoch := c.queueCtx, QueueEpoch{c.core.Epoch()}
 	go func() {
 		ctx, cancel := context.WithTimeout(ctx, queueTimeout)
 		defer cancel()
@@ -94,7 +94,7 @@ func DeadLetters(ctx context.Context, producer *actor.PID, limit int) ([]DeadLet
 	letters, epoch, err := deadLetters(ctx, producer, limit)
 	if err == nil {
 		e, _ := endpointOf(producer)
-		letters, err = e.node.laneOf(e.spec).withPayloads(ctx, epoch, letters)
+		letters, err = e.node.queueClient(e.spec).withPayloads(ctx, epoch, letters)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("list dead letters: %w", err)

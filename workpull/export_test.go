@@ -39,11 +39,11 @@ func QueueSettled(ctx context.Context, producer *actor.PID) (settled bool, err e
 	return settled, err
 }
 
-// AcceptFinished has a controller's lane accept jobs that were done before they were
+// AcceptFinished has a queueClient accept jobs that were done before they were
 // submitted, in one commit.
 func AcceptFinished(ctx context.Context, queue DurableWorkQueue, epoch QueueEpoch, ids ...string) error {
-	lane := queueLane{spec: &spec{queue: queue}}
-	_, err := lane.commit(ctx, &core.QueueOperation{Epoch: epoch.value, Accepts: ids, Finished: ids})
+	c := queueClient{spec: &spec{queue: queue}}
+	_, err := c.commit(ctx, &core.QueueOperation{Epoch: epoch.value, Accepts: ids, Finished: ids})
 	return err
 }
 

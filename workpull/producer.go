@@ -19,15 +19,15 @@ import (
 // producerController is the shell around core.Producer: it turns messages into
 // events and carries out effects. No turn waits for anything.
 type producerController struct {
-	endpoint  *endpoint
-	node      *node
-	mailbox   *mailbox
-	laneCtx   context.Context // of the queue's operations, from start to stop
-	laneStop  context.CancelFunc
-	actor     *actor.PID // the producer endpoint
-	actorPeer core.Peer  // its ID, which GoAkt reads under a lock
-	failed    atomic.Bool
-	sends     endedSends
+	endpoint    *endpoint
+	node        *node
+	mailbox     *mailbox
+	queueCtx    context.Context // of the queue's operations, from start to stop
+	cancelQueue context.CancelFunc
+	actor       *actor.PID // the producer endpoint
+	actorPeer   core.Peer  // its ID, which GoAkt reads under a lock
+	failed      atomic.Bool
+	sends       endedSends
 
 	// mu guards the turns against PostStop, which GoAkt runs beside them.
 	mu           sync.Mutex
@@ -100,7 +100,7 @@ func (c *producerController) PreStart(*actor.Context) error {
 	c.stopped, c.sealed = false, false
 	c.mailbox.start()
 	c.failed.Store(false)
-	c.laneCtx, c.laneStop = context.WithCancel(context.Background())
+	c.queueCtx, c.cancelQueue = context.WithCancel(context.Background())
 	c.bound = map[core.Peer]*carrier{}
 	return nil
 }
@@ -110,8 +110,8 @@ func (c *producerController) PostStop(*actor.Context) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.stopped = true
-	if c.laneStop != nil {
-		c.laneStop()
+	if c.cancelQueue != nil {
+		c.cancelQueue()
 	}
 	for _, t := range []*time.Timer{c.timer, c.recall, c.alarm} {
 		if t != nil {

@@ -35,27 +35,27 @@ type startsValues struct {
 
 // loadStarts returns the starts that a loaded queue has, or nil if it stores none. It marks a complete count with
 // the new epoch. So the next controller can tell an idle predecessor from one that stores no starts.
-func (l queueLane) loadStarts(ctx context.Context, epoch uint64) (starts *core.StoredStarts, err error) {
-	queue, ok := l.queue.(RateLimitWorkQueue)
+func (q queueClient) loadStarts(ctx context.Context, epoch uint64) (starts *core.StoredStarts, err error) {
+	queue, ok := q.queue.(RateLimitWorkQueue)
 	if !ok {
 		return nil, nil
 	}
-	err = l.retry.do(ctx, func(ctx context.Context) error {
+	err = q.retry.do(ctx, func(ctx context.Context) error {
 		data, err := queue.Starts(ctx, QueueEpoch{epoch})
 		if errors.Is(err, errors.ErrUnsupported) {
-			l.logger.Warnf("%s: a rate limit will not outlive a restart: %v", l.name, err)
+			q.logger.Warnf("%s: a rate limit will not outlive a restart: %v", q.name, err)
 			return nil
 		}
 		if err == nil {
-			starts, err = l.decodeStarts(data)
+			starts, err = q.decodeStarts(data)
 		}
 		return notFull(err)
 	})
 	if err != nil || !starts.CompleteAt(epoch) {
 		return starts, err
 	}
-	return starts, l.retry.do(ctx, func(ctx context.Context) error {
-		return notFull(l.saveStarts(ctx, &core.StoredStarts{Epoch: epoch, Tallies: starts.Tallies}))
+	return starts, q.retry.do(ctx, func(ctx context.Context) error {
+		return notFull(q.saveStarts(ctx, &core.StoredStarts{Epoch: epoch, Tallies: starts.Tallies}))
 	})
 }
 
@@ -74,8 +74,8 @@ func (c clock) decodeStarts(data []byte) (*core.StoredStarts, error) {
 	return starts, nil
 }
 
-func (l queueLane) saveStarts(ctx context.Context, starts *core.StoredStarts) error {
-	now, wall := l.now()
+func (q queueClient) saveStarts(ctx context.Context, starts *core.StoredStarts) error {
+	now, wall := q.now()
 	values := startsValues{Epoch: starts.Epoch}
 	for _, t := range starts.Tallies {
 		values.Tallies = append(values.Tallies, [3]int64{int64(t.Jobs), wall.Add(t.At - now).UnixNano(), int64(t.Interval)})
@@ -84,5 +84,5 @@ func (l queueLane) saveStarts(ctx context.Context, starts *core.StoredStarts) er
 	if err != nil {
 		return err
 	}
-	return l.queue.(RateLimitWorkQueue).SaveStarts(ctx, QueueEpoch{starts.Epoch}, data)
+	return q.queue.(RateLimitWorkQueue).SaveStarts(ctx, QueueEpoch{starts.Epoch}, data)
 }

@@ -32,7 +32,7 @@
 //     synced commits for each job, one that stores it, one that removes it.
 //   - "PostgreSQL, 256 credits": queue/postgres over TCP on a server that is
 //     started for the run, with fsync and synchronous_commit on.
-//   - "in memory, 256 credits": queue/memory, so what the lane itself costs.
+//   - "in memory, 256 credits": queue/memory, so what the calls of a queue cost without a disk.
 //   - "Pebble, reload of a million waiting": a store with a million jobs that
 //     was closed is opened by a Spawn of the producer: the time from the call
 //     of Spawn to the first delivery at a worker, four of which are spawned

@@ -27,7 +27,7 @@ const (
 type queueRetry struct {
 	Attempts int
 	Delay    time.Duration
-	watch    func(error) // is told of each attempt; nil when nobody asks
+	watch    func(error) // gets the result of each attempt; may be nil
 }
 
 // WithReliableDurableWorkQueue keeps accepted jobs in a queue that outlives the
@@ -52,8 +52,7 @@ func WithReliableDurableWorkQueue(queue DurableWorkQueue) ProducerOption {
 	}
 }
 
-// checkDependency refuses what GoAkt panics on: it takes a dependency for a
-// pointer, and makes another of its type.
+// checkDependency refuses a dependency that is not a pointer, or is nil. GoAkt would panic on it.
 func checkDependency(option string, d extension.Dependency) error {
 	if d == nil {
 		return &OptionError{Option: option, Got: "nil", Want: "a pointer to a struct"}
@@ -64,7 +63,7 @@ func checkDependency(option string, d extension.Dependency) error {
 	return nil
 }
 
-// keepIn makes a queue that of the endpoint.
+// keepIn sets the endpoint's queue, and notes which optional interfaces it implements.
 func (s *spec) keepIn(queue DurableWorkQueue) {
 	s.queue = queue
 	s.producer.Durable = true

@@ -7,22 +7,21 @@ import (
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// clock relates the controllers' time, which is monotonic, to wall time, which
-// is what can be kept. A clock that is set while the process runs moves neither
-// leases nor backoffs that are under way; one that is set while it does not
-// makes backoffs longer, up to the longest of the policy, or ends them.
+// clock converts between the controllers' monotonic time and the wall time that a queue stores. Setting the machine's
+// clock while the process runs changes no lease and no running backoff. Setting it between two processes ends stored
+// backoffs early, or lengthens them up to the policy's longest.
 type clock struct{ origin time.Time }
 
-// now is both.
+// now returns the present as the controllers' time and as wall time.
 func (c clock) now() (time.Duration, time.Time) {
 	wall := time.Now()
 	return wall.Sub(c.origin), wall.Round(0)
 }
 
-// passed is when something happened, for people to read.
+// passed returns the wall time of a past moment, for people to read.
 func (c clock) passed(at time.Duration) time.Time { return c.origin.Round(0).Add(at) }
 
-// resume puts what a queue kept of a job's attempts into the core's form.
+// resume converts a job's stored attempts into the core's form.
 func (c clock) resume(kept *JobProgress, now time.Duration, wall time.Time) *core.Progress {
 	v := &kept.values
 	k := &core.Progress{
@@ -41,7 +40,7 @@ func (c clock) resume(kept *JobProgress, now time.Duration, wall time.Time) *cor
 	return k
 }
 
-// progress is what a queue shall keep, in the public form.
+// progress converts jobs' attempts from the core's form into the one that a queue stores.
 func (c clock) progress(saves []core.SavedProgress) ([]JobProgress, error) {
 	list := make([]JobProgress, len(saves))
 	for i, k := range saves {

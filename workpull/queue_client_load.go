@@ -9,11 +9,11 @@ import (
 
 // stateOf returns the core's view of a loaded queue. It yields each job once, and frees it then. The queue's
 // form and the core's form of a long backlog would not fit in memory together.
-func (l queueLane) stateOf(loaded WorkQueueState) (core.QueueState, error) {
+func (q queueClient) stateOf(loaded WorkQueueState) (core.QueueState, error) {
 	messages := slices.Clone(loaded.messages) // the queue may have kept its own
-	now, wall := l.now()
+	now, wall := q.now()
 	for _, m := range messages {
-		if m.paged && !l.producer.Pages {
+		if m.paged && !q.producer.Pages {
 			return core.QueueState{}, fmt.Errorf("the queue loaded a job without its payload but does not implement PagingWorkQueue: %w", ErrQueueConflict)
 		}
 	}
@@ -26,8 +26,8 @@ func (l queueLane) stateOf(loaded WorkQueueState) (core.QueueState, error) {
 		Job: func(i int) core.StoredJob {
 			m := &messages[i]
 			j := core.StoredJob{ID: m.id, Sequence: m.sequence, Payload: m.Payload().payload, Accepted: m.accepted, Paged: m.paged, Options: options[i]}
-			if kept := m.readDetails().progress; kept != nil && l.producer.Keeps {
-				j.Progress = l.resume(kept, now, wall)
+			if kept := m.readDetails().progress; kept != nil && q.producer.Keeps {
+				j.Progress = q.resume(kept, now, wall)
 			}
 			m.details, options[i] = nil, nil
 			return j

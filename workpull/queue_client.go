@@ -1,0 +1,288 @@
+package workpull
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"runtime/debug"
+	"slices"
+	"time"
+
+	"github.com/tochemey/goakt/v3/log"
+
+	"github.com/workpull/operator/internal/growstack"
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// do tries an operation until it succeeds, returns a final error, or has had all its attempts.
+// A panic of the queue counts as an error.
+func (r queueRetry) do(ctx context.Context, operation func(ctx context.Context) error) error {
+	return r.within(ctx, queueTimeout, operation)
+}
+
+// within is do with the given time-out for each attempt.
+func (r queueRetry) within(ctx context.Context, timeout time.Duration, operation func(ctx context.Context) error) error {
+	for attempt := 1; ; attempt++ {
+		err := attemptOnce(ctx, timeout, operation)
+		if r.watch != nil {
+			r.watch(err)
+		}
+		if err == nil || attempt >= r.Attempts || isFinal(err) {
+			return err
+		}
+		if sleep(ctx, r.Delay) != nil {
+			return err
+		}
+	}
+}
+
+// isFinal reports whether an operation must not be retried after this error. It was fenced, it contradicts
+// what is stored, or the queue has no room for its jobs. In the last case, the controller offers the jobs again later.
+func isFinal(err error) bool {
+	return errors.Is(err, ErrQueueFenced) || errors.Is(err, ErrQueueConflict) || errors.Is(err, ErrQueueFull)
+}
+
+// notFull turns ErrQueueFull into an error that is retried. It is for operations that write no jobs, because
+// the controller does not offer those again later.
+func notFull(err error) error {
+	if errors.Is(err, ErrQueueFull) {
+		return errors.New(err.Error())
+	}
+	return err
+}
+
+func attemptOnce(ctx context.Context, timeout time.Duration, operation func(ctx context.Context) error) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("the queue panicked: %v\n%s", cause, debug.Stack())
+		}
+	}()
+	return operation(ctx)
+}
+
+// queueClient runs a controller's operations on its durable queue, with time-outs and retries. Its methods block, so the
+// controller calls them in goroutines. Its clock converts between the queue's wall time and the controller's time.
+type queueClient struct {
+	*spec
+	clock
+	logger log.Logger
+}
+
+func (n *node) queueClient(s *spec) queueClient {
+	return queueClient{s, clock{n.origin}, n.system.Logger()}
+}
+
+// load loads the queue, which begins a new epoch. own is the controller's last epoch, or 0. If it is set, a
+// ConditionalWorkQueue is loaded only while it is still in that epoch. If the answer to such a load is lost, the retry
+// is fenced and the controller ends, because the first attempt looks like the load of another producer.
+func (q queueClient) load(ctx context.Context, own uint64) (state core.QueueState, epoch uint64, err error) {
+	err = q.retry.within(ctx, loadTimeout, func(ctx context.Context) error {
+		var loaded WorkQueueState
+		var e QueueEpoch
+		var err error
+		if queue, ok := q.queue.(ConditionalWorkQueue); ok && own != 0 {
+			loaded, e, err = queue.Reload(ctx, QueueEpoch{own})
+		} else {
+			loaded, e, err = q.queue.Load(ctx)
+		}
+		if err == nil {
+			epoch = e.Value()
+			state, err = q.stateOf(loaded)
+		}
+		return notFull(err)
+	})
+	if queue, ok := q.queue.(DeduplicatingWorkQueue); ok && err == nil {
+		err = q.retry.do(ctx, func(ctx context.Context) error {
+			return notFull(queue.KeepCompleted(ctx, QueueEpoch{epoch}, q.producer.Remembered()))
+		})
+	}
+	if err == nil {
+		state.Starts, err = q.loadStarts(ctx, epoch)
+	}
+	if err != nil {
+		return state, 0, fmt.Errorf("load the queue %s: %w", q.queue.ID(), err)
+	}
+	return state, epoch, nil
+}
+
+// commit writes an operation to the queue, and returns an outcome for each job that it stores.
+func (q queueClient) commit(ctx context.Context, o *core.QueueOperation) (outcomes []core.StoreOutcome, err error) {
+	attempts := 0
+	err = q.retry.do(ctx, func(ctx context.Context) error {
+		attempts++
+		results, err := q.operate(ctx, o)
+		if err != nil {
+			return err
+		}
+		outcomes = make([]core.StoreOutcome, len(results))
+		for i, r := range results {
+			outcomes[i] = core.StoreOutcome{
+				Sequence: r.sequence, Payload: r.payload.payload,
+				Already: r.already, Dropped: r.dropped, Unclear: r.already && attempts > 1,
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("queue %s: %w", q.queue.ID(), err)
+	}
+	return outcomes, nil
+}
+
+// operate makes one attempt at an operation. A job may be submitted again after it has finished, and the queue may
+// forget it before its accept. That is a conflict, but a harmless one. A conflict does not name its job, so
+// the finished jobs are then accepted one at a time, and the rest of the operation is repeated without them.
+func (q queueClient) operate(ctx context.Context, o *core.QueueOperation) ([]StoreResult, error) {
+	results, err := q.operateOn(ctx, o, o.Accepts)
+	if len(o.Finished) == 0 || !errors.Is(err, ErrQueueConflict) {
+		return results, err
+	}
+	for _, id := range o.Finished {
+		_, err := q.operateOn(ctx, &core.QueueOperation{Epoch: o.Epoch}, []string{id})
+		if err != nil && !errors.Is(err, ErrQueueConflict) {
+			return nil, err
+		}
+	}
+	known := slices.DeleteFunc(slices.Clone(o.Accepts), func(id string) bool { return slices.Contains(o.Finished, id) })
+	return q.operateOn(ctx, o, known)
+}
+
+func (q queueClient) operateOn(ctx context.Context, o *core.QueueOperation, accepts []string) ([]StoreResult, error) {
+	epoch := QueueEpoch{o.Epoch}
+	if o.Starts != nil {
+		return nil, q.saveStarts(ctx, o.Starts)
+	}
+	if len(o.Saves) > 0 {
+		progress, err := q.progress(o.Saves)
+		if err != nil {
+			return nil, err
+		}
+		return nil, q.queue.(AttemptWorkQueue).SaveProgress(ctx, epoch, progress)
+	}
+	stores := make([]StoreRequest, len(o.Stores))
+	for i := range o.Stores {
+		var err error
+		if stores[i], err = storeRequest(&o.Stores[i]); err != nil {
+			return nil, err
+		}
+	}
+	if batches, ok := q.queue.(BatchWorkQueue); ok {
+		results, err := q.storedResults(o.Results)
+		if err != nil {
+			return nil, err
+		}
+		return batches.Commit(ctx, epoch, WorkBatch{stores: stores, accepts: accepts, confirms: o.Confirms, results: results})
+	}
+	switch { // a plain queue gets one at a time (rule 57)
+	case len(stores) > 0:
+		result, err := q.queue.Store(ctx, epoch, stores[0])
+		return []StoreResult{result}, err
+	case len(accepts) > 0:
+		return nil, q.queue.Accept(ctx, epoch, accepts[0])
+	case len(o.Confirms) > 0:
+		return nil, q.queue.ConfirmMessage(ctx, epoch, o.Confirms[0])
+	}
+	return nil, nil // a forgotten job's accept
+}
+
+// fetch reads payloads from the queue (B11). It may leave out those after maxBytes.
+func (q queueClient) fetch(ctx context.Context, epoch uint64, ids []string, maxBytes int) (payloads []core.Payload, err error) {
+	queue, ok := q.queue.(PagingWorkQueue)
+	if !ok {
+		return nil, fmt.Errorf("queue %s does not implement PagingWorkQueue: %w", q.queue.ID(), ErrQueueConflict)
+	}
+	err = q.retry.do(ctx, func(ctx context.Context) error {
+		pages, err := queue.Payloads(WithPayloadsLimit(ctx, maxBytes), QueueEpoch{epoch}, ids)
+		if err == nil {
+			payloads = make([]core.Payload, len(pages))
+			for i := range pages {
+				payloads[i] = pages[i].payload
+			}
+		}
+		return notFull(err)
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read payloads from the queue %s: %w", q.queue.ID(), err)
+	}
+	return payloads, nil
+}
+
+// withPayloads reads the payloads that only the queue has into the dead letters. It leaves out the letters that
+// have been dropped meanwhile.
+func (q queueClient) withPayloads(ctx context.Context, epoch uint64, letters []DeadLetter) ([]DeadLetter, error) {
+	var paged []int
+	for i := range letters {
+		if letters[i].TypeURL == "" {
+			paged = append(paged, i)
+		}
+	}
+	if !q.producer.Pages || len(paged) == 0 {
+		return letters, nil
+	}
+	gone := map[string]bool{}
+	for len(paged) > 0 {
+		page := paged[:min(len(paged), MaxPage)]
+		paged = paged[len(page):]
+		if err := q.fill(ctx, epoch, letters, page); err == nil {
+			continue
+		} else if !errors.Is(err, ErrQueueConflict) {
+			return nil, err
+		}
+		for _, i := range page { // somebody dropped one of them meanwhile
+			err := q.fill(ctx, epoch, letters, []int{i})
+			if err != nil && !errors.Is(err, ErrQueueConflict) {
+				return nil, err
+			}
+			gone[letters[i].MessageID] = err != nil
+		}
+	}
+	return slices.DeleteFunc(letters, func(d DeadLetter) bool { return gone[d.MessageID] }), nil
+}
+
+// fill reads the payloads of the letters with those indexes.
+func (q queueClient) fill(ctx context.Context, epoch uint64, letters []DeadLetter, places []int) error {
+	ids := make([]string, len(places))
+	for n, i := range places {
+		ids[n] = letters[i].MessageID
+	}
+	payloads, err := q.fetch(ctx, epoch, ids, math.MaxInt)
+	if err != nil {
+		return err
+	}
+	if len(payloads) != len(places) {
+		return fmt.Errorf("got %d payloads for %d jobs: %w", len(payloads), len(places), ErrQueueConflict)
+	}
+	for n, i := range places {
+		letters[i].TypeURL, letters[i].Payload = payloads[n].TypeURL, payloads[n].Value
+	}
+	return nil
+}
+
+// load, fetch and commit call the queue in a goroutine, so that the controller never waits for it. The result comes back as a message.
+func (c *producerController) load(e *core.Effect) {
+	ctx, queue, self, session, o := c.queueCtx, c.node.queueClient(c.endpoint.spec), c.self, e.Session, e.Operation
+	go func() {
+		state, epoch, err := queue.load(ctx, o.Epoch)
+		_ = self.Tell(context.Background(), self, &loaded{session: session, number: o.Number, state: state, epoch: epoch, err: err})
+	}()
+}
+
+func (c *producerController) fetch(e *core.Effect) {
+	ctx, queue, self, session, o := c.queueCtx, c.node.queueClient(c.endpoint.spec), c.self, e.Session, e.Operation
+	go func() {
+		payloads, err := queue.fetch(ctx, o.Epoch, o.Fetches, o.FetchBytes)
+		_ = self.Tell(context.Background(), self, &fetched{session: session, number: o.Number, payloads: payloads, err: err})
+	}()
+}
+
+func (c *producerController) commit(e *core.Effect) {
+	ctx, queue, self, session, o := c.queueCtx, c.node.queueClient(c.endpoint.spec), c.self, e.Session, e.Operation
+	go func() {
+		growstack.Now()
+		outcomes, err := queue.commit(ctx, o)
+		_ = self.Tell(context.Background(), self, &committed{session: session, number: o.Number, outcomes: outcomes, err: err})
+	}()
+}
