@@ -17,7 +17,6 @@ import (
 	"golang.org/x/time/rate"
 	"k8s.io/utils/clock"
 
-	"github.com/workpull/operator/internal/growstack"
 	"github.com/workpull/operator/runtime/worker"
 )
 
@@ -76,7 +75,6 @@ func (p *poster) host() string {
 // post is a worker.Handler. It returns when the server has answered or closed the connection, even if
 // ctx ends before: see send.
 func (p *poster) post(ctx context.Context, job *worker.Job) error {
-	growstack.Now()
 	if err := ctx.Err(); err != nil {
 		return err
 	}

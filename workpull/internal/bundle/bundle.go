@@ -72,7 +72,7 @@ func (s *Sender[T]) join(ctx context.Context, item T, bytes int) error {
 		case <-time.After(patience):
 		}
 	}
-	runtime.Gosched() // one turn of an actor often starts several sends
+	runtime.Gosched() // lets the other sends that an actor has just started join (docs/decisions/033-speed.md)
 	err := s.send(ctx, func() []T { return s.seal(b) })
 	s.seal(b)
 	s.finish(b, err)
