@@ -95,7 +95,7 @@ func (c *producerController) open(to *carrier, box **outbox.Outbox) bool {
 }
 
 // bind watches a worker of this system, and looks again after the watch: one
-// that is gone already sends no Terminated (rule 32; trap 11).
+// that is gone already sends no Terminated.
 func (c *producerController) bind(now time.Duration, e *core.Effect) {
 	to := &carrier{peer: e.Peer, binding: e.Binding, host: e.Registration.Host}
 	e.Link.Carrier, c.bound[e.Peer] = to, to

@@ -286,8 +286,8 @@ func (c *consumerController) arm() {
 }
 
 // followSuspension hands everything back when the worker actor was suspended
-// by its supervisor, and begins a new incarnation when it is reinstated
-// (rule 88). By default GoAkt suspends an actor that reports an error.
+// by its supervisor, and begins a new incarnation when it is reinstated.
+// By default GoAkt suspends an actor that reports an error.
 func (c *consumerController) followSuspension(ctx *actor.ReceiveContext, now time.Duration) {
 	suspended := c.actor.IsSuspended()
 	if suspended == c.suspended {
@@ -363,8 +363,8 @@ func (c *consumerController) setFlush(now time.Duration) {
 	c.flush = time.AfterFunc(delay, func() { _ = self.Tell(context.Background(), self, &flush{}) })
 }
 
-// deliver decodes the job afresh (rule 80) and tells the worker actor. One
-// that cannot be decoded is rejected and reported (rule 85).
+// deliver decodes the job afresh and tells the worker actor. One
+// that cannot be decoded is rejected and reported.
 func (c *consumerController) deliver(now time.Duration, e *core.Effect) {
 	d := e.Delivery
 	payload, err := decodePayload(&d.Payload)

@@ -11,7 +11,7 @@ import (
 	"github.com/workpull/operator/workpull/internal/outbox"
 )
 
-// resolve looks for the producer beside the turn, and caches nothing (rule 74).
+// resolve looks for the producer beside the turn, and caches nothing.
 func (c *consumerController) resolve(now time.Duration) {
 	self, resolver, producer := c.self, c.resolver, c.endpoint.spec.follows
 	started := c.node.aside(lookupTimeout, func(ctx context.Context) {

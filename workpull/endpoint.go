@@ -17,8 +17,8 @@ import (
 )
 
 // endpoint wraps the user's actor. GoAkt's restart in place forgets the
-// dependencies and the supervisor and makes children relocatable
-// (trap 2), so the wrapper catches panics and restarts the inner actor itself,
+// dependencies and the supervisor and makes children relocatable,
+// so the wrapper catches panics and restarts the inner actor itself,
 // as GoAkt would: PostStop, PreStart and PostStart of the same instance. It
 // spawns the controller as its child, and knows what entered the handler.
 //
@@ -91,7 +91,7 @@ func (e *endpoint) Receive(ctx *actor.ReceiveContext) {
 	case *wire.Lookup: // somebody asks whether the name is alive
 		return
 	case *goaktpb.PostStart:
-		if e.attached && !isReplay(ctx) { // restarted by supervision (rule 88)
+		if e.attached && !isReplay(ctx) { // restarted by supervision
 			e.node.remember(e)
 			if err := e.spawnController(ctx); err != nil {
 				ctx.Err(fmt.Errorf("restart the controller of %s: %w", e.spec.name, err))
@@ -161,7 +161,7 @@ func (e *endpoint) restartInner(ctx *actor.ReceiveContext) error {
 }
 
 // respawn restarts the inner actor, keeps a live controller and recreates a
-// stopped one (rule 88).
+// stopped one.
 func (e *endpoint) respawn(ctx *actor.ReceiveContext) error {
 	if err := e.restartInner(ctx); err != nil {
 		ctx.Err(err)
@@ -234,8 +234,8 @@ func (e *endpoint) newController(self *actor.PID) (controller, error) {
 }
 
 // controllerEnded takes note of the end of the endpoint's controller. The
-// endpoint lives on (rule 61). A controller that did not publish its failure
-// was stopped by something else, and that is published here (rule 91).
+// endpoint lives on. A controller that did not publish its failure
+// was stopped by something else, and that is published here.
 func (e *endpoint) controllerEnded(addr string) bool {
 	e.mu.Lock()
 	ended := e.controller
@@ -254,7 +254,7 @@ func (e *endpoint) controllerEnded(addr string) bool {
 
 // liveController returns the controller, or nil when it has ended. One that has
 // published its failure is about to: who answers the event with ReSpawn must
-// not keep it (rule 88).
+// not keep it.
 func (e *endpoint) liveController() *actor.PID {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -268,7 +268,7 @@ func (e *endpoint) liveController() *actor.PID {
 // decided: a suspended one may be reinstated.
 func alive(pid *actor.PID) bool { return pid.IsRunning() || pid.IsSuspended() && !pid.IsStopping() }
 
-// identity of a worker endpoint (rule 27).
+// identity of a worker endpoint.
 func (e *endpoint) identity() string {
 	if e.spec.consumer.Identity != "" {
 		return e.spec.consumer.Identity

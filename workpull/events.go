@@ -25,7 +25,7 @@ const (
 )
 
 // ReliableDeliveryFailed is published once when an endpoint's controller ends
-// while the endpoint lives (rules 61, 91). ReSpawn makes a new controller.
+// while the endpoint lives. ReSpawn makes a new controller.
 type ReliableDeliveryFailed struct {
 	endpoint, role string
 	stage          ReliableDeliveryStage

@@ -59,7 +59,7 @@ type Snapshot struct {
 	// Arrived counts a scheduled job when it is due, and any other job when it is accepted.
 	// ArrivedBlocked counts those of them that were blocked then.
 	Arrived, ArrivedBlocked uint64
-	// Adopted attempts outlived an earlier controller (B15).
+	// Adopted attempts outlived an earlier controller.
 	Adopted uint64
 	// Snoozed counts the runs that ended with Snoozed. Rejected includes those that ended with Dead.
 	Snoozed uint64

@@ -11,7 +11,7 @@ import (
 // after the registrations that follow.
 const tellLate = 3
 
-// lates are late outcomes that may not have arrived yet (B6). Nobody asks
+// lates are late outcomes that may not have arrived yet. Nobody asks
 // for one, and what waits in an outbox is thrown away after a failed send: a
 // worker that was cut off has one on its way as likely as not. The producer
 // takes each once.

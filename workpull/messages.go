@@ -25,7 +25,7 @@ const (
 	maxFrame      = 16 << 20
 	frameOverhead = 64 << 10
 	// MaxPayloadBytes is the largest encoded payload: one job always fits a
-	// frame (rule 10).
+	// frame.
 	MaxPayloadBytes = maxFrame - frameOverhead
 	// MaxMessageIDBytes is the longest MessageID.
 	MaxMessageIDBytes = 16 << 10
@@ -33,7 +33,7 @@ const (
 
 // RequestNext asks the producer actor for one job. It is answered with
 // Produced, sent to the sender of RequestNext. It comes again, with the same
-// session and token, until it is answered (rule 5).
+// session and token, until it is answered.
 type RequestNext struct {
 	parties
 	spec           *spec
@@ -68,7 +68,7 @@ type note struct {
 }
 
 // NewProduced answers request with a job. The payload is encoded here, once;
-// later changes to it have no effect (rule 10). The error is a *MessageError
+// later changes to it have no effect. The error is a *MessageError
 // when the MessageID is blank, not UTF-8, has the reserved prefix or is too long, when
 // the payload is nil, cannot be encoded or does not fit a frame.
 func NewProduced(request *RequestNext, messageID string, payload proto.Message) (*Produced, error) {
@@ -126,7 +126,7 @@ func (m *Produced) ProtoReflect() protoreflect.Message {
 }
 
 // Stored tells the producer actor that its job is stored. It is answered with
-// StoredAck, and comes again until it is (rule 14).
+// StoredAck, and comes again until it is.
 type Stored struct {
 	parties
 	storedAck
@@ -190,7 +190,7 @@ func (m *StoredAck) ProtoReflect() protoreflect.Message {
 }
 
 // DeliveryConfirmed tells the producer actor that a worker confirmed a job. It
-// is best effort and may repeat (rule 53).
+// is best effort and may repeat.
 type DeliveryConfirmed struct {
 	parties
 	session  uint64
@@ -201,7 +201,7 @@ type DeliveryConfirmed struct {
 // MessageID of the job.
 func (m *DeliveryConfirmed) MessageID() string { return m.id }
 
-// StoreSequence is the number that Stored carried (rule 52).
+// StoreSequence is the number that Stored carried.
 func (m *DeliveryConfirmed) StoreSequence() uint64 { return m.sequence }
 
 // Session of the producer controller.
@@ -214,7 +214,7 @@ func (m *DeliveryConfirmed) ProtoReflect() protoreflect.Message {
 
 // Delivery hands a job to the worker actor. It is answered with Confirmed once
 // the job is done, or with Rejected, Snoozed or Dead, sent to the sender of Delivery; until
-// then the worker gets no other job (rule 80).
+// then the worker gets no other job.
 type Delivery struct {
 	parties
 	confirmation
@@ -240,7 +240,7 @@ func (m *Delivery) Attempt() int { return int(m.attempt) }
 
 // AttemptToken numbers every dispatch of a session: of two deliveries of one
 // job in a session the later one has the higher token, so that a side effect
-// can be fenced (B6). Between sessions QueueEpoch comes first.
+// can be fenced. Between sessions QueueEpoch comes first.
 func (m *Delivery) AttemptToken() uint64 { return m.token }
 
 // QueueEpoch numbers the loads of the producer's durable queue: of two
@@ -309,7 +309,7 @@ func (m *Confirmed) ProtoReflect() protoreflect.Message {
 }
 
 // Rejected tells that the worker did not do the job of a Delivery. The job
-// waits for its backoff and is then given out again (B3).
+// waits for its backoff and is then given out again.
 type Rejected struct {
 	outcome
 	reason     string

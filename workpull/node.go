@@ -26,14 +26,14 @@ import (
 
 // Names of the pattern's own actors begin with reservedPrefix. GoAkt refuses
 // names that begin with its own prefix, so ours is reserved by convention and
-// by the check in Spawn (rule 87).
+// by the check in Spawn.
 const (
 	reservedPrefix   = "Workpull-"
 	directoryPrefix  = reservedPrefix + "directory-"
 	controllerPrefix = reservedPrefix + "controller-"
 )
 
-// lookupTimeout bounds every look-up, probe and resolution (rule 26).
+// lookupTimeout bounds every look-up, probe and resolution.
 const lookupTimeout = 500 * time.Millisecond
 
 // verifyTimeout bounds the look-up that verifies a registration instead. A worker whose registration is dropped
@@ -41,7 +41,7 @@ const lookupTimeout = 500 * time.Millisecond
 const verifyTimeout = 2 * time.Second
 
 // maxLookups bounds those that run at once in one system. A registration that
-// finds no room is dropped, as one that was not verified in time (rule 22).
+// finds no room is dropped, as one that was not verified in time.
 const maxLookups = 256
 
 // directoryName is computable from the node's address, so that others find the
@@ -287,8 +287,7 @@ func (n *node) peerLost(ctx context.Context, host string, port int) error {
 	return errors.Join(errs...)
 }
 
-// clusterPoll is how often the system's events are pulled: they are not pushed
-// (trap 8).
+// clusterPoll is how often the system's events are pulled: they are not pushed.
 const clusterPoll = 100 * time.Millisecond
 
 // watchCluster reports nodes that left the cluster. The event names the node's

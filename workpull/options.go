@@ -130,8 +130,8 @@ func apply[O ~func(*spec) error](s *spec, options []O) error {
 	return nil
 }
 
-// WithActorOptions passes options on to GoAkt's Spawn. Passivation is refused
-// (rule 89). A mailbox among them is replaced by an unbounded one: a bounded
+// WithActorOptions passes options on to GoAkt's Spawn. Passivation is refused.
+// A mailbox among them is replaced by an unbounded one: a bounded
 // one would block the controller or refuse its messages without a word.
 // Relocation is the pattern's own affair: see Register. A supervisor applies to
 // errors that the actor reports with ctx.Err; panics are caught and the actor is
@@ -190,7 +190,7 @@ func WithReliableRetryInterval(interval time.Duration) ProducerOption {
 	}
 }
 
-// WithReliableDeliveryConfirmation asks for DeliveryConfirmed (rule 52).
+// WithReliableDeliveryConfirmation asks for DeliveryConfirmed.
 func WithReliableDeliveryConfirmation() ProducerOption {
 	return func(s *spec) error {
 		s.producer.Confirmations = true
@@ -199,7 +199,7 @@ func WithReliableDeliveryConfirmation() ProducerOption {
 }
 
 // WithReliableStoreAhead accepts up to jobs jobs beyond the workers' demand, so
-// that jobs are taken before there is a worker (B7). The default is 0.
+// that jobs are taken before there is a worker. The default is 0.
 func WithReliableStoreAhead(jobs int) ProducerOption {
 	return func(s *spec) error {
 		if jobs < 0 {
@@ -210,7 +210,7 @@ func WithReliableStoreAhead(jobs int) ProducerOption {
 	}
 }
 
-// WithReliableCredits lets up to credits RequestNext be open at once (B8). The
+// WithReliableCredits lets up to credits RequestNext be open at once. The
 // default is 1.
 func WithReliableCredits(credits int) ProducerOption {
 	return func(s *spec) error {
@@ -223,7 +223,7 @@ func WithReliableCredits(credits int) ProducerOption {
 }
 
 // WithReliableLease sets for how long a worker's controller may be silent
-// before it loses its jobs (B5). The default is 15 s.
+// before it loses its jobs. The default is 15 s.
 func WithReliableLease(lease time.Duration) ProducerOption {
 	return func(s *spec) error {
 		if lease < codec.MinLease {
@@ -237,7 +237,7 @@ func WithReliableLease(lease time.Duration) ProducerOption {
 // WithReliableRetryPolicy bounds the attempts of a job: one that was rejected,
 // or whose worker died while it ran, is charged an attempt and waits the
 // backoff, which doubles with each up to a minute (or up to the backoff itself
-// where that is longer). After maxAttempts it becomes a dead letter (B3).
+// where that is longer). After maxAttempts it becomes a dead letter.
 // Without the option a job is tried without end, with a backoff of one second
 // at first.
 func WithReliableRetryPolicy(maxAttempts int, backoff time.Duration) ProducerOption {
@@ -354,7 +354,7 @@ func (s *spec) followAddress(option string, address addressFunc) error {
 }
 
 // WithReliableIdentity tells the worker endpoint from all others for as long
-// as it lives, whatever its name and address (B14): in Kubernetes the pod's
+// as it lives, whatever its name and address: in Kubernetes the pod's
 // UID, a boot nonce and the endpoint's name. The default is its address.
 func WithReliableIdentity(identity string) WorkerOption {
 	return func(s *spec) error {

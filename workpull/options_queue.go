@@ -75,7 +75,7 @@ func (s *spec) keepIn(queue DurableWorkQueue) {
 }
 
 // WithReliableDeduplicationWindow keeps the MessageID of a job that is done
-// known for at least so long (B9): one that is submitted again runs nothing, and
+// known for at least so long: one that is submitted again runs nothing, and
 // DeliveryConfirmed is repeated. A DeduplicatingWorkQueue remembers it across
 // restarts, by its own clock; without one the controller does for as long as it
 // lives, in memory. The default is no window: a MessageID is then known while
@@ -105,7 +105,7 @@ func WithReliableOneCommit() ProducerOption {
 }
 
 // WithReliableAdoption lets an attempt that outlives the producer's controller
-// go on under the next one (B15): a worker that registers says what it runs.
+// go on under the next one: a worker that registers says what it runs.
 // Jobs that the next controller finds in the queue are held back for the
 // settling time, so that workers can register; jobs that are accepted meanwhile
 // are not. It should be longer than workers take to find the producer again,
@@ -125,8 +125,8 @@ func WithReliableAdoption(settle time.Duration) ProducerOption {
 // WithReliableQueueRetry sets how many times an operation of the queue is tried
 // before it counts as failed, and the pause between two attempts. The defaults
 // are DefaultQueueAttempts and DefaultQueueRetryDelay. ErrQueueFenced and
-// ErrQueueConflict are never tried again (rule 60). An operation that failed has
-// the controller begin anew with what the queue then holds (rule 62).
+// ErrQueueConflict are never tried again. An operation that failed has
+// the controller begin anew with what the queue then holds.
 func WithReliableQueueRetry(attempts int, delay time.Duration) ProducerOption {
 	return func(s *spec) error {
 		if attempts < 1 || delay <= 0 {

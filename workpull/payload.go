@@ -54,7 +54,7 @@ func typeURL(name protoreflect.FullName) string {
 	return url
 }
 
-// encodePayload takes the snapshot that the controller owns (rule 10).
+// encodePayload copies a message for the controller, so that later changes to the message have no effect.
 func encodePayload(payload proto.Message) (core.Payload, error) {
 	const name, field = "Produced", "payload"
 	if payload == nil {
@@ -80,7 +80,7 @@ func encodePayload(payload proto.Message) (core.Payload, error) {
 	return core.Payload{TypeURL: url, Value: value}, nil
 }
 
-// decodePayload makes a message of its own of it (rule 80).
+// decodePayload returns a new message each time, so that one attempt cannot change the next one's payload.
 func decodePayload(p *core.Payload) (proto.Message, error) {
 	messageType, ok := messageTypes.get(p.TypeURL)
 	if !ok {

@@ -24,7 +24,7 @@ type peers interface {
 	Resolve(ctx context.Context, producer string) (place, error)
 	// Verify tells whether the registration is genuine: its sender is the live
 	// companion of that endpoint, in that incarnation, which follows the
-	// producer (rule 23).
+	// producer.
 	Verify(ctx context.Context, from core.Peer, r core.Registration) bool
 }
 
@@ -55,7 +55,7 @@ type byAddress struct {
 
 // Resolve implements peers. A Service's name or address is unknown to GoAkt,
 // which compares addresses as strings, so a name is resolved to addresses
-// first (trap 7).
+// first.
 func (b byAddress) Resolve(ctx context.Context, producer string) (place, error) {
 	host, port, err := b.where(ctx)
 	if err != nil {
@@ -155,7 +155,7 @@ func (b byAddress) Verify(ctx context.Context, from core.Peer, r core.Registrati
 }
 
 // inCluster is the way through the cluster's registry. It knows endpoints, the
-// directory of the endpoint's node knows the controller (trap 5).
+// directory of the endpoint's node knows the controller.
 type inCluster struct{ *node }
 
 // Resolve implements peers.
@@ -224,7 +224,7 @@ func (c inCluster) Verify(ctx context.Context, from core.Peer, r core.Registrati
 	return c.verifyAt(ctx, from, r)
 }
 
-// resolver is the one way that a worker endpoint follows (rule 89).
+// resolver returns the way in which a worker endpoint finds its producer. It never falls back to another way.
 func (n *node) resolver(s *spec) peers {
 	switch {
 	case s.address != nil:
@@ -232,12 +232,12 @@ func (n *node) resolver(s *spec) peers {
 	case n.system.InCluster():
 		return inCluster{n}
 	default:
-		return localTree{n} // rule 25: no remote producer without a cluster or an address
+		return localTree{n} // a remote producer cannot be found without a cluster or an address
 	}
 }
 
 // verifier is the way to verify a sender. A local one never falls back to
-// another way (rule 24).
+// another way.
 func (n *node) verifier(local bool) peers {
 	switch {
 	case local:

@@ -115,7 +115,7 @@ func (c *producerController) PostStop(*actor.Context) error {
 	}
 	for _, t := range []*time.Timer{c.timer, c.recall, c.alarm} {
 		if t != nil {
-			t.Stop() // rule 18
+			t.Stop()
 		}
 	}
 	for _, to := range c.bound {
@@ -252,7 +252,7 @@ func (c *producerController) box() *mailbox { return c.mailbox }
 // hasFailed implements controller.
 func (c *producerController) hasFailed() bool { return c.failed.Load() }
 
-// start begins an incarnation under a new session (rule 2).
+// start begins an incarnation under a new session.
 func (c *producerController) start(ctx *actor.ReceiveContext, now time.Duration) {
 	c.self, c.noSender = ctx.Self(), ctx.ActorSystem().NoSender()
 	c.peer = core.Peer(c.self.ID())
@@ -284,8 +284,8 @@ func (c *producerController) remote(ctx *actor.ReceiveContext) core.Peer {
 	return ""
 }
 
-// remoteRegistration drops what cannot be genuine before anything is looked up
-// (rule 22). The host is the sender's, not what the message says.
+// remoteRegistration drops what cannot be genuine before anything is looked up.
+// The host is the sender's, not what the message says.
 func (c *producerController) remoteRegistration(ctx *actor.ReceiveContext, m *wire.Register) (core.Peer, core.Registration, bool) {
 	peer := c.remote(ctx)
 	a, err := c.node.remotePeer(peer)

@@ -10,7 +10,7 @@ import (
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// Errors that a queue returns and that are never tried again (rules 60, 61).
+// Errors that a queue returns and that are never tried again.
 var (
 	// ErrQueueFenced: another writer loaded the queue later and owns it.
 	ErrQueueFenced = core.ErrQueueFenced
@@ -27,7 +27,7 @@ var ErrQueueFull = core.ErrQueueFull
 // its controller. The suite in queue/queuetest holds an implementation to all
 // that is said here.
 //
-// Operations are linearizable and safe for concurrent use (rule 64), and come
+// Operations are linearizable and safe for concurrent use, and come
 // back by the deadline of their context. ErrQueueFenced and ErrQueueConflict,
 // wrapped or not, are final, and after ErrQueueFull nothing was done; after any
 // other error nobody knows whether the operation was carried out, and it may be
@@ -35,20 +35,20 @@ var ErrQueueFull = core.ErrQueueFull
 // and has up to MaxMessageIDBytes of them.
 //
 // The queue is one of its endpoint's dependencies. What MarshalBinary returns
-// is how to reach what is stored, and never a job (rule 72): the queue that is
+// is how to reach what is stored, and never a job: the queue that is
 // made of it on another node sees the same state.
 type DurableWorkQueue interface {
 	extension.Dependency
 
 	// Load begins an epoch that is above all before and fences every older
-	// writer (rule 65), and returns what is not confirmed, whether accepted or
-	// not (B1), in ascending order of sequences. A Load that fails changes
-	// nothing (rule 66); a state that breaks rule 67 is ErrQueueConflict.
+	// writer, and returns what is not confirmed, whether accepted or
+	// not, in ascending order of sequences. A Load that fails changes
+	// nothing; a state that NewWorkQueueState refuses is ErrQueueConflict.
 	Load(ctx context.Context) (WorkQueueState, QueueEpoch, error)
 
 	// Store appends a job. A new MessageID has to propose the cursor and one,
-	// else it is ErrQueueConflict (rule 68). A MessageID that is stored returns
-	// its first write, and appends nothing (rule 69). So does one that was
+	// else it is ErrQueueConflict. A MessageID that is stored returns
+	// its first write, and appends nothing. So does one that was
 	// compacted in this epoch, but for the payload, which may be the request's:
 	// a queue need not keep what nobody will run.
 	Store(ctx context.Context, epoch QueueEpoch, request StoreRequest) (StoreResult, error)
@@ -56,14 +56,14 @@ type DurableWorkQueue interface {
 	// Accept notes that the producer actor knows that the job is stored, or with
 	// WithReliableOneCommit that the job needs no such note. It may
 	// be repeated, also for a job that was compacted in this epoch; a MessageID
-	// that was never stored is ErrQueueConflict (rule 70). A queue whose memory
+	// that was never stored is ErrQueueConflict. A queue whose memory
 	// is bounded remembers the latest that were compacted, more of them than
 	// one batch holds: what is repeated is the last operation.
 	Accept(ctx context.Context, epoch QueueEpoch, messageID string) error
 
 	// ConfirmMessage notes that a worker did the job, as Accept notes what it
 	// notes. A job that is both accepted and confirmed may be compacted, and
-	// no other (rule 71).
+	// no other.
 	ConfirmMessage(ctx context.Context, epoch QueueEpoch, messageID string) error
 }
 
@@ -168,7 +168,7 @@ func (r StoreResult) Sequence() uint64 { return r.sequence }
 // Payload of the first write.
 func (r StoreResult) Payload() ReliablePayload { return r.payload }
 
-// AlreadyStored tells that the MessageID was stored before (rule 69).
+// AlreadyStored tells that the MessageID was stored before.
 func (r StoreResult) AlreadyStored() bool { return r.already }
 
 // UnconfirmedMessage is a job that a queue holds.
@@ -214,7 +214,7 @@ func (m UnconfirmedMessage) Sequence() uint64 { return m.sequence }
 // Payload of the job, the zero value where it is Paged.
 func (m UnconfirmedMessage) Payload() ReliablePayload { return m.readDetails().payload }
 
-// Accepted tells whether Accept was called for it (B1).
+// Accepted tells whether Accept was called for it.
 func (m UnconfirmedMessage) Accepted() bool { return m.accepted }
 
 // WorkQueueState is what a queue holds when it is loaded.
@@ -223,7 +223,7 @@ type WorkQueueState struct {
 	messages []UnconfirmedMessage
 }
 
-// NewWorkQueueState returns a state that rule 67 allows: sequences ascend and
+// NewWorkQueueState returns a valid state: sequences ascend and
 // stay at or below the cursor, MessageIDs are unique; there may be holes.
 // Anything else is ErrQueueConflict. The slice is copied.
 func NewWorkQueueState(cursor uint64, messages []UnconfirmedMessage) (WorkQueueState, error) {

@@ -176,7 +176,7 @@ func (q queueClient) operateOn(ctx context.Context, o *core.QueueOperation, acce
 		}
 		return batches.Commit(ctx, epoch, WorkBatch{stores: stores, accepts: accepts, confirms: o.Confirms, results: results})
 	}
-	switch { // a plain queue gets one at a time (rule 57)
+	switch { // a plain queue gets one at a time
 	case len(stores) > 0:
 		result, err := q.queue.Store(ctx, epoch, stores[0])
 		return []StoreResult{result}, err
@@ -188,7 +188,7 @@ func (q queueClient) operateOn(ctx context.Context, o *core.QueueOperation, acce
 	return nil, nil // a forgotten job's accept
 }
 
-// fetch reads payloads from the queue (B11). It may leave out those after maxBytes.
+// fetch reads payloads from the queue. It may leave out those after maxBytes.
 func (q queueClient) fetch(ctx context.Context, epoch uint64, ids []string, maxBytes int) (payloads []core.Payload, err error) {
 	queue, ok := q.queue.(PagingWorkQueue)
 	if !ok {

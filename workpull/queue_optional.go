@@ -15,21 +15,21 @@ import (
 // what is missing without each.
 
 // BatchWorkQueue is a DurableWorkQueue that carries out many operations in one
-// commit (B8). A controller uses neither Store, Accept nor ConfirmMessage of it
+// commit. A controller uses neither Store, Accept nor ConfirmMessage of it
 // then.
 type BatchWorkQueue interface {
 	DurableWorkQueue
 
 	// Commit carries out all of the batch or nothing, in the order of its
 	// parts. The requests propose no sequence: the queue gives a new MessageID
-	// the cursor and one, so that one that is known shifts none (rule 68). The
+	// the cursor and one, so that one that is known shifts none. The
 	// results are those of the stores, in their order. A batch may accept a job
 	// that it stores.
 	Commit(ctx context.Context, epoch QueueEpoch, batch WorkBatch) ([]StoreResult, error)
 }
 
 // PagingWorkQueue is a DurableWorkQueue that keeps the payloads of a long
-// backlog, so that a controller holds only the identities (B11).
+// backlog, so that a controller holds only the identities.
 //
 // The messages of its Load may come without payloads (NewPagedMessage), once
 // the first of them make up what is worth loading at once.
@@ -66,8 +66,7 @@ func WithPayloadsLimit(ctx context.Context, bytes int) context.Context {
 }
 
 // AttemptWorkQueue is a DurableWorkQueue that keeps what happened to a job, so
-// that charged attempts, the backoff and dead letters outlive the controller
-// (B3).
+// that charged attempts, the backoff and dead letters outlive the controller.
 type AttemptWorkQueue interface {
 	DurableWorkQueue
 
@@ -79,7 +78,7 @@ type AttemptWorkQueue interface {
 }
 
 // DeduplicatingWorkQueue is a DurableWorkQueue that knows a completed MessageID
-// for a while, whatever restarts in between (B9).
+// for a while, whatever restarts in between.
 //
 // Time is the wall time of the queue. Where its clock jumps forward, MessageIDs
 // are forgotten sooner by the jump; where it jumps back, later.
@@ -88,18 +87,17 @@ type DeduplicatingWorkQueue interface {
 
 	// KeepCompleted sets for how long a job that is both accepted and confirmed
 	// stays known to Store, from the moment that it became so; zero, the
-	// default, is no longer than rule 70 wants. The window is kept with the
-	// jobs, and holds for those that completed before as well.
+	// default, keeps it only as long as a repeated Accept needs it.
+	// The window is kept with the jobs, and holds for those that completed before as well.
 	KeepCompleted(ctx context.Context, epoch QueueEpoch, window time.Duration) error
 
 	// Completed tells of a job whether it is confirmed and still known. It
-	// needs no epoch: whoever waits for a job may ask (B10).
+	// needs no epoch: whoever waits for a job may ask.
 	Completed(ctx context.Context, messageID string) (CompletedMessage, bool, error)
 }
 
 // ConditionalWorkQueue is a DurableWorkQueue that can be loaded again by its
-// owner alone, so that a controller that begins anew takes it from nobody
-// (B16).
+// owner alone, so that a controller that begins anew takes it from nobody.
 type ConditionalWorkQueue interface {
 	DurableWorkQueue
 
@@ -132,7 +130,7 @@ func (m UnconfirmedMessage) WithProgress(progress JobProgress) (UnconfirmedMessa
 	return m, nil
 }
 
-// Paged tells that the payload was left with the queue (B11).
+// Paged tells that the payload was left with the queue.
 func (m UnconfirmedMessage) Paged() bool { return m.paged }
 
 // Progress is what is kept of the job's attempts, if anything is.
@@ -167,7 +165,7 @@ const (
 	FateDropped JobFate = "dropped"
 )
 
-// JobProgress is what happened to a job so far (B3). A queue keeps it whole, in
+// JobProgress is what happened to a job so far. A queue keeps it whole, in
 // the form of MarshalJSON or another, and looks into nothing but the fate.
 type JobProgress struct {
 	id     string

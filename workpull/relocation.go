@@ -13,7 +13,7 @@ import (
 )
 
 // When a member of a cluster leaves in order, its endpoints go to members that
-// stay (rule 90). GoAkt's own relocation loses every fifth, and takes 16 s for
+// stay. GoAkt's own relocation loses every fifth, and takes 16 s for
 // the others: docs/decisions/004-relocation.md. So the member that leaves hands
 // them over itself (relocation_leave.go): it asks another member's directory,
 // which spawns the endpoint with wrapper, actor and controller as Spawn does
@@ -128,7 +128,7 @@ func (k kind) decode(name string, value []byte) (d extension.Dependency, err err
 }
 
 // astray tells whether the endpoint was made by GoAkt and not by Spawn. GoAkt
-// takes an endpoint for relocatable once it restarted it (trap 2), and
+// takes an endpoint for relocatable once it restarted it, and
 // relocates it without its dependencies when its system is stopped without
 // Stop. Such a one ends at once: were it unknown, or its start an error, GoAkt
 // would relocate nothing else in the cluster any more.

@@ -28,7 +28,7 @@ type Retirement struct {
 
 // Retire gives the worker of that identity nothing from here on, until
 // Release, however often it registers again. What it runs it may finish; what
-// it has not started goes to others (B13). A worker remembers its retirement
+// it has not started goes to others. A worker remembers its retirement
 // for a producer that restarts.
 func Retire(ctx context.Context, producer *actor.PID, identity string) (Retirement, error) {
 	var retirement Retirement

@@ -19,8 +19,7 @@ import (
 // Spawn spawns an actor as an endpoint of the pattern. One of the options is
 // AsReliableWorkPullingProducer or AsReliableWorkPullingWorker. The returned
 // PID is the endpoint's; its Actor() is a wrapper around a. Spawn returns once
-// the endpoint's controller lives; a spawn that fails leaves nothing behind
-// (rule 87).
+// the endpoint's controller lives; a spawn that fails leaves nothing behind.
 //
 // An endpoint is never passivated. In a cluster it goes to another member when
 // this one leaves by Stop, provided that its kind is registered (Register) and
@@ -79,7 +78,7 @@ func (s *spec) validate(system actor.ActorSystem) error {
 }
 
 // ReSpawn restarts the endpoint's actor, keeps its controller if that lives
-// and makes a new one if it has ended (rule 88). An endpoint that was stopped
+// and makes a new one if it has ended. An endpoint that was stopped
 // is spawned again with the options that it had. It waits for the message that
 // the actor handles at the time. The error is ErrNotEndpoint when no endpoint
 // of that name was spawned in this system.
@@ -128,7 +127,7 @@ func (n *node) spawn(ctx context.Context, s *spec) (_ *actor.PID, err error) {
 	defer n.release(s.name)
 
 	e := newEndpoint(n, s)
-	if s.queue != nil { // rule 56, and PreStart may run five times (trap 9)
+	if s.queue != nil { // load it here, so that a failure fails Spawn; GoAkt may run PreStart five times
 		state, epoch, err := n.queueClient(s).load(ctx, 0)
 		if err != nil {
 			return nil, err
@@ -161,7 +160,7 @@ func (n *node) spawn(ctx context.Context, s *spec) (_ *actor.PID, err error) {
 	}
 	n.mu.Lock()
 	n.specs[s.name] = s
-	// A restart by GoAkt forgets them (trap 2).
+	// A restart by GoAkt forgets them.
 	s.dependencies = dependencies
 	n.mu.Unlock()
 	if why := n.stayReason(s); why != "" && !s.stays && n.system.InCluster() {

@@ -93,7 +93,7 @@ func runningNode(system actor.ActorSystem) (*node, *actor.PID) {
 // awaitSwept waits until GoAkt has forgotten the actors that were stopped. It
 // takes a stopped one that is still in its tree for relocatable, and has another
 // member spawn it: a controller or a directory that nobody can make, upon which
-// that member relocates nothing else any more (rule 90).
+// that member relocates nothing else any more.
 func (n *node) awaitSwept(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, goneTimeout)
 	defer cancel()

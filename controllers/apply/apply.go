@@ -1,5 +1,5 @@
 // Package apply keeps child objects as they should be with server-side apply:
-// it writes only when something differs (S23) and never takes over an object
+// it writes only when something differs and never takes over an object
 // that belongs to somebody else.
 //
 // This package is the operator's own, and is not meant for other programs.

@@ -40,7 +40,7 @@ func SetConditions(conditions *[]metav1.Condition, owner metav1.Object, now time
 }
 
 // Status writes the whole status of an object by server-side apply, which
-// cannot conflict with edits of its labels or spec (S24). An object that is
+// cannot conflict with edits of its labels or spec. An object that is
 // gone has no status to write. Before is the status that the object has.
 //
 // Fields that the installed CRD does not have are left out: Helm upgrades the CRDs apart from the

@@ -13,7 +13,8 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
-// WorkerPod is the pod of a pool in a slot. It has no finalizer (S21). With a handler, it needs SetAgentImage too.
+// WorkerPod is the pod of a pool in a slot. It has no finalizer, so its deletion never waits for the operator.
+// With a handler, it needs SetAgentImage too.
 func WorkerPod(w *v1alpha1.WorkerPool, slot int, revision string) *corev1.Pod {
 	template := w.Spec.Template.DeepCopy()
 	pod := &corev1.Pod{

@@ -63,7 +63,7 @@ func (r *Reconciler) execute(ctx context.Context, producer *v1alpha1.Producer, p
 		case err == nil:
 			out.applied = append(out.applied, child.Kind+" "+child.Name)
 		case apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
-			return out, nil // S22: dropped, not retried
+			return out, nil // the namespace is being deleted, so a retry cannot succeed
 		case child.Live == nil && apierrors.IsConflict(err) && !apply.Refused(err):
 			out.conflicts = append(out.conflicts, child.Kind+" "+child.Name) // a stranger's, made meanwhile
 		case apply.Refuses(err, "spec.loadBalancerClass"):

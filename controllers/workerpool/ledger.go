@@ -25,9 +25,9 @@ const (
 // of it has to survive a restart: a new process verifies against the API
 // server before its first decision.
 //
-// Its main part are the expectations (S8): pods that were created or deleted
-// and that the cache has not shown yet. While there are any, no pod decision
-// is made.
+// Its main part is the list of pods that were created or deleted, and that the
+// cache has not shown yet. While there are any, nothing is decided about pods,
+// because a stale cache would have the same pod created or deleted again.
 type ledger struct {
 	uid      types.UID // of the pool
 	verified bool      // the cache has been compared with the API server once
@@ -61,7 +61,7 @@ type ledger struct {
 	announced *int32 // the number of workers that the last event named
 
 	// closing: the namespace refused an object because it terminates. That is
-	// final, so nothing is made any more (S22).
+	// final, so nothing is made any more.
 	closing bool
 }
 

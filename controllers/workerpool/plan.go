@@ -77,7 +77,7 @@ func makePlan(s state) plan {
 	p.planRevisions(s)
 	p.planChildren(s)
 	if !s.settled {
-		return p // S8: our own last pod write is not in the cache yet
+		return p // decide nothing about pods until the cache shows our own last write of a pod
 	}
 	desired := int(s.desired())
 	workers := p.replaceBroken(s, p.yieldToProducer(s, p.deleteHung(s, p.deleteForeign(s.workers))))

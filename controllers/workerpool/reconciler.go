@@ -134,8 +134,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 }
 
 // writeStatus writes the status when it changed, at most once. Server-side
-// apply of the whole status cannot conflict with edits of labels or spec
-// (S24). Counts and messages alone wait a little; it returns for how long.
+// apply of the whole status cannot conflict with edits of labels or spec.
+// Counts and messages alone wait a little; it returns for how long.
 func (r *Reconciler) writeStatus(ctx context.Context, s state, after v1alpha1.WorkerPoolStatus) (time.Duration, error) {
 	before := s.pool.Status
 	if apiequality.Semantic.DeepEqual(before, after) {

@@ -27,7 +27,7 @@ func makeStatus(s state, out outcome) v1alpha1.WorkerPoolStatus {
 	status.DesiredReplicas = desired
 	count(&status, s)
 	countBusy(&status, s.workers, s.report)
-	status.Replicas = min(status.Replicas, desired) // S18
+	status.Replicas = min(status.Replicas, desired) // an HPA that counted a rollout's extra pods would keep scaling up
 
 	if s.pool.Spec.Autoscaling == nil {
 		status.LastDecision = nil

@@ -65,8 +65,7 @@ func (q *Queue) ID() string {
 	return fmt.Sprintf("memory-%x", digest[:12])
 }
 
-// MarshalBinary returns the store's name, and nothing of what is stored (rule
-// 72).
+// MarshalBinary returns the store's name, and nothing of what is stored.
 func (q *Queue) MarshalBinary() ([]byte, error) {
 	if q.name == "" {
 		return nil, ErrNoName

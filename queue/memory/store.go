@@ -34,7 +34,7 @@ type store struct {
 	sync.Mutex
 	epoch, cursor uint64
 	// jobs are those that are not compacted, those that were in this epoch
-	// (rules 69, 70) and those that the window keeps (B9).
+	// and those that the window keeps.
 	jobs   map[string]*job
 	window time.Duration
 	now    func() time.Time
@@ -53,7 +53,7 @@ type job struct {
 	dropped             bool
 	confirmedAt         time.Time
 	// compactedAt and compactedIn, an epoch, are when it was both accepted and
-	// confirmed (rule 71).
+	// confirmed.
 	compactedAt time.Time
 	compactedIn uint64
 }
@@ -74,7 +74,7 @@ func (s *store) forgets(j *job, epoch uint64) bool {
 	return j.compacted() && j.compactedIn != epoch && !s.now().Before(j.compactedAt.Add(s.window))
 }
 
-// owns fails for an epoch that is not the latest (rule 65).
+// owns fails for an epoch that is not the latest.
 func (s *store) owns(epoch workpull.QueueEpoch) error {
 	if epoch.Value() == 0 || epoch.Value() != s.epoch {
 		return fmt.Errorf("the writer has epoch %d, but the queue has epoch %d: %w", epoch.Value(), s.epoch, workpull.ErrQueueFenced)
@@ -82,7 +82,7 @@ func (s *store) owns(epoch workpull.QueueEpoch) error {
 	return nil
 }
 
-// load begins an epoch, which fences all before (rule 65).
+// load begins an epoch, which fences all before.
 func (s *store) load() (workpull.WorkQueueState, workpull.QueueEpoch, error) {
 	messages, err := s.messages()
 	if err != nil {
@@ -96,7 +96,7 @@ func (s *store) load() (workpull.WorkQueueState, workpull.QueueEpoch, error) {
 	if err != nil {
 		return workpull.WorkQueueState{}, workpull.QueueEpoch{}, err
 	}
-	// From here on nothing fails (rule 66).
+	// From here on nothing fails, because a failed load must change nothing.
 	s.epoch++
 	for id, j := range s.jobs {
 		if s.forgets(j, s.epoch) {
@@ -109,7 +109,7 @@ func (s *store) load() (workpull.WorkQueueState, workpull.QueueEpoch, error) {
 }
 
 // Of a backlog the first jobs are loaded with their payloads, up to so many and
-// so many bytes; the others are paged (B11).
+// so many bytes; the others are paged.
 const (
 	loadedJobs  = workpull.MaxPage
 	loadedBytes = 1 << 20
@@ -150,7 +150,7 @@ func (s *store) messages() ([]workpull.UnconfirmedMessage, error) {
 }
 
 // commit carries out all of a batch or nothing. Proposed tells that the stores
-// propose their sequences (rule 68).
+// propose their sequences.
 func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, proposed bool) ([]workpull.StoreResult, error) {
 	if err := s.owns(epoch); err != nil {
 		return nil, err
@@ -208,7 +208,7 @@ func (s *store) commit(epoch workpull.QueueEpoch, batch workpull.WorkBatch, prop
 	return results, nil
 }
 
-// result is the answer to a request (rule 69). The payload of a job that is
+// result is the answer to a request. The payload of a job that is
 // compacted is gone, and the request's serves as well.
 func (j *job) result(request workpull.StoreRequest, already bool) (workpull.StoreResult, error) {
 	payload := j.payload

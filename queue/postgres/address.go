@@ -75,7 +75,7 @@ type travelling struct {
 }
 
 // MarshalBinary returns the URL without its password, the flow and the options,
-// and nothing of what is stored (rule 72).
+// and nothing of what is stored.
 func (q *Queue) MarshalBinary() ([]byte, error) {
 	if q.address.bad != nil {
 		return nil, q.address.bad

@@ -51,7 +51,7 @@ func number(epoch workpull.QueueEpoch) int64 {
 }
 
 // commit carries out all of a batch or nothing. Proposed is the sequence of the
-// only store, nil where the queue gives it (rule 68).
+// only store, nil where the queue gives it.
 func (q *Queue) commit(ctx context.Context, epoch workpull.QueueEpoch, batch workpull.WorkBatch, proposed *int64) ([]workpull.StoreResult, error) {
 	var p *planned
 	var done progress
@@ -156,7 +156,7 @@ func naming(err error, ids []string) error {
 	return fmt.Errorf("job %q %s: %w", ids[place-1], e.Message, workpull.ErrQueueConflict)
 }
 
-// results tells of each store what was written first (rule 69).
+// results tells of each store what was written first.
 func (p *planned) results(all []written) ([]workpull.StoreResult, error) {
 	results := make([]workpull.StoreResult, len(p.stores))
 	for i := range p.stores {

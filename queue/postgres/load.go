@@ -170,7 +170,7 @@ type indexed struct {
 }
 
 // index reads what is not confirmed, in order. The server does not sort it,
-// which could take room on its disk that a load must do without (S34).
+// which could take room on its disk that a load must do without.
 func index(ctx context.Context, tx pgx.Tx, flow int32, withOptions bool) ([]indexed, error) {
 	options := "NULL::bytea"
 	if withOptions {

@@ -87,8 +87,8 @@ var (
 type Option func(*Queue)
 
 // WithLoadBudget sets how many bytes of payloads Load returns, instead of
-// DefaultLoadBudget; the controller asks for the others when it needs them
-// (B11). Zero leaves all of them.
+// DefaultLoadBudget; the controller asks for the others when it needs them.
+// Zero leaves all of them.
 func WithLoadBudget(bytes int) Option {
 	return func(q *Queue) { q.budget = int64(max(0, bytes)) }
 }

@@ -79,7 +79,7 @@ func (e *endpoint) Receive(ctx *actor.ReceiveContext) {
 }
 
 // deliver starts a job, unless a handler still runs: then it is the same job,
-// told again (B2), or one of a new binding, which waits (B6).
+// told again, or one of a new binding, which waits.
 func (e *endpoint) deliver(ctx *actor.ReceiveContext, d delivery) {
 	switch {
 	case e.current == nil:

@@ -40,7 +40,7 @@ func (p *process) findLink(l *locator) func(context.Context) (string, error) {
 	}
 }
 
-// ready is the readiness: every endpoint is registered (S38), the worker is not draining, and its gate is open.
+// ready is the readiness: every endpoint is registered, the worker is not draining, and its gate is open.
 func (p *process) ready(ctx context.Context) error {
 	select {
 	case <-p.draining:

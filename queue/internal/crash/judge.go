@@ -24,12 +24,12 @@ type job struct {
 // Judge finds what must not happen. The lines are those of all lives, the last of
 // which did all that was left.
 //
-//   - A job that was acknowledged is done, whatever was killed (B1), unless a client canceled it or gave it a near deadline.
+//   - A job that was acknowledged is done, whatever was killed, unless a client canceled it or gave it a near deadline.
 //   - A job whose cancellation was answered does not run in a later life.
 //   - A job runs again only after a kill, which came before its confirmation was
 //     durable: never in the same life, and never after anybody was told that it is
-//     confirmed (B10).
-//   - What a fenced writer wrote is not there (rule 65).
+//     confirmed.
+//   - What a fenced writer wrote is not there.
 func Judge(lines []Line) Verdict {
 	var v Verdict
 	breach := func(format string, args ...any) {

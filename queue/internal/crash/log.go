@@ -21,7 +21,7 @@ const (
 	// Run and Ran: a worker begins a job, and is done with it.
 	Run Event = "run"
 	Ran Event = "ran"
-	// Confirmed: the producer actor was told that a job is confirmed (B10).
+	// Confirmed: the producer actor was told that a job is confirmed.
 	Confirmed Event = "confirmed"
 	// Canceling and Canceled: a client is about to cancel a job, and was told that it has.
 	Canceling Event = "canceling"

@@ -15,7 +15,7 @@ const (
 	Processes = 2
 	Endpoints = 3
 	// Settle is for how long a producer holds back the jobs that it loaded, so that
-	// workers can say which of them they have begun or done (B15).
+	// workers can say which of them they have begun or done.
 	Settle = time.Second
 )
 

@@ -1,6 +1,6 @@
 // Package codec converts between the core's values and their wire form. What
 // comes from the wire is checked here, so that the core sees only what a
-// controller could have sent; what is not well-formed is dropped (rule 22).
+// controller could have sent; what is not well-formed is dropped.
 package codec
 
 import (

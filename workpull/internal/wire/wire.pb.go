@@ -29,9 +29,9 @@ type Exception_Kind int32
 
 const (
 	Exception_KIND_UNSPECIFIED Exception_Kind = 0
-	// The worker refused the job, or it could not be decoded (B3).
+	// The worker refused the job, or it could not be decoded.
 	Exception_KIND_REJECTED Exception_Kind = 1
-	// The job had not started when it was asked back (B4).
+	// The job had not started when it was asked back.
 	Exception_KIND_RECALLED Exception_Kind = 2
 	// The job is due again after after_nanos, or after the producer's longest backoff
 	// if that is 0. No attempt is charged.
@@ -93,9 +93,9 @@ const (
 	Control_KIND_REQUEST Control_Kind = 1
 	// Confirms only.
 	Control_KIND_ACK Control_Kind = 2
-	// Hands back what is above keep_up_to and takes no more (B13).
+	// Hands back what is above keep_up_to and takes no more.
 	Control_KIND_DRAIN Control_Kind = 3
-	// The worker's controller ends: what it holds goes elsewhere (rule 46).
+	// The worker's controller ends: what it holds goes elsewhere.
 	Control_KIND_STOP Control_Kind = 4
 )
 
@@ -145,14 +145,14 @@ func (Control_Kind) EnumDescriptor() ([]byte, []int) {
 }
 
 // Register asks a producer controller for a binding; it is repeated after
-// every silent tick and is the worker's heartbeat (rules 22-31, 74).
+// every silent tick and is the worker's heartbeat.
 type Register struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Name of the producer endpoint that the worker follows.
 	Producer string `protobuf:"bytes,1,opt,name=producer,proto3" json:"producer,omitempty"`
 	// Name of the worker endpoint.
 	Endpoint string `protobuf:"bytes,2,opt,name=endpoint,proto3" json:"endpoint,omitempty"`
-	// Identity of the worker endpoint; one binding each (rule 27, B14).
+	// Identity of the worker endpoint; one binding each.
 	Identity string `protobuf:"bytes,3,opt,name=identity,proto3" json:"identity,omitempty"`
 	// Drawn at random at each start of the consumer controller.
 	Incarnation string `protobuf:"bytes,4,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
@@ -163,9 +163,9 @@ type Register struct {
 	// host:port of the worker's actor system.
 	Host string `protobuf:"bytes,7,opt,name=host,proto3" json:"host,omitempty"`
 	// Session of the producer that retired the worker; later ones learn it from
-	// the worker (B13).
+	// the worker.
 	RetiredBy uint64 `protobuf:"fixed64,8,opt,name=retired_by,json=retiredBy,proto3" json:"retired_by,omitempty"`
-	// The attempt that the worker runs, if it runs any (B15).
+	// The attempt that the worker runs, if it runs any.
 	Held *Held `protobuf:"bytes,9,opt,name=held,proto3" json:"held,omitempty"`
 	// The worker runs a job. held names it only if a queue has it.
 	Occupied bool `protobuf:"varint,10,opt,name=occupied,proto3" json:"occupied,omitempty"`
@@ -397,21 +397,21 @@ func (x *Held) GetRevision() int64 {
 	return 0
 }
 
-// RegisterAck grants a binding and no demand (rule 31).
+// RegisterAck grants a binding and no demand.
 type RegisterAck struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Session   uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`
 	Binding   uint64                 `protobuf:"fixed64,2,opt,name=binding,proto3" json:"binding,omitempty"`
 	Confirmed uint64                 `protobuf:"varint,3,opt,name=confirmed,proto3" json:"confirmed,omitempty"`
 	Nonce     uint64                 `protobuf:"varint,4,opt,name=nonce,proto3" json:"nonce,omitempty"`
-	// Lease in nanoseconds; a worker silent for longer loses its binding (B5).
+	// Lease in nanoseconds; a worker silent for longer loses its binding.
 	LeaseNanos int64 `protobuf:"varint,5,opt,name=lease_nanos,json=leaseNanos,proto3" json:"lease_nanos,omitempty"`
-	// The worker is retired: it is given nothing until it is released (B13).
+	// The worker is retired: it is given nothing until it is released.
 	Retired bool `protobuf:"varint,6,opt,name=retired,proto3" json:"retired,omitempty"`
 	// Epoch of the producer's queue, 0 without one: an answer of a lower one is
-	// that of a producer which was replaced (B6).
+	// that of a producer which was replaced.
 	Epoch uint64 `protobuf:"varint,7,opt,name=epoch,proto3" json:"epoch,omitempty"`
-	// The attempt that goes on as the binding's first sequence (B15).
+	// The attempt that goes on as the binding's first sequence.
 	Adopted *Held `protobuf:"bytes,8,opt,name=adopted,proto3" json:"adopted,omitempty"`
 	// The producer knows the exceptions KIND_SNOOZED and KIND_DEAD. An older one drops
 	// a Control that has them, so the worker sends KIND_REJECTED in their place.
@@ -586,7 +586,7 @@ func (x *Range) GetLast() uint64 {
 }
 
 // Exception is a sequence that the worker did not do; a cumulative
-// confirmation does not cover it (rule 37).
+// confirmation does not cover it.
 type Exception struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	Sequence   uint64                 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
@@ -745,18 +745,18 @@ type Control struct {
 	Session uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`
 	Binding uint64                 `protobuf:"fixed64,2,opt,name=binding,proto3" json:"binding,omitempty"`
 	Nonce   uint64                 `protobuf:"varint,3,opt,name=nonce,proto3" json:"nonce,omitempty"`
-	// Numbered from 1 within a binding (rule 33).
+	// Numbered from 1 within a binding.
 	Control uint64 `protobuf:"varint,4,opt,name=control,proto3" json:"control,omitempty"`
 	// Every sequence up to here is done, exceptions excepted.
 	Confirmed     uint64       `protobuf:"varint,5,opt,name=confirmed,proto3" json:"confirmed,omitempty"`
 	Exceptions    []*Exception `protobuf:"bytes,6,rep,name=exceptions,proto3" json:"exceptions,omitempty"`
 	Kind          Control_Kind `protobuf:"varint,7,opt,name=kind,proto3,enum=workpull.wire.v1.Control_Kind" json:"kind,omitempty"`
 	RequestedUpTo uint64       `protobuf:"varint,8,opt,name=requested_up_to,json=requestedUpTo,proto3" json:"requested_up_to,omitempty"`
-	// Asks to resend what is missing from received (rule 40).
+	// Asks to resend what is missing from received.
 	ViaTimeout bool     `protobuf:"varint,9,opt,name=via_timeout,json=viaTimeout,proto3" json:"via_timeout,omitempty"`
 	Received   []*Range `protobuf:"bytes,10,rep,name=received,proto3" json:"received,omitempty"`
 	KeepUpTo   uint64   `protobuf:"varint,11,opt,name=keep_up_to,json=keepUpTo,proto3" json:"keep_up_to,omitempty"`
-	// Highest sequence that the worker was given or that is done (B3).
+	// Highest sequence that the worker was given or that is done.
 	Started uint64 `protobuf:"varint,12,opt,name=started,proto3" json:"started,omitempty"`
 	// The worker waits for the acknowledgement before it starts the last of
 	// those.
@@ -975,13 +975,13 @@ type Job struct {
 	Payload []byte `protobuf:"bytes,4,opt,name=payload,proto3" json:"payload,omitempty"`
 	// Counts from 1.
 	Attempt uint32 `protobuf:"varint,5,opt,name=attempt,proto3" json:"attempt,omitempty"`
-	// Numbers every dispatch of a session (B6).
+	// Numbers every dispatch of a session.
 	Token uint64 `protobuf:"varint,6,opt,name=token,proto3" json:"token,omitempty"`
 	// There is nothing under this sequence (any more).
 	Skip bool `protobuf:"varint,7,opt,name=skip,proto3" json:"skip,omitempty"`
-	// Its start is announced first (B3).
+	// Its start is announced first.
 	Announce bool `protobuf:"varint,8,opt,name=announce,proto3" json:"announce,omitempty"`
-	// Epoch of the producer's queue, 0 without one (B6).
+	// Epoch of the producer's queue, 0 without one.
 	Epoch         uint64 `protobuf:"varint,9,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	StoreSequence uint64 `protobuf:"varint,10,opt,name=store_sequence,json=storeSequence,proto3" json:"store_sequence,omitempty"`
 	// Bounds the attempt, from its start at the worker; 0 is none.
@@ -1176,7 +1176,7 @@ func (x *Batch) GetJobs() []*Job {
 	return nil
 }
 
-// Recall asks back a job that has not started (B4).
+// Recall asks back a job that has not started.
 type Recall struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Session  uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`
@@ -1248,13 +1248,13 @@ func (x *Recall) GetCancel() bool {
 	return false
 }
 
-// Late is the outcome of an attempt whose binding has ended (B6). Fields 2 to 6 are a confirmation.
+// Late is the outcome of an attempt whose binding has ended. Fields 2 to 6 are a confirmation.
 type Late struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Session   uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`
 	MessageId string                 `protobuf:"bytes,2,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
 	Token     uint64                 `protobuf:"varint,3,opt,name=token,proto3" json:"token,omitempty"`
-	// Of the attempt: one of an earlier producer of the same queue counts (B15).
+	// Of the attempt: one of an earlier producer of the same queue counts.
 	Epoch uint64 `protobuf:"varint,4,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// That of the job: its MessageID may have been submitted again since.
 	StoreSequence uint64  `protobuf:"varint,5,opt,name=store_sequence,json=storeSequence,proto3" json:"store_sequence,omitempty"`

@@ -207,7 +207,7 @@ func (l *lifetime) offers() ([]string, error) {
 }
 
 // unanswered are jobs that were offered and of which nobody heard that they are
-// stored: they are offered again (rule 69).
+// stored: they are offered again.
 func (l *lifetime) unanswered() ([]string, error) {
 	if l.jobs == 0 {
 		return nil, nil
