@@ -103,7 +103,7 @@ func (i *intake) status(w http.ResponseWriter, r *http.Request) {
 		answer(w, http.StatusServiceUnavailable, status)
 		return
 	}
-	status.fill(snapshot, i.endpoint.pods())
+	fill(&status, snapshot, i.endpoint.pods())
 	if rates := i.rates.Load(); rates != nil {
 		status.AcceptedPerSecond, status.ConfirmedPerSecond = ifKnown(rates.Arrival), ifKnown(rates.Service)
 	}
@@ -129,7 +129,7 @@ func ifKnown(rate control.Known[float64]) *float64 {
 	return nil
 }
 
-func (s *Status) fill(from workpull.Snapshot, pods map[string]string) {
+func fill(s *Status, from workpull.Snapshot, pods map[string]string) {
 	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting, from.InFlight, from.Delayed, from.Dead
 	s.Scheduled, s.Expired = from.Scheduled, from.Expired
 	s.Groups, s.Blocked, s.FullGroups, s.GroupConcurrency = from.Groups, from.Blocked, from.FullGroups, from.GroupConcurrency

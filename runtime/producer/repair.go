@@ -87,7 +87,7 @@ func (i *intake) changeAll(w http.ResponseWriter, r *http.Request, page job.Page
 		Problem
 		job.Changes
 	}{
-		Problem{fmt.Sprintf("%d of %d jobs are %s, and the others may not be: %s", changes.Changed, len(page.Jobs), done, i.whyUnanswered(unansweredChange)), "the same request later"},
+		Problem{Error: fmt.Sprintf("%d of %d jobs are %s, and the others may not be: %s", changes.Changed, len(page.Jobs), done, i.whyUnanswered(unansweredChange)), Wanted: "the same request later"},
 		job.Changes{Changed: changes.Changed},
 	})
 }

@@ -1,0 +1,120 @@
+package job
+
+import "time"
+
+// Problem is the body of an error response.
+type Problem struct {
+	// Error says what is wrong.
+	Error string `json:"error"`
+	// Wanted says what the producer expects instead.
+	Wanted string `json:"wanted"`
+}
+
+// Submitted is the response for a job that was accepted, redriven, canceled or dropped.
+type Submitted struct {
+	// ID is the job's id. The producer generates it if the client sends none.
+	ID string `json:"id"`
+	// State is the job's state.
+	State State `json:"state"`
+}
+
+// ProducerStatus is the response of GET /v1/status.
+type ProducerStatus struct {
+	// Producer is the name of the Producer.
+	Producer string `json:"producer"`
+	// Queue is where accepted jobs are kept: "memory", "embedded" or "postgres".
+	// Only "memory" loses them in a restart.
+	Queue string `json:"queue"`
+	// Since is when this process started. The memory queue has no older jobs.
+	Since time.Time `json:"since"`
+	// Accepting is "yes", or the reason why new jobs are rejected.
+	Accepting string `json:"accepting"`
+	// Settings holds the current values of the settings that can change without a
+	// restart, keyed by environment variable.
+	Settings map[string]string `json:"settings"`
+	// Scheduled is the number of jobs whose run-at time has not come.
+	Scheduled int `json:"scheduled"`
+	// Waiting is the number of jobs that have not been dispatched to a worker.
+	Waiting int `json:"waiting"`
+	// InFlight is the number of jobs at workers, running or buffered.
+	InFlight int `json:"inFlight"`
+	// Delayed is the number of jobs that wait for their backoff or snooze to end.
+	Delayed int `json:"delayed"`
+	// Dead is the number of dead jobs.
+	Dead int `json:"dead"`
+	// Running is the number of in-flight jobs that workers have reported as started.
+	Running int `json:"running"`
+	// Groups is the number of groups that have waiting, delayed or in-flight jobs.
+	Groups int `json:"groups"`
+	// Blocked is the number of waiting jobs that GroupConcurrency holds back. FullGroups is the number of their groups.
+	Blocked    int `json:"blocked"`
+	FullGroups int `json:"fullGroups"`
+	// GroupConcurrency is the limit of each group's in-flight jobs, and 0 without one.
+	GroupConcurrency int `json:"groupConcurrency,omitempty"`
+	// RateLimit is zero without a rate limit.
+	RateLimit RateLimitStatus `json:"rateLimit,omitzero"`
+	// ResultRetention and MaxResultBytes say which results are kept. They are 0 if none are.
+	ResultRetention Duration `json:"resultRetention,omitempty"`
+	MaxResultBytes  int      `json:"maxResultBytes,omitempty"`
+	// Accepted, Confirmed, Requeued, Rejected, Snoozed, Canceled and Expired are counters. They
+	// restart from 0 when the process restarts or reopens its queue.
+	Accepted  uint64 `json:"accepted"`
+	Confirmed uint64 `json:"confirmed"`
+	Requeued  uint64 `json:"requeued"`
+	Rejected  uint64 `json:"rejected"`
+	Snoozed   uint64 `json:"snoozed"`
+	Canceled  uint64 `json:"canceled"`
+	Expired   uint64 `json:"expired"`
+	// Lost counts the jobs that the memory queue lost because the dispatcher
+	// restarted inside this process, or that PostgreSQL lost because it went back in time.
+	Lost uint64 `json:"lost"`
+	// OldestSeconds is the age of the oldest waiting or buffered job, and 0 without one.
+	OldestSeconds float64 `json:"oldestSeconds,omitempty"`
+	// AcceptedPerSecond and ConfirmedPerSecond are moving averages over 30 s. They are nil
+	// just after the start, and while the control port is off. A scheduled job counts when it is due.
+	AcceptedPerSecond  *float64 `json:"acceptedPerSecond,omitempty"`
+	ConfirmedPerSecond *float64 `json:"confirmedPerSecond,omitempty"`
+	// LocalMode is the URL at which local mode serves its pools to the plug-in. It is empty in a cluster.
+	LocalMode string `json:"localMode,omitempty"`
+	// Workers lists the registered worker endpoints.
+	Workers []WorkerStatus `json:"workers"`
+}
+
+// RateLimitStatus describes the rate limit.
+type RateLimitStatus struct {
+	// Jobs is the number of attempts that may start in any Interval.
+	Jobs     int      `json:"jobs"`
+	Interval Duration `json:"interval"`
+	// WaitSeconds is the least time until the next attempt may start, and 0 if it may start now.
+	WaitSeconds float64 `json:"waitSeconds"`
+}
+
+// WorkerStatus describes one worker endpoint. An endpoint runs one job at a time,
+// so a pod has as many endpoints as its pool's concurrency.
+type WorkerStatus struct {
+	// Identity identifies the endpoint.
+	Identity string `json:"identity"`
+	// Pod is the name of the endpoint's pod, if it is known.
+	Pod string `json:"pod,omitempty"`
+	// Host is the host:port of the endpoint's actor system.
+	Host string `json:"host,omitempty"`
+	// Demand is the number of further jobs that the endpoint has asked for.
+	Demand int `json:"demand"`
+	// InFlight is the number of jobs that the endpoint holds, running or buffered.
+	InFlight int `json:"inFlight"`
+	// Running is the id of the job in the handler, and Attempt is that job's attempt.
+	Running string `json:"running,omitempty"`
+	Attempt int    `json:"attempt,omitempty"`
+	// Started is when the producer learned that the running job had started.
+	Started time.Time `json:"started,omitzero"`
+	// Since is when the endpoint registered.
+	Since time.Time `json:"since"`
+	// Suspended endpoints are not responding. They get no jobs until they respond.
+	Suspended bool `json:"suspended,omitempty"`
+	// Draining endpoints are shutting down, or their handler is unavailable. They get no jobs.
+	Draining bool `json:"draining,omitempty"`
+	// Retired endpoints finish their running job, and get no other.
+	Retired bool `json:"retired,omitempty"`
+	// Paused endpoints get no jobs for a while, because their pod fails jobs that other pods finish.
+	Paused bool `json:"paused,omitempty"`
+}
