@@ -1,14 +1,11 @@
 package producer
 
 import (
-	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/workpull/operator/job"
 )
 
 func TestFilesOfBatches(t *testing.T) {
@@ -173,23 +170,5 @@ func TestFilesOfBatches(t *testing.T) {
 			got := r.batch(t, object+b+"\n"+object+b)
 			require.Equal(t, slices.Repeat(append(refused, 202), 2), got.statuses(), object)
 		}
-	})
-}
-
-// The members of a line are found without encoding/json, and have to be the same.
-func FuzzMembers(f *testing.F) {
-	f.Add([]byte(`{"id":1, "json":{"a":["}\"\\",null]} ,"text":"\ud83d\ude00\ud83d","header":{"a":true}}`))
-	f.Fuzz(func(t *testing.T, text []byte) {
-		line := inputLine{text: []byte(strings.Trim(string(text), jsonSpace))}
-		if len(line.text) == 0 || checkSyntax(line) != nil {
-			return
-		}
-		want, got := map[string]json.RawMessage{}, map[string]json.RawMessage{}
-		require.NoError(t, json.Unmarshal(line.text, &want))
-		for name, value := range members(line.text) {
-			got[name] = value
-		}
-		require.Equal(t, want, got)
-		parseLine(line, job.Options{})
 	})
 }

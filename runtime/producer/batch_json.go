@@ -6,11 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"iter"
 	"strconv"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"github.com/workpull/operator/internal/rawjson"
 )
 
 // checkJSON refuses a line that is not exactly one JSON value, and names the likely cause.
@@ -39,76 +40,12 @@ func checkJSON(line []byte) *reply {
 	return badInput(fmt.Sprintf("the object is followed by %.32q", rest), "nothing after the object, not even a comma")
 }
 
-// members yields the names and values of an object, in order and with repeated names.
-// The values are parts of the object, so a large payload is not copied.
-func members(object []byte) iter.Seq2[string, []byte] {
-	return func(yield func(string, []byte) bool) {
-		rest := object[1:]
-		for {
-			if rest = bytes.TrimLeft(rest, jsonSpace+","); rest[0] == '}' {
-				return
-			}
-			end := valueEnd(rest)
-			name := unquote(rest[:end])
-			rest = bytes.TrimLeft(rest[end:], jsonSpace+":")
-			end = valueEnd(rest)
-			if !yield(name, rest[:end]) {
-				return
-			}
-			rest = rest[end:]
-		}
-	}
-}
-
-// valueEnd returns the length of the value at the start of text, which is the rest of an object.
-func valueEnd(text []byte) int {
-	if text[0] != '"' && text[0] != '{' && text[0] != '[' {
-		return bytes.IndexAny(text, jsonSpace+",}")
-	}
-	for at, depth := 0, 0; ; at++ {
-		switch text[at] {
-		case '"':
-			at = closingQuote(text, at)
-		case '{', '[':
-			depth++
-		case '}', ']':
-			depth--
-		}
-		if depth == 0 {
-			return at + 1
-		}
-	}
-}
-
-// closingQuote returns the position of the quote that ends the string which begins at a position. It returns
-// the length of text if the string has no end, so it needs no valid JSON.
-func closingQuote(text []byte, at int) int {
-	for {
-		next := bytes.IndexByte(text[at+1:], '"')
-		if next < 0 {
-			return len(text)
-		}
-		at += 1 + next
-		if backslashes := at - len(bytes.TrimRight(text[:at], `\`)); backslashes%2 == 0 {
-			return at
-		}
-	}
-}
-
-func unquote(raw []byte) (text string) {
-	if bytes.IndexByte(raw, '\\') < 0 {
-		return string(raw[1 : len(raw)-1])
-	}
-	_ = json.Unmarshal(raw, &text) // it is a valid string
-	return text
-}
-
 // stringOf returns the value of a field that has to be a string.
 func stringOf(what string, raw []byte) (string, *reply) {
 	if raw[0] != '"' {
 		return "", badInput(what+" is "+kindOf(raw), "a string")
 	}
-	text := unquote(raw)
+	text := rawjson.Unquote(raw)
 	if strings.Contains(text, "\uFFFD") && hasLoneSurrogate(raw) {
 		return "", badInput(what+` has half of a surrogate pair, such as \ud83d`, `whole Unicode characters, and binary payloads in "base64"`)
 	}

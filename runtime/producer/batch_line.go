@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/rawjson"
 	"github.com/workpull/operator/job"
 )
 
@@ -98,10 +99,11 @@ func checkSyntax(line inputLine) *reply {
 // addFields adds the known fields of an object, and refuses the first that is unknown or repeated.
 // Decoding into a struct would accept a field twice, and in any case of letters.
 func addFields(fields map[string][]byte, object []byte) (refused *reply) {
-	for name, value := range members(object) {
+	for m := range rawjson.Members(object) {
+		name := m.Name
 		switch _, repeated := fields[name]; {
 		case !repeated && joboption.IsBatchField(name):
-			fields[name] = value
+			fields[name] = m.Value
 		case refused != nil:
 		case repeated:
 			refused = badInput(fmt.Sprintf("the field %q appears twice", name), "each field once")
@@ -174,7 +176,8 @@ func addHeaders(to http.Header, object []byte) *reply {
 		return badInput(`"header" is `+kindOf(object), wantedHeader)
 	}
 	count := 0
-	for name, raw := range members(object) {
+	for m := range rawjson.Members(object) {
+		name, raw := m.Name, m.Value
 		if count++; count > maxFields {
 			return badInput(fmt.Sprintf(`"header" has more than %d names`, maxFields), fmt.Sprintf("at most %d names", maxFields))
 		}

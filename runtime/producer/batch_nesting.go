@@ -1,5 +1,7 @@
 package producer
 
+import "github.com/workpull/operator/internal/rawjson"
+
 // nesting follows a JSON value that has several lines, so that an object inside it does not pass for a job.
 type nesting struct {
 	depth  int  // of the brackets that are open
@@ -19,7 +21,7 @@ func (n *nesting) follow(text []byte, indent int) (continues bool) {
 	for at := 0; at < len(text); at++ {
 		switch text[at] {
 		case '"':
-			at = closingQuote(text, at)
+			at = rawjson.ClosingQuote(text, at)
 			quoted = at == len(text)
 		case '\\':
 			at++

@@ -8,6 +8,8 @@ import (
 	"io"
 	"net/http"
 	"time"
+
+	"github.com/workpull/operator/internal/rawjson"
 )
 
 const (
@@ -19,7 +21,7 @@ const (
 	// keptLine is the size of the largest buffer that is kept for the next line.
 	keptLine = 2 << 20
 
-	jsonSpace     = " \t\r\n"
+	jsonSpace     = rawjson.Space
 	byteOrderMark = "\xef\xbb\xbf"
 )
 

@@ -23,6 +23,7 @@ import (
 func FuzzBatchLines(f *testing.F) {
 	f.Add(byteOrderMark+`{"id":7,"json":{"a":[1]},"runAt":"1h","maxAttempts":3,"group":"a"}`+"\r\n\n"+`{"base64":"-_8="}`, uint8(200))
 	f.Add(`{"id":"a","text":"\ud83d\ude00","contentType":"text/csv","header":{"a":1,"b":"c"}}`, uint8(200))
+	f.Add(`{"id":1, "json":{"a":["}\"\\",null]} ,"text":"\ud83d\ude00\ud83d","header":{"a":true}}`, uint8(200))
 	f.Add("{\"json\":\n {\"json\":1}\n}\n"+strings.Repeat("x", 99)+"\n{}{}", uint8(40))
 	f.Fuzz(func(t *testing.T, body string, limit uint8) {
 		reader := lineReader{body: &stampedReader{}, from: bufio.NewReaderSize(strings.NewReader(body), 16), limit: 1 + int(limit), reserve: func() (reservation, error) { return reservation{}, nil }}

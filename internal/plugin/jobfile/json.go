@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/rawjson"
 )
 
 // values makes a job of each element of a JSON array, or of each value in a series.
@@ -52,8 +53,8 @@ func (r *Reader) openJSON(start []byte, o Options) error {
 	}
 	if !v.batch {
 		r.detail = "each is a payload"
-		for f := range fields(v.value.Bytes()) {
-			r.fields = append(r.fields, f.name)
+		for f := range rawjson.Members(v.value.Bytes()) {
+			r.fields = append(r.fields, f.Name)
 		}
 		if o.Format == "" && !v.array && couldBeTable(v.value.Bytes()) && !v.in.More() {
 			warning := fmt.Sprintf(`line %d: the file is one object, so it is one job. If it is a table, write an object for each row, `+
@@ -191,14 +192,14 @@ func (v *values) batchLine() (Job, error) {
 	}
 	v.out.Reset()
 	deadline := false
-	for f := range fields(v.value.Bytes()) {
+	for f := range rawjson.Members(v.value.Bytes()) {
 		// The producer checks batch lines. This checks only that the guess from the first object holds.
-		if v.o.Format == "" && !joboption.IsBatchField(f.name) {
-			return Job{}, &LineError{v.line, fmt.Sprintf("the first object is a batch line, but this one has %.64q; want --format batch, or --format json to submit whole objects", f.name)}
+		if v.o.Format == "" && !joboption.IsBatchField(f.Name) {
+			return Job{}, &LineError{v.line, fmt.Sprintf("the first object is a batch line, but this one has %.64q; want --format batch, or --format json to submit whole objects", f.Name)}
 		}
-		deadline = deadline || f.name == joboption.Deadline().Field
-		if f.name != "id" {
-			v.out.Write(f.member)
+		deadline = deadline || f.Name == joboption.Deadline().Field
+		if f.Name != "id" {
+			v.out.Write(f.Text)
 			v.out.WriteByte(',')
 		}
 	}
@@ -216,14 +217,14 @@ func (v *values) name(kind, flag, name string, required bool) (string, error) {
 	}
 	var value []byte
 	var names []string
-	for f := range fields(object) {
-		if f.name == name && value != nil {
+	for f := range rawjson.Members(object) {
+		if f.Name == name && value != nil {
 			return "", &LineError{v.line, fmt.Sprintf("the object has %.64q twice; want one %s", name, kind)}
 		}
-		if f.name == name {
-			value = f.value
+		if f.Name == name {
+			value = f.Value
 		}
-		names = append(names, f.name)
+		names = append(names, f.Name)
 	}
 	switch {
 	case value == nil && required:
@@ -233,7 +234,7 @@ func (v *values) name(kind, flag, name string, required bool) (string, error) {
 	case value[0] != '"':
 		return "", &LineError{v.line, fmt.Sprintf("the %s is %.64q; want a string or an integer", kind, value)}
 	}
-	text := unquote(value)
+	text := rawjson.Unquote(value)
 	if strings.ContainsRune(text, '\ufffd') { // Half a surrogate pair decodes to it, so different names would be equal.
 		return "", &LineError{v.line, fmt.Sprintf("the %s %.64q has a damaged character; want valid Unicode", kind, text)}
 	}

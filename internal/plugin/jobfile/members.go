@@ -10,6 +10,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/net/http/httpguts"
+
+	"github.com/workpull/operator/internal/rawjson"
 )
 
 // A producer accepts at most so many headers of a job, with so many bytes together.
@@ -52,15 +54,15 @@ func (h Header) AddTo(j Job) Job {
 	var out members
 	var header []string
 	rest := maps.Clone(h)
-	for f := range fields(j.object()) {
-		if f.name != "header" || f.value[0] != '{' && string(f.value) != "[]" { // The producer refuses another value.
-			out.Write(f.member)
+	for f := range rawjson.Members(j.object()) {
+		if f.Name != "header" || f.Value[0] != '{' && string(f.Value) != "[]" { // The producer refuses another value.
+			out.Write(f.Text)
 			out.WriteByte(',')
 			continue
 		}
-		for own := range fields(f.value) {
-			delete(rest, strings.ToLower(own.name))
-			header = append(header, string(own.member))
+		for own := range rawjson.Members(f.Value) {
+			delete(rest, strings.ToLower(own.Name))
+			header = append(header, string(own.Text))
 		}
 	}
 	if added, _ := json.Marshal(rest); len(rest) > 0 { // Strings have a JSON form.
@@ -85,19 +87,19 @@ func (j Job) BatchLine() []byte {
 
 // Body returns what the handler gets, and the other members of the batch line.
 func (j Job) Body() (body []byte, others []string) {
-	for f := range fields(j.object()) {
+	for f := range rawjson.Members(j.object()) {
 		switch {
-		case f.name == "json":
-			body = f.value
-		case f.name == "text" && f.value[0] == '"':
-			body = []byte(unquote(f.value))
-		case f.name == "base64" && f.value[0] == '"':
+		case f.Name == "json":
+			body = f.Value
+		case f.Name == "text" && f.Value[0] == '"':
+			body = []byte(rawjson.Unquote(f.Value))
+		case f.Name == "base64" && f.Value[0] == '"':
 			var err error
-			if body, err = base64.RawStdEncoding.DecodeString(strings.NewReplacer("-", "+", "_", "/", "=", "").Replace(unquote(f.value))); err != nil {
-				body, others = nil, append(others, string(f.member))
+			if body, err = base64.RawStdEncoding.DecodeString(strings.NewReplacer("-", "+", "_", "/", "=", "").Replace(rawjson.Unquote(f.Value))); err != nil {
+				body, others = nil, append(others, string(f.Text))
 			}
 		default:
-			others = append(others, string(f.member))
+			others = append(others, string(f.Text))
 		}
 	}
 	return body, others
