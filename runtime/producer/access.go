@@ -3,77 +3,24 @@ package producer
 import (
 	"fmt"
 	"log/slog"
-	"net/http"
 	"os"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/runtime/internal/auth"
-	"github.com/workpull/operator/runtime/internal/pace"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/httpserver"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
 )
 
-// access decides which requests a port serves.
-type access interface {
-	// admit answers a request that is not served, and then returns false. The route is nil if the request has none.
-	admit(w http.ResponseWriter, r *http.Request, to *route) bool
-	// servesAdmin reports whether some client may use the admin routes.
-	servesAdmin() bool
-}
-
-// openAccess needs no credentials. Admin routes are refused with adminRefusal, unless that is nil.
-type openAccess struct{ adminRefusal func() *reply }
-
-func (a openAccess) servesAdmin() bool { return a.adminRefusal == nil }
-
-func (a openAccess) admit(w http.ResponseWriter, r *http.Request, to *route) bool {
-	if to == nil || !to.admin {
-		return true
-	}
-	refused := checkLocal(r)
-	if !a.servesAdmin() {
-		refused = a.adminRefusal()
-	}
-	if refused != nil {
-		refused.write(w)
-	}
-	return refused == nil
-}
-
-// guardedAccess serves each route to the callers that have its role.
-type guardedAccess struct {
-	guard    *auth.Guard
-	logger   *slog.Logger
-	refusals *pace.Log
-}
-
-func (guardedAccess) servesAdmin() bool { return true }
-
-func (a guardedAccess) admit(w http.ResponseWriter, r *http.Request, to *route) bool {
-	caller, refused := a.guard.Authenticate(r.Context(), r.Header)
-	if refused == nil && to != nil {
-		refused = caller.Require(to.role)
-	}
-	if refused == nil {
-		return true
-	}
-	if unlogged, ok := a.refusals.Pass(refused.Problem); ok {
-		a.logger.Warn("refused a request: "+refused.Problem, "port", "intake", "from", r.RemoteAddr, "unlogged", unlogged)
-	}
-	if refused.Status == http.StatusUnauthorized {
-		w.Header().Set("WWW-Authenticate", `Bearer realm="workpull"`)
-	}
-	refusal(refused.Status, refused.Problem, refused.Wanted).write(w)
-	return false
-}
-
 // intakeAccess returns the access of the intake's port. A peer's address counts for nothing there, because a mesh connects from loopback.
-func (p *process) intakeAccess() (access, error) {
+func (p *process) intakeAccess() (intake.Access, error) {
 	s := p.settings
 	if s.CallersFile == "" {
-		return p.openIntake(), nil
+		return p.admin.intakeAccess(), nil
 	}
 	var err error
 	if p.cluster, err = findCluster(p.logger); err != nil {
@@ -86,7 +33,7 @@ func (p *process) intakeAccess() (access, error) {
 	if err != nil {
 		return nil, &node.SettingError{Setting: podenv.CallersFile, Cause: err.Error()}
 	}
-	return guardedAccess{guard, p.logger, pace.New(clock.RealClock{})}, nil
+	return intake.Guarded(guard, p.logger), nil
 }
 
 // findCluster returns nil outside Kubernetes.
@@ -103,4 +50,29 @@ func findCluster(logger *slog.Logger) (*auth.Cluster, error) {
 		return nil, fmt.Errorf("create the Kubernetes client: %w", err)
 	}
 	return auth.NewCluster(client, config.Host, config.BearerTokenFile, logger, clock.RealClock{}), nil
+}
+
+// loadHTTPS loads the intake's certificate and registers its metrics. It returns nil without a folder, and a
+// *node.SettingError for bad files.
+func loadHTTPS(folder string, registry prometheus.Registerer, logger *slog.Logger) (*httpserver.HTTPS, error) {
+	if folder == "" {
+		return nil, nil
+	}
+	https, err := httpserver.LoadHTTPS(folder, logger)
+	if err != nil {
+		return nil, &node.SettingError{Setting: podenv.IntakeTLSDir, Cause: err.Error()}
+	}
+	registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "workpull_intake_certificate_expiry_timestamp_seconds", Help: "When the certificate that the intake serves expires, in seconds since 1970. Absent without `intake.tls`.",
+	}, func() float64 { return float64(https.Expiry().Unix()) }))
+	registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "workpull_intake_certificate_invalid",
+		Help: "1 if the Secret's certificate or key is invalid. The intake serves the last good one, and cannot restart. Absent without `intake.tls`.",
+	}, func() float64 {
+		if https.Stale() {
+			return 1
+		}
+		return 0
+	}))
+	return https, nil
 }

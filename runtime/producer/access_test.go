@@ -26,9 +26,9 @@ import (
 	"github.com/workpull/operator/internal/testing/testkeys"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/internal/auth"
-	"github.com/workpull/operator/runtime/internal/pace"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
 )
 
 // admitted has the callers that may use each route. Each caller is named after its role.
@@ -69,15 +69,14 @@ func guarded(t *testing.T) map[string]string {
 // eachRoute sends a request to each route, and passes on the answer with the callers that should be admitted.
 func (r *running) eachRoute(t *testing.T, credential string, check func(route, callers string, a answered)) {
 	t.Helper()
-	for _, to := range new(intake).routes() {
-		path := "/" + strings.Join(to.path, "/")
-		route := to.method + " " + path
+	for _, to := range documentedRoutes() {
+		path, route := to.Path, to.Method+" "+to.Path
 		require.Contains(t, admitted, route)
 		body := ""
-		if to.reads.submits() {
+		if to.Operation.RequestBody != nil {
 			body = `{"text":"x"}`
 		}
-		a := r.call(t, to.method, strings.Replace(path, "{id}", "a", 1)+"?state=dead", body, "Authorization", "Bearer "+credential, runAt, "1h")
+		a := r.call(t, to.Method, strings.Replace(path, "{id}", "a", 1)+"?state=dead", body, "Authorization", "Bearer "+credential, runAt, "1h")
 		check(route, admitted[route], a)
 		require.NotContains(t, a.body+r.logs.String(), credential)
 	}
@@ -160,7 +159,7 @@ func TestEveryRouteWithEveryTokenOfAnAPIServer(t *testing.T) {
 			Cluster: auth.NewCluster(client, config.Host, config.BearerTokenFile, p.logger, clock.RealClock{}),
 		})
 		require.NoError(t, err)
-		server := httptest.NewServer(p.intake.handler(guardedAccess{guard, p.logger, pace.New(clock.RealClock{})}))
+		server := httptest.NewServer(p.intake.Handler(intake.Guarded(guard, p.logger)))
 		t.Cleanup(server.Close)
 		return &running{base: server.URL, logs: producer.logs}
 	}
@@ -224,7 +223,7 @@ func TestOperatorLearnsOfAGuardedIntakeWithoutCredentials(t *testing.T) {
 		}
 		defer response.Body.Close()
 		var got Status
-		if err := json.NewDecoder(response.Body).Decode(&got); err != nil || !reflect.DeepEqual(got, Status{Waiting: 1, Settings: *p.intake.settings.Load()}) {
+		if err := json.NewDecoder(response.Body).Decode(&got); err != nil || !reflect.DeepEqual(got, Status{Waiting: 1, Settings: p.settings.changeable()}) {
 			return errors.Join(err, fmt.Errorf("got %+v", got))
 		}
 		return nil

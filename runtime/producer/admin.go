@@ -2,24 +2,25 @@ package producer
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"log/slog"
 	"net"
-	"net/http"
 	"slices"
 	"strconv"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/internal/loopback"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/httpserver"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
-
-// The admin port serves the routes that read or change many jobs, and all others. It listens on
-// loopback, so in Kubernetes the right to forward a port protects it
-// (docs/decisions/022-admin-port.md).
 
 const (
 	// sidecarHeadStart is how long ready sidecars have to open their ports. One without a probe is ready as soon as it runs.
@@ -36,92 +37,110 @@ func (s *Settings) hasAdminPort() bool {
 	return !slices.Contains([]int{0, s.RemotingPort, s.GossipPort, s.PeersPort, s.LinkPort, s.IntakePort, s.HealthPort, s.ControlPort}, s.AdminPort)
 }
 
-// openIntake returns the access to an intake without credentials. It serves the admin routes only if its port is the admin port.
-func (p *process) openIntake() openAccess {
-	s := p.settings
-	switch {
+// adminPort serves the routes that read or change many jobs, and all others. It listens on loopback, so in Kubernetes
+// the right to forward a port protects it (docs/decisions/022-admin-port.md). It never takes a sidecar's port.
+type adminPort struct {
+	settings *Settings
+	logger   *slog.Logger
+
+	port    *httpserver.Port
+	cancel  context.CancelFunc // closes the listener; nil without one
+	serving sync.WaitGroup
+	waits   atomic.Bool // sidecars may still take the port
+	taken   atomic.Bool // one of them has
+}
+
+// intakeAccess returns the access to an intake without credentials. It serves the admin routes only if its port is the admin port.
+func (a *adminPort) intakeAccess() intake.Access {
+	switch s := a.settings; {
 	case s.AdminPort == 0 || s.hasAdminPort():
 	case s.AdminPort == s.IntakePort && loopback.Is(s.ListenIP):
-		return openAccess{}
+		return intake.Open()
 	default:
-		p.logger.Warn("the admin port is off, because another setting uses its port; jobs cannot be listed", "port", s.AdminPort, "setting", podenv.AdminPort)
+		a.logger.Warn("the admin port is off, because another setting uses its port; jobs cannot be listed", "port", s.AdminPort, "setting", podenv.AdminPort)
 	}
-	return openAccess{func() *reply { return p.adminElsewhere(s) }}
+	return intake.OpenWithoutAdmin(a.directions)
 }
 
-// adminElsewhere returns an open intake's answer to admin routes.
-func (p *process) adminElsewhere(s *Settings) *reply {
-	const problem = "the intake does not list jobs, return bodies or change jobs by selection"
+// directions tells a client of the intake how to reach the admin routes.
+func (a *adminPort) directions() string {
+	s := a.settings
 	switch {
-	case p.adminTaken.Load():
-		return refusal(http.StatusForbidden, problem, fmt.Sprintf("the admin port, which is off because port %d was in use: %s", s.AdminPort, listSidecarPort))
+	case a.taken.Load():
+		return fmt.Sprintf("the admin port, which is off because port %d was in use: %s", s.AdminPort, listSidecarPort)
 	case s.hasAdminPort() && s.PodName != "":
-		return refusal(http.StatusForbidden, problem, fmt.Sprintf(
+		return fmt.Sprintf(
 			"the admin port: run kubectl workpull jobs -n %s %s, or run kubectl port-forward -n %[1]s pod/%[3]s %d and send the request to localhost:%[4]d",
-			s.PodNamespace, s.Producer, s.PodName, s.AdminPort))
+			s.PodNamespace, s.Producer, s.PodName, s.AdminPort)
 	case s.hasAdminPort():
-		return refusal(http.StatusForbidden, problem, fmt.Sprintf("the admin port: localhost:%d on the producer's machine", s.AdminPort))
+		return fmt.Sprintf("the admin port: localhost:%d on the producer's machine", s.AdminPort)
 	}
-	return refusal(http.StatusForbidden, problem, "the admin port, which is off: set "+podenv.AdminPort+" to a free port")
+	return "the admin port, which is off: set " + podenv.AdminPort + " to a free port"
 }
 
-// startAdmin serves the admin port until closeAdmin is called. Its requests are not in the intake's metrics.
-// A sidecar may need the default port, so that one opens only in run, which can read the pod.
-func (p *process) startAdmin() {
-	routes := p.intake.handler(openAccess{})
-	p.admin = p.newServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if refused := checkLocal(r); refused != nil {
-			refused.write(w)
-			return
-		}
-		routes.ServeHTTP(w, r)
-	}))
-	p.closeAdmin = func() {}
+// start serves until stop is called. A sidecar may need the default port, so that one is left to openAfterSidecars.
+func (a *adminPort) start(port *httpserver.Port) {
+	a.port = port
 	switch {
-	case !p.settings.hasAdminPort():
-	case p.settings.AdminPort == podenv.DefaultAdminPort:
-		p.adminWaits.Store(true)
+	case !a.settings.hasAdminPort():
+	case a.settings.AdminPort == podenv.DefaultAdminPort:
+		a.waits.Store(true)
 	default:
-		p.openAdmin(nil)
+		a.open(nil, nil)
 	}
 }
 
-// openAdmin listens on the admin port. If pods is not nil, the sidecars of this pod may take the port first.
-func (p *process) openAdmin(pods *node.Pods) {
+// openAfterSidecars opens the port in the background, if start has not.
+func (a *adminPort) openAfterSidecars(pods *node.Pods, c clock.Clock) {
+	if a.waits.Load() {
+		a.open(pods, c)
+	}
+}
+
+// stop returns when the port accepts no more connections.
+func (a *adminPort) stop() {
+	if a.cancel != nil {
+		a.cancel()
+	}
+	a.serving.Wait()
+}
+
+// open listens on the admin port. If pods is not nil, the sidecars of this pod may take the port first.
+func (a *adminPort) open(pods *node.Pods, c clock.Clock) {
 	ctx, cancel := context.WithCancel(context.Background())
-	p.closeAdmin = cancel
-	pod, address := p.settings.PodName, net.JoinHostPort("127.0.0.1", strconv.Itoa(p.settings.AdminPort))
+	a.cancel = cancel
+	pod, address := a.settings.PodName, net.JoinHostPort("127.0.0.1", strconv.Itoa(a.settings.AdminPort))
 	serve := func(listener net.Listener) error {
 		defer context.AfterFunc(ctx, func() { _ = listener.Close() })()
-		return p.admin.Serve(newLobby(listener, nil, &p.intake.connections.idle))
+		return a.port.Serve(listener)
 	}
-	p.serving.Go(func() {
-		if pods == nil || !p.awaitSidecars(ctx, pods, pod) {
-			p.adminWaits.Store(false)
-			keepServing(ctx, address, p.logger, "cannot serve the admin port; retrying. Jobs are still dispatched, but cannot be listed", serve)
+	a.serving.Go(func() {
+		if pods == nil || !awaitSidecars(ctx, pods, pod, c) {
+			a.waits.Store(false)
+			keepServing(ctx, address, a.logger, "cannot serve the admin port; retrying. Jobs are still dispatched, but cannot be listed", serve)
 			return
 		}
 		// A second attempt could take the port from a sidecar that restarts.
 		listener, err := net.Listen("tcp", address)
-		p.adminTaken.Store(err != nil)
-		p.adminWaits.Store(false)
+		a.taken.Store(err != nil)
+		a.waits.Store(false)
 		if err == nil {
 			err = serve(listener)
 		}
 		if ctx.Err() == nil {
-			p.logger.Warn("the admin port is off, so jobs cannot be listed; "+listSidecarPort, "address", address, "error", err)
+			a.logger.Warn("the admin port is off, so jobs cannot be listed; "+listSidecarPort, "address", address, "error", err)
 		}
 	})
 }
 
 // awaitSidecars gives the pod's sidecars time to open their ports. It returns false at once if there are none.
 // A pod that cannot be read counts as one whose sidecars are ready.
-func (p *process) awaitSidecars(ctx context.Context, pods *node.Pods, pod string) bool {
+func awaitSidecars(ctx context.Context, pods *node.Pods, pod string, c clock.Clock) bool {
 	isNew := func(s corev1.ContainerStatus) bool {
-		return s.State.Running == nil || p.clock.Since(s.State.Running.StartedAt.Time) < sidecarTimeout
+		return s.State.Running == nil || c.Since(s.State.Running.StartedAt.Time) < sidecarTimeout
 	}
-	begun := p.clock.Now()
-	for lastUnready := begun; p.clock.Since(lastUnready) < sidecarHeadStart && p.clock.Since(begun) < sidecarTimeout; {
+	begun := c.Now()
+	for lastUnready := begun; c.Since(lastUnready) < sidecarHeadStart && c.Since(begun) < sidecarTimeout; {
 		sidecars, err := pods.Sidecars(ctx, pod)
 		if err == nil && !slices.ContainsFunc(sidecars, isNew) { // as when only the producer's container has restarted
 			return len(sidecars) > 0
@@ -129,27 +148,19 @@ func (p *process) awaitSidecars(ctx context.Context, pods *node.Pods, pod string
 		select {
 		case <-ctx.Done():
 			return true
-		case <-p.clock.After(sidecarPoll):
+		case <-c.After(sidecarPoll):
 		}
 		if slices.ContainsFunc(sidecars, func(s corev1.ContainerStatus) bool { return !s.Ready }) {
-			lastUnready = p.clock.Now()
+			lastUnready = c.Now()
 		}
 	}
 	return true
 }
 
-// adminReady keeps the pod unready until the admin port is settled, because scripts forward it as soon as the pod is ready.
-func (p *process) adminReady() error {
-	if p.adminWaits.Load() {
-		return errors.New(starting + "; it waits up to a minute for its sidecars before it opens the admin port")
-	}
-	return nil
-}
-
-// checkLocal refuses a request that a web site has made.
-func checkLocal(r *http.Request) *reply {
-	if problem, wanted := loopback.Check(r); problem != "" {
-		return refusal(http.StatusForbidden, problem, wanted)
+// ready keeps the pod unready until the admin port is settled, because scripts forward it as soon as the pod is ready.
+func (a *adminPort) ready() error {
+	if a.waits.Load() {
+		return fmt.Errorf("%w; it waits up to a minute for its sidecars before it opens the admin port", jobs.ErrStarting)
 	}
 	return nil
 }

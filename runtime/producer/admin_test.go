@@ -12,6 +12,7 @@ import (
 
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
 
 // withAdmin starts a patient producer, and returns its intake and its admin port.
@@ -76,7 +77,7 @@ func TestOnlyTheAdminPortReadsAndEmptiesTheQueue(t *testing.T) {
 			"Content-Type": {"text/html"}, "Workpull-Header-Language": {"en"}, "Content-Disposition": {"attachment"},
 			"Content-Security-Policy": {"sandbox; default-src 'none'"}, "X-Content-Type-Options": {"nosniff"},
 		})
-		for range maxBodies + 1 {
+		for range cap(p.jobs.Bodies) + 1 {
 			require.Equal(t, 404, admin.call(t, "GET", "/v1/jobs/b/body", "").code, "each request frees its place")
 		}
 		require.Equal(t, 200, intake.call(t, "POST", "/v1/jobs/a/cancel", "").code)
@@ -91,7 +92,7 @@ func TestTheIntakeIsTheAdminPortOnlyOnLoopback(t *testing.T) {
 		defer p.end()
 		a := r.call(t, "GET", "/v1/jobs", "")
 		require.Equal(t, code, a.code)
-		require.Equal(t, code == 503, strings.Contains(a.problem(t).Error, starting))
+		require.Equal(t, code == 503, strings.Contains(a.problem(t).Error, jobs.ErrStarting.Error()))
 		require.Equal(t, code == 403, strings.Contains(r.logs.String(), "the admin port is off"))
 		require.Equal(t, 403, r.call(t, "GET", "/v1/jobs", "", "Origin", "https://example.com").code)
 		require.Equal(t, 503, r.call(t, "POST", "/v1/jobs", "", "Origin", "https://example.com").code, "the intake's own routes do not look")

@@ -1,14 +1,26 @@
 package producer
 
 import (
-	"bytes"
-	"encoding/json"
-	"net/http"
-	"strconv"
+	_ "embed"
 	"time"
 
 	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
 )
+
+// Request headers of POST /v1/jobs.
+const (
+	// IDHeader sets the job's id. The query parameter "id" is an alternative.
+	IDHeader = intake.IDHeader
+	// FieldPrefix marks the headers that are passed to the worker. The worker sees
+	// their names without the prefix and in lower case.
+	FieldPrefix = intake.FieldPrefix
+)
+
+// openAPIYAML describes the HTTP interface.
+//
+//go:embed openapi.yaml
+var openAPIYAML []byte
 
 // State is the state of a job in the HTTP API.
 type State = job.State
@@ -57,42 +69,4 @@ type JobStatus struct {
 type Conflict struct {
 	Problem
 	JobStatus
-}
-
-// answer writes a body of JSON, with its length: the client knows that it has all
-// of it while the connection is still open.
-func answer(w http.ResponseWriter, code int, body any) { answerWith(w, code, body, remarks{}) }
-
-// answerWith is answer for a struct that gains the fields of remarks.
-func answerWith(w http.ResponseWriter, code int, body any, more remarks) {
-	var text bytes.Buffer
-	encoder := json.NewEncoder(&text)
-	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(body) // the answers have no value that JSON lacks
-	if more.Warnings = warningsOf(w, more.Warnings); more.Known || len(more.Warnings) > 0 {
-		end := text.Len() - len("}\n")
-		text.Truncate(end)
-		_ = encoder.Encode(more)
-		text.Bytes()[end] = ',' // in place of the second object's brace
-	}
-	writeJSON(w, code, text.Bytes())
-}
-
-func writeJSON(w http.ResponseWriter, code int, text []byte) {
-	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("Content-Length", strconv.Itoa(len(text)))
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	w.WriteHeader(code)
-	_, _ = w.Write(text) // the client is gone, or gets it
-}
-
-// deny writes a Problem.
-func deny(w http.ResponseWriter, code int, problem, wanted string) {
-	answer(w, code, Problem{Error: problem, Wanted: wanted})
-}
-
-// denyFor writes a Problem that may be over after a while.
-func denyFor(w http.ResponseWriter, code int, after time.Duration, problem, wanted string) {
-	w.Header().Set("Retry-After", strconv.Itoa(max(1, int(after.Seconds()))))
-	deny(w, code, problem, wanted)
 }

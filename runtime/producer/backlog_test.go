@@ -12,6 +12,8 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -65,13 +67,13 @@ func TestAKnownIDNeedsNoRoomAfterARestart(t *testing.T) {
 	require.Contains(t, second.call(t, "POST", "/v1/jobs?id=dropped", "x").fields(t), "confirmed", "the time of the drop")
 }
 
-// slowInspection is an endpoint whose inspections time out.
+// slowInspection is a controller whose inspections time out.
 type slowInspection struct {
-	endpoint
+	jobs.Controller
 	calls atomic.Int64
 }
 
-func (s *slowInspection) inspect(context.Context) (workpull.Snapshot, error) {
+func (s *slowInspection) Inspect(context.Context) (workpull.Snapshot, error) {
 	s.calls.Add(1)
 	return workpull.Snapshot{}, context.DeadlineExceeded
 }
@@ -80,8 +82,8 @@ func TestABatchWaitsForRoomIfItsWorkersCannotBeCounted(t *testing.T) {
 	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxPending: "1"})
 	require.Equal(t, 200, r.batch(t, jobLines(1, 1)).code)
-	slow := &slowInspection{endpoint: p.source}
-	p.intake.endpoint = slow
+	slow := &slowInspection{Controller: p.endpoint}
+	useController(p, slow)
 	file := jobLines(2, 2)
 	connection := r.beginBatch(t, len(file), file)
 	await.True(t, "the batch asks for the workers", func() bool { return slow.calls.Load() > 0 })
@@ -104,7 +106,7 @@ func TestBatchesThatShareTheRoomKeepTheirOrder(t *testing.T) {
 	worker := spawnRecorder(t, p, r)
 	first, second := jobLines(1000, 1399), jobLines(2000, 2399)
 	for _, connection := range []net.Conn{r.beginBatch(t, len(first), first), r.beginBatch(t, len(second), second)} {
-		require.Equal(t, batchTotals{Accepted: 400}, endBatch(t, connection, "").totals)
+		require.Equal(t, intake.BatchTotals{Accepted: 400}, endBatch(t, connection, "").totals)
 	}
 	r.until(t, "all jobs are done", func(s Status) bool { return s.Confirmed == 800 })
 	for _, other := range []string{"job-1", "job-2"} {
@@ -112,15 +114,4 @@ func TestBatchesThatShareTheRoomKeepTheirOrder(t *testing.T) {
 		require.Len(t, ran, 400)
 		require.IsIncreasing(t, ran)
 	}
-}
-
-func TestARestartOfTheControllerCountsWhatAMemoryQueueLoses(t *testing.T) {
-	t.Parallel()
-	p, r := ready(t, nil)
-	require.Equal(t, 200, r.batch(t, jobLines(1, 3)).code)
-	require.Equal(t, 200, r.call(t, "POST", "/v1/jobs/job-1/cancel", "").code)
-	for range 2 {
-		p.countLost() // as the dispatcher does in a new session
-	}
-	require.EqualValues(t, 2, r.status(t).Lost)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/workpull/operator/queue/pebble"
 	"github.com/workpull/operator/runtime/control"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -19,7 +20,7 @@ type embeddedQueue struct {
 	*pebble.Queue
 	restore *restore
 	dir     string
-	watch   *queueWatch
+	health  *jobs.QueueHealth
 	logger  *slog.Logger
 }
 
@@ -35,7 +36,7 @@ type restore struct {
 const embeddedMemory, embeddedCache = 16 << 20, 8 << 20
 
 func (p *process) openEmbedded() *embeddedQueue {
-	q := &embeddedQueue{restore: &p.restore, dir: p.settings.QueueDir, watch: p.watch, logger: p.logger}
+	q := &embeddedQueue{restore: &p.restore, dir: p.settings.QueueDir, health: p.queueHealth, logger: p.logger}
 	q.Queue = pebble.New(q.dir, q.logging(), pebble.WithMaxMemory(embeddedMemory), pebble.WithCache(embeddedCache),
 		pebble.WithEphemeralLimit(uint64(p.settings.EphemeralStorage)))
 	return q
@@ -55,7 +56,7 @@ func (q *embeddedQueue) Load(ctx context.Context) (workpull.WorkQueueState, work
 	if errors.Is(err, workpull.ErrQueueConflict) {
 		// The rows contradict each other. A conflict alone would end the process, and workpull
 		// restore needs a running container.
-		q.watch.note(fmt.Errorf("%w: %s", pebble.ErrCorrupt, err.Error()))
+		q.health.Note(fmt.Errorf("%w: %s", pebble.ErrCorrupt, err.Error()))
 	}
 	return state, epoch, err
 }
@@ -78,9 +79,11 @@ var _ control.CheckpointSource = (*controlService)(nil)
 
 // Checkpoint implements control.CheckpointSource.
 func (c *controlService) Checkpoint(ctx context.Context, token string) (int, func(), error) {
-	_, queue, _ := c.source.parts()
+	c.mu.Lock()
+	queue := c.queue
+	c.mu.Unlock()
 	if queue == nil {
-		if err := c.watch.trouble(); err != nil {
+		if err := c.health.Err(); err != nil {
 			return 0, nil, err
 		}
 		return 0, nil, errors.New("no embedded queue is open: the producer is starting or stopping, or has another kind of queue")
@@ -89,12 +92,12 @@ func (c *controlService) Checkpoint(ctx context.Context, token string) (int, fun
 	if !embedded {
 		return 0, nil, errors.New("the queue is not an embedded one")
 	}
-	jobs, remove, err := q.Checkpoint(ctx, token)
+	count, remove, err := q.Checkpoint(ctx, token)
 	if err != nil {
 		return 0, nil, err
 	}
-	q.logger.Info("wrote a checkpoint of the queue for a backup", "jobs", jobs)
-	return jobs, func() {
+	q.logger.Info("wrote a checkpoint of the queue for a backup", "jobs", count)
+	return count, func() {
 		if err := remove(); err != nil {
 			q.logger.Warn("cannot remove the checkpoint of a backup; the next backup or restart removes it", "error", err)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
 )
 
 // beginCombined sends the headers of a combined batch that has length bytes.
@@ -32,15 +33,15 @@ func TestLimitsOfACombinedBatch(t *testing.T) {
 	t.Parallel()
 	p, r := ready(t, nil)
 	require.Equal(t, 413, r.combined(t, strings.Repeat("x", joboption.CombinedBytes+1)).code)
-	require.Equal(t, batchTotals{Accepted: 128, Refused: 1, UnreadFrom: 129}, r.combined(t, jobLines(1, 200)).totals)
+	require.Equal(t, intake.BatchTotals{Accepted: 128, Refused: 1, UnreadFrom: 129}, r.combined(t, jobLines(1, 200)).totals)
 
-	await.True(t, "none is in progress", func() bool { return len(p.intake.batches.combined) == 0 })
+	await.True(t, "none is in progress", func() bool { return p.jobs.Stats().CombinedBatches == 0 })
 	line := jobLines(1, 1)
 	var open []net.Conn
 	for range maxCombined {
 		open = append(open, r.beginCombined(t, len(line)))
 	}
-	await.True(t, "all have begun", func() bool { return len(p.intake.batches.combined) == maxCombined })
+	await.True(t, "all have begun", func() bool { return p.jobs.Stats().CombinedBatches == maxCombined })
 	refused := r.combined(t, line)
 	require.Equal(t, 429, refused.code)
 	require.Contains(t, refused.problem(t).Error, "32 combined batches")
@@ -53,15 +54,9 @@ func TestLimitsOfACombinedBatch(t *testing.T) {
 func TestALineWithoutRoomDelaysNoOtherLineOfACombinedBatch(t *testing.T) {
 	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxPending: "1", podenv.Backoff: "30s", podenv.BackoffMax: "30s"})
-	p.intake.batches.lineRoom, p.intake.batches.batchRoom = time.Hour, time.Hour
+	p.jobs.Timeouts.LineRoom, p.jobs.Timeouts.BatchRoom = time.Hour, time.Hour
 	spawnHandler(t, p, &handler{reject: true}) // without a worker, no batch waits
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs", "x").code)
 	r.until(t, "a delayed job fills the backlog", func(s Status) bool { return s.Delayed == 1 })
 	require.Equal(t, []int{429, 202}, r.combined(t, jobLines(3, 3)+`{"id":"urgent","text":"x","priority":"high"}`).statuses())
-}
-
-func TestALineWith503StopsNoOtherLineOfACombinedBatch(t *testing.T) {
-	b := &batch{combined: true}
-	b.haltAfter(unclear("a"))
-	require.Nil(t, b.halt)
 }

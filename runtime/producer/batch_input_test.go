@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/runtime/producer/internal/intake"
 )
 
 func TestFilesOfBatches(t *testing.T) {
@@ -21,7 +23,7 @@ func TestFilesOfBatches(t *testing.T) {
 		} {
 			got := r.batch(t, file)
 			require.Equal(t, 200, got.code, name)
-			require.Equal(t, batchTotals{Accepted: 2}, got.totals, name)
+			require.Equal(t, intake.BatchTotals{Accepted: 2}, got.totals, name)
 		}
 	})
 
@@ -131,16 +133,16 @@ func TestFilesOfBatches(t *testing.T) {
 
 	t.Run("a file without a valid line gets a short answer", func(t *testing.T) {
 		const row, export = "7,ann\n", `{"id":7,"to":"ann"}` + "\n"
-		short := batchTotals{Refused: 11, UnreadFrom: 11}
+		short := intake.BatchTotals{Refused: 11, UnreadFrom: 11}
 		for name, test := range map[string]struct {
 			file string
-			want batchTotals
+			want intake.BatchTotals
 		}{
-			"few rows":         {strings.Repeat(row, 11), batchTotals{Refused: 11}},
+			"few rows":         {strings.Repeat(row, 11), intake.BatchTotals{Refused: 11}},
 			"more rows":        {strings.Repeat(row, 12), short},
 			"too many rows":    {strings.Repeat(row, maxBatchLines+1), short},
-			"a job at the end": {strings.Repeat(row, clientLines) + a, batchTotals{Accepted: 1, Refused: clientLines}},
-			"a client's batch": {strings.Repeat(export, clientLines), batchTotals{Refused: clientLines}},
+			"a job at the end": {strings.Repeat(row, clientLines) + a, intake.BatchTotals{Accepted: 1, Refused: clientLines}},
+			"a client's batch": {strings.Repeat(export, clientLines), intake.BatchTotals{Refused: clientLines}},
 			"an export":        {strings.Repeat(export, clientLines+1), short},
 		} {
 			got := r.batch(t, test.file)

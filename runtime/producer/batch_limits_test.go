@@ -15,6 +15,8 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -50,12 +52,12 @@ func TestLimitsOfABatch(t *testing.T) {
 	t.Run("a body without a length is read up to the limit", func(t *testing.T) {
 		b := r.stream(t, io.MultiReader(strings.NewReader(jobLines(1, 1)), io.LimitReader(zeros{}, maxBatchBytes+1<<20)))
 		require.Equal(t, []int{202, 413}, b.statuses())
-		require.Equal(t, batchTotals{Accepted: 1, Refused: 1, UnreadFrom: 2}, b.totals)
+		require.Equal(t, intake.BatchTotals{Accepted: 1, Refused: 1, UnreadFrom: 2}, b.totals)
 	})
 	t.Run("the lines beyond the limit get one answer", func(t *testing.T) {
 		b := r.batch(t, "\n"+strings.Repeat(jobLines(1, 1), maxBatchLines)+jobLines(2, 20_000))
 		require.Equal(t, 422, b.code)
-		require.Equal(t, batchTotals{Accepted: maxBatchLines, Refused: 1, Duplicates: maxBatchLines - 1, UnreadFrom: maxBatchLines + 2}, b.totals)
+		require.Equal(t, intake.BatchTotals{Accepted: maxBatchLines, Refused: 1, Duplicates: maxBatchLines - 1, UnreadFrom: maxBatchLines + 2}, b.totals)
 		require.Equal(t, 413, b.lines[maxBatchLines].Status)
 		require.Contains(t, b.lines[maxBatchLines].Wanted, "split -l 10000")
 	})
@@ -64,14 +66,14 @@ func TestLimitsOfABatch(t *testing.T) {
 		require.Equal(t, []int{413, 202}, b.statuses())
 	})
 	t.Run("batches beyond the limit are refused until one ends", func(t *testing.T) {
-		await.True(t, "no batch is in progress", func() bool { return len(p.intake.batches.slots) == 0 })
+		await.True(t, "no batch is in progress", func() bool { return p.jobs.Stats().Batches == 0 })
 		line := jobLines(1, 1)
-		p.intake.batches.slotWait = time.Hour // batches without groups make none wait
+		p.jobs.Timeouts.BatchSlot = time.Hour // batches without groups make none wait
 		var open []net.Conn
 		for range maxBatches {
 			open = append(open, r.beginBatch(t, len(line), ""))
 		}
-		await.True(t, "all have begun", func() bool { return len(p.intake.batches.slots) == maxBatches })
+		await.True(t, "all have begun", func() bool { return p.jobs.Stats().Batches == maxBatches })
 		b := r.batch(t, line)
 		require.Equal(t, 503, b.code)
 		require.Contains(t, b.problem(t).Error, "8 batches")
@@ -87,12 +89,12 @@ func TestLimitsOfABatch(t *testing.T) {
 		require.NoError(t, connection.(*net.TCPConn).CloseWrite())
 		b := endBatch(t, connection, "")
 		require.Equal(t, 422, b.code)
-		require.Equal(t, batchTotals{Accepted: 1, Refused: 1, UnreadFrom: 2}, b.totals)
+		require.Equal(t, intake.BatchTotals{Accepted: 1, Refused: 1, UnreadFrom: 2}, b.totals)
 		require.Equal(t, 404, r.call(t, "GET", "/v1/jobs/cut", "").code)
 	})
 	t.Run("a client that stalls is answered", func(t *testing.T) {
 		for _, limits := range [][2]time.Duration{{time.Hour, time.Millisecond}, {time.Millisecond, time.Hour}} {
-			p.intake.batches.upload, p.intake.batches.silence = limits[0], limits[1]
+			p.intake.Timeouts.Upload, p.intake.Timeouts.Silence = limits[0], limits[1]
 			b := endBatch(t, r.beginBatch(t, 1000, "{"), "")
 			require.Equal(t, 400, b.code)
 			require.Contains(t, b.problem(t).Wanted, "1ms")
@@ -100,19 +102,11 @@ func TestLimitsOfABatch(t *testing.T) {
 	})
 }
 
-func TestALongLineIsNotKept(t *testing.T) {
-	lines := newLineReader(io.LimitReader(zeros{}, maxBatchBytes), -1, 100, func(int64) (reservation, error) { return reservation{}, nil })
-	line, err := lines.next()
-	require.NoError(t, err)
-	require.Positive(t, line.limit)
-	require.Less(t, cap(lines.line), 2*line.limit)
-}
-
 func TestAProducerThatTakesNoJobsRefusesTheWholeBatch(t *testing.T) {
 	t.Parallel()
 	p, r := patient(t, nil)
 	defer p.end()
-	p.stand("this pod is a standby")
+	p.becomeStandby(errStandby)
 	b := r.batch(t, jobLines(1, 2))
 	require.Equal(t, 503, b.code)
 	require.Equal(t, "not accepting jobs: this pod is a standby", b.problem(t).Error)
@@ -124,26 +118,25 @@ func TestAProducerThatTakesNoJobsRefusesTheWholeBatch(t *testing.T) {
 func TestTroubleDuringABatchAnswersEveryLine(t *testing.T) {
 	t.Parallel()
 	for want, trouble := range map[string]func(p *process){
-		queueFull: func(p *process) {
-			p.watch.setRetry(time.Hour)
-			p.watch.note(workpull.ErrQueueFull)
+		"the queue is full": func(p *process) {
+			p.queueHealth.SetRetryInterval(time.Hour)
+			p.queueHealth.Note(workpull.ErrQueueFull)
 		},
 		"another producer took over the queue": func(p *process) {
-			p.intake.close("another producer took over the queue")
-			p.intake.connections.endAccepting()
+			p.jobs.Availability.Close(errSuperseded)
+			p.jobs.Availability.Abort()
 		},
-		errAbandoned.Error(): func(p *process) { p.inbox.abandon() },
+		"another producer took over before the job was accepted": func(p *process) { p.jobs.Abandon() },
 	} {
 		t.Run(want, func(t *testing.T) {
 			p, r := patient(t, nil)
 			defer p.end()
-			p.intake.open()
-			p.intake.maxPending.Store(2 * maxBatches * pipelineLines) // so that the pipeline gets no longer
+			p.jobs.Availability.Open()
+			p.jobs.SetMaxPending(2 * maxBatches * pipelineLines) // so that the pipeline gets no longer
 			file := jobLines(1, pipelineLines+10)
 			connection := r.beginBatch(t, len(file), file)
-			await.True(t, "the pipeline is full", func() bool { _, all := p.inbox.find(""); return all == pipelineLines })
-			beyond, _ := p.inbox.find(fmt.Sprint("job-", pipelineLines+1))
-			require.Nil(t, beyond)
+			await.True(t, "the pipeline is full", func() bool { return p.jobs.Stats().Unstored == pipelineLines })
+			require.Equal(t, pipelineLines, p.jobs.Stats().Unstored, "no further line is taken")
 			trouble(p)
 			b := endBatch(t, connection, "")
 			require.Equal(t, 503, b.code)
@@ -152,8 +145,7 @@ func TestTroubleDuringABatchAnswersEveryLine(t *testing.T) {
 			require.Contains(t, b.lines[0].Error, want)
 			require.Contains(t, b.lines[0].Wanted, `the field "id":"job-1"`)
 			require.NotContains(t, b.body, IDHeader)
-			_, left := p.inbox.find("")
-			require.Zero(t, left, "a refused job is not stored later")
+			require.Zero(t, p.jobs.Stats().Unstored, "a refused job is not stored later")
 		})
 	}
 }
@@ -164,13 +156,13 @@ func TestAStoppingProducerAnswersABatchThatStillArrives(t *testing.T) {
 	finishes := r.beginBatch(t, len(jobLines(1, 2)), jobLines(1, 1))
 	hangs := r.beginBatch(t, 1000, jobLines(3, 3))
 	r.until(t, "the first lines are accepted before their batches end", func(s Status) bool { return s.Accepted == 2 })
-	p.intake.close(stopping)
+	p.jobs.Availability.Close(jobs.ErrStopping)
 	b := endBatch(t, finishes, jobLines(2, 2))
 	require.Equal(t, []int{202, 503}, b.statuses())
 	require.Equal(t, 503, b.code)
 	require.True(t, b.last)
 
-	p.intake.connections.hurry()
+	p.server.Interrupt()
 	b = endBatch(t, hangs, "")
 	require.Equal(t, []int{202, 503}, b.statuses())
 	require.Contains(t, b.lines[1].Error, "the upload was interrupted: the producer is stopping")

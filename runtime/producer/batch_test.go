@@ -18,14 +18,15 @@ import (
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
 	"github.com/workpull/operator/workpull"
 )
 
 // batchResponse is the response to a batch. A batch that is refused as a whole has only a problem.
 type batchResponse struct {
 	answered
-	lines  []lineAnswer
-	totals batchTotals
+	lines  []intake.LineAnswer
+	totals intake.BatchTotals
 }
 
 func readBatch(t *testing.T, response *http.Response, err error) batchResponse {
@@ -40,7 +41,7 @@ func readBatch(t *testing.T, response *http.Response, err error) batchResponse {
 		return b
 	}
 	lines := slices.Collect(strings.Lines(b.body))
-	b.lines = make([]lineAnswer, len(lines)-1)
+	b.lines = make([]intake.LineAnswer, len(lines)-1)
 	for n := range b.lines {
 		require.NoError(t, json.Unmarshal([]byte(lines[n]), &b.lines[n]))
 	}
@@ -119,10 +120,10 @@ func patient(t *testing.T, set map[string]string) (*process, *running) {
 	s := settings(t, set)
 	s.WorkerLease, s.DeduplicationWindow = await.Patience, time.Hour
 	p, r := inProcess(t, s)
-	i := p.intake
+	limits := p.jobs.Timeouts
 	for _, limit := range []*time.Duration{
-		&p.source.timeout, &i.acceptWithin, &i.compareWithin, &i.connections.lingerTime, &i.connections.lingerSilence,
-		&i.batches.silence, &i.batches.lineRoom, &i.batches.batchRoom, &i.batches.slotWait,
+		&p.endpoint.Timeout, &p.server.LingerTime, &p.server.LingerSilence, &p.intake.Timeouts.Silence,
+		&limits.Accept, &limits.Compare, &limits.LineRoom, &limits.BatchRoom, &limits.BatchSlot,
 	} {
 		*limit = await.Patience
 	}
@@ -177,7 +178,7 @@ func TestABatchThatIsCutAndSentAgainRunsEachJobOnceAndInOrder(t *testing.T) {
 
 			b := r.batch(t, file.String())
 			require.Equal(t, 422, b.code)
-			require.Equal(t, batchTotals{Accepted: 9997, Refused: 3}, b.totals)
+			require.Equal(t, intake.BatchTotals{Accepted: 9997, Refused: 3}, b.totals)
 			for n, line := range b.lines {
 				require.Equal(t, n+1, line.Line)
 				require.Equal(t, bad[line.Line] != "", line.Status >= 400, line.Line)
@@ -258,7 +259,7 @@ func TestABatchNamesRepeatedIDsAndCountsItsLines(t *testing.T) {
 func TestLinesBeyondTheBacklogGet429(t *testing.T) {
 	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxPending: "3"})
-	p.intake.batches.lineRoom, p.intake.batches.batchRoom = time.Hour, time.Hour // without a worker, it does not wait
+	p.jobs.Timeouts.LineRoom, p.jobs.Timeouts.BatchRoom = time.Hour, time.Hour // without a worker, it does not wait
 
 	b := r.batch(t, jobLines(1, 5)+jobLines(1, 1)+"{}\n")
 	require.Equal(t, []int{202, 202, 202, 429, 429, 202, 400}, b.statuses())
@@ -282,7 +283,7 @@ func TestABatchWaitsForWorkersToMakeRoom(t *testing.T) {
 	p, r := ready(t, map[string]string{podenv.MaxPending: "20"})
 	worker := spawnRecorder(t, p, r)
 	b := r.batch(t, jobLines(1, 500))
-	require.Equal(t, batchTotals{Accepted: 500}, b.totals)
+	require.Equal(t, intake.BatchTotals{Accepted: 500}, b.totals)
 	require.Equal(t, 200, b.code)
 	worker.job(t, "job-500")
 	require.Len(t, worker.ran(), 500)
@@ -295,7 +296,7 @@ func TestABatchWaitsForRoomOnlyForALimitedTime(t *testing.T) {
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)
 	r.until(t, "a delayed job fills the backlog", func(s Status) bool { return s.Delayed == 1 })
 	for _, limits := range [][2]time.Duration{{time.Hour, time.Millisecond}, {time.Millisecond, time.Hour}} {
-		p.intake.batches.lineRoom, p.intake.batches.batchRoom = limits[0], limits[1]
+		p.jobs.Timeouts.LineRoom, p.jobs.Timeouts.BatchRoom = limits[0], limits[1]
 		require.Equal(t, []int{429, 429}, r.batch(t, jobLines(1, 2)).statuses())
 	}
 }

@@ -97,7 +97,7 @@ func TestJobNamesItsInterruptionsAndThePodThatFailedIt(t *testing.T) {
 	r.becomes(t, "a", Dead)
 	await.True(t, "the name of the pod", func() bool { return r.job(t, "a").Pod == "broken" })
 	stop()
-	await.True(t, "the end of the link", func() bool { return len(p.source.pods()) == 0 })
+	await.True(t, "the end of the link", func() bool { return len(p.workerPods.Connected()) == 0 })
 	await.True(t, "the name of the pod after its end", func() bool { return r.job(t, "a").Pod == "broken" })
 	require.Equal(t, 1, r.job(t, "a").Interruptions)
 }

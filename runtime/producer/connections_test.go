@@ -1,16 +1,16 @@
 package producer
 
 import (
-	"context"
 	"io"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"github.com/tochemey/goakt/v3/actor"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/workpull/operator/internal/testing/await"
+	"github.com/workpull/operator/runtime/producer/internal/httpserver"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
 
 // closing is a producer without an endpoint, whose end is timed by the test.
@@ -26,7 +26,7 @@ func closing(t *testing.T) (*process, *running, *clocktesting.FakeClock) {
 // answer.
 func TestWhoWaitsForAcceptanceIsAnsweredBeforeTheEnd(t *testing.T) {
 	p, r, clock := closing(t)
-	p.intake.open()
+	p.jobs.Availability.Open()
 	answers := make(chan answered, 1)
 	go func() {
 		a, err := r.try("POST", "/v1/jobs?id=a", "x")
@@ -35,12 +35,12 @@ func TestWhoWaitsForAcceptanceIsAnsweredBeforeTheEnd(t *testing.T) {
 		}
 		answers <- a
 	}()
-	await.True(t, "the job is in the inbox", func() bool { s, _ := p.inbox.find("a"); return s != nil })
-	p.intake.close(stopping)
+	await.True(t, "the job is in the inbox", func() bool { return p.jobs.Stats().Unstored == 1 })
+	p.jobs.Availability.Close(jobs.ErrStopping)
 	ended := make(chan struct{})
 	go func() { p.end(); close(ended) }()
 	await.True(t, "the last answers are waited for", clock.HasWaiters)
-	clock.Step(answerTimeout)
+	clock.Step(httpserver.ShutdownGrace)
 	a := await.Value(t, "the answer", answers)
 	require.Equal(t, 503, a.code, a.body)
 	require.Equal(t, `job "a" was not accepted: the producer is stopping`, a.problem(t).Error)
@@ -61,16 +61,4 @@ func TestALateRequestIsAnsweredBeforeTheEnd(t *testing.T) {
 	require.NoError(t, err)
 	require.Regexp(t, `^HTTP/1.1 503 `, string(text))
 	await.Value(t, "the end", ended)
-}
-
-// Questions wait for each other, and none longer than it may take itself: a controller
-// that does not answer would keep them one after the other.
-func TestAQuestionWaitsForOthersWithinItsTime(t *testing.T) {
-	s := newSource()
-	s.pid = &actor.PID{}
-	s.asking <- struct{}{}
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	_, err := s.inspect(ctx)
-	require.ErrorIs(t, err, context.Canceled)
 }

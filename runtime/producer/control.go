@@ -7,9 +7,9 @@ import (
 	"net"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"time"
 
+	"github.com/tochemey/goakt/v3/actor"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 
@@ -17,6 +17,8 @@ import (
 	controlendpoint "github.com/workpull/operator/runtime/control/endpoint"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
 
 // controlRetry is how long the process waits before it tries again to listen on a port that is taken.
@@ -25,16 +27,24 @@ const controlRetry = 2 * time.Second
 // controlService is the control service of this process, whose endpoint comes and goes.
 type controlService struct {
 	*controlendpoint.Current
-	source *source
-	watch  *queueWatch
+	health *jobs.QueueHealth
 	logger *slog.Logger
-	rates  *atomic.Pointer[control.Rates]
+	intake *intake.Intake // its status shows the rates
 	stop   func()
 
 	authenticates bool // of the intake
 
 	mu     sync.Mutex
+	queue  durable        // nil in memory, and without a dispatcher
 	pauses map[string]int // of the last Inspect, by the UID of the pod
+}
+
+// connect says which dispatcher runs now, and which queue it has. Both may be nil.
+func (c *controlService) connect(dispatcher *actor.PID, queue durable) {
+	c.mu.Lock()
+	c.queue = queue
+	c.mu.Unlock()
+	c.Set(dispatcher)
 }
 
 // Inspect implements control.Source. It also logs each new pause of a pod. The operator has it called every second.
@@ -62,11 +72,21 @@ func (c *controlService) Inspect(ctx context.Context) (*control.Snapshot, error)
 }
 
 // Measured implements control.RateReceiver.
-func (c *controlService) Measured(rates control.Rates) { c.rates.Store(&rates) }
+func (c *controlService) Measured(rates control.Rates) {
+	c.intake.SetRates(ifKnown(rates.Arrival), ifKnown(rates.Service))
+}
+
+func ifKnown(rate control.Known[float64]) *float64 {
+	if value, known := rate.Get(); known {
+		return &value
+	}
+	return nil
+}
 
 // startControl serves the control service until its stop is called. With port 0 it is off.
 func (p *process) startControl() *controlService {
-	c := &controlService{Current: controlendpoint.NewCurrent(p.source.pods, p.intake.accepting), source: p.source, watch: p.watch, logger: p.logger, rates: &p.intake.rates}
+	whyAbsent := func() string { return p.jobs.Availability.ReasonOr(jobs.ErrNoDispatcher.Error()) }
+	c := &controlService{Current: controlendpoint.NewCurrent(p.workerPods.Connected, whyAbsent), health: p.queueHealth, logger: p.logger, intake: p.intake}
 	c.authenticates = p.settings.CallersFile != ""
 	ctx, cancel := context.WithCancel(context.Background())
 	var serving sync.WaitGroup

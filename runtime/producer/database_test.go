@@ -108,9 +108,9 @@ func TestLostJobsAreTakenAgainAfterThePromotionOfAnAsynchronousStandby(t *testin
 			lose: func(t *testing.T, p *process, r *running) {
 				submit(t, p, r)
 				slow = beginBatch(r)
-				before := p.intake.database.last.Load()
+				before := p.database.verifications.Load()
 				slow.send(`{"id":"kept","text":"x"}`)
-				await.True(t, "the batch has compared", func() bool { return p.intake.database.last.Load() != before })
+				await.True(t, "the batch has compared", func() bool { return p.database.verifications.Load() != before })
 			},
 			notice: func(t *testing.T, p *process, r *running) {
 				slow.send(`{"id":"a","text":"x"}`)

@@ -10,16 +10,19 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/tochemey/goakt/v3/actor"
+	"k8s.io/utils/clock"
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -171,10 +174,29 @@ func inProcess(t *testing.T, s *Settings) (*process, *running) {
 		health: "http://127.0.0.1:" + strconv.Itoa(s.HealthPort),
 		logs:   &logs{},
 	}
-	p, err := listen(s, node.NewLogger(r.logs, slog.LevelInfo))
-	require.NoError(t, err)
+	p := newProcess(s, node.NewLogger(r.logs, slog.LevelInfo))
+	p.controller = &replaceable{p.endpoint}
+	if s.Lease == "" { // a pod with standbys also waits that long for its last answers
+		p.clock = noFarewell{}
+	}
+	require.NoError(t, p.listen())
 	return p, r
 }
+
+// noFarewell is a real clock with which a stopping producer does not wait for late clients.
+type noFarewell struct{ clock.RealClock }
+
+func (c noFarewell) NewTimer(d time.Duration) clock.Timer {
+	if d == farewell {
+		d = 0
+	}
+	return c.RealClock.NewTimer(d)
+}
+
+type replaceable struct{ jobs.Controller }
+
+// useController gives the job service of inProcess another controller. No request may be in progress.
+func useController(p *process, c jobs.Controller) { p.controller.(*replaceable).Controller = c }
 
 // runs lets it run until the test ends or stop is called.
 func (r *running) runs(t *testing.T, p *process) {
@@ -186,15 +208,10 @@ func (r *running) runs(t *testing.T, p *process) {
 		p.end()
 		ended <- err
 	}()
-	stopped := false
-	r.stop = func() error {
-		if stopped {
-			return nil
-		}
-		stopped = true
+	r.stop = sync.OnceValue(func() error {
 		cancel()
 		return ends(ended)
-	}
+	})
 	t.Cleanup(func() { _ = r.stop() })
 }
 

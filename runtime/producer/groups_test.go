@@ -10,6 +10,7 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -106,15 +107,15 @@ func TestABatchWaitsForTheRoomOfItsOwnGroup(t *testing.T) {
 	for n := 1; n <= 30; n++ { // a line that overtook another would use up the room
 		await.True(t, "the next job of b", func() bool { return r.call(t, "POST", fmt.Sprintf("/v1/jobs/b-%d/cancel", n), "").code < 300 })
 	}
-	require.Equal(t, batchTotals{Accepted: 30}, endBatch(t, connection, "").totals)
+	require.Equal(t, intake.BatchTotals{Accepted: 30}, endBatch(t, connection, "").totals)
 }
 
 func TestBatchesThatWaitForRoomGiveWayToAnUrgentOne(t *testing.T) {
 	t.Parallel()
 	p, r := ready(t, map[string]string{podenv.MaxPending: "20"})
 	require.Equal(t, 200, r.batch(t, jobLines(1, 20)).code)
-	slow := &slowInspection{endpoint: p.source} // so batches wait without a worker
-	p.intake.endpoint = slow
+	slow := &slowInspection{Controller: p.endpoint} // so batches wait without a worker
+	useController(p, slow)
 	for n := 1; n <= maxBatches; n++ {
 		file := jobLines(100*n, 100*n+9)
 		defer r.beginBatch(t, len(file), file).Close()

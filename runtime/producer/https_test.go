@@ -6,11 +6,9 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net/http"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -90,43 +88,6 @@ func TestCertificateAndKeyAreReplacedWhileJobsArrive(t *testing.T) {
 		require.Contains(t, r.call(t, "POST", "/v1/jobs", strings.Repeat("x", size)).problem(t).Wanted, "https://")
 	}
 	require.Equal(t, 1, strings.Count(r.logs.String(), "refused a connection: the client does not use TLS"))
-}
-
-func TestProxyMayMakeItsHandshakeLongBeforeItsRequest(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		folder := t.TempDir()
-		config := trusting(testkeys.ServerCertificate(t, folder))
-		secure, err := loadHTTPS(folder, prometheus.NewRegistry(), slog.New(slog.DiscardHandler))
-		require.NoError(t, err)
-		p, l := serveOnPipes(secure)
-
-		connection := tls.Client(l.dial(), config)
-		require.NoError(t, connection.Handshake())
-		for range 2 {
-			time.Sleep(time.Hour)
-			postSlowly(t, connection, readTimeout-time.Second)
-		}
-		require.Equal(t, idleTimeout, untilClosed(connection))
-
-		stalled := l.dial()
-		time.Sleep(time.Hour)
-		_, err = io.WriteString(stalled, "\x16")
-		require.NoError(t, err)
-		require.Equal(t, readHeaderTimeout, untilClosed(stalled))
-
-		before, after := tls.Client(l.dial(), config), tls.Client(l.dial(), config)
-		require.NoError(t, after.Handshake())
-		stalled = l.dial()
-		var ending sync.WaitGroup
-		ending.Go(p.endIntake)
-		defer ending.Wait()
-		synctest.Wait()
-		for _, last := range []*tls.Conn{before, after} {
-			postSlowly(t, last, 0) // although the intake is stopping
-			go untilClosed(last)
-		}
-		require.Equal(t, lastHandshakes, untilClosed(stalled))
-	})
 }
 
 func TestInvalidRenewalIsReportedUntilItIsRepaired(t *testing.T) {

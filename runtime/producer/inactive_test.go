@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -49,14 +50,14 @@ func TestOnlyTheActiveProducerKeepsConnections(t *testing.T) {
 		closes bool
 	}{
 		"starting": {func(*process) {}, true},
-		"standby":  {func(p *process) { p.stand("this pod is a standby") }, true},
-		"stopping": {func(p *process) { p.intake.close(stopping) }, true},
-		"active":   {func(p *process) { p.intake.open() }, false},
+		"standby":  {func(p *process) { p.becomeStandby(errStandby) }, true},
+		"stopping": {func(p *process) { p.jobs.Availability.Close(jobs.ErrStopping) }, true},
+		"active":   {func(p *process) { p.jobs.Availability.Open() }, false},
 		"full queue": {func(p *process) {
-			p.intake.open()
-			p.watch.note(workpull.ErrQueueFull)
+			p.jobs.Availability.Open()
+			p.queueHealth.Note(workpull.ErrQueueFull)
 		}, false},
-		"failing queue": {func(p *process) { p.intake.close(queueFails) }, false},
+		"failing queue": {func(p *process) { p.jobs.Availability.Close(jobs.ErrQueueUnavailable) }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, r := inProcess(t, settings(t, nil))

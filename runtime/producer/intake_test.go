@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net"
 	"net/http"
 	"net/textproto"
@@ -27,6 +26,8 @@ import (
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/httpserver"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
 
 func free(t *testing.T) string {
@@ -87,27 +88,11 @@ type running struct {
 	stop         func() error
 }
 
+// start returns a producer that is ready.
 func start(t *testing.T, set map[string]string) *running {
 	t.Helper()
-	s := settings(t, set)
-	r := &running{
-		base:   "http://127.0.0.1:" + strconv.Itoa(s.IntakePort),
-		health: "http://127.0.0.1:" + strconv.Itoa(s.HealthPort),
-		logs:   &logs{},
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- Run(ctx, s, node.NewLogger(r.logs, slog.LevelInfo)) }()
-	var once sync.Once
-	var err error
-	r.stop = func() error {
-		once.Do(func() {
-			cancel()
-			err = ends(ended)
-		})
-		return err
-	}
-	t.Cleanup(func() { _ = r.stop() })
+	p, r := inProcess(t, settings(t, set))
+	r.runs(t, p)
 	r.becomesReady(t, "the producer becomes ready")
 	return r
 }
@@ -274,7 +259,7 @@ func TestIntake(t *testing.T) {
 	})
 
 	t.Run("status", func(t *testing.T) {
-		s, body := r.until(t, "three jobs are accepted", func(s Status) bool { return s.Accepted == 3 }) // answers are up to inspectAge old
+		s, body := r.until(t, "three jobs are accepted", func(s Status) bool { return s.Accepted == 3 }) // answers are up to 50 ms old
 		require.Equal(t, "thumbs", s.Producer)
 		require.Equal(t, "memory", s.Queue)
 		require.Equal(t, "yes", s.Accepting)
@@ -306,10 +291,8 @@ func TestIntake(t *testing.T) {
 
 // The intake answers before it takes jobs.
 func TestIntakeIsClosedAtFirst(t *testing.T) {
-	p, err := listen(settings(t, nil), slog.New(slog.DiscardHandler))
-	require.NoError(t, err)
+	p, r := inProcess(t, settings(t, nil))
 	defer p.end()
-	r := &running{base: "http://127.0.0.1:" + strconv.Itoa(p.settings.IntakePort)}
 	a := r.call(t, "POST", "/v1/jobs", "x")
 	require.Equal(t, 503, a.code)
 	require.Equal(t, "not accepting jobs: the producer is starting", a.problem(t).Error)
@@ -319,7 +302,7 @@ func TestIntakeIsClosedAtFirst(t *testing.T) {
 	require.Contains(t, a.body, `"accepting":"the producer is starting"`)
 	require.ErrorContains(t, p.ready(context.Background()), "starting")
 
-	p.intake.close("the producer is stopping")
+	p.jobs.Availability.Close(jobs.ErrStopping)
 	a = r.call(t, "POST", "/v1/jobs", "x")
 	require.Equal(t, 503, a.code)
 	require.Contains(t, a.problem(t).Error, "stopping")
@@ -348,7 +331,7 @@ func TestStopAnswersWhatIsInFlight(t *testing.T) {
 	require.Empty(t, stopped)
 	clock.Step(farewell)
 	await.True(t, "the last answers are waited for", clock.HasWaiters)
-	clock.Step(answerTimeout)
+	clock.Step(httpserver.ShutdownGrace)
 	require.NoError(t, await.Value(t, "the producer ends", stopped))
 	require.NotContains(t, r.logs.String(), "unfinished HTTP requests")
 	require.EqualValues(t, 2, r.logs.line(t, "unfinished jobs are lost")["lost"])
@@ -380,3 +363,18 @@ func (r *running) begins(t *testing.T, id string) (finish func() string) {
 		return line
 	}
 }
+
+// dial connects to the intake.
+func (r *running) dial(t *testing.T) net.Conn {
+	t.Helper()
+	connection, err := net.Dial("tcp", strings.TrimPrefix(r.base, "http://"))
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = connection.Close() })
+	require.NoError(t, connection.SetDeadline(time.Now().Add(await.Patience)))
+	return connection
+}
+
+// zeros is an endless body.
+type zeros struct{}
+
+func (zeros) Read(p []byte) (int, error) { clear(p); return len(p), nil }

@@ -14,6 +14,7 @@ import (
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -148,18 +149,18 @@ func TestAKnownJobIsToldAsItIs(t *testing.T) {
 
 // counted counts the questions about single jobs.
 type counted struct {
-	endpoint
+	jobs.Controller
 	questions, bodies atomic.Int64
 }
 
-func (c *counted) lookup(ctx context.Context, id string) (job.Info, error) {
+func (c *counted) Lookup(ctx context.Context, id string) (job.Info, error) {
 	c.questions.Add(1)
-	return c.endpoint.lookup(ctx, id)
+	return c.Controller.Lookup(ctx, id)
 }
 
-func (c *counted) payload(ctx context.Context, id string) (*jobpb.Job, error) {
+func (c *counted) Payload(ctx context.Context, id string) (*jobpb.Job, error) {
 	c.bodies.Add(1)
-	return c.endpoint.payload(ctx, id)
+	return c.Controller.Payload(ctx, id)
 }
 
 // A job costs no question, whether it is new or posted again. Only a body from before is read.
@@ -170,8 +171,8 @@ func TestNewJobsAreAcceptedWithoutAQuestion(t *testing.T) {
 	require.NoError(t, first.stop())
 
 	p, r := inProcess(t, settings(t, set))
-	asked := &counted{endpoint: p.source}
-	p.intake.endpoint = asked
+	asked := &counted{Controller: p.endpoint}
+	useController(p, asked)
 	r.runs(t, p)
 	r.becomesReady(t, "the producer becomes ready")
 	for _, id := range []string{"a", "b", "c"} {
@@ -186,19 +187,19 @@ func TestNewJobsAreAcceptedWithoutAQuestion(t *testing.T) {
 	}
 }
 
-// silent is an endpoint whose controller gives no answer.
-type silent struct{ endpoint }
+// silent is a controller whose controller gives no answer.
+type silent struct{ jobs.Controller }
 
-func (silent) lookup(context.Context, string) (job.Info, error) {
+func (silent) Lookup(context.Context, string) (job.Info, error) {
 	return job.Info{}, context.DeadlineExceeded
 }
-func (silent) redrive(context.Context, string) error { return context.DeadlineExceeded }
-func (silent) drop(context.Context, string) error    { return context.DeadlineExceeded }
+func (silent) Redrive(context.Context, string) error { return context.DeadlineExceeded }
+func (silent) Drop(context.Context, string) error    { return context.DeadlineExceeded }
 
 // Where the controller gives no answer, nothing is said about a job.
 func TestNothingIsSaidOfAJobWhileTheControllerIsSilent(t *testing.T) {
 	p, r := inProcess(t, settings(t, nil))
-	p.intake.endpoint = silent{p.source}
+	useController(p, silent{p.endpoint})
 	r.runs(t, p)
 	r.becomesReady(t, "the producer becomes ready")
 	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=a", "x").code)

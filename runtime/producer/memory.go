@@ -1,9 +1,7 @@
 package producer
 
 import (
-	"fmt"
 	"math"
-	"net/http"
 	"strconv"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
@@ -37,11 +35,4 @@ func (s *Settings) budget() budget.Budget {
 		return budget.Of(s.MemoryLimit).WithoutQueue()
 	}
 	return budget.Of(s.MemoryLimit)
-}
-
-// memoryFull refuses a job because the others have used up their part of the memory.
-func (i *intake) memoryFull() *reply {
-	return refusal(http.StatusTooManyRequests,
-		fmt.Sprintf("unfinished and dead jobs have used up their %d MiB of the producer's memory limit of %d MiB", i.budget.Jobs>>20, i.budget.Limit>>20),
-		"a retry when some have run, fewer dead jobs, or a higher memory limit")
 }

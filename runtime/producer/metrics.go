@@ -3,21 +3,20 @@ package producer
 import (
 	"context"
 	"errors"
-	"net/http"
-	"strconv"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/workpull/operator/runtime/producer/internal/intake"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
 
-// metrics of a producer's process. The job counts are read from the controller at
-// each scrape. docs/reference/metrics.md is generated from the names and help texts.
-type metrics struct {
-	requests *prometheus.CounterVec
-	lines    *prometheus.CounterVec
-	seconds  prometheus.Histogram
+// jobMetrics are read from the controller at each scrape.
+// docs/reference/metrics.md is generated from the names and help texts.
+type jobMetrics struct {
+	endpoint *jobs.Endpoint
+	pods     *intake.WorkerPods
 
-	endpoint endpoint
 	scheduled, waiting, inFlight, delayed, dead, running, workers, processes, active, unstartedAge, runningAge,
 	blocked, groups, rateWait, jobMemory, accepted, confirmed, requeued, rejected, snoozed, canceled, expired, illegal scraped
 	jobTime *prometheus.Desc
@@ -36,7 +35,7 @@ func (s scraped) sample(value float64) prometheus.Metric {
 // scrapeTimeout is how long a scrape waits for the controller.
 const scrapeTimeout = 2 * time.Second
 
-func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
+func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics {
 	gauge := func(name, help string) scraped {
 		return scraped{prometheus.NewDesc(name, help, nil, nil), prometheus.GaugeValue}
 	}
@@ -44,20 +43,8 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 		return scraped{prometheus.NewDesc(name, help, nil, nil), prometheus.CounterValue}
 	}
 	summary := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, nil, nil) }
-	m := &metrics{
-		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "workpull_intake_requests_total",
-			Help: "HTTP requests to the intake, by status code and by method: `GET`, `POST`, `HEAD`, `PUT`, `DELETE`, `OPTIONS`, `PATCH` or `other`.",
-		}, []string{"method", "code"}),
-		lines: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "workpull_intake_batch_lines_total",
-			Help: "Lines of batches, by the status code of the line. The batch itself counts as one request.",
-		}, []string{"code"}),
-		seconds: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "workpull_intake_request_duration_seconds", Help: "Time from an HTTP request to the intake to the end of its response. Requests with a `wait` above zero are left out.",
-			Buckets: prometheus.ExponentialBuckets(0.0005, 4, 9),
-		}),
-		endpoint: of,
+	return &jobMetrics{
+		endpoint: endpoint, pods: pods,
 
 		scheduled: gauge("workpull_jobs_scheduled", "Jobs whose run-at time has not come."),
 		waiting:   gauge("workpull_jobs_waiting", "Jobs that are due and not dispatched to a worker, including blocked jobs."),
@@ -88,15 +75,10 @@ func newMetrics(registry prometheus.Registerer, of endpoint) *metrics {
 		jobTime: summary("workpull_job_duration_seconds",
 			"Time that confirmed jobs occupied their worker, without rejected attempts. It has a sum and a count, and no quantiles."),
 	}
-	for _, code := range []string{"200", "202", "400", "409", "413", "429", "503"} {
-		m.lines.WithLabelValues(code) // rate() misses the first batch of a series that does not start at 0
-	}
-	registry.MustRegister(m.requests, m.lines, m.seconds, m)
-	return m
 }
 
 // Describe implements prometheus.Collector.
-func (m *metrics) Describe(to chan<- *prometheus.Desc) {
+func (m *jobMetrics) Describe(to chan<- *prometheus.Desc) {
 	for _, s := range []scraped{m.scheduled, m.expired, m.waiting, m.inFlight, m.delayed, m.dead, m.active, m.running, m.workers, m.processes,
 		m.blocked, m.groups, m.rateWait, m.jobMemory, m.accepted, m.confirmed, m.requeued, m.rejected, m.snoozed, m.canceled, m.illegal, m.unstartedAge, m.runningAge} {
 		to <- s.desc
@@ -106,13 +88,13 @@ func (m *metrics) Describe(to chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector. If the controller does not
 // answer, its metrics are absent, not zero.
-func (m *metrics) Collect(to chan<- prometheus.Metric) {
-	to <- m.processes.sample(float64(len(m.endpoint.pods())))
+func (m *jobMetrics) Collect(to chan<- prometheus.Metric) {
+	to <- m.processes.sample(float64(len(m.pods.Connected())))
 	ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
 	defer cancel()
-	s, err := m.endpoint.inspect(ctx)
+	s, err := m.endpoint.Inspect(ctx)
 	active := 1.0
-	if errors.Is(err, errStarting) {
+	if errors.Is(err, jobs.ErrNoDispatcher) {
 		active = 0
 	}
 	to <- m.active.sample(active)
@@ -149,38 +131,11 @@ func (m *metrics) Collect(to chan<- prometheus.Metric) {
 	to <- prometheus.MustNewConstSummary(m.jobTime, s.Timed, s.Worked.Seconds(), nil)
 }
 
-// measure counts and times requests.
-func (m *metrics) measure(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		begin := time.Now()
-		recorder := &codeRecorder{ResponseWriter: w, code: http.StatusOK}
-		next.ServeHTTP(recorder, r)
-		if wait, _ := waitOf(r.URL); wait == 0 {
-			m.seconds.Observe(time.Since(begin).Seconds())
-		}
-		m.requests.WithLabelValues(method(r), strconv.Itoa(recorder.code)).Inc()
+// newQueueErrors registers the counter of the queue's failed operations.
+func newQueueErrors(registry prometheus.Registerer) prometheus.Counter {
+	counter := prometheus.NewCounter(prometheus.CounterOpts{
+		Name: "workpull_queue_errors_total", Help: "Operations of the queue that failed, each attempt counted.",
 	})
+	registry.MustRegister(counter)
+	return counter
 }
-
-// method bounds the label's values: a client may send any word.
-func method(r *http.Request) string {
-	switch r.Method {
-	case http.MethodGet, http.MethodPost, http.MethodHead, http.MethodPut, http.MethodDelete, http.MethodOptions, http.MethodPatch:
-		return r.Method
-	}
-	return "other"
-}
-
-type codeRecorder struct {
-	http.ResponseWriter
-	code int
-}
-
-// WriteHeader notes the code.
-func (c *codeRecorder) WriteHeader(code int) {
-	c.code = code
-	c.ResponseWriter.WriteHeader(code)
-}
-
-// Unwrap is for http.ResponseController.
-func (c *codeRecorder) Unwrap() http.ResponseWriter { return c.ResponseWriter }

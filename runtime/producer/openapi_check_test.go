@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -16,6 +17,9 @@ import (
 	"github.com/getkin/kin-openapi/openapi3filter"
 	"github.com/getkin/kin-openapi/routers"
 	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
 )
 
 // strictDocument is the OpenAPI document with schemas that forbid undocumented fields.
@@ -49,12 +53,28 @@ func strictSchema(name string) *openapi3.Schema {
 	return strictDocument().Components.Schemas[name].Value
 }
 
+// documentedRoutes returns the operations below /v1. A test of package intake shows that these are its routes.
+var documentedRoutes = sync.OnceValue(func() (routes []*routers.Route) {
+	return slices.DeleteFunc(slices.Clone(operations()), func(to *routers.Route) bool { return to.Path == podenv.ReadinessPath })
+})
+
+var operations = sync.OnceValue(func() (routes []*routers.Route) {
+	for path, item := range strictDocument().Paths.Map() {
+		for method, operation := range item.Operations() {
+			routes = append(routes, &routers.Route{Spec: strictDocument(), Path: path, PathItem: item, Method: method, Operation: operation})
+		}
+	}
+	slices.SortFunc(routes, func(a, b *routers.Route) int { return cmp.Compare(a.Path+a.Method, b.Path+b.Method) })
+	return routes
+})
+
 // documented returns the operation of a request, or nil.
 func documented(method, escapedPath string) *routers.Route {
-	segments := appendSegments(nil, escapedPath)
-	for path, item := range strictDocument().Paths.Map() {
-		if operation := item.Operations()[method]; operation != nil && (route{path: strings.Split(path[1:], "/")}).matches(segments) {
-			return &routers.Route{Spec: strictDocument(), Path: path, PathItem: item, Method: method, Operation: operation}
+	segments := intake.AppendSegments(nil, escapedPath)
+	matches := func(want, got string) bool { return got == want || want == "{id}" && got != "" }
+	for _, to := range operations() {
+		if to.Method == method && slices.EqualFunc(strings.Split(to.Path[1:], "/"), segments, matches) {
+			return to
 		}
 	}
 	return nil

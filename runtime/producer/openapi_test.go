@@ -20,94 +20,35 @@ import (
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
 )
 
 func TestOpenAPIIsValidAndServedByAnInactiveProducer(t *testing.T) {
 	port := free(t)
-	p, intake := inProcess(t, settings(t, map[string]string{podenv.AdminPort: port}))
+	p, r := inProcess(t, settings(t, map[string]string{podenv.AdminPort: port}))
 	defer p.end()
 	admin := &running{base: "http://localhost:" + port}
 	served := admin.answers(t, 200, "GET", "/v1/openapi.json", "").body
-	p.stand("this pod is a standby")
-	require.Equal(t, served, intake.call(t, "GET", "/v1/openapi.json?ignored=1", "").body)
+	p.becomeStandby(errStandby)
+	require.Equal(t, served, r.call(t, "GET", "/v1/openapi.json?ignored=1", "").body)
 
 	document, err := openapi3.NewLoader().LoadFromData([]byte(served))
 	require.NoError(t, err)
 	require.NoError(t, document.Validate(t.Context()))
 	require.Equal(t, 1, strings.Count(served, `"additionalProperties":false`), "only BatchLine forbids fields, because answers may gain some")
 
-	for _, to := range p.intake.routes() {
-		path := strings.Replace("/"+strings.Join(to.path, "/"), "{id}", "a", 1) + "?state=dead"
-		admin.call(t, to.method, path, "") // it checks the refusal against the document
-		require.Equal(t, 403, admin.call(t, to.method, path, "", "Sec-Fetch-Site", "cross-site").code)
+	for _, to := range documentedRoutes() {
+		path := strings.Replace(to.Path, "{id}", "a", 1) + "?state=dead"
+		admin.call(t, to.Method, path, "") // it checks the refusal against the document
+		require.Equal(t, 403, admin.call(t, to.Method, path, "", "Sec-Fetch-Site", "cross-site").code)
 	}
-}
-
-func TestOpenAPIListsEachRouteWithWhatItReads(t *testing.T) {
-	t.Parallel()
-	described, served := map[string][]string{}, map[string][]string{"GET " + podenv.ReadinessPath: nil} // it has no role
-	for path, item := range strictDocument().Paths.Map() {
-		for method, operation := range item.Operations() {
-			var names []string
-			for _, parameter := range operation.Parameters {
-				names = append(names, parameter.Value.In+" "+parameter.Value.Name)
-			}
-			if slices.Contains(operation.Tags, "admin") {
-				names = append(names, "admin")
-			}
-			if operation.RequestBody != nil {
-				names = append(names, "body")
-			}
-			described[method+" "+path] = slices.Sorted(slices.Values(names))
-		}
-	}
-	for _, to := range new(intake).routes() {
-		names := inputsOf(to)
-		if to.admin {
-			names = append(names, "admin")
-		}
-		served[to.method+" /"+strings.Join(to.path, "/")] = slices.Sorted(slices.Values(names))
-	}
-	require.Equal(t, served, described)
-}
-
-// inputsOf returns the parts of a request that a route reads.
-func inputsOf(to route) (names []string) {
-	if to.reads == selectionInput {
-		for field := range reflect.TypeFor[job.Filter]().Fields() {
-			names = append(names, "query "+strings.ToLower(field.Name))
-		}
-		return names
-	}
-	if slices.Contains(to.path, "{id}") {
-		names = append(names, "path id")
-	}
-	if to.reads.submits() {
-		names = append(names, "body", "header traceparent", "header tracestate")
-	}
-	for _, name := range []string{"id", waitParameter} {
-		if to.reads.readsParameter(name) {
-			names = append(names, "query "+name)
-		}
-	}
-	headers := []string{IDHeader, keyHeader, joboption.CombineHeader}
-	for _, option := range joboption.All() {
-		headers = append(headers, option.Header)
-	}
-	for _, name := range headers {
-		request := httptest.NewRequest(to.method, "/", nil)
-		if request.Header.Set(name, "x"); to.reads.ignored(request) == nil {
-			names = append(names, "header "+name)
-		}
-	}
-	return names
 }
 
 func TestOpenAPISchemasHaveTheFieldsOfTheGoTypes(t *testing.T) {
 	t.Parallel()
 	for name, value := range map[string]any{
 		"Job": job.Info{}, "Page": job.Page{}, "Reasons": job.Reasons{}, "Changes": job.Changes{}, "Problem": Problem{},
-		"Status": Status{}, "Resubmission": remarks{}, "BatchLineAnswer": lineAnswer{}, "BatchTotals": batchTotals{},
+		"Status": Status{}, "Resubmission": intake.Remarks{}, "BatchLineAnswer": intake.LineAnswer{}, "BatchTotals": intake.BatchTotals{},
 	} {
 		requireSameShape(t, name, reflect.TypeOf(value), strictSchema(name))
 	}
@@ -253,7 +194,7 @@ func checkRequest(t *testing.T, method, path, body string, header []string) erro
 	}
 	input := &openapi3filter.RequestValidationInput{Request: request, Route: documented(method, request.URL.EscapedPath())}
 	input.Options = &openapi3filter.Options{AuthenticationFunc: openapi3filter.NoopAuthenticationFunc}
-	if segments := appendSegments(nil, request.URL.EscapedPath()); len(segments) > 2 {
+	if segments := intake.AppendSegments(nil, request.URL.EscapedPath()); len(segments) > 2 {
 		input.PathParams = map[string]string{"id": segments[2]}
 	}
 	if input.Route.Path == "/v1/batch" {

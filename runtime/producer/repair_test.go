@@ -19,6 +19,7 @@ import (
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -198,21 +199,21 @@ func TestABadSelectionChangesNothing(t *testing.T) {
 	require.Equal(t, []string{"job-1", "job-2", "job-3"}, listed(t, admin, "limit=1"))
 }
 
-// halfDeaf is an endpoint that does not answer the cancellation of one job.
-type halfDeaf struct{ endpoint }
+// halfDeaf is a controller that does not answer the cancellation of one job.
+type halfDeaf struct{ jobs.Controller }
 
-func (s halfDeaf) cancel(ctx context.Context, id string) (bool, error) {
+func (s halfDeaf) Cancel(ctx context.Context, id string) (bool, error) {
 	if id == "job-2" {
 		return false, context.DeadlineExceeded
 	}
-	return s.endpoint.cancel(ctx, id)
+	return s.Controller.Cancel(ctx, id)
 }
 
 func TestAChangeThatFailsInPartSaysHowFarItCame(t *testing.T) {
 	t.Parallel()
 	p, r, admin := withAdmin(t, map[string]string{})
 	require.Equal(t, 200, r.batch(t, jobLines(1, 4)).code)
-	p.intake.endpoint = halfDeaf{p.source}
+	useController(p, halfDeaf{p.endpoint})
 	a := admin.call(t, "POST", "/v1/cancel?state=waiting&limit=3", "")
 	require.Equal(t, 503, a.code)
 	require.Contains(t, a.problem(t).Error, "2 of 3 jobs are canceled")
@@ -255,17 +256,17 @@ func TestARepeatedChangeWaitsForWhatTheFirstHasNotStored(t *testing.T) {
 	require.Equal(t, 200, r.batch(t, jobLines(1, 1)).code)
 
 	first, giveUp := context.WithCancel(t.Context())
-	go func() { _, _ = p.source.cancel(first, "job-1") }()
+	go func() { _, _ = p.endpoint.Cancel(first, "job-1") }()
 	await.True(t, "the job is canceled", func() bool { return r.job(t, "job-1").Canceling })
 	giveUp()
-	p.intake.acceptWithin = 20 * time.Millisecond
+	p.jobs.Timeouts.Accept = 20 * time.Millisecond
 	repeat := func() int { return admin.call(t, "POST", "/v1/cancel?prefix=job", "").code }
 	assert.Equal(t, 503, repeat(), "the cancellation is not saved")
 	close(save)
 	await.True(t, "the removal begins", removing.Load)
 	assert.Equal(t, 503, repeat(), "the job is not removed")
 	close(remove)
-	p.intake.acceptWithin = await.Patience
+	p.jobs.Timeouts.Accept = await.Patience
 	require.Equal(t, 200, repeat())
 	require.Equal(t, Dropped, r.job(t, "job-1").State)
 }

@@ -1,18 +1,14 @@
 package producer
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/workpull/operator/job"
-	"github.com/workpull/operator/runtime/internal/jobpb"
 	"github.com/workpull/operator/runtime/podenv"
 )
 
@@ -65,20 +61,6 @@ func TestAResubmissionIsToldWhetherItsBodyDiffers(t *testing.T) {
 	r.resubmits(t, "a", "two", "200 known different")
 	r.resubmits(t, "a", "one", "200 known same")
 	r.resubmits(t, "a", "too large to be read", "200 known")
-}
-
-// unreadable is an endpoint whose queue returns no body.
-type unreadable struct{ endpoint }
-
-func (unreadable) payload(context.Context, string) (*jobpb.Job, error) {
-	return nil, context.DeadlineExceeded
-}
-
-func TestABodyIsNotCalledTheSameWithoutTheFirst(t *testing.T) {
-	i := &intake{endpoint: unreadable{}, bodies: make(downloads, 1), compareWithin: inspectTimeout, logger: slog.New(slog.DiscardHandler)}
-	for _, state := range []State{Waiting, Done} {
-		require.Equal(t, remarks{Known: true}, i.compare(t.Context(), i.answerKnown(job.Info{ID: "a", State: state}), nil, job.Options{}).remarks)
-	}
 }
 
 func TestAResubmissionIsWarnedOfOtherOptions(t *testing.T) {

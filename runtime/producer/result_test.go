@@ -1,14 +1,9 @@
 package producer
 
 import (
-	"context"
-	"net/http/httptest"
 	"net/url"
-	"os"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/tochemey/goakt/v3/actor"
@@ -112,57 +107,11 @@ func TestResults(t *testing.T) {
 	}
 }
 
-func TestStalledDownloadsDelayOnlyLargeResults(t *testing.T) {
+func TestTheResultOfAnIDThatLooksLikeAPathCanBeFetched(t *testing.T) {
 	t.Parallel()
-	p, r := ready(t, map[string]string{podenv.ResultRetention: "1h"})
-	_, err := workpull.Spawn(t.Context(), p.node.System, "w", &echo{}, workpull.AsReliableWorkPullingWorker(p.settings.Endpoint()))
-	require.NoError(t, err)
-	large := strings.Repeat("x", smallResult+1)
-	r.call(t, "POST", "/v1/jobs?wait=5m&id=large", large).hasCode(t, 200)
+	r := withEcho(t, map[string]string{podenv.ResultRetention: "1h"})
 	require.Equal(t, "/v1/jobs/%2E%2E/result", r.call(t, "POST", "/v1/jobs?wait=5m&id=..", "small").fields(t)["result"])
-	sending := p.intake.results.sending
-	for range cap(sending) {
-		require.True(t, sending.tryBegin())
-	}
 	require.Equal(t, "small", r.call(t, "GET", "/v1/jobs/%2E%2E/result", "").body)
-
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
-	refused := p.intake.sendResult(httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, "GET", "/", nil), job.Info{ID: "large"})
-	require.Equal(t, 503, refused.code)
-	time.AfterFunc(50*time.Millisecond, sending.end)
-	for range 2 { // the first returns its token
-		require.Equal(t, large, r.call(t, "GET", "/v1/jobs/large/result", "").body)
-	}
-}
-
-func TestADownloadLastsWhileItsClientReads(t *testing.T) {
-	for pause, complete := range map[time.Duration]bool{writeTimeout / 2: true, 2 * writeTimeout: false} {
-		synctest.Test(t, func(t *testing.T) {
-			w, body := &slowClient{ResponseRecorder: httptest.NewRecorder(), pause: pause}, make([]byte, 4*downloadPart)
-			download(w, "", body)
-			require.Equal(t, complete, w.Body.Len() == len(body))
-		})
-	}
-}
-
-// slowClient takes a pause for each downloadPart.
-type slowClient struct {
-	*httptest.ResponseRecorder
-	pause    time.Duration
-	deadline time.Time
-}
-
-func (c *slowClient) SetWriteDeadline(at time.Time) error {
-	c.deadline = at
-	return nil
-}
-
-func (c *slowClient) Write(data []byte) (int, error) {
-	if at := <-time.After(c.pause * time.Duration(len(data)/downloadPart)); at.After(c.deadline) {
-		return 0, os.ErrDeadlineExceeded
-	}
-	return c.ResponseRecorder.Write(data)
 }
 
 func TestAProducerWithoutResultsSaysHowToKeepThem(t *testing.T) {

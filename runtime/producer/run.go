@@ -5,46 +5,38 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/maphash"
 	"log/slog"
 	"net"
-	"net/http"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/tochemey/goakt/v3/actor"
 	coordinationv1 "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/election"
 	"github.com/workpull/operator/runtime/internal/auth"
 	"github.com/workpull/operator/runtime/internal/podnotes"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/runtime/producer/internal/httpserver"
+	"github.com/workpull/operator/runtime/producer/internal/intake"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
 	"github.com/workpull/operator/workpull"
 )
 
 const (
-	// credits is how many jobs the endpoint asks for at once, and so the most that one commit stores.
-	credits = 1024
-	// farewell is how long new jobs are answered with 503 after SIGTERM, until
-	// clients are sent here no more; answerTimeout is what requests that are
-	// then in flight get, and the endpoint after them. Requests that are not done
-	// by then are answered with 503, which takes lastAnswers at most. The actor
-	// system's stop takes five seconds at most.
-	farewell      = time.Second
-	answerTimeout = 3 * time.Second
-	lastAnswers   = 2 * time.Second
-	// spawnTimeout bounds the start of the endpoint. The load of its queue may take
-	// ten minutes of that.
+	// farewell is how long new jobs are answered with 503 after SIGTERM, until clients are no longer sent here.
+	farewell = time.Second
+	// stopTimeout bounds the dispatcher's stop, and a change of its settings. The actor system's stop takes
+	// at most five seconds more.
+	stopTimeout = 3 * time.Second
+	// spawnTimeout bounds the start of the dispatcher. The load of its queue may take ten minutes of that.
 	spawnTimeout = 11 * time.Minute
-
-	readHeaderTimeout = 5 * time.Second
-	readTimeout       = 30 * time.Second
-	writeTimeout      = readTimeout + acceptTimeout + 10*time.Second
-	maxHeaderBytes    = 64 << 10
 )
 
 // Run serves until ctx is done. It then answers the requests in flight and
@@ -55,7 +47,8 @@ const (
 // limit. With a Lease, Run serves while it holds the Lease and is a standby
 // before and after that.
 func Run(ctx context.Context, s *Settings, logger *slog.Logger) error {
-	p, err := listen(s, logger)
+	p := newProcess(s, logger)
+	err := p.listen()
 	if err != nil {
 		return err
 	}
@@ -78,126 +71,132 @@ func (p *process) keepNotes(folder string) {
 	}
 }
 
-// process is everything that a producer's process consists of.
+// process wires the parts of a producer together, and starts and stops them.
 type process struct {
-	settings      *Settings
-	logger        *slog.Logger
-	clock         clock.Clock                 // times the wait for sidecars, the farewell and the last answers
-	leases        coordinationv1.LeasesGetter // nil: of the cluster that the pod is in
-	lease         time.Duration               // 0: election.Duration
-	pods          *node.Pods                  // nil outside of Kubernetes
-	notes         *podnotes.Notes             // nil outside of Kubernetes
-	podStarted    time.Time                   // when the pod's first process started
-	gatherTime    time.Duration               // gatherTime, unless a test has its own
-	newQueue      func() durable              // openQueue, unless a test has its own
-	tls           *node.TLS
-	https         *https
-	cluster       *auth.Cluster // nil unless the intake checks tokens
-	intake        *intake
-	inbox         *inbox
-	watch         *queueWatch
-	server, admin *http.Server
-	closeAdmin    func()      // ends its listener
-	adminWaits    atomic.Bool // sidecars may still take the admin port
-	adminTaken    atomic.Bool // one of them has
-	listener      net.Listener
-	served        chan error
-	serving       sync.WaitGroup // until no connection is accepted any more
-	health        *node.Health
-	source        *source
-	control       *controlService
-	restore       restore
-	finish        func()         // ends the active producer's work, once
-	wanted        chan *Settings // with what changed while it runs; has room for the latest
+	settings   *Settings
+	logger     *slog.Logger
+	pods       *node.Pods      // nil outside of Kubernetes
+	notes      *podnotes.Notes // nil outside of Kubernetes
+	podStarted time.Time       // when the pod's first process started
+	tls        *node.TLS
+	cluster    *auth.Cluster // nil unless the intake checks tokens
+
+	// Tests may replace these.
+	clock      clock.Clock                 // times the wait for sidecars, the farewell and the last answers
+	leases     coordinationv1.LeasesGetter // nil: of the cluster that the pod is in
+	lease      time.Duration               // 0: election.Duration
+	searchTime time.Duration
+	newQueue   func() durable
+	controller jobs.Controller // the endpoint, as the job service uses it
+
+	jobs        *jobs.Service
+	endpoint    *jobs.Endpoint
+	queueHealth *jobs.QueueHealth
+	database    *database // nil unless the queue is in PostgreSQL
+	restore     restore
+	workerPods  *intake.WorkerPods
+	intake      *intake.Intake
+	server      *httpserver.Server
+	listener    net.Listener   // of the intake's port
+	served      chan error     // gets the error that ends the listener
+	serving     sync.WaitGroup // until the listener accepts no more connections
+	admin       *adminPort
+	health      *node.Health
+	control     *controlService
+	finish      func()         // ends the active producer's work, once
+	wanted      chan *Settings // has the latest settings that are not applied yet
 
 	// With standbys.
-	standby   atomic.Bool
-	fitness   *fitness
-	claim     *claim
-	leaseRead atomic.Pointer[error] // the result of the last read; nil before the first
+	standby    atomic.Bool
+	fitness    *fitness
+	ownedEpoch *ownedEpoch
+	leaseRead  atomic.Pointer[error] // the result of the last read; nil before the first
 
 	// While it is active.
-	turn      *election.Term // nil where there is no standby
-	node      *node.Node
-	links     *node.LinkServer
-	failures  *workpull.Subscription
-	endpoint  *actor.PID
-	endGather func()  // nil without an endpoint
-	queue     durable // nil in memory
-	begun     bool    // it has taken jobs
+	turn       *election.Term // nil where there is no standby
+	node       *node.Node
+	links      *node.LinkServer
+	failures   *workpull.Subscription
+	stopSearch func()  // nil without a dispatcher
+	queue      durable // nil in memory
+	begun      bool    // it has taken jobs
 }
 
-// listen opens the ports that answer before there is an endpoint: probes, and
-// the intake, with 503.
-func listen(s *Settings, logger *slog.Logger) (*process, error) {
-	p := &process{settings: s, logger: logger, clock: clock.RealClock{}, gatherTime: gatherTime, served: make(chan error, 1), wanted: make(chan *Settings, 1)}
-	p.podStarted, p.finish = time.Now(), sync.OnceFunc(p.sealAndRelease)
+// newProcess returns a process that has no ports yet.
+func newProcess(s *Settings, logger *slog.Logger) *process {
+	p := &process{
+		settings: s, logger: logger, podStarted: time.Now(), clock: clock.RealClock{}, searchTime: searchTime,
+		endpoint: jobs.NewEndpoint(), workerPods: new(intake.WorkerPods), served: make(chan error, 1), wanted: make(chan *Settings, 1),
+	}
+	p.controller, p.newQueue, p.finish = p.endpoint, p.openQueue, sync.OnceFunc(p.sealAndRelease)
 	if s.Lease != "" {
 		p.fitness = newFitness(logger)
 	}
-	var err error
-	if p.tls, err = node.LoadTLS(&s.Settings, logger); err != nil {
-		return nil, err
+	return p
+}
+
+// listen opens the ports that answer before there is a dispatcher: the probes, and the intake, with 503.
+func (p *process) listen() (err error) {
+	s, registry := p.settings, node.NewRegistry()
+	if p.tls, err = node.LoadTLS(&s.Settings, p.logger); err != nil {
+		return err
 	}
-	registry := node.NewRegistry()
-	if p.https, err = loadHTTPS(s.IntakeTLSDir, registry, logger); err != nil {
-		return nil, err
+	https, err := loadHTTPS(s.IntakeTLSDir, registry, p.logger)
+	if err != nil {
+		return err
 	}
+	p.admin = &adminPort{settings: s, logger: p.logger}
 	policy, err := p.intakeAccess()
 	if err != nil {
-		return nil, err
+		return err
 	}
-	p.inbox, p.source = newInbox(p.settings.MaxPending), newSource()
-	p.newQueue = p.openQueue
-	p.watch = newQueueWatch(registry)
-	memory := s.budget()
-	p.intake = &intake{
-		budget: memory, uploads: newUploads(memory), waiters: waiters{limit: waitersFor(memory.Connections)},
-		inbox: p.inbox, history: workpull.NewHistory(maxFinished, s.historyAge()), seed: maphash.MakeSeed(), endpoint: p.source,
-		producer: s.Producer, queue: s.Queue, localMode: s.LocalMode, watch: p.watch, started: time.Now(), logger: logger,
-		window: max(s.DeduplicationWindow, s.ResultRetention), historyAge: s.historyAge(), results: newResults(s, memory),
-		acceptWithin: acceptTimeout, compareWithin: inspectTimeout, connections: newConnections(memory.Connections), bodies: make(chan struct{}, maxBodies),
-	}
-	p.intake.database = newDatabase(s, p.intake, p.source, registry)
-	p.adopt(s)
-	p.intake.close(starting)
-	metrics := newMetrics(registry, p.source)
-	p.intake.batches = newBatches(metrics.lines)
-	listener, err := (&net.ListenConfig{KeepAliveConfig: keepAlive()}).Listen(context.Background(), "tcp", net.JoinHostPort(s.ListenIP, strconv.Itoa(s.IntakePort)))
+	p.buildIntake(registry)
+	listener, err := httpserver.Listen(net.JoinHostPort(s.ListenIP, strconv.Itoa(s.IntakePort)))
 	if err != nil {
-		return nil, node.ExplainPort(fmt.Errorf("listen on the intake port: %w", err))
+		return node.ExplainPort(fmt.Errorf("listen on the intake port: %w", err))
 	}
-	p.listener = limitListener(listener, p.intake.connections)
-	if p.health, err = node.ServeHealth(&s.Settings, registry, p.ready, logger); err != nil {
+	p.listener = p.server.Limit(listener)
+	if p.health, err = node.ServeHealth(&s.Settings, registry, p.ready, p.logger); err != nil {
 		_ = listener.Close()
-		return nil, err
+		return err
 	}
-	p.health.Handle("GET "+podenv.SummaryPath, p.intake.summary)
-	p.serveIntake(metrics.measure(p.intake.shedding(p.intake.handler(policy), usedMemory)))
+	p.health.Handle("GET "+podenv.SummaryPath, p.intake.ServeSummary)
+	port := p.server.AddPort(p.intake.Handler(policy), https)
+	p.serving.Go(func() { p.served <- port.Serve(p.listener) })
+	p.admin.start(p.server.AddPort(p.intake.AdminHandler(), nil))
 	p.control = p.startControl()
-	return p, nil
+	return nil
 }
 
-// serveIntake answers the connections of the listener and of the admin port until endIntake.
-func (p *process) serveIntake(handler http.Handler) {
-	p.server = p.newServer(handler)
-	p.serving.Go(func() { p.served <- p.server.Serve(newLobby(p.listener, p.https, &p.intake.connections.idle)) })
-	p.startAdmin()
-}
-
-func (p *process) newServer(handler http.Handler) *http.Server {
-	return &http.Server{
-		Handler:           p.intake.dismissing(p.intake.lingering(handler)),
-		ReadHeaderTimeout: readHeaderTimeout, ReadTimeout: readTimeout, WriteTimeout: writeTimeout,
-		IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes, ConnState: p.intake.connections.note,
-		ErrorLog: slog.NewLogLogger(p.logger.Handler(), slog.LevelDebug),
+// buildIntake makes the HTTP server, the job service, and the intake between them.
+func (p *process) buildIntake(registry prometheus.Registerer) {
+	s, memory, started := p.settings, p.settings.budget(), time.Now()
+	p.server = httpserver.New(memory.Connections, p.logger)
+	p.queueHealth = jobs.NewQueueHealth(newQueueErrors(registry))
+	config := jobs.Config{
+		Queue: s.Queue, MaxPending: s.MaxPending, Budget: memory, DeduplicationWindow: s.DeduplicationWindow, ResultRetention: s.ResultRetention,
+		Started: started, Controller: p.controller, Health: p.queueHealth, Logger: p.logger,
 	}
+	p.database = newDatabase(s, p.endpoint, func(lost int) { p.jobs.Forget(lost) }, registry, p.logger)
+	if p.database != nil {
+		config.Verify = p.database.verify
+	}
+	p.jobs = jobs.New(p.server.Context(), config)
+	status := Status{Producer: s.Producer, Queue: s.Queue, Since: started.UTC(), LocalMode: s.LocalMode}
+	if s.ResultRetention > 0 {
+		status.ResultRetention, status.MaxResultBytes = job.Duration(s.ResultRetention), s.MaxResultBytes
+	}
+	p.intake = intake.New(intake.Config{
+		Jobs: p.jobs, Server: p.server, Pods: p.workerPods, Budget: memory, Status: status, OpenAPI: openAPIYAML, Registry: registry, Logger: p.logger,
+	})
+	p.adopt(s)
+	registry.MustRegister(newJobMetrics(p.endpoint, p.workerPods))
 }
 
-// lost has the controller probe the workers of a process whose link ended.
+// lost returns the function that makes the controller probe the workers of a process whose link has ended.
 func (p *process) lost(system actor.ActorSystem) func(node.Hello) {
 	return func(worker node.Hello) {
-		p.source.noteDeparture(worker)
+		p.workerPods.NoteDeparture(worker.Process, worker.Pod)
 		ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
 		defer cancel()
 		if err := workpull.PeerLost(ctx, system, worker.Host, worker.Port); err != nil {
@@ -211,51 +210,27 @@ func (p *process) ready(ctx context.Context) error {
 	if p.standby.Load() {
 		return p.couldTakeOver()
 	}
-	if err := cmp.Or(p.watch.trouble(), p.fitness.trouble()); err != nil {
+	if err := cmp.Or(p.queueHealth.Err(), p.fitness.trouble()); err != nil {
 		return err
 	}
-	switch reason := p.intake.closed.Load(); {
-	case reason != nil && *reason == starting:
-		return errors.New(starting + "; a large queue takes minutes to load; otherwise allow the pod to reach the API server, DNS and any database in your NetworkPolicy")
+	switch reason := p.jobs.Availability.ClosedFor(); {
+	case errors.Is(reason, jobs.ErrStarting):
+		return fmt.Errorf("%w; a large queue takes minutes to load; otherwise allow the pod to reach the API server, DNS and any database in your NetworkPolicy", reason)
 	case reason != nil:
-		return errors.New(*reason)
+		return reason
 	}
-	if _, err := p.source.inspect(ctx); err != nil {
+	if _, err := p.endpoint.Inspect(ctx); err != nil {
 		return fmt.Errorf("the dispatcher is not responding: %w", err)
 	}
-	return p.adminReady()
+	return p.admin.ready()
 }
 
-// endIntake returns when every request has its answer: its own, or 503 when that takes
-// too long.
-func (p *process) endIntake() {
-	_ = p.listener.Close()
-	p.closeAdmin()
-	p.serving.Wait() // every connection that was accepted is counted from now on
-	if !p.answered(answerTimeout) {
-		p.intake.connections.hurry()
-		if !p.answered(lastAnswers) {
-			p.logger.Warn("closing connections with unfinished HTTP requests")
-		}
-	}
-	_, _ = p.server.Close(), p.admin.Close()
-}
-
-// answered reports whether every request has its answer within a time.
-func (p *process) answered(within time.Duration) bool {
-	timer := p.clock.NewTimer(within)
-	defer timer.Stop()
-	select {
-	case <-p.intake.connections.allAnswered():
-		return true
-	case <-timer.C():
-		return false
-	}
-}
-
-// end stops what runs, in the reverse order.
+// end answers the requests in flight, and stops all parts.
 func (p *process) end() {
-	p.endIntake()
+	_ = p.listener.Close()
+	p.admin.stop()
+	p.serving.Wait()
+	p.server.Shutdown(p.clock)
 	p.finish()
 	p.control.stop()
 	_ = p.health.Close()
@@ -263,16 +238,16 @@ func (p *process) end() {
 
 // sealAndRelease stores the last outcomes, ends the active producer's work, and reports what is lost.
 func (p *process) sealAndRelease() {
-	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
-	if p.endpoint != nil {
-		if err := workpull.Seal(ctx, p.endpoint); err != nil {
+	if pid := p.endpoint.PID(); pid != nil {
+		if err := workpull.Seal(ctx, pid); err != nil {
 			p.logger.Warn("the queue may lack the last outcomes; workers repeat them to the next producer", "error", err)
 		}
 	}
-	kept, err := p.source.inspect(ctx)
+	kept, err := p.endpoint.Inspect(ctx)
 	p.release(ctx)
-	lost := p.inMemory()
+	lost := p.jobs.OnlyInMemory()
 	switch {
 	case !p.begun:
 	case p.settings.Queue != podenv.QueueMemory && err != nil:

@@ -35,19 +35,6 @@ func TestScheduledJobsNeedNoRoomInTheBacklog(t *testing.T) {
 	require.Contains(t, metrics, "workpull_jobs_scheduled 20001\n")
 }
 
-func TestFullScheduleRefusesOnlyNewScheduledJobs(t *testing.T) {
-	t.Parallel()
-	p, r := ready(t, nil)
-	require.Equal(t, 202, r.call(t, "POST", "/v1/jobs?id=known", "x", runAt, "1h").code)
-	p.inbox.setFull(workpull.Full{Schedule: true})
-	a := r.call(t, "POST", "/v1/jobs", "x", runAt, "1h")
-	require.Equal(t, 429, a.code)
-	require.Contains(t, a.problem(t).Error, "limit of 1000000, or of 256 MiB")
-	require.Equal(t, []int{429, 202, 202}, r.batch(t, `{"text":"x","runAt":"1h"}
-		{"id":"known","text":"x","runAt":"1h"}
-		{"text":"x"}`).statuses())
-}
-
 func TestOptionsAndARedriveOfAScheduledJobOutliveARestart(t *testing.T) {
 	t.Parallel()
 	set := embedded(t)

@@ -13,20 +13,20 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
-// standing is why a standby takes no jobs.
-const standing = "this pod is a standby"
+// errStandby is why a standby takes no jobs.
+var errStandby = errors.New("this pod is a standby")
 
 // errCutOff ends the turn of a pod that cannot find out whether another has taken over.
 var errCutOff = errors.New("this pod reaches neither the database nor the API server")
 
-// takeTurns is a standby, and the active producer while it holds the Lease (docs/decisions/006-producer-failover.md).
+// takeTurns runs a standby, which is the active producer while it holds the Lease (docs/decisions/006-producer-failover.md).
 func (p *process) takeTurns(ctx context.Context) error {
-	p.claim = readClaim(p.notes)
+	p.ownedEpoch = readOwnedEpoch(p.notes)
 	candidate, err := p.candidate()
 	if err != nil {
 		return err
 	}
-	p.stand(standing)
+	p.becomeStandby(errStandby)
 	defer p.startProbes(ctx)()
 	for {
 		p.logger.Info("running as a standby; waiting for the Lease", "lease", candidate.Name, "identity", candidate.Identity)
@@ -36,7 +36,7 @@ func (p *process) takeTurns(ctx context.Context) error {
 			}
 			return err
 		}
-		err := p.leadForTerm(ctx)
+		err := p.serveTerm(ctx)
 		if ctx.Err() != nil || !errors.Is(err, errSuperseded) && !errors.Is(err, errCutOff) {
 			return err
 		}
@@ -50,7 +50,7 @@ func (p *process) takeTurns(ctx context.Context) error {
 // connections with the queue, so a standby takes over with a connection that is known to work.
 func (p *process) startProbes(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	queue := p.intake.database.open()
+	queue := p.database.open()
 	p.fitness.probe(ctx, queue)
 	var probing sync.WaitGroup
 	probing.Go(func() { p.fitness.follow(ctx, queue) })
@@ -79,36 +79,36 @@ func (p *process) candidate() (*election.Candidate, error) {
 	return &election.Candidate{
 		Leases: p.leases, Namespace: s.PodNamespace, Name: s.Lease,
 		Duration: p.lease, Identity: podenv.Identity(s.PodName, s.PodUID), Logger: p.logger,
-		Standby: func(holder string) { p.stand(standing + "; the active pod is " + holder) },
+		Standby: func(holder string) { p.becomeStandby(fmt.Errorf("%w; the active pod is %s", errStandby, holder)) },
 		Read:    func(err error) { p.leaseRead.Store(&err) },
 		Fit:     func() bool { return p.fitness.trouble() == nil },
-		Resumes: func() bool { return p.claim.holds(p.fitness.queueEpoch()) },
+		Resumes: func() bool { return p.ownedEpoch.holds(p.fitness.queueEpoch()) },
 	}, nil
 }
 
-// leadForTerm is the active producer until its term is lost. That also ends a load of the queue.
-func (p *process) leadForTerm(ctx context.Context) error {
+// serveTerm calls serveActive until its term is lost. That also ends a load of the queue.
+func (p *process) serveTerm(ctx context.Context) error {
 	term := p.turn
 	if term.Renewed() {
 		p.logger.Info("acquired the Lease; becoming the active producer", "lease", p.settings.Lease)
-		p.claim.set(p.fitness.queueEpoch()) // in case the API server fails before the load
+		p.ownedEpoch.set(p.fitness.queueEpoch()) // in case the API server fails before the load
 	} else {
 		p.logger.Warn("cannot read the Lease; resuming as the active producer, because no other pod has loaded the queue", "lease", p.settings.Lease)
 	}
-	p.intake.close("this pod is becoming the active producer")
+	p.jobs.Availability.Close(errors.New("this pod is becoming the active producer"))
 	p.standby.Store(false)
-	leading, cancel := context.WithCancel(ctx)
+	active, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
 		select {
 		case <-term.Lost():
 			cancel()
-		case <-leading.Done():
+		case <-active.Done():
 		}
 	}()
-	err := p.lead(leading)
+	err := p.serveActive(active)
 	switch holder := term.Holder(); {
-	case leading.Err() == nil, ctx.Err() != nil:
+	case active.Err() == nil, ctx.Err() != nil:
 		return err
 	case holder == "":
 		return errCutOff
@@ -130,22 +130,22 @@ func (p *process) couldTakeOver() error {
 	case *read != nil:
 		return fmt.Errorf("%s: cannot read the Lease; allow the pod to reach the API server in your NetworkPolicy: %w", podenv.CannotTakeOver, *read)
 	}
-	return p.adminReady()
+	return p.admin.ready()
 }
 
-// stand closes the intake of a standby.
-func (p *process) stand(reason string) {
-	p.intake.close(reason)
+// becomeStandby makes this pod a standby, which takes no jobs.
+func (p *process) becomeStandby(reason error) {
+	p.jobs.Availability.Close(reason)
 	p.standby.Store(true)
 }
 
 // stepDown makes a standby of a producer that was active. It returns an error if ctx ends.
 func (p *process) stepDown(ctx context.Context, cause error) error {
 	p.logger.Warn("stepping down to standby", "reason", cause)
-	p.stand(standing)
-	stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerTimeout)
+	p.becomeStandby(errStandby)
+	stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
 	defer cancel()
 	p.release(stopping)
-	// Whoever fenced the queue without a Lease may do so again.
+	// A process that has fenced the queue without the Lease may do so again.
 	return pause(ctx, election.Duration)
 }

@@ -203,7 +203,7 @@ func TestAPodThatHasNotRenewedTheLeaseFencesNoSuccessor(t *testing.T) {
 		t.Cleanup(func() { require.NoError(t, q.Close()) })
 		return q
 	}
-	old, successor := &claimedQueue{durable: open(), claim: readClaim(nil), term: &election.Term{}}, open()
+	old, successor := &electedQueue{durable: open(), owned: readOwnedEpoch(nil), term: &election.Term{}}, open()
 	for range 2 {
 		_, _, err := old.Load(t.Context())
 		require.NoError(t, err)

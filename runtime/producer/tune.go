@@ -27,7 +27,7 @@ func (s *Settings) changeable() map[string]string {
 		podenv.RateLimitInterval: s.RateLimitInterval.String(),
 		podenv.GroupConcurrency:  strconv.Itoa(s.GroupConcurrency),
 	}
-	if s.Queue == podenv.QueueMemory { // these are of a durable queue: nothing goes by them
+	if s.Queue == podenv.QueueMemory { // only a durable queue uses these, so changing them needs no restart
 		set[podenv.DeduplicationWindow] = s.DeduplicationWindow.String()
 		set[podenv.QueueAttempts] = strconv.Itoa(s.QueueAttempts)
 		set[podenv.QueueBackoff] = s.QueueBackoff.String()
@@ -100,31 +100,29 @@ func (p *process) want(first *Settings, text string) {
 	p.wanted <- next
 }
 
-// adopt takes up settings in everything but the endpoint.
+// adopt applies settings to everything but the dispatcher.
 func (p *process) adopt(s *Settings) {
 	p.settings = s
-	p.intake.maxPending.Store(int64(s.MaxPending))
-	p.watch.setRetry(s.RetryInterval)
-	p.intake.maxBytes.Store(s.MaxJobBytes)
-	shown := s.changeable()
-	p.intake.settings.Store(&shown)
+	p.jobs.SetMaxPending(s.MaxPending)
+	p.queueHealth.SetRetryInterval(s.RetryInterval)
+	p.intake.Configure(s.MaxJobBytes, s.changeable())
 }
 
-// tune goes on with other settings, and loses no job by that.
+// tune applies other settings while the producer runs, and loses no job.
 func (p *process) tune(ctx context.Context, s *Settings) {
 	before, after := p.settings.changeable(), s.changeable()
 	if maps.Equal(before, after) {
 		return
 	}
 	p.adopt(s)
-	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
-	err := workpull.Tune(ctx, p.endpoint, workpull.Tuning{
+	err := workpull.Tune(ctx, p.endpoint.PID(), workpull.Tuning{
 		RetryInterval: s.RetryInterval, StoreAhead: s.MaxPending,
 		MaxAttempts: s.MaxAttempts, Backoff: s.Backoff, MaxBackoff: s.BackoffMax, JobTimeout: s.JobTimeout,
 		RateLimit: s.rateLimit(), GroupConcurrency: s.GroupConcurrency,
 	})
-	if err != nil { // the endpoint ends: the next one has them
+	if err != nil { // the dispatcher is ending, and the next one gets them
 		p.logger.Warn("failed to update the dispatcher's settings; they apply when it restarts", "error", err)
 	}
 	maps.DeleteFunc(after, func(name, value string) bool { return before[name] == value })

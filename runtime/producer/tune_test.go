@@ -111,3 +111,19 @@ func TestSettingsChangeWhileItRuns(t *testing.T) {
 	r.becomes(t, "g", Dead)
 	shows("workpull_rate_limit_wait_seconds 0")
 }
+
+// FuzzSettings checks that the settings which a producer shows are read back unchanged.
+func FuzzSettings(f *testing.F) {
+	var first Settings
+	require.NoError(f, node.Parse(&first, map[string]string{podenv.Producer: "jobs"}))
+	for name, value := range first.changeable() {
+		f.Add(name, value+"\r\n")
+	}
+	f.Fuzz(func(t *testing.T, name, value string) {
+		if next, err := first.changed(map[string]string{name: value}); err == nil {
+			again, err := first.changed(next.changeable())
+			require.NoError(t, err)
+			require.Equal(t, next, again)
+		}
+	})
+}

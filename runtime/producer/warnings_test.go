@@ -121,13 +121,3 @@ func (r *running) warnsWithinBounds(t *testing.T) {
 	warns(t, a.body, "body differs", "", "", "", "", "", "", "", "", "left out")
 	require.Less(t, len(a.body), 5000)
 }
-
-func TestAnOrdinaryRequestIsCheckedWithoutAllocations(t *testing.T) {
-	r, err := http.NewRequest("POST", "/v1/jobs?id=mail-7", nil)
-	require.NoError(t, err)
-	r.Header = http.Header{IDHeader: {"mail-7"}, FieldPrefix + "Lang": {"en"}, "Content-Type": {"text/plain; charset=UTF-8"}, "Traceparent": {"00-a"}}
-	require.Zero(t, testing.AllocsPerRun(100, func() {
-		_, _, _ = jobID(r)
-		jobInput.ignored(r)
-	}))
-}

@@ -1,0 +1,78 @@
+package httpserver
+
+import (
+	"net"
+	"sync"
+	"time"
+)
+
+const (
+	// At the limit, a connection that has been idle for evictAfter is closed to make room.
+	evictAfter = time.Second
+	// evictPoll is how often the listener looks for such a connection.
+	evictPoll = 100 * time.Millisecond
+)
+
+// limitedListener accepts connections only while fewer than a limit are open, which bounds their memory.
+// Further clients wait in the kernel's queue.
+type limitedListener struct {
+	net.Listener
+	open   chan struct{} // has a token for each connection
+	idle   *idleConnections
+	closed chan struct{}
+	once   sync.Once
+}
+
+// Limit returns a listener whose connections count towards the server's limit.
+func (s *Server) Limit(l net.Listener) net.Listener {
+	return &limitedListener{Listener: l, open: s.open, idle: &s.idle, closed: make(chan struct{})}
+}
+
+// Connections returns the number of open connections that count towards the limit, and the limit.
+func (s *Server) Connections() (open, limit int) { return len(s.open), cap(s.open) }
+
+// CloseOldestIdle closes the connection that has been idle for the longest time, unless that is less than a second.
+func (s *Server) CloseOldestIdle() { s.idle.closeOldest(evictAfter) }
+
+// Accept holds the next connection back until there is room for it.
+func (l *limitedListener) Accept() (net.Conn, error) {
+	connection, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	counted := &countedConnection{peekedConnection: peekedConnection{Conn: connection}, end: sync.OnceFunc(func() { <-l.open })}
+	select {
+	case l.open <- struct{}{}:
+		return counted, nil
+	default:
+	}
+	for {
+		l.idle.closeOldest(evictAfter)
+		select {
+		case l.open <- struct{}{}:
+			return counted, nil
+		case <-time.After(evictPoll):
+		case <-l.closed:
+			_ = connection.Close()
+			return nil, net.ErrClosed
+		}
+	}
+}
+
+// Close also ends the wait of Accept.
+func (l *limitedListener) Close() error {
+	l.once.Do(func() { close(l.closed) })
+	return l.Listener.Close()
+}
+
+// countedConnection gives its token back when it is closed.
+type countedConnection struct {
+	peekedConnection // for its CloseWrite
+	end              func()
+}
+
+// Close may be called more than once.
+func (c *countedConnection) Close() error {
+	defer c.end()
+	return c.Conn.Close()
+}

@@ -1,0 +1,114 @@
+// Package httpserver has the connections of a producer's HTTP ports: their limit, HTTPS, idle connections, and
+// a shutdown that answers every request. It knows nothing of jobs.
+package httpserver
+
+import (
+	"context"
+	"log/slog"
+	"net"
+	"net/http"
+	"time"
+
+	"k8s.io/utils/clock"
+)
+
+const (
+	// ReadTimeout bounds the time for a request, and WriteTimeout that for the request and its answer.
+	// A handler may set other deadlines.
+	ReadTimeout  = 30 * time.Second
+	WriteTimeout = 50 * time.Second
+
+	readHeaderTimeout = 5 * time.Second
+	maxHeaderBytes    = 64 << 10
+
+	// ShutdownGrace is how long Shutdown lets requests go on. It then interrupts them, and waits for their
+	// answers for at most interruptGrace.
+	ShutdownGrace  = 3 * time.Second
+	interruptGrace = 2 * time.Second
+)
+
+// Server has the connections of all ports. It closes none whose request has no answer, unless Shutdown runs out of time.
+type Server struct {
+	// LingerTime bounds the reading of a body after its answer, and LingerSilence the wait for its next byte.
+	LingerTime, LingerSilence time.Duration
+
+	logger *slog.Logger
+	open   chan struct{} // has a token for each connection of a listener that Limit has returned
+	idle   idleConnections
+	busy   *busyConnections
+	ports  []*Port
+}
+
+// New returns a server without ports. MaxConnections is the limit that Limit enforces.
+func New(maxConnections int, logger *slog.Logger) *Server {
+	return &Server{
+		LingerTime: 30 * time.Second, LingerSilence: 5 * time.Second,
+		logger: logger, open: make(chan struct{}, maxConnections), busy: newBusyConnections(),
+	}
+}
+
+// Listen opens a TCP port. The kernel ends each of its connections 150 s after the peer has vanished.
+func Listen(address string) (net.Listener, error) {
+	config := net.ListenConfig{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: time.Minute, Interval: 15 * time.Second, Count: 6}}
+	return config.Listen(context.Background(), "tcp", address)
+}
+
+// Port serves one handler.
+type Port struct {
+	server *http.Server
+	https  *HTTPS
+	idle   *idleConnections
+}
+
+// AddPort returns a port that does not serve yet. With a nil https, it serves plain HTTP. AddPort is not safe for concurrent use.
+func (s *Server) AddPort(handler http.Handler, https *HTTPS) *Port {
+	p := &Port{https: https, idle: &s.idle, server: &http.Server{
+		Handler:           s.lingering(handler),
+		ReadHeaderTimeout: readHeaderTimeout, ReadTimeout: ReadTimeout, WriteTimeout: WriteTimeout,
+		IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
+		ConnState: func(connection net.Conn, state http.ConnState) {
+			s.idle.note(connection, state == http.StateIdle)
+			s.busy.note(connection, state)
+		},
+		ErrorLog: slog.NewLogLogger(s.logger.Handler(), slog.LevelDebug),
+	}}
+	s.ports = append(s.ports, p)
+	return p
+}
+
+// Serve returns an error when the listener fails or is closed. The connections that it has accepted are still served.
+func (p *Port) Serve(listener net.Listener) error {
+	return p.server.Serve(newDeferredListener(listener, p.https, p.idle))
+}
+
+// Context ends with Interrupt. Handlers then answer at once.
+func (s *Server) Context() context.Context { return s.busy.ctx }
+
+// Interrupt ends Context, and makes every read of a request fail, now and later.
+func (s *Server) Interrupt() { s.busy.interrupt() }
+
+// AwaitAnswers reports whether all requests have their answers within a time.
+func (s *Server) AwaitAnswers(c clock.Clock, within time.Duration) bool {
+	timer := c.NewTimer(within)
+	defer timer.Stop()
+	select {
+	case <-s.busy.allAnswered():
+		return true
+	case <-timer.C():
+		return false
+	}
+}
+
+// Shutdown waits until all requests have their answers, interrupts those that take too long, and closes all
+// connections. Each call of Serve must have returned, so that the server knows every accepted connection.
+func (s *Server) Shutdown(c clock.Clock) {
+	if !s.AwaitAnswers(c, ShutdownGrace) {
+		s.Interrupt()
+		if !s.AwaitAnswers(c, interruptGrace) {
+			s.logger.Warn("closing connections with unfinished HTTP requests")
+		}
+	}
+	for _, p := range s.ports {
+		_ = p.server.Close() // only a listener can fail to close, and none is left
+	}
+}

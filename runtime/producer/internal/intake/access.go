@@ -1,0 +1,83 @@
+package intake
+
+import (
+	"log/slog"
+	"net/http"
+
+	"k8s.io/utils/clock"
+
+	"github.com/workpull/operator/internal/loopback"
+	"github.com/workpull/operator/runtime/internal/auth"
+	"github.com/workpull/operator/runtime/internal/pace"
+)
+
+// Access decides which requests a port serves.
+type Access interface {
+	// admit answers a request that is not served, and then returns false. The route is nil if the request has none.
+	admit(w http.ResponseWriter, r *http.Request, to *route) bool
+	// servesAdmin reports whether some client may use the admin routes.
+	servesAdmin() bool
+}
+
+// Open serves all routes without credentials. It refuses the requests of web sites to admin routes.
+func Open() Access { return openAccess{} }
+
+// OpenWithoutAdmin is Open without the admin routes. Elsewhere returns the text that tells a client where they are.
+func OpenWithoutAdmin(elsewhere func() string) Access { return openAccess{elsewhere} }
+
+// Guarded serves each route to the callers that have its role.
+func Guarded(guard *auth.Guard, logger *slog.Logger) Access {
+	return guardedAccess{guard, logger, pace.New(clock.RealClock{})}
+}
+
+type openAccess struct{ adminElsewhere func() string }
+
+func (a openAccess) servesAdmin() bool { return a.adminElsewhere == nil }
+
+func (a openAccess) admit(w http.ResponseWriter, r *http.Request, to *route) bool {
+	if to == nil || !to.admin {
+		return true
+	}
+	refused := checkLocal(r)
+	if !a.servesAdmin() {
+		refused = refusal(http.StatusForbidden, "the intake does not list jobs, return bodies or change jobs by selection", a.adminElsewhere())
+	}
+	if refused != nil {
+		refused.write(w)
+	}
+	return refused == nil
+}
+
+type guardedAccess struct {
+	guard    *auth.Guard
+	logger   *slog.Logger
+	refusals *pace.Log
+}
+
+func (guardedAccess) servesAdmin() bool { return true }
+
+func (a guardedAccess) admit(w http.ResponseWriter, r *http.Request, to *route) bool {
+	caller, refused := a.guard.Authenticate(r.Context(), r.Header)
+	if refused == nil && to != nil {
+		refused = caller.Require(to.role)
+	}
+	if refused == nil {
+		return true
+	}
+	if unlogged, ok := a.refusals.Pass(refused.Problem); ok {
+		a.logger.Warn("refused a request: "+refused.Problem, "port", "intake", "from", r.RemoteAddr, "unlogged", unlogged)
+	}
+	if refused.Status == http.StatusUnauthorized {
+		w.Header().Set("WWW-Authenticate", `Bearer realm="workpull"`)
+	}
+	refusal(refused.Status, refused.Problem, refused.Wanted).write(w)
+	return false
+}
+
+// checkLocal refuses a request that a web site has made.
+func checkLocal(r *http.Request) *reply {
+	if problem, wanted := loopback.Check(r); problem != "" {
+		return refusal(http.StatusForbidden, problem, wanted)
+	}
+	return nil
+}

@@ -1,0 +1,253 @@
+package intake
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/internal/jobpb"
+	"github.com/workpull/operator/runtime/producer/internal/httpserver"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
+)
+
+const maxBatchBytes = 64 << 20
+
+// batch takes one job a line. It answers when all lines are decided, because most clients
+// do not read while they send, and because the status code depends on every line.
+func (h *submitHandler) batch(w http.ResponseWriter, r *http.Request) {
+	options, refused := optionsOf(r.Header)
+	if refused = cmp.Or(refused, h.checkBatch(r)); refused != nil {
+		refused.write(w)
+		return
+	}
+	b := &batchRequest{
+		options: options, combined: isCombined(r), children: h.views.pods.sent(r), maxBytes: &h.maxBytes,
+		views: h.views, answers: newBatchAnswers(h.lines),
+	}
+	var err error
+	if b.batch, err = h.jobs.BeginBatch(r.Context(), b.combined); err != nil {
+		h.views.refusalOf(err).write(w)
+		return
+	}
+	defer b.batch.End()
+	if parent := r.Header["Traceparent"]; parent != nil {
+		b.trace = http.Header{"Traceparent": parent, "Tracestate": r.Header["Tracestate"]}
+	}
+	connection := http.NewResponseController(w)
+	_ = connection.SetWriteDeadline(time.Time{}) // it fails where the client is gone
+	// The lines that have arrived are submitted even if the connection breaks.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), h.timeouts.Upload+h.jobs.Timeouts.Accept)
+	defer cancel()
+	body := h.server.TimedBody(http.MaxBytesReader(w, r.Body, maxBatchBytes), connection, h.timeouts.Upload, h.timeouts.Silence)
+	lines := newLineReader(body, r.ContentLength, h.maxBytes.Load(), h.reserveLine)
+	defer lines.reserved.release()
+	refused = b.submitAll(ctx, lines, h.whyUnread)
+	refused = cmp.Or(h.views.refusalOf(b.batch.Verify()), refused)
+	_ = connection.SetWriteDeadline(time.Now().Add(httpserver.WriteTimeout))
+	if refused != nil {
+		refused.write(w)
+		return
+	}
+	if b.combined {
+		offerCombining(w)
+	}
+	b.answers.write(w)
+}
+
+// checkBatch refuses a batch before its body is read.
+func (h *submitHandler) checkBatch(r *http.Request) *reply {
+	for name := range r.Header {
+		if name == IDHeader || strings.HasPrefix(name, FieldPrefix) {
+			return badInput(fmt.Sprintf("a batch cannot have the header %s", name), `the fields "id" and "header" in each line`)
+		}
+	}
+	switch {
+	case r.URL.Query().Has("id"):
+		return badInput("a batch cannot have the query parameter id", `the field "id" in each line`)
+	case strings.HasPrefix(strings.ToLower(r.Header.Get("Content-Type")), "multipart/"):
+		return refusal(http.StatusUnsupportedMediaType, "the batch is a multipart form, as curl -F sends it", "the file itself as the body: curl --data-binary @FILE")
+	case r.ContentLength > maxBatchBytes:
+		return batchTooLarge()
+	case r.ContentLength == 0:
+		return emptyBatch()
+	}
+	if refused := cmp.Or(checkEncoding(r.Header), h.views.refusalOf(h.jobs.Availability.Check())); refused != nil {
+		return refused
+	}
+	if isCombined(r) && (r.ContentLength < 0 || r.ContentLength > joboption.CombinedBytes) {
+		return refusal(http.StatusRequestEntityTooLarge, "the combined batch is too large, or has no Content-Length",
+			fmt.Sprintf("at most %d bytes, or a batch without the header %s", joboption.CombinedBytes, joboption.CombineHeader))
+	}
+	return nil
+}
+
+// reserveLine waits for the memory of a long line.
+func (h *submitHandler) reserveLine(bytes int64) (reservation, error) {
+	ctx, cancel := context.WithTimeout(h.jobs.Availability.Context(), h.timeouts.Upload)
+	defer cancel()
+	return h.uploads.lines.reserve(ctx, bytes)
+}
+
+// whyUnread explains an error that has ended the reading of a batch.
+func (h *submitHandler) whyUnread(err error) *reply {
+	if _, beyond := errors.AsType[*http.MaxBytesError](err); beyond {
+		return batchTooLarge()
+	}
+	return h.brokenUpload(err, fmt.Sprintf("a complete request within %s, with no pause of %s", h.timeouts.Upload, h.timeouts.Silence))
+}
+
+func batchTooLarge() *reply {
+	return refusal(http.StatusRequestEntityTooLarge, "the batch is too large", fmt.Sprintf("at most %d bytes (64 MiB) in one request: split the file", maxBatchBytes))
+}
+
+func emptyBatch() *reply { return badInput("the batch is empty", wantedLine) }
+
+// isCombined reports whether a client has combined the single submissions of unrelated callers into this batch.
+func isCombined(r *http.Request) bool { return r.Header.Get(joboption.CombineHeader) != "" }
+
+// offerCombining tells a client that it may combine its submissions. A request with warnings gets no offer,
+// because only the totals of a batch would repeat them.
+func offerCombining(w http.ResponseWriter) {
+	if _, hasWarnings := w.(*warned); !hasWarnings {
+		w.Header().Set(joboption.CombineHeader, "true")
+	}
+}
+
+// batchRequest turns the lines of one request into jobs, and their outcomes into answers, in the same order.
+type batchRequest struct {
+	options  job.Options // of the request, for lines without their own
+	trace    http.Header // of the request, for all lines; nil if it has none
+	combined bool
+	children bool // a handler has sent it
+	maxBytes *atomic.Int64
+	views    jobViews
+
+	batch         *jobs.Batch
+	unanswered    []batchLine // one for each job of the batch whose outcome was not taken yet
+	answers       *batchAnswers
+	warnedOfNames bool
+}
+
+// batchLine is what the answer to a line needs beside the job's outcome.
+type batchLine struct {
+	number int
+	id     string   // "" if it names no valid id
+	notes  warnings // of its header names
+}
+
+// submitAll submits the lines and notes their answers. It returns a refusal instead if the
+// body has no line that could be a job. WhyUnread explains an error of the reader.
+func (b *batchRequest) submitAll(ctx context.Context, lines *lineReader, whyUnread func(error) *reply) *reply {
+	hasObject, maxLines := false, jobs.MaxBatchJobs
+	if b.combined {
+		maxLines = joboption.CombinedLines
+	}
+	for count := 0; ; count++ {
+		line, err := lines.next()
+		if err == nil && count == 0 {
+			if refused := checkFormat(line.text); refused != nil {
+				return refused
+			}
+		}
+		if err == nil && count < maxLines {
+			hasObject = hasObject || bytes.HasPrefix(line.text, []byte("{"))
+			for b.add(ctx, line); b.batch.Due(); {
+				b.answerOldest(ctx)
+			}
+			continue
+		}
+		for len(b.unanswered) > 0 {
+			b.answerOldest(ctx)
+		}
+		allInvalid := b.answers.invalid == count
+		switch ended := errors.Is(err, io.EOF); {
+		case ended && count == 0:
+			return emptyBatch()
+		case count == 0:
+			return whyUnread(err)
+		case err == nil:
+			b.answers.addUnread(line.number, refusal(http.StatusRequestEntityTooLarge, "the batch has too many lines",
+				fmt.Sprintf("at most %d lines in one request: split -l %[1]d FILE", maxLines)))
+		case !ended:
+			b.answers.addUnread(line.number, whyUnread(err))
+		}
+		if allInvalid && (count > clientLines || !hasObject && count > shownLines+1) {
+			b.answers.shorten(count)
+		}
+		return nil
+	}
+}
+
+// add passes a line to the service.
+func (b *batchRequest) add(ctx context.Context, text inputLine) {
+	parsed, refused := parseLine(text, b.options)
+	line := batchLine{number: text.number, id: parsed.id}
+	var payload *jobpb.Job
+	read := func() (jobs.Job, error) {
+		payload, refused = b.payloadOf(&parsed)
+		return jobs.Job{Payload: payload, Options: parsed.options, Child: b.children}, refused.asError()
+	}
+	if refused != nil {
+		b.batch.AddRefused(refused.asError())
+	} else if b.batch.Add(ctx, jobs.Request{ID: parsed.id, Arrived: text.arrived}, len(text.text), read) {
+		line.notes = b.checkHeaders(payload)
+	}
+	b.unanswered = append(b.unanswered, line)
+}
+
+// payloadOf checks the headers and the size of a line's job, as POST /v1/jobs does.
+func (b *batchRequest) payloadOf(line *parsedLine) (*jobpb.Job, *reply) {
+	header := b.trace
+	if line.header != nil {
+		header = line.header
+		maps.Copy(header, b.trace)
+	}
+	payload, refused := jobOf(line.kind, header)
+	if refused != nil {
+		return nil, refused
+	}
+	if maxBytes := b.maxBytes.Load(); int64(len(line.body)) > maxBytes {
+		return nil, tooLarge(maxBytes)
+	}
+	payload.Body = line.body
+	return payload, nil
+}
+
+// checkHeaders returns warnings for only one line of a batch, because its lines usually have the same names.
+// Each line of a combined batch gets those of a single job.
+func (b *batchRequest) checkHeaders(payload *jobpb.Job) (notes warnings) {
+	if b.warnedOfNames {
+		return nil
+	}
+	for name := range payload.GetHeader() {
+		notes.checkHeaderName(name)
+	}
+	if b.combined {
+		notes.checkType([]string{payload.GetContentType()})
+	}
+	slices.Sort(notes)
+	b.warnedOfNames = len(notes) > 0 && !b.combined
+	return notes
+}
+
+// answerOldest waits for the outcome of the oldest line without an answer, and notes the answer.
+func (b *batchRequest) answerOldest(ctx context.Context) {
+	line, outcome := b.unanswered[0], b.batch.Next(ctx)
+	b.unanswered = b.unanswered[1:]
+	if outcome.Err == nil && outcome.Receipt.Duplicate == nil && b.answers.unremarkable(line) {
+		b.answers.addCreated(line, outcome.Receipt)
+		return
+	}
+	b.answers.add(line, outcome.GeneratedID, b.views.replyTo(outcome.Receipt, outcome.Err))
+}

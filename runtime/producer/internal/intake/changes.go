@@ -1,0 +1,101 @@
+package intake
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
+)
+
+const runAtHeader = "Workpull-Run-At"
+
+// changeHandler serves the routes that change jobs.
+type changeHandler struct {
+	jobs   *jobs.Service
+	views  jobViews
+	logger *slog.Logger
+}
+
+// checked refuses the requests of a route while the service allows no change.
+func (h *changeHandler) checked(serve http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if err := h.jobs.CheckChange(r.Context()); err != nil {
+			h.views.refusalOf(err).write(w)
+			return
+		}
+		serve(w, r)
+	}
+}
+
+// respond writes the answer to a change, or the refusal if there is an error.
+func (h *changeHandler) respond(w http.ResponseWriter, err error, code int, body any) {
+	if err != nil {
+		h.views.refusalOf(err).write(w)
+		return
+	}
+	answer(w, code, body)
+}
+
+func (h *changeHandler) cancel(w http.ResponseWriter, r *http.Request) {
+	id := r.PathValue("id")
+	if running, err := h.jobs.Cancel(r.Context(), id); running {
+		h.respond(w, err, http.StatusAccepted, job.Info{ID: id, State: job.Running, Canceling: true})
+	} else {
+		h.respond(w, err, http.StatusOK, job.Submitted{ID: id, State: job.Dropped})
+	}
+}
+
+func (h *changeHandler) redrive(w http.ResponseWriter, r *http.Request) {
+	id := r.PathValue("id")
+	h.respond(w, h.jobs.Redrive(r.Context(), id), http.StatusAccepted, job.Submitted{ID: id, State: job.Waiting})
+}
+
+func (h *changeHandler) drop(w http.ResponseWriter, r *http.Request) {
+	id := r.PathValue("id")
+	h.respond(w, h.jobs.Drop(r.Context(), id), http.StatusOK, job.Submitted{ID: id, State: job.Dropped})
+}
+
+// reschedule is a route of its own, because a client that retries a submission with a duration must not move its job.
+func (h *changeHandler) reschedule(w http.ResponseWriter, r *http.Request) {
+	options, refused := optionsOf(http.Header{runAtHeader: r.Header[runAtHeader]})
+	if refused == nil && options.RunAt.IsZero() {
+		refused = badInput("the header "+runAtHeader+" is missing", "the job's new time, such as 2027-03-01T09:00:00Z or 90s")
+	}
+	if refused != nil {
+		refused.write(w)
+		return
+	}
+	j, err := h.jobs.Reschedule(r.Context(), r.PathValue("id"), options.RunAt)
+	h.views.pods.name(&j)
+	h.respond(w, err, http.StatusOK, j)
+}
+
+func (h *changeHandler) redriveAll(w http.ResponseWriter, r *http.Request) {
+	h.changeAll(w, r, "redriven", h.jobs.RedriveAll, explicit, redrivable)
+}
+
+func (h *changeHandler) cancelAll(w http.ResponseWriter, r *http.Request) {
+	h.changeAll(w, r, "canceled", h.jobs.CancelAll, explicit)
+}
+
+// changeAll changes one page of the selected jobs. Done is the word for the change in the log.
+func (h *changeHandler) changeAll(w http.ResponseWriter, r *http.Request, done string, change func(context.Context, []job.Info) (int, error), rules ...filterRule) {
+	page, ok := querySelection(h.views, w, r, h.jobs.ListStored, rules...)
+	if !ok {
+		return
+	}
+	changed, err := change(r.Context(), page.Jobs)
+	h.logger.Info("jobs were "+done+" by selection", "selection", r.URL.RawQuery, "changed", changed, "complete", err == nil)
+	if err == nil {
+		answerWith(w, http.StatusOK, job.Changes{Changed: changed, Next: page.Next}, noMatch(r, len(page.Jobs), page.Next))
+		return
+	}
+	refused := h.views.refusalOf(err)
+	adviseRetry(w, refused.code)
+	answer(w, refused.code, struct {
+		*job.Problem
+		job.Changes
+	}{refused.problem, job.Changes{Changed: changed}})
+}

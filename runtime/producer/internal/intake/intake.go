@@ -1,0 +1,99 @@
+// Package intake is a producer's HTTP interface. It routes and parses requests, passes them to the job service, and
+// writes the answers. The service decides; refusalOf in reply.go gives each of its errors a status code.
+package intake
+
+import (
+	"log/slog"
+	"net/http"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/workpull/operator/internal/budget"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/producer/internal/httpserver"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
+)
+
+// Config has what an Intake serves.
+type Config struct {
+	Jobs   *jobs.Service
+	Server *httpserver.Server
+	Pods   *WorkerPods
+	Budget budget.Budget
+	// Status has the fields of GET /v1/status that never change: Producer, Queue, Since and LocalMode, and
+	// ResultRetention and MaxResultBytes if results are kept.
+	Status job.ProducerStatus
+	// OpenAPI is the document that describes the routes, in YAML.
+	OpenAPI  []byte
+	Registry prometheus.Registerer
+	Logger   *slog.Logger
+}
+
+// Timeouts bound the upload of a batch. Tests change them while no request is in progress.
+type Timeouts struct {
+	// Upload bounds the time for the whole body, and Silence the wait for its next byte.
+	Upload, Silence time.Duration
+}
+
+// Intake makes the handlers of a producer's ports. All of them share its limits.
+type Intake struct {
+	Timeouts *Timeouts
+
+	jobs        *jobs.Service
+	submissions *submitHandler
+	status      *statusHandler
+	shedder     *loadShedder
+	metrics     *metrics
+	routes      []route
+}
+
+// New returns an intake and registers its metrics. Call Configure before it serves.
+func New(c Config) *Intake {
+	i := &Intake{
+		Timeouts: &Timeouts{Upload: 5 * time.Minute, Silence: httpserver.ReadTimeout},
+		jobs:     c.Jobs, metrics: newMetrics(c.Registry),
+		status:  &statusHandler{jobs: c.Jobs, pods: c.Pods, fixed: c.Status},
+		shedder: &loadShedder{server: c.Server, pacing: new(pacing), limit: c.Budget.Pressure, used: usedMemory},
+	}
+	views := jobViews{pods: c.Pods, keepsResults: c.Status.ResultRetention > 0}
+	i.submissions = &submitHandler{
+		jobs: c.Jobs, server: c.Server, views: views, timeouts: i.Timeouts, uploads: newUploads(c.Budget), pacing: i.shedder.pacing, lines: i.metrics.lines,
+	}
+	i.routes = newRoutes(i.submissions, &queryHandler{jobs: c.Jobs, views: views}, newResultHandler(c.Jobs, views, c.Budget, c.Status.MaxResultBytes),
+		&changeHandler{jobs: c.Jobs, views: views, logger: c.Logger}, i.status, serveOpenAPI(c.OpenAPI))
+	return i
+}
+
+// Configure sets the limit of a job's body in bytes, and the settings that the status shows.
+func (i *Intake) Configure(maxJobBytes int64, shown map[string]string) {
+	i.submissions.maxBytes.Store(maxJobBytes)
+	i.status.settings.Store(&shown)
+}
+
+// SetRates sets the jobs per second that the status shows. Nil means that a rate is not known.
+func (i *Intake) SetRates(accepted, confirmed *float64) {
+	i.status.rates.Store(&rates{accepted, confirmed})
+}
+
+// Handler returns the handler of the intake's port.
+func (i *Intake) Handler(policy Access) http.Handler {
+	return closeWhileInactive(i.jobs.Availability, i.metrics.measure(i.shedder.protect(i.router(policy))))
+}
+
+// AdminHandler returns the handler of the admin port. It serves every route without credentials, but not to
+// web sites. Its requests are not in the metrics.
+func (i *Intake) AdminHandler() http.Handler {
+	routes := i.router(Open())
+	return closeWhileInactive(i.jobs.Availability, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if refused := checkLocal(r); refused != nil {
+			refused.write(w)
+			return
+		}
+		routes.ServeHTTP(w, r)
+	}))
+}
+
+// ServeSummary answers with the part of the status that the operator needs. It names no job, because the health
+// port needs no credentials.
+func (i *Intake) ServeSummary(w http.ResponseWriter, r *http.Request) { i.status.summary(w, r) }

@@ -1,0 +1,26 @@
+package intake
+
+import (
+	"net/url"
+	"strings"
+
+	"github.com/workpull/operator/job"
+)
+
+// jobViews adds to a job what only the HTTP interface knows: the names of pods, and the path of the result.
+type jobViews struct {
+	pods         *WorkerPods
+	keepsResults bool
+}
+
+// addResultPath says where the result of a confirmed job is.
+func (v jobViews) addResultPath(j *job.Info) {
+	if j.State != job.Confirmed || !v.keepsResults {
+		return
+	}
+	id := url.PathEscape(j.ID)
+	if id == "." || id == ".." { // a client would remove this segment
+		id = strings.Repeat("%2E", len(id))
+	}
+	j.Result = "/v1/jobs/" + id + "/result"
+}

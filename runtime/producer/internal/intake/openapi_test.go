@@ -1,0 +1,79 @@
+package intake
+
+import (
+	"net/http/httptest"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/getkin/kin-openapi/openapi3"
+	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/internal/budget"
+	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/podenv"
+)
+
+func TestOpenAPIListsEachRouteWithWhatItReads(t *testing.T) {
+	document, err := openapi3.NewLoader().LoadFromFile("../../openapi.yaml")
+	require.NoError(t, err)
+	i, _ := openIntake(budget.Of(0), job.Waiting, 100)
+	described, served := map[string][]string{}, map[string][]string{"GET " + podenv.ReadinessPath: nil} // it has no role
+	for path, item := range document.Paths.Map() {
+		for method, operation := range item.Operations() {
+			var names []string
+			for _, parameter := range operation.Parameters {
+				names = append(names, parameter.Value.In+" "+parameter.Value.Name)
+			}
+			if slices.Contains(operation.Tags, "admin") {
+				names = append(names, "admin")
+			}
+			if operation.RequestBody != nil {
+				names = append(names, "body")
+			}
+			described[method+" "+path] = slices.Sorted(slices.Values(names))
+		}
+	}
+	for _, to := range i.routes {
+		names := inputsOf(to)
+		if to.admin {
+			names = append(names, "admin")
+		}
+		served[to.method+" /"+strings.Join(to.path, "/")] = slices.Sorted(slices.Values(names))
+	}
+	require.Equal(t, served, described)
+}
+
+// inputsOf returns the parts of a request that a route reads.
+func inputsOf(to route) (names []string) {
+	if to.reads == selectionInput {
+		for field := range reflect.TypeFor[job.Filter]().Fields() {
+			names = append(names, "query "+strings.ToLower(field.Name))
+		}
+		return names
+	}
+	if slices.Contains(to.path, "{id}") {
+		names = append(names, "path id")
+	}
+	if to.reads.submits() {
+		names = append(names, "body", "header traceparent", "header tracestate")
+	}
+	for _, name := range []string{"id", waitParameter} {
+		if to.reads.readsParameter(name) {
+			names = append(names, "query "+name)
+		}
+	}
+	headers := []string{IDHeader, keyHeader, joboption.CombineHeader}
+	for _, option := range joboption.All() {
+		headers = append(headers, option.Header)
+	}
+	for _, name := range headers {
+		request := httptest.NewRequest(to.method, "/", nil)
+		if request.Header.Set(name, "x"); to.reads.ignored(request) == nil {
+			names = append(names, "header "+name)
+		}
+	}
+	return names
+}

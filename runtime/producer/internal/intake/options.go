@@ -1,0 +1,78 @@
+package intake
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/internal/joboption"
+	"github.com/workpull/operator/internal/wanted"
+	"github.com/workpull/operator/job"
+)
+
+// optionsOf returns the options in the headers of a request, or refuses them.
+func optionsOf(header http.Header) (job.Options, *reply) {
+	var options job.Options
+	now := time.Now()
+	for _, option := range joboption.All() {
+		values, ok := header[option.Header], false
+		switch {
+		case len(values) == 0:
+			continue
+		case len(values) > 1:
+			return options, badInput(fmt.Sprintf("the header %s appears %d times", option.Header, len(values)), "one header with "+option.Wanted)
+		}
+		if options, ok = option.Parse(options, values[0], now); !ok {
+			return options, badInput(fmt.Sprintf("the header %s is %.64q", option.Header, values[0]), option.Wanted)
+		}
+	}
+	return options, nil
+}
+
+// optionsOfLine returns the options of a batch with those in the fields of a line, or refuses them.
+func optionsOfLine(fields map[string][]byte, options job.Options) (job.Options, *reply) {
+	now := time.Now()
+	for _, option := range joboption.All() {
+		raw := fields[option.Field]
+		if !present(raw) {
+			continue
+		}
+		text, refused := string(raw), (*reply)(nil)
+		if raw[0] == '"' {
+			text, refused = stringOf(`"`+option.Field+`"`, raw)
+		}
+		var ok bool
+		scalar := strings.IndexByte(`"-0123456789`, raw[0]) >= 0 // a string or a number
+		if options, ok = option.Parse(options, text, now); refused != nil || !ok || !scalar {
+			return options, badInput(fmt.Sprintf("%q is %.64s", option.Field, raw), option.Wanted)
+		}
+	}
+	return options, nil
+}
+
+// optionFields lists the fields of options for a message, each in quotes and after a comma.
+func optionFields() (list string) {
+	for _, option := range joboption.All() {
+		list += fmt.Sprintf(", %q", option.Field)
+	}
+	return list
+}
+
+func isOptionHeader(name string) bool {
+	return slices.ContainsFunc(joboption.All(), func(o joboption.Option) bool { return o.Header == name })
+}
+
+// nearestOption returns the option that an unknown header or parameter probably means.
+func nearestOption(name string) (joboption.Option, bool) {
+	letters := strings.Join(strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return r == '-' || r == '_' || r == '.' }), "")
+	_, tail, _ := strings.Cut(letters, "workpull")
+	for _, option := range joboption.All() {
+		near := slices.ContainsFunc(option.Near, func(part string) bool { return strings.Contains(letters, part) })
+		if field := strings.ToLower(option.Field); near || strings.Contains(letters, field) || wanted.Similar(field, tail) {
+			return option, true
+		}
+	}
+	return joboption.Option{}, false
+}

@@ -1,0 +1,73 @@
+package intake
+
+import (
+	"net/http"
+
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
+)
+
+// queryHandler serves the routes that read jobs.
+type queryHandler struct {
+	jobs  *jobs.Service
+	views jobViews
+}
+
+// job answers with one job. With the parameter wait, it first waits for the job's end.
+func (h *queryHandler) job(w http.ResponseWriter, r *http.Request) {
+	j, refused := h.views.await(w, r, h.jobs.Await)
+	if refused != nil {
+		refused.write(w)
+		return
+	}
+	h.views.pods.name(&j)
+	h.views.addResultPath(&j)
+	answer(w, http.StatusOK, j)
+}
+
+// list answers with a page of jobs.
+func (h *queryHandler) list(w http.ResponseWriter, r *http.Request) {
+	ctx, release := h.jobs.WithTimeout(r.Context())
+	defer release()
+	if err := h.jobs.Bodies.Begin(ctx); err != nil {
+		h.views.refusalOf(err).write(w)
+		return
+	}
+	defer h.jobs.Bodies.End()
+	page, ok := querySelection(h.views, w, r, h.jobs.List)
+	if !ok {
+		return
+	}
+	podOf := h.views.pods.namer()
+	for n := range page.Jobs {
+		namePods(&page.Jobs[n], podOf)
+		h.views.addResultPath(&page.Jobs[n])
+	}
+	answerWith(w, http.StatusOK, page, noMatch(r, len(page.Jobs), page.Next))
+}
+
+// reasons answers with the most frequent reasons.
+func (h *queryHandler) reasons(w http.ResponseWriter, r *http.Request) {
+	if reasons, ok := querySelection(h.views, w, r, h.jobs.Reasons, failedJobs); ok {
+		answer(w, http.StatusOK, reasons)
+	}
+}
+
+// body answers with a job as it was submitted.
+func (h *queryHandler) body(w http.ResponseWriter, r *http.Request) {
+	ctx, release := h.jobs.WithTimeout(r.Context())
+	defer release()
+	if err := h.jobs.Bodies.Begin(ctx); err != nil {
+		h.views.refusalOf(err).write(w)
+		return
+	}
+	defer h.jobs.Bodies.End()
+	payload, err := h.jobs.Payload(ctx, r.PathValue("id"))
+	if err != nil {
+		h.views.refusalOf(err).write(w)
+		return
+	}
+	for name, value := range payload.GetHeader() {
+		w.Header().Set(FieldPrefix+name, value)
+	}
+	download(w, payload.GetContentType(), payload.GetBody())
+}

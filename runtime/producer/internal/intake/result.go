@@ -1,0 +1,80 @@
+package intake
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/workpull/operator/internal/budget"
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
+)
+
+const (
+	maxResultDownloads = 64
+	// smallResult is the size up to which a result does not wait for other downloads. It fits the connection's buffers.
+	smallResult = 32 << 10
+)
+
+// resultHandler serves the results of jobs. The results that it reads at a time are bounded in number and in
+// bytes, and so are those that it sends.
+type resultHandler struct {
+	jobs             *jobs.Service
+	views            jobViews
+	reading, sending jobs.Downloads
+}
+
+func newResultHandler(service *jobs.Service, views jobViews, memory budget.Budget, maxBytes int) *resultHandler {
+	most := min(maxResultDownloads, max(1, memory.Downloads/max(1, maxBytes)))
+	return &resultHandler{service, views, make(jobs.Downloads, most), make(jobs.Downloads, most)}
+}
+
+// result answers with a job's result. With the parameter wait, it first waits for the job's end.
+func (h *resultHandler) result(w http.ResponseWriter, r *http.Request) {
+	j, answered := h.views.await(w, r, h.jobs.AwaitResult)
+	switch {
+	case answered != nil:
+	case j.State == job.Confirmed:
+		answered = h.views.refusalOf(h.send(w, r, j))
+	default:
+		h.views.pods.name(&j)
+		answered = &reply{code: http.StatusAccepted, job: &j, allFields: true}
+	}
+	if answered != nil {
+		answered.write(w)
+	}
+}
+
+// send sends the result of a confirmed job. With an error, it has written nothing.
+func (h *resultHandler) send(w http.ResponseWriter, r *http.Request, j job.Info) error {
+	ctx, release := h.jobs.WithTimeout(r.Context())
+	defer release()
+	result, err := h.read(ctx, j)
+	if len(result.Body) > smallResult {
+		if !h.sending.TryBegin() {
+			// Any number of requests can wait here. Each frees its body, and reads it again afterwards.
+			result.Body = nil
+			if err := h.sending.Begin(ctx); err != nil {
+				return err
+			}
+			result, err = h.read(ctx, j)
+		}
+		defer h.sending.End()
+	}
+	switch {
+	case err != nil:
+		return err
+	case len(result.Body) == 0:
+		w.WriteHeader(http.StatusNoContent)
+	default:
+		download(w, result.ContentType, result.Body)
+	}
+	return nil
+}
+
+func (h *resultHandler) read(ctx context.Context, j job.Info) (job.Result, error) {
+	if err := h.reading.Begin(ctx); err != nil {
+		return job.Result{}, err
+	}
+	defer h.reading.End()
+	return h.jobs.Result(ctx, j)
+}

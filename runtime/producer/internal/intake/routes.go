@@ -1,0 +1,113 @@
+package intake
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/workpull/operator/runtime/internal/auth"
+)
+
+// route is a request that the producer serves. openapi.yaml describes each.
+type route struct {
+	method string
+	path   []string
+	reads  input
+	serve  http.HandlerFunc
+	role   auth.Role
+	admin  bool // it reads bodies or many jobs, or changes many
+}
+
+func newRoutes(submit *submitHandler, query *queryHandler, results *resultHandler, change *changeHandler, status *statusHandler, openAPI http.HandlerFunc) []route {
+	return []route{
+		{"POST", []string{"v1", "jobs"}, jobInput, submit.single, auth.Submit, false},
+		{"POST", []string{"v1", "batch"}, batchInput, submit.batch, auth.Submit, false},
+		{"GET", []string{"v1", "jobs", "{id}"}, waitInput, query.job, auth.Read, false},
+		{"GET", []string{"v1", "jobs", "{id}", "result"}, waitInput, results.result, auth.Read, false},
+		{"POST", []string{"v1", "jobs", "{id}", "cancel"}, noInput, change.checked(change.cancel), auth.Operate, false},
+		{"POST", []string{"v1", "jobs", "{id}", "redrive"}, noInput, change.checked(change.redrive), auth.Operate, false},
+		{"POST", []string{"v1", "jobs", "{id}", "reschedule"}, runAtInput, change.checked(change.reschedule), auth.Operate, false},
+		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, change.checked(change.drop), auth.Operate, false},
+		{"GET", []string{"v1", "status"}, noInput, status.status, auth.Read, false},
+		{"GET", []string{"v1", "openapi.json"}, noInput, openAPI, auth.AnyRole, false},
+		{"GET", []string{"v1", "jobs"}, selectionInput, query.list, auth.Operate, true},
+		{"GET", []string{"v1", "reasons"}, selectionInput, query.reasons, auth.Operate, true},
+		{"GET", []string{"v1", "jobs", "{id}", "body"}, noInput, query.body, auth.Operate, true},
+		{"POST", []string{"v1", "redrive"}, selectionInput, change.checked(change.redriveAll), auth.Operate, true},
+		{"POST", []string{"v1", "cancel"}, selectionInput, change.checked(change.cancelAll), auth.Operate, true},
+	}
+}
+
+// router routes the requests that a policy admits.
+//
+// It does not use http.ServeMux, which redirects a path such as //v1/jobs. Many clients neither
+// follow a redirect nor report it, so the job would be lost.
+func (i *Intake) router(policy Access) http.Handler {
+	routes := i.routes
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		path := AppendSegments(make([]string, 0, 4), r.URL.EscapedPath())
+		at := slices.IndexFunc(routes, func(to route) bool {
+			return to.matches(path) && (r.Method == to.method || r.Method == http.MethodHead && to.method == http.MethodGet)
+		})
+		if at < 0 {
+			if !answerHealthCheck(i.jobs.Availability, w, r) && policy.admit(w, r, nil) {
+				denyRoute(w, r, routes, path, policy.servesAdmin())
+			}
+			return
+		}
+		to := &routes[at]
+		if !policy.admit(w, r, to) {
+			return
+		}
+		if len(path) > 2 {
+			r.SetPathValue("id", path[2])
+		}
+		if notes := to.reads.ignored(r); len(notes) > 0 {
+			w = &warned{w, notes}
+		}
+		to.serve(w, r)
+	})
+}
+
+// denyRoute answers a request that has no route, and names those that this port serves.
+func denyRoute(w http.ResponseWriter, r *http.Request, routes []route, path []string, admin bool) {
+	var paths, methods []string
+	for _, to := range routes {
+		served := admin || !to.admin
+		if name := "/" + strings.Join(to.path, "/"); served && !slices.Contains(paths, name) {
+			paths = append(paths, name)
+		}
+		if to.matches(path) && (served || methods == nil) {
+			methods = append(methods, to.method)
+		}
+	}
+	if methods == nil {
+		last := len(paths) - 1
+		refusal(http.StatusNotFound, fmt.Sprintf("path %q not found", r.URL.Path),
+			fmt.Sprintf("%s or %s; percent-encode the id, with %%2F for a slash", strings.Join(paths[:last], ", "), paths[last])).write(w)
+		return
+	}
+	w.Header().Set("Allow", strings.Join(methods, ", "))
+	refusal(http.StatusMethodNotAllowed, "method "+r.Method+" is not allowed", strings.Join(methods, " or ")).write(w)
+}
+
+func (to route) matches(path []string) bool {
+	return slices.EqualFunc(to.path, path, func(want, got string) bool { return got == want || want == "{id}" && got != "" })
+}
+
+// AppendSegments appends the decoded segments of a path. It resolves "", "." and "..", except
+// below /v1/jobs. There they may be part of an id, and the result would name another job.
+func AppendSegments(path []string, escaped string) []string {
+	for segment := range strings.SplitSeq(escaped, "/") {
+		switch belowJobs := len(path) > 1 && path[1] == "jobs"; {
+		case belowJobs, segment != "" && segment != "." && segment != "..":
+			name, _ := url.PathUnescape(segment) // EscapedPath is valid
+			path = append(path, name)
+		case segment == ".." && len(path) > 0:
+			path = path[:len(path)-1]
+		}
+	}
+	return path
+}

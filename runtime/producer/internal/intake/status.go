@@ -1,0 +1,69 @@
+package intake
+
+import (
+	"net/http"
+	"sync/atomic"
+
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
+	"github.com/workpull/operator/workpull"
+)
+
+// statusHandler serves the producer's status.
+type statusHandler struct {
+	jobs     *jobs.Service
+	pods     *WorkerPods
+	fixed    job.ProducerStatus // the fields that never change
+	settings atomic.Pointer[map[string]string]
+	rates    atomic.Pointer[rates] // nil until they are measured
+}
+
+// rates are in jobs per second.
+type rates struct{ accepted, confirmed *float64 }
+
+func (h *statusHandler) status(w http.ResponseWriter, r *http.Request) {
+	status := h.fixed
+	status.Settings, status.Lost, status.Workers = *h.settings.Load(), h.jobs.Lost(), []job.WorkerStatus{}
+	snapshot, err := h.jobs.Inspect(r.Context())
+	if err != nil {
+		status.Accepting = h.jobs.Availability.ReasonOr("no: " + err.Error())
+		answer(w, http.StatusServiceUnavailable, status)
+		return
+	}
+	status.Accepting = h.jobs.Availability.ReasonOr("yes")
+	fillStatus(&status, snapshot, h.pods.Connected())
+	if rates := h.rates.Load(); rates != nil {
+		status.AcceptedPerSecond, status.ConfirmedPerSecond = rates.accepted, rates.confirmed
+	}
+	answer(w, http.StatusOK, status)
+}
+
+func (h *statusHandler) summary(w http.ResponseWriter, r *http.Request) {
+	code := http.StatusOK
+	s, err := h.jobs.Inspect(r.Context())
+	if err != nil {
+		code = http.StatusServiceUnavailable
+	}
+	answer(w, code, map[string]any{
+		"settings": *h.settings.Load(), "scheduled": s.Scheduled, "waiting": s.Waiting, "inFlight": s.InFlight, "delayed": s.Delayed, "dead": s.Dead,
+	})
+}
+
+func fillStatus(s *job.ProducerStatus, from workpull.Snapshot, pods map[string]string) {
+	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting, from.InFlight, from.Delayed, from.Dead
+	s.Scheduled, s.Expired = from.Scheduled, from.Expired
+	s.Groups, s.Blocked, s.FullGroups, s.GroupConcurrency = from.Groups, from.Blocked, from.FullGroups, from.GroupConcurrency
+	s.RateLimit = job.RateLimitStatus{Jobs: from.RateLimit.Jobs, Interval: job.Duration(from.RateLimit.Interval), WaitSeconds: from.RateWait.Seconds()}
+	s.Accepted, s.Confirmed, s.Requeued, s.Rejected = from.Accepted, from.Confirmed, from.Requeued, from.Rejected
+	s.Running, s.Snoozed, s.Canceled, s.OldestSeconds = from.Running, from.Snoozed, from.Canceled, from.UnstartedAge.Seconds()
+	for _, w := range from.Workers {
+		worker := job.WorkerStatus{
+			Identity: w.Identity, Pod: podOf(w.Identity, pods), Host: w.Host, Demand: w.Demand, InFlight: w.InFlight,
+			Since: w.Since.UTC(), Suspended: w.Suspended, Draining: w.Draining, Retired: w.Retired, Paused: !w.PausedUntil.IsZero(),
+		}
+		if w.Running { // otherwise RunningID names a buffered job
+			worker.Running, worker.Attempt, worker.Started = w.RunningID, w.RunningAttempt, w.RunningSince.UTC()
+		}
+		s.Workers = append(s.Workers, worker)
+	}
+}

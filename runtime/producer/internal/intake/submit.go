@@ -1,0 +1,220 @@
+package intake
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"mime"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"time"
+	"unicode/utf8"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/internal/jobpb"
+	"github.com/workpull/operator/runtime/producer/internal/httpserver"
+	"github.com/workpull/operator/runtime/producer/internal/jobs"
+)
+
+// Request headers of POST /v1/jobs.
+const (
+	// IDHeader sets the job's id. The query parameter "id" is an alternative.
+	IDHeader = "Workpull-Id"
+	// FieldPrefix marks the headers that are passed to the worker. The worker sees
+	// their names without the prefix and in lower case.
+	FieldPrefix = "Workpull-Header-"
+)
+
+// Limits of one request.
+const (
+	maxIDLength   = 256 // in characters, which are Unicode code points
+	maxFields     = 64
+	maxFieldBytes = 16 << 10
+	maxTypeBytes  = 256
+)
+
+// submitHandler serves the routes that take jobs. It bounds the size of each body, and the memory of all.
+type submitHandler struct {
+	jobs     *jobs.Service
+	server   *httpserver.Server
+	views    jobViews
+	timeouts *Timeouts
+	uploads  *uploads
+	pacing   *pacing
+	lines    *prometheus.CounterVec // of batches, by status code
+	maxBytes atomic.Int64           // of a job's body
+}
+
+// single takes a job and answers 202 once it is accepted. With the parameter wait, it waits for the job's end.
+func (h *submitHandler) single(w http.ResponseWriter, r *http.Request) {
+	id, notes, err := jobID(r)
+	wait, answered := waitOf(r.URL)
+	if err != nil {
+		answered = refusal(http.StatusBadRequest, err.Error(), wantedID(err))
+	}
+	if answered == nil {
+		receipt, err := h.submit(w, r, id)
+		if answered = h.views.replyTo(receipt, err); err == nil && wait > 0 {
+			answered = h.awaitEnd(w, r, receipt, wait)
+		}
+	}
+	if answered.problem == nil && len(notes) == 0 {
+		offerCombining(w)
+	}
+	answered.Warnings = append(answered.Warnings, notes...)
+	answered.write(w)
+}
+
+// submit passes the job of a request to the service. The body's memory stays reserved until the service returns.
+func (h *submitHandler) submit(w http.ResponseWriter, r *http.Request, id string) (jobs.Receipt, error) {
+	var reserved reservation
+	defer reserved.release()
+	return h.jobs.Submit(r.Context(), jobs.Request{ID: id, Arrived: time.Now()}, func() (jobs.Job, error) {
+		options, refused := optionsOf(r.Header)
+		if refused != nil {
+			return jobs.Job{}, refused.asError()
+		}
+		payload, refused := h.read(w, r, &reserved)
+		return jobs.Job{Payload: payload, Options: options, Child: h.views.pods.sent(r)}, refused.asError()
+	})
+}
+
+// awaitEnd returns the answer to a submission that was accepted, and waits for its job's end.
+func (h *submitHandler) awaitEnd(w http.ResponseWriter, r *http.Request, receipt jobs.Receipt, wait time.Duration) *reply {
+	allowWait(w, wait)
+	j, warning, err := h.jobs.AwaitAccepted(r.Context(), receipt, wait)
+	answered := h.views.replyTo(receipt, err)
+	if err != nil {
+		return answered
+	}
+	answered.job = &j
+	if warning != "" {
+		answered.Warnings.add("%s", warning)
+	} else if j.State == job.Confirmed {
+		h.views.addResultPath(&j)
+		answered.code, answered.allFields = http.StatusOK, true
+	}
+	return answered
+}
+
+// read takes the job out of a request, or refuses it. It sets reserved unless the body is small.
+func (h *submitHandler) read(w http.ResponseWriter, r *http.Request, reserved *reservation) (*jobpb.Job, *reply) {
+	if refused := checkEncoding(r.Header); refused != nil {
+		return nil, refused
+	}
+	payload, refused := jobOf(r.Header.Get("Content-Type"), r.Header)
+	if refused != nil {
+		return nil, refused
+	}
+	maxBytes := h.maxBytes.Load()
+	if r.ContentLength > maxBytes { // a client that waits for "100 Continue" need not send it
+		return nil, tooLarge(maxBytes)
+	}
+	var err error
+	payload.Body, err = h.uploads.read(w, r, maxBytes, func(from *memoryPool, bytes int64) (err error) {
+		ctx, release := h.jobs.WithTimeout(r.Context())
+		defer release()
+		earlier := *reserved
+		defer earlier.release()
+		*reserved, err = from.reserve(ctx, bytes)
+		return err
+	})
+	var beyond *http.MaxBytesError
+	switch {
+	case errors.As(err, &beyond):
+		return nil, tooLarge(maxBytes)
+	case err != nil:
+		if errors.Is(err, errBusy) {
+			h.pacing.advise(w, r, time.Now())
+		}
+		return nil, h.brokenUpload(err, fmt.Sprintf("a complete request within %s", httpserver.ReadTimeout))
+	}
+	return payload, nil
+}
+
+func checkEncoding(header http.Header) *reply {
+	if encoding := header.Get("Content-Encoding"); encoding != "" && !strings.EqualFold(encoding, "identity") {
+		return refusal(http.StatusUnsupportedMediaType, fmt.Sprintf("Content-Encoding %q is not supported", encoding), "a body without Content-Encoding")
+	}
+	return nil
+}
+
+// jobOf returns the job that the headers describe, without its body, or refuses it.
+func jobOf(kind string, header http.Header) (*jobpb.Job, *reply) {
+	if err := checkMediaType(kind); err != nil {
+		return nil, badInput(fmt.Sprintf("the Content-Type header is invalid: %.100q %s", kind, err),
+			fmt.Sprintf(`a media type of at most %d bytes in UTF-8, such as text/plain or multipart/mixed; boundary="--=_1", or none`, maxTypeBytes))
+	}
+	fields, err := fieldsOf(header)
+	if err != nil {
+		return nil, refusal(http.StatusBadRequest, err.Error(), fmt.Sprintf("at most %d %s* headers, each with a unique name and a UTF-8 value, and at most %d bytes in total", maxFields, FieldPrefix, maxFieldBytes))
+	}
+	parent, state := traceOf(header)
+	return &jobpb.Job{ContentType: kind, Header: fields, TraceParent: parent, TraceState: state}, nil
+}
+
+// checkMediaType returns an error whose text continues the value.
+func checkMediaType(kind string) error {
+	if kind == "" || kind == jsonType || kind == textType {
+		return nil
+	}
+	switch _, _, err := mime.ParseMediaType(kind); {
+	case len(kind) > maxTypeBytes:
+		return fmt.Errorf("has %d bytes", len(kind))
+	case !utf8.ValidString(kind):
+		return errors.New(notUTF8)
+	case errors.Is(err, mime.ErrInvalidMediaParameter):
+		return errors.New("has a malformed parameter: write name=value, with quotes around a value that has a character such as =, / or a space")
+	case err != nil:
+		return fmt.Errorf("cannot be parsed: %w", err)
+	}
+	return nil
+}
+
+func tooLarge(maxBytes int64) *reply {
+	return refusal(http.StatusRequestEntityTooLarge, "the body is too large", fmt.Sprintf("at most %d bytes", maxBytes))
+}
+
+// brokenUpload refuses a body that could not be read to its end.
+func (h *submitHandler) brokenUpload(err error, wanted string) *reply {
+	if errors.Is(err, errBusy) || errors.Is(err, errStalled) {
+		return cmp.Or(h.views.refusalOf(h.jobs.Availability.Check()), unavailable(err.Error()))
+	}
+	if h.server.Context().Err() != nil {
+		return unavailable("the upload was interrupted: " + h.jobs.Availability.ReasonOr(jobs.ErrStopping.Error()))
+	}
+	return refusal(http.StatusBadRequest, "failed to read the request body", wanted)
+}
+
+// fieldsOf returns the headers that are passed to the worker.
+func fieldsOf(header http.Header) (map[string]string, error) {
+	var fields map[string]string
+	size := 0
+	for name, values := range header {
+		field, ok := strings.CutPrefix(name, FieldPrefix)
+		if !ok {
+			continue
+		}
+		if field == "" {
+			return nil, fmt.Errorf("header %s has no name after the prefix", name)
+		}
+		if len(values) > 1 {
+			return nil, fmt.Errorf("header %s appears %d times", name, len(values))
+		}
+		if !utf8.ValidString(values[0]) {
+			return nil, fmt.Errorf("header %s %s: pass value.encode() in Python, or Buffer.from(value).toString('latin1') in Node.js", name, notUTF8)
+		}
+		if fields == nil {
+			fields = map[string]string{}
+		}
+		fields[strings.ToLower(field)] = values[0]
+		size += len(field) + len(values[0])
+	}
+	if len(fields) > maxFields || size > maxFieldBytes {
+		return nil, fmt.Errorf("the request has %d %s* headers with %d bytes in total", len(fields), FieldPrefix, size)
+	}
+	return fields, nil
+}

@@ -1,0 +1,151 @@
+package intake
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"math"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+
+	"github.com/workpull/operator/internal/budget"
+)
+
+// smallUpload is how much of a body is read without a reservation, in bytes. The limit of connections bounds
+// that memory. So a small job never waits for large ones, and a client that sends only headers reserves nothing.
+const smallUpload = 16 << 10
+
+// mediumUpload is the size of the largest medium body.
+const mediumUpload = 256 << 10
+
+// stallTime is how often a body with a reservation is checked for progress.
+const stallTime = 2 * time.Second
+
+var (
+	errBusy    = errors.New("the producer has no memory for more uploads at a time")
+	errStalled = errors.New("the upload stalled while others waited for its memory")
+)
+
+// uploads bounds the memory of request bodies, from their first bytes until they are stored or refused. Each
+// kind has a pool of its own, so that slow clients with large bodies hold up no others.
+type uploads struct {
+	medium, large, lines *memoryPool
+}
+
+func newUploads(b budget.Budget) *uploads {
+	return &uploads{medium: newMemoryPool(b.Uploads/4, b.Unread/2), large: newMemoryPool(b.Uploads, b.Unread/2), lines: newMemoryPool(b.Uploads/2, math.MaxInt)}
+}
+
+// memoryPool is a number of bytes that bodies reserve in the order of their arrival.
+type memoryPool struct {
+	free            *semaphore.Weighted
+	size, maxUnread int64
+	unread          atomic.Int64 // bytes of the bodies that wait for their turn
+}
+
+func newMemoryPool(size, maxUnread int) *memoryPool {
+	return &memoryPool{free: semaphore.NewWeighted(int64(size)), size: int64(size), maxUnread: int64(maxUnread)}
+}
+
+// reservation is the memory of one request. The zero value has none.
+type reservation struct {
+	from  *memoryPool
+	bytes int64
+}
+
+func (r *reservation) release() {
+	if r.bytes > 0 {
+		r.from.free.Release(r.bytes)
+		r.bytes = 0
+	}
+}
+
+// reserve waits for memory until ctx ends. It returns errBusy then, and at once if too much waits already.
+func (p *memoryPool) reserve(ctx context.Context, bytes int64) (reservation, error) {
+	bytes = min(bytes, p.size)
+	if !p.free.TryAcquire(bytes) {
+		defer p.unread.Add(-bytes)
+		if p.unread.Add(bytes) > max(bytes, p.maxUnread) || p.free.Acquire(ctx, bytes) != nil {
+			return reservation{}, errBusy
+		}
+	}
+	return reservation{p, bytes}, nil
+}
+
+// read reads a request's body. Before it reads beyond smallUpload, it has reserve replace the request's reservation.
+// A body without a length counts as a medium one, until it proves to be larger.
+func (u *uploads) read(w http.ResponseWriter, r *http.Request, maxBytes int64, reserve func(*memoryPool, int64) error) ([]byte, error) {
+	body, length := http.MaxBytesReader(w, r.Body, maxBytes), max(0, r.ContentLength)
+	all := bytes.NewBuffer(make([]byte, 0, min(length, smallUpload+1)+bytes.MinRead))
+	_, err := all.ReadFrom(io.LimitReader(body, smallUpload+1))
+	readUpTo := func(p *memoryPool, most int64) error {
+		if err := reserve(p, most); err != nil {
+			return err
+		}
+		all.Grow(max(0, int(length)-all.Len()) + bytes.MinRead)
+		watched := p.watch(io.LimitReader(body, most+1-int64(all.Len())), http.NewResponseController(w))
+		_, err := all.ReadFrom(watched)
+		if watched.stop() {
+			w.Header().Set("Connection", "close") // its read deadline has passed
+			return errStalled
+		}
+		return err
+	}
+	if err == nil && all.Len() > smallUpload && length <= mediumUpload {
+		err = readUpTo(u.medium, cmp.Or(length, mediumUpload))
+	}
+	if err == nil && (length > mediumUpload || all.Len() > mediumUpload) {
+		err = readUpTo(u.large, cmp.Or(length, maxBytes))
+	}
+	return all.Bytes(), err
+}
+
+// watchedBody is a body with a reservation. Its read fails if it stalls while other bodies wait. The clients
+// of a lost node would otherwise keep their reservations until the server's time-out.
+type watchedBody struct {
+	io.Reader
+	moved atomic.Bool // since the last look
+
+	mu           sync.Mutex
+	timer        *time.Timer
+	stopped, cut bool
+}
+
+func (p *memoryPool) watch(body io.Reader, connection *http.ResponseController) *watchedBody {
+	b := &watchedBody{Reader: body}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.timer = time.AfterFunc(stallTime, func() {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		switch {
+		case b.stopped:
+		case b.moved.Swap(false) || p.unread.Load() == 0:
+			b.timer.Reset(stallTime)
+		default:
+			b.cut = connection.SetReadDeadline(time.Unix(1, 0)) == nil
+		}
+	})
+	return b
+}
+
+// Read notes that the body moves.
+func (b *watchedBody) Read(p []byte) (int, error) {
+	defer b.moved.Store(true)
+	return b.Reader.Read(p)
+}
+
+// stop ends the watch, and reports whether it has interrupted the body.
+func (b *watchedBody) stop() (cut bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.stopped = true
+	b.timer.Stop()
+	return b.cut
+}

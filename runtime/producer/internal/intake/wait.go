@@ -1,0 +1,58 @@
+package intake
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/producer/internal/httpserver"
+)
+
+const (
+	// waitParameter says how long a request waits for its job's end.
+	waitParameter = "wait"
+	maxWait       = 5 * time.Minute
+)
+
+// waitOf returns how long a request waits, or refuses it. Without the parameter, it returns 0.
+func waitOf(u *url.URL) (wait time.Duration, refused *reply) {
+	const wanted = "one duration with a unit, from 0s to 5m, such as wait=30s; repeat the request to wait longer"
+	seen := false
+	for name, raw := range parameters(u) {
+		if name != waitParameter {
+			continue
+		}
+		if seen {
+			return 0, refusal(http.StatusBadRequest, "the query parameter wait appears more than once", wanted)
+		}
+		seen = true
+		value, _ := url.QueryUnescape(raw) // empty for an invalid escape, and so no duration
+		var err error
+		if wait, err = time.ParseDuration(strings.TrimSpace(value)); err != nil || wait < 0 || wait > maxWait {
+			return 0, refusal(http.StatusBadRequest, fmt.Sprintf("the query parameter wait is %.64q", raw), wanted)
+		}
+	}
+	return wait, nil
+}
+
+// allowWait moves the deadline of an answer by the time for which its request waits.
+func allowWait(w http.ResponseWriter, wait time.Duration) {
+	if wait > 0 {
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(wait + httpserver.WriteTimeout)) // it fails where the client is gone
+	}
+}
+
+// await calls a method of the service with the id and the wait of a request.
+func (v jobViews) await(w http.ResponseWriter, r *http.Request, await func(context.Context, string, time.Duration) (job.Info, error)) (job.Info, *reply) {
+	wait, refused := waitOf(r.URL)
+	if refused != nil {
+		return job.Info{}, refused
+	}
+	allowWait(w, wait)
+	j, err := await(r.Context(), r.PathValue("id"), wait)
+	return j, v.refusalOf(err)
+}

@@ -1,0 +1,177 @@
+package intake
+
+import (
+	"fmt"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/workpull/operator/internal/joboption"
+)
+
+// maxWarnings bounds the warnings of one answer. Each quotes at most 64 characters of a name or value.
+const maxWarnings = 10
+
+// warnings name what a client meant for Workpull, and Workpull ignores. Releases have accepted
+// such requests, so they cannot be refused.
+type warnings []string
+
+func (w *warnings) add(format string, values ...any) {
+	if len(*w) > maxWarnings { // one more than that shows that some are left out
+		return
+	}
+	if text := fmt.Sprintf(format, values...); !slices.Contains(*w, text) {
+		*w = append(*w, text)
+	}
+}
+
+func (w warnings) bounded() warnings {
+	if len(w) <= maxWarnings {
+		return w
+	}
+	return append(slices.Clip(w[:maxWarnings-1]), "further warnings are left out")
+}
+
+func (w *warnings) checkID(id string) {
+	if missingValue(id) {
+		w.add("the id %.64q looks like a missing value; of all jobs with this id, only the first runs", id)
+	}
+}
+
+// checkHeaderName warns of a name that may not reach an HTTP handler. The agent cannot also send it with hyphens,
+// because some servers would join the two values.
+func (w *warnings) checkHeaderName(name string) {
+	if strings.ContainsFunc(name, func(r rune) bool { return r != '-' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
+		w.add("the header %.64q may not reach an HTTP handler, because some servers drop such names; wanted only letters, digits and hyphens, and no underscore", strings.ToLower(name))
+	}
+}
+
+// warned is the ResponseWriter of a request that has warnings. Every answer gains them.
+type warned struct {
+	http.ResponseWriter
+	warnings warnings
+}
+
+// Unwrap is for http.ResponseController.
+func (w *warned) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// warningsOf returns the warnings of an answer: its own, and then those of its request.
+func warningsOf(w http.ResponseWriter, own warnings) warnings {
+	if request, ok := w.(*warned); ok {
+		own = slices.Concat(own, request.warnings)
+	}
+	return own.bounded()
+}
+
+// input is what a route reads of a request, beside its path.
+type input uint8
+
+const (
+	noInput        input = iota
+	waitInput            // the parameter wait
+	jobInput             // the body, the parameters id and wait, and the headers of a job
+	batchInput           // the body, the options and the trace context
+	runAtInput           // the header of the run-at time
+	selectionInput       // the parameters of a selection; it refuses all others
+)
+
+// submits reports whether the route takes jobs.
+func (in input) submits() bool { return in == jobInput || in == batchInput }
+
+func (in input) readsParameter(name string) bool {
+	return in == jobInput && name == "id" || (in == jobInput || in == waitInput) && name == waitParameter
+}
+
+// ignored returns a warning for each part of a request that its route does not read.
+func (in input) ignored(r *http.Request) (notes warnings) {
+	if in == selectionInput {
+		return nil
+	}
+	for name := range parameters(r.URL) {
+		if !in.readsParameter(name) {
+			notes.add("the query parameter %.64q was ignored; wanted %s", name, in.wantedParameter(name))
+		}
+	}
+	for name, values := range r.Header {
+		switch {
+		case in == jobInput && (name == IDHeader || name == keyHeader):
+		case in == jobInput && strings.HasPrefix(name, FieldPrefix):
+			notes.checkHeaderName(name[len(FieldPrefix):])
+		case in == batchInput && name == joboption.CombineHeader:
+		case in.submits() && isOptionHeader(name), in == runAtInput && name == runAtHeader:
+		case meantForWorkpull(name):
+			notes.add("the header %.64q was ignored; wanted %s", name, in.wantedHeader(name))
+		case in == jobInput && name == "Content-Type":
+			notes.checkType(values)
+		case in.submits() && (name == "Traceparent" || name == "Tracestate") && values[0] != "":
+			if parent, state := traceOf(r.Header); parent == "" || name == "Tracestate" && state == "" {
+				notes.add("the header %q was ignored; wanted one traceparent, and at most %d bytes of printable ASCII in each trace header", name, maxTraceBytes)
+			}
+		}
+	}
+	if !in.submits() && r.ContentLength != 0 {
+		notes.add("the body was ignored; wanted none on this route")
+	}
+	slices.Sort(notes) // headers have no order
+	return notes
+}
+
+func (w *warnings) checkType(values []string) {
+	if len(values) > 1 {
+		w.add("each Content-Type header but the first was ignored; wanted one")
+	}
+	kind, _, _ := strings.Cut(values[0], ";")
+	if kind = strings.ToLower(kind); strings.Contains(kind, "ndjson") || strings.Contains(kind, "jsonl") {
+		w.add("the whole body of type %.64q is one job; wanted POST /v1/batch for one job a line", kind)
+	}
+}
+
+// meantForWorkpull looks at a header's canonical name, in which only the first letter of a word
+// can be in upper case. Other unknown headers are those of proxies and libraries.
+func meantForWorkpull(name string) bool {
+	return strings.Contains(name, "orkpull") || strings.Contains(name, "ork-Pull") || strings.Contains(name, "dempotency")
+}
+
+func (in input) wantedParameter(name string) string {
+	if option, ok := nearestOption(name); ok && in.submits() {
+		return "the header " + option.Header
+	}
+	switch in {
+	case jobInput:
+		return "only id and wait, with %26 for an & in the id"
+	case waitInput:
+		return "only wait, and %3F for a ? in an id"
+	case batchInput:
+		return `none, and the field "id" in each line`
+	}
+	return "none on this route, and %3F for a ? in an id"
+}
+
+var (
+	// headerTail captures what follows Workpull- or Workpull-Header-, however these are spelled.
+	headerTail = regexp.MustCompile(`(?i)work-?pull[-_.]*(?:headers?[-_.]*)?(.{0,64})`)
+	idTail     = regexp.MustCompile(`(?i)^(job|task|message)?[-_.]*id$`)
+)
+
+// wantedHeader returns the known name that is nearest to that of an ignored header.
+func (in input) wantedHeader(name string) string {
+	option, isOption := nearestOption(name)
+	switch tail := headerTail.FindStringSubmatch(name); {
+	case isOption && in.submits():
+		return option.Header
+	case in == batchInput:
+		return `the fields "id" and "header" in each line`
+	case in == runAtInput:
+		return "only " + runAtHeader
+	case !in.submits():
+		return "no such header on this route"
+	case tail == nil, strings.Contains(name, "dempotency"):
+		return keyHeader + " or " + IDHeader
+	case tail[1] == "", idTail.MatchString(tail[1]):
+		return IDHeader
+	default:
+		return FieldPrefix + tail[1] + " if the value is for the handler"
+	}
+}

@@ -1,0 +1,180 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull"
+)
+
+const (
+	// changesAtOnce is how many jobs of a selection wait for the queue together. The controller looks at each
+	// of them in every turn.
+	changesAtOnce = 64
+
+	unansweredChange = "the queue or the worker that holds the job has not answered"
+)
+
+// CheckChange must pass before any request that changes jobs. A repeated change is answered from memory,
+// although the database may have lost the first one.
+func (s *Service) CheckChange(ctx context.Context) error {
+	if !s.verifier.verified(ctx, time.Now()) {
+		return unavailable("no job was changed: " + s.Availability.ReasonOr(unverified))
+	}
+	return nil
+}
+
+// Cancel drops a job. If the job is running, it tells the handler to stop, and the job is dropped later. It also
+// succeeds for a job that was dropped before, because the client may have missed the first answer.
+func (s *Service) Cancel(ctx context.Context, id string) (running bool, err error) {
+	ctx, release := s.WithTimeout(ctx)
+	defer release()
+	switch running, err := s.config.Controller.Cancel(ctx, id); {
+	case err == nil:
+		return running, nil
+	case !errors.Is(err, workpull.ErrUnknownJob):
+		return false, unavailable(fmt.Sprintf("job %q may not be canceled yet: %s", id, s.Availability.ReasonOr(unansweredChange)))
+	}
+	switch j, err := s.find(ctx, id); {
+	case err != nil, j.State == job.Dropped:
+		return false, err
+	case j.State == job.Confirmed:
+		return false, refuseFor(j, Conflict, fmt.Sprintf("job %q is already confirmed", id), "a job that has not finished")
+	}
+	return false, stateUnavailable(id) // it is being accepted, or has just ended
+}
+
+// Redrive gives a dead job all its attempts again, or ends the wait of a delayed or scheduled job.
+func (s *Service) Redrive(ctx context.Context, id string) error {
+	return s.changeDead(ctx, id, s.config.Controller.Redrive, func(j job.Info) error {
+		if !j.State.Finished() && !j.Deadline.IsZero() && !j.Deadline.After(time.Now()) {
+			return refuseFor(j, Conflict, fmt.Sprintf("job %q cannot run again: its deadline has passed", id), "a new job with a new id")
+		}
+		return notDead(j, "a dead, delayed or scheduled job")
+	})
+}
+
+// Drop discards a dead job. It also succeeds for a job that was dropped before, because the client may have
+// missed the first answer.
+func (s *Service) Drop(ctx context.Context, id string) error {
+	return s.changeDead(ctx, id, s.config.Controller.Drop, func(j job.Info) error {
+		if j.State == job.Dropped {
+			return nil
+		}
+		return notDead(j, "a dead job")
+	})
+}
+
+// changeDead changes a dead job. If the controller has no such dead job, otherwise decides by the job's state.
+func (s *Service) changeDead(ctx context.Context, id string, change func(context.Context, string) error, otherwise func(job.Info) error) error {
+	ctx, release := s.WithTimeout(ctx)
+	defer release()
+	switch err := change(ctx, id); {
+	case err == nil:
+		return nil
+	case !errors.Is(err, workpull.ErrNoDeadLetter): // the change may still be made
+		return stateUnavailable(id)
+	}
+	j, err := s.find(ctx, id)
+	if err != nil {
+		return err
+	}
+	return otherwise(j)
+}
+
+func notDead(j job.Info, wanted string) error {
+	if j.State == job.Dead { // it has died since the controller refused the change
+		return stateUnavailable(j.ID)
+	}
+	return refuseFor(j, Conflict, fmt.Sprintf("job %q is not dead: its state is %s", j.ID, j.State), wanted)
+}
+
+// Reschedule gives a scheduled job a new run-at time, and returns the job.
+func (s *Service) Reschedule(ctx context.Context, id string, runAt time.Time) (job.Info, error) {
+	ctx, release := s.WithTimeout(ctx)
+	defer release()
+	refused := s.config.Controller.Reschedule(ctx, id, runAt)
+	if refused != nil && !errors.Is(refused, workpull.ErrNotRescheduled) {
+		return job.Info{}, unavailable(fmt.Sprintf("job %q may not have its new time yet: %s", id, s.Availability.ReasonOr("the queue has not answered")))
+	}
+	j, err := s.find(ctx, id)
+	switch {
+	case err != nil, refused == nil, j.RunAt.Equal(runAt): // it may have finished since an earlier request
+	case j.State != job.Scheduled:
+		err = refuseFor(j, Conflict, fmt.Sprintf("job %q is not scheduled: its state is %s", id, j.State), "a job whose run-at time has not come")
+	case j.Deadline.IsZero() || j.Deadline.After(runAt): // it was being accepted
+		err = stateUnavailable(id)
+	default:
+		err = refuseFor(j, Conflict, fmt.Sprintf("the deadline of job %q is not after the new time", id), "a time before "+j.Deadline.Format(time.RFC3339))
+	}
+	return j, err
+}
+
+// ListStored is List for RedriveAll and CancelAll. It first waits until the queue has stored all earlier changes.
+// A repeated request no longer selects the jobs that it changed before, and must not succeed unless those changes are stored.
+func (s *Service) ListStored(ctx context.Context, filter job.Filter) (job.Page, error) {
+	if err := filter.Validate(); err != nil {
+		return job.Page{}, err
+	}
+	return selectJobs(ctx, s, filter, func(ctx context.Context, filter job.Filter) (job.Page, error) {
+		if err := s.config.Controller.AwaitStored(ctx); err != nil {
+			return job.Page{}, err
+		}
+		return s.config.Controller.List(ctx, filter)
+	})
+}
+
+// RedriveAll redrives jobs, and returns their number when the queue has stored that. It skips the jobs that
+// cannot be changed any more. With an error, further jobs may be changed.
+func (s *Service) RedriveAll(ctx context.Context, selected []job.Info) (changed int, err error) {
+	return s.changeAll(ctx, selected, "redriven", func(ctx context.Context, j *job.Info) error { return s.config.Controller.Redrive(ctx, j.ID) })
+}
+
+// CancelAll cancels jobs, and returns as RedriveAll does.
+func (s *Service) CancelAll(ctx context.Context, selected []job.Info) (changed int, err error) {
+	return s.changeAll(ctx, selected, "canceled", func(ctx context.Context, j *job.Info) error {
+		if j.State == job.Dead { // this spares a job that is redriven meanwhile
+			return s.config.Controller.Drop(ctx, j.ID)
+		}
+		_, err := s.config.Controller.Cancel(ctx, j.ID)
+		return err
+	})
+}
+
+func (s *Service) changeAll(ctx context.Context, selected []job.Info, done string, change func(context.Context, *job.Info) error) (int, error) {
+	ctx, release := s.WithTimeout(ctx)
+	defer release()
+	var changed atomic.Int64
+	var group errgroup.Group
+	group.SetLimit(changesAtOnce)
+	for _, j := range selected {
+		if j.Canceling {
+			continue
+		}
+		group.Go(func() error {
+			err := ctx.Err()
+			if err == nil {
+				err = change(ctx, &j)
+			}
+			switch {
+			case err == nil:
+				changed.Add(1)
+			case !errors.Is(err, workpull.ErrUnknownJob) && !errors.Is(err, workpull.ErrNoDeadLetter):
+				return err
+			}
+			return nil
+		})
+	}
+	err := group.Wait()
+	if err != nil {
+		err = refuse(Unavailable, fmt.Sprintf("%d of %d jobs are %s, and the others may not be: %s",
+			changed.Load(), len(selected), done, s.Availability.ReasonOr(unansweredChange)), "the same request later")
+	}
+	return int(changed.Load()), err
+}

@@ -1,0 +1,191 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/tochemey/goakt/v3/actor"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/internal/jobpb"
+	"github.com/workpull/operator/workpull"
+)
+
+const (
+	// QueryTimeout is the default of [Endpoint.Timeout].
+	QueryTimeout = time.Second
+	// snapshotAge is how long a snapshot is reused. Many clients may ask for one, and each costs the controller
+	// time in proportion to the workers.
+	snapshotAge = 50 * time.Millisecond
+)
+
+// ErrNoDispatcher is the error of an Endpoint that is not connected.
+var ErrNoDispatcher = errors.New("the dispatcher is starting")
+
+// Controller is the work-pulling controller, which owns the stored jobs. Except for Wake, each method calls the
+// function of package workpull that has its name.
+type Controller interface {
+	// Wake tells the dispatcher that the inbox has a job.
+	Wake(ctx context.Context) error
+	Inspect(ctx context.Context) (workpull.Snapshot, error)
+	Lookup(ctx context.Context, id string) (job.Info, error)
+	Payload(ctx context.Context, id string) (*jobpb.Job, error)
+	Result(ctx context.Context, id string) (job.Result, error)
+	List(ctx context.Context, filter job.Filter) (job.Page, error)
+	CountReasons(ctx context.Context, filter job.Filter) (job.Reasons, error)
+	AwaitStored(ctx context.Context) error
+	Redrive(ctx context.Context, id string) error
+	Drop(ctx context.Context, id string) error
+	Reschedule(ctx context.Context, id string, runAt time.Time) error
+	Cancel(ctx context.Context, id string) (running bool, err error)
+}
+
+// Endpoint is the Controller of the dispatcher that runs now. A producer gets a new dispatcher each time that it
+// opens its queue. A snapshot is at most snapshotAge old, and shows each change that was made through the Endpoint.
+type Endpoint struct {
+	// Timeout bounds Inspect and Lookup.
+	Timeout time.Duration
+
+	pid atomic.Pointer[actor.PID]
+
+	inspecting chan struct{} // holds a token during Inspect, so that other callers wait for its snapshot
+	snapshot   workpull.Snapshot
+	taken      time.Time
+	stale      atomic.Bool
+}
+
+var _ Controller = (*Endpoint)(nil)
+
+// NewEndpoint returns an endpoint that is not connected.
+func NewEndpoint() *Endpoint {
+	return &Endpoint{Timeout: QueryTimeout, inspecting: make(chan struct{}, 1)}
+}
+
+// Connect says which dispatcher runs now. Nil means none.
+func (e *Endpoint) Connect(pid *actor.PID) {
+	e.pid.Store(pid)
+	e.expire()
+}
+
+// PID returns the dispatcher that runs now, or nil.
+func (e *Endpoint) PID() *actor.PID { return e.pid.Load() }
+
+// expire makes the next Inspect ask the controller.
+func (e *Endpoint) expire() { e.stale.Store(true) }
+
+// Inspect implements Controller.
+func (e *Endpoint) Inspect(ctx context.Context) (workpull.Snapshot, error) {
+	pid := e.PID()
+	if pid == nil {
+		return workpull.Snapshot{}, ErrNoDispatcher
+	}
+	ctx, cancel := context.WithTimeout(ctx, e.Timeout) // it includes the wait for other callers
+	defer cancel()
+	select {
+	case e.inspecting <- struct{}{}:
+		defer func() { <-e.inspecting }()
+	case <-ctx.Done():
+		return workpull.Snapshot{}, fmt.Errorf("wait for an earlier status query to finish: %w", ctx.Err())
+	}
+	if e.stale.Swap(false) {
+		e.taken = time.Time{}
+	}
+	if !e.taken.IsZero() && time.Since(e.taken) < snapshotAge {
+		return e.snapshot, nil
+	}
+	snapshot, err := workpull.Inspect(ctx, pid)
+	if err != nil {
+		return workpull.Snapshot{}, err
+	}
+	e.snapshot, e.taken = snapshot, time.Now()
+	return snapshot, nil
+}
+
+// call calls a function of package workpull for the dispatcher that runs now.
+func call[A, R any](ctx context.Context, e *Endpoint, f func(context.Context, *actor.PID, A) (R, error), argument A) (none R, _ error) {
+	pid := e.PID()
+	if pid == nil {
+		return none, ErrNoDispatcher
+	}
+	return f(ctx, pid, argument)
+}
+
+// do is call for a function without a result.
+func (e *Endpoint) do(f func(*actor.PID) error) error {
+	pid := e.PID()
+	if pid == nil {
+		return ErrNoDispatcher
+	}
+	return f(pid)
+}
+
+// Wake implements Controller.
+func (e *Endpoint) Wake(ctx context.Context) error {
+	return e.do(func(pid *actor.PID) error { return actor.Tell(context.WithoutCancel(ctx), pid, &jobpb.Wake{}) })
+}
+
+// Lookup implements Controller.
+func (e *Endpoint) Lookup(ctx context.Context, id string) (job.Info, error) {
+	ctx, cancel := context.WithTimeout(ctx, e.Timeout)
+	defer cancel()
+	return call(ctx, e, workpull.Lookup, id)
+}
+
+// Result implements Controller.
+func (e *Endpoint) Result(ctx context.Context, id string) (job.Result, error) {
+	return call(ctx, e, workpull.Result, id)
+}
+
+// Payload implements Controller.
+func (e *Endpoint) Payload(ctx context.Context, id string) (*jobpb.Job, error) {
+	encoded, err := call(ctx, e, workpull.Payload, id)
+	if err != nil {
+		return nil, err
+	}
+	payload := new(jobpb.Job)
+	return payload, proto.Unmarshal(encoded.Value(), payload)
+}
+
+// List implements Controller.
+func (e *Endpoint) List(ctx context.Context, filter job.Filter) (job.Page, error) {
+	defer e.expire() // the next snapshot must count each canceled job that the list lacks
+	return call(ctx, e, workpull.List, filter)
+}
+
+// CountReasons implements Controller.
+func (e *Endpoint) CountReasons(ctx context.Context, filter job.Filter) (job.Reasons, error) {
+	return call(ctx, e, workpull.CountReasons, filter)
+}
+
+// AwaitStored implements Controller.
+func (e *Endpoint) AwaitStored(ctx context.Context) error {
+	return e.do(func(pid *actor.PID) error { return workpull.AwaitStored(ctx, pid) })
+}
+
+// Redrive implements Controller.
+func (e *Endpoint) Redrive(ctx context.Context, id string) error {
+	defer e.expire()
+	return e.do(func(pid *actor.PID) error { return workpull.Redrive(ctx, pid, id) })
+}
+
+// Drop implements Controller.
+func (e *Endpoint) Drop(ctx context.Context, id string) error {
+	defer e.expire()
+	return e.do(func(pid *actor.PID) error { return workpull.Drop(ctx, pid, id) })
+}
+
+// Reschedule implements Controller.
+func (e *Endpoint) Reschedule(ctx context.Context, id string, runAt time.Time) error {
+	defer e.expire()
+	return e.do(func(pid *actor.PID) error { return workpull.Reschedule(ctx, pid, id, runAt) })
+}
+
+// Cancel implements Controller.
+func (e *Endpoint) Cancel(ctx context.Context, id string) (running bool, err error) {
+	defer e.expire()
+	return call(ctx, e, workpull.Cancel, id)
+}

@@ -1,0 +1,127 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/workpull/operator/job"
+	"github.com/workpull/operator/runtime/internal/jobpb"
+	"github.com/workpull/operator/runtime/podenv"
+	"github.com/workpull/operator/workpull"
+)
+
+// find returns a job from the history, the controller or the inbox.
+func (s *Service) find(ctx context.Context, id string) (job.Info, error) {
+	if finished, ok := s.history.Lookup(id); ok { // also while there is no controller
+		return finished, nil
+	}
+	unstored := s.inbox.find(id) // first, because a job moves from there to the controller
+	switch j, err := s.config.Controller.Lookup(ctx, id); {
+	case err == nil:
+		return j, nil
+	case !errors.Is(err, workpull.ErrUnknownJob):
+		return job.Info{}, stateUnavailable(id)
+	case unstored != nil:
+		return job.Info{ID: id, State: unstored.state(), Received: unstored.received.UTC()}, nil
+	}
+	return job.Info{}, &Error{Cause: NotFound, Problem: fmt.Sprintf("job %q not found", id), Wanted: s.config.rememberedJobs(), ID: id}
+}
+
+// rememberedJobs tells a client which jobs the producer knows.
+func (c *Config) rememberedJobs() string {
+	since := c.Started.Format(time.RFC3339)
+	if c.inMemory() {
+		return fmt.Sprintf("the id of a job accepted since %s (the queue is in memory); only the last %d finished jobs are remembered, for %s each",
+			since, historyJobs, c.historyAge())
+	}
+	return fmt.Sprintf("the id of a job that is in the %s queue or finished within the last %s; this process also remembers the last %d jobs finished since %s, for %s each",
+		c.Queue, max(c.DeduplicationWindow, c.ResultRetention), historyJobs, since, c.historyAge())
+}
+
+// Inspect returns the controller's counts and workers. Its error is not an [*Error].
+func (s *Service) Inspect(ctx context.Context) (workpull.Snapshot, error) {
+	return s.config.Controller.Inspect(ctx)
+}
+
+// List returns a page of jobs. The error is a *job.FilterError for a bad filter.
+func (s *Service) List(ctx context.Context, filter job.Filter) (job.Page, error) {
+	return selectJobs(ctx, s, filter, s.config.Controller.List)
+}
+
+// Reasons returns the most frequent reasons of the selected jobs. The error is a *job.FilterError for a bad filter.
+func (s *Service) Reasons(ctx context.Context, filter job.Filter) (job.Reasons, error) {
+	return selectJobs(ctx, s, filter, s.config.Controller.CountReasons)
+}
+
+// selectJobs runs a query with a time limit, and explains its failure.
+func selectJobs[T any](ctx context.Context, s *Service, filter job.Filter, query func(context.Context, job.Filter) (T, error)) (T, error) {
+	ctx, release := s.WithTimeout(ctx)
+	defer release()
+	result, err := query(ctx, filter)
+	if _, badFilter := errors.AsType[*job.FilterError](err); err != nil && !badFilter {
+		err = unavailable("the jobs are temporarily unavailable: " + s.Availability.ReasonOr("the queue has not answered, or too many lists run at once"))
+	}
+	return result, err
+}
+
+// Payload returns an unfinished or dead job as it was submitted. The caller holds a token of Bodies.
+func (s *Service) Payload(ctx context.Context, id string) (*jobpb.Job, error) {
+	payload, err := s.config.Controller.Payload(ctx, id)
+	if err == nil {
+		return payload, nil
+	}
+	if errors.Is(err, workpull.ErrUnknownJob) {
+		switch j, err := s.find(ctx, id); {
+		case err != nil:
+			return nil, err
+		case j.State.Finished():
+			return nil, refuse(Gone, fmt.Sprintf("job %q is %s, and its body is not kept", id, j.State), "an unfinished or dead job")
+		}
+	}
+	return nil, stateUnavailable(id)
+}
+
+// AwaitResult is Await for a client that wants the job's result. It returns a job that is confirmed or has not ended.
+func (s *Service) AwaitResult(ctx context.Context, id string, wait time.Duration) (job.Info, error) {
+	if s.config.ResultRetention == 0 {
+		return job.Info{}, refuse(Gone, "this producer keeps no results",
+			fmt.Sprintf("spec.delivery.results in the Producer, or %s outside Kubernetes", podenv.ResultRetention))
+	}
+	j, err := s.Await(ctx, id, wait)
+	switch {
+	case err != nil, j.State == job.Confirmed:
+	case j.State == job.Dead:
+		err = refuseFor(j, Gone, fmt.Sprintf("job %q is dead: %s", j.ID, j.Reason), "a confirmed job; a redrive runs this one again")
+	case j.Detail == job.Expired:
+		err = refuseFor(j, Gone, fmt.Sprintf("job %q was dropped at its deadline", j.ID), "a confirmed job")
+	case j.State == job.Dropped:
+		err = refuseFor(j, Gone, fmt.Sprintf("job %q was canceled or dropped", j.ID), "a confirmed job")
+	}
+	return j, err
+}
+
+// Result returns the result of a confirmed job.
+func (s *Service) Result(ctx context.Context, j job.Info) (job.Result, error) {
+	result, err := s.config.Controller.Result(ctx, j.ID)
+	large, tooLarge := errors.AsType[*workpull.ResultTooLargeError](err)
+	switch {
+	case err == nil:
+		return result, nil
+	case tooLarge:
+		err = refuseFor(j, Gone, fmt.Sprintf("job %q is confirmed, but %v", j.ID, large), "a smaller result, or a higher spec.delivery.results.maxBytes")
+	case errors.Is(err, workpull.ErrResultGone), errors.Is(err, workpull.ErrUnknownJob):
+		room := "the queue had no room for it"
+		if s.config.inMemory() {
+			room = "newer results have filled the 64 MiB of a memory queue"
+		}
+		err = refuseFor(j, Gone, fmt.Sprintf("job %q is confirmed, but its result has expired, or %s", j.ID, room),
+			fmt.Sprintf("a request within %s of the confirmation, and a queue with room for the result", job.Duration(s.config.ResultRetention)))
+	case errors.Is(err, workpull.ErrResultsUnsupported):
+		err = refuse(Unsupported, fmt.Sprintf("job %q is confirmed, but %v", j.ID, errors.Unwrap(err)), "a queue that stores results")
+	default:
+		err = unavailable(fmt.Sprintf("the result of job %q is temporarily unavailable", j.ID))
+	}
+	return job.Result{}, err
+}

@@ -1,0 +1,103 @@
+package jobs
+
+import (
+	"sync"
+	"sync/atomic"
+
+	"github.com/workpull/operator/job"
+)
+
+// maxWaiters bounds the requests that wait for a job's end. Each holds a connection and two goroutines.
+const maxWaiters = 10_000
+
+// waiters are the requests that wait for a job's end. They never exceed their limit, and an end wakes only those of its job.
+type waiters struct {
+	limit int
+	count atomic.Int64 // changes under mu; without waiters, a job's end takes no lock
+
+	mu   sync.Mutex
+	byID map[string]map[*waiter]struct{}
+}
+
+// newWaiters returns waiters that leave a quarter of the connections to other requests.
+func newWaiters(connections int) *waiters {
+	return &waiters{limit: min(maxWaiters, connections/4*3), byID: map[string]map[*waiter]struct{}{}}
+}
+
+// waiter is one request that waits.
+type waiter struct {
+	id    string
+	woken chan struct{} // has a token if the job may have changed
+	// finished is the job, if it was confirmed or dropped. A busy producer may have forgotten
+	// it by the time that the request runs again.
+	finished atomic.Pointer[job.Info]
+}
+
+// join returns a new waiter for a job, or nil if there are too many.
+func (ws *waiters) join(id string) *waiter {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	if ws.count.Load() >= int64(ws.limit) {
+		return nil
+	}
+	if ws.byID[id] == nil {
+		ws.byID[id] = map[*waiter]struct{}{}
+	}
+	w := &waiter{id: id, woken: make(chan struct{}, 1)}
+	ws.byID[id][w] = struct{}{}
+	ws.count.Add(1)
+	return w
+}
+
+func (ws *waiters) leave(w *waiter) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	if delete(ws.byID[w.id], w); len(ws.byID[w.id]) == 0 {
+		delete(ws.byID, w.id)
+	}
+	ws.count.Add(-1)
+}
+
+// wake wakes the waiters of a job. If there are any, it gives them what lookup finds among the finished jobs.
+func (ws *waiters) wake(id string, lookup func(id string) (job.Info, bool)) {
+	if ws.count.Load() == 0 {
+		return
+	}
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	if len(ws.byID[id]) == 0 {
+		return
+	}
+	finished, ok := lookup(id)
+	for w := range ws.byID[id] {
+		if ok {
+			w.finished.Store(&finished)
+		}
+		w.wake()
+	}
+}
+
+func (ws *waiters) wakeAll() {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	for _, same := range ws.byID {
+		for w := range same {
+			w.wake()
+		}
+	}
+}
+
+func (w *waiter) wake() {
+	select {
+	case w.woken <- struct{}{}:
+	default:
+	}
+}
+
+// finishedJob returns the job if it had finished when the waiter was woken, or nil. The waiter may be nil.
+func (w *waiter) finishedJob() *job.Info {
+	if w == nil {
+		return nil
+	}
+	return w.finished.Load()
+}
