@@ -85,6 +85,15 @@ linters:
               desc: pods get their settings by environment, not by reading objects
             - pkg: github.com/workpull/operator/cmd
               desc: dependencies point one way, cmd → runtime → workpull
+        jobs:
+          files: ["${base-path}/runtime/producer/internal/jobs/**"]
+          deny:
+            - pkg: net/http
+              desc: the job service returns receipts and errors; package intake turns them into HTTP answers
+            - pkg: github.com/workpull/operator/runtime/producer/internal/intake
+              desc: dependencies point one way, intake → jobs
+            - pkg: github.com/workpull/operator/runtime/producer/internal/httpserver
+              desc: the job service knows nothing of HTTP
         control:
           # The operator links it; the source of a producer's pod is apart.
           files: ["${base-path}/runtime/control/**", "!${base-path}/runtime/control/endpoint/**"]

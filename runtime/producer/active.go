@@ -161,7 +161,7 @@ func (p *process) open(ctx context.Context) error {
 	default:
 	}
 	s := p.settings
-	for len(p.failures.C()) > 0 { // of an endpoint before this one
+	for len(p.failures.C()) > 0 { // those of an earlier dispatcher
 		<-p.failures.C()
 	}
 	p.queue = p.newQueue()

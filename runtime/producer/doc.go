@@ -10,4 +10,8 @@
 // While the queue is unavailable, the producer rejects new jobs and keeps trying
 // to reopen the queue. With standbys, a Lease elects the active process, and the
 // queue rejects writes from any other (docs/decisions/006-producer-failover.md).
+//
+// This package opens the queue, takes part in the election, and wires three internal
+// packages together: httpserver has the connections, intake has the routes, and jobs
+// decides on each request.
 package producer

@@ -69,6 +69,7 @@ func (q *electedQueue) Reload(ctx context.Context, epoch workpull.QueueEpoch) (w
 	return q.noting(q.durable.Reload(ctx, epoch))
 }
 
+// noting remembers the epoch of a load that has succeeded.
 func (q *electedQueue) noting(state workpull.WorkQueueState, epoch workpull.QueueEpoch, err error) (workpull.WorkQueueState, workpull.QueueEpoch, error) {
 	if err == nil {
 		q.owned.set(epoch)

@@ -79,7 +79,7 @@ func (p *process) followSettings(ctx context.Context, first *Settings) {
 	})
 }
 
-// want passes on the settings that the text of an annotation makes of the first ones.
+// want applies an annotation to the first settings, and passes the result to the active producer.
 func (p *process) want(first *Settings, text string) {
 	values := map[string]string{}
 	if text != "" {

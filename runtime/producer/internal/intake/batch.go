@@ -119,7 +119,7 @@ func isCombined(r *http.Request) bool { return r.Header.Get(joboption.CombineHea
 // offerCombining tells a client that it may combine its submissions. A request with warnings gets no offer,
 // because only the totals of a batch would repeat them.
 func offerCombining(w http.ResponseWriter) {
-	if _, hasWarnings := w.(*warned); !hasWarnings {
+	if _, hasWarnings := w.(*warningWriter); !hasWarnings {
 		w.Header().Set(joboption.CombineHeader, "true")
 	}
 }

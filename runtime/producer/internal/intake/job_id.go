@@ -14,10 +14,10 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// keyHeader is the id of a job that has no other.
+// keyHeader gives the id of a job that has no other.
 const keyHeader = "Idempotency-Key"
 
-// jobID is the id that a request names; "" means none.
+// jobID returns the id that a request names; "" means none.
 //
 // IDHeader and the parameter id must be valid and agree. Releases have ignored keyHeader, and a
 // parameter with a semicolon or a broken escape. So these refuse no request: the first valid one
@@ -102,7 +102,7 @@ func missingValue(id string) bool {
 	return false
 }
 
-// notUTF8 continues the name of a value that is not UTF-8.
+// notUTF8 follows the name of a value in a message.
 const notUTF8 = "is not UTF-8 (Python and Node.js send headers as Latin-1)"
 
 var errIDEncoding = errors.New("the id " + notUTF8)
@@ -115,8 +115,8 @@ func wantedID(err error) string {
 	return fmt.Sprintf("one id of at most %d printable characters, in the %s header or the id query parameter", maxIDLength, IDHeader)
 }
 
-// checkID refuses no characters but control characters, which headers and variables cannot all carry to a handler.
-// Names have invisible characters too, and some that are newer than Go's tables.
+// checkID refuses an invalid id. The only characters that it refuses are control characters, because headers and
+// variables cannot carry all of them to a handler. Real names have invisible characters, and some that Go does not know yet.
 func checkID(id string) error {
 	switch control := strings.IndexFunc(id, unicode.IsControl); {
 	case !utf8.ValidString(id):

@@ -66,8 +66,8 @@ func (v jobViews) refusalOf(err error) *reply {
 	if err == nil {
 		return nil
 	}
-	if own, ok := errors.AsType[inputError](err); ok {
-		return own.refused
+	if input, ok := errors.AsType[inputError](err); ok {
+		return input.refused
 	}
 	if invalid, ok := errors.AsType[*job.FilterError](err); ok {
 		return badInput(invalid.Problem, invalid.Wanted)

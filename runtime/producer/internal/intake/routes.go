@@ -65,7 +65,7 @@ func (i *Intake) router(policy Access) http.Handler {
 			r.SetPathValue("id", path[2])
 		}
 		if notes := to.reads.ignored(r); len(notes) > 0 {
-			w = &warned{w, notes}
+			w = &warningWriter{w, notes}
 		}
 		to.serve(w, r)
 	})

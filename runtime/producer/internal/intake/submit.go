@@ -156,7 +156,7 @@ func jobOf(kind string, header http.Header) (*jobpb.Job, *reply) {
 	return &jobpb.Job{ContentType: kind, Header: fields, TraceParent: parent, TraceState: state}, nil
 }
 
-// checkMediaType returns an error whose text continues the value.
+// checkMediaType returns an error whose text can follow the quoted value in a message.
 func checkMediaType(kind string) error {
 	if kind == "" || kind == jsonType || kind == textType {
 		return nil

@@ -78,7 +78,7 @@ func (p *memoryPool) reserve(ctx context.Context, bytes int64) (reservation, err
 	return reservation{p, bytes}, nil
 }
 
-// read reads a request's body. Before it reads beyond smallUpload, it has reserve replace the request's reservation.
+// read reads a request's body. Before it reads beyond smallUpload, it calls reserve, which replaces the request's reservation.
 // A body without a length counts as a medium one, until it proves to be larger.
 func (u *uploads) read(w http.ResponseWriter, r *http.Request, maxBytes int64, reserve func(*memoryPool, int64) error) ([]byte, error) {
 	body, length := http.MaxBytesReader(w, r.Body, maxBytes), max(0, r.ContentLength)
@@ -110,7 +110,7 @@ func (u *uploads) read(w http.ResponseWriter, r *http.Request, maxBytes int64, r
 // of a lost node would otherwise keep their reservations until the server's time-out.
 type watchedBody struct {
 	io.Reader
-	moved atomic.Bool // since the last look
+	moved atomic.Bool // bytes have arrived since the last check
 
 	mu           sync.Mutex
 	timer        *time.Timer
@@ -135,7 +135,7 @@ func (p *memoryPool) watch(body io.Reader, connection *http.ResponseController) 
 	return b
 }
 
-// Read notes that the body moves.
+// Read notes the progress.
 func (b *watchedBody) Read(p []byte) (int, error) {
 	defer b.moved.Store(true)
 	return b.Reader.Read(p)

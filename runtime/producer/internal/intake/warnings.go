@@ -14,8 +14,8 @@ import (
 // maxWarnings bounds the warnings of one answer. Each quotes at most 64 characters of a name or value.
 const maxWarnings = 10
 
-// warnings name what a client meant for Workpull, and Workpull ignores. Releases have accepted
-// such requests, so they cannot be refused.
+// warnings name the parts of a request that are meant for Workpull, but are ignored. Earlier releases
+// have accepted such requests, so they cannot be refused.
 type warnings []string
 
 func (w *warnings) add(format string, values ...any) {
@@ -48,18 +48,18 @@ func (w *warnings) checkHeaderName(name string) {
 	}
 }
 
-// warned is the ResponseWriter of a request that has warnings. Every answer gains them.
-type warned struct {
+// warningWriter is the ResponseWriter of a request that has warnings. Every answer gains them.
+type warningWriter struct {
 	http.ResponseWriter
 	warnings warnings
 }
 
 // Unwrap is for http.ResponseController.
-func (w *warned) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+func (w *warningWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // warningsOf returns the warnings of an answer: its own, and then those of its request.
 func warningsOf(w http.ResponseWriter, own warnings) warnings {
-	if request, ok := w.(*warned); ok {
+	if request, ok := w.(*warningWriter); ok {
 		own = slices.Concat(own, request.warnings)
 	}
 	return own.bounded()
@@ -128,8 +128,8 @@ func (w *warnings) checkType(values []string) {
 	}
 }
 
-// meantForWorkpull looks at a header's canonical name, in which only the first letter of a word
-// can be in upper case. Other unknown headers are those of proxies and libraries.
+// meantForWorkpull reports whether an unknown header is a misspelling of ours. In a canonical name, only the first
+// letter of a word can be in upper case. Other unknown headers are those of proxies and libraries.
 func meantForWorkpull(name string) bool {
 	return strings.Contains(name, "orkpull") || strings.Contains(name, "ork-Pull") || strings.Contains(name, "dempotency")
 }

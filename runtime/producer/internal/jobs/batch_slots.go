@@ -18,7 +18,7 @@ const maxBatches, maxCombined = 8, 32
 type batchSlots struct {
 	plain, combined chan struct{} // have a token for each batch in progress
 	queued          atomic.Int64  // batches that wait for a slot
-	contended       atomic.Int64  // batches in progress
+	contended       atomic.Int64  // the contended batches in progress
 }
 
 func newBatchSlots() *batchSlots {

@@ -146,7 +146,7 @@ type Stats struct {
 	Batches, CombinedBatches int
 }
 
-// Stats returns the current counts.
+// Stats returns the current counts. Tests use them to wait for a request to reach a certain step.
 func (s *Service) Stats() Stats {
 	stats := Stats{Waiters: int(s.waiters.count.Load()), Batches: len(s.batches.plain), CombinedBatches: len(s.batches.combined)}
 	stats.Unstored, stats.Offered = s.inbox.size()
