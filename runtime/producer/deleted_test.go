@@ -9,7 +9,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
@@ -19,7 +18,7 @@ import (
 // handler. The producer tells its workers that their pods are being deleted, and
 // finds out the same of its own.
 func TestPodsThatWereDeletedWhileTheyStarted(t *testing.T) {
-	client, err := kubernetes.NewForConfig(apitest.Start(t))
+	client, err := kubernetes.NewForConfig(sharedAPIServer(t))
 	require.NoError(t, err)
 	pods := client.CoreV1().Pods("default")
 	create := func(name string) (uid string) {

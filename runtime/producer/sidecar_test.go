@@ -13,7 +13,6 @@ import (
 	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testport"
 	"github.com/workpull/operator/runtime/node"
@@ -31,7 +30,7 @@ func (c pollClock) Since(t time.Time) time.Duration        { return c.fake.Since
 func (c pollClock) After(d time.Duration) <-chan time.Time { return c.fake.After(d) }
 
 func TestSidecarsMayTakeTheAdminPortFirst(t *testing.T) {
-	client, err := kubernetes.NewForConfig(apitest.Start(t))
+	client, err := kubernetes.NewForConfig(sharedAPIServer(t))
 	require.NoError(t, err)
 	pods := client.CoreV1().Pods("default")
 	exporter := []corev1.Container{{Name: "exporter", Image: "none"}}

@@ -17,7 +17,6 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
 
-	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/pgtest"
 	"github.com/workpull/operator/queue/postgres"
@@ -81,7 +80,7 @@ func TestFencedProducerEnds(t *testing.T) {
 
 func TestStandbys(t *testing.T) {
 	t.Parallel()
-	api := apitest.Start(t)
+	api := sharedAPIServer(t)
 	for name, test := range map[string]func(*testing.T, *replicas){
 		"a standby takes over":                        aStandbyTakesOver,
 		"a pod with a wrong password stays a standby": aWrongPasswordIsNotReady,

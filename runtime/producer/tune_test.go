@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
@@ -23,7 +22,7 @@ import (
 // The operator writes other settings on the pod. The producer goes on with them, and
 // keeps the jobs that are in its memory.
 func TestSettingsChangeWhileItRuns(t *testing.T) {
-	client, err := kubernetes.NewForConfig(apitest.Start(t))
+	client, err := kubernetes.NewForConfig(sharedAPIServer(t))
 	require.NoError(t, err)
 	pods := client.CoreV1().Pods("default")
 	_, err = pods.Create(t.Context(), &corev1.Pod{

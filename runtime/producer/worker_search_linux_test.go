@@ -17,7 +17,6 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
-	"github.com/workpull/operator/internal/testing/apitest"
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
@@ -29,18 +28,18 @@ type roundTripper func(*http.Request) (*http.Response, error)
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
 // The producer moves to another address, and its worker's DNS never learns of that.
-func TestANewProducerGathersItsWorkers(t *testing.T) {
-	config := apitest.Start(t)
-	t.Run("a pod is silent", func(t *testing.T) { gatherBeside(t, rest.CopyConfig(config), silentHost) })
-	t.Run("a firewall refuses connections to a pod", func(t *testing.T) { gatherBeside(t, rest.CopyConfig(config), refusingHost) })
-	t.Run("a slot of a pod is late", func(t *testing.T) { gatherBeside(t, rest.CopyConfig(config), "") })
+func TestANewProducerFindsItsWorkers(t *testing.T) {
+	config := sharedAPIServer(t)
+	t.Run("a pod is silent", func(t *testing.T) { searchBeside(t, rest.CopyConfig(config), silentHost) })
+	t.Run("a firewall refuses connections to a pod", func(t *testing.T) { searchBeside(t, rest.CopyConfig(config), refusingHost) })
+	t.Run("a slot of a pod is late", func(t *testing.T) { searchBeside(t, rest.CopyConfig(config), "") })
 }
 
 const silentHost, refusingHost = "127.0.0.5", "127.0.0.6"
 
-// gatherBeside moves a producer while a started worker at missingHost does not register. Without a host,
+// searchBeside moves a producer while a started worker at missingHost does not register. Without a host,
 // the busy pod should have a third slot.
-func gatherBeside(t *testing.T, config *rest.Config, missingHost string) {
+func searchBeside(t *testing.T, config *rest.Config, missingHost string) {
 	t.Helper()
 	const oldHost, newHost, workerHost = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 	var newest, watches atomic.Int64 // the version of the last change to a pod
@@ -122,7 +121,7 @@ func gatherBeside(t *testing.T, config *rest.Config, missingHost string) {
 	r.becomes(t, "long", Running)
 	await.True(t, "the worker's link follows", func() bool { return len(p.workerPods.Connected()) == 1 })
 
-	// Without the missing pod, the next round of calls would begin the settling time.
+	// Without the missing pod, the next round of calls would begin the adoption time.
 	<-time.After(adoptionTime + 4*searchPause)
 	r.answers(t, 202, "POST", "/v1/jobs?id=new", "x")
 	require.Equal(t, "new", await.Value(t, "a job starts", started), "the missing pod may run the stored job")
