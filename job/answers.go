@@ -18,8 +18,8 @@ type Submitted struct {
 	State State `json:"state"`
 }
 
-// ProducerStatus is the response of GET /v1/status.
-type ProducerStatus struct {
+// Status describes a producer. It is the response of GET /v1/status.
+type Status struct {
 	// Producer is the name of the Producer.
 	Producer string `json:"producer"`
 	// Queue is where accepted jobs are kept: "memory", "embedded" or "postgres".

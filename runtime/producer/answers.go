@@ -42,7 +42,7 @@ type Problem = job.Problem
 type Submitted = job.Submitted
 
 // Status is the response of GET /v1/status.
-type Status = job.ProducerStatus
+type Status = job.Status
 
 // RateLimitStatus describes the rate limit.
 type RateLimitStatus = job.RateLimitStatus

@@ -23,7 +23,7 @@ type Config struct {
 	Budget budget.Budget
 	// Status has the fields of GET /v1/status that never change: Producer, Queue, Since and LocalMode, and
 	// ResultRetention and MaxResultBytes if results are kept.
-	Status job.ProducerStatus
+	Status job.Status
 	// OpenAPI is the document that describes the routes, in YAML.
 	OpenAPI  []byte
 	Registry prometheus.Registerer

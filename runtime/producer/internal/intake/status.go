@@ -13,7 +13,7 @@ import (
 type statusHandler struct {
 	jobs     *jobs.Service
 	pods     *WorkerPods
-	fixed    job.ProducerStatus // the fields that never change
+	fixed    job.Status // the fields that never change
 	settings atomic.Pointer[map[string]string]
 	rates    atomic.Pointer[rates] // nil until they are measured
 }
@@ -49,7 +49,7 @@ func (h *statusHandler) summary(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-func fillStatus(s *job.ProducerStatus, from workpull.Snapshot, pods map[string]string) {
+func fillStatus(s *job.Status, from workpull.Snapshot, pods map[string]string) {
 	s.Waiting, s.InFlight, s.Delayed, s.Dead = from.Waiting, from.InFlight, from.Delayed, from.Dead
 	s.Scheduled, s.Expired = from.Scheduled, from.Expired
 	s.Groups, s.Blocked, s.FullGroups, s.GroupConcurrency = from.Groups, from.Blocked, from.FullGroups, from.GroupConcurrency
