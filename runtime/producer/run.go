@@ -240,10 +240,8 @@ func (p *process) end() {
 func (p *process) sealAndRelease() {
 	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
-	if pid := p.endpoint.PID(); pid != nil {
-		if err := workpull.Seal(ctx, pid); err != nil {
-			p.logger.Warn("the queue may lack the last outcomes; workers repeat them to the next producer", "error", err)
-		}
+	if err := p.endpoint.Seal(ctx); err != nil {
+		p.logger.Warn("the queue may lack the last outcomes; workers repeat them to the next producer", "error", err)
 	}
 	kept, err := p.endpoint.Inspect(ctx)
 	p.release(ctx)

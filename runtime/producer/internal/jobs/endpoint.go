@@ -189,3 +189,13 @@ func (e *Endpoint) Cancel(ctx context.Context, id string) (running bool, err err
 	defer e.expire()
 	return call(ctx, e, workpull.Cancel, id)
 }
+
+// Seal calls workpull.Seal, after which the next snapshot has the final counts. It does nothing without a dispatcher.
+func (e *Endpoint) Seal(ctx context.Context) error {
+	pid := e.PID()
+	if pid == nil {
+		return nil
+	}
+	defer e.expire()
+	return workpull.Seal(ctx, pid)
+}
