@@ -37,12 +37,12 @@ func (g *group) blocked() int {
 func (g *group) index() {
 	taken := g.dispatched
 	for _, s := range g.lists {
-		if s.reserves {
+		if s.usesGroupLimit {
 			taken += s.length
 		}
 	}
 	for _, s := range g.lists {
-		s.closed = g.limit > 0 && (g.dispatched >= g.limit || !s.reserves && taken >= g.limit)
+		s.closed = g.limit > 0 && (g.dispatched >= g.limit || !s.usesGroupLimit && taken >= g.limit)
 		s.index()
 	}
 }
@@ -167,9 +167,9 @@ func (bl *backlog) groupList(g *group, l *line) *groupList {
 			return s
 		}
 	}
-	s := &groupList{line: l, group: g, reserves: l == &bl.isolated}
+	s := &groupList{line: l, group: g, usesGroupLimit: l == &bl.isolated}
 	for i := range bl.loaded {
-		s.reserves = s.reserves || l == &bl.loaded[i]
+		s.usesGroupLimit = s.usesGroupLimit || l == &bl.loaded[i]
 	}
 	g.lists = append(g.lists, s)
 	return s

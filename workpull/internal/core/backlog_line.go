@@ -67,13 +67,13 @@ func (s *groupList) sharers() int {
 // groupList has the jobs of one group in one line.
 type groupList struct {
 	jobList
-	line     *line
-	group    *group
-	node     listNode[*groupList]
-	counted  int  // its length as last added to the sums of the line
-	reserves bool // its jobs count against the limit of their group while they wait
-	closed   bool // its group is at that limit
-	inTurns  bool
+	line           *line
+	group          *group
+	node           listNode[*groupList]
+	counted        int  // its length as last added to the sums of the line
+	usesGroupLimit bool // its jobs count against the limit of their group while they wait
+	closed         bool // its group is at that limit
+	inTurns        bool
 
 	// firstInTime is where the search for a job that can meet its deadline continues. The jobs before it were short of
 	// time, and are skipped while skipping is set.

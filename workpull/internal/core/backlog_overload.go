@@ -22,8 +22,8 @@ const (
 // means the jobs whose lifetimes round to the same power of two, and not the header "kind". Reports with an hour to
 // finish thus do not distort the estimate for calls with a second.
 type overload struct {
-	kinds   [64]*runTimes
-	waiting [64]int // jobs of each kind
+	byLifetime [64]*runTimes
+	waiting    [64]int // jobs of each kind
 	// nearDeadline is set if, since the last tick, a job was too near its deadline to wait in a worker's buffer.
 	nearDeadline bool
 }
@@ -43,7 +43,7 @@ func (o *overload) completed(now, lifetime, took time.Duration) {
 	if lifetime == 0 {
 		return
 	}
-	kind, slots := &o.kinds[bits.Len64(uint64(lifetime))], min(1, 2*took.Seconds()/lifetime.Seconds())
+	kind, slots := &o.byLifetime[bits.Len64(uint64(lifetime))], min(1, 2*took.Seconds()/lifetime.Seconds())
 	if *kind == nil || (*kind).stale(now, lifetime) {
 		*kind = &runTimes{began: now, slots: slots}
 	}
@@ -68,7 +68,7 @@ func (o *overload) forgetWaiting() { clear(o.waiting[:]) }
 // slots returns Snapshot.DeadlineSlots. Waiting jobs count only once a job with a similar lifetime has run.
 func (o *overload) slots() int {
 	sum := 0.0
-	for kind, t := range o.kinds {
+	for kind, t := range o.byLifetime {
 		if t != nil {
 			sum += t.slots * float64(o.waiting[kind])
 		}
@@ -89,10 +89,10 @@ func (o *overload) cutOff(now, lifetime, took time.Duration) {
 // could hold back the very jobs whose runs would correct it.
 func (t *runTimes) stale(now, lifetime time.Duration) bool { return (now-t.last)/2 > lifetime }
 
-// need returns how much time a job should have left at its dispatch, or 0 if there is no estimate. The result is less
+// timeNeeded returns how much time a job should have left at its dispatch, or 0 if there is no estimate. The result is less
 // than the lifetime, so a new job always has enough time.
-func (o *overload) need(now, lifetime time.Duration) time.Duration {
-	t := o.kinds[bits.Len64(uint64(lifetime))]
+func (o *overload) timeNeeded(now, lifetime time.Duration) time.Duration {
+	t := o.byLifetime[bits.Len64(uint64(lifetime))]
 	if t == nil || t.stale(now, lifetime) {
 		return 0
 	}
@@ -102,7 +102,7 @@ func (o *overload) need(now, lifetime time.Duration) time.Duration {
 
 // shortOfTime reports whether a job would probably not finish before its deadline.
 func (bl *backlog) shortOfTime(now time.Duration, clock wallClock, j *Job) bool {
-	return j.deadline() != 0 && clock.timeLeft(now, j) < bl.overload.need(now, clock.lifetime(j))
+	return j.deadline() != 0 && clock.timeLeft(now, j) < bl.overload.timeNeeded(now, clock.lifetime(j))
 }
 
 // passOver gives the turn in a line to a job that has time to finish, if there is one. A group loses its turn only to
@@ -125,7 +125,7 @@ func (bl *backlog) passOver(now time.Duration, clock wallClock, l *line) {
 		}
 	}
 	if j := l.head(); j != nil && j.deadline() != 0 {
-		need := bl.overload.need(now, clock.lifetime(j))
+		need := bl.overload.timeNeeded(now, clock.lifetime(j))
 		bl.overload.nearDeadline = bl.overload.nearDeadline || need > 4*bufferedWork && clock.timeLeft(now, j) < 2*need
 	}
 }

@@ -128,7 +128,7 @@ func (c *Consumer) renew(now time.Duration) {
 	c.nonceAt, c.waitedTicks, c.answered, c.sent = now, 0, false, true
 	c.out.add(Effect{Kind: SendRegister, Peer: c.producer, Registration: &Registration{
 		Producer: c.cfg.Producer, Endpoint: c.cfg.Endpoint, Identity: c.cfg.Identity,
-		Incarnation: c.cfg.Incarnation, Host: c.cfg.Host, Nonce: c.nonce, Draining: c.draining, RetiredBy: c.retiredBy, Held: c.held(),
+		Incarnation: c.cfg.Incarnation, Host: c.cfg.Host, Nonce: c.nonce, Draining: c.draining, RetiredBy: c.retiredBy, Held: c.runningAttempt(),
 		Occupied: c.running != nil && c.running.announced == 0, RunningID: c.runningID(), Weight: c.cfg.Weight, Done: c.done,
 	}})
 }
@@ -203,9 +203,9 @@ func (c *Consumer) fromReplacedProducer(now time.Duration, epoch uint64) bool {
 	return epoch > 0 && epoch < c.epoch && now-c.heardAt < max(c.lease, time.Millisecond)
 }
 
-// held returns the running attempt to name in a registration, or nil. It returns nil for a job that came from no
+// runningAttempt returns the running attempt to name in a registration, or nil. It returns nil for a job that came from no
 // durable queue, because a restarted producer could not identify that attempt.
-func (c *Consumer) held() *HeldAttempt {
+func (c *Consumer) runningAttempt() *HeldAttempt {
 	r := c.running
 	if r == nil || r.announced != 0 || r.queueReplaced || r.delivery.Epoch == 0 {
 		return nil

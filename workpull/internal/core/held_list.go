@@ -48,7 +48,7 @@ func (held *heldJobs) list(in Span, state job.State, prefix, group string, limit
 			break
 		}
 		is, _ := j.State()
-		selected := j.state < ended && (state == "" || is == state) && j.has(prefix, group)
+		selected := j.state < ended && (state == "" || is == state) && j.matches(prefix, group)
 		if i == MaxExamined || selected && len(found) == limit {
 			return found, in
 		}

@@ -142,7 +142,7 @@ func (h *History) Lookup(now time.Time, id string) (job.Info, bool) {
 func (h *History) List(now time.Time, in Span, state job.State, prefix, group string, limit int) (found []job.Info, rest Span) {
 	part, rest := h.latest(now, in)
 	for _, f := range slices.Backward(part) {
-		if is, _ := f.job.State(); is == state && f.job.has(prefix, group) {
+		if is, _ := f.job.State(); is == state && f.job.matches(prefix, group) {
 			if len(found) == limit {
 				break
 			}

@@ -118,8 +118,8 @@ func (j *Job) order() uint64 {
 	return j.StoreSequence
 }
 
-// has reports whether the job's id begins with prefix and the job belongs to group. An empty argument matches every
+// matches reports whether the job's id begins with prefix and the job belongs to group. An empty argument matches every
 // job.
-func (j *Job) has(prefix, group string) bool {
+func (j *Job) matches(prefix, group string) bool {
 	return strings.HasPrefix(j.ID, prefix) && (group == "" || j.Group() == group)
 }

@@ -146,7 +146,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 	}
 	for b := range p.workers.all {
 		if p.workers.leaseExpired(now, b) {
-			p.end(now, b, ReasonLease)
+			p.endBinding(now, b, ReasonLease)
 		} else {
 			p.workers.tick(now, b, p.runsCanceled(b))
 		}
@@ -181,7 +181,7 @@ func (p *Producer) pump(now time.Duration) {
 		return
 	}
 	if p.cfg.rateLimited() {
-		if wait := p.rate.follow(now, p.cfg.RateLimit, p.workers.starting); wait > 0 && p.backlog.length() > 0 {
+		if wait := p.rate.recordStarts(now, p.cfg.RateLimit, p.workers.starting); wait > 0 && p.backlog.length() > 0 {
 			p.setAlarm(now, p.clock.wall(now+wait))
 		}
 	}

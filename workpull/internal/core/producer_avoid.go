@@ -30,7 +30,7 @@ func (p *Producer) avoided(now time.Duration, j *Job) []*pod {
 	}
 	rest := p.workers.usable
 	return slices.DeleteFunc(pods, func(o *pod) bool {
-		if o.usable == rest || !p.keepsAway(now, j, o) {
+		if o.usable == rest || !p.stillAvoids(now, j, o) {
 			return true
 		}
 		rest -= o.usable
@@ -51,10 +51,10 @@ func (p *Producer) idleFor(now time.Duration, j *Job) *binding {
 	return p.workers.idle.first(p.avoided(now, j))
 }
 
-// keepsAway reports whether a job still avoids the pod o, which has failed it. A job with a deadline waits for at most
+// stillAvoids reports whether a job still avoids the pod o, which has failed it. A job with a deadline waits for at most
 // half of its remaining time, and keeps the rest for further attempts. A last attempt would be wasted on a broken pod,
 // so it waits for as long as it could still finish in time.
-func (p *Producer) keepsAway(now time.Duration, j *Job, o *pod) bool {
+func (p *Producer) stillAvoids(now time.Duration, j *Job, o *pod) bool {
 	broken := p.cfg.looksBroken(now, o, j)
 	switch waited := now - j.runs.waitsSince; {
 	case j.runs.waitsSince == 0:
@@ -64,7 +64,7 @@ func (p *Producer) keepsAway(now time.Duration, j *Job, o *pod) bool {
 	case j.deadline() == 0:
 		return true
 	case broken && p.cfg.lastAttempt(j):
-		return p.clock.timeLeft(now, j) > max(waited/9, p.backlog.overload.need(now, p.clock.lifetime(j))+p.cfg.RetryInterval)
+		return p.clock.timeLeft(now, j) > max(waited/9, p.backlog.overload.timeNeeded(now, p.clock.lifetime(j))+p.cfg.RetryInterval)
 	default:
 		return p.clock.timeLeft(now, j) > waited
 	}

@@ -17,7 +17,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	case !b.accepts(from, m):
 		return
 	case !b.legal(m): // only this binding ends
-		p.end(now, b, ReasonIllegal)
+		p.endBinding(now, b, ReasonIllegal)
 		p.pump(now)
 		return
 	case p.storage.results.refuses(b, m, p.Budget.Results): // the worker repeats the message
@@ -39,11 +39,11 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 		w.dropRecalls(b)
 	case Stop: // jobs that it has not started are not suspected of its end
 		p.requeueUnstarted(now, b, max(b.started, b.confirmed))
-		p.end(now, b, ReasonStopped)
+		p.endBinding(now, b, ReasonStopped)
 		p.pump(now)
 		return
 	}
-	w.settle(now, b, held)
+	w.afterJobsLeft(now, b, held)
 	if m.ViaTimeout {
 		p.resend(now, b, m.Received)
 	}

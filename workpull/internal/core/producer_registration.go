@@ -78,7 +78,7 @@ func (p *Producer) Verified(now time.Duration, from Peer, r Registration, ok boo
 			p.workers.contest(b, pendingRegistration{peer: from, reg: r, binding: id})
 			return
 		}
-		p.end(now, b, ReasonReplaced)
+		p.endBinding(now, b, ReasonReplaced)
 	}
 	p.bind(now, from, r, id)
 	p.pump(now)
@@ -87,7 +87,7 @@ func (p *Producer) Verified(now time.Duration, from Peer, r Registration, ok boo
 // bind gives a verified worker its binding, and answers it.
 func (p *Producer) bind(now time.Duration, from Peer, r Registration, id uint64) {
 	if old := p.workers.byPeer[from]; old != nil { // the same address under another identity or incarnation
-		p.end(now, old, ReasonReplaced)
+		p.endBinding(now, old, ReasonReplaced)
 	}
 	b := p.workers.add(now, from, r, id)
 	p.adopt(now, b)
@@ -118,9 +118,9 @@ func (p *Producer) adopt(now time.Duration, b *binding) {
 	p.backlog.deadlines.watch(j) // its deadline may have been postponed while it was held back
 }
 
-// end removes a binding, and requeues its unconfirmed jobs in order. Their outcomes still count if they
+// endBinding removes a binding, and requeues its unconfirmed jobs in order. Their outcomes still count if they
 // arrive later, unless the worker has broken the protocol.
-func (p *Producer) end(now time.Duration, b *binding, why Reason) {
+func (p *Producer) endBinding(now time.Duration, b *binding, why Reason) {
 	// A worker that reports its own end has a process that lives on, so the other jobs there are not the cause.
 	alone := b.held == 1 && (why == ReasonStopped || !b.sharedProcess(b.first()))
 	e := p.workers.beginEnd(now, b)
@@ -186,7 +186,7 @@ func (p *Producer) Probed(now time.Duration, id uint64, result ProbeResult) {
 	if why == "" {
 		return
 	}
-	p.end(now, b, why)
+	p.endBinding(now, b, why)
 	if contested && p.workers.bindings[next.binding] == nil {
 		p.bind(now, next.peer, next.reg, next.binding)
 	}
@@ -200,7 +200,7 @@ func (p *Producer) Terminated(now time.Duration, peer Peer) {
 	if p.stopped || b == nil {
 		return
 	}
-	p.end(now, b, ReasonStopped)
+	p.endBinding(now, b, ReasonStopped)
 	p.pump(now)
 }
 

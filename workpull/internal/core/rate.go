@@ -29,7 +29,7 @@ const maxRatePause = time.Minute
 type rateLimiter struct {
 	pending int             // dispatched jobs that are not in times yet
 	times   []time.Duration // of the reported starts in the last interval, in order
-	atLimit bool            // no job could start at the last call of follow
+	atLimit bool            // no job could start at the last call of recordStarts
 
 	loaded     []Tally // the starts of earlier sessions, in the order in which they stop counting
 	loadedJobs int     // their sum
@@ -113,9 +113,9 @@ func (s *rateLimiter) countDispatch() {
 	s.reservation.used++
 }
 
-// follow records the dispatched jobs as started now, except for the number unreported whose starts are still awaited.
+// recordStarts records the dispatched jobs as started now, except for the number unreported whose starts are still awaited.
 // It forgets the starts that no longer count, and returns how long the next job must wait.
-func (s *rateLimiter) follow(now time.Duration, limit RateLimit, unreported int) time.Duration {
+func (s *rateLimiter) recordStarts(now time.Duration, limit RateLimit, unreported int) time.Duration {
 	for s.forget(now, limit); s.pending > unreported; s.pending-- {
 		s.times = append(s.times, now)
 	}

@@ -35,7 +35,7 @@ type storage struct {
 
 	lastWasCommit bool          // the last write was a commit, so a save goes next
 	delayUntil    time.Duration // until then, confirmations wait to share a commit
-	movedAt       time.Duration // when a write last succeeded, or a tick last found no outcome waiting
+	lastWriteAt   time.Duration // when a write last succeeded, or a tick last found no outcome waiting
 
 	// dropped has the MessageIDs of dropped jobs if the queue keeps no progress. Such a queue records these jobs as
 	// confirmed, but a resubmission of one must not get DeliveryConfirmed.
@@ -97,7 +97,7 @@ func (s *storage) load() {
 
 // loaded continues from the state of a loaded queue.
 func (s *storage) loaded(now time.Duration, epoch, cursor uint64) {
-	s.loading, s.epoch, s.cursor, s.movedAt = false, epoch, cursor, now
+	s.loading, s.epoch, s.cursor, s.lastWriteAt = false, epoch, cursor, now
 }
 
 // nextSequence returns the store sequence of a new job if there is no queue. It reports false if all are used.
@@ -138,7 +138,7 @@ func (s *storage) rememberDrop(j *Job) {
 func (s *storage) tick(now time.Duration) {
 	s.room.full, s.room.blocked = false, false
 	if s.outcomesStored() {
-		s.movedAt = now
+		s.lastWriteAt = now
 	}
 	s.results.refusals.expire()
 }
@@ -161,7 +161,7 @@ func (s *storage) stalled(lastTick time.Duration) time.Duration {
 	if s.outcomesStored() {
 		return 0
 	}
-	return max(0, lastTick-s.movedAt)
+	return max(0, lastTick-s.lastWriteAt)
 }
 
 // check verifies the jobs that are being fetched, and that only confirmed jobs have a pending result.

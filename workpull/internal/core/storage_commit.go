@@ -111,7 +111,7 @@ func split[T any](from []T, n int) (front, rest []T) {
 // endWrite notes that the write under way has succeeded, and returns its changes.
 func (s *storage) endWrite(now time.Duration, outcomes []StoreOutcome) batch {
 	c := s.underWay.batch
-	s.underWay, s.movedAt = write{}, now
+	s.underWay, s.lastWriteAt = write{}, now
 	for i := range outcomes {
 		s.cursor = max(s.cursor, outcomes[i].Sequence)
 	}

@@ -124,8 +124,8 @@ func (w *workers) expectStart(b *binding) {
 	w.starting++
 }
 
-// countStart stops waiting for the worker to report a start. The rate limit then treats the job as started.
-func (w *workers) countStart(b *binding) {
+// endStartWait stops waiting for the worker to report a start. The rate limit then treats the job as started.
+func (w *workers) endStartWait(b *binding) {
 	b.starting = false
 	w.starting--
 }
@@ -140,8 +140,8 @@ func (w *workers) beginControl(now time.Duration, b *binding, m *Control) {
 	w.hear(now, b)
 }
 
-// settle updates a binding after jobs have left it. The argument held is the earlier value of b.holds().
-func (w *workers) settle(now time.Duration, b *binding, held int) {
+// afterJobsLeft updates a binding after jobs have left it. The argument held is the earlier value of b.holds().
+func (w *workers) afterJobsLeft(now time.Duration, b *binding, held int) {
 	b.occupied = b.occupied || b.runsConfirmedJob()
 	if held > 0 && b.holds() == 0 {
 		b.idleSince = now
@@ -155,7 +155,7 @@ func (w *workers) withdraw(now time.Duration, j *Job) {
 	b := j.binding
 	held := b.holds()
 	b.take(j.sequence)
-	w.settle(now, b, held)
+	w.afterJobsLeft(now, b, held)
 	w.sendRecall(b, j.sequence)
 }
 
@@ -202,7 +202,7 @@ func (w *workers) tick(now time.Duration, b *binding, stale bool) {
 	}
 	w.endIsolation(now, b)
 	if b.starting && now-b.progressedAt >= StartReportTimeout {
-		w.countStart(b)
+		w.endStartWait(b)
 		b.process.demote()
 	}
 }

@@ -25,7 +25,7 @@ func (w *workers) index(b *binding) {
 		b.runsIsolated = false
 	}
 	if b.starting && (b.held == 0 || b.started >= b.dispatched) {
-		w.countStart(b)
+		w.endStartWait(b)
 	}
 	w.countUsable(b)
 	if w.countInProcess(b) {

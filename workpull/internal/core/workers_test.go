@@ -95,7 +95,7 @@ func TestTheSetsOfWorkersFollowEveryChange(t *testing.T) {
 				c.held.finish(b.confirmNext(0))
 			}
 			b.grantDemand(b.confirmed + 10)
-			c.settle(0, b, held)
+			c.afterJobsLeft(0, b, held)
 		default:
 			if b = c.give(); b != nil {
 				require.False(t, b.retired || b.reach.suspended)

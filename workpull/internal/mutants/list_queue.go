@@ -99,7 +99,7 @@ var queueMutants = []mutant{
 	{"B15, B6", "an unbound worker confirms a job of an earlier epoch", " && p.workers.byPeer[from] != nil", ""},
 	{"B15, B6", "a bound worker confirms a job that it never had", "< p.storage.epoch", "<= p.storage.epoch"},
 	{"B15, B6", "a confirmation of an earlier epoch counts for nothing", "!p.fromEarlierEpoch(from, o.Epoch) && ", ""},
-	{"B15", "a worker does not report its running job", " Held: c.held(),", ""},
+	{"B15", "a worker does not report its running job", " Held: c.runningAttempt(),", ""},
 	{"B15", "a worker reports an announced job as running", "r.announced != 0 || r.queueReplaced", "r.queueReplaced"},
 	{"B15", "a worker forgets how an attempt ended", "declined, Result:", "nil, Result:"},
 	{"B15", "a worker does not repeat its outcomes of an earlier session", "c.repeatOutcomes(now, g.Adopted)", ""},

@@ -8,7 +8,7 @@ var throttleMutants = []mutant{
 	{"groups", "jobs without a group have a limit", "g.name != \"\" {", "true {"},
 	{"groups", "a full group stays closed", "g.limit > 0:", "g.limit > 0 && to == jobDispatched:"},
 	{"groups", "a loaded job takes no place", "l == &bl.loaded[i]", "i < 0"},
-	{"groups", "an isolated job takes no place", "g, reserves: l == &bl.isolated}", "g}"},
+	{"groups", "an isolated job takes no place", "g, usesGroupLimit: l == &bl.isolated}", "g}"},
 	{"groups", "an empty group stays", "all.end(g)", ""},
 	{"groups", "jobs with a place are blocked", "g.waiting-max(0, g.limit-g.dispatched))", "g.waiting)"},
 	{"rate", "an isolated job ignores the rate limit", "nil && p.rate.wait(now, p.cfg.RateLimit) == 0;", "nil;"},
