@@ -9,7 +9,7 @@ TESTRUN := $(CURDIR)/build/bin/testrun
 # The packages of test-real, whose tests use real time, processes or servers. Most of them wait a lot, so
 # several run side by side. A test that fails runs again after them, at most twice. All other packages
 # belong to test-exact. Their tests are deterministic, so a failure is final.
-REAL := /operator/(client|cmd/.+|controllers|docs|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|internal/node|node|producer|worker)|test/demo|workpull)$$
+REAL := /operator/(client|cmd/.+|controllers|docs|examples/.+|internal/.+|queue/.+|runtime/(control/endpoint|election|internal/node|node|producer(/internal/.+)?|worker)|test/demo|workpull)$$
 SIDE_BY_SIDE ?= 6
 # The slowest packages start first, so that none of them runs alone at the end.
 SLOWEST := ./controllers ./runtime/producer ./runtime/worker ./cmd/kubectl-workpull ./queue/postgres ./workpull \
