@@ -172,9 +172,13 @@ func (c *ProducerConfig) lastAttempt(j *Job) bool {
 	return c.maxAttempts(j) > 0 && int(j.Attempt) >= c.maxAttempts(j)
 }
 
-// backoff returns the pause after some failures.
+// backoff returns the pause after some failures. It doubles with each, until it reaches LastBackoff.
 func (c *ProducerConfig) backoff(failures int) time.Duration {
-	return min(c.LastBackoff, c.FirstBackoff<<min(failures-1, 16))
+	doublings := failures - 1
+	if c.FirstBackoff > c.LastBackoff>>doublings { // this comparison cannot overflow
+		return c.LastBackoff
+	}
+	return c.FirstBackoff << doublings
 }
 
 // timeout returns the time-out of a job's next attempt, or 0.
