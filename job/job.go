@@ -79,6 +79,8 @@ type Info struct {
 	// attempt of a dead job, and otherwise the next attempt. For a finished job, it is
 	// one more than its failed attempts, or 0 if only the queue remembers the job.
 	Attempt int `json:"attempt,omitempty"`
+	// Progress is the latest report of a running job's handler in this attempt, or nil.
+	Progress *Progress `json:"progress,omitempty"`
 	// Interruptions counts the runs that were cut short without using an attempt, as by an eviction.
 	Interruptions int `json:"interruptions,omitempty"`
 	// Reason is the error of the last failed attempt of a delayed or dead job.
