@@ -91,6 +91,7 @@ type running struct {
 	queueReplaced    bool          // the queue that it came from was replaced by a new one
 	canceled         bool          // the worker actor was told to stop it
 	announced        uint64        // number of the unacknowledged message that announces its start; the job waits for that
+	progress         progressSender
 }
 
 type exception struct {

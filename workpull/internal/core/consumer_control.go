@@ -74,6 +74,9 @@ func (c *Consumer) message(kind ControlKind) *Control {
 		m.Exceptions = append(m.Exceptions, r.Exception)
 	}
 	c.results.addTo(m)
+	if c.holds() {
+		c.running.progress.addTo(m)
+	}
 	if !c.snoozes {
 		asRejections(m.Exceptions)
 	}

@@ -170,6 +170,7 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 	if g.Retired {
 		c.retiredBy = session
 	}
+	c.repeatProgress(now)
 	if c.draining {
 		c.sendDrain()
 		return

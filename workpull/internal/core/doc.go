@@ -43,7 +43,8 @@
 //     next dispatch.
 //   - A tick is the periodic event at which a controller repeats unanswered messages and checks its time limits.
 //   - A job's progress is what the queue stores of its runs: attempts, failures, due time, and whether it is dead or
-//     dropped. See [Progress]. A worker makes progress when it confirms a job.
+//     dropped. See [Progress]. A worker makes progress when it confirms a job. What a handler reports while it
+//     runs is a job.Progress, which no queue stores.
 //   - A line is an ordered part of the backlog, such as the waiting jobs of one priority. Groups take turns in it.
 //   - A suspect is a job that may have killed its worker's process, but is not charged because the cause is unclear.
 //   - An isolated job is a repeated suspect. It is dispatched only to a process that holds no other job.

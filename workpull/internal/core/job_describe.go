@@ -70,6 +70,7 @@ func (j *Job) describe(origin time.Time) job.Info {
 	case jobDispatched:
 		if info.State == job.Running {
 			info.Worker, info.Started = j.Worker(), at(j.binding.startedAt)
+			info.Progress = j.binding.reported.of(j)
 		}
 	}
 	if len(failures) > 0 && (j.state == jobDelayed || j.state == jobDead) {

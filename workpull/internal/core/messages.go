@@ -1,6 +1,10 @@
 package core
 
-import "time"
+import (
+	"time"
+
+	"github.com/workpull/operator/job"
+)
 
 // Limits of the protocol.
 const (
@@ -123,6 +127,8 @@ type Control struct {
 	Exceptions []Exception
 	// Results lists the results that the producer has not acknowledged yet, in ascending order of their sequences.
 	Results []SequenceResult
+	// Progress is the handler's latest report for the sequence Started, or nil. It must not be changed.
+	Progress *job.Progress
 }
 
 // Range is the closed interval [First, Last] of sequences.

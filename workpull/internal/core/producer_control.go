@@ -29,6 +29,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	p.takeExceptions(now, b, m)
 	p.confirm(now, b, m.Confirmed, m.Results)
 	p.noteStarted(now, b, min(m.Started, b.dispatched))
+	b.reported.note(b.job(m.Started), m.Progress)
 	w.endStartedRecalls(b, max(m.Started, m.Confirmed))
 	switch m.Kind {
 	case Request:

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/fullgroups"
+	"github.com/workpull/operator/job"
 )
 
 // Snapshot is the state of a producer controller at one moment. It costs
@@ -77,6 +78,8 @@ type WorkerSnapshot struct {
 	// the controller learned that.
 	Running      bool
 	RunningSince time.Duration
+	// Progress is the latest report of the running job's handler, or nil.
+	Progress *job.Progress
 	// IdleSince is when an idle worker became idle.
 	IdleSince time.Duration
 	// Done counts the jobs that the worker has finished since its process began.

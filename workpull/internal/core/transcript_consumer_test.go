@@ -74,6 +74,10 @@ func (s *consumerScript) run(t *testing.T, d *datadriven.TestData) string {
 		default:
 			s.c.Declined(s.now, from, sess, bind, id, Exception{Sequence: n, Kind: Rejected, Reason: "bad", Unanswered: a.has("unanswered")})
 		}
+	case "progress":
+		if wait := s.progress(a); wait != "" {
+			return wait
+		}
 	case "control-ack":
 		s.c.ControlAck(s.now, producer, s.session, a.num("binding", s.binding), a.num("control", s.c.control))
 	case "recall":

@@ -174,7 +174,7 @@ func describeControl(m *Control) string {
 			s += " for=" + x.After.String()
 		}
 	}
-	return s
+	return s + describeProgress(m.Progress)
 }
 
 func describeResult(r *Result) string {

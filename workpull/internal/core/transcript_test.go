@@ -455,7 +455,7 @@ func (s *producerScript) control(a args) {
 		Number: w.control, Kind: map[string]ControlKind{"request": Request, "ack": Ack, "farewell": Drain, "stop": Stop}[a.d.Cmd],
 		Confirmed: a.num("confirmed", 0), RequestedUpTo: a.num("up-to", 0),
 		ViaTimeout: a.has("via-timeout"), Received: a.ranges("received"), KeepUpTo: a.num("keep", 0),
-		Started: a.num("started", 0), Announce: a.has("announce"), Occupied: a.has("occupied"),
+		Started: a.num("started", 0), Announce: a.has("announce"), Occupied: a.has("occupied"), Progress: a.percent(),
 	}
 	for _, r := range a.ranges("rejected") {
 		m.Exceptions = append(m.Exceptions, Exception{Sequence: r.First, Kind: Rejected, Reason: a.str("reason", "bad")})

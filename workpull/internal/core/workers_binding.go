@@ -27,6 +27,7 @@ type binding struct {
 	canceled   []uint64      // sequences of canceled jobs; each tick removes those that have ended
 	adopted    *HeldAttempt  // began under an earlier producer, and continues as the first sequence
 	transit    transit
+	reported   reportedProgress
 
 	progressedAt time.Duration // when it last confirmed, or began to hold a job
 	serviceTime  time.Duration // the moving mean of a job's run time at this worker; 0 is unknown
@@ -222,7 +223,7 @@ func (b *binding) describe() WorkerSnapshot {
 	if j := b.first(); j != nil {
 		s.RunningID, s.RunningAttempt = j.ID, j.Attempt
 		if s.Running = j.sequence <= b.started; s.Running {
-			s.RunningSince = b.startedAt
+			s.RunningSince, s.Progress = b.startedAt, b.reported.of(j)
 		}
 	} else if !b.occupied {
 		s.IdleSince = b.idleSince
