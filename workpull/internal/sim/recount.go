@@ -56,6 +56,7 @@ func (w *World) recount() {
 		if ok {
 			w.judgeOptions(j, &s)
 			w.judgeWait(j, &s)
+			w.judgeProgress(j, &s)
 		}
 		switch j.state {
 		case jobStored:

@@ -101,6 +101,8 @@ const (
 	DeclinesOfEarlier
 	RepeatedDeclines
 	DeclinesBeforeRedrive
+	ProgressShown
+	AdoptedProgressShown
 	sights
 )
 
@@ -156,4 +158,6 @@ var sightTable = [sights]struct {
 
 	LateDeclines: {"late failure, snooze or dead", 50}, DeclinesOfEarlier: {"late failure, snooze or dead of an earlier epoch", 40},
 	RepeatedDeclines: {"outcome told again", 500}, DeclinesBeforeRedrive: {"outcome from before a redrive", 1},
+
+	ProgressShown: {"progress shown", 4_000}, AdoptedProgressShown: {"progress of an adopted job shown", 150},
 }

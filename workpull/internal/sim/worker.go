@@ -131,6 +131,7 @@ func (w *World) atWorker(v *process, e *event) {
 	case tickWorker:
 		w.judgeHeartbeat(v)
 		v.consumer.Tick(w.now)
+		w.reportProgress(v)
 		d, k := w.roll(placeOf(v.slot, atTick))
 		after := v.consumer.Interval()
 		if w.strikes(&d, k, LateTick) {

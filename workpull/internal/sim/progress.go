@@ -1,0 +1,43 @@
+package sim
+
+import (
+	"fmt"
+
+	described "github.com/workpull/operator/job"
+	"github.com/workpull/operator/workpull/internal/core"
+)
+
+// attemptName is the text of each report of progress, so that the report shows which attempt has made it.
+func attemptName(id string, epoch, token uint64) string {
+	return fmt.Sprintf("%s@%d.%d", id, epoch, token)
+}
+
+// reportProgress lets a worker report for the last job that its handler got, even if that has ended. It does so in one
+// history in six, because the further messages change a history, and the seeds that have found faults must keep theirs.
+func (w *World) reportProgress(v *process) {
+	if d := &v.running; w.opt.Seed%6 == 5 && d.ID != "" {
+		p := described.Progress{Fraction: 1 / (1 + w.now.Seconds()), Text: attemptName(d.ID, d.Epoch, d.Token)}
+		v.consumer.Progress(w.now, v.session, v.binding, d.Sequence, p)
+	}
+}
+
+// judgeProgress checks that the progress which the producer shows for a job is that of its current attempt.
+func (w *World) judgeProgress(j *job, s *core.Explanation) {
+	if s.State != core.StateRunning {
+		return
+	}
+	shown := w.core.Describe(w.core.Job(j.id)).Progress
+	if shown == nil {
+		return
+	}
+	w.Seen[ProgressShown]++
+	b := w.bindingOf(s.Binding)
+	want := attemptName(j.id, w.epoch, b.entry(s.Sequence).token)
+	if b.adopted != nil && s.Sequence == 1 {
+		w.Seen[AdoptedProgressShown]++
+		want = attemptName(j.id, b.adopted.Epoch, b.adopted.Token)
+	}
+	if shown.Text != want {
+		w.fail("progress belongs to the current attempt", "%s shows the progress of %s", want, shown.Text)
+	}
+}
