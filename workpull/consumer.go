@@ -43,6 +43,8 @@ type consumerController struct {
 	waiting     []chan struct{} // for Drained
 	late        lates
 	absence     absence
+
+	progress progressBuffer // has a lock of its own
 }
 
 var _ actor.Actor = (*consumerController)(nil)
@@ -125,6 +127,7 @@ func (c *consumerController) PostStop(*actor.Context) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.stopped = true
+	c.progress.expect(outcome{})
 	for _, t := range []*time.Timer{c.timer, c.flush} {
 		if t != nil {
 			t.Stop()
@@ -181,6 +184,8 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 		c.arm()
 	case *flush:
 		c.core.Flush(now)
+	case *progressDue:
+		c.progress.emptyInto(c.core, now)
 	case *resolved:
 		c.found(ctx, now, m)
 	case *announced:
@@ -242,6 +247,7 @@ func (c *consumerController) start(ctx *actor.ReceiveContext, now time.Duration)
 	c.self, c.noSender = ctx.Self(), ctx.ActorSystem().NoSender()
 	c.node.enter(companion{pid: c.self, endpoint: c.endpoint, incarnation: c.incarnation})
 	c.place, c.drained, c.leaving, c.told = place{}, false, false, outcome{}
+	c.startProgress()
 	c.core.Start(now)
 	if c.paused {
 		c.core.Drain(now)
@@ -375,10 +381,11 @@ func (c *consumerController) deliver(now time.Duration, e *core.Effect) {
 		return
 	}
 	c.told = outcome{session: e.Session, binding: e.Binding, sequence: d.Sequence, id: d.ID}
+	c.progress.expect(c.told)
 	_ = c.self.Tell(context.Background(), c.actor, &Delivery{
 		parties:      parties{endpoint: c.actor, controller: c.self},
 		confirmation: confirmation{outcome: c.told, resultLimit: d.ResultLimit},
-		attempt:      d.Attempt, token: d.Token, epoch: d.Epoch, payload: payload, deadline: c.deadline(),
+		attempt:      d.Attempt, token: d.Token, epoch: d.Epoch, payload: payload, deadline: c.deadline(), progress: &c.progress,
 	})
 }
 

@@ -53,6 +53,7 @@
 //   - [Inspect] returns the state of a producer, and [WorkerStatus] that of a worker.
 //   - [Lookup] describes one job, and [Payload] returns its payload. A [History]
 //     remembers finished jobs.
+//   - [Delivery.SetProgress] lets a worker report how far its job has come.
 //   - [List] pages through unfinished jobs, and [CountReasons] groups their failures.
 //   - [Redrive] runs a dead, delayed or scheduled job now.
 //   - [Cancel] drops a job, or tells its worker to stop it.

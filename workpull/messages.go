@@ -222,6 +222,7 @@ type Delivery struct {
 	token, epoch uint64
 	payload      proto.Message
 	deadline     *time.Time // nil is none
+	progress     *progressBuffer
 }
 
 // confirmation is the part of a Delivery that serves as its usual answer, which saves an allocation.

@@ -138,6 +138,7 @@ func DecodeControl(m *wire.Control) (*core.Control, bool) {
 		Session: m.GetSession(), Binding: m.GetBinding(), Nonce: m.GetNonce(), Number: m.GetControl(),
 		Kind: kind, Confirmed: m.GetConfirmed(), RequestedUpTo: m.GetRequestedUpTo(),
 		ViaTimeout: m.GetViaTimeout(), KeepUpTo: m.GetKeepUpTo(), Started: m.GetStarted(), Announce: m.GetAnnounce(), Occupied: m.GetOccupied(),
+		Progress: decodeProgress(m.GetProgress()),
 	}
 	last := uint64(0)
 	for _, r := range m.GetReceived() {
@@ -164,7 +165,7 @@ func EncodeControl(c *core.Control) *wire.Control {
 		Session: c.Session, Binding: c.Binding, Nonce: c.Nonce, Control: c.Number,
 		Kind: wireKinds[c.Kind], Confirmed: c.Confirmed, RequestedUpTo: c.RequestedUpTo,
 		ViaTimeout: c.ViaTimeout, KeepUpTo: c.KeepUpTo, Started: c.Started, Announce: c.Announce, Occupied: c.Occupied,
-		Results: encodeResults(c.Results),
+		Results: encodeResults(c.Results), Progress: encodeProgress(c.Progress),
 	}
 	for _, r := range c.Received {
 		m.Received = append(m.Received, &wire.Range{First: r.First, Last: r.Last})

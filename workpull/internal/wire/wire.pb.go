@@ -764,7 +764,10 @@ type Control struct {
 	// The worker still runs a job that it was given through another binding.
 	Occupied bool `protobuf:"varint,14,opt,name=occupied,proto3" json:"occupied,omitempty"`
 	// In ascending order of their sequences.
-	Results       []*Result `protobuf:"bytes,15,rep,name=results,proto3" json:"results,omitempty"`
+	Results []*Result `protobuf:"bytes,15,rep,name=results,proto3" json:"results,omitempty"`
+	// That of the sequence in started. Without it, the producer keeps the last one. An older
+	// producer ignores this field.
+	Progress      *Progress `protobuf:"bytes,16,opt,name=progress,proto3" json:"progress,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -904,6 +907,68 @@ func (x *Control) GetResults() []*Result {
 	return nil
 }
 
+func (x *Control) GetProgress() *Progress {
+	if x != nil {
+		return x.Progress
+	}
+	return nil
+}
+
+// Progress is how far a running job has come, as its handler has reported it.
+type Progress struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// From 0 to 1.
+	Fraction float64 `protobuf:"fixed64,1,opt,name=fraction,proto3" json:"fraction,omitempty"`
+	// At most 1 KiB.
+	Text          string `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Progress) Reset() {
+	*x = Progress{}
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Progress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Progress) ProtoMessage() {}
+
+func (x *Progress) ProtoReflect() protoreflect.Message {
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Progress.ProtoReflect.Descriptor instead.
+func (*Progress) Descriptor() ([]byte, []int) {
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Progress) GetFraction() float64 {
+	if x != nil {
+		return x.Fraction
+	}
+	return 0
+}
+
+func (x *Progress) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
 // ControlAck acknowledges exceptions, results, a drain and an announcement.
 type ControlAck struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -916,7 +981,7 @@ type ControlAck struct {
 
 func (x *ControlAck) Reset() {
 	*x = ControlAck{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[7]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -928,7 +993,7 @@ func (x *ControlAck) String() string {
 func (*ControlAck) ProtoMessage() {}
 
 func (x *ControlAck) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[7]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -941,7 +1006,7 @@ func (x *ControlAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ControlAck.ProtoReflect.Descriptor instead.
 func (*ControlAck) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{7}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *ControlAck) GetSession() uint64 {
@@ -996,7 +1061,7 @@ type Job struct {
 
 func (x *Job) Reset() {
 	*x = Job{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[8]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1008,7 +1073,7 @@ func (x *Job) String() string {
 func (*Job) ProtoMessage() {}
 
 func (x *Job) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[8]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1021,7 +1086,7 @@ func (x *Job) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Job.ProtoReflect.Descriptor instead.
 func (*Job) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{8}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Job) GetSequence() uint64 {
@@ -1127,7 +1192,7 @@ type Batch struct {
 
 func (x *Batch) Reset() {
 	*x = Batch{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[9]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1139,7 +1204,7 @@ func (x *Batch) String() string {
 func (*Batch) ProtoMessage() {}
 
 func (x *Batch) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[9]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1152,7 +1217,7 @@ func (x *Batch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Batch.ProtoReflect.Descriptor instead.
 func (*Batch) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{9}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Batch) GetSession() uint64 {
@@ -1192,7 +1257,7 @@ type Recall struct {
 
 func (x *Recall) Reset() {
 	*x = Recall{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[10]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1204,7 +1269,7 @@ func (x *Recall) String() string {
 func (*Recall) ProtoMessage() {}
 
 func (x *Recall) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[10]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1217,7 +1282,7 @@ func (x *Recall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recall.ProtoReflect.Descriptor instead.
 func (*Recall) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{10}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Recall) GetSession() uint64 {
@@ -1267,7 +1332,7 @@ type Late struct {
 
 func (x *Late) Reset() {
 	*x = Late{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[11]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1279,7 +1344,7 @@ func (x *Late) String() string {
 func (*Late) ProtoMessage() {}
 
 func (x *Late) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[11]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1292,7 +1357,7 @@ func (x *Late) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Late.ProtoReflect.Descriptor instead.
 func (*Late) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{11}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Late) GetSession() uint64 {
@@ -1358,7 +1423,7 @@ type Declined struct {
 
 func (x *Declined) Reset() {
 	*x = Declined{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[12]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1370,7 +1435,7 @@ func (x *Declined) String() string {
 func (*Declined) ProtoMessage() {}
 
 func (x *Declined) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[12]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1383,7 +1448,7 @@ func (x *Declined) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Declined.ProtoReflect.Descriptor instead.
 func (*Declined) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{12}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Declined) GetHeld() *Held {
@@ -1427,7 +1492,7 @@ type Lookup struct {
 
 func (x *Lookup) Reset() {
 	*x = Lookup{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[13]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1439,7 +1504,7 @@ func (x *Lookup) String() string {
 func (*Lookup) ProtoMessage() {}
 
 func (x *Lookup) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[13]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1452,7 +1517,7 @@ func (x *Lookup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lookup.ProtoReflect.Descriptor instead.
 func (*Lookup) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{13}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Lookup) GetProducer() string {
@@ -1514,7 +1579,7 @@ type LookupReply struct {
 
 func (x *LookupReply) Reset() {
 	*x = LookupReply{}
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[14]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1526,7 +1591,7 @@ func (x *LookupReply) String() string {
 func (*LookupReply) ProtoMessage() {}
 
 func (x *LookupReply) ProtoReflect() protoreflect.Message {
-	mi := &file_workpull_internal_wire_wire_proto_msgTypes[14]
+	mi := &file_workpull_internal_wire_wire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1539,7 +1604,7 @@ func (x *LookupReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LookupReply.ProtoReflect.Descriptor instead.
 func (*LookupReply) Descriptor() ([]byte, []int) {
-	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{14}
+	return file_workpull_internal_wire_wire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *LookupReply) GetAlive() bool {
@@ -1651,7 +1716,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x12\n" +
 	"\x04body\x18\x02 \x01(\fR\x04body\x12!\n" +
 	"\fcontent_type\x18\x03 \x01(\tR\vcontentType\x12\x1a\n" +
-	"\bexceeded\x18\x04 \x01(\rR\bexceeded\"\xfb\x04\n" +
+	"\bexceeded\x18\x04 \x01(\rR\bexceeded\"\xb3\x05\n" +
 	"\aControl\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x14\n" +
@@ -1672,14 +1737,18 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\astarted\x18\f \x01(\x04R\astarted\x12\x1a\n" +
 	"\bannounce\x18\r \x01(\bR\bannounce\x12\x1a\n" +
 	"\boccupied\x18\x0e \x01(\bR\boccupied\x122\n" +
-	"\aresults\x18\x0f \x03(\v2\x18.workpull.wire.v1.ResultR\aresults\"[\n" +
+	"\aresults\x18\x0f \x03(\v2\x18.workpull.wire.v1.ResultR\aresults\x126\n" +
+	"\bprogress\x18\x10 \x01(\v2\x1a.workpull.wire.v1.ProgressR\bprogress\"[\n" +
 	"\x04Kind\x12\x14\n" +
 	"\x10KIND_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fKIND_REQUEST\x10\x01\x12\f\n" +
 	"\bKIND_ACK\x10\x02\x12\x0e\n" +
 	"\n" +
 	"KIND_DRAIN\x10\x03\x12\r\n" +
-	"\tKIND_STOP\x10\x04\"Z\n" +
+	"\tKIND_STOP\x10\x04\":\n" +
+	"\bProgress\x12\x1a\n" +
+	"\bfraction\x18\x01 \x01(\x01R\bfraction\x12\x12\n" +
+	"\x04text\x18\x02 \x01(\tR\x04text\"Z\n" +
 	"\n" +
 	"ControlAck\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
@@ -1753,7 +1822,7 @@ func file_workpull_internal_wire_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_workpull_internal_wire_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_workpull_internal_wire_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
+var file_workpull_internal_wire_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
 var file_workpull_internal_wire_wire_proto_goTypes = []any{
 	(Exception_Kind)(0), // 0: workpull.wire.v1.Exception.Kind
 	(Control_Kind)(0),   // 1: workpull.wire.v1.Control.Kind
@@ -1764,14 +1833,15 @@ var file_workpull_internal_wire_wire_proto_goTypes = []any{
 	(*Exception)(nil),   // 6: workpull.wire.v1.Exception
 	(*Result)(nil),      // 7: workpull.wire.v1.Result
 	(*Control)(nil),     // 8: workpull.wire.v1.Control
-	(*ControlAck)(nil),  // 9: workpull.wire.v1.ControlAck
-	(*Job)(nil),         // 10: workpull.wire.v1.Job
-	(*Batch)(nil),       // 11: workpull.wire.v1.Batch
-	(*Recall)(nil),      // 12: workpull.wire.v1.Recall
-	(*Late)(nil),        // 13: workpull.wire.v1.Late
-	(*Declined)(nil),    // 14: workpull.wire.v1.Declined
-	(*Lookup)(nil),      // 15: workpull.wire.v1.Lookup
-	(*LookupReply)(nil), // 16: workpull.wire.v1.LookupReply
+	(*Progress)(nil),    // 9: workpull.wire.v1.Progress
+	(*ControlAck)(nil),  // 10: workpull.wire.v1.ControlAck
+	(*Job)(nil),         // 11: workpull.wire.v1.Job
+	(*Batch)(nil),       // 12: workpull.wire.v1.Batch
+	(*Recall)(nil),      // 13: workpull.wire.v1.Recall
+	(*Late)(nil),        // 14: workpull.wire.v1.Late
+	(*Declined)(nil),    // 15: workpull.wire.v1.Declined
+	(*Lookup)(nil),      // 16: workpull.wire.v1.Lookup
+	(*LookupReply)(nil), // 17: workpull.wire.v1.LookupReply
 }
 var file_workpull_internal_wire_wire_proto_depIdxs = []int32{
 	3,  // 0: workpull.wire.v1.Register.held:type_name -> workpull.wire.v1.Held
@@ -1781,16 +1851,17 @@ var file_workpull_internal_wire_wire_proto_depIdxs = []int32{
 	1,  // 4: workpull.wire.v1.Control.kind:type_name -> workpull.wire.v1.Control.Kind
 	5,  // 5: workpull.wire.v1.Control.received:type_name -> workpull.wire.v1.Range
 	7,  // 6: workpull.wire.v1.Control.results:type_name -> workpull.wire.v1.Result
-	10, // 7: workpull.wire.v1.Batch.jobs:type_name -> workpull.wire.v1.Job
-	7,  // 8: workpull.wire.v1.Late.result:type_name -> workpull.wire.v1.Result
-	14, // 9: workpull.wire.v1.Late.declined:type_name -> workpull.wire.v1.Declined
-	3,  // 10: workpull.wire.v1.Declined.held:type_name -> workpull.wire.v1.Held
-	6,  // 11: workpull.wire.v1.Declined.exception:type_name -> workpull.wire.v1.Exception
-	12, // [12:12] is the sub-list for method output_type
-	12, // [12:12] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	9,  // 7: workpull.wire.v1.Control.progress:type_name -> workpull.wire.v1.Progress
+	11, // 8: workpull.wire.v1.Batch.jobs:type_name -> workpull.wire.v1.Job
+	7,  // 9: workpull.wire.v1.Late.result:type_name -> workpull.wire.v1.Result
+	15, // 10: workpull.wire.v1.Late.declined:type_name -> workpull.wire.v1.Declined
+	3,  // 11: workpull.wire.v1.Declined.held:type_name -> workpull.wire.v1.Held
+	6,  // 12: workpull.wire.v1.Declined.exception:type_name -> workpull.wire.v1.Exception
+	13, // [13:13] is the sub-list for method output_type
+	13, // [13:13] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_workpull_internal_wire_wire_proto_init() }
@@ -1804,7 +1875,7 @@ func file_workpull_internal_wire_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_workpull_internal_wire_wire_proto_rawDesc), len(file_workpull_internal_wire_wire_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   15,
+			NumMessages:   16,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
