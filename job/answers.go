@@ -107,6 +107,8 @@ type WorkerStatus struct {
 	Attempt int    `json:"attempt,omitempty"`
 	// Started is when the producer learned that the running job had started.
 	Started time.Time `json:"started,omitzero"`
+	// Progress is the latest report of that job's handler, or nil.
+	Progress *Progress `json:"progress,omitempty"`
 	// Since is when the endpoint registered.
 	Since time.Time `json:"since"`
 	// Suspended endpoints are not responding. They get no jobs until they respond.

@@ -514,9 +514,17 @@ components:
         received: {type: string, format: date-time, description: When this process received the job.}
         accepted: {type: string, format: date-time, description: When this process accepted the job.}
         started: {type: string, format: date-time, description: When the producer learned that a running job had started.}
+        progress: {$ref: "#/components/schemas/Progress"}
         due: {type: string, format: date-time, description: When a scheduled or delayed job joins the backlog.}
         confirmed: {type: string, format: date-time, description: When the job was confirmed or dropped.}
         result: {type: string, description: "The path of a confirmed job's result, if the producer keeps results."}
+    Progress:
+      type: object
+      description: The latest report of a running job's handler. It is absent until the handler reports in the current attempt.
+      required: [fraction]
+      properties:
+        fraction: {type: number, format: double, minimum: 0, maximum: 1, description: How far the attempt has come.}
+        text: {type: string, maxLength: 1024, description: "What the handler is doing, in up to 1 KiB without control characters."}
     Failure:
       type: object
       required: [attempt, time]
@@ -685,6 +693,7 @@ components:
         running: {type: string, description: The id of the job in the handler.}
         attempt: {type: integer, description: That job's attempt.}
         started: {type: string, format: date-time, description: When the producer learned that the job had started.}
+        progress: {$ref: "#/components/schemas/Progress"}
         suspended: {type: boolean, description: The slot gets no jobs until it answers again.}
         draining: {type: boolean, description: "The slot is shutting down, or its handler is unavailable."}
         retired: {type: boolean, description: The slot gets no jobs because its pod is retired.}

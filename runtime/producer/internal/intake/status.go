@@ -63,6 +63,7 @@ func fillStatus(s *job.Status, from workpull.Snapshot, pods map[string]string) {
 		}
 		if w.Running { // otherwise RunningID names a buffered job
 			worker.Running, worker.Attempt, worker.Started = w.RunningID, w.RunningAttempt, w.RunningSince.UTC()
+			worker.Progress = w.Progress
 		}
 		s.Workers = append(s.Workers, worker)
 	}
