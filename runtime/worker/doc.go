@@ -15,6 +15,7 @@
 // after a backoff, until it runs out of attempts. If a worker dies, its jobs are
 // requeued for other workers. The errors [Snooze], [Dead] and [Unavailable] choose
 // other outcomes. [SetResult] gives a job a result, which clients can fetch.
+// [SetProgress] shows them how far a long job has come.
 //
 // [JSON] and [JSONWithResult] make a Handler of a function with a typed body, and [Kinds] runs
 // several kinds of job in one pool.

@@ -48,6 +48,7 @@ type task struct {
 	watched  sync.Once       // awaitStop runs once
 	err      error           // valid once Finished has come
 	result   *attempt.Result // valid once Finished has come, if err is nil; a hung handler writes it later
+	progress progressReporter
 
 	// Only the first call of each has an effect. A hung handler gets both before it returns.
 	uncount func()      // takes the task out of the gate's running jobs
@@ -156,9 +157,10 @@ func (e *endpoint) call(ctx context.Context, r *task, d delivery) (err error) {
 	if !ok {
 		return fmt.Errorf("unexpected payload type %s, wanted %s", name(d.Payload()), name(&jobpb.Job{}))
 	}
+	r.progress = progressReporter{e.process, d.Delivery}
 	c := &attempt.Context{
 		Context: ctx, Epoch: d.QueueEpoch(), Token: d.AttemptToken(), Draining: e.draining, ResultLimit: d.ResultLimit(),
-		TraceParent: payload.GetTraceParent(), TraceState: payload.GetTraceState(),
+		TraceParent: payload.GetTraceParent(), TraceState: payload.GetTraceState(), Progress: &r.progress,
 	}
 	job := &Job{
 		ID: d.MessageID(), Attempt: d.Attempt(),

@@ -20,6 +20,7 @@ type Context struct {
 	TraceParent, TraceState string
 	Draining                <-chan struct{}
 	ResultLimit             int // in bytes
+	Progress                Reporter
 
 	mu     sync.Mutex
 	last   *Result // nil for none
@@ -31,6 +32,12 @@ type Result struct {
 	job.Result     // zero if the body was above the limit
 	Exceeded   int // that limit, or 0
 }
+
+// Reporter takes the progress that a handler reports, whether it is valid or not. Its calls do not overlap.
+type Reporter interface{ Report(job.Progress) }
+
+// InvalidProgress is the message with which a Reporter logs an invalid report.
+const InvalidProgress = "the handler's report of progress is ignored"
 
 type key struct{}
 
@@ -76,10 +83,19 @@ func (c *Context) SetResult(body []byte, contentType string) {
 	}
 }
 
-// close returns the last result and releases it, because a handler may keep its context.
+// SetProgress passes a report on, unless the handler has returned.
+func (c *Context) SetProgress(p job.Progress) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.closed {
+		c.Progress.Report(p)
+	}
+}
+
+// close returns the last result. It releases that and the Reporter, because a handler may keep its context.
 func (c *Context) close() (last *Result) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	last, c.last, c.closed = c.last, nil, true
+	last, c.last, c.Progress, c.closed = c.last, nil, nil, true
 	return last
 }

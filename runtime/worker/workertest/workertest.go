@@ -50,6 +50,26 @@ type Report struct {
 	After time.Duration
 	// Result is what the handler has set. It is zero unless the job is confirmed and the body is within the limit.
 	Result job.Result
+	// Progress is the last valid report of [worker.SetProgress], as clients would see it, or zero.
+	Progress job.Progress
+}
+
+// lastProgress keeps the last valid report of a run, and logs the first invalid one.
+type lastProgress struct {
+	id     string
+	value  job.Progress
+	warned bool
+}
+
+// Report implements [attempt.Reporter].
+func (l *lastProgress) Report(p job.Progress) {
+	switch err := p.Validate(); {
+	case err == nil:
+		l.value = p
+	case !l.warned:
+		l.warned = true
+		slog.Warn(attempt.InvalidProgress, "id", l.id, "error", err)
+	}
 }
 
 // Option configures [Run].
@@ -74,7 +94,8 @@ func WithDraining(draining <-chan struct{}) Option {
 }
 
 // Run calls handler once with a copy of j, in the caller's goroutine. The handler's context is derived
-// from ctx, whose deadline is the job's time-out. The stack of a panic goes to [slog.Default].
+// from ctx, whose deadline is the job's time-out. The stack of a panic, and an invalid
+// report of progress, go to [slog.Default].
 //
 // The job's ID defaults to "test", and its Attempt to 1. A greater Attempt has a greater token in
 // [worker.DeliveryOf]. Write the keys of Header in lower case, as a producer does.
@@ -85,6 +106,8 @@ func Run(ctx context.Context, handler worker.Handler, j worker.Job, opts ...Opti
 	for _, option := range opts {
 		option(&o)
 	}
+	progress := &lastProgress{id: j.ID}
+	o.call.Progress = progress
 	result, err := o.call.Call(slog.Default(), j.ID, j.Attempt, func() error { return handler(&o.call, &j) })
 
 	deadline, _ := ctx.Deadline()
@@ -93,7 +116,7 @@ func Run(ctx context.Context, handler worker.Handler, j worker.Job, opts ...Opti
 		Canceled:    errors.Is(context.Cause(ctx), worker.ErrCanceled),
 		Deadline:    deadline,
 	})
-	report := Report{Outcome: Outcome(outcome.Name), Err: err, After: outcome.After}
+	report := Report{Outcome: Outcome(outcome.Name), Err: err, After: outcome.After, Progress: progress.value.Clean()}
 	if err == nil && result != nil {
 		report.Result = result.Result
 	}

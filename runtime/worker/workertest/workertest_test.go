@@ -33,6 +33,21 @@ func ExampleRun() {
 	// dead: the job has no text
 }
 
+func TestTheReportHasTheLastValidProgress(t *testing.T) {
+	var kept context.Context
+	got := workertest.Run(t.Context(), worker.JSON(func(ctx context.Context, _ *worker.Job, file string) error {
+		kept = ctx
+		worker.SetProgress(ctx, 0.25, "")
+		worker.SetProgress(ctx, 0.5, "copying\n"+file)
+		worker.SetProgress(ctx, 50, "a percentage")
+		return nil
+	}), worker.Job{Body: []byte(`"a.tar"`)})
+	require.Equal(t, workertest.Confirmed, got.Outcome)
+	require.Equal(t, []any{0.5, "copying a.tar"}, []any{got.Progress.Fraction, got.Progress.Text})
+	worker.SetProgress(kept, 1, "too late")
+	worker.SetProgress(t.Context(), 1, "no job")
+}
+
 func TestTheErrorAndTheContextDecideTheOutcome(t *testing.T) {
 	live, broken := t.Context(), errors.New("broken")
 	canceled, cancel := context.WithCancelCause(live)
