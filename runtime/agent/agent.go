@@ -8,6 +8,7 @@ package agent
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"os"
 	"path/filepath"
 
@@ -31,8 +32,7 @@ func Run(ctx context.Context, environment map[string]string, options ...worker.O
 	if err := hung.check(); err != nil {
 		return err
 	}
-	logger := node.NewLogger(os.Stderr, (&node.Settings{LogLevel: environment[node.LogLevel]}).Level())
-	kills := &killRequests{logger: logger}
+	kills := &killRequests{logger: newLogger(environment)}
 	if hung != "" {
 		kills.socket = filepath.Join(filepath.Dir(s.HungFile), podenv.KillSocket)
 		options = append([]worker.Option{worker.WithKill(kills.request)}, options...)
@@ -41,6 +41,10 @@ func Run(ctx context.Context, environment map[string]string, options ...worker.O
 		return hung.record(runPull(ctx, s.PullPort, kills, environment, options))
 	}
 	return hung.record(runHTTP(ctx, &s, kills, environment, options))
+}
+
+func newLogger(environment map[string]string) *slog.Logger {
+	return node.NewLogger(os.Stderr, (&node.Settings{LogLevel: environment[node.LogLevel]}).Level())
 }
 
 func runHTTP(ctx context.Context, s *settings, kills *killRequests, environment map[string]string, options []worker.Option) error {
@@ -57,6 +61,8 @@ func runHTTP(ctx context.Context, s *settings, kills *killRequests, environment 
 		return poster.checkReady(ctx)
 	})}
 	poster.logger, poster.kills = kills.logger, kills
+	poster.reports, poster.progress = newOneWayReports(kills.logger), newProgressServer(kills.logger)
+	defer poster.progress.close()
 	err := worker.Run(ctx, dog.count(poster.post), append(own, options...)...)
 	if cause := context.Cause(ctx); errors.As(cause, new(*connectError)) {
 		return errors.Join(cause, err)

@@ -44,7 +44,7 @@ func RunCommand(ctx context.Context, c Command, environment map[string]string, o
 	ctx, exit := context.WithCancelCause(ctx)
 	defer exit(nil)
 	r := &runner{Command: c, path: path, inherited: inheritedEnv(environment), reaper: newReaper(), stopGrace: stopGrace, exit: exit,
-		oom: newOOMKills("/sys/fs/cgroup")}
+		oom: newOOMKills("/sys/fs/cgroup"), reports: newOneWayReports(newLogger(environment))}
 	defer r.reaper.stop()
 	err = worker.Run(ctx, r.run, append([]worker.Option{worker.WithEnvironment(environment)}, options...)...)
 	// worker.Run does not wait for canceled jobs, whose processes have stopGrace to end. This lock does.
@@ -77,6 +77,7 @@ type runner struct {
 	path      string   // of the program
 	inherited []string // the variables that all jobs have
 	reaper    *reaper
+	reports   *oneWayReports
 	stopGrace time.Duration
 	exit      func(cause error) // drains the agent
 	running   sync.RWMutex      // each job holds a read lock until its processes have ended or were killed
@@ -94,7 +95,8 @@ func (r *runner) run(ctx context.Context, job *worker.Job) error {
 	if err != nil {
 		return worker.Dead(err)
 	}
-	p, err := r.start(env, worker.ResultLimit(ctx))
+	id := job.ID // a daemon that keeps stderr open must not keep the job's body
+	p, err := r.start(env, worker.ResultLimit(ctx), func(report string) { r.reports.take(ctx, id, report) })
 	if err != nil {
 		return r.failedToStart(err)
 	}

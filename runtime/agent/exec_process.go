@@ -26,7 +26,7 @@ type process struct {
 	stderr *stderrCopy
 }
 
-func (r *runner) start(env []string, resultLimit int) (*process, error) {
+func (r *runner) start(env []string, resultLimit int, report func(string)) (*process, error) {
 	childOut, stdout, err := openStdout(resultLimit)
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (r *runner) start(env []string, resultLimit int) (*process, error) {
 		return nil, err
 	}
 	defer childErr.Close()
-	p := &process{stdin: stdin, stdout: stdout, stderr: copyStderr(r.Stderr, stderr)}
+	p := &process{stdin: stdin, stdout: stdout, stderr: copyStderr(r.Stderr, filterProgress(stderr, report))}
 	p.pid, p.exited, err = r.reaper.start(r.path, r.Args, &os.ProcAttr{
 		Env: env, Files: []*os.File{childIn, childOut, childErr}, Sys: &syscall.SysProcAttr{Setsid: true},
 	})

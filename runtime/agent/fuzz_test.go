@@ -29,7 +29,7 @@ func FuzzHandlerResponse(f *testing.F) {
 	f.Add("HTTP/1.1 422 \n\n<html><style>a</style><p>b&#0;</p>")
 	f.Add("HTTP/1.1 200 \nX-Powered-By: PHP\n\nFatal error{\"error\":\"a\\n\"}")
 	f.Fuzz(func(t *testing.T, text string) {
-		response, err := newResponseReader(strings.NewReader(text)).next() //nolint:bodyclose // it is closed below
+		response, err := newResponseReader(strings.NewReader(text)).next(nil) //nolint:bodyclose // it is closed below
 		if err != nil {
 			return
 		}

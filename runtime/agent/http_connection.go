@@ -167,8 +167,9 @@ func newResponseReader(from io.Reader) *responseReader {
 	return r
 }
 
-// next returns the next final response, and skips informational ones.
-func (r *responseReader) next() (*http.Response, error) {
+// next returns the next final response, and skips informational ones. It passes the progress in those to report,
+// which may be nil.
+func (r *responseReader) next(report func(string)) (*http.Response, error) {
 	r.limited.N = maxHeaderBytes
 	for {
 		switch next, err := r.buffered.Peek(1); {
@@ -188,6 +189,10 @@ func (r *responseReader) next() (*http.Response, error) {
 		case response.StatusCode >= http.StatusOK:
 			r.limited.N = math.MaxInt64
 			return response, nil
+		}
+		if reports := response.Header[progressHeader]; len(reports) > 0 && report != nil {
+			report(reports[len(reports)-1])
+			r.limited.N = maxHeaderBytes // a long job may send any number of them
 		}
 	}
 }

@@ -44,7 +44,7 @@ func (p *poster) getReadyPath(ctx context.Context) error {
 	defer context.AfterFunc(ctx, func() { _ = c.SetDeadline(time.Now()) })()
 	_, _ = io.WriteString(c, p.requestStart(http.MethodGet, p.settings.ReadyPath, false)+"\r\n") // only the response decides
 
-	response, err := newResponseReader(c).next() //nolint:bodyclose // the connection is closed instead
+	response, err := newResponseReader(c).next(nil) //nolint:bodyclose // the connection is closed instead
 	if err != nil {
 		return fmt.Errorf("%.200s", err.Error()) // it may quote a whole line of the response
 	}

@@ -41,6 +41,8 @@ type poster struct {
 	pausing   atomic.Int32 // slots in their crashPause
 	kills     *killRequests
 	logger    *slog.Logger
+	reports   *oneWayReports
+	progress  *progressServer // nil if handlers get no URL for progress
 
 	resendWarnings, phpWarnings, hangUpWarnings rate.Sometimes
 }
@@ -52,6 +54,7 @@ func newPoster(to *server, s *settings, c clock.WithDelayedExecution) *poster {
 		resendWarnings: rate.Sometimes{Interval: time.Minute}, phpWarnings: rate.Sometimes{Interval: time.Minute},
 		hangUpWarnings: rate.Sometimes{Interval: time.Minute},
 	}
+	p.reports = newOneWayReports(p.logger)
 	p.start = p.requestStart(http.MethodPost, s.Path, s.KeepAlive)
 	return p
 }
@@ -135,6 +138,10 @@ func (p *poster) postAgain(ctx context.Context, job *worker.Job) error {
 // The end of ctx closes only the agent's side of the connection.
 func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job) (answered bool, err error) {
 	p.writeHeader(ctx, &c.request, job)
+	if p.progress != nil {
+		defer p.progress.end(p.progress.begin(ctx, &c.request))
+	}
+	c.request.WriteString("\r\n")
 	stop := context.AfterFunc(ctx, func() { _ = c.CloseWrite() })
 	reusable := false
 	defer func() {
@@ -148,7 +155,8 @@ func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job) (
 		c.processes = p.processes.current() // after the answer, they may be gone
 	}
 	c.write(job.Body)
-	response, err := c.responses.next() //nolint:bodyclose // closing the body would read all of it; the connection is closed instead
+	report := func(report string) { p.reports.take(ctx, job.ID, report) }
+	response, err := c.responses.next(report) //nolint:bodyclose // closing the body would read all of it; the connection is closed instead
 	if err != nil {
 		return false, err
 	}
@@ -176,6 +184,7 @@ func (p *poster) exchange(ctx context.Context, c *connection, job *worker.Job) (
 	return true, err
 }
 
+// writeHeader begins a request. It leaves out the empty line that ends the header.
 func (p *poster) writeHeader(ctx context.Context, to *bytes.Buffer, job *worker.Job) {
 	to.Reset()
 	to.WriteString(p.start)
@@ -184,7 +193,7 @@ func (p *poster) writeHeader(ctx context.Context, to *bytes.Buffer, job *worker.
 		delete(header, name)
 	}
 	_ = header.Write(to) // a buffer takes everything
-	to.WriteString("Content-Length: " + strconv.Itoa(len(job.Body)) + "\r\n\r\n")
+	to.WriteString("Content-Length: " + strconv.Itoa(len(job.Body)) + "\r\n")
 }
 
 // refusesConnection reports whether a response may be about the past of a kept connection, and not about

@@ -25,7 +25,7 @@ func offline(s *settings) *poster { return newPoster(newServer(8080, ""), s, clo
 // answerWith returns what becomes of a JSON job without a content type. The response begins with its status code.
 func answerWith(t *testing.T, p *poster, response string, options ...workertest.Option) workertest.Report {
 	t.Helper()
-	parsed, err := newResponseReader(strings.NewReader("HTTP/1.1 " + response)).next() //nolint:bodyclose // it is closed below
+	parsed, err := newResponseReader(strings.NewReader("HTTP/1.1 " + response)).next(nil) //nolint:bodyclose // it is closed below
 	require.NoError(t, err)
 	defer parsed.Body.Close()
 	handler := func(ctx context.Context, job *worker.Job) error { return p.outcomeOf(ctx, job, parsed) }

@@ -82,6 +82,7 @@ type exchange struct {
 
 // attempt is a job that the handler has taken.
 type attempt struct {
+	ctx      context.Context // of the job
 	job      *worker.Job
 	delivery worker.Delivery
 	expiry   *time.Timer
@@ -202,7 +203,7 @@ func (x *exchange) begin(ctx context.Context, job *worker.Job) *attempt {
 	d.Token += "-" + rand.Text()[:tokenSuffixLength]
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	a := &attempt{job: job, delivery: d, outcome: make(chan error, 1), canceled: ctx.Done(), resultLimit: worker.ResultLimit(ctx)}
+	a := &attempt{ctx: ctx, job: job, delivery: d, outcome: make(chan error, 1), canceled: ctx.Done(), resultLimit: worker.ResultLimit(ctx)}
 	a.expiry = time.AfterFunc(heartbeatTimeout, func() {
 		if !closed(a.canceled) { // silence does not show that a canceled job has stopped
 			x.end(d.Token, answer{outcome: errNoHeartbeat})
@@ -231,6 +232,17 @@ func (x *exchange) heartbeat(token string, d time.Duration) bool {
 	return true
 }
 
+// setProgress reports whether the attempt is open. It is no heartbeat, which would shorten the time of an earlier one.
+func (x *exchange) setProgress(token string, p job.Progress) bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	a, open := x.attempts[token]
+	if open {
+		worker.SetProgress(a.ctx, p.Fraction, p.Text)
+	}
+	return open
+}
+
 // resultLimit returns the limit of an attempt's result, or 0 if the attempt is over.
 func (x *exchange) resultLimit(token string) int {
 	x.mu.Lock()
@@ -241,11 +253,12 @@ func (x *exchange) resultLimit(token string) int {
 	return 0
 }
 
-// answer ends or extends an attempt.
+// answer is what a request says about an attempt.
 type answer struct {
-	outcome error         // what a worker.Handler returns
-	result  job.Result    // of a confirmation
-	extend  time.Duration // of a heartbeat
+	outcome  error         // what a worker.Handler returns
+	result   job.Result    // of a confirmation
+	extend   time.Duration // of a heartbeat
+	progress job.Progress
 }
 
 // end gives an attempt its answer. It reports whether that answer counts.

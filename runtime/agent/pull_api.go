@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"net/http"
 	"net/url"
@@ -31,7 +30,7 @@ const (
 )
 
 var (
-	attemptPath = regexp.MustCompile(`(?s)^/v1/attempts/([^/]*)/(confirm|reject|heartbeat)$`)
+	attemptPath = regexp.MustCompile(`(?s)^/v1/attempts/([^/]*)/(confirm|reject|heartbeat|progress)$`)
 	tokenFormat = regexp.MustCompile(fmt.Sprintf(`^[-0-9]+[A-Z2-7]{%d}$`, tokenSuffixLength))
 )
 
@@ -40,6 +39,15 @@ type problem struct {
 	status int
 	Error  string `json:"error"`
 	Wanted string `json:"wanted"`
+}
+
+// write sends the problem, unless it is nil.
+func (p *problem) write(w http.ResponseWriter) {
+	if p != nil {
+		w.Header().Set("Content-Type", "application/json")
+		w.WriteHeader(p.status)
+		_ = json.NewEncoder(w).Encode(p) // it fails only if the client is gone
+	}
 }
 
 // pullAPI serves the routes of docs/reference/handlers.md. It does not use http.ServeMux, which
@@ -60,13 +68,9 @@ func (api pullAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		p = wrongMethod(w, r, http.MethodPost)
 	default:
 		p = &problem{http.StatusNotFound, fmt.Sprintf("there is no path %.200q", r.URL.Path),
-			"GET " + nextPath + ", or POST /v1/attempts/{token}/confirm, /reject or /heartbeat"}
+			"GET " + nextPath + ", or POST /v1/attempts/{token}/confirm, /reject, /heartbeat or /progress"}
 	}
-	if p != nil {
-		w.Header().Set("Content-Type", "application/json")
-		w.WriteHeader(p.status)
-		_ = json.NewEncoder(w).Encode(p) // it fails only if the client is gone
-	}
+	p.write(w)
 }
 
 func wrongMethod(w http.ResponseWriter, r *http.Request, wanted string) *problem {
@@ -107,7 +111,16 @@ func (api pullAPI) serveAttempt(w http.ResponseWriter, r *http.Request, token, v
 	if p != nil {
 		return p
 	}
-	if verb == "heartbeat" && api.heartbeat(token, given.extend) || verb != "heartbeat" && api.end(token, given) {
+	var accepted bool
+	switch verb {
+	case "heartbeat":
+		accepted = api.heartbeat(token, given.extend)
+	case "progress":
+		accepted = api.setProgress(token, given.progress)
+	default:
+		accepted = api.end(token, given)
+	}
+	if accepted {
 		w.WriteHeader(http.StatusNoContent)
 		return nil
 	}
@@ -115,8 +128,7 @@ func (api pullAPI) serveAttempt(w http.ResponseWriter, r *http.Request, token, v
 		"no more work on this job, and a request for the next; before a step of over a minute, heartbeat?extend=1h"}
 }
 
-// readAnswer returns the problem of a request on an attempt, or else its answer. It reads the whole body,
-// because a client may not read the response before it has sent all.
+// readAnswer returns the problem of a request on an attempt, or else its answer. It reads the whole body.
 func (api pullAPI) readAnswer(r *http.Request, token, verb string) (p *problem, given answer) {
 	var parameters []string
 	switch verb {
@@ -124,6 +136,9 @@ func (api pullAPI) readAnswer(r *http.Request, token, verb string) (p *problem, 
 		parameters = []string{"after", "dead"}
 	case "heartbeat":
 		parameters = []string{"extend"}
+	case "progress":
+		given.progress, p = readProgress(r)
+		return p, given
 	}
 	query, p := queryOf(r, parameters...)
 	if p != nil {
@@ -136,10 +151,7 @@ func (api pullAPI) readAnswer(r *http.Request, token, verb string) (p *problem, 
 		}
 		return brokenBody(err), answer{result: result}
 	}
-	start, err := io.ReadAll(io.LimitReader(r.Body, maxRefusalBytes))
-	if err == nil {
-		_, err = io.Copy(io.Discard, r.Body)
-	}
+	start, err := readStart(r.Body, maxRefusalBytes)
 	if err != nil {
 		return brokenBody(err), answer{}
 	}

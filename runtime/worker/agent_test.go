@@ -86,6 +86,8 @@ func TestAgentPostsTheJobAsItWasSubmitted(t *testing.T) {
 		require.Equal(t, body, string(<-bodies))
 		require.Regexp(t, `^[0-9]{20}-[0-9]{20}$`, got.Header.Get("Workpull-Token"))
 		got.Header.Del("Workpull-Token")
+		require.Regexp(t, `^http://127\.0\.0\.1:[0-9]+/v1/progress/\w+-[0-9]+$`, got.Header.Get("Workpull-Progress-Url"))
+		got.Header.Del("Workpull-Progress-Url")
 		return got
 	}
 
