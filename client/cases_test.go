@@ -120,6 +120,14 @@ var cases = []clientCase{
 		require.Contains(t, []string{"running", "dropped"}, u.cancel("hung").ok(t).State)
 		u.result("hung").refused(t, 410, "dropped")
 	}},
+	{"a running job has its progress", func(t *testing.T, u *user) {
+		id := u.submit(newJob{Text: "hang"}).ok(t).ID
+		await.True(t, "the job has progress", func() bool { return u.get(id).Progress != nil })
+		require.Equal(t, &job.Progress{Fraction: 0.25, Text: "<Zoë> 🎉"}, u.get(id).ok(t).Progress)
+		u.cancel(id).ok(t)
+		u.result(id).refused(t, 410, "dropped")
+		require.Nil(t, u.get(id).ok(t).Progress)
+	}},
 	{"invalid arguments send nothing", func(t *testing.T, u *user) {
 		for _, j := range []newJob{
 			{ID: ".."}, {Group: "a\nb"}, {ContentType: "a\r\nb"}, {Headers: map[string]string{"a b": "c"}},

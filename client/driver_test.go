@@ -79,6 +79,9 @@ type outcome struct {
 	Known    bool     `json:"known"`
 	Warnings []string `json:"warnings"`
 
+	// Progress is that of get.
+	Progress *job.Progress `json:"progress"`
+
 	// Base64 and ContentType are those of a result.
 	Base64      []byte `json:"base64"`
 	ContentType string `json:"contentType"`
@@ -136,7 +139,7 @@ func (c call) run(ctx context.Context, jobs *client.Client) (o outcome) {
 		return outcomeOf(jobs.Submit(ctx, c.Jobs[0].inGo()))
 	case "get":
 		j, err := jobs.Get(ctx, c.ID)
-		return outcome{ID: j.ID, State: string(j.State), Reason: j.Reason}.with(err)
+		return outcome{ID: j.ID, State: string(j.State), Reason: j.Reason, Progress: j.Progress}.with(err)
 	case "result":
 		result, err := jobs.Result(ctx, c.ID)
 		return outcome{Base64: result.Body, ContentType: result.ContentType}.with(err)

@@ -106,6 +106,7 @@ func (r *rig) attach(t *testing.T) {
 		case "die":
 			return worker.Dead(errors.New("no recipient"))
 		case "hang":
+			worker.SetProgress(ctx, 0.25, "<Zoë>\n🎉")
 			<-ctx.Done()
 			return ctx.Err()
 		}

@@ -2,6 +2,7 @@
 // frees the job's slot while the handler still runs.
 
 import { type Answer, Dead, type RunningJob, textAnswer } from "./handler";
+import { ProgressBuffer, progressKey } from "./progress";
 
 interface Bytes extends Uint8Array {
   indexOf(value: number | string, from?: number): number;
@@ -13,6 +14,7 @@ declare const Buffer: { concat(chunks: Uint8Array[]): Bytes; byteLength(body: st
 
 export interface Socket {
   readonly writable: boolean;
+  readonly writableLength: number;
   on(event: "data", listener: (chunk: Bytes) => void): Socket;
   on(event: "end" | "error" | "close", listener: () => void): Socket;
   write(data: string | Uint8Array): void;
@@ -82,8 +84,23 @@ export class Connection {
     const body = this.#joined().subarray(0, head.length);
     this.#last ||= head.last || this.#size > head.length;
     [this.#head, this.#chunks, this.#size] = [undefined, [], 0];
-    if (head.method === "POST") this.#received((this.#job = new ReceivedJob(head.fields, body)));
+    if (head.method === "POST") this.#begin(head.fields, body);
     else this.answer({ status: head.method === "GET" || head.method === "HEAD" ? 200 : 405 }); // a readyPath, or a probe
+  }
+
+  #begin(fields: Map<string, string>, body: Uint8Array): void {
+    const job = (this.#job = new ReceivedJob(fields, body));
+    // An earlier agent, which lacks this header, would fail the job after 1 MiB of reports.
+    if (fields.has("workpull-progress-url")) job[progressKey] = new ProgressBuffer((report) => this.#sendProgress(job, report));
+    this.#received(job);
+  }
+
+  /** Sends a report unless its job has ended. It returns false while the agent does not read. */
+  #sendProgress(job: ReceivedJob, report: string): boolean {
+    if (job !== this.#job || !this.#socket.writable) return true;
+    if (this.#socket.writableLength > 0) return false;
+    this.#socket.write(`HTTP/1.1 102 Processing\r\nWorkpull-Progress: ${report}\r\n\r\n`);
+    return true;
   }
 
   #joined(): Bytes {
@@ -127,6 +144,7 @@ export class ReceivedJob implements RunningJob {
   readonly contentType: string;
   readonly headers = Object.create(null) as Record<string, string>; // a header can have the name "constructor"
   readonly trace: RunningJob["trace"] = {};
+  [progressKey]?: ProgressBuffer;
   readonly #cancellation = new AbortController();
 
   constructor(fields: Map<string, string>, readonly body: Uint8Array) {

@@ -3,6 +3,7 @@
 import { builtin, Exchange } from "./exchange";
 
 export { byKind, Dead, type Handler, type RunningJob, Snooze, withBody } from "./handler";
+export { setProgress } from "./progress";
 export { serve } from "./serve";
 
 /** A job to submit, with either `json` or `body`. */
@@ -41,6 +42,8 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
   detail?: string;
   canceling?: boolean;
   attempt?: number;
+  /** The latest report of a running job's handler. The fraction is from 0 to 1. */
+  progress?: { fraction: number; text?: string };
   interruptions?: number;
   reason?: string;
   failures?: { attempt: number; time: string; worker?: string; pod?: string; reason?: string }[];

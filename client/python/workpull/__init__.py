@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING
 
 from ._client import Client
 from ._handler import Canceled, Dead, RunningJob, Snooze
-from ._types import BatchError, Job, JobInfo, Receipt, RefusedError, Result, UnavailableError, WorkpullError
+from ._types import BatchError, Job, JobInfo, Progress, Receipt, RefusedError, Result, UnavailableError, WorkpullError
 
-__all__ = ["AsyncClient", "BatchError", "Canceled", "Client", "Dead", "Job", "JobInfo", "Receipt", "RefusedError", "Result",
-           "RunningJob", "Snooze", "UnavailableError", "WorkpullError", "by_kind", "serve", "serve_async"]
+__all__ = ["AsyncClient", "BatchError", "Canceled", "Client", "Dead", "Job", "JobInfo", "Progress", "Receipt", "RefusedError",
+           "Result", "RunningJob", "Snooze", "UnavailableError", "WorkpullError", "by_kind", "serve", "serve_async"]
 
 # These modules need asyncio, which takes longer to import than all the rest.
 _LAZY = {"AsyncClient": "_async_client", "by_kind": "_kinds", "serve": "_serve", "serve_async": "_serve"}

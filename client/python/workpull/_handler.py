@@ -14,7 +14,8 @@ from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from pathlib import PurePath
-from typing import Any, NamedTuple
+from time import monotonic
+from typing import Any, NamedTuple, SupportsFloat
 from uuid import UUID
 
 from ._types import Result
@@ -69,9 +70,10 @@ class RunningJob:
     def __post_init__(self) -> None:
         self._cancellation = threading.Event()
         self._stops_itself = False
+        self._send_progress: Callable[[float, str], None] | None = None
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """A copy in another process has the fields, and is never canceled."""
+        """A copy in another process has the fields. It is never canceled, and its progress is not sent."""
         return RunningJob, (), {field.name: getattr(self, field.name) for field in dataclasses.fields(self)}
 
     @property
@@ -102,6 +104,36 @@ class RunningJob:
         if self._cancellation.wait(seconds):
             raise Canceled
         self._stops_itself = before
+
+    def set_progress(self, fraction: SupportsFloat, text: str = "") -> None:
+        """Report how far the job has come, as a fraction from 0 to 1 and a text of up to 1 KiB.
+
+        Clients see the latest report while the attempt runs. The call is cheap, and any thread may make it.
+        A report with another fraction is ignored, and logged as a warning.
+        """
+        try:
+            number = float(fraction)
+        except Exception:  # the libraries of arrays have their own errors
+            number = math.nan
+        if not (0 <= number <= 1 and isinstance(text, str)):
+            _progress_warning.log(self.id, fraction, text)
+        elif self._send_progress:
+            self._send_progress(number, text)
+
+
+class _ProgressWarning:
+    """Logs an invalid report of progress, at most once a minute."""
+
+    _due = -math.inf
+
+    def log(self, id: str, fraction: object, text: object) -> None:
+        if monotonic() >= self._due:
+            self._due = monotonic() + 60
+            _log.warning("job %r: the report of progress (%.40r, %.40r) is ignored; wanted a number from 0 to 1, "
+                         "such as 0.5 for 50%%, and a string", id, fraction, text)
+
+
+_progress_warning = _ProgressWarning()
 
 
 Handler = Callable[[RunningJob], object]

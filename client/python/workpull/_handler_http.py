@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+from functools import partial
 from http import HTTPStatus
 from typing import Protocol, cast
 
 from ._handler import Answer, RunningJob
+from ._handler_progress import ProgressBuffer
 
 _MAX_HEAD, _MAX_BODY = 1 << 20, 64 << 20  # bytes; both are above what a producer accepts
 _PREFIX = "workpull-header-"
@@ -32,6 +34,7 @@ class Connection(asyncio.Protocol):
         self._buffer = bytearray()
         self._head: _Head | None = None  # of the request whose body is arriving
         self._busy = self._last = False
+        self._answers = 0
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self.transport = cast(asyncio.Transport, transport)
@@ -54,7 +57,10 @@ class Connection(asyncio.Protocol):
         self._last |= head.last or len(body) > head.length
         self._buffer.clear()
         if head.method == "POST":
-            self._owner.received(self, head.job(body[:head.length]))
+            job = head.job(body[:head.length])
+            if "workpull-progress-url" in head.fields:  # an earlier agent would fail the job after 1 MiB of reports
+                job._send_progress = ProgressBuffer(asyncio.get_running_loop(), partial(self._send_progress, self._answers)).put
+            self._owner.received(self, job)
         else:  # a readyPath, or a probe
             self.answer(Answer(200 if head.method in ("GET", "HEAD") else 405))
 
@@ -67,8 +73,17 @@ class Connection(asyncio.Protocol):
         self._owner.canceled(self)
         self._owner.closed(self)
 
+    def _send_progress(self, answers: int, report: bytes) -> bool:
+        """Send a report unless its job, which came after so many answers, has ended. Return False while the agent does not read."""
+        if answers == self._answers and not self.transport.is_closing():
+            if self.transport.get_write_buffer_size():
+                return False
+            self.transport.write(b"HTTP/1.1 102 Processing\r\nWorkpull-Progress: " + report + b"\r\n\r\n")
+        return True
+
     def answer(self, answer: Answer) -> None:
         self._busy = False
+        self._answers += 1
         if self.transport.is_closing():
             return
         head = f"{_STATUS_LINES[answer.status]}Content-Length: {len(answer.body)}\r\n"

@@ -56,12 +56,23 @@ class _Named(TypedDict):
     state: str
 
 
+class _Fraction(TypedDict):
+    fraction: float
+
+
+class Progress(_Fraction, total=False):
+    """The latest report of a running job's handler. The fraction is from 0 to 1, and an empty text is absent."""
+
+    text: str
+
+
 class JobInfo(_Named, total=False):
     """A job's fields, as the producer sends them. Only id and state are always present. Times are in RFC 3339."""
 
     detail: str
     canceling: bool
     attempt: int
+    progress: Progress
     interruptions: int
     reason: str
     failures: list[dict[str, Any]]
@@ -109,5 +120,5 @@ class BatchError(WorkpullError):
 
 
 # Pickles and tracebacks have the public names, which every release knows.
-for _class in Job, Receipt, Result, JobInfo, WorkpullError, RefusedError, UnavailableError, BatchError:
+for _class in Job, Receipt, Result, JobInfo, Progress, WorkpullError, RefusedError, UnavailableError, BatchError:
     _class.__module__ = __package__ or __name__

@@ -1,4 +1,5 @@
 import { type Answer, type RunningJob } from "./handler";
+import { ProgressBuffer, progressKey } from "./progress";
 interface Bytes extends Uint8Array {
     indexOf(value: number | string, from?: number): number;
     subarray(start?: number, end?: number): Bytes;
@@ -6,6 +7,7 @@ interface Bytes extends Uint8Array {
 }
 export interface Socket {
     readonly writable: boolean;
+    readonly writableLength: number;
     on(event: "data", listener: (chunk: Bytes) => void): Socket;
     on(event: "end" | "error" | "close", listener: () => void): Socket;
     write(data: string | Uint8Array): void;
@@ -27,6 +29,7 @@ export declare class ReceivedJob implements RunningJob {
     readonly contentType: string;
     readonly headers: Record<string, string>;
     readonly trace: RunningJob["trace"];
+    [progressKey]?: ProgressBuffer;
     constructor(fields: Map<string, string>, body: Uint8Array);
     get signal(): AbortSignal;
     readonly text: () => string;

@@ -4,6 +4,7 @@
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.ReceivedJob = exports.Connection = void 0;
 const handler_1 = require("./handler");
+const progress_1 = require("./progress");
 const maxHead = 1 << 20; // bytes; both are above what a producer accepts
 const maxBody = 64 << 20;
 const prefix = "workpull-header-";
@@ -71,9 +72,25 @@ class Connection {
         this.#last ||= head.last || this.#size > head.length;
         [this.#head, this.#chunks, this.#size] = [undefined, [], 0];
         if (head.method === "POST")
-            this.#received((this.#job = new ReceivedJob(head.fields, body)));
+            this.#begin(head.fields, body);
         else
             this.answer({ status: head.method === "GET" || head.method === "HEAD" ? 200 : 405 }); // a readyPath, or a probe
+    }
+    #begin(fields, body) {
+        const job = (this.#job = new ReceivedJob(fields, body));
+        // An earlier agent, which lacks this header, would fail the job after 1 MiB of reports.
+        if (fields.has("workpull-progress-url"))
+            job[progress_1.progressKey] = new progress_1.ProgressBuffer((report) => this.#sendProgress(job, report));
+        this.#received(job);
+    }
+    /** Sends a report unless its job has ended. It returns false while the agent does not read. */
+    #sendProgress(job, report) {
+        if (job !== this.#job || !this.#socket.writable)
+            return true;
+        if (this.#socket.writableLength > 0)
+            return false;
+        this.#socket.write(`HTTP/1.1 102 Processing\r\nWorkpull-Progress: ${report}\r\n\r\n`);
+        return true;
     }
     #joined() {
         if (this.#chunks.length > 1)
@@ -118,6 +135,7 @@ class ReceivedJob {
     contentType;
     headers = Object.create(null); // a header can have the name "constructor"
     trace = {};
+    [progress_1.progressKey];
     #cancellation = new AbortController();
     constructor(fields, body) {
         this.body = body;

@@ -1,4 +1,5 @@
 export { byKind, Dead, type Handler, type RunningJob, Snooze, withBody } from "./handler";
+export { setProgress } from "./progress";
 export { serve } from "./serve";
 /** A job to submit, with either `json` or `body`. */
 export type Job = ({
@@ -39,6 +40,11 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
     detail?: string;
     canceling?: boolean;
     attempt?: number;
+    /** The latest report of a running job's handler. The fraction is from 0 to 1. */
+    progress?: {
+        fraction: number;
+        text?: string;
+    };
     interruptions?: number;
     reason?: string;
     failures?: {

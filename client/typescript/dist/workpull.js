@@ -1,13 +1,15 @@
 "use strict";
 // Submits jobs to a Workpull producer, and fetches their results. docs/reference/clients.md has the rules.
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.Client = exports.BatchError = exports.UnavailableError = exports.RefusedError = exports.WorkpullError = exports.serve = exports.withBody = exports.Snooze = exports.Dead = exports.byKind = void 0;
+exports.Client = exports.BatchError = exports.UnavailableError = exports.RefusedError = exports.WorkpullError = exports.serve = exports.setProgress = exports.withBody = exports.Snooze = exports.Dead = exports.byKind = void 0;
 const exchange_1 = require("./exchange");
 var handler_1 = require("./handler");
 Object.defineProperty(exports, "byKind", { enumerable: true, get: function () { return handler_1.byKind; } });
 Object.defineProperty(exports, "Dead", { enumerable: true, get: function () { return handler_1.Dead; } });
 Object.defineProperty(exports, "Snooze", { enumerable: true, get: function () { return handler_1.Snooze; } });
 Object.defineProperty(exports, "withBody", { enumerable: true, get: function () { return handler_1.withBody; } });
+var progress_1 = require("./progress");
+Object.defineProperty(exports, "setProgress", { enumerable: true, get: function () { return progress_1.setProgress; } });
 var serve_1 = require("./serve");
 Object.defineProperty(exports, "serve", { enumerable: true, get: function () { return serve_1.serve; } });
 /** A failed call. */
