@@ -28,8 +28,8 @@ func explainCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "explain (PRODUCER [ID] | pool/POOL)",
 		Short: "Say what has happened to a job, or why a pool has its number of workers",
-		Long: `Say what has happened to a job, with its headers and its last failures. Without an
-id, say why each pool of the Producer has its number of workers.`,
+		Long: `Say what has happened to a job, with its progress, its headers and its last failures.
+Without an id, say why each pool of the Producer has its number of workers.`,
 		Example: `  kubectl workpull explain mails mail-4712
   kubectl workpull explain mails mail-4712 --body > mail.json
   kubectl workpull explain pool/mailers`,
@@ -130,6 +130,9 @@ func (f *explainFlags) explainJob(ctx context.Context, p *site.Producer, id stri
 		return err
 	}
 	f.text("%s %s", display.Cell(j.ID, idWidth), display.Job(&j, status.Settings))
+	if j.Progress != nil {
+		f.text("  progress: %s", display.Progress(j.Progress, math.MaxInt))
+	}
 	if limit := site.Limit(status, j.Detail); limit != "" {
 		f.text("%s", limit)
 	}
@@ -185,7 +188,11 @@ func (f *explainFlags) explainDraining(slots []producer.WorkerStatus) {
 	slices.SortFunc(slots, func(a, b producer.WorkerStatus) int { return a.Started.Compare(b.Started) })
 	f.table(nil, func(row func(...string)) {
 		for _, s := range slots[:min(len(slots), mostShown)] {
-			row("  "+display.Cell(s.Running, idWidth), "for "+display.Since(s.Started), display.Cell(s.Pod, idWidth))
+			cells := []string{"  " + display.Cell(s.Running, idWidth), "for " + display.Since(s.Started), display.Cell(s.Pod, idWidth)}
+			if s.Progress != nil {
+				cells = append(cells, display.Progress(s.Progress, progressWidth))
+			}
+			row(cells...)
 		}
 	})
 }

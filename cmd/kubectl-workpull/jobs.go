@@ -103,6 +103,10 @@ func (f *jobsFlags) list(ctx context.Context, p *site.Producer, filter job.Filte
 			columns = slices.Insert(columns, 1, "GROUP")
 			headings = columns
 		}
+		if !slices.Contains(columns, "PROGRESS") && slices.ContainsFunc(jobs, func(j job.Info) bool { return j.Progress != nil }) {
+			columns = slices.Insert(columns, slices.Index(columns, "POD")+1, "PROGRESS")
+			headings = columns
+		}
 		f.table(headings, func(row func(...string)) {
 			for i := range jobs {
 				f.object(&jobs[i])
@@ -153,6 +157,7 @@ func cellsOf(j *job.Info, columns []string) []string {
 		"DUE": display.In(j.Due), "AT": display.Exact(j.Due), "FAILED": display.Ago(j.LastFailure()), "ATTEMPT": strconv.Itoa(j.Attempt),
 		"POD": display.Cell(j.Pod, idWidth), "REASON": display.Brief(j.Reason, reasonWidth), "PRIORITY": display.Cell(string(j.Priority), idWidth),
 		"GROUP": display.Cell(j.Group, idWidth), "ENDED": display.Ago(j.Confirmed), "TOOK": display.Took(j),
+		"PROGRESS": display.Progress(j.Progress, progressWidth),
 	}
 	cells := make([]string, len(columns))
 	for i, name := range columns {

@@ -105,6 +105,7 @@ func TestServe(t *testing.T) {
 			p := start(t, dir, "--run=mailers=unset PYTHONUNBUFFERED; "+withPackage(t, dir, s.script))
 			s.endsEachJobAsTheTableSays(p)
 			s.fillsEverySlot(p)
+			s.reportsProgress(p)
 			s.stopsACanceledJob(p, "hang", "stopped")
 			if s.name == "python threads" {
 				s.stopsACanceledJob(p, "lock", "released")

@@ -27,6 +27,8 @@ const (
 	watchInterval = 2 * time.Second
 	// askedAtOnce bounds the producers that top connects to at a time.
 	askedAtOnce = 16
+	// progressWidth is how many characters of a progress's text a table shows.
+	progressWidth = 60
 )
 
 type topFlags struct {
@@ -40,8 +42,9 @@ func topCommand() *cobra.Command {
 		Use:   "top [PRODUCER]",
 		Short: "Show the jobs and workers of each Producer",
 		Long: `Show the jobs and workers of each Producer. With a name, also show its pools and
-the jobs that each worker runs. OLDEST is the age of the oldest waiting job. IN/S
-and OUT/S are the jobs that are accepted and done per second, over the last 30 s.`,
+the jobs that each worker runs, with their progress. OLDEST is the age of the oldest
+waiting job. IN/S and OUT/S are the jobs that are accepted and done per second, over
+the last 30 s.`,
 		Example: "  kubectl workpull top -A\n  kubectl workpull top mails --watch",
 		Args:    takes(0, 1),
 	}
@@ -274,18 +277,26 @@ func (r *reading) workers() string {
 	return text
 }
 
-// slotTable has the id last, because its width and direction then move no column.
+// slotTable has the id and the progress last, because their width and direction then move no other column.
+// It has no column for progress unless a job has some.
 func slotTable(to *strings.Builder, slots []producer.WorkerStatus) {
 	slices.SortFunc(slots, func(a, b producer.WorkerStatus) int {
 		return cmp.Or(display.ComparePods(a.Pod, b.Pod), cmp.Compare(a.Identity, b.Identity))
 	})
-	display.Table(to, []string{"POD", "STATE", "FOR", "ATTEMPT", "RUNS"}, func(row func(...string)) {
+	headings := []string{"POD", "STATE", "FOR", "ATTEMPT", "RUNS"}
+	if slices.ContainsFunc(slots, func(w producer.WorkerStatus) bool { return w.Progress != nil }) {
+		headings = append(headings, "PROGRESS")
+	}
+	display.Table(to, headings, func(row func(...string)) {
 		for _, w := range slots {
 			attempt := "-"
 			if w.Running != "" {
 				attempt = strconv.Itoa(w.Attempt)
 			}
-			row(display.Cell(cmp.Or(w.Pod, w.Identity), idWidth), slotState(&w), display.Since(w.Started), attempt, display.Cell(w.Running, idWidth))
+			row([]string{
+				display.Cell(cmp.Or(w.Pod, w.Identity), idWidth), slotState(&w), display.Since(w.Started), attempt,
+				display.Cell(w.Running, idWidth), display.Progress(w.Progress, progressWidth),
+			}[:len(headings)]...)
 		}
 	})
 }

@@ -3,7 +3,9 @@ package display
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/workpull/operator/job"
@@ -103,6 +105,20 @@ func State(j job.Info) string {
 		return string(job.Expired)
 	}
 	return Cell(string(j.State), IDWidth)
+}
+
+// Percent returns a job's fraction, as in "42%". It rounds down, so that only 1 is 100%.
+func Percent(p *job.Progress) string {
+	const slack = 1e-9 // 0.29 * 100 is below 29
+	return fmt.Sprintf("%.0f%%", math.Floor(p.Fraction*100+slack))
+}
+
+// Progress returns the percentage and at most so many characters of the text, or a dash for nil.
+func Progress(p *job.Progress, most int) string {
+	if p == nil {
+		return "-"
+	}
+	return strings.TrimSpace(Percent(p) + " " + Plain(p.Text, most))
 }
 
 // Attempt returns a job's attempt with its own limit or else the producer's, as in "2 of 10".

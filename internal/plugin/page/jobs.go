@@ -100,6 +100,11 @@ func (l list) HasGroups() bool {
 	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Group != "" })
 }
 
+// HasProgress reports whether a job of the list has progress.
+func (l list) HasProgress() bool {
+	return slices.ContainsFunc(l.Jobs, func(j job.Info) bool { return j.Progress != nil })
+}
+
 func loadList(ctx context.Context, p *reading, q *query) (_ any, err error) {
 	l := list{query: q}
 	l.Page, err = fullPage(ctx, &p.Client, q.Filter)

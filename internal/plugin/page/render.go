@@ -34,6 +34,7 @@ var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"moment":   moment,
 	"exact":    display.Exact,
 	"state":    display.State,
+	"percent":  display.Percent,
 	"link":     link,
 }).ParseFS(files, "templates/*.html"))
 

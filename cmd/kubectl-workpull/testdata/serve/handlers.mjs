@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { byKind, Dead, serve, Snooze, withBody } from "workpull";
+import { byKind, Dead, serve, setProgress, Snooze, withBody } from "workpull";
 
 /** @type {((value: undefined) => void)[]} */
 const met = [];
@@ -50,6 +50,12 @@ await serve(byKind({
     console.log(id, "noticed");
     while (!existsSync(id)) await sleep(10);
     return "finished";
+  },
+  async progress(job) {
+    const text = job.text();
+    for (let i = 1; i <= 10_000; i++) setProgress({ ...job }, i / 10_000, text);
+    setProgress(job, 50);
+    while (!existsSync(job.id)) await sleep(50);
   },
   meet: () => new Promise((resolve) => {
     if (met.push(resolve) === Number(process.env.WORKPULL_CONCURRENCY)) for (const each of met) each(undefined);

@@ -121,6 +121,15 @@ def ignore(job: RunningJob) -> str:
     return "finished"
 
 
+def progress(job: RunningJob) -> None:
+    text = job.text
+    for i in range(10_000):
+        job.set_progress((i + 1) / 10_000, text)
+    job.set_progress(50)
+    while not os.path.exists(job.id):
+        time.sleep(0.05)
+
+
 def meet(_: RunningJob) -> None:
     everyone.wait()
 
@@ -164,6 +173,7 @@ dispatch = workpull.by_kind({
     "hang": hang_async if ASYNC else hang,
     "lock": lock,
     "ignore": offloaded(ignore),
+    "progress": offloaded(progress),
     "meet": offloaded(meet),
     "crash": lambda job: os._exit(1) if job.attempt == 1 else "survived",
     "fork": fork,
