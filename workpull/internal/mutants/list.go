@@ -184,6 +184,6 @@ var mutants = append([]mutant{
 	{"packed", "a worker of the smallest weight comes first", "cmp.Compare(weight, r.weight)", "cmp.Compare(r.weight, weight)"},
 	{"packed", "a recalled job wakes an idle process", "p.cfg.Packed || ", ""},
 }, slices.Concat(
-	queueMutants, cancelMutants, retryMutants, jobMutants, timeoutMutants, resultMutants, optionMutants, throttleMutants,
+	queueMutants, cancelMutants, retryMutants, jobMutants, timeoutMutants, progressMutants, resultMutants, optionMutants, throttleMutants,
 	overloadMutants, quotaMutants, outcomeMutants, linkMutants,
 )...)
