@@ -16,7 +16,8 @@ import (
 	"github.com/workpull/operator/runtime/producer/internal/intake"
 )
 
-// intakeAccess returns the access of the intake's port. A peer's address counts for nothing there, because a mesh connects from loopback.
+// intakeAccess returns the access policy of the intake's port. The policy never trusts a client's address, because a
+// service mesh connects from loopback.
 func (p *process) intakeAccess() (intake.Access, error) {
 	s := p.settings
 	if s.CallersFile == "" {
@@ -36,7 +37,8 @@ func (p *process) intakeAccess() (intake.Access, error) {
 	return intake.Guarded(guard, p.logger), nil
 }
 
-// findCluster returns nil outside Kubernetes.
+// findCluster returns the client with which the intake checks the tokens of service accounts. It returns nil outside
+// Kubernetes.
 func findCluster(logger *slog.Logger) (*auth.Cluster, error) {
 	if os.Getenv("KUBERNETES_SERVICE_HOST") == "" {
 		return nil, nil

@@ -23,7 +23,7 @@ const (
 	lastPause  = 2 * time.Second
 )
 
-// errSuperseded ends the turn of a producer whose queue another producer has loaded.
+// errSuperseded ends the work of an active producer after another producer has loaded the queue or taken the Lease.
 var errSuperseded = errors.New("another producer took over the queue")
 
 // run serves until ctx ends or the producer fails for good. In the latter
@@ -32,7 +32,7 @@ func (p *process) run(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	if p.pods != nil {
-		go p.endDeleted(ctx, stop, p.settings)
+		go p.stopIfPodDeleted(ctx, stop, p.settings)
 		p.followSettings(ctx, p.settings)
 	}
 	p.admin.openAfterSidecars(p.pods, p.clock)
@@ -42,28 +42,29 @@ func (p *process) run(ctx context.Context) error {
 	go p.jobs.WatchDatabase(ctx)
 	serve := p.serveActive
 	if p.settings.Lease != "" {
-		serve = p.takeTurns
+		serve = p.runElection
 	}
 	err := serve(ctx)
 	reason := jobs.ErrStopping
 	switch {
 	case err == nil:
-		return p.sayFarewell(reason)
-	case errors.Is(err, context.Canceled) && ctx.Err() != nil && !p.begun: // told to stop before it began
+		return p.delayShutdown(reason)
+	case errors.Is(err, context.Canceled) && ctx.Err() != nil && !p.wasActive:
+		// The process was stopped while it was starting.
 		return nil
 	case errors.Is(err, errSuperseded):
 		reason = errSuperseded
-	case !p.begun: // it could not start
+	case !p.wasActive: // the producer could not start
 		return err
 	}
 	p.jobs.Availability.Close(reason)
 	p.jobs.Availability.Abort()
-	return errors.Join(err, p.sayFarewell(reason))
+	return errors.Join(err, p.delayShutdown(reason))
 }
 
-// endDeleted stops a producer whose pod was deleted before the process could be
-// told by a signal.
-func (p *process) endDeleted(ctx context.Context, stop context.CancelFunc, s *Settings) {
+// stopIfPodDeleted stops the producer if its pod is being deleted. The deletion may have begun before this process
+// could receive the signal.
+func (p *process) stopIfPodDeleted(ctx context.Context, stop context.CancelFunc, s *Settings) {
 	if p.pods.Deleted(ctx, s.PodName, s.PodUID) {
 		p.logger.Info("pod is being deleted; shutting down")
 		stop()
@@ -72,11 +73,11 @@ func (p *process) endDeleted(ctx context.Context, stop context.CancelFunc, s *Se
 
 // serveActive does the active producer's work until ctx ends or it fails for good. It reopens a queue that fails.
 func (p *process) serveActive(ctx context.Context) error {
-	if err := p.join(ctx); err != nil {
+	if err := p.startActors(ctx); err != nil {
 		return err
 	}
 	for wait := firstPause; ; wait = min(2*wait, lastPause) {
-		err := p.open(ctx)
+		err := p.startDispatch(ctx)
 		if err == nil {
 			wait = firstPause
 			err = p.supervise(ctx)
@@ -87,8 +88,8 @@ func (p *process) serveActive(ctx context.Context) error {
 		case errors.Is(err, workpull.ErrQueueFenced):
 			return fmt.Errorf("%w: %w", errSuperseded, err)
 		case errors.Is(err, workpull.ErrNameTaken) && p.queue != nil:
-			// An earlier producer still has the dispatcher's name in the cluster of actors. Once
-			// it is fenced, it ends with its next operation.
+			// An earlier producer still holds the dispatcher's name in the cluster of actors. Once that producer is
+			// fenced, its next queue operation ends it.
 			err = errors.Join(err, p.fence(ctx))
 		case p.queueHealth.Err() == nil:
 			return err
@@ -96,7 +97,7 @@ func (p *process) serveActive(ctx context.Context) error {
 		p.jobs.Availability.Close(jobs.ErrQueueUnavailable)
 		p.logger.Error("not accepting or dispatching jobs; reopening the queue after a pause", "queue", p.settings.Queue, "pause", wait.String(), "error", err)
 		closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
-		p.close(closing)
+		p.stopDispatch(closing)
 		cancel()
 		if pause(ctx, wait) != nil {
 			return nil
@@ -114,7 +115,7 @@ func (p *process) fence(ctx context.Context) error {
 	return nil
 }
 
-// pause returns early with an error when ctx ends.
+// pause sleeps for a duration. It returns early with an error when ctx ends.
 func pause(ctx context.Context, d time.Duration) error {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -126,8 +127,8 @@ func pause(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// join starts the actor system, and opens the port of the workers' connections.
-func (p *process) join(ctx context.Context) error {
+// startActors starts the actor system, and opens the port to which workers connect.
+func (p *process) startActors(ctx context.Context) error {
 	s := p.settings
 	n, err := node.Start(ctx, &s.Settings, node.Options{
 		Role: node.Producer, Logger: p.logger, Kinds: []actor.Actor{jobs.DispatcherKind()}, Successor: s.Lease != "", Started: p.podStarted, TLS: p.tls,
@@ -140,7 +141,7 @@ func (p *process) join(ctx context.Context) error {
 		return fmt.Errorf("subscribe to failures: %w", err)
 	}
 	address := net.JoinHostPort(s.PodIP, strconv.Itoa(s.LinkPort))
-	links := node.LinkOptions{System: s.System, Lost: p.lost(n.System), Logger: p.logger, TLS: p.tls}
+	links := node.LinkOptions{System: s.System, Lost: p.linkLostHandler(n.System), Logger: p.logger, TLS: p.tls}
 	if p.pods != nil {
 		links.Deleted = func(ctx context.Context, worker node.Hello) bool {
 			return p.pods.Deleted(ctx, worker.Pod, worker.PodUID())
@@ -153,20 +154,21 @@ func (p *process) join(ctx context.Context) error {
 	return nil
 }
 
-// open loads the queue, which fences its previous producer. It then starts the dispatcher, and accepts jobs.
-func (p *process) open(ctx context.Context) error {
+// startDispatch starts a dispatcher, and then lets the intake accept jobs. The dispatcher's controller loads the queue,
+// which fences the previous producer.
+func (p *process) startDispatch(ctx context.Context) error {
 	select {
-	case s := <-p.wanted: // its limits must hold from the first job
+	case s := <-p.pendingSettings: // new limits must hold from the first job
 		p.adopt(s)
 	default:
 	}
 	s := p.settings
-	for len(p.failures.C()) > 0 { // those of an earlier dispatcher
+	for len(p.failures.C()) > 0 { // discard the failures of an earlier dispatcher
 		<-p.failures.C()
 	}
 	p.queue = p.newQueue()
-	if p.turn != nil {
-		p.queue = &electedQueue{durable: p.queue, owned: p.ownedEpoch, term: p.turn}
+	if p.term != nil {
+		p.queue = &electedQueue{durable: p.queue, owned: p.ownedEpoch, term: p.term}
 	}
 	dispatcher, options := p.jobs.NewDispatcher()
 	options = append(options, p.endpointOptions(p.queue)...)
@@ -184,7 +186,7 @@ func (p *process) open(ctx context.Context) error {
 	if err != nil {
 		p.logger.Warn("failed to read the dispatch state", "error", err)
 	}
-	p.begun = true
+	p.wasActive = true
 	p.jobs.Availability.Open()
 	message := "accepting jobs"
 	if s.Queue == podenv.QueueMemory {
@@ -204,7 +206,7 @@ func (p *process) supervise(ctx context.Context) error {
 		case err := <-p.served:
 			return fmt.Errorf("serve the intake: %w", err)
 		case <-p.failures.DeadLetters(): // an unread event would keep its payload in memory
-		case s := <-p.wanted:
+		case s := <-p.pendingSettings:
 			p.tune(ctx, s)
 		case failure, ok := <-p.failures.C():
 			if !ok {
@@ -219,15 +221,15 @@ func (p *process) supervise(ctx context.Context) error {
 	}
 }
 
-// sayFarewell answers new jobs with 503 for a while. An active pod with standbys gives up the Lease
-// first, so that clients do not wait for its farewell.
-func (p *process) sayFarewell(reason error) error {
+// delayShutdown refuses new jobs with 503 until shutdownDelay has passed. An active pod with standbys gives up the
+// Lease during that time, so that the delay does not hold up the takeover.
+func (p *process) delayShutdown(reason error) error {
 	p.jobs.Availability.Close(reason)
 	p.logger.Info("shutting down; no longer accepting jobs")
-	timer := p.clock.NewTimer(farewell)
+	timer := p.clock.NewTimer(shutdownDelay)
 	defer timer.Stop()
-	if p.turn != nil {
-		p.server.AwaitAnswers(p.clock, farewell)
+	if p.term != nil {
+		p.server.AwaitAnswers(p.clock, shutdownDelay)
 		p.finish()
 	}
 	select {
@@ -238,8 +240,8 @@ func (p *process) sayFarewell(reason error) error {
 	}
 }
 
-// close ends dispatch and closes the queue.
-func (p *process) close(ctx context.Context) {
+// stopDispatch stops the dispatcher and closes the queue.
+func (p *process) stopDispatch(ctx context.Context) {
 	pid := p.endpoint.PID()
 	p.endpoint.Connect(nil)
 	p.control.connect(nil, nil)
@@ -257,19 +259,20 @@ func (p *process) close(ctx context.Context) {
 	}
 }
 
-// release gives up all that only the active producer has. Dispatch ends first, and the Lease is given back last.
+// release stops all that only the active producer runs. Dispatch ends first and the Lease is given up last, so that the
+// next producer starts only after this one has stopped.
 func (p *process) release(ctx context.Context) {
-	p.close(ctx)
+	p.stopDispatch(ctx)
 	p.jobs.Abandon()
-	p.leave(ctx)
-	if p.turn != nil {
-		p.turn.Resign()
-		p.turn = nil
+	p.stopActors(ctx)
+	if p.term != nil {
+		p.term.Resign()
+		p.term = nil
 	}
 }
 
-// leave stops the actor system.
-func (p *process) leave(ctx context.Context) {
+// stopActors closes the workers' connections and stops the actor system.
+func (p *process) stopActors(ctx context.Context) {
 	if p.links != nil {
 		p.links.Close()
 		p.workerPods.SetLinks(nil)

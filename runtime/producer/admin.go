@@ -23,7 +23,8 @@ import (
 )
 
 const (
-	// sidecarHeadStart is how long ready sidecars have to open their ports. One without a probe is ready as soon as it runs.
+	// sidecarHeadStart is how long ready sidecars get to open their ports. A sidecar without a probe is ready as soon
+	// as it runs, which may be before it listens.
 	sidecarHeadStart = 5 * time.Second
 	// sidecarTimeout bounds the wait for sidecars, because one may itself wait for the producer.
 	sidecarTimeout = time.Minute
@@ -37,20 +38,22 @@ func (s *Settings) hasAdminPort() bool {
 	return !slices.Contains([]int{0, s.RemotingPort, s.GossipPort, s.PeersPort, s.LinkPort, s.IntakePort, s.HealthPort, s.ControlPort}, s.AdminPort)
 }
 
-// adminPort serves the routes that read or change many jobs, and all others. It listens on loopback, so in Kubernetes
-// the right to forward a port protects it (docs/decisions/022-admin-port.md). It never takes a sidecar's port.
+// adminPort serves all routes, including the admin routes, which read or change many jobs. It listens only on loopback,
+// so in Kubernetes a client needs the right to forward a port (docs/decisions/022-admin-port.md). It lets the pod's
+// sidecars take the default port first.
 type adminPort struct {
 	settings *Settings
 	logger   *slog.Logger
 
-	port    *httpserver.Port
-	cancel  context.CancelFunc // closes the listener; nil without one
-	serving sync.WaitGroup
-	waits   atomic.Bool // sidecars may still take the port
-	taken   atomic.Bool // one of them has
+	port             *httpserver.Port
+	cancel           context.CancelFunc // closes the listener; nil without one
+	serving          sync.WaitGroup
+	awaitingSidecars atomic.Bool // sidecars may still take the port
+	takenBySidecar   atomic.Bool // a sidecar has taken the port
 }
 
-// intakeAccess returns the access to an intake without credentials. It serves the admin routes only if its port is the admin port.
+// intakeAccess returns the access policy of an intake that checks no credentials. Such an intake serves the admin
+// routes only if it listens on loopback and its port is the admin port.
 func (a *adminPort) intakeAccess() intake.Access {
 	switch s := a.settings; {
 	case s.AdminPort == 0 || s.hasAdminPort():
@@ -66,7 +69,7 @@ func (a *adminPort) intakeAccess() intake.Access {
 func (a *adminPort) directions() string {
 	s := a.settings
 	switch {
-	case a.taken.Load():
+	case a.takenBySidecar.Load():
 		return fmt.Sprintf("the admin port, which is off because port %d was in use: %s", s.AdminPort, listSidecarPort)
 	case s.hasAdminPort() && s.PodName != "":
 		return fmt.Sprintf(
@@ -78,13 +81,14 @@ func (a *adminPort) directions() string {
 	return "the admin port, which is off: set " + podenv.AdminPort + " to a free port"
 }
 
-// start serves until stop is called. A sidecar may need the default port, so that one is left to openAfterSidecars.
+// start serves the admin port until stop is called. A sidecar may need the default port, so start leaves that port to
+// openAfterSidecars.
 func (a *adminPort) start(port *httpserver.Port) {
 	a.port = port
 	switch {
 	case !a.settings.hasAdminPort():
 	case a.settings.AdminPort == podenv.DefaultAdminPort:
-		a.waits.Store(true)
+		a.awaitingSidecars.Store(true)
 	default:
 		a.open(nil, nil)
 	}
@@ -92,7 +96,7 @@ func (a *adminPort) start(port *httpserver.Port) {
 
 // openAfterSidecars opens the port in the background, if start has not.
 func (a *adminPort) openAfterSidecars(pods *node.Pods, c clock.Clock) {
-	if a.waits.Load() {
+	if a.awaitingSidecars.Load() {
 		a.open(pods, c)
 	}
 }
@@ -116,14 +120,14 @@ func (a *adminPort) open(pods *node.Pods, c clock.Clock) {
 	}
 	a.serving.Go(func() {
 		if pods == nil || !awaitSidecars(ctx, pods, pod, c) {
-			a.waits.Store(false)
+			a.awaitingSidecars.Store(false)
 			keepServing(ctx, address, a.logger, "cannot serve the admin port; retrying. Jobs are still dispatched, but cannot be listed", serve)
 			return
 		}
-		// A second attempt could take the port from a sidecar that restarts.
+		// The producer tries only once, because a later try could take the port from a sidecar that restarts.
 		listener, err := net.Listen("tcp", address)
-		a.taken.Store(err != nil)
-		a.waits.Store(false)
+		a.takenBySidecar.Store(err != nil)
+		a.awaitingSidecars.Store(false)
 		if err == nil {
 			err = serve(listener)
 		}
@@ -133,8 +137,8 @@ func (a *adminPort) open(pods *node.Pods, c clock.Clock) {
 	})
 }
 
-// awaitSidecars gives the pod's sidecars time to open their ports. It returns false at once if there are none.
-// A pod that cannot be read counts as one whose sidecars are ready.
+// awaitSidecars gives the pod's sidecars time to open their ports. It returns false at once if the pod has no sidecars.
+// If the pod cannot be read, its sidecars count as ready.
 func awaitSidecars(ctx context.Context, pods *node.Pods, pod string, c clock.Clock) bool {
 	isNew := func(s corev1.ContainerStatus) bool {
 		return s.State.Running == nil || c.Since(s.State.Running.StartedAt.Time) < sidecarTimeout
@@ -142,7 +146,8 @@ func awaitSidecars(ctx context.Context, pods *node.Pods, pod string, c clock.Clo
 	begun := c.Now()
 	for lastUnready := begun; c.Since(lastUnready) < sidecarHeadStart && c.Since(begun) < sidecarTimeout; {
 		sidecars, err := pods.Sidecars(ctx, pod)
-		if err == nil && !slices.ContainsFunc(sidecars, isNew) { // as when only the producer's container has restarted
+		if err == nil && !slices.ContainsFunc(sidecars, isNew) {
+			// All sidecars have run for a while, as when only the producer's container has restarted.
 			return len(sidecars) > 0
 		}
 		select {
@@ -157,9 +162,10 @@ func awaitSidecars(ctx context.Context, pods *node.Pods, pod string, c clock.Clo
 	return true
 }
 
-// ready keeps the pod unready until the admin port is settled, because scripts forward it as soon as the pod is ready.
+// ready returns an error while the admin port waits for sidecars. The pod must stay unready until then, because scripts
+// forward the port as soon as the pod is ready.
 func (a *adminPort) ready() error {
-	if a.waits.Load() {
+	if a.awaitingSidecars.Load() {
 		return fmt.Errorf("%w; it waits up to a minute for its sidecars before it opens the admin port", jobs.ErrStarting)
 	}
 	return nil

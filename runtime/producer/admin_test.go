@@ -89,7 +89,7 @@ func TestTheIntakeIsTheAdminPortOnlyOnLoopback(t *testing.T) {
 	for listenIP, code := range map[string]int{"127.0.0.1": 503, "": 403} {
 		port := free(t)
 		p, r := inProcess(t, settings(t, map[string]string{podenv.IntakePort: port, podenv.AdminPort: port, node.ListenIP: listenIP}))
-		defer p.end()
+		defer p.shutdown()
 		a := r.call(t, "GET", "/v1/jobs", "")
 		require.Equal(t, code, a.code)
 		require.Equal(t, code == 503, strings.Contains(a.problem(t).Error, jobs.ErrStarting.Error()))

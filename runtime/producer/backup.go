@@ -15,24 +15,24 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// embeddedQueue is the embedded queue with the producer's part of a restore.
+// embeddedQueue wraps the embedded queue. Before the first load, it finishes a restore from a backup if one is pending.
 type embeddedQueue struct {
 	*pebble.Queue
-	restore *restore
+	restore *restoreCheck
 	dir     string
 	health  *jobs.QueueHealth
 	logger  *slog.Logger
 }
 
-// restore is the check for a pending restore. It succeeds once in a process, so that a queue that
-// is reopened after an error is not replaced under its clients.
-type restore struct {
+// restoreCheck records whether this process has checked for a pending restore. After one successful check there is no
+// other, so that a queue that is reopened after an error is not replaced while clients use it.
+type restoreCheck struct {
 	mu      sync.Mutex
 	checked bool
 }
 
-// These are the bytes of the embedded queue's memtable and of its cache. Without cgo they are on Go's heap, where
-// each costs up to twice as much.
+// These are the sizes of the embedded queue's memtable and cache, in bytes. Without cgo both are on Go's heap, where
+// each costs up to twice its size.
 const embeddedMemory, embeddedCache = 16 << 20, 8 << 20
 
 func (p *process) openEmbedded() *embeddedQueue {
@@ -54,8 +54,8 @@ func (q *embeddedQueue) Load(ctx context.Context) (workpull.WorkQueueState, work
 	}
 	state, epoch, err := q.Queue.Load(ctx)
 	if errors.Is(err, workpull.ErrQueueConflict) {
-		// The rows contradict each other. A conflict alone would end the process, and workpull
-		// restore needs a running container.
+		// The stored rows contradict each other. A conflict would end the process, but workpull restore needs a running
+		// container. So the conflict is recorded as a failure of the queue, which the producer retries.
 		q.health.Note(fmt.Errorf("%w: %s", pebble.ErrCorrupt, err.Error()))
 	}
 	return state, epoch, err

@@ -105,7 +105,7 @@ func TestLimitsOfABatch(t *testing.T) {
 func TestAProducerThatTakesNoJobsRefusesTheWholeBatch(t *testing.T) {
 	t.Parallel()
 	p, r := patient(t, nil)
-	defer p.end()
+	defer p.shutdown()
 	p.becomeStandby(errStandby)
 	b := r.batch(t, jobLines(1, 2))
 	require.Equal(t, 503, b.code)
@@ -130,7 +130,7 @@ func TestTroubleDuringABatchAnswersEveryLine(t *testing.T) {
 	} {
 		t.Run(want, func(t *testing.T) {
 			p, r := patient(t, nil)
-			defer p.end()
+			defer p.shutdown()
 			p.jobs.Availability.Open()
 			p.jobs.SetMaxPending(2 * maxBatches * pipelineLines) // so that the pipeline gets no longer
 			file := jobLines(1, pipelineLines+10)

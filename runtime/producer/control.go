@@ -24,7 +24,8 @@ import (
 // controlRetry is how long the process waits before it tries again to listen on a port that is taken.
 const controlRetry = 2 * time.Second
 
-// controlService is the control service of this process, whose endpoint comes and goes.
+// controlService serves the gRPC control service, which the operator and the plug-in call. It runs for the whole life
+// of the process, and always refers to the current dispatcher and its queue.
 type controlService struct {
 	*controlendpoint.Current
 	health *jobs.QueueHealth
@@ -32,14 +33,14 @@ type controlService struct {
 	intake *intake.Intake // its status shows the rates
 	stop   func()
 
-	authenticates bool // of the intake
+	authenticates bool // the intake checks credentials
 
 	mu     sync.Mutex
-	queue  durable        // nil in memory, and without a dispatcher
-	pauses map[string]int // of the last Inspect, by the UID of the pod
+	queue  durable        // nil with the memory queue, and while there is no dispatcher
+	pauses map[string]int // each pod's number of pauses at the last Inspect, by the pod's UID
 }
 
-// connect says which dispatcher runs now, and which queue it has. Both may be nil.
+// connect sets the current dispatcher and its queue. Both may be nil.
 func (c *controlService) connect(dispatcher *actor.PID, queue durable) {
 	c.mu.Lock()
 	c.queue = queue
@@ -47,7 +48,8 @@ func (c *controlService) connect(dispatcher *actor.PID, queue durable) {
 	c.Set(dispatcher)
 }
 
-// Inspect implements control.Source. It also logs each new pause of a pod. The operator has it called every second.
+// Inspect implements control.Source. It also logs each new pause of a worker pod. The control service calls it about
+// once a second.
 func (c *controlService) Inspect(ctx context.Context) (*control.Snapshot, error) {
 	s, err := c.Current.Inspect(ctx)
 	if err != nil {
@@ -83,7 +85,8 @@ func ifKnown(rate control.Known[float64]) *float64 {
 	return nil
 }
 
-// startControl serves the control service until its stop is called. With port 0 it is off.
+// startControl starts the control service, which serves until its function stop is called. Port 0 turns the service
+// off.
 func (p *process) startControl() *controlService {
 	whyAbsent := func() string { return p.jobs.Availability.ReasonOr(jobs.ErrNoDispatcher.Error()) }
 	c := &controlService{Current: controlendpoint.NewCurrent(p.workerPods.Connected, whyAbsent), health: p.queueHealth, logger: p.logger, intake: p.intake}
@@ -128,8 +131,8 @@ func (l loggedHandshakes) ServerHandshake(connection net.Conn) (net.Conn, creden
 	return secured, info, err
 }
 
-// keepServing returns when ctx ends. If the port is taken, it warns once and tries again, because
-// jobs can be dispatched without it.
+// keepServing listens on an address and serves it until ctx ends. If the port is taken, keepServing warns once and
+// keeps trying. It does not end the process, because jobs can be dispatched without the port.
 func keepServing(ctx context.Context, address string, logger *slog.Logger, warning string, serve func(net.Listener) error) {
 	for warned := false; ; {
 		listener, err := net.Listen("tcp", address)

@@ -19,19 +19,19 @@ import (
 // verifyTimeout bounds one verification of the database.
 const verifyTimeout = 4 * time.Second
 
-// database is what a producer knows of PostgreSQL across the queues that it opens. It notices when the database
-// has lost writes that it had acknowledged.
+// database has the producer's PostgreSQL state that outlives a reopened queue. Its watermark remembers the acknowledged
+// writes, so the producer notices when the database has lost some.
 type database struct {
 	url, flow string
-	login     *postgres.Login // nil without a file
+	login     *postgres.Login // nil unless a file has the URL
 	watermark *postgres.Watermark
 	endpoint  *jobs.Endpoint
 
-	verifications atomic.Uint64 // that have ended; tests wait for one
+	verifications atomic.Uint64 // counts the ended verifications, so that tests can wait for one
 }
 
-// newDatabase returns nil for another queue. It calls forget, with the number of lost jobs, whenever a load of the
-// queue contradicts the producer's memory.
+// newDatabase registers the metrics of lost writes. It returns nil unless the queue is in PostgreSQL. The function
+// forget is called with the number of lost jobs whenever a load of the queue contradicts the producer's memory.
 func newDatabase(s *Settings, endpoint *jobs.Endpoint, forget func(lost int), registry prometheus.Registerer, logger *slog.Logger) *database {
 	gaps := prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "workpull_queue_gaps_total", Help: "Times that PostgreSQL lacked writes that it had acknowledged, as after a restore or the promotion of an asynchronous standby.",
@@ -81,7 +81,7 @@ func (d *database) verify(ctx context.Context) bool {
 	}
 	epoch, err := d.watermark.Verify(ctx)
 	if errors.Is(err, postgres.ErrWentBack) || errors.Is(err, workpull.ErrQueueFenced) {
-		_ = workpull.Reload(ctx, pid, epoch) // the next verification repeats it
+		_ = workpull.Reload(ctx, pid, epoch) // after a failure, the next verification tries again
 	}
 	return err == nil
 }

@@ -188,5 +188,5 @@ func TestAChangedPasswordNeedsNoRestart(t *testing.T) {
 	require.NoError(t, r.stop())
 	p.fitness = newFitness(p.logger)
 	p.startProbes(t.Context())()
-	require.NoError(t, p.fitness.trouble(), "a standby follows the file too")
+	require.NoError(t, p.fitness.err(), "a standby follows the file too")
 }

@@ -55,7 +55,7 @@ func TestPodsThatWereDeletedWhileTheyStarted(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() {
 		err := deleted.run(context.Background())
-		deleted.end()
+		deleted.shutdown()
 		ended <- err
 	}()
 	require.NoError(t, await.Value(t, "the producer whose pod is being deleted ends", ended))

@@ -11,7 +11,6 @@
 // to reopen the queue. With standbys, a Lease elects the active process, and the
 // queue rejects writes from any other (docs/decisions/006-producer-failover.md).
 //
-// This package opens the queue, takes part in the election, and wires three internal
-// packages together: httpserver has the connections, intake has the routes, and jobs
-// decides on each request.
+// This package opens the queue, takes part in the election, and wires three internal packages together. Package
+// httpserver manages the connections, package intake serves the routes, and package jobs decides on each request.
 package producer

@@ -187,7 +187,7 @@ func inProcess(t *testing.T, s *Settings) (*process, *running) {
 type noFarewell struct{ clock.RealClock }
 
 func (c noFarewell) NewTimer(d time.Duration) clock.Timer {
-	if d == farewell {
+	if d == shutdownDelay {
 		d = 0
 	}
 	return c.RealClock.NewTimer(d)
@@ -205,7 +205,7 @@ func (r *running) runs(t *testing.T, p *process) {
 	ended := make(chan error, 1)
 	go func() {
 		err := p.run(ctx)
-		p.end()
+		p.shutdown()
 		ended <- err
 	}()
 	r.stop = sync.OnceValue(func() error {

@@ -27,14 +27,14 @@ type prober interface {
 	Probe(context.Context) (workpull.QueueEpoch, error)
 }
 
-// fitness knows whether this pod can use the database. A pod that cannot is not ready, and does not write the Lease.
-// The active pod and its standbys make the same check, so an outage that hits them all moves nothing.
+// fitness tracks whether this pod can use the database. A pod that cannot use it is not ready, and does not write the
+// Lease. The active pod and its standbys make the same check, so an outage that affects them all causes no takeover.
 type fitness struct {
 	logger *slog.Logger
 
 	mu      sync.Mutex
 	failure error               // nil while the pod is fit
-	epoch   workpull.QueueEpoch // of the queue, at the last good probe
+	epoch   workpull.QueueEpoch // the queue's epoch at the last successful probe
 	worked  bool                // an operation of the queue has succeeded since the last probe began
 }
 
@@ -43,8 +43,8 @@ var errUnprobed = errors.New("connecting to the database")
 
 func newFitness(logger *slog.Logger) *fitness { return &fitness{logger: logger, failure: errUnprobed} }
 
-// follow probes a queue until ctx ends.
-func (f *fitness) follow(ctx context.Context, queue prober) {
+// keepProbing probes a queue until ctx ends.
+func (f *fitness) keepProbing(ctx context.Context, queue prober) {
 	for pause(ctx, probePause) == nil {
 		f.probe(ctx, queue)
 	}
@@ -73,13 +73,14 @@ func (f *fitness) probe(ctx context.Context, queue prober) {
 	}
 }
 
-// refusedByServer reports whether the database has answered with the error. Some operations may succeed despite it.
+// refusedByServer reports whether the database itself has sent the error. Other operations may succeed despite such an
+// error, so their success does not make the pod fit.
 func refusedByServer(err error) bool {
 	var answer interface{ SQLState() string }
 	return errors.As(err, &answer)
 }
 
-// note takes the result of an operation of the queue. A pod whose queue works is fit, even if its probe is slow.
+// note records the result of a queue operation. A pod whose queue works is fit, even if its probe is slow.
 func (f *fitness) note(err error) {
 	if err != nil {
 		return
@@ -91,7 +92,7 @@ func (f *fitness) note(err error) {
 	}
 }
 
-// set logs each change between fit and unfit. The caller holds mu.
+// set records the failure, and logs each change between fit and unfit. The caller holds mu.
 func (f *fitness) set(failure error) {
 	first := errors.Is(f.failure, errUnprobed)
 	switch {
@@ -103,8 +104,9 @@ func (f *fitness) set(failure error) {
 	f.failure = failure
 }
 
-// trouble returns why this pod cannot use the database, or nil. A pod without standbys has no fitness, and no trouble here.
-func (f *fitness) trouble() error {
+// err returns why this pod cannot use the database, or nil. A pod without standbys has a nil fitness, for which the
+// result is nil.
+func (f *fitness) err() error {
 	if f == nil {
 		return nil
 	}

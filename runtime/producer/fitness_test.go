@@ -40,8 +40,8 @@ func TestWhatMakesAPodUnfit(t *testing.T) {
 			operate()
 			return test.probe
 		}))
-		require.Equal(t, test.fit, f.trouble() == nil, name)
+		require.Equal(t, test.fit, f.err() == nil, name)
 		operate()
-		require.Equal(t, test.fit, f.trouble() == nil, name)
+		require.Equal(t, test.fit, f.err() == nil, name)
 	}
 }

@@ -61,7 +61,7 @@ func TestOnlyTheActiveProducerKeepsConnections(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, r := inProcess(t, settings(t, nil))
-			defer p.end()
+			defer p.shutdown()
 			test.become(p)
 			r.closesConnections(t, test.closes)
 			require.Equal(t, map[bool]int{false: 200, true: 503}[test.closes], r.call(t, "GET", podenv.ReadinessPath, "").code)

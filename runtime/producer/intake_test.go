@@ -292,7 +292,7 @@ func TestIntake(t *testing.T) {
 // The intake answers before it takes jobs.
 func TestIntakeIsClosedAtFirst(t *testing.T) {
 	p, r := inProcess(t, settings(t, nil))
-	defer p.end()
+	defer p.shutdown()
 	a := r.call(t, "POST", "/v1/jobs", "x")
 	require.Equal(t, 503, a.code)
 	require.Equal(t, "not accepting jobs: the producer is starting", a.problem(t).Error)
@@ -321,7 +321,7 @@ func TestStopAnswersWhatIsInFlight(t *testing.T) {
 
 	stopped := make(chan error, 1)
 	go func() { stopped <- r.stop() }()
-	await.True(t, "the farewell begins", clock.HasWaiters)
+	await.True(t, "the delay of the shutdown begins", clock.HasWaiters)
 	a := r.call(t, "POST", "/v1/jobs?id=late", "x")
 	require.Equal(t, 503, a.code, "new jobs are refused, not left without an answer")
 	require.Equal(t, "not accepting jobs: the producer is stopping", a.problem(t).Error)
@@ -329,7 +329,7 @@ func TestStopAnswersWhatIsInFlight(t *testing.T) {
 	require.True(t, a.last, "a next request on this connection could be cut off")
 	require.Equal(t, "HTTP/1.1 202 Accepted", finishes())
 	require.Empty(t, stopped)
-	clock.Step(farewell)
+	clock.Step(shutdownDelay)
 	await.True(t, "the last answers are waited for", clock.HasWaiters)
 	clock.Step(httpserver.ShutdownGrace)
 	require.NoError(t, await.Value(t, "the producer ends", stopped))

@@ -11,10 +11,12 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
-// leastMemoryLimit is the lowest limit that can be set, in bytes. It keeps a number of mebibytes from passing for bytes.
+// leastMemoryLimit is the lowest limit that can be set, in bytes. It catches a limit that was given in mebibytes by
+// mistake.
 const leastMemoryLimit = 32 << 20
 
-// completeMemoryLimit finds the limit unless it is set. It stays 0 where neither the container nor the machine reports one.
+// completeMemoryLimit sets a missing memory limit to that of the container or the machine, whichever is lower. The
+// limit stays 0 if neither reports one.
 func (s *Settings) completeMemoryLimit() error {
 	if s.MemoryLimit != 0 && s.MemoryLimit < leastMemoryLimit {
 		return &node.SettingError{Setting: podenv.MemoryLimit, Value: strconv.Itoa(s.MemoryLimit), Want: "a number of bytes of at least 32 MiB, such as 536870912, or 0"}

@@ -11,8 +11,8 @@ import (
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
 
-// jobMetrics are read from the controller at each scrape.
-// docs/reference/metrics.md is generated from the names and help texts.
+// jobMetrics collects the metrics that are read from the controller at each scrape. docs/reference/metrics.md is
+// generated from the names and help texts.
 type jobMetrics struct {
 	endpoint *jobs.Endpoint
 	pods     *intake.WorkerPods

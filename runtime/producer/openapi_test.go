@@ -26,7 +26,7 @@ import (
 func TestOpenAPIIsValidAndServedByAnInactiveProducer(t *testing.T) {
 	port := free(t)
 	p, r := inProcess(t, settings(t, map[string]string{podenv.AdminPort: port}))
-	defer p.end()
+	defer p.shutdown()
 	admin := &running{base: "http://localhost:" + port}
 	served := admin.answers(t, 200, "GET", "/v1/openapi.json", "").body
 	p.becomeStandby(errStandby)

@@ -10,11 +10,12 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// epochNote names the note with an ownedEpoch.
+// epochNote is the name of the pod's note that stores the ownedEpoch.
 const epochNote = "epoch"
 
-// ownedEpoch is the epoch in which this pod last owned the queue. While the queue still has that epoch, no other pod has
-// taken over, so this pod may load the queue without asking the API server. It outlasts a restart of the container.
+// ownedEpoch is the epoch in which this pod last owned the queue. Each load of the queue begins a new epoch. While the
+// queue still has this epoch, no other pod has taken over, so this pod may load the queue without asking the API
+// server. The epoch is kept in a note, so it outlives a restart of the container.
 type ownedEpoch struct {
 	notes *podnotes.Notes
 
@@ -43,7 +44,7 @@ func (o *ownedEpoch) set(epoch workpull.QueueEpoch) {
 	o.notes.Write(epochNote, strconv.AppendUint(nil, epoch.Value(), 10))
 }
 
-// holds reports whether a queue in that epoch is still this pod's.
+// holds reports whether this pod still owns a queue that is in the given epoch.
 func (o *ownedEpoch) holds(epoch workpull.QueueEpoch) bool {
 	return epoch.Value() != 0 && o.get() == epoch
 }
@@ -61,16 +62,16 @@ func (q *electedQueue) Load(ctx context.Context) (workpull.WorkQueueState, workp
 	if own := q.owned.get(); own.Value() != 0 && !q.term.Renewed() {
 		return q.Reload(ctx, own)
 	}
-	return q.noting(q.durable.Load(ctx))
+	return q.recordEpoch(q.durable.Load(ctx))
 }
 
 // Reload implements workpull.ConditionalWorkQueue.
 func (q *electedQueue) Reload(ctx context.Context, epoch workpull.QueueEpoch) (workpull.WorkQueueState, workpull.QueueEpoch, error) {
-	return q.noting(q.durable.Reload(ctx, epoch))
+	return q.recordEpoch(q.durable.Reload(ctx, epoch))
 }
 
-// noting remembers the epoch of a load that has succeeded.
-func (q *electedQueue) noting(state workpull.WorkQueueState, epoch workpull.QueueEpoch, err error) (workpull.WorkQueueState, workpull.QueueEpoch, error) {
+// recordEpoch remembers the epoch of a load that has succeeded.
+func (q *electedQueue) recordEpoch(state workpull.WorkQueueState, epoch workpull.QueueEpoch, err error) (workpull.WorkQueueState, workpull.QueueEpoch, error) {
 	if err == nil {
 		q.owned.set(epoch)
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// durable is a queue that outlives this process, with all that a queue may offer.
+// durable is a queue that outlives this process. It implements all the optional interfaces that the producer uses.
 type durable interface {
 	workpull.MetadataWorkQueue
 	workpull.PagingWorkQueue
@@ -17,8 +17,7 @@ type durable interface {
 	io.Closer
 }
 
-// openQueue returns the queue that the settings name, or nil where jobs are in
-// memory. It connects to nothing yet.
+// openQueue returns the durable queue that the settings name, or nil for the memory queue. It connects to nothing yet.
 func (p *process) openQueue() durable {
 	switch p.settings.Queue {
 	case podenv.QueueEmbedded:
@@ -29,7 +28,7 @@ func (p *process) openQueue() durable {
 	return nil
 }
 
-// endpointOptions returns the options of the dispatcher that follow from the settings.
+// endpointOptions translates the settings into options for the dispatcher's controller.
 func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 	s := p.settings
 	options := []workpull.ProducerOption{
@@ -40,7 +39,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableJobTimeout(s.JobTimeout),
 		workpull.WithReliableRateLimit(s.rateLimit()),
 		workpull.WithReliableGroupConcurrency(s.GroupConcurrency),
-		workpull.WithReliablePackedDispatch(), // so that surplus pods hold nothing
+		workpull.WithReliablePackedDispatch(), // surplus pods then hold no jobs
 	}
 	if p.pods != nil {
 		options = append(options, workpull.WithReliableAnnouncements())

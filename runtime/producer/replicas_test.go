@@ -38,7 +38,7 @@ func (r *replicas) start(t *testing.T, name, database string, changes ...func(*p
 		podenv.PodName: name, podenv.PodUID: "uid-of-" + name,
 	}))
 	p.leases = r.leases
-	p.lease = time.Minute // it changes hands by what the test does, and not because a renewal is late
+	p.leaseDuration = time.Minute // it changes hands by what the test does, and not because a renewal is late
 	for _, change := range changes {
 		change(p)
 	}

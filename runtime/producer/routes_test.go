@@ -94,7 +94,7 @@ func TestNoPathIsRedirected(t *testing.T) {
 
 func TestAnInactiveProducerRedirectsNothing(t *testing.T) {
 	p, r := inProcess(t, settings(t, nil))
-	defer p.end()
+	defer p.shutdown()
 	a := r.call(t, "POST", "//v1/jobs", "x")
 	require.Equal(t, 503, a.code)
 	require.Contains(t, a.problem(t).Error, "starting")

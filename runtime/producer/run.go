@@ -30,8 +30,9 @@ import (
 )
 
 const (
-	// farewell is how long new jobs are answered with 503 after SIGTERM, until clients are no longer sent here.
-	farewell = time.Second
+	// shutdownDelay is how long the intake stays open after SIGTERM, and answers new jobs with 503. Kubernetes needs
+	// that time to stop sending clients to this pod.
+	shutdownDelay = time.Second
 	// stopTimeout bounds the dispatcher's stop, and a change of its settings. The actor system's stop takes
 	// at most five seconds more.
 	stopTimeout = 3 * time.Second
@@ -52,7 +53,7 @@ func Run(ctx context.Context, s *Settings, logger *slog.Logger) error {
 	if err != nil {
 		return err
 	}
-	defer p.end()
+	defer p.shutdown()
 	if p.pods, err = node.FindPods(&s.Settings, logger); err != nil {
 		return err
 	}
@@ -62,7 +63,8 @@ func Run(ctx context.Context, s *Settings, logger *slog.Logger) error {
 	return p.run(ctx)
 }
 
-// keepNotes keeps what the pod's next process needs below a folder, and reads what the last one has kept.
+// keepNotes opens the pod's notes below a folder. Notes outlive a restart of the container, so this process reads those
+// of the previous one and writes its own for the next.
 func (p *process) keepNotes(folder string) {
 	p.notes = podnotes.Open(folder, p.settings.PodUID, p.logger)
 	p.podStarted = p.notes.Started(p.podStarted)
@@ -71,7 +73,9 @@ func (p *process) keepNotes(folder string) {
 	}
 }
 
-// process wires the parts of a producer together, and starts and stops them.
+// process wires the parts of a producer together, and starts and stops them. The intake and the probes answer for the
+// whole life of the process. The actor system, the dispatcher and the queue exist only while this pod is the active
+// producer.
 type process struct {
 	settings   *Settings
 	logger     *slog.Logger
@@ -82,51 +86,51 @@ type process struct {
 	cluster    *auth.Cluster // nil unless the intake checks tokens
 
 	// Tests may replace these.
-	clock      clock.Clock                 // times the wait for sidecars, the farewell and the last answers
-	leases     coordinationv1.LeasesGetter // nil: of the cluster that the pod is in
-	lease      time.Duration               // 0: election.Duration
-	searchTime time.Duration
-	newQueue   func() durable
-	controller jobs.Controller // the endpoint, as the job service uses it
+	clock         clock.Clock                 // times the wait for sidecars and the shutdown
+	leases        coordinationv1.LeasesGetter // nil means the Leases of the pod's own cluster
+	leaseDuration time.Duration               // 0 means election.Duration
+	searchTime    time.Duration
+	newQueue      func() durable
+	controller    jobs.Controller // the job service's view of endpoint
 
-	jobs        *jobs.Service
-	endpoint    *jobs.Endpoint
-	queueHealth *jobs.QueueHealth
-	database    *database // nil unless the queue is in PostgreSQL
-	restore     restore
-	workerPods  *intake.WorkerPods
-	intake      *intake.Intake
-	server      *httpserver.Server
-	listener    net.Listener   // of the intake's port
-	served      chan error     // gets the error that ends the listener
-	serving     sync.WaitGroup // until the listener accepts no more connections
-	admin       *adminPort
-	health      *node.Health
-	control     *controlService
-	finish      func()         // ends the active producer's work, once
-	wanted      chan *Settings // has the latest settings that are not applied yet
+	jobs            *jobs.Service
+	endpoint        *jobs.Endpoint
+	queueHealth     *jobs.QueueHealth
+	database        *database // nil unless the queue is in PostgreSQL
+	restore         restoreCheck
+	workerPods      *intake.WorkerPods
+	intake          *intake.Intake
+	server          *httpserver.Server
+	listener        net.Listener   // of the intake's port
+	served          chan error     // gets the error that ends the listener
+	serving         sync.WaitGroup // done when the listener accepts no more connections
+	admin           *adminPort
+	health          *node.Health
+	control         *controlService
+	finish          func()         // calls sealAndRelease, at most once
+	pendingSettings chan *Settings // has the latest settings that are not applied yet
 
-	// With standbys.
+	// These fields are used only if the producer has standbys.
 	standby    atomic.Bool
 	fitness    *fitness
 	ownedEpoch *ownedEpoch
-	leaseRead  atomic.Pointer[error] // the result of the last read; nil before the first
+	leaseRead  atomic.Pointer[error] // the result of the last read of the Lease; nil before the first
 
-	// While it is active.
-	turn       *election.Term // nil where there is no standby
+	// These fields are set when this pod becomes the active producer.
+	term       *election.Term // nil without standbys
 	node       *node.Node
 	links      *node.LinkServer
 	failures   *workpull.Subscription
-	stopSearch func()  // nil without a dispatcher
-	queue      durable // nil in memory
-	begun      bool    // it has taken jobs
+	stopSearch func()  // ends the dispatcher's search for workers
+	queue      durable // nil with the memory queue
+	wasActive  bool    // this process has started dispatch at least once
 }
 
 // newProcess returns a process that has no ports yet.
 func newProcess(s *Settings, logger *slog.Logger) *process {
 	p := &process{
 		settings: s, logger: logger, podStarted: time.Now(), clock: clock.RealClock{}, searchTime: searchTime,
-		endpoint: jobs.NewEndpoint(), workerPods: new(intake.WorkerPods), served: make(chan error, 1), wanted: make(chan *Settings, 1),
+		endpoint: jobs.NewEndpoint(), workerPods: new(intake.WorkerPods), served: make(chan error, 1), pendingSettings: make(chan *Settings, 1),
 	}
 	p.controller, p.newQueue, p.finish = p.endpoint, p.openQueue, sync.OnceFunc(p.sealAndRelease)
 	if s.Lease != "" {
@@ -135,7 +139,8 @@ func newProcess(s *Settings, logger *slog.Logger) *process {
 	return p
 }
 
-// listen opens the ports that answer before there is a dispatcher: the probes, and the intake, with 503.
+// listen opens the ports of the probes, the intake, the admin routes and the control service. They answer before there
+// is a dispatcher, and the intake refuses new jobs with 503 until then.
 func (p *process) listen() (err error) {
 	s, registry := p.settings, node.NewRegistry()
 	if p.tls, err = node.LoadTLS(&s.Settings, p.logger); err != nil {
@@ -168,7 +173,7 @@ func (p *process) listen() (err error) {
 	return nil
 }
 
-// buildIntake makes the HTTP server, the job service, and the intake between them.
+// buildIntake creates the HTTP server, the job service, and the intake that connects the two.
 func (p *process) buildIntake(registry prometheus.Registerer) {
 	s, memory, started := p.settings, p.settings.budget(), time.Now()
 	p.server = httpserver.New(memory.Connections, p.logger)
@@ -193,8 +198,9 @@ func (p *process) buildIntake(registry prometheus.Registerer) {
 	registry.MustRegister(newJobMetrics(p.endpoint, p.workerPods))
 }
 
-// lost returns the function that makes the controller probe the workers of a process whose link has ended.
-func (p *process) lost(system actor.ActorSystem) func(node.Hello) {
+// linkLostHandler returns the function that is called when a worker process's connection to the producer ends. That
+// function makes the controller probe the workers of the process.
+func (p *process) linkLostHandler(system actor.ActorSystem) func(node.Hello) {
 	return func(worker node.Hello) {
 		p.workerPods.NoteDeparture(worker.Process, worker.Pod)
 		ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
@@ -205,12 +211,13 @@ func (p *process) lost(system actor.ActorSystem) func(node.Hello) {
 	}
 }
 
-// ready is the readiness of the process. A standby is ready if it could take over.
+// ready answers the readiness probe: it returns why the pod is not ready, or nil. A standby is ready if it could take
+// over.
 func (p *process) ready(ctx context.Context) error {
 	if p.standby.Load() {
 		return p.couldTakeOver()
 	}
-	if err := cmp.Or(p.queueHealth.Err(), p.fitness.trouble()); err != nil {
+	if err := cmp.Or(p.queueHealth.Err(), p.fitness.err()); err != nil {
 		return err
 	}
 	switch reason := p.jobs.Availability.ClosedFor(); {
@@ -225,8 +232,9 @@ func (p *process) ready(ctx context.Context) error {
 	return p.admin.ready()
 }
 
-// end answers the requests in flight, and stops all parts.
-func (p *process) end() {
+// shutdown answers the requests in progress, and then stops all parts. The listeners close first, so that the server
+// knows every connection. The dispatcher stops after the last answer, because requests still need it.
+func (p *process) shutdown() {
 	_ = p.listener.Close()
 	p.admin.stop()
 	p.serving.Wait()
@@ -236,7 +244,8 @@ func (p *process) end() {
 	_ = p.health.Close()
 }
 
-// sealAndRelease stores the last outcomes, ends the active producer's work, and reports what is lost.
+// sealAndRelease stores the last outcomes of jobs, and then ends the active producer's work. It logs how many
+// unfinished jobs are kept or lost.
 func (p *process) sealAndRelease() {
 	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
@@ -247,7 +256,7 @@ func (p *process) sealAndRelease() {
 	p.release(ctx)
 	lost := p.jobs.OnlyInMemory()
 	switch {
-	case !p.begun:
+	case !p.wasActive:
 	case p.settings.Queue != podenv.QueueMemory && err != nil:
 		p.logger.Info("producer stopped; unfinished jobs remain in the queue", "queue", p.settings.Queue)
 	case p.settings.Queue != podenv.QueueMemory:

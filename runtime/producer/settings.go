@@ -10,7 +10,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// Settings of a producer's process.
+// Settings are the settings of a producer's process.
 type Settings struct {
 	node.Settings
 
@@ -49,8 +49,8 @@ type Settings struct {
 	Lease               string        `env:"WORKPULL_LEASE" from:"spec.replicas" usage:"name of the Lease that elects the active producer; set only with standbys"`
 	LocalMode           string        `env:"WORKPULL_LOCAL_MODE" usage:"URL at which local mode serves its pools, for the producer's status; set only by local mode"`
 
-	// WorkerLease is how long a worker may be silent before its jobs go to others;
-	// 0 is the default. Only tests set it; it is not read from the environment.
+	// WorkerLease is how long a worker may be silent before its jobs are requeued. With 0, the default applies. Only
+	// tests set it, so it has no environment variable.
 	WorkerLease time.Duration
 }
 

@@ -13,14 +13,15 @@ import (
 	"github.com/workpull/operator/runtime/podenv"
 )
 
-// errStandby is why a standby takes no jobs.
+// errStandby is the reason with which a standby refuses jobs.
 var errStandby = errors.New("this pod is a standby")
 
-// errCutOff ends the turn of a pod that cannot find out whether another has taken over.
+// errCutOff ends the term of an active pod that cannot find out whether another pod has taken over.
 var errCutOff = errors.New("this pod reaches neither the database nor the API server")
 
-// takeTurns runs a standby, which is the active producer while it holds the Lease (docs/decisions/006-producer-failover.md).
-func (p *process) takeTurns(ctx context.Context) error {
+// runElection runs a pod that has standbys. The pod is the active producer while it holds the Lease, and a standby at
+// all other times (docs/decisions/006-producer-failover.md).
+func (p *process) runElection(ctx context.Context) error {
 	p.ownedEpoch = readOwnedEpoch(p.notes)
 	candidate, err := p.candidate()
 	if err != nil {
@@ -30,7 +31,7 @@ func (p *process) takeTurns(ctx context.Context) error {
 	defer p.startProbes(ctx)()
 	for {
 		p.logger.Info("running as a standby; waiting for the Lease", "lease", candidate.Name, "identity", candidate.Identity)
-		if p.turn, err = candidate.Campaign(ctx); err != nil {
+		if p.term, err = candidate.Campaign(ctx); err != nil {
 			if ctx.Err() != nil {
 				return nil
 			}
@@ -53,7 +54,7 @@ func (p *process) startProbes(ctx context.Context) (stop func()) {
 	queue := p.database.open()
 	p.fitness.probe(ctx, queue)
 	var probing sync.WaitGroup
-	probing.Go(func() { p.fitness.follow(ctx, queue) })
+	probing.Go(func() { p.fitness.keepProbing(ctx, queue) })
 	return func() {
 		cancel()
 		probing.Wait()
@@ -61,7 +62,7 @@ func (p *process) startProbes(ctx context.Context) (stop func()) {
 	}
 }
 
-// candidate is this pod in the election.
+// candidate returns this pod's candidate for the election.
 func (p *process) candidate() (*election.Candidate, error) {
 	if p.leases == nil {
 		config, err := node.KubernetesConfig()
@@ -78,20 +79,22 @@ func (p *process) candidate() (*election.Candidate, error) {
 	s := p.settings
 	return &election.Candidate{
 		Leases: p.leases, Namespace: s.PodNamespace, Name: s.Lease,
-		Duration: p.lease, Identity: podenv.Identity(s.PodName, s.PodUID), Logger: p.logger,
+		Duration: p.leaseDuration, Identity: podenv.Identity(s.PodName, s.PodUID), Logger: p.logger,
 		Standby: func(holder string) { p.becomeStandby(fmt.Errorf("%w; the active pod is %s", errStandby, holder)) },
 		Read:    func(err error) { p.leaseRead.Store(&err) },
-		Fit:     func() bool { return p.fitness.trouble() == nil },
+		Fit:     func() bool { return p.fitness.err() == nil },
 		Resumes: func() bool { return p.ownedEpoch.holds(p.fitness.queueEpoch()) },
 	}, nil
 }
 
-// serveTerm calls serveActive until its term is lost. That also ends a load of the queue.
+// serveTerm calls serveActive for as long as this pod holds the Lease. The loss of the Lease also cancels a load of the
+// queue that is in progress.
 func (p *process) serveTerm(ctx context.Context) error {
-	term := p.turn
+	term := p.term
 	if term.Renewed() {
 		p.logger.Info("acquired the Lease; becoming the active producer", "lease", p.settings.Lease)
-		p.ownedEpoch.set(p.fitness.queueEpoch()) // in case the API server fails before the load
+		// With this epoch, the pod can still load the queue if the API server fails before the load.
+		p.ownedEpoch.set(p.fitness.queueEpoch())
 	} else {
 		p.logger.Warn("cannot read the Lease; resuming as the active producer, because no other pod has loaded the queue", "lease", p.settings.Lease)
 	}
@@ -117,9 +120,9 @@ func (p *process) serveTerm(ctx context.Context) error {
 	}
 }
 
-// couldTakeOver is the readiness of a standby.
+// couldTakeOver answers the readiness probe of a standby: it returns why this pod could not take over, or nil.
 func (p *process) couldTakeOver() error {
-	read, err := p.leaseRead.Load(), p.fitness.trouble()
+	read, err := p.leaseRead.Load(), p.fitness.err()
 	switch {
 	case errors.Is(err, errUnprobed):
 		return err
@@ -139,13 +142,14 @@ func (p *process) becomeStandby(reason error) {
 	p.standby.Store(true)
 }
 
-// stepDown makes a standby of a producer that was active. It returns an error if ctx ends.
+// stepDown turns the active producer into a standby. It returns an error if ctx ends.
 func (p *process) stepDown(ctx context.Context, cause error) error {
 	p.logger.Warn("stepping down to standby", "reason", cause)
 	p.becomeStandby(errStandby)
 	stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
 	defer cancel()
 	p.release(stopping)
-	// A process that has fenced the queue without the Lease may do so again.
+	// A process that has fenced the queue without holding the Lease may do so again, so this pod pauses before it
+	// campaigns.
 	return pause(ctx, election.Duration)
 }

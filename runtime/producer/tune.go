@@ -11,7 +11,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// changeable returns the settings that can change while the process runs, by their
+// changeable returns the values of the settings that can change while the process runs. The keys are the names of their
 // environment variables.
 func (s *Settings) changeable() map[string]string {
 	set := map[string]string{
@@ -35,8 +35,8 @@ func (s *Settings) changeable() map[string]string {
 	return set
 }
 
-// changed returns the settings with other values of those that can change. The error
-// is a *node.SettingError for a value that is refused.
+// changed returns a copy of the settings in which the changeable ones have the given values. The error is a
+// *node.SettingError for an invalid value.
 func (s *Settings) changed(values map[string]string) (*Settings, error) {
 	given := s.changeable()
 	for name := range given {
@@ -60,27 +60,29 @@ func (s *Settings) changed(values map[string]string) (*Settings, error) {
 	return &next, nil
 }
 
-// settingsNote names the note with the last settings annotation.
+// settingsNote is the name of the pod's note that stores the last settings annotation.
 const settingsNote = "settings"
 
-// followSettings passes on what the operator writes on this pod, until ctx ends. The first settings are those that the
-// process started with. Until the API server answers, those that the pod's last process has seen apply.
+// followSettings watches the settings annotation that the operator writes on this pod, until ctx ends. Each annotation
+// overrides first, the settings with which the process started. Until the API server answers, the annotation that the
+// pod's previous process saw last applies.
 func (p *process) followSettings(ctx context.Context, first *Settings) {
 	last := string(p.notes.Read(settingsNote))
 	if last != "" {
-		p.want(first, last)
+		p.requestSettings(first, last)
 	}
 	go p.pods.Annotations(ctx, first.PodName, func(annotations map[string]string) {
 		if text := annotations[podenv.SettingsAnnotation]; text != last {
 			last = text
 			p.notes.Write(settingsNote, []byte(text))
-			p.want(first, text)
+			p.requestSettings(first, text)
 		}
 	})
 }
 
-// want applies an annotation to the first settings, and passes the result to the active producer.
-func (p *process) want(first *Settings, text string) {
+// requestSettings applies an annotation to the first settings, and leaves the result in pendingSettings. The active
+// producer takes it from there.
+func (p *process) requestSettings(first *Settings, text string) {
 	values := map[string]string{}
 	if text != "" {
 		if err := json.Unmarshal([]byte(text), &values); err != nil {
@@ -94,10 +96,10 @@ func (p *process) want(first *Settings, text string) {
 		return
 	}
 	select {
-	case <-p.wanted: // superseded
+	case <-p.pendingSettings: // discard older settings that were never applied
 	default:
 	}
-	p.wanted <- next
+	p.pendingSettings <- next
 }
 
 // adopt applies settings to everything but the dispatcher.
@@ -108,7 +110,7 @@ func (p *process) adopt(s *Settings) {
 	p.intake.Configure(s.MaxJobBytes, s.changeable())
 }
 
-// tune applies other settings while the producer runs, and loses no job.
+// tune applies new settings to the running producer, including its dispatcher. No job is lost.
 func (p *process) tune(ctx context.Context, s *Settings) {
 	before, after := p.settings.changeable(), s.changeable()
 	if maps.Equal(before, after) {
@@ -122,7 +124,7 @@ func (p *process) tune(ctx context.Context, s *Settings) {
 		MaxAttempts: s.MaxAttempts, Backoff: s.Backoff, MaxBackoff: s.BackoffMax, JobTimeout: s.JobTimeout,
 		RateLimit: s.rateLimit(), GroupConcurrency: s.GroupConcurrency,
 	})
-	if err != nil { // the dispatcher is ending, and the next one gets them
+	if err != nil { // the dispatcher is stopping, and the next one starts with the new settings
 		p.logger.Warn("failed to update the dispatcher's settings; they apply when it restarts", "error", err)
 	}
 	maps.DeleteFunc(after, func(name, value string) bool { return before[name] == value })

@@ -19,23 +19,25 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// A new producer cannot wait for DNS to bring its workers: caches keep the old address for 30 s,
-// and a worker whose old producer still answers does not ask. So it announces itself to the pods of
-// its pools, and holds the loaded jobs while a pod that may still run one has not registered
+// A new producer cannot rely on DNS to bring its workers to it. Caches keep the old address for 30 s, and a worker
+// whose old producer still answers does not look the name up. So the new producer announces itself to the pods of its
+// pools. It dispatches none of the loaded jobs while a pod that may still run one of them has not registered
 // (docs/decisions/020-contact-without-dns.md).
 
 const (
-	// adoptionTime is how long loaded jobs wait for workers that run them already. In Kubernetes it counts
-	// from the registration of the last slot.
+	// adoptionTime is how long loaded jobs wait for workers that may already run them. In Kubernetes it counts from the
+	// registration of the last slot.
 	adoptionTime = 3 * time.Second
-	// searchTime bounds that wait. It covers a DNS cache of 30 s, for workers that ignore announcements.
+	// searchTime bounds the whole wait of the loaded jobs. It outlasts a DNS cache of 30 s, for workers that ignore
+	// announcements.
 	searchTime = 35 * time.Second
 	// searchPause is the pause between two rounds of announcements.
 	searchPause = 500 * time.Millisecond
-	// After searchTime, pods from before the producer are still called for lateTime, with latePause.
+	// After searchTime, pods that are older than the dispatcher still get an announcement every latePause, for
+	// lateTime.
 	lateTime  = 10 * time.Minute
 	latePause = 10 * time.Second
-	// announceAtOnce bounds the announcements that are under way. A silent pod takes 500 ms.
+	// announceAtOnce bounds the announcements in progress. An announcement to a silent pod takes 500 ms.
 	announceAtOnce = 512
 )
 
@@ -60,23 +62,25 @@ func (p *process) startSearch(ctx context.Context, dispatcher *actor.PID) (stop 
 	}
 }
 
-// workerSearch finds the workers of one dispatcher. Until they have registered, it makes the controller hold the loaded jobs.
+// workerSearch finds the workers of one dispatcher. Until they have registered, or its limit has passed, it keeps the
+// controller from dispatching the loaded jobs.
 type workerSearch struct {
 	pods       *node.Pods
 	logger     *slog.Logger
 	endpoint   *jobs.Endpoint
 	dispatcher *actor.PID
-	limit      time.Duration // of the wait of loaded jobs
+	limit      time.Duration // bounds the wait of the loaded jobs
 	producer   string
-	port       int // of remoting, the same in all pods
+	port       int // the remoting port, which is the same in all pods
 	lease      time.Duration
 	begun      time.Time
 
-	registered []workpull.WorkerSnapshot // by the controller's last answer
+	registered []workpull.WorkerSnapshot // the workers in the controller's last snapshot
 }
 
-// run returns after searchTime if no pod from before the dispatcher is missing, and else after lateTime.
-// Later pods are called during searchTime too, because DNS caches mislead them as well.
+// run announces the dispatcher to worker pods. It returns after searchTime, or up to lateTime later while a pod that is
+// older than the dispatcher has not registered. During searchTime, newer pods get announcements too, because DNS caches
+// mislead them as well.
 func (ws *workerSearch) run(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, ws.limit+lateTime)
 	defer cancel() // ends the watch
@@ -99,7 +103,7 @@ func (ws *workerSearch) run(ctx context.Context) {
 			if !ok {
 				delete(earlier, uid)
 			}
-			// A silent pod gets as long as any worker that is cut off.
+			// The jobs wait for a silent pod for one lease, as they do for any worker that is cut off.
 			awaited = awaited || ok && left > 0 && (answers || waited < ws.lease)
 		}
 		switch {
@@ -122,8 +126,8 @@ func (ws *workerSearch) run(ctx context.Context) {
 	}
 }
 
-// announce calls the pods that have not registered. For each pod that may have an unregistered slot, it returns
-// whether the pod answered, by UID.
+// announce sends an announcement to each pod that has no registered slot. The result has an entry, by UID, for each pod
+// that may still have an unregistered slot. The entry is true if the pod has answered.
 func (ws *workerSearch) announce(ctx context.Context, pods map[string]node.WorkerPod) map[string]bool {
 	if snapshot, err := ws.endpoint.Inspect(ctx); err == nil {
 		ws.registered = snapshot.Workers
@@ -147,7 +151,8 @@ func (ws *workerSearch) announce(ctx context.Context, pods map[string]node.Worke
 	for uid, pod := range pods {
 		calls.Go(func() error {
 			mayFollow, err := workpull.Announce(ctx, ws.dispatcher, pod.Host, ws.port)
-			// If the worker has started, a refusal may come from a NetworkPolicy, and counts as silence.
+			// A pod whose worker has not started runs no job. If the worker has started, a NetworkPolicy may have
+			// refused the connection, so the pod counts as silent.
 			if errors.Is(err, syscall.ECONNREFUSED) && !pod.Started {
 				return nil
 			}
@@ -166,10 +171,12 @@ func (ws *workerSearch) announce(ctx context.Context, pods map[string]node.Worke
 func (ws *workerSearch) hold(ctx context.Context, d time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, jobs.QueryTimeout)
 	defer cancel()
-	_ = workpull.HoldLoaded(ctx, ws.dispatcher, d) // a late request still takes effect, and a stopped controller holds nothing
+	// The error does not matter: a late request still takes effect, and a stopped controller holds nothing.
+	_ = workpull.HoldLoaded(ctx, ws.dispatcher, d)
 }
 
-// warn names one of the pods that the loaded jobs no longer wait for, if there are any.
+// warn logs that the loaded jobs no longer wait for some pods, and names one of them. It logs nothing if no pod is
+// missing.
 func (ws *workerSearch) warn(missing map[string]node.WorkerPod, waited time.Duration) {
 	for _, pod := range missing {
 		ws.logger.Warn("worker pods have not registered since the producer started; jobs that they still run may run twice",

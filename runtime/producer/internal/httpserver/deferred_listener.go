@@ -11,15 +11,17 @@ import (
 // lastHandshakes is how long TLS handshakes may delay the stop.
 const lastHandshakes = time.Second
 
-// The listener holds at most maxFresh connections that are younger than freshTime. So a burst of clients is accepted only as
-// fast as it is served, and its bodies wait in the kernel's queue, where they cost the container nothing.
+// The listener accepts no connection while maxFresh others are younger than freshTime and still wait to be served. So a
+// burst of clients is accepted only as fast as it is served. The other clients' bodies wait in the kernel's queue,
+// where they do not count towards the container's memory.
 const maxFresh, freshTime = 128, 250 * time.Millisecond
 
-// deferredListener returns a connection from Accept only when its first byte has come, as TCP_DEFER_ACCEPT does.
-// It holds the connection for up to idleTimeout until then.
-// Proxies open connections ahead of a request. http.Server counts the time-outs of a first
-// request from Accept, so it would close those connections after readHeaderTimeout.
-// Proxies also make the TLS handshake ahead, so this listener makes it too.
+// deferredListener returns a connection from Accept only when the first byte of its request has arrived, as
+// TCP_DEFER_ACCEPT does. It holds the connection for up to idleTimeout until then.
+//
+// Proxies open connections before they have a request. http.Server counts the time-outs of a first request from Accept,
+// so it would close those connections after readHeaderTimeout. Proxies also make the TLS handshake in advance, so this
+// listener makes the handshake before it waits for the request.
 type deferredListener struct {
 	net.Listener
 	https    *HTTPS
@@ -61,14 +63,15 @@ func (l *deferredListener) acceptAll() {
 			waiting.Go(func() {
 				defer leave()
 				defer timer.Stop()
-				l.wait(open, connection)
+				l.awaitRequest(open, connection)
 			})
 		}
 	}
 }
 
-// wait passes a connection on when its request begins.
-func (l *deferredListener) wait(ctx context.Context, connection net.Conn) {
+// awaitRequest passes a connection to Accept when its request begins. It closes a connection on which no request
+// begins.
+func (l *deferredListener) awaitRequest(ctx context.Context, connection net.Conn) {
 	peeked := l.awaitByte(ctx, connection)
 	if peeked != nil && l.https != nil {
 		peeked = l.awaitByteOverTLS(ctx, peeked)
@@ -80,8 +83,9 @@ func (l *deferredListener) wait(ctx context.Context, connection net.Conn) {
 	l.arrivals <- arrival{connection: peeked}
 }
 
-// awaitByte returns nil if no byte comes. When ctx ends, it also returns a new connection without one,
-// whose request is probably on its way. An older one would only delay the stop.
+// awaitByte waits for the first byte of a connection, and returns nil if none arrives. When ctx ends, a connection that
+// has waited for at most readHeaderTimeout is returned without a byte, because its request is probably on its way. An
+// older connection would only delay the stop.
 func (l *deferredListener) awaitByte(ctx context.Context, connection net.Conn) *peekedConnection {
 	began := time.Now()
 	defer limitTime(ctx, connection, idleTimeout, 0)()
@@ -95,7 +99,8 @@ func (l *deferredListener) awaitByte(ctx context.Context, connection net.Conn) *
 	return &peekedConnection{Conn: connection, first: first[:n]}
 }
 
-// awaitByteOverTLS lets the handshake go on briefly after the end of ctx, because a client sends its request with the last message.
+// awaitByteOverTLS makes the TLS handshake, and then waits for the first byte of the request. The handshake may go on
+// briefly after ctx has ended, because a client sends its request together with its last handshake message.
 func (l *deferredListener) awaitByteOverTLS(ctx context.Context, connection *peekedConnection) *peekedConnection {
 	lift := limitTime(ctx, connection, readHeaderTimeout, lastHandshakes)
 	secured := l.https.accept(connection)
@@ -106,7 +111,8 @@ func (l *deferredListener) awaitByteOverTLS(ctx context.Context, connection *pee
 	return l.awaitByte(ctx, secured)
 }
 
-// limitTime gives a connection a deadline, and another one when ctx ends. After lift, it has none.
+// limitTime sets a connection's deadline to limit from now. When ctx ends, the deadline moves to afterEnd from then.
+// The function lift removes the deadline.
 func limitTime(ctx context.Context, connection net.Conn, limit, afterEnd time.Duration) (lift func()) {
 	_ = connection.SetDeadline(time.Now().Add(limit)) // if it fails, so does the next read
 	interrupted := make(chan struct{})
@@ -148,7 +154,7 @@ type peekedConnection struct {
 	first []byte
 }
 
-// Read returns that byte first.
+// Read returns the peeked byte before any other.
 func (c *peekedConnection) Read(p []byte) (int, error) {
 	if len(c.first) == 0 {
 		return c.Conn.Read(p)
@@ -158,7 +164,7 @@ func (c *peekedConnection) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// CloseWrite is for http.Server, which ends its answer with it before it closes a connection with unread data.
+// CloseWrite passes the call on. http.Server calls it to end its answer before it closes a connection with unread data.
 func (c *peekedConnection) CloseWrite() error {
 	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()

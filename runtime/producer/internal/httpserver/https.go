@@ -24,7 +24,7 @@ const certificateFile, keyFile = "tls.crt", "tls.key"
 // byteOrderMark is what some editors write at the start of a file.
 const byteOrderMark = "\xef\xbb\xbf"
 
-// HTTPS makes the TLS handshakes of a port, with the last valid certificate that its folder has had.
+// HTTPS makes the TLS handshakes of a port. It always uses the last valid certificate that it has read from its folder.
 type HTTPS struct {
 	certificate *reread.Value[*tls.Certificate]
 	config      *tls.Config
@@ -69,7 +69,8 @@ func loadCertificate(folder string, read reread.ReadFile, logger *slog.Logger) (
 	return &pair, nil
 }
 
-// accept makes the handshake of a connection whose first byte has come. It returns nil for one that the caller should close.
+// accept makes the handshake of a connection whose first byte has arrived. It returns nil if the handshake fails, and
+// the caller must then close the connection.
 func (h *HTTPS) accept(connection *peekedConnection) net.Conn {
 	secured := tls.Server(connection, h.config)
 	err := secured.Handshake()
@@ -82,7 +83,7 @@ func (h *HTTPS) accept(connection *peekedConnection) net.Conn {
 		_, _ = fmt.Fprintf(connection, "HTTP/1.1 400 Bad Request\r\nContent-Type: application/json\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s", len(problem), problem)
 		_ = connection.CloseWrite()
 		_, _ = io.CopyN(io.Discard, connection, lingerBytes) // a lingering close, so that the client reads the answer
-	} else if strings.Contains(err.Error(), "tls: ") { // crypto/tls has no types for these
+	} else if strings.Contains(err.Error(), "tls: ") { // crypto/tls has no types for these errors
 		h.logRefusal("the TLS handshake failed; the client may not trust the certificate, or may lack TLS 1.2", connection, err)
 	}
 	return nil

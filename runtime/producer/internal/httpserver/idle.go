@@ -8,17 +8,19 @@ import (
 )
 
 const (
-	// idleTimeout is how long a connection may be without a request. A proxy answers 502 if its
-	// request crosses the close, so the proxy has to close first. Google's load balancers do
-	// after 600 s, Envoy after an hour, and the Application Load Balancer of AWS after at most 4000 s.
+	// idleTimeout is how long a connection may be without a request. A proxy answers 502 if it sends a request just as
+	// the server closes the connection, so the proxy has to close first. Google's load balancers close after 600 s,
+	// Envoy after an hour, and the Application Load Balancer of AWS after at most 4000 s.
 	idleTimeout = 2 * time.Hour
-	// Beyond maxIdle idle connections, each further one closes the oldest, if that has been idle for
-	// crowdedIdleTimeout. That bounds the memory for a client that leaves a connection open with each request.
+	// While more than maxIdle connections are idle, each newly idle connection closes the oldest one, if that one has
+	// been idle for crowdedIdleTimeout. This bounds the memory for a client that leaves a connection open after each
+	// request.
 	maxIdle            = 2000
 	crowdedIdleTimeout = 2 * time.Minute
 )
 
-// idleConnections are the connections that wait for a request, in the order in which they became idle. The zero value is ready for use.
+// idleConnections holds the connections that wait for a request, in the order in which they became idle. The zero value
+// is ready for use.
 type idleConnections struct {
 	mu     sync.Mutex
 	order  list.List // of idleConnection, the oldest first
@@ -30,8 +32,8 @@ type idleConnection struct {
 	since time.Time
 }
 
-// note records whether a connection is idle. Each connection that becomes idle closes
-// at most one other, which keeps their number from growing.
+// note records whether a connection is idle. Beyond maxIdle, a newly idle connection closes at most one other, which is
+// enough to keep their number from growing.
 func (c *idleConnections) note(connection net.Conn, idle bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -48,7 +50,7 @@ func (c *idleConnections) note(connection net.Conn, idle bool) {
 	}
 }
 
-// closeOldest closes the connection that has been idle for the longest time, if that is at least age.
+// closeOldest closes the connection that has been idle longest, if it has been idle for at least age.
 func (c *idleConnections) closeOldest(age time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -57,15 +59,17 @@ func (c *idleConnections) closeOldest(age time.Duration) {
 	}
 }
 
-// evict needs mu and an idle connection.
+// evict is closeOldest for a caller that holds mu. There must be an idle connection.
 func (c *idleConnections) evict(age time.Duration) {
 	if oldest, _ := c.order.Front().Value.(idleConnection); time.Since(oldest.since) >= age {
 		c.remove(oldest.Conn)
-		go func() { _ = oldest.Close() }() // it has no request; with TLS, Close writes and can wait for the peer
+		// The connection has no request, so an error does not matter. Close runs in a goroutine, because with TLS it
+		// writes and can wait for the peer.
+		go func() { _ = oldest.Close() }()
 	}
 }
 
-// remove needs mu.
+// remove forgets a connection. The caller holds mu.
 func (c *idleConnections) remove(connection net.Conn) {
 	if place, ok := c.places[connection]; ok {
 		c.order.Remove(place)

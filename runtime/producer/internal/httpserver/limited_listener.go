@@ -7,14 +7,14 @@ import (
 )
 
 const (
-	// At the limit, a connection that has been idle for evictAfter is closed to make room.
+	// At the limit of connections, the listener makes room by closing one that has been idle for evictAfter.
 	evictAfter = time.Second
 	// evictPoll is how often the listener looks for such a connection.
 	evictPoll = 100 * time.Millisecond
 )
 
-// limitedListener accepts connections only while fewer than a limit are open, which bounds their memory.
-// Further clients wait in the kernel's queue.
+// limitedListener returns a connection from Accept only while the number of open connections is below the server's
+// limit. That bounds their memory. Further clients wait in the kernel's queue.
 type limitedListener struct {
 	net.Listener
 	open   chan struct{} // has a token for each connection
@@ -31,7 +31,7 @@ func (s *Server) Limit(l net.Listener) net.Listener {
 // Connections returns the number of open connections that count towards the limit, and the limit.
 func (s *Server) Connections() (open, limit int) { return len(s.open), cap(s.open) }
 
-// CloseOldestIdle closes the connection that has been idle for the longest time, unless that is less than a second.
+// CloseOldestIdle closes the connection that has been idle longest, if it has been idle for at least a second.
 func (s *Server) CloseOldestIdle() { s.idle.closeOldest(evictAfter) }
 
 // Accept holds the next connection back until there is room for it.
@@ -65,9 +65,9 @@ func (l *limitedListener) Close() error {
 	return l.Listener.Close()
 }
 
-// countedConnection gives its token back when it is closed.
+// countedConnection holds one token of the server's limit, and releases it when the connection is closed.
 type countedConnection struct {
-	peekedConnection // for its CloseWrite
+	peekedConnection // embedded only for its method CloseWrite
 	end              func()
 }
 

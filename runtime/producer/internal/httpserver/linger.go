@@ -23,28 +23,29 @@ func (s *Server) lingering(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 			return
 		}
-		body := &upload{ReadCloser: r.Body}
+		body := &trackedBody{ReadCloser: r.Body}
 		r = r.WithContext(r.Context()) // a copy, because net/http inspects the body of the original
 		r.Body = body
-		next.ServeHTTP(&earlyAnswer{ResponseWriter: w, body: body}, r)
+		next.ServeHTTP(&earlyAnswerWriter{ResponseWriter: w, body: body}, r)
 		if body.ended {
 			return
 		}
 		connection := http.NewResponseController(w)
 		if err := connection.Flush(); err == nil {
-			_, _ = io.CopyN(io.Discard, s.TimedBody(body, connection, s.LingerTime, s.LingerSilence), lingerBytes) // any error ends the connection
+			// Any error ends the connection.
+			_, _ = io.CopyN(io.Discard, s.TimedBody(body, connection, s.LingerTime, s.LingerSilence), lingerBytes)
 		}
 	})
 }
 
-// upload is the body of a request, and knows whether it was read to its end.
-type upload struct {
+// trackedBody is the body of a request. It records whether it was read to its end.
+type trackedBody struct {
 	io.ReadCloser
 	ended bool
 }
 
-// Read notes the end.
-func (u *upload) Read(p []byte) (int, error) {
+// Read implements io.Reader.
+func (u *trackedBody) Read(p []byte) (int, error) {
 	n, err := u.ReadCloser.Read(p)
 	if errors.Is(err, io.EOF) {
 		u.ended = true
@@ -52,15 +53,16 @@ func (u *upload) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// earlyAnswer announces the end of a connection whose request is not read to its end.
-type earlyAnswer struct {
+// earlyAnswerWriter tells the client that the connection will close, if the handler answers before it has read the
+// whole body.
+type earlyAnswerWriter struct {
 	http.ResponseWriter
-	body *upload
+	body *trackedBody
 }
 
 // WriteHeader adds "Connection: close", without which the server would read some of
 // the body before it answers.
-func (a *earlyAnswer) WriteHeader(code int) {
+func (a *earlyAnswerWriter) WriteHeader(code int) {
 	if !a.body.ended {
 		a.Header().Set("Connection", "close")
 	}
@@ -68,4 +70,4 @@ func (a *earlyAnswer) WriteHeader(code int) {
 }
 
 // Unwrap is for http.ResponseController.
-func (a *earlyAnswer) Unwrap() http.ResponseWriter { return a.ResponseWriter }
+func (a *earlyAnswerWriter) Unwrap() http.ResponseWriter { return a.ResponseWriter }

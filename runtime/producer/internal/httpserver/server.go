@@ -1,5 +1,5 @@
-// Package httpserver has the connections of a producer's HTTP ports: their limit, HTTPS, idle connections, and
-// a shutdown that answers every request. It knows nothing of jobs.
+// Package httpserver manages the connections of a producer's HTTP ports. It bounds their number, makes their TLS
+// handshakes, and closes idle ones. Its shutdown answers every request that has arrived. It knows nothing of jobs.
 package httpserver
 
 import (
@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// ReadTimeout bounds the time for a request, and WriteTimeout that for the request and its answer.
-	// A handler may set other deadlines.
+	// ReadTimeout bounds the time to read a request. WriteTimeout bounds the time to read the request and write its
+	// answer: it adds 10 s for the queue to store a job, and 10 s for the writing. A handler may set other deadlines.
 	ReadTimeout  = 30 * time.Second
 	WriteTimeout = 50 * time.Second
 
@@ -27,9 +27,11 @@ const (
 	interruptGrace = 2 * time.Second
 )
 
-// Server has the connections of all ports. It closes none whose request has no answer, unless Shutdown runs out of time.
+// Server owns the connections of all ports. It never closes a connection whose request has no answer yet, unless
+// Shutdown runs out of time.
 type Server struct {
-	// LingerTime bounds the reading of a body after its answer, and LingerSilence the wait for its next byte.
+	// After an early answer, the server reads and discards the rest of the request's body. LingerTime bounds that
+	// reading, and LingerSilence bounds the wait for the next byte.
 	LingerTime, LingerSilence time.Duration
 
 	logger *slog.Logger
@@ -60,7 +62,8 @@ type Port struct {
 	idle   *idleConnections
 }
 
-// AddPort returns a port that does not serve yet. With a nil https, it serves plain HTTP. AddPort is not safe for concurrent use.
+// AddPort returns a port that does not serve yet. With a nil https, the port serves plain HTTP. AddPort is not safe for
+// concurrent use.
 func (s *Server) AddPort(handler http.Handler, https *HTTPS) *Port {
 	p := &Port{https: https, idle: &s.idle, server: &http.Server{
 		Handler:           s.lingering(handler),
@@ -81,13 +84,14 @@ func (p *Port) Serve(listener net.Listener) error {
 	return p.server.Serve(newDeferredListener(listener, p.https, p.idle))
 }
 
-// Context ends with Interrupt. Handlers then answer at once.
+// Context returns a context that ends with Interrupt. Handlers must then answer at once.
 func (s *Server) Context() context.Context { return s.busy.ctx }
 
-// Interrupt ends Context, and makes every read of a request fail, now and later.
+// Interrupt ends Context, and makes every current and future read of a request fail.
 func (s *Server) Interrupt() { s.busy.interrupt() }
 
-// AwaitAnswers reports whether all requests have their answers within a time.
+// AwaitAnswers waits until all requests have their answers. It returns false if the given time ends first. Only one
+// goroutine may wait at a time.
 func (s *Server) AwaitAnswers(c clock.Clock, within time.Duration) bool {
 	timer := c.NewTimer(within)
 	defer timer.Stop()

@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// timedBody is a request's body that has to arrive before end, and without a long silence.
+// timedBody is a request's body with two time limits. All of it must arrive before end, and no read may wait longer
+// than silence.
 type timedBody struct {
 	body       io.Reader
 	connection *http.ResponseController
@@ -28,13 +29,14 @@ func (b *timedBody) Read(p []byte) (int, error) {
 		return 0, err
 	}
 	if err := b.ctx.Err(); err != nil {
-		_ = b.connection.SetReadDeadline(time.Unix(1, 0)) // or the server would wait for the rest
+		_ = b.connection.SetReadDeadline(time.Unix(1, 0)) // otherwise the server would wait for the rest of the body
 		return 0, err
 	}
 	return b.body.Read(p)
 }
 
-// TimedBody limits the time for a body from now on, and the wait for its next byte. These limits replace ReadTimeout.
+// TimedBody returns a body that must arrive within total from now, with no pause longer than silence. These limits
+// replace ReadTimeout.
 func (s *Server) TimedBody(body io.Reader, connection *http.ResponseController, total, silence time.Duration) io.Reader {
 	return &timedBody{body: body, connection: connection, ctx: s.Context(), end: time.Now().Add(total), silence: silence}
 }

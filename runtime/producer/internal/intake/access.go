@@ -13,23 +13,27 @@ import (
 
 // Access decides which requests a port serves.
 type Access interface {
-	// admit answers a request that is not served, and then returns false. The route is nil if the request has none.
+	// admit reports whether a request may be served. If not, admit has written the refusal. The route is nil if the
+	// request matches none.
 	admit(w http.ResponseWriter, r *http.Request, to *route) bool
 	// servesAdmin reports whether some client may use the admin routes.
 	servesAdmin() bool
 }
 
-// Open serves all routes without credentials. It refuses the requests of web sites to admin routes.
+// Open returns a policy that serves all routes without credentials. On admin routes, it refuses requests that a web
+// site makes through a browser.
 func Open() Access { return openAccess{} }
 
-// OpenWithoutAdmin is Open without the admin routes. Elsewhere returns the text that tells a client where they are.
+// OpenWithoutAdmin is like Open, but refuses the admin routes. The function elsewhere returns the text that tells a
+// client where to find them.
 func OpenWithoutAdmin(elsewhere func() string) Access { return openAccess{elsewhere} }
 
-// Guarded serves each route to the callers that have its role.
+// Guarded returns a policy that serves each route only to the callers that have the route's role.
 func Guarded(guard *auth.Guard, logger *slog.Logger) Access {
 	return guardedAccess{guard, logger, pace.New(clock.RealClock{})}
 }
 
+// openAccess checks no credentials. It serves the admin routes only if adminElsewhere is nil.
 type openAccess struct{ adminElsewhere func() string }
 
 func (a openAccess) servesAdmin() bool { return a.adminElsewhere == nil }
@@ -48,6 +52,7 @@ func (a openAccess) admit(w http.ResponseWriter, r *http.Request, to *route) boo
 	return refused == nil
 }
 
+// guardedAccess admits only authenticated callers. It limits how often it logs each reason for a refusal.
 type guardedAccess struct {
 	guard    *auth.Guard
 	logger   *slog.Logger
@@ -74,7 +79,7 @@ func (a guardedAccess) admit(w http.ResponseWriter, r *http.Request, to *route) 
 	return false
 }
 
-// checkLocal refuses a request that a web site has made.
+// checkLocal refuses a request that a web site has made through a browser.
 func checkLocal(r *http.Request) *reply {
 	if problem, wanted := loopback.Check(r); problem != "" {
 		return refusal(http.StatusForbidden, problem, wanted)

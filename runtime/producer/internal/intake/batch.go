@@ -23,8 +23,8 @@ import (
 
 const maxBatchBytes = 64 << 20
 
-// batch takes one job a line. It answers when all lines are decided, because most clients
-// do not read while they send, and because the status code depends on every line.
+// batch serves POST /v1/batch, whose body has one job on each line. It answers only when every line has its outcome.
+// Most clients do not read while they send, and the status code depends on every line.
 func (h *submitHandler) batch(w http.ResponseWriter, r *http.Request) {
 	options, refused := optionsOf(r.Header)
 	if refused = cmp.Or(refused, h.checkBatch(r)); refused != nil {
@@ -32,7 +32,7 @@ func (h *submitHandler) batch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	b := &batchRequest{
-		options: options, combined: isCombined(r), children: h.views.pods.sent(r), maxBytes: &h.maxBytes,
+		options: options, combined: isCombined(r), children: h.views.pods.isFromWorker(r), maxBytes: &h.maxBytes,
 		views: h.views, answers: newBatchAnswers(h.lines),
 	}
 	var err error
@@ -45,7 +45,7 @@ func (h *submitHandler) batch(w http.ResponseWriter, r *http.Request) {
 		b.trace = http.Header{"Traceparent": parent, "Tracestate": r.Header["Tracestate"]}
 	}
 	connection := http.NewResponseController(w)
-	_ = connection.SetWriteDeadline(time.Time{}) // it fails where the client is gone
+	_ = connection.SetWriteDeadline(time.Time{}) // it fails only if the client is gone
 	// The lines that have arrived are submitted even if the connection breaks.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), h.timeouts.Upload+h.jobs.Timeouts.Accept)
 	defer cancel()
@@ -99,7 +99,7 @@ func (h *submitHandler) reserveLine(bytes int64) (reservation, error) {
 	return h.uploads.lines.reserve(ctx, bytes)
 }
 
-// whyUnread explains an error that has ended the reading of a batch.
+// whyUnread returns the refusal for an error that has ended the reading of a batch.
 func (h *submitHandler) whyUnread(err error) *reply {
 	if _, beyond := errors.AsType[*http.MaxBytesError](err); beyond {
 		return batchTooLarge()
@@ -113,23 +113,24 @@ func batchTooLarge() *reply {
 
 func emptyBatch() *reply { return badInput("the batch is empty", wantedLine) }
 
-// isCombined reports whether a client has combined the single submissions of unrelated callers into this batch.
+// isCombined reports whether a client has collected the single submissions of unrelated senders into this batch.
 func isCombined(r *http.Request) bool { return r.Header.Get(joboption.CombineHeader) != "" }
 
-// offerCombining tells a client that it may combine its submissions. A request with warnings gets no offer,
-// because only the totals of a batch would repeat them.
+// offerCombining tells a client that it may combine its submissions into batches. A request with warnings gets no
+// offer, because a batch would report such warnings only in its totals, and not to each sender.
 func offerCombining(w http.ResponseWriter) {
 	if _, hasWarnings := w.(*warningWriter); !hasWarnings {
 		w.Header().Set(joboption.CombineHeader, "true")
 	}
 }
 
-// batchRequest turns the lines of one request into jobs, and their outcomes into answers, in the same order.
+// batchRequest turns the lines of one request into jobs, and their outcomes into answers. The answers have the order of
+// the lines.
 type batchRequest struct {
-	options  job.Options // of the request, for lines without their own
-	trace    http.Header // of the request, for all lines; nil if it has none
+	options  job.Options // the request's options, for lines without their own
+	trace    http.Header // the request's trace context, for all lines; nil if it has none
 	combined bool
-	children bool // a handler has sent it
+	children bool // a handler has sent the batch, so its jobs are child jobs
 	maxBytes *atomic.Int64
 	views    jobViews
 
@@ -139,15 +140,15 @@ type batchRequest struct {
 	warnedOfNames bool
 }
 
-// batchLine is what the answer to a line needs beside the job's outcome.
+// batchLine has what the answer to a line needs in addition to the job's outcome.
 type batchLine struct {
 	number int
-	id     string   // "" if it names no valid id
-	notes  warnings // of its header names
+	id     string   // "" if the line names no valid id
+	notes  warnings // warnings about the line's header names
 }
 
-// submitAll submits the lines and notes their answers. It returns a refusal instead if the
-// body has no line that could be a job. WhyUnread explains an error of the reader.
+// submitAll submits the lines and records their answers. If the body has no line that could be a job, it returns a
+// refusal of the whole batch instead. The function whyUnread turns an error of the reader into a refusal.
 func (b *batchRequest) submitAll(ctx context.Context, lines *lineReader, whyUnread func(error) *reply) *reply {
 	hasObject, maxLines := false, jobs.MaxBatchJobs
 	if b.combined {
@@ -213,7 +214,7 @@ func (b *batchRequest) payloadOf(line *parsedLine) (*jobpb.Job, *reply) {
 		header = line.header
 		maps.Copy(header, b.trace)
 	}
-	payload, refused := jobOf(line.kind, header)
+	payload, refused := payloadFromHeaders(line.contentType, header)
 	if refused != nil {
 		return nil, refused
 	}
@@ -224,8 +225,9 @@ func (b *batchRequest) payloadOf(line *parsedLine) (*jobpb.Job, *reply) {
 	return payload, nil
 }
 
-// checkHeaders returns warnings for only one line of a batch, because its lines usually have the same names.
-// Each line of a combined batch gets those of a single job.
+// checkHeaders returns the warnings about a line's headers. Only the first such line of a plain batch gets warnings,
+// because the lines usually have the same header names. Each line of a combined batch gets the warnings that a single
+// job would get.
 func (b *batchRequest) checkHeaders(payload *jobpb.Job) (notes warnings) {
 	if b.warnedOfNames {
 		return nil
@@ -245,7 +247,7 @@ func (b *batchRequest) checkHeaders(payload *jobpb.Job) (notes warnings) {
 func (b *batchRequest) answerOldest(ctx context.Context) {
 	line, outcome := b.unanswered[0], b.batch.Next(ctx)
 	b.unanswered = b.unanswered[1:]
-	if outcome.Err == nil && outcome.Receipt.Duplicate == nil && b.answers.unremarkable(line) {
+	if outcome.Err == nil && outcome.Receipt.Duplicate == nil && b.answers.isPlain(line) {
 		b.answers.addCreated(line, outcome.Receipt)
 		return
 	}

@@ -43,7 +43,7 @@ func checkJSON(line []byte) *reply {
 // stringOf returns the value of a field that has to be a string.
 func stringOf(what string, raw []byte) (string, *reply) {
 	if raw[0] != '"' {
-		return "", badInput(what+" is "+kindOf(raw), "a string")
+		return "", badInput(what+" is "+jsonTypeOf(raw), "a string")
 	}
 	text := rawjson.Unquote(raw)
 	if strings.Contains(text, "\uFFFD") && hasLoneSurrogate(raw) {
@@ -76,8 +76,8 @@ func hasLoneSurrogate(raw []byte) bool {
 	return false
 }
 
-// kindOf names the type of a value.
-func kindOf(raw []byte) string {
+// jsonTypeOf names the type of a value.
+func jsonTypeOf(raw []byte) string {
 	switch raw[0] {
 	case '{':
 		return "an object"

@@ -34,16 +34,17 @@ func badInput(problem, wanted string) *reply {
 	return refusal(http.StatusBadRequest, fmt.Sprintf("%.300s", problem), wanted)
 }
 
-// parsedLine has the parts of the request to POST /v1/jobs that a line stands for.
+// parsedLine has the same parts as a request to POST /v1/jobs, taken from one line of a batch.
 type parsedLine struct {
-	id      string      // "" means none
-	kind    string      // the content type
-	header  http.Header // nil if the line has none
-	body    []byte
-	options job.Options
+	id          string      // "" means none
+	contentType string      // "" means none
+	header      http.Header // nil if the line has none
+	body        []byte
+	options     job.Options
 }
 
-// parseLine translates a line into a request. A refused line has its id too, if that is valid.
+// parseLine parses one line of a batch, or refuses it. The result has the line's id even after a refusal, if that id is
+// valid.
 func parseLine(line inputLine, defaults job.Options) (p parsedLine, refused *reply) {
 	if refused = checkSyntax(line); refused != nil {
 		return p, refused
@@ -62,11 +63,11 @@ func parseLine(line inputLine, defaults job.Options) (p parsedLine, refused *rep
 	if p.options, refused = optionsOfLine(fields, defaults); refused != nil {
 		return p, refused
 	}
-	if p.body, p.kind, refused = bodyOf(fields); refused != nil {
+	if p.body, p.contentType, refused = bodyOf(fields); refused != nil {
 		return p, refused
 	}
 	if raw := fields["contentType"]; present(raw) {
-		if p.kind, refused = headerValue(`"contentType"`, raw); refused != nil {
+		if p.contentType, refused = headerValue(`"contentType"`, raw); refused != nil {
 			return p, refused
 		}
 	}
@@ -91,13 +92,13 @@ func checkSyntax(line inputLine) *reply {
 		return refused
 	}
 	if line.text[0] != '{' {
-		return badInput("the line is "+kindOf(line.text)+", not an object", wantedBody)
+		return badInput("the line is "+jsonTypeOf(line.text)+", not an object", wantedBody)
 	}
 	return nil
 }
 
-// addFields adds the known fields of an object, and refuses the first that is unknown or repeated.
-// Decoding into a struct would accept a field twice, and in any case of letters.
+// addFields adds the known fields of an object to a map, and refuses the first field that is unknown or repeated.
+// Decoding into a struct would accept a repeated field, and would ignore the case of its name.
 func addFields(fields map[string][]byte, object []byte) (refused *reply) {
 	for m := range rawjson.Members(object) {
 		name := m.Name
@@ -117,8 +118,8 @@ func addFields(fields map[string][]byte, object []byte) (refused *reply) {
 // present reports whether a field has a value. Many encoders write null for a field that is not set.
 func present(raw []byte) bool { return raw != nil && string(raw) != "null" }
 
-// idOf accepts a string, or the digits of an integer. It refuses null, which is mostly a misspelled
-// field of the source data, and would turn deduplication off.
+// idOf returns a line's id, which may be a string or an integer. It refuses null, which would turn deduplication off. A
+// null id usually comes from a misspelled field name in the source data.
 func idOf(raw []byte) (id string, refused *reply) {
 	wanted := fmt.Sprintf(`a string of at most %d printable characters or an integer, such as "id":"mail-7"`, maxIDLength)
 	switch {
@@ -138,7 +139,7 @@ func idOf(raw []byte) (id string, refused *reply) {
 }
 
 // bodyOf returns the payload of a line, and its default content type.
-func bodyOf(fields map[string][]byte) (body []byte, kind string, refused *reply) {
+func bodyOf(fields map[string][]byte) (body []byte, contentType string, refused *reply) {
 	given := slices.DeleteFunc([]string{"json", "text", "base64"}, func(name string) bool { return !present(fields[name]) })
 	switch {
 	case len(given) > 1:
@@ -166,14 +167,15 @@ func bodyOf(fields map[string][]byte) (body []byte, kind string, refused *reply)
 	return body, "", nil
 }
 
-// addHeaders adds the members of "header" as a client would send them. It refuses what HTTP
-// could not carry, because the agent passes them on in HTTP headers and environment variables.
+// addHeaders converts the members of a line's field "header" to the HTTP headers of a single submission. It refuses
+// names and values that HTTP could not carry, because the agent passes them on in HTTP headers and environment
+// variables.
 func addHeaders(to http.Header, object []byte) *reply {
 	if object[0] == '[' && bytes.TrimLeft(object[1:], jsonSpace)[0] == ']' { // PHP writes an empty map as []
 		return nil
 	}
 	if object[0] != '{' {
-		return badInput(`"header" is `+kindOf(object), wantedHeader)
+		return badInput(`"header" is `+jsonTypeOf(object), wantedHeader)
 	}
 	count := 0
 	for m := range rawjson.Members(object) {
@@ -185,7 +187,7 @@ func addHeaders(to http.Header, object []byte) *reply {
 			return badInput(fmt.Sprintf("the header name %.64q is invalid", name), `a name of ASCII letters, digits and hyphens, such as "reply-to"`)
 		}
 		value, refused := string(raw), (*reply)(nil) // a number or a boolean stays as it is written
-		if kind := kindOf(raw); kind != "a number" && kind != "a boolean" {
+		if got := jsonTypeOf(raw); got != "a number" && got != "a boolean" {
 			value, refused = headerValue(fmt.Sprintf("the header %.64q", name), raw)
 		}
 		if refused != nil {
@@ -199,7 +201,7 @@ func addHeaders(to http.Header, object []byte) *reply {
 	return nil
 }
 
-// outsideToken reports whether the name of an HTTP header cannot have a character (RFC 9110, section 5.6.2).
+// outsideToken reports whether a character is forbidden in the name of an HTTP header (RFC 9110, section 5.6.2).
 func outsideToken(r rune) bool {
 	return r <= ' ' || r > '~' || strings.ContainsRune(`"(),/:;<=>?@[\]{}`, r)
 }

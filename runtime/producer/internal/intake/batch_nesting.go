@@ -2,11 +2,11 @@ package intake
 
 import "github.com/workpull/operator/internal/rawjson"
 
-// nesting follows a JSON value that has several lines, so that an object inside it does not pass for a job.
+// nesting tracks a JSON value that spans several lines, so that an object inside it is not mistaken for a job.
 type nesting struct {
-	depth  int  // of the brackets that are open
-	last   byte // of the previous line
-	indent int  // of the line that began the value, in bytes
+	depth  int  // the number of open brackets
+	last   byte // the last byte of the previous line
+	indent int  // the indentation of the line that began the value, in bytes
 }
 
 // follow takes the next line, without surrounding space, and reports whether it continues a value

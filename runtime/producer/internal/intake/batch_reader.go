@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// A line may have escapeFactor times the bytes of a job, because JSON writes a byte as \u0000
-	// at worst. It may have lineOverhead bytes more for its other fields.
+	// A line may be escapeFactor times as long as a job's body, because JSON writes one byte as \u0000 at worst. It may
+	// have lineOverhead more bytes for its other fields.
 	escapeFactor = 6
 	lineOverhead = 256 << 10
 	lineBuffer   = 64 << 10
@@ -27,16 +27,17 @@ const (
 
 // inputLine is a line of a batch that is not blank.
 type inputLine struct {
-	number int    // from 1, with the blank lines counted, as in an editor
+	number int    // counts from 1 and includes blank lines, as in an editor
 	text   []byte // without surrounding space; valid until the next line is read
-	// limit is the most bytes that a line may have, if this one has more. Text is then its beginning.
+	// limit is 0 unless the line is too long. It is then the most bytes that a line may have, and text has only the
+	// line's beginning.
 	limit int
 	// continues reports that the line belongs to a value that an earlier line left open.
 	continues bool
 	arrived   time.Time // when its last bytes were read from the connection
 }
 
-// stampedReader notes the time of its last read. All lines of one read share it.
+// stampedReader records the time of its last read. That is the arrival time of all lines that the read has completed.
 type stampedReader struct {
 	io.Reader
 	last time.Time
@@ -48,8 +49,8 @@ func (r *stampedReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// lineReader splits a body into lines. It keeps one line in memory. A line that is longer than the
-// buffer has a reservation for its text and its body, until the next line is read.
+// lineReader splits a body into lines, and keeps only one line in memory. For a line that is longer than the buffer, it
+// reserves memory for both the line's text and the decoded body. It holds that reservation until the next line is read.
 type lineReader struct {
 	body   *stampedReader
 	from   *bufio.Reader
@@ -63,7 +64,8 @@ type lineReader struct {
 	reserved reservation
 }
 
-// newLineReader returns the reader of a body with a length, which is negative if it is unknown.
+// newLineReader returns a reader of the lines of a body. The length is that of the body in bytes, or negative if it is
+// unknown.
 func newLineReader(body io.Reader, length, maxJobBytes int64, reserve func(bytes int64) (reservation, error)) *lineReader {
 	buffer := int64(lineBuffer)
 	if length > 0 {
@@ -76,8 +78,8 @@ func newLineReader(body io.Reader, length, maxJobBytes int64, reserve func(bytes
 	}
 }
 
-// next returns the next line, or io.EOF. With another error, only the line's number is set:
-// a line that was cut off is no job.
+// next returns the next line that is not blank, or io.EOF. With any other error, the line has no text, because a line
+// that was cut off must not become a job.
 func (r *lineReader) next() (inputLine, error) {
 	for !r.ended {
 		r.number++
@@ -87,7 +89,7 @@ func (r *lineReader) next() (inputLine, error) {
 		if r.ended = errors.Is(err, io.EOF); err != nil && !r.ended {
 			return line, err
 		}
-		whole := bytes.TrimPrefix(r.line, []byte(byteOrderMark)) // on any line, because files are joined with cat
+		whole := bytes.TrimPrefix(r.line, []byte(byteOrderMark)) // any line may have one, because users join files with cat
 		line.text = bytes.Trim(whole, jsonSpace)
 		if tooLong {
 			line.limit, r.open = r.limit, nesting{}
@@ -102,7 +104,7 @@ func (r *lineReader) next() (inputLine, error) {
 	return inputLine{}, io.EOF
 }
 
-// fill reads to the end of a line, and keeps the bytes within the limit.
+// fill reads to the end of a line. It discards the bytes beyond the limit.
 func (r *lineReader) fill() (tooLong bool, err error) {
 	r.reserved.release()
 	if r.line = r.line[:0]; cap(r.line) > keptLine {
@@ -124,8 +126,8 @@ func (r *lineReader) fill() (tooLong bool, err error) {
 	}
 }
 
-// checkFormat refuses a whole batch whose first line shows that the file has another format.
-// Its lines would each get a misleading answer, and a nested object could pass for a job.
+// checkFormat refuses a whole batch whose first line shows that the file has another format. Otherwise each line would
+// get a misleading answer, and a nested object could be mistaken for a job.
 func checkFormat(first []byte) *reply {
 	begins := func(prefix string) bool { return bytes.HasPrefix(first, []byte(prefix)) }
 	inArray := bytes.TrimLeft(bytes.TrimPrefix(first, []byte("[")), jsonSpace)
@@ -146,7 +148,8 @@ func checkFormat(first []byte) *reply {
 	return nil
 }
 
-// wantedConversion says how to make a batch of the objects that a jq filter yields. Those of an export are bare payloads.
+// wantedConversion returns advice on how to make a batch from the objects that a jq filter yields. The advice covers
+// two cases, because the objects of an exported file are usually bare payloads.
 func wantedConversion(filter string) string {
 	return fmt.Sprintf(`one JSON object a line: convert the file with jq -c '%s | {json: .}' FILE if its objects are payloads, `+
 		`or with jq -c '%[1]s' FILE if they already have the form {"id":"mail-7","json":{"to":"ann"}}`, filter)

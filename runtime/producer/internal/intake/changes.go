@@ -18,7 +18,7 @@ type changeHandler struct {
 	logger *slog.Logger
 }
 
-// checked refuses the requests of a route while the service allows no change.
+// checked wraps a route that changes jobs, so that each request must pass Service.CheckChange first.
 func (h *changeHandler) checked(serve http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if err := h.jobs.CheckChange(r.Context()); err != nil {
@@ -57,7 +57,8 @@ func (h *changeHandler) drop(w http.ResponseWriter, r *http.Request) {
 	h.respond(w, h.jobs.Drop(r.Context(), id), http.StatusOK, job.Submitted{ID: id, State: job.Dropped})
 }
 
-// reschedule is a route of its own, because a client that retries a submission with a duration must not move its job.
+// reschedule gives a scheduled job a new run-at time. A repeated submission cannot do that, because a client that
+// retries with a relative time, such as 90s, must not move its job.
 func (h *changeHandler) reschedule(w http.ResponseWriter, r *http.Request) {
 	options, refused := optionsOf(http.Header{runAtHeader: r.Header[runAtHeader]})
 	if refused == nil && options.RunAt.IsZero() {
@@ -68,19 +69,19 @@ func (h *changeHandler) reschedule(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	j, err := h.jobs.Reschedule(r.Context(), r.PathValue("id"), options.RunAt)
-	h.views.pods.name(&j)
+	h.views.pods.addPodNames(&j)
 	h.respond(w, err, http.StatusOK, j)
 }
 
 func (h *changeHandler) redriveAll(w http.ResponseWriter, r *http.Request) {
-	h.changeAll(w, r, "redriven", h.jobs.RedriveAll, explicit, redrivable)
+	h.changeAll(w, r, "redriven", h.jobs.RedriveAll, requireSelection, requireRedrivable)
 }
 
 func (h *changeHandler) cancelAll(w http.ResponseWriter, r *http.Request) {
-	h.changeAll(w, r, "canceled", h.jobs.CancelAll, explicit)
+	h.changeAll(w, r, "canceled", h.jobs.CancelAll, requireSelection)
 }
 
-// changeAll changes one page of the selected jobs. Done is the word for the change in the log.
+// changeAll changes one page of the selected jobs. The argument done names the change in the log, such as "canceled".
 func (h *changeHandler) changeAll(w http.ResponseWriter, r *http.Request, done string, change func(context.Context, []job.Info) (int, error), rules ...filterRule) {
 	page, ok := querySelection(h.views, w, r, h.jobs.ListStored, rules...)
 	if !ok {
@@ -89,7 +90,7 @@ func (h *changeHandler) changeAll(w http.ResponseWriter, r *http.Request, done s
 	changed, err := change(r.Context(), page.Jobs)
 	h.logger.Info("jobs were "+done+" by selection", "selection", r.URL.RawQuery, "changed", changed, "complete", err == nil)
 	if err == nil {
-		answerWith(w, http.StatusOK, job.Changes{Changed: changed, Next: page.Next}, noMatch(r, len(page.Jobs), page.Next))
+		answerWith(w, http.StatusOK, job.Changes{Changed: changed, Next: page.Next}, warnIfNoMatch(r, len(page.Jobs), page.Next))
 		return
 	}
 	refused := h.views.refusalOf(err)

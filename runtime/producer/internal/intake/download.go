@@ -10,11 +10,12 @@ import (
 	"github.com/workpull/operator/runtime/producer/internal/httpserver"
 )
 
-// downloadPart is how many bytes a client must take within httpserver.WriteTimeout. A slow client still gets a
-// large body, and a stalled one is disconnected.
+// downloadPart is how many bytes a client must receive within httpserver.WriteTimeout. A slow client still gets a large
+// body, and a stalled one is disconnected.
 const downloadPart = 256 << 10
 
-// download answers with bytes that a client or a handler wrote, so a browser must not run them.
+// download answers with a job's body or result. A client or a handler wrote these bytes, so the headers forbid a
+// browser to run them.
 func download(w http.ResponseWriter, contentType string, body []byte) {
 	header := w.Header()
 	header.Set("Content-Type", cmp.Or(contentType, "application/octet-stream"))
@@ -24,7 +25,8 @@ func download(w http.ResponseWriter, contentType string, body []byte) {
 	header.Set("X-Content-Type-Options", "nosniff")
 	w.WriteHeader(http.StatusOK)
 	for part := range slices.Chunk(body, downloadPart) {
-		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(httpserver.WriteTimeout)) // if it fails, so does the write
+		// If the deadline cannot be set, the write fails too.
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(httpserver.WriteTimeout))
 		if _, err := w.Write(part); err != nil {
 			return
 		}

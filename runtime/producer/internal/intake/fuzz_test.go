@@ -55,7 +55,7 @@ func FuzzBatchLines(f *testing.F) {
 			} else if want.Base64 == nil {
 				require.Equal(t, string(want.JSON), string(p.body))
 			}
-			requireStorable(t, p.id, p.kind, p.header, p.options)
+			requireStorable(t, p.id, p.contentType, p.header, p.options)
 		}
 		_, err := reader.next()
 		require.ErrorIs(t, err, io.EOF)
@@ -100,7 +100,7 @@ func requireStorable(t *testing.T, id, kind string, header http.Header, options 
 	loaded, err := joboption.Decode(stored)
 	require.NoError(t, err)
 	require.Equal(t, options, loaded)
-	if payload, refused := jobOf(kind, header); refused == nil {
+	if payload, refused := payloadFromHeaders(kind, header); refused == nil {
 		_, err := proto.Marshal(payload)
 		require.NoError(t, err)
 	}

@@ -7,7 +7,8 @@ import (
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
 
-// answerHealthCheck reports whether a request is a load balancer's check, which has no credentials, and answers it.
+// answerHealthCheck answers a load balancer's readiness check, which needs no credentials. It returns false for any
+// other request, and then writes nothing.
 func answerHealthCheck(availability *jobs.Availability, w http.ResponseWriter, r *http.Request) bool {
 	switch {
 	case r.URL.Path != podenv.ReadinessPath || r.Method != http.MethodGet && r.Method != http.MethodHead:
@@ -28,13 +29,15 @@ func closeWhileInactive(availability *jobs.Availability, next http.Handler) http
 	})
 }
 
-// closingWriter decides when the answer is written, because the producer can be fenced during a request.
+// closingWriter checks whether the producer is active only when the answer is written, because the producer can be
+// fenced during a request.
 type closingWriter struct {
 	http.ResponseWriter
 	availability *jobs.Availability
 }
 
-// WriteHeader adds "Connection: close" if the producer is inactive. The next request may then reach another pod, so it can come soon.
+// WriteHeader adds "Connection: close" if the producer is inactive. It then also shortens Retry-After to one second,
+// because the next request may reach another pod.
 func (w *closingWriter) WriteHeader(code int) {
 	if !w.availability.Active() {
 		w.Header().Set("Connection", "close")

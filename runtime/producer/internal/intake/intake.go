@@ -1,5 +1,6 @@
 // Package intake is a producer's HTTP interface. It routes and parses requests, passes them to the job service, and
-// writes the answers. The service decides; refusalOf in reply.go gives each of its errors a status code.
+// writes the answers. The intake refuses a request only for its form, its credentials or the memory that it needs.
+// Every decision about a job is the service's, and refusalOf in reply.go maps the service's errors to status codes.
 package intake
 
 import (
@@ -15,7 +16,7 @@ import (
 	"github.com/workpull/operator/runtime/producer/internal/jobs"
 )
 
-// Config has what an Intake serves.
+// Config has the settings and the dependencies of an Intake.
 type Config struct {
 	Jobs   *jobs.Service
 	Server *httpserver.Server
@@ -32,11 +33,12 @@ type Config struct {
 
 // Timeouts bound the upload of a batch. Tests change them while no request is in progress.
 type Timeouts struct {
-	// Upload bounds the time for the whole body, and Silence the wait for its next byte.
+	// Upload bounds the time for the whole body. Silence bounds the wait for its next byte.
 	Upload, Silence time.Duration
 }
 
-// Intake makes the handlers of a producer's ports. All of them share its limits.
+// Intake provides the HTTP handlers of a producer's ports. All handlers share one set of limits, so a second port adds
+// no memory for uploads or downloads.
 type Intake struct {
 	Timeouts *Timeouts
 
@@ -71,7 +73,8 @@ func (i *Intake) Configure(maxJobBytes int64, shown map[string]string) {
 	i.status.settings.Store(&shown)
 }
 
-// SetRates sets the jobs per second that the status shows. Nil means that a rate is not known.
+// SetRates sets the rates of accepted and confirmed jobs that the status shows, in jobs per second. Nil means that a
+// rate is not known.
 func (i *Intake) SetRates(accepted, confirmed *float64) {
 	i.status.rates.Store(&rates{accepted, confirmed})
 }
@@ -81,8 +84,8 @@ func (i *Intake) Handler(policy Access) http.Handler {
 	return closeWhileInactive(i.jobs.Availability, i.metrics.measure(i.shedder.protect(i.router(policy))))
 }
 
-// AdminHandler returns the handler of the admin port. It serves every route without credentials, but not to
-// web sites. Its requests are not in the metrics.
+// AdminHandler returns the handler of the admin port. It serves every route without credentials, but refuses requests
+// that a web site makes through a browser. Its requests are not counted in the metrics.
 func (i *Intake) AdminHandler() http.Handler {
 	routes := i.router(Open())
 	return closeWhileInactive(i.jobs.Availability, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -93,7 +93,7 @@ func TestTheCheapAnswerToALineIsTheUsualOne(t *testing.T) {
 		usual.add(line, test.generated, answered)
 		require.Equal(t, usual.text.String(), cheap.text.String())
 		require.Equal(t, usual.totals, cheap.totals)
-		require.Equal(t, usual.unnamed, cheap.unnamed)
+		require.Equal(t, usual.hasGeneratedID, cheap.hasGeneratedID)
 	}
 }
 
@@ -102,7 +102,7 @@ func TestTheNamesOfDepartedPodsAreBounded(t *testing.T) {
 	for n := range 2*departedKept + 1 {
 		pods.NoteDeparture(strconv.Itoa(n), "pod")
 	}
-	name := pods.namer()
+	name := pods.podLookup()
 	require.Empty(t, name(fmt.Sprint(departedKept-1, "/0")))
 	require.Equal(t, "pod", name(fmt.Sprint(departedKept, "/0")))
 }

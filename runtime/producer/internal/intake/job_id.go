@@ -14,14 +14,14 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// keyHeader gives the id of a job that has no other.
+// keyHeader supplies the job's id if the request names no other.
 const keyHeader = "Idempotency-Key"
 
-// jobID returns the id that a request names; "" means none.
+// jobID returns the id that a request names, or "" if it names none.
 //
-// IDHeader and the parameter id must be valid and agree. Releases have ignored keyHeader, and a
-// parameter with a semicolon or a broken escape. So these refuse no request: the first valid one
-// is the id if there is no other, and the rest get a warning.
+// IDHeader and the parameter id must be valid and must agree. Earlier releases ignored keyHeader, and a parameter with
+// a semicolon or a broken escape, so these never cause a refusal. The first valid one of them becomes the id if the
+// request has no other. Each one that is ignored causes a warning.
 func jobID(r *http.Request) (id string, notes warnings, err error) {
 	type spare struct{ source, id string }
 	var spares []spare
@@ -57,7 +57,7 @@ func jobID(r *http.Request) (id string, notes warnings, err error) {
 		case s.id == id:
 		case id != "":
 			notes.add("the %s %.64q was ignored: the job has another id", s.source, s.id)
-		case missingValue(s.id): // all such jobs but the first would be discarded
+		case looksUnset(s.id): // all later jobs with this id would count as duplicates
 			notes.add("the %s %.64q was ignored: it looks like a missing value", s.source, s.id)
 		default:
 			id = s.id
@@ -85,7 +85,8 @@ func parameters(u *url.URL) iter.Seq2[string, string] {
 
 // unquoteKey removes the quotes of a structured field's string (RFC 8941). Most clients send none.
 func unquoteKey(key string) string {
-	if strings.HasPrefix(key, `"`) && utf8.ValidString(key) { // Unquote replaces invalid bytes, so different keys would be equal
+	// Unquote replaces invalid bytes, which would make different keys equal.
+	if strings.HasPrefix(key, `"`) && utf8.ValidString(key) {
 		if text, err := strconv.Unquote(key); err == nil {
 			return text
 		}
@@ -93,8 +94,8 @@ func unquoteKey(key string) string {
 	return key
 }
 
-// missingValue reports whether an id ends with what a language prints for a value that is not set.
-func missingValue(id string) bool {
+// looksUnset reports whether an id ends with the text that a programming language prints for a missing value.
+func looksUnset(id string) bool {
 	switch id[strings.LastIndexAny(id, "-_:/.")+1:] {
 	case "undefined", "null", "NULL", "None", "nil", "<nil>", "NaN", "[object Object]":
 		return true
@@ -102,7 +103,7 @@ func missingValue(id string) bool {
 	return false
 }
 
-// notUTF8 follows the name of a value in a message.
+// notUTF8 is the end of an error message that begins with the name of a value.
 const notUTF8 = "is not UTF-8 (Python and Node.js send headers as Latin-1)"
 
 var errIDEncoding = errors.New("the id " + notUTF8)
@@ -115,8 +116,9 @@ func wantedID(err error) string {
 	return fmt.Sprintf("one id of at most %d printable characters, in the %s header or the id query parameter", maxIDLength, IDHeader)
 }
 
-// checkID refuses an invalid id. The only characters that it refuses are control characters, because headers and
-// variables cannot carry all of them to a handler. Real names have invisible characters, and some that Go does not know yet.
+// checkID refuses an invalid id. The only characters that it refuses are control characters, because HTTP headers and
+// environment variables cannot carry all of them to a handler. All other characters are allowed, because real names
+// contain invisible characters, and characters that Go's Unicode tables lack.
 func checkID(id string) error {
 	switch control := strings.IndexFunc(id, unicode.IsControl); {
 	case !utf8.ValidString(id):

@@ -13,7 +13,7 @@ type jobViews struct {
 	keepsResults bool
 }
 
-// addResultPath says where the result of a confirmed job is.
+// addResultPath sets the path of a confirmed job's result, if the producer keeps results.
 func (v jobViews) addResultPath(j *job.Info) {
 	if j.State != job.Confirmed || !v.keepsResults {
 		return

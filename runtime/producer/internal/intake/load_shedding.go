@@ -8,9 +8,10 @@ import (
 	"github.com/workpull/operator/runtime/producer/internal/httpserver"
 )
 
-// loadShedder makes clients leave when there are too many. The memory of a connection cannot be counted beforehand.
-// It depends on TLS, on the request's headers and on what the answer needs. So with many connections, the shedder
-// looks at the memory that the process really uses, and refuses new requests while that is at the limit.
+// loadShedder keeps a large number of clients from exhausting the producer's memory. The memory of a connection cannot
+// be computed in advance, because it depends on TLS, on the request's headers and on the answer. So while many
+// connections are open, the shedder measures the memory that the process uses. It refuses new requests while that
+// memory is at the limit.
 type loadShedder struct {
 	server *httpserver.Server
 	pacing *pacing
@@ -25,21 +26,23 @@ func usedMemory() int {
 	return int(samples[0].Value.Uint64() + samples[1].Value.Uint64())
 }
 
-// protect sheds the load of a handler.
+// protect adds load shedding to a handler.
 //
-// Among many clients, one with a large body does not keep its connection. The kernel would buffer its next body at the
-// container's expense, whereas a connection that is not accepted yet costs the container nothing.
+// While many connections are open, a connection is closed after a request with a large body. Otherwise the kernel would
+// buffer the client's next body, which counts towards the container's memory. A connection that is not accepted yet
+// does not count.
 func (s *loadShedder) protect(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		open, limit := s.server.Connections()
-		many, nearLimit := open > limit/12, open >= limit-limit/8 // fewer than many do not matter for the memory
+		// Up to a twelfth of the limit, connections use too little memory to matter.
+		many, nearLimit := open > limit/12, open >= limit-limit/8
 		outOfMemory := many && s.used() >= s.limit
 		if outOfMemory || nearLimit || many && (r.ContentLength < 0 || r.ContentLength > smallUpload) {
 			w.Header().Set("Connection", "close")
 		}
 		if outOfMemory {
 			s.server.CloseOldestIdle()
-			s.pacing.advise(w, r, time.Now())
+			s.pacing.setRetryAfter(w, r, time.Now())
 			unavailable("the producer has no memory for more clients at a time").write(w)
 			return
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// metrics count requests. docs/reference/metrics.md is generated from the names and help texts.
+// metrics counts and times the intake's requests. docs/reference/metrics.md is generated from the names and help texts.
 type metrics struct {
 	requests *prometheus.CounterVec
 	lines    *prometheus.CounterVec
@@ -50,7 +50,8 @@ func (m *metrics) measure(next http.Handler) http.Handler {
 	})
 }
 
-// method bounds the label's values: a client may send any word.
+// method returns the label for a request's method. All unknown methods share one label, because a client may send any
+// word.
 func method(r *http.Request) string {
 	switch r.Method {
 	case http.MethodGet, http.MethodPost, http.MethodHead, http.MethodPut, http.MethodDelete, http.MethodOptions, http.MethodPatch:

@@ -31,7 +31,8 @@ func optionsOf(header http.Header) (job.Options, *reply) {
 	return options, nil
 }
 
-// optionsOfLine returns the options of a batch with those in the fields of a line, or refuses them.
+// optionsOfLine returns the options of one line of a batch, or refuses them. The line's fields override the given
+// options of the batch.
 func optionsOfLine(fields map[string][]byte, options job.Options) (job.Options, *reply) {
 	now := time.Now()
 	for _, option := range joboption.All() {
@@ -52,7 +53,7 @@ func optionsOfLine(fields map[string][]byte, options job.Options) (job.Options, 
 	return options, nil
 }
 
-// optionFields lists the fields of options for a message, each in quotes and after a comma.
+// optionFields returns the names of the options' fields for an error message. Each name is quoted and follows a comma.
 func optionFields() (list string) {
 	for _, option := range joboption.All() {
 		list += fmt.Sprintf(", %q", option.Field)

@@ -8,21 +8,22 @@ import (
 )
 
 const (
-	// pacedRate is the rate at which refused uploads are asked to return, in bytes a second.
+	// pacedRate is the total rate at which refused uploads are asked to return, in bytes per second.
 	pacedRate = 64 << 20
-	// longestAdvice bounds their Retry-After, so that a client with the default patience tries several times.
+	// longestAdvice bounds Retry-After, so that a client with the default time-out still tries several times.
 	longestAdvice = 30 * time.Second
 )
 
 // pacing spreads the retries of uploads that were refused for lack of memory. Each refused body still crosses the
-// network and has to be read. If thousands returned every two seconds, that would leave little for the accepted ones.
+// network and has to be read. If thousands returned every two seconds, they would leave little bandwidth and processor
+// time for the accepted uploads.
 type pacing struct {
 	mu   sync.Mutex
-	last time.Time // when the last refused upload is due
+	last time.Time // when the last refused upload was asked to return
 }
 
-// advise sets the Retry-After of a refused request, unless its body is small.
-func (p *pacing) advise(w http.ResponseWriter, r *http.Request, now time.Time) {
+// setRetryAfter sets the Retry-After of a refused request, unless its body is small.
+func (p *pacing) setRetryAfter(w http.ResponseWriter, r *http.Request, now time.Time) {
 	bytes := r.ContentLength
 	if bytes < 0 {
 		bytes = mediumUpload

@@ -15,7 +15,7 @@ func TestRefusedUploadsAreAskedToReturnInTurn(t *testing.T) {
 	refuse := func(uploads int, bytes int64) (lastAdvice string) {
 		for range uploads {
 			w := httptest.NewRecorder()
-			p.advise(w, &http.Request{ContentLength: bytes}, now)
+			p.setRetryAfter(w, &http.Request{ContentLength: bytes}, now)
 			unavailable("no memory").write(w)
 			lastAdvice = w.Header().Get("Retry-After")
 		}

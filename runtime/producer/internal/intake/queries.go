@@ -19,7 +19,7 @@ func (h *queryHandler) job(w http.ResponseWriter, r *http.Request) {
 		refused.write(w)
 		return
 	}
-	h.views.pods.name(&j)
+	h.views.pods.addPodNames(&j)
 	h.views.addResultPath(&j)
 	answer(w, http.StatusOK, j)
 }
@@ -37,17 +37,17 @@ func (h *queryHandler) list(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
-	podOf := h.views.pods.namer()
+	podOf := h.views.pods.podLookup()
 	for n := range page.Jobs {
 		namePods(&page.Jobs[n], podOf)
 		h.views.addResultPath(&page.Jobs[n])
 	}
-	answerWith(w, http.StatusOK, page, noMatch(r, len(page.Jobs), page.Next))
+	answerWith(w, http.StatusOK, page, warnIfNoMatch(r, len(page.Jobs), page.Next))
 }
 
 // reasons answers with the most frequent reasons.
 func (h *queryHandler) reasons(w http.ResponseWriter, r *http.Request) {
-	if reasons, ok := querySelection(h.views, w, r, h.jobs.Reasons, failedJobs); ok {
+	if reasons, ok := querySelection(h.views, w, r, h.jobs.Reasons, requireFailed); ok {
 		answer(w, http.StatusOK, reasons)
 	}
 }

@@ -18,12 +18,13 @@ import (
 // retryAfter is advised to clients whose request has failed for a temporary reason.
 const retryAfter = 2 * time.Second
 
-// reply is an answer about a job, or a refusal, before it is written as a response or as a line of one.
+// reply is an answer about a job, or a refusal. It is written either as a whole response, or as one line of the
+// response to a batch.
 type reply struct {
 	code      int
 	problem   *job.Problem // nil if the job is accepted
 	job       *job.Info    // nil if the answer says nothing about the job
-	allFields bool         // an accepted job's answer has all its fields, not only id and state
+	allFields bool         // the answer shows all fields of the job, not only its id and state
 	// wantedOfLine replaces problem.Wanted in the answer to a line of a batch, unless it is empty.
 	wantedOfLine string
 	Remarks
@@ -31,7 +32,7 @@ type reply struct {
 
 // Remarks are the fields of an answer that say what the producer ignored.
 type Remarks struct {
-	// Known reports that the submission created no job, because its id has one.
+	// Known is true if the submission created no job, because a job with its id already exists.
 	Known bool `json:"known,omitempty"`
 	// SameBody reports whether that job has the same body. It is nil if they were not compared.
 	SameBody *bool `json:"sameBody,omitempty"`
@@ -52,7 +53,7 @@ type inputError struct{ refused *reply }
 
 func (e inputError) Error() string { return e.refused.problem.Error }
 
-// asError returns nil for nil.
+// asError wraps a refusal in an inputError. It returns nil for a nil reply.
 func (r *reply) asError() error {
 	if r == nil {
 		return nil
@@ -60,8 +61,8 @@ func (r *reply) asError() error {
 	return inputError{r}
 }
 
-// refusalOf returns the answer for an error of the service, and nil for nil. No other function gives such an error
-// a status code.
+// refusalOf returns the answer for an error of the job service, or nil if err is nil. It is the only function that maps
+// these errors to status codes.
 func (v jobViews) refusalOf(err error) *reply {
 	if err == nil {
 		return nil
@@ -106,7 +107,7 @@ func (v jobViews) refusalOf(err error) *reply {
 		r.problem.Error = "the job was not submitted, because an earlier line got 503"
 	}
 	if r.job, r.Remarks = e.Job, remarksOf(e.Duplicate); r.job != nil {
-		v.pods.name(r.job)
+		v.pods.addPodNames(r.job)
 	}
 	return r
 }
@@ -123,7 +124,7 @@ func (v jobViews) replyTo(receipt jobs.Receipt, err error) *reply {
 	return r
 }
 
-// remarksOf describes a duplicate, which may be nil.
+// remarksOf returns the remarks on a duplicate submission. They are empty if d is nil.
 func remarksOf(d *jobs.Duplicate) (r Remarks) {
 	if d == nil {
 		return r
@@ -171,21 +172,22 @@ func (r *reply) write(w http.ResponseWriter) {
 	}
 }
 
-// answer writes a body of JSON. It sets the length, so that the client knows the end of the answer while
-// the connection is still open.
+// answer writes a JSON response. It sets Content-Length, so that the client sees the end of the answer while the
+// connection is still open.
 func answer(w http.ResponseWriter, code int, body any) { answerWith(w, code, body, Remarks{}) }
 
-// answerWith is answer for a struct that gains the fields of Remarks.
+// answerWith is like answer, but adds the fields of Remarks to the body. The body must encode as a JSON object with at
+// least one field.
 func answerWith(w http.ResponseWriter, code int, body any, more Remarks) {
 	var text bytes.Buffer
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(body) // the answers have no value that JSON lacks
+	_ = encoder.Encode(body) // every answer can be encoded
 	if more.Warnings = warningsOf(w, more.Warnings); more.Known || len(more.Warnings) > 0 {
 		end := text.Len() - len("}\n")
 		text.Truncate(end)
 		_ = encoder.Encode(more)
-		text.Bytes()[end] = ',' // in place of the second object's brace
+		text.Bytes()[end] = ',' // the comma replaces the second object's opening brace, which joins the objects
 	}
 	writeJSON(w, code, text.Bytes())
 }
@@ -195,5 +197,5 @@ func writeJSON(w http.ResponseWriter, code int, text []byte) {
 	w.Header().Set("Content-Length", strconv.Itoa(len(text)))
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.WriteHeader(code)
-	_, _ = w.Write(text) // the client is gone, or gets it
+	_, _ = w.Write(text) // it fails only if the client is gone
 }

@@ -11,12 +11,13 @@ import (
 
 const (
 	maxResultDownloads = 64
-	// smallResult is the size up to which a result does not wait for other downloads. It fits the connection's buffers.
+	// smallResult is the size in bytes up to which a result is sent without waiting for other downloads. Such a result
+	// fits into the connection's buffers.
 	smallResult = 32 << 10
 )
 
-// resultHandler serves the results of jobs. The results that it reads at a time are bounded in number and in
-// bytes, and so are those that it sends.
+// resultHandler serves the results of jobs. It bounds the number and the total size of the results that are being read
+// from the queue. It bounds the results that are being sent in the same way.
 type resultHandler struct {
 	jobs             *jobs.Service
 	views            jobViews
@@ -36,7 +37,7 @@ func (h *resultHandler) result(w http.ResponseWriter, r *http.Request) {
 	case j.State == job.Confirmed:
 		answered = h.views.refusalOf(h.send(w, r, j))
 	default:
-		h.views.pods.name(&j)
+		h.views.pods.addPodNames(&j)
 		answered = &reply{code: http.StatusAccepted, job: &j, allFields: true}
 	}
 	if answered != nil {
@@ -44,14 +45,15 @@ func (h *resultHandler) result(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// send sends the result of a confirmed job. With an error, it has written nothing.
+// send writes the result of a confirmed job. If it returns an error, it has written nothing.
 func (h *resultHandler) send(w http.ResponseWriter, r *http.Request, j job.Info) error {
 	ctx, release := h.jobs.WithTimeout(r.Context())
 	defer release()
 	result, err := h.read(ctx, j)
 	if len(result.Body) > smallResult {
 		if !h.sending.TryBegin() {
-			// Any number of requests can wait here. Each frees its body, and reads it again afterwards.
+			// The number of requests that wait here has no bound. So each frees its result before it waits, and reads
+			// the result again afterwards.
 			result.Body = nil
 			if err := h.sending.Begin(ctx); err != nil {
 				return err

@@ -10,14 +10,14 @@ import (
 	"github.com/workpull/operator/runtime/internal/auth"
 )
 
-// route is a request that the producer serves. openapi.yaml describes each.
+// route is a method and a path that the producer serves. openapi.yaml describes each route.
 type route struct {
 	method string
 	path   []string
 	reads  input
 	serve  http.HandlerFunc
 	role   auth.Role
-	admin  bool // it reads bodies or many jobs, or changes many
+	admin  bool // an admin route: it returns job bodies, or lists or changes many jobs
 }
 
 func newRoutes(submit *submitHandler, query *queryHandler, results *resultHandler, change *changeHandler, status *statusHandler, openAPI http.HandlerFunc) []route {
@@ -40,7 +40,7 @@ func newRoutes(submit *submitHandler, query *queryHandler, results *resultHandle
 	}
 }
 
-// router routes the requests that a policy admits.
+// router returns the handler that passes each request to its route, if the policy admits the request.
 //
 // It does not use http.ServeMux, which redirects a path such as //v1/jobs. Many clients neither
 // follow a redirect nor report it, so the job would be lost.
@@ -71,7 +71,8 @@ func (i *Intake) router(policy Access) http.Handler {
 	})
 }
 
-// denyRoute answers a request that has no route, and names those that this port serves.
+// denyRoute answers a request that matches no route with 404 or 405. The answer names the paths or the methods that
+// this port serves.
 func denyRoute(w http.ResponseWriter, r *http.Request, routes []route, path []string, admin bool) {
 	var paths, methods []string
 	for _, to := range routes {
@@ -97,8 +98,8 @@ func (to route) matches(path []string) bool {
 	return slices.EqualFunc(to.path, path, func(want, got string) bool { return got == want || want == "{id}" && got != "" })
 }
 
-// AppendSegments appends the decoded segments of a path. It resolves "", "." and "..", except
-// below /v1/jobs. There they may be part of an id, and the result would name another job.
+// AppendSegments appends the decoded segments of a path. It resolves the segments "", "." and "..", except below
+// /v1/jobs. There they may be part of an id, and resolving them would name another job.
 func AppendSegments(path []string, escaped string) []string {
 	for segment := range strings.SplitSeq(escaped, "/") {
 		switch belowJobs := len(path) > 1 && path[1] == "jobs"; {

@@ -16,8 +16,8 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// parseFilter reads a selection. It refuses everything that it does not understand, because an
-// ignored parameter would select more jobs.
+// parseFilter reads the query parameters that select jobs. It refuses everything that it does not understand, because
+// an ignored parameter would select more jobs than the client meant.
 func parseFilter(r *http.Request) (job.Filter, *reply) {
 	var f job.Filter
 	if r.ContentLength != 0 {
@@ -45,7 +45,8 @@ func parseFilter(r *http.Request) (job.Filter, *reply) {
 		}
 		*fields[name] = query.Get(name)
 	}
-	if f.Reason != "" || f.Pattern != "" { // as in /v1/reasons, so that a pattern selects what was counted
+	if f.Reason != "" || f.Pattern != "" {
+		// The default state is that of /v1/reasons, so that a pattern selects the jobs that were counted there.
 		f.State = cmp.Or(f.State, job.Dead)
 	}
 	if until != "" {
@@ -61,8 +62,8 @@ func parseFilter(r *http.Request) (job.Filter, *reply) {
 	return f, nil
 }
 
-// noMatch returns a warning for a request whose texts select no job at all.
-func noMatch(r *http.Request, jobs int, next string) (more Remarks) {
+// warnIfNoMatch returns a warning if a request selects by prefix, group, reason or pattern, and no job matches.
+func warnIfNoMatch(r *http.Request, jobs int, next string) (more Remarks) {
 	if q := r.URL.Query(); jobs == 0 && next == "" && q.Get("after") == "" && (q.Has("prefix") || q.Has("group") || q.Has("reason") || q.Has("pattern")) {
 		more.Warnings.add("no job matches; upper and lower case differ, * is no wildcard, a pattern must be a whole entry of /v1/reasons, and delayed jobs may need state=delayed")
 	}
@@ -72,24 +73,25 @@ func noMatch(r *http.Request, jobs int, next string) (more Remarks) {
 // A filterRule adapts a selection to a route, or refuses it.
 type filterRule func(*job.Filter) *reply
 
-// failedJobs is the rule of a route that takes only dead or delayed jobs. Dead is the default.
-func failedJobs(f *job.Filter) *reply {
+// requireFailed is the rule of a route that takes only dead or delayed jobs. The default state is dead.
+func requireFailed(f *job.Filter) *reply {
 	if f.State = cmp.Or(f.State, job.Dead); f.State != job.Dead && f.State != job.Delayed {
 		return badInput(fmt.Sprintf("the state is %.64q", f.State), "dead or delayed")
 	}
 	return nil
 }
 
-// redrivable is failedJobs with scheduled jobs.
-func redrivable(f *job.Filter) *reply {
-	if f.State == job.Scheduled || failedJobs(f) == nil {
+// requireRedrivable is like requireFailed, but also allows scheduled jobs.
+func requireRedrivable(f *job.Filter) *reply {
+	if f.State == job.Scheduled || requireFailed(f) == nil {
 		return nil
 	}
 	return badInput(fmt.Sprintf("the state is %.64q", f.State), "dead, delayed or scheduled")
 }
 
-// explicit is the rule of a route that changes jobs. It never changes all by accident.
-func explicit(f *job.Filter) *reply {
+// requireSelection is the rule of a route that changes jobs. It refuses an empty selection, so that no request changes
+// all jobs by accident.
+func requireSelection(f *job.Filter) *reply {
 	if f.State == "" && f.Prefix == "" && f.Group == "" {
 		return badInput("the request selects no jobs", "at least one of state, prefix, group, reason and pattern; ?state=dead selects all dead jobs")
 	}
@@ -100,7 +102,7 @@ func explicit(f *job.Filter) *reply {
 	return nil
 }
 
-// querySelection returns the result of a query for the request's selection, or answers why there is none.
+// querySelection runs a query with the request's selection. If that fails, it writes the refusal and returns false.
 func querySelection[T any](v jobViews, w http.ResponseWriter, r *http.Request, query func(context.Context, job.Filter) (T, error), rules ...filterRule) (result T, ok bool) {
 	filter, refused := parseFilter(r)
 	for _, rule := range rules {

@@ -9,7 +9,8 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// statusHandler serves the producer's status.
+// statusHandler serves the producer's status. Its settings and rates are replaced as a whole, so a request never sees
+// half of an update.
 type statusHandler struct {
 	jobs     *jobs.Service
 	pods     *WorkerPods

@@ -36,7 +36,8 @@ const (
 	maxTypeBytes  = 256
 )
 
-// submitHandler serves the routes that take jobs. It bounds the size of each body, and the memory of all.
+// submitHandler serves the routes that submit jobs. It bounds the size of each body, and the total memory of all
+// bodies.
 type submitHandler struct {
 	jobs     *jobs.Service
 	server   *httpserver.Server
@@ -44,11 +45,12 @@ type submitHandler struct {
 	timeouts *Timeouts
 	uploads  *uploads
 	pacing   *pacing
-	lines    *prometheus.CounterVec // of batches, by status code
-	maxBytes atomic.Int64           // of a job's body
+	lines    *prometheus.CounterVec // counts the lines of batches, by status code
+	maxBytes atomic.Int64           // the largest allowed body of a job, in bytes
 }
 
-// single takes a job and answers 202 once it is accepted. With the parameter wait, it waits for the job's end.
+// single serves POST /v1/jobs. It answers 202 once the job is accepted. With the parameter wait, it then waits for the
+// job's end before it answers.
 func (h *submitHandler) single(w http.ResponseWriter, r *http.Request) {
 	id, notes, err := jobID(r)
 	wait, answered := waitOf(r.URL)
@@ -78,11 +80,11 @@ func (h *submitHandler) submit(w http.ResponseWriter, r *http.Request, id string
 			return jobs.Job{}, refused.asError()
 		}
 		payload, refused := h.read(w, r, &reserved)
-		return jobs.Job{Payload: payload, Options: options, Child: h.views.pods.sent(r)}, refused.asError()
+		return jobs.Job{Payload: payload, Options: options, Child: h.views.pods.isFromWorker(r)}, refused.asError()
 	})
 }
 
-// awaitEnd returns the answer to a submission that was accepted, and waits for its job's end.
+// awaitEnd waits for the end of an accepted job, and returns the answer to its submission.
 func (h *submitHandler) awaitEnd(w http.ResponseWriter, r *http.Request, receipt jobs.Receipt, wait time.Duration) *reply {
 	allowWait(w, wait)
 	j, warning, err := h.jobs.AwaitAccepted(r.Context(), receipt, wait)
@@ -100,21 +102,23 @@ func (h *submitHandler) awaitEnd(w http.ResponseWriter, r *http.Request, receipt
 	return answered
 }
 
-// read takes the job out of a request, or refuses it. It sets reserved unless the body is small.
+// read reads the job of a request, or refuses it. Unless the body is small, read reserves memory for it. The caller
+// must release reserved, even after a refusal.
 func (h *submitHandler) read(w http.ResponseWriter, r *http.Request, reserved *reservation) (*jobpb.Job, *reply) {
 	if refused := checkEncoding(r.Header); refused != nil {
 		return nil, refused
 	}
-	payload, refused := jobOf(r.Header.Get("Content-Type"), r.Header)
+	payload, refused := payloadFromHeaders(r.Header.Get("Content-Type"), r.Header)
 	if refused != nil {
 		return nil, refused
 	}
 	maxBytes := h.maxBytes.Load()
-	if r.ContentLength > maxBytes { // a client that waits for "100 Continue" need not send it
+	if r.ContentLength > maxBytes {
+		// A client that waits for "100 Continue" is refused before it sends the body.
 		return nil, tooLarge(maxBytes)
 	}
 	var err error
-	payload.Body, err = h.uploads.read(w, r, maxBytes, func(from *memoryPool, bytes int64) (err error) {
+	payload.Body, err = h.uploads.read(w, r, maxBytes, func(from *memoryQuota, bytes int64) (err error) {
 		ctx, release := h.jobs.WithTimeout(r.Context())
 		defer release()
 		earlier := *reserved
@@ -128,7 +132,7 @@ func (h *submitHandler) read(w http.ResponseWriter, r *http.Request, reserved *r
 		return nil, tooLarge(maxBytes)
 	case err != nil:
 		if errors.Is(err, errBusy) {
-			h.pacing.advise(w, r, time.Now())
+			h.pacing.setRetryAfter(w, r, time.Now())
 		}
 		return nil, h.brokenUpload(err, fmt.Sprintf("a complete request within %s", httpserver.ReadTimeout))
 	}
@@ -142,10 +146,11 @@ func checkEncoding(header http.Header) *reply {
 	return nil
 }
 
-// jobOf returns the job that the headers describe, without its body, or refuses it.
-func jobOf(kind string, header http.Header) (*jobpb.Job, *reply) {
-	if err := checkMediaType(kind); err != nil {
-		return nil, badInput(fmt.Sprintf("the Content-Type header is invalid: %.100q %s", kind, err),
+// payloadFromHeaders returns a payload with the content type, the worker's headers and the trace context, or refuses
+// them. The caller adds the body.
+func payloadFromHeaders(contentType string, header http.Header) (*jobpb.Job, *reply) {
+	if err := checkMediaType(contentType); err != nil {
+		return nil, badInput(fmt.Sprintf("the Content-Type header is invalid: %.100q %s", contentType, err),
 			fmt.Sprintf(`a media type of at most %d bytes in UTF-8, such as text/plain or multipart/mixed; boundary="--=_1", or none`, maxTypeBytes))
 	}
 	fields, err := fieldsOf(header)
@@ -153,18 +158,18 @@ func jobOf(kind string, header http.Header) (*jobpb.Job, *reply) {
 		return nil, refusal(http.StatusBadRequest, err.Error(), fmt.Sprintf("at most %d %s* headers, each with a unique name and a UTF-8 value, and at most %d bytes in total", maxFields, FieldPrefix, maxFieldBytes))
 	}
 	parent, state := traceOf(header)
-	return &jobpb.Job{ContentType: kind, Header: fields, TraceParent: parent, TraceState: state}, nil
+	return &jobpb.Job{ContentType: contentType, Header: fields, TraceParent: parent, TraceState: state}, nil
 }
 
 // checkMediaType returns an error whose text can follow the quoted value in a message.
-func checkMediaType(kind string) error {
-	if kind == "" || kind == jsonType || kind == textType {
+func checkMediaType(contentType string) error {
+	if contentType == "" || contentType == jsonType || contentType == textType {
 		return nil
 	}
-	switch _, _, err := mime.ParseMediaType(kind); {
-	case len(kind) > maxTypeBytes:
-		return fmt.Errorf("has %d bytes", len(kind))
-	case !utf8.ValidString(kind):
+	switch _, _, err := mime.ParseMediaType(contentType); {
+	case len(contentType) > maxTypeBytes:
+		return fmt.Errorf("has %d bytes", len(contentType))
+	case !utf8.ValidString(contentType):
 		return errors.New(notUTF8)
 	case errors.Is(err, mime.ErrInvalidMediaParameter):
 		return errors.New("has a malformed parameter: write name=value, with quotes around a value that has a character such as =, / or a space")

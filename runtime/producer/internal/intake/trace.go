@@ -5,17 +5,18 @@ import (
 	"strings"
 )
 
-// maxTraceBytes bounds each header of a trace context. The W3C asks to pass on this much of tracestate.
+// maxTraceBytes bounds each header of a trace context. The W3C's standard asks a service to pass on at least this much
+// of tracestate.
 const maxTraceBytes = 512
 
-// traceOf returns the W3C trace context of a request. An unusable header is dropped and does not
-// refuse the job, because proxies and libraries add these headers without the client's knowledge.
+// traceOf returns the W3C trace context of a request. An unusable header is ignored and causes no refusal, because
+// proxies and libraries add these headers without the client's knowledge.
 func traceOf(header http.Header) (parent, state string) {
 	if len(header) == 0 {
 		return "", ""
 	}
 	prefix := ""
-	if header.Get(FieldPrefix+"Traceparent") != "" { // the client's own choice, which no proxy rewrites
+	if header.Get(FieldPrefix+"Traceparent") != "" { // the client set this header itself, and no proxy rewrites it
 		prefix = FieldPrefix
 	}
 	parents := header.Values(prefix + "Traceparent")

@@ -21,7 +21,7 @@ import (
 // that memory. So a small job never waits for large ones, and a client that sends only headers reserves nothing.
 const smallUpload = 16 << 10
 
-// mediumUpload is the size of the largest medium body.
+// mediumUpload is the size of the largest body that uses the quota for medium bodies, in bytes.
 const mediumUpload = 256 << 10
 
 // stallTime is how often a body with a reservation is checked for progress.
@@ -32,30 +32,31 @@ var (
 	errStalled = errors.New("the upload stalled while others waited for its memory")
 )
 
-// uploads bounds the memory of request bodies, from their first bytes until they are stored or refused. Each
-// kind has a pool of its own, so that slow clients with large bodies hold up no others.
+// uploads bounds the memory of request bodies, from their first bytes until they are stored or refused. Medium bodies,
+// large bodies and long lines of batches have separate quotas, so that slow clients with large bodies delay no others.
 type uploads struct {
-	medium, large, lines *memoryPool
+	medium, large, lines *memoryQuota
 }
 
 func newUploads(b budget.Budget) *uploads {
-	return &uploads{medium: newMemoryPool(b.Uploads/4, b.Unread/2), large: newMemoryPool(b.Uploads, b.Unread/2), lines: newMemoryPool(b.Uploads/2, math.MaxInt)}
+	return &uploads{medium: newMemoryQuota(b.Uploads/4, b.Unread/2), large: newMemoryQuota(b.Uploads, b.Unread/2), lines: newMemoryQuota(b.Uploads/2, math.MaxInt)}
 }
 
-// memoryPool is a number of bytes that bodies reserve in the order of their arrival.
-type memoryPool struct {
-	free            *semaphore.Weighted
-	size, maxUnread int64
-	unread          atomic.Int64 // bytes of the bodies that wait for their turn
+// memoryQuota is a fixed number of bytes, which bodies reserve in the order of their arrival. The reservations never
+// exceed its size.
+type memoryQuota struct {
+	free                  *semaphore.Weighted
+	size, maxWaitingBytes int64
+	waitingBytes          atomic.Int64 // the total size of the bodies that wait for a reservation
 }
 
-func newMemoryPool(size, maxUnread int) *memoryPool {
-	return &memoryPool{free: semaphore.NewWeighted(int64(size)), size: int64(size), maxUnread: int64(maxUnread)}
+func newMemoryQuota(size, maxWaitingBytes int) *memoryQuota {
+	return &memoryQuota{free: semaphore.NewWeighted(int64(size)), size: int64(size), maxWaitingBytes: int64(maxWaitingBytes)}
 }
 
-// reservation is the memory of one request. The zero value has none.
+// reservation is the memory that one request holds. The zero value holds none. A repeated release does nothing.
 type reservation struct {
-	from  *memoryPool
+	from  *memoryQuota
 	bytes int64
 }
 
@@ -66,25 +67,26 @@ func (r *reservation) release() {
 	}
 }
 
-// reserve waits for memory until ctx ends. It returns errBusy then, and at once if too much waits already.
-func (p *memoryPool) reserve(ctx context.Context, bytes int64) (reservation, error) {
+// reserve waits until the bytes are free, and reserves them. It returns errBusy when ctx ends. It returns errBusy at
+// once if the waiting bodies would exceed maxWaitingBytes, unless no other body waits.
+func (p *memoryQuota) reserve(ctx context.Context, bytes int64) (reservation, error) {
 	bytes = min(bytes, p.size)
 	if !p.free.TryAcquire(bytes) {
-		defer p.unread.Add(-bytes)
-		if p.unread.Add(bytes) > max(bytes, p.maxUnread) || p.free.Acquire(ctx, bytes) != nil {
+		defer p.waitingBytes.Add(-bytes)
+		if p.waitingBytes.Add(bytes) > max(bytes, p.maxWaitingBytes) || p.free.Acquire(ctx, bytes) != nil {
 			return reservation{}, errBusy
 		}
 	}
 	return reservation{p, bytes}, nil
 }
 
-// read reads a request's body. Before it reads beyond smallUpload, it calls reserve, which replaces the request's reservation.
-// A body without a length counts as a medium one, until it proves to be larger.
-func (u *uploads) read(w http.ResponseWriter, r *http.Request, maxBytes int64, reserve func(*memoryPool, int64) error) ([]byte, error) {
+// read reads a request's body. Before it reads more than smallUpload, it calls reserve, which must replace the
+// request's earlier reservation. A body of unknown length counts as a medium one until it proves to be larger.
+func (u *uploads) read(w http.ResponseWriter, r *http.Request, maxBytes int64, reserve func(*memoryQuota, int64) error) ([]byte, error) {
 	body, length := http.MaxBytesReader(w, r.Body, maxBytes), max(0, r.ContentLength)
 	all := bytes.NewBuffer(make([]byte, 0, min(length, smallUpload+1)+bytes.MinRead))
 	_, err := all.ReadFrom(io.LimitReader(body, smallUpload+1))
-	readUpTo := func(p *memoryPool, most int64) error {
+	readUpTo := func(p *memoryQuota, most int64) error {
 		if err := reserve(p, most); err != nil {
 			return err
 		}
@@ -92,7 +94,7 @@ func (u *uploads) read(w http.ResponseWriter, r *http.Request, maxBytes int64, r
 		watched := p.watch(io.LimitReader(body, most+1-int64(all.Len())), http.NewResponseController(w))
 		_, err := all.ReadFrom(watched)
 		if watched.stop() {
-			w.Header().Set("Connection", "close") // its read deadline has passed
+			w.Header().Set("Connection", "close") // the connection's read deadline has passed
 			return errStalled
 		}
 		return err
@@ -117,7 +119,7 @@ type watchedBody struct {
 	stopped, cut bool
 }
 
-func (p *memoryPool) watch(body io.Reader, connection *http.ResponseController) *watchedBody {
+func (p *memoryQuota) watch(body io.Reader, connection *http.ResponseController) *watchedBody {
 	b := &watchedBody{Reader: body}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -126,7 +128,7 @@ func (p *memoryPool) watch(body io.Reader, connection *http.ResponseController) 
 		defer b.mu.Unlock()
 		switch {
 		case b.stopped:
-		case b.moved.Swap(false) || p.unread.Load() == 0:
+		case b.moved.Swap(false) || p.waitingBytes.Load() == 0:
 			b.timer.Reset(stallTime)
 		default:
 			b.cut = connection.SetReadDeadline(time.Unix(1, 0)) == nil
@@ -135,7 +137,7 @@ func (p *memoryPool) watch(body io.Reader, connection *http.ResponseController) 
 	return b
 }
 
-// Read notes the progress.
+// Read records that the body has made progress.
 func (b *watchedBody) Read(p []byte) (int, error) {
 	defer b.moved.Store(true)
 	return b.Reader.Read(p)

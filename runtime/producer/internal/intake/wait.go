@@ -39,14 +39,15 @@ func waitOf(u *url.URL) (wait time.Duration, refused *reply) {
 	return wait, nil
 }
 
-// allowWait moves the deadline of an answer by the time for which its request waits.
+// allowWait extends the deadline for writing the answer by the time that the request may wait.
 func allowWait(w http.ResponseWriter, wait time.Duration) {
 	if wait > 0 {
-		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(wait + httpserver.WriteTimeout)) // it fails where the client is gone
+		// Setting the deadline fails only if the client is gone.
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(wait + httpserver.WriteTimeout))
 	}
 }
 
-// await calls a method of the service with the id and the wait of a request.
+// await calls Service.Await or Service.AwaitResult with the id and the parameter wait of a request.
 func (v jobViews) await(w http.ResponseWriter, r *http.Request, await func(context.Context, string, time.Duration) (job.Info, error)) (job.Info, *reply) {
 	wait, refused := waitOf(r.URL)
 	if refused != nil {

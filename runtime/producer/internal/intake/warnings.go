@@ -19,7 +19,7 @@ const maxWarnings = 10
 type warnings []string
 
 func (w *warnings) add(format string, values ...any) {
-	if len(*w) > maxWarnings { // one more than that shows that some are left out
+	if len(*w) > maxWarnings { // one extra warning is kept, so that bounded sees that there were too many
 		return
 	}
 	if text := fmt.Sprintf(format, values...); !slices.Contains(*w, text) {
@@ -35,20 +35,21 @@ func (w warnings) bounded() warnings {
 }
 
 func (w *warnings) checkID(id string) {
-	if missingValue(id) {
+	if looksUnset(id) {
 		w.add("the id %.64q looks like a missing value; of all jobs with this id, only the first runs", id)
 	}
 }
 
-// checkHeaderName warns of a name that may not reach an HTTP handler. The agent cannot also send it with hyphens,
-// because some servers would join the two values.
+// checkHeaderName warns of a header name that may not reach an HTTP handler, such as one with an underscore. The agent
+// cannot send a second copy with hyphens instead, because some servers would join the two values.
 func (w *warnings) checkHeaderName(name string) {
 	if strings.ContainsFunc(name, func(r rune) bool { return r != '-' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
 		w.add("the header %.64q may not reach an HTTP handler, because some servers drop such names; wanted only letters, digits and hyphens, and no underscore", strings.ToLower(name))
 	}
 }
 
-// warningWriter is the ResponseWriter of a request that has warnings. Every answer gains them.
+// warningWriter is the ResponseWriter of a request that has warnings. answerWith adds them to whatever answer the
+// request gets.
 type warningWriter struct {
 	http.ResponseWriter
 	warnings warnings
@@ -65,7 +66,7 @@ func warningsOf(w http.ResponseWriter, own warnings) warnings {
 	return own.bounded()
 }
 
-// input is what a route reads of a request, beside its path.
+// input says which parts of a request a route reads, in addition to the path.
 type input uint8
 
 const (
@@ -122,14 +123,15 @@ func (w *warnings) checkType(values []string) {
 	if len(values) > 1 {
 		w.add("each Content-Type header but the first was ignored; wanted one")
 	}
-	kind, _, _ := strings.Cut(values[0], ";")
-	if kind = strings.ToLower(kind); strings.Contains(kind, "ndjson") || strings.Contains(kind, "jsonl") {
-		w.add("the whole body of type %.64q is one job; wanted POST /v1/batch for one job a line", kind)
+	contentType, _, _ := strings.Cut(values[0], ";")
+	if contentType = strings.ToLower(contentType); strings.Contains(contentType, "ndjson") || strings.Contains(contentType, "jsonl") {
+		w.add("the whole body of type %.64q is one job; wanted POST /v1/batch for one job a line", contentType)
 	}
 }
 
-// meantForWorkpull reports whether an unknown header is a misspelling of ours. In a canonical name, only the first
-// letter of a word can be in upper case. Other unknown headers are those of proxies and libraries.
+// meantForWorkpull reports whether an unknown header is probably a misspelling of one of Workpull's. Other unknown
+// headers come from proxies and libraries. The patterns omit the first letter, because that is the only one whose case
+// can vary in a canonical name.
 func meantForWorkpull(name string) bool {
 	return strings.Contains(name, "orkpull") || strings.Contains(name, "ork-Pull") || strings.Contains(name, "dempotency")
 }

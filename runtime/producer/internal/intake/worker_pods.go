@@ -12,7 +12,8 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// departedKept is the least number of ended worker processes whose pods' names are remembered.
+// WorkerPods remembers the pods of at least the last departedKept worker processes that have ended, and of at most
+// twice as many.
 const departedKept = 5000
 
 // Links are the connections that worker processes hold to the producer.
@@ -28,11 +29,12 @@ type Links interface {
 type WorkerPods struct {
 	mu    sync.Mutex
 	links Links
-	// departed maps ended worker processes to the names of their pods. When it is full, it replaces earlier.
+	// departed and earlier map ended worker processes to the names of their pods. When departed is full, it replaces
+	// earlier, and a new departed begins.
 	departed, earlier map[string]string
 }
 
-// SetLinks says where workers hold their connections. Nil means nowhere.
+// SetLinks sets the source of the connected workers. Nil means that no worker is connected.
 func (p *WorkerPods) SetLinks(links Links) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -53,7 +55,8 @@ func (p *WorkerPods) Connected() map[string]string {
 	return nil
 }
 
-// NoteDeparture remembers the pod of a process whose connection has ended. Jobs that it failed still name the pod.
+// NoteDeparture remembers the pod of a process whose connection has ended, so that the failed attempts of jobs can
+// still name the pod.
 func (p *WorkerPods) NoteDeparture(process, pod string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -63,16 +66,17 @@ func (p *WorkerPods) NoteDeparture(process, pod string) {
 	p.departed[process] = pod
 }
 
-// sent reports whether a request comes from one of the workers, so that its jobs are children.
-func (p *WorkerPods) sent(r *http.Request) bool {
+// isFromWorker reports whether a request comes from a connected worker. The jobs of such a request are child jobs.
+func (p *WorkerPods) isFromWorker(r *http.Request) bool {
 	address, _, _ := net.SplitHostPort(r.RemoteAddr)
 	links := p.currentLinks()
 	return links != nil && links.FromWorker(address, r.Header.Get(joboption.WorkerPodHeader))
 }
 
-// namer returns a function that names a worker's pod, also after its end, or returns "".
-func (p *WorkerPods) namer() func(identity string) string {
-	connected := sync.OnceValue(p.Connected) // it copies a map
+// podLookup returns a function that finds the pod's name for a worker's identity, even after the worker has ended. The
+// function returns "" for an unknown worker.
+func (p *WorkerPods) podLookup() func(identity string) string {
+	connected := sync.OnceValue(p.Connected) // Connected copies a map, so it is called at most once
 	return func(identity string) string {
 		if identity == "" {
 			return ""
@@ -84,12 +88,12 @@ func (p *WorkerPods) namer() func(identity string) string {
 	}
 }
 
-// name adds the names of pods to one job.
-func (p *WorkerPods) name(j *job.Info) { namePods(j, p.namer()) }
+// addPodNames adds the names of pods to one job.
+func (p *WorkerPods) addPodNames(j *job.Info) { namePods(j, p.podLookup()) }
 
-// namePods adds the names of pods to a job, with a function of namer.
+// namePods adds the names of pods to a job and to its failures. The function podOf comes from podLookup.
 func namePods(j *job.Info, podOf func(identity string) string) {
-	j.Pod, j.Failures = podOf(j.Worker), slices.Clone(j.Failures) // other requests may share them
+	j.Pod, j.Failures = podOf(j.Worker), slices.Clone(j.Failures) // other requests may share the slice
 	for n := range j.Failures {
 		f := &j.Failures[n]
 		if f.Pod = podOf(f.Worker); j.State == job.Delayed || j.State == job.Dead {

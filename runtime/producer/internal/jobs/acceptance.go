@@ -16,7 +16,7 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// Request names a submitted job.
+// Request has what is known of a submission before its job is read.
 type Request struct {
 	// ID is the client's id for the job. If it is empty, the service generates one.
 	ID string
@@ -42,8 +42,9 @@ type Receipt struct {
 
 // Submit returns when a job is accepted or refused. It does not wait for room in the backlog.
 //
-// It calls read for the job, unless the job is refused whatever it contains. It returns an error of read as it is,
-// unless the id is that of a finished job: that job's outcome matters more to the client.
+// Submit calls read to get the job, unless the producer would refuse the job whatever it contains. An error of read is
+// returned unchanged. If the id belongs to a job in the history, Submit returns that job's outcome instead of the
+// error, because the outcome matters more to the client.
 func (s *Service) Submit(ctx context.Context, r Request, read func() (Job, error)) (Receipt, error) {
 	t := ticket{Request: r}
 	if s.acceptor.begin(ctx, &t, read, nil); t.entry != nil {
@@ -52,8 +53,12 @@ func (s *Service) Submit(ctx context.Context, r Request, read func() (Job, error
 	return s.acceptor.finish(ctx, &t, nil)
 }
 
-// acceptor has the rules of acceptance. Each job, alone or in a batch, passes begin, then wait if begin has put it
-// into the inbox, and then finish. A job gets a receipt only if it is stored, and a final refusal only if it does not run.
+// acceptor applies the rules of acceptance, which are the same for single jobs and for batches. A job gets a receipt
+// only if it is stored. A job gets a final refusal only if it will not run.
+//
+// Each job passes three steps: begin checks it and puts it into the inbox, wait waits until the inbox has settled it,
+// and finish returns its outcome. A job that did not enter the inbox skips wait. The batchState that these methods take
+// is nil for a single job.
 type acceptor struct {
 	config       *Config
 	timeouts     *Timeouts
@@ -63,35 +68,35 @@ type acceptor struct {
 	verifier     *verifier
 	bodies       Downloads
 
-	seed       maphash.Seed // of the digests of bodies
+	seed       maphash.Seed // seeds the digests of bodies, which are therefore valid only in this process
 	maxPending atomic.Int64
 }
 
-// ticket follows one job through the acceptor.
+// ticket has the state of one job on its way from begin to finish.
 type ticket struct {
 	Request
-	own submission // the job that was read; its Payload is nil if there is none
+	submitted submission // the job that this request sent; its Payload is nil if the job was not read
 
 	// These are set when the job is given to the inbox.
-	entry     *submission     // a copy of own, or the submission of an earlier request with the same id
-	joined    bool            // entry is that of an earlier request
+	entry     *submission     // a copy of submitted, or the submission of an earlier request with the same id
+	joined    bool            // entry belongs to an earlier request
 	queueFull <-chan struct{} // closed when the queue has no room
 	deadline  time.Time
 
-	// One of these is set unless the job is accepted as a new one.
+	// Both of these are nil for a job that is accepted as a new one.
 	original *job.Info // the earlier job with the same id
 	refusal  error
 
-	onlyIfNew bool // the refusal does not apply if the controller has a job with the id
+	onlyIfNew bool // the refusal is withdrawn if the controller already has a job with the id
 }
 
 func (t *ticket) noRoom() bool {
 	return t.entry != nil && isClosed(t.entry.settled) && errors.Is(t.entry.err, admission.ErrNoRoom)
 }
 
-// begin checks a job, and gives it to the inbox if it passes. It reports whether the job is valid and its id is not
-// in the history. The sequence is nil for a single job.
-func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error), in *sequence) (isNew bool) {
+// begin checks a job, and gives it to the inbox if it passes. The result is true if the producer accepts jobs, the job
+// could be read, and its id is not in the history.
+func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error), batch *batchState) (isNew bool) {
 	if finished, ok := a.history.Lookup(t.ID); ok {
 		t.original = new(finished)
 	} else if t.refusal = a.availability.Check(); t.refusal != nil {
@@ -99,7 +104,7 @@ func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error
 	}
 	j, err := read()
 	if err == nil {
-		t.own = a.newSubmission(t.ID, j)
+		t.submitted = a.newSubmission(t.ID, j)
 	}
 	if t.original != nil {
 		return false
@@ -107,41 +112,43 @@ func (a *acceptor) begin(ctx context.Context, t *ticket, read func() (Job, error
 	if t.refusal = err; err != nil {
 		return false
 	}
-	switch late := joboption.CheckDeadline(j.Options, t.own.received); {
-	case in != nil && in.halted != nil:
-		t.refusal = in.halted
-	case late != nil: // a repeated request can fail this check although its job was accepted
+	switch late := joboption.CheckDeadline(j.Options, t.submitted.received); {
+	case batch != nil && batch.halted != nil:
+		t.refusal = batch.halted
+	case late != nil:
+		// The deadline may have passed since an earlier request with this id was accepted.
 		t.refusal, t.onlyIfNew = refuse(Invalid, late.Error(), joboption.WantedDeadline), true
 	default:
-		a.enqueue(ctx, t, in)
+		a.enqueue(ctx, t, batch)
 	}
 	return true
 }
 
-// newSubmission replaces an empty id by a generated one.
+// newSubmission returns the submission of a job. It generates an id if the client gave none.
 func (a *acceptor) newSubmission(id string, j Job) submission {
 	now := time.Now()
 	if id == "" {
 		id = jobid.New(now)
 	}
-	digest := maphash.Bytes(a.seed, j.Payload.GetBody()) | 1 // 0 means that a job has none
+	digest := maphash.Bytes(a.seed, j.Payload.GetBody()) | 1 // a digest is never 0, which stands for no digest
 	return submission{id: id, Job: j, digest: digest, received: now}
 }
 
-// enqueue gives a job to the inbox. It may be repeated for a job that found no room.
-func (a *acceptor) enqueue(ctx context.Context, t *ticket, in *sequence) {
+// enqueue gives a job to the inbox, and wakes the dispatcher if necessary. A batch calls it again for a job that found
+// no room.
+func (a *acceptor) enqueue(ctx context.Context, t *ticket, batch *batchState) {
 	var refused refusedKinds
-	if in != nil {
-		refused = in.refused
+	if batch != nil {
+		refused = batch.refused
 	}
-	own := t.own
+	entry := t.submitted
 	t.queueFull, t.deadline = a.config.Health.nextFull(), time.Now().Add(a.timeouts.Accept)
-	t.entry = a.inbox.submit(&own, refused)
-	if t.joined = t.entry != &own; t.joined || t.noRoom() || !a.inbox.takeWake() {
+	t.entry = a.inbox.submit(&entry, refused)
+	if t.joined = t.entry != &entry; t.joined || t.noRoom() || !a.inbox.takeWake() {
 		return
 	}
 	if err := a.config.Controller.Wake(ctx); err != nil {
-		a.inbox.missWake()
+		a.inbox.restoreWake()
 		a.config.Logger.Error("failed to notify the dispatcher of a new job", "error", err)
 	}
 }
@@ -161,42 +168,44 @@ func (a *acceptor) wait(ctx context.Context, t *ticket) {
 	a.inbox.leave(t.entry)
 }
 
-// finish returns the outcome of a job. The sequence is nil for a single job.
-func (a *acceptor) finish(ctx context.Context, t *ticket, in *sequence) (Receipt, error) {
+// finish returns the outcome of a job.
+func (a *acceptor) finish(ctx context.Context, t *ticket, batch *batchState) (Receipt, error) {
 	if t.entry != nil {
-		a.noteInboxResult(ctx, t, in)
+		a.noteInboxResult(ctx, t, batch)
 	}
 	if t.onlyIfNew && t.ID != "" {
-		a.findOriginal(ctx, t, in)
+		a.findOriginal(ctx, t, batch)
 	}
 	switch {
 	case t.original != nil:
-		return a.answerDuplicate(ctx, t, in)
+		return a.answerDuplicate(ctx, t, batch)
 	case t.refusal != nil:
 		return Receipt{}, t.refusal
 	}
 	return Receipt{ID: t.entry.id, State: t.entry.state()}, nil
 }
 
-// noteInboxResult records in a ticket what has become of its entry.
-func (a *acceptor) noteInboxResult(ctx context.Context, t *ticket, in *sequence) {
+// noteInboxResult sets the ticket's refusal or original, unless its entry was stored as a new job.
+func (a *acceptor) noteInboxResult(ctx context.Context, t *ticket, batch *batchState) {
 	switch s := t.entry; {
 	case !isClosed(s.settled):
 		t.refusal = a.notStored(s.id, nil)
-	case in != nil && in.halted != nil && t.noRoom():
-		t.refusal = in.halted
+	case batch != nil && batch.halted != nil && t.noRoom():
+		t.refusal = batch.halted
 	case s.err != nil:
 		t.refusal = a.notStored(s.id, s.err)
-		// The other jobs of a combined batch must not wait for a lookup.
-		t.onlyIfNew = causeOf(t.refusal) == Full && (in == nil || !in.combined || !t.noRoom())
+		// A duplicate needs no room, so the id of a job that met a limit is looked up. A combined batch skips that
+		// lookup when the backlog is full, because it would delay the batch's other jobs.
+		t.onlyIfNew = causeOf(t.refusal) == Full && (batch == nil || !batch.combined || !t.noRoom())
 	case s.original != nil:
-		t.original = a.withDropTime(ctx, s.original, in)
+		t.original = a.withDropTime(ctx, s.original, batch)
 	case t.joined:
 		t.original = &job.Info{ID: s.id, State: s.state(), Digest: s.digest, Options: s.Options}
 	}
 }
 
-// notStored returns the refusal of a job that the inbox has settled with an error, or has not settled.
+// notStored returns the refusal of a job that is not known to be stored. The error is the inbox's reason, or nil if the
+// wait ended before the inbox settled the job.
 func (a *acceptor) notStored(id string, err error) error {
 	_, unencodable := errors.AsType[*workpull.MessageError](err)
 	switch {

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 )
 
-// These are reasons why a producer accepts no jobs, in the words for clients. The log has the details.
+// These errors say why a producer accepts no jobs. Clients see their texts, so the details go only to the log.
 var (
 	ErrStarting         = errors.New("the producer is starting")
 	ErrStopping         = errors.New("the producer is stopping")
@@ -14,7 +14,8 @@ var (
 	ErrQueueFull        = errors.New("the queue is full")
 )
 
-// Availability knows whether the producer accepts jobs. It does while it is open and its queue works and has room.
+// Availability knows whether the producer accepts jobs. The producer accepts jobs only while it is open, its queue
+// works, and its queue has room. A new Availability is closed with ErrStarting.
 type Availability struct {
 	health *QueueHealth
 	state  atomic.Pointer[openState]
@@ -25,7 +26,7 @@ type Availability struct {
 // openState is the result of one call of Open or Close.
 type openState struct {
 	closedFor error         // nil if the producer is open
-	replaced  chan struct{} // closed by the next call
+	replaced  chan struct{} // closed by the next call of Open or Close
 }
 
 func newAvailability(ctx context.Context, health *QueueHealth) *Availability {
@@ -38,32 +39,32 @@ func newAvailability(ctx context.Context, health *QueueHealth) *Availability {
 // Open lets the producer accept jobs.
 func (a *Availability) Open() { a.Close(nil) }
 
-// Close refuses new jobs with a reason that clients see. It also ends the waits for jobs to end.
-// Jobs that were submitted before may still be accepted.
+// Close makes the producer refuse new jobs, with a reason that clients see. Requests that wait for a job's end return
+// early. Jobs that were submitted before Close may still be accepted.
 func (a *Availability) Close(reason error) {
 	close(a.state.Swap(&openState{reason, make(chan struct{})}).replaced)
 }
 
-// Abort ends every wait for the queue, now and later, because nothing will be stored any more.
+// Abort ends every current and future wait for the queue. The producer calls it when it will store no more jobs.
 func (a *Availability) Abort() { a.abort() }
 
-// Context ends with Abort.
+// Context returns a context that ends with Abort.
 func (a *Availability) Context() context.Context { return a.ctx }
 
 // ClosedFor returns the reason that Close was given, or nil while the producer is open.
 func (a *Availability) ClosedFor() error { return a.state.Load().closedFor }
 
-// changed returns a channel that the next Open or Close closes.
+// changed returns a channel that is closed by the next call of Open or Close.
 func (a *Availability) changed() <-chan struct{} { return a.state.Load().replaced }
 
-// Active is false if clients should look for another pod: this one is starting, a standby, fenced or stopping.
-// A producer whose queue is full or failing is still the active one.
+// Active reports whether this pod is the active producer. A pod that is starting, a standby, fenced or stopping is not
+// active, so its clients should look for another pod. A producer whose queue is full or failing is still active.
 func (a *Availability) Active() bool {
 	reason := a.ClosedFor()
 	return reason == nil || errors.Is(reason, ErrQueueUnavailable)
 }
 
-// Reason returns why the producer accepts no jobs, or nil.
+// Reason returns why the producer accepts no jobs, or nil if it accepts them.
 func (a *Availability) Reason() error {
 	if reason := a.ClosedFor(); reason != nil {
 		return reason
@@ -71,7 +72,7 @@ func (a *Availability) Reason() error {
 	return a.health.refusal()
 }
 
-// ReasonOr returns the text of Reason, or another explanation if the producer accepts jobs.
+// ReasonOr returns the text of Reason. It returns its argument if the producer accepts jobs.
 func (a *Availability) ReasonOr(otherwise string) string {
 	if reason := a.Reason(); reason != nil {
 		return reason.Error()

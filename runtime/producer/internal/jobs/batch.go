@@ -8,48 +8,52 @@ import (
 )
 
 const (
-	// MaxBatchJobs bounds the jobs of a batch. With more than the history has, the memory queue would run the
-	// first jobs of a repeated batch again.
+	// MaxBatchJobs bounds the jobs of a batch. It must not exceed the size of the history. Otherwise a memory queue
+	// would forget the first jobs of a batch, and run them again if the batch were repeated.
 	MaxBatchJobs = historyJobs
-	// A batch may have pipelineJobs jobs waiting to be stored, and more while the backlog has room. It takes
-	// no further job while they have pipelineBytes.
+	// A batch's pipeline holds the jobs that wait to be stored. It has room for pipelineJobs jobs, or for more if
+	// longestPipeline allows them. It is also full once its jobs have pipelineBytes in total.
 	pipelineJobs  = 256
 	pipelineBytes = 4 << 20
-	// batchLookupTime is how long a batch waits in total for the queue to return bodies, and to
-	// look up the ids that find no room. A slow queue must not use up the time for the upload.
+	// batchLookupTime bounds the total time that a batch spends on lookups of ids and of stored bodies. A slow queue
+	// must not use up the time for the upload.
 	batchLookupTime = 5 * time.Second
 )
 
-// Batch submits jobs in order, without waiting for each to be stored. Its caller adds jobs, takes an outcome with
-// Next whenever one is Due, takes the rest when it has no more jobs, and calls End. One goroutine uses a Batch.
+// Batch submits jobs without waiting for each to be stored. It returns their outcomes in the order in which the jobs
+// were added. Only one goroutine may use a Batch.
+//
+// After each Add, the caller calls Next for as long as Due is true. After the last job, it calls Next for each
+// remaining outcome, then Verify, and then End.
 type Batch struct {
 	acceptor   *acceptor
 	slots      *batchSlots
 	clientGone <-chan struct{}
 	began      time.Time
-	sequence   sequence
+	state      batchState
 
 	pipeline    []*batchJob   // the jobs whose outcomes were not taken yet, in order
-	bytes       int           // of those jobs
+	bytes       int           // the total size of the jobs in the pipeline
 	accepted    bool          // some job has got a receipt
 	contended   bool          // see batchSlots
-	waited      time.Duration // for room in the backlog
-	doneWaiting bool          // it waits for no more room, so the refused kinds stay refused
+	waited      time.Duration // the total time spent waiting for room in the backlog
+	doneWaiting bool          // the batch waits for no more room, so batchState.refused is never cleared again
 }
 
-// sequence is what the earlier jobs of a batch mean for the acceptance of the later ones.
-type sequence struct {
+// batchState has the effects of a batch's earlier jobs on the acceptance of its later ones.
+type batchState struct {
 	combined bool
 	refused  refusedKinds
-	// halted is the refusal of all further new jobs, once the producer was unavailable for one. So the jobs do not
-	// wait for a stalled queue one after the other, and no later job overtakes the refused one.
-	// Jobs that are in the pipeline already may still be accepted.
+	// halted is nil until the producer is unavailable for a job of the batch. It is then the refusal of all later new
+	// jobs. So the jobs do not wait for a stalled queue one after the other, and no later job overtakes the refused
+	// one. Jobs that are already in the pipeline may still be accepted.
 	halted     error
 	lookupTime time.Duration // what is left of batchLookupTime
 }
 
-// limitLookup bounds a lookup by what is left of a batch's time for them. The sequence may be nil.
-func (s *sequence) limitLookup(ctx context.Context) (_ context.Context, done func()) {
+// limitLookup returns a context that ends when the batch's time for lookups is used up. The function done charges the
+// elapsed time to the batch. With a nil receiver, which stands for a single job, the context is unchanged.
+func (s *batchState) limitLookup(ctx context.Context) (_ context.Context, done func()) {
 	if s == nil {
 		return ctx, func() {}
 	}
@@ -61,21 +65,24 @@ func (s *sequence) limitLookup(ctx context.Context) (_ context.Context, done fun
 	}
 }
 
-// haltAfter halts the batch if the producer was unavailable for a job. The jobs of a combined batch do not depend on each other.
-func (s *sequence) haltAfter(err error) {
+// haltAfter halts the batch if the producer was unavailable for a job. A combined batch never halts, because its jobs
+// do not depend on each other.
+func (s *batchState) haltAfter(err error) {
 	if cause := causeOf(err); !s.combined && (cause == Unavailable || cause == Undecided) {
 		s.halted = refuse(Skipped, "the job was not submitted, because the producer was unavailable for an earlier one", TryLater)
 	}
 }
 
-// batchJob is a job in the pipeline. It has its outcome, unless its ticket has an entry in the inbox.
+// batchJob is a job in the pipeline. If its ticket has an entry in the inbox, Next sets its outcome. Otherwise the
+// outcome is set when the job is added.
 type batchJob struct {
 	ticket  ticket
 	bytes   int
 	outcome Outcome
 }
 
-// Outcome is what has become of a job of a batch. It has a Receipt or an Err, as the results of [Service.Submit].
+// Outcome is the result for one job of a batch. It has either a Receipt or an Err, like the results of
+// [Service.Submit].
 type Outcome struct {
 	Receipt Receipt
 	Err     error
@@ -87,8 +94,8 @@ type Outcome struct {
 // BeginBatch returns a batch, or refuses it if too many are in progress. The batch stops waiting for room in the
 // backlog when ctx ends.
 //
-// A combined batch has the single submissions of unrelated callers. None of its jobs waits for room, because that
-// would delay the others.
+// In a combined batch, a client has collected the single submissions of unrelated senders. None of its jobs waits for
+// room, because that would delay the others.
 func (s *Service) BeginBatch(ctx context.Context, combined bool) (*Batch, error) {
 	switch {
 	case combined && !s.batches.takeCombined():
@@ -98,18 +105,19 @@ func (s *Service) BeginBatch(ctx context.Context, combined bool) (*Batch, error)
 	}
 	return &Batch{
 		acceptor: s.acceptor, slots: s.batches, clientGone: ctx.Done(), began: time.Now(), doneWaiting: combined,
-		sequence: sequence{combined: combined, refused: refusedKinds{}, lookupTime: batchLookupTime},
+		state: batchState{combined: combined, refused: refusedKinds{}, lookupTime: batchLookupTime},
 	}, nil
 }
 
-// Add begins to submit a job, with the checks of [Service.Submit]. The size is what the job counts towards the
-// batch's memory, in bytes. Add reports whether the job is valid and its id is not that of a finished job.
+// Add begins to submit a job, with the checks of [Service.Submit]. The size is the number of bytes that the job counts
+// towards the pipeline's limit. Add returns true if the producer accepts jobs, the job could be read, and its id is not
+// in the history.
 func (b *Batch) Add(ctx context.Context, r Request, size int, read func() (Job, error)) (isNew bool) {
 	j := &batchJob{ticket: ticket{Request: r}}
-	if isNew = b.acceptor.begin(ctx, &j.ticket, read, &b.sequence); isNew {
+	if isNew = b.acceptor.begin(ctx, &j.ticket, read, &b.state); isNew {
 		j.bytes = size
-		if j.ticket.own.Options.Group != "" && !b.sequence.combined {
-			b.contend()
+		if j.ticket.submitted.Options.Group != "" && !b.state.combined {
+			b.markContended()
 		}
 	}
 	if j.ticket.entry == nil {
@@ -133,11 +141,11 @@ func (b *Batch) Due() bool {
 	return b.pipelineFull() || oldest == nil || isClosed(oldest.settled)
 }
 
-// Next waits for the oldest job whose outcome was not taken yet, and returns that outcome. There must be such a job.
+// Next waits for the outcome of the oldest job in the pipeline, and returns it. The pipeline must not be empty.
 func (b *Batch) Next(ctx context.Context) Outcome {
 	j := b.pipeline[0]
 	if t := &j.ticket; t.entry != nil {
-		if b.acceptor.wait(ctx, t); t.noRoom() && b.sequence.halted == nil && !b.doneWaiting {
+		if b.acceptor.wait(ctx, t); t.noRoom() && b.state.halted == nil && !b.doneWaiting {
 			b.waitForRoom(ctx, t)
 		}
 		if b.finish(ctx, j); t.ID == "" && !t.noRoom() {
@@ -149,7 +157,8 @@ func (b *Batch) Next(ctx context.Context) Outcome {
 	return j.outcome
 }
 
-// Verify returns an error if the batch's receipts are void, because the database has lost writes since it began.
+// Verify returns an error if the batch's receipts cannot be trusted. That is the case if the producer has found, since
+// the batch began, that the database lost writes or had another writer.
 func (b *Batch) Verify() error {
 	if b.accepted && b.acceptor.verifier.reloadedSince(b.began) {
 		return refuse(Unavailable, "the batch's jobs may not be stored: the database went back in time or had another writer meanwhile", "the whole batch again")
@@ -158,17 +167,19 @@ func (b *Batch) Verify() error {
 }
 
 // End frees the batch's slot.
-func (b *Batch) End() { b.slots.release(b.sequence.combined, b.contended) }
+func (b *Batch) End() { b.slots.release(b.state.combined, b.contended) }
 
 func (b *Batch) finish(ctx context.Context, j *batchJob) {
-	j.outcome.Receipt, j.outcome.Err = b.acceptor.finish(ctx, &j.ticket, &b.sequence)
-	j.ticket.own.Payload = nil // the job may stay in the pipeline, where a duplicate's bytes are not counted
+	j.outcome.Receipt, j.outcome.Err = b.acceptor.finish(ctx, &j.ticket, &b.state)
+	// The job may stay in the pipeline for a while. Its body is freed now, because the size of a job from the history
+	// does not count towards the pipeline's limit.
+	j.ticket.submitted.Payload = nil
 	b.accepted = b.accepted || j.outcome.Err == nil
-	b.sequence.haltAfter(j.outcome.Err)
+	b.state.haltAfter(j.outcome.Err)
 }
 
-// contend lets other batches wait for this one's slot.
-func (b *Batch) contend() {
+// markContended makes new batches wait for a free slot while this batch is in progress.
+func (b *Batch) markContended() {
 	if !b.contended {
 		b.contended = true
 		b.slots.contended.Add(1)
@@ -180,46 +191,51 @@ func (b *Batch) pipelineFull() bool {
 	return b.bytes >= pipelineBytes || jobs >= pipelineJobs && jobs >= b.longestPipeline()
 }
 
-// longestPipeline returns how many jobs may wait. Beyond pipelineJobs, they only serve to fill the commits.
+// longestPipeline returns the bound of a pipeline that has grown to pipelineJobs. The only gain of a longer pipeline is
+// fuller commits.
 func (b *Batch) longestPipeline() int {
-	if b.contended { // other groups would wait behind them, or they would be enqueued again for each job that leaves the backlog
+	if b.contended {
+		// Other groups would wait behind a long pipeline. With a full backlog, all its jobs would also be enqueued
+		// again each time that one job leaves the backlog.
 		return pipelineJobs
 	}
-	return min(credits, int(b.acceptor.maxPending.Load())/(2*maxBatches)) // single jobs keep half of maxPending
+	// All batches together leave half of maxPending to single jobs.
+	return min(credits, int(b.acceptor.maxPending.Load())/(2*maxBatches))
 }
 
-// waitForRoom enqueues the jobs that found no room again, each time that workers have made some, until
-// the oldest has a place. A batch arrives faster than any worker runs, so it would otherwise be
-// refused after maxPending jobs. If no room comes in time, the batch waits for no later job either.
+// waitForRoom waits until the oldest job of the pipeline has a place in the backlog. Each time that workers make room,
+// it enqueues all jobs again that found none. A batch arrives faster than workers run it, so without this wait it would
+// be refused after maxPending jobs. If no room comes in time, the batch does not wait for any later job either. A batch
+// does not wait at all while the producer has no workers.
 func (b *Batch) waitForRoom(ctx context.Context, oldest *ticket) {
 	a, began := b.acceptor, time.Now()
 	defer func() { b.waited += time.Since(began) }()
-	b.contend()
+	b.markContended()
 	timeout := min(a.timeouts.LineRoom, a.timeouts.BatchRoom-b.waited)
 	if snapshot, err := a.config.Controller.Inspect(ctx); err == nil && len(snapshot.Workers) == 0 {
 		timeout = 0
 	}
 	for oldest.noRoom() {
-		b.doneWaiting = !b.roomComes(&oldest.own, began.Add(timeout))
-		if b.sequence.halted = a.availability.Check(); b.sequence.halted != nil || b.doneWaiting {
+		b.doneWaiting = !b.awaitRoom(&oldest.submitted, began.Add(timeout))
+		if b.state.halted = a.availability.Check(); b.state.halted != nil || b.doneWaiting {
 			return
 		}
-		clear(b.sequence.refused)
+		clear(b.state.refused)
 		for _, j := range b.pipeline {
 			if j.ticket.noRoom() {
-				a.enqueue(ctx, &j.ticket, &b.sequence)
+				a.enqueue(ctx, &j.ticket, &b.state)
 			}
 		}
 		a.wait(ctx, oldest)
 	}
 }
 
-// roomComes waits until the backlog has room for a job. It does not wait while another batch needs
-// a slot, because that batch's jobs may have room.
-func (b *Batch) roomComes(s *submission, deadline time.Time) bool {
+// awaitRoom waits until the backlog has room for a job, and reports whether it has. It gives up while another batch
+// waits for a slot, because that batch's jobs may have room.
+func (b *Batch) awaitRoom(s *submission, deadline time.Time) bool {
 	for {
 		has, changed := b.acceptor.inbox.gate.HasRoom(s.kind(), s.Child)
-		if has || b.slots.queued.Load() > 0 {
+		if has || b.slots.waiting.Load() > 0 {
 			return has
 		}
 		select {

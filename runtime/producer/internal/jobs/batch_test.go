@@ -31,7 +31,7 @@ func TestAPipelineIsLongOnlyWhileThereIsRoom(t *testing.T) {
 
 func TestAnUnavailableProducerHaltsABatchUnlessItIsCombined(t *testing.T) {
 	for combined, want := range map[bool]Cause{false: Skipped, true: 0} {
-		s := &sequence{combined: combined}
+		s := &batchState{combined: combined}
 		s.haltAfter(refuse(Full, "no room", TryLater))
 		require.NoError(t, s.halted)
 		s.haltAfter(stateUnavailable("a"))

@@ -14,15 +14,16 @@ import (
 )
 
 const (
-	// changesAtOnce is how many jobs of a selection wait for the queue together. The controller looks at each
-	// of them in every turn.
+	// changesAtOnce bounds how many changes of one request wait for the queue at a time. The controller checks every
+	// waiting change for each message that it handles.
 	changesAtOnce = 64
 
 	unansweredChange = "the queue or the worker that holds the job has not answered"
 )
 
-// CheckChange must pass before any request that changes jobs. A repeated change is answered from memory,
-// although the database may have lost the first one.
+// CheckChange refuses a change while the database cannot be verified. Every request that changes jobs must call it
+// first. The producer answers a repeated change from memory, which would be wrong if the database had lost the first
+// change.
 func (s *Service) CheckChange(ctx context.Context) error {
 	if !s.verifier.verified(ctx, time.Now()) {
 		return unavailable("no job was changed: " + s.Availability.ReasonOr(unverified))
@@ -47,7 +48,7 @@ func (s *Service) Cancel(ctx context.Context, id string) (running bool, err erro
 	case j.State == job.Confirmed:
 		return false, refuseFor(j, Conflict, fmt.Sprintf("job %q is already confirmed", id), "a job that has not finished")
 	}
-	return false, stateUnavailable(id) // it is being accepted, or has just ended
+	return false, stateUnavailable(id) // the job is being accepted, or has just ended
 }
 
 // Redrive gives a dead job all its attempts again, or ends the wait of a delayed or scheduled job.
@@ -71,7 +72,8 @@ func (s *Service) Drop(ctx context.Context, id string) error {
 	})
 }
 
-// changeDead changes a dead job. If the controller has no such dead job, otherwise decides by the job's state.
+// changeDead applies a change to a dead job. If the controller refuses the change because of the job's state,
+// changeDead looks the job up and returns what the function otherwise makes of it.
 func (s *Service) changeDead(ctx context.Context, id string, change func(context.Context, string) error, otherwise func(job.Info) error) error {
 	ctx, release := s.WithTimeout(ctx)
 	defer release()
@@ -89,7 +91,7 @@ func (s *Service) changeDead(ctx context.Context, id string, change func(context
 }
 
 func notDead(j job.Info, wanted string) error {
-	if j.State == job.Dead { // it has died since the controller refused the change
+	if j.State == job.Dead { // the job has died since the controller refused the change
 		return stateUnavailable(j.ID)
 	}
 	return refuseFor(j, Conflict, fmt.Sprintf("job %q is not dead: its state is %s", j.ID, j.State), wanted)
@@ -105,10 +107,11 @@ func (s *Service) Reschedule(ctx context.Context, id string, runAt time.Time) (j
 	}
 	j, err := s.find(ctx, id)
 	switch {
-	case err != nil, refused == nil, j.RunAt.Equal(runAt): // it may have finished since an earlier request
+	case err != nil, refused == nil, j.RunAt.Equal(runAt):
+		// The job has the new time. An earlier request may have set it, and the job may have finished since.
 	case j.State != job.Scheduled:
 		err = refuseFor(j, Conflict, fmt.Sprintf("job %q is not scheduled: its state is %s", id, j.State), "a job whose run-at time has not come")
-	case j.Deadline.IsZero() || j.Deadline.After(runAt): // it was being accepted
+	case j.Deadline.IsZero() || j.Deadline.After(runAt): // the job was still being accepted
 		err = stateUnavailable(id)
 	default:
 		err = refuseFor(j, Conflict, fmt.Sprintf("the deadline of job %q is not after the new time", id), "a time before "+j.Deadline.Format(time.RFC3339))
@@ -116,8 +119,9 @@ func (s *Service) Reschedule(ctx context.Context, id string, runAt time.Time) (j
 	return j, err
 }
 
-// ListStored is List for RedriveAll and CancelAll. It first waits until the queue has stored all earlier changes.
-// A repeated request no longer selects the jobs that it changed before, and must not succeed unless those changes are stored.
+// ListStored selects the jobs for RedriveAll and CancelAll. Unlike List, it first waits until the queue has stored all
+// earlier changes. A repeated request no longer selects the jobs that its first try has changed, so it must not succeed
+// before those changes are stored.
 func (s *Service) ListStored(ctx context.Context, filter job.Filter) (job.Page, error) {
 	if err := filter.Validate(); err != nil {
 		return job.Page{}, err
@@ -130,16 +134,16 @@ func (s *Service) ListStored(ctx context.Context, filter job.Filter) (job.Page, 
 	})
 }
 
-// RedriveAll redrives jobs, and returns their number when the queue has stored that. It skips the jobs that
-// cannot be changed any more. With an error, further jobs may be changed.
+// RedriveAll redrives the selected jobs. It returns how many it has redriven, once the queue has stored the changes. It
+// skips the jobs that can no longer be changed. After an error, more jobs may be changed than the count says.
 func (s *Service) RedriveAll(ctx context.Context, selected []job.Info) (changed int, err error) {
 	return s.changeAll(ctx, selected, "redriven", func(ctx context.Context, j *job.Info) error { return s.config.Controller.Redrive(ctx, j.ID) })
 }
 
-// CancelAll cancels jobs, and returns as RedriveAll does.
+// CancelAll cancels the selected jobs. Its results mean the same as those of RedriveAll.
 func (s *Service) CancelAll(ctx context.Context, selected []job.Info) (changed int, err error) {
 	return s.changeAll(ctx, selected, "canceled", func(ctx context.Context, j *job.Info) error {
-		if j.State == job.Dead { // this spares a job that is redriven meanwhile
+		if j.State == job.Dead { // unlike Cancel, Drop spares a job that was redriven meanwhile
 			return s.config.Controller.Drop(ctx, j.ID)
 		}
 		_, err := s.config.Controller.Cancel(ctx, j.ID)

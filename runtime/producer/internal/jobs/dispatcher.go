@@ -12,14 +12,15 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// dispatcher is the actor that answers the controller's credits with jobs from the inbox, each credit with one job.
-// After a panic it is restarted, and the controller repeats every open credit. So it keeps no other state.
+// dispatcher is the actor that answers each credit of the controller with one job from the inbox. Its only state is the
+// list of unanswered credits. It may lose that list in a restart after a panic, because the controller repeats every
+// unanswered credit.
 type dispatcher struct {
 	inbox  *inbox
 	losses *lossCounter
 	logger *slog.Logger
 
-	credits []credit // open, in the order of their tokens
+	credits []credit // the unanswered credits, in the order of their tokens
 }
 
 // credit is a request for one job that was not answered yet.
@@ -63,7 +64,7 @@ func (d *dispatcher) request(ctx *actor.ReceiveContext, m *workpull.RequestNext)
 		d.credits = nil
 		d.losses.noteRestart()
 	}
-	if s, answered := d.inbox.repeated(m.Token()); answered {
+	if s, answered := d.inbox.offerFor(m.Token()); answered {
 		d.answerAgain(ctx, m, s)
 		return
 	}
@@ -84,7 +85,7 @@ func (d *dispatcher) answerAgain(ctx *actor.ReceiveContext, m *workpull.RequestN
 	}
 }
 
-// serve answers open credits for as long as there are jobs.
+// serve answers credits until it runs out of credits or the inbox offers no job.
 func (d *dispatcher) serve(ctx *actor.ReceiveContext) {
 	for len(d.credits) > 0 {
 		c := d.credits[0]
@@ -114,10 +115,10 @@ func (d *dispatcher) stored(ctx *actor.ReceiveContext, m *workpull.Stored) {
 		original = new(info)
 	}
 	d.inbox.endOffer(m.Token(), original, nil)
-	d.serve(ctx) // a job may have waited for these bytes
+	d.serve(ctx) // the limit of the bytes on offer may have held back the next job
 }
 
-// produce returns the answer to a credit.
+// produce returns the message that answers a credit with this job.
 func (s *submission) produce(request *workpull.RequestNext) (*workpull.Produced, error) {
 	produced, err := workpull.NewProduced(request, s.id, s.Payload)
 	if err == nil && s.Options != (job.Options{}) {

@@ -5,10 +5,11 @@ import (
 	"fmt"
 )
 
-// maxBodies is the capacity of Service.Bodies.
+// maxBodies bounds the job bodies and the lists that are being read or sent at a time, and so their memory.
 const maxBodies = 4
 
-// Downloads has a token for each body that is being read or sent. Its capacity bounds their memory.
+// Downloads is a semaphore that holds a token for each body that is being read or sent. Its capacity bounds the memory
+// of these bodies.
 type Downloads chan struct{}
 
 // Begin waits for a token, and refuses the download if ctx ends first.
@@ -31,5 +32,5 @@ func (d Downloads) TryBegin() bool {
 	}
 }
 
-// End returns a token.
+// End releases the token that Begin or TryBegin has taken.
 func (d Downloads) End() { <-d }

@@ -17,18 +17,23 @@ import (
 type Duplicate struct {
 	// State is the state of the earlier job.
 	State job.State
-	// SameBody reports whether both have the same body. It is nil if they could not be compared.
+	// SameBody reports whether the submission and the earlier job have the same body. It is nil if the bodies could not
+	// be compared.
 	SameBody *bool
-	// OtherOptions are the options in which the submission differs. They were ignored.
+	// OtherOptions are the options in which the submission differs from the earlier job. The earlier job keeps its own.
 	OtherOptions []joboption.Option
 }
 
-// findOriginal asks the controller for a job with the id of a refused one. Full tells the client to try again, so
-// it may stand without an answer. Any other refusal tells the client that the job does not run, and needs certainty.
-func (a *acceptor) findOriginal(ctx context.Context, t *ticket, in *sequence) {
-	ctx, done := in.limitLookup(ctx)
+// findOriginal withdraws a refusal if the controller already has a job with the same id.
+//
+// The lookup may fail, or an earlier submission of the id may still be in the inbox. A refusal with the cause Full
+// stands in these cases, because it tells the client to try again. Any other refusal would tell the client that the job
+// does not run, so it is replaced by Unavailable.
+func (a *acceptor) findOriginal(ctx context.Context, t *ticket, batch *batchState) {
+	ctx, done := batch.limitLookup(ctx)
 	defer done()
-	unstored := a.inbox.find(t.ID) // first, because a job moves from there to the controller
+	// The inbox is read first, because a job moves from the inbox to the controller.
+	unstored := a.inbox.find(t.ID)
 	switch original, err := a.config.Controller.Lookup(ctx, t.ID); {
 	case err == nil:
 		t.original, t.refusal = new(original), nil
@@ -37,12 +42,13 @@ func (a *acceptor) findOriginal(ctx context.Context, t *ticket, in *sequence) {
 	}
 }
 
-// withDropTime adds the time of the drop to a job that only the queue remembers, because the refusal shows it.
-func (a *acceptor) withDropTime(ctx context.Context, original *job.Info, in *sequence) *job.Info {
+// withDropTime looks up when a job was dropped, because the refusal of its duplicate shows that time. The time is
+// missing if only the queue remembers the job.
+func (a *acceptor) withDropTime(ctx context.Context, original *job.Info, batch *batchState) *job.Info {
 	if original.State != job.Dropped || !original.Confirmed.IsZero() {
 		return original
 	}
-	ctx, done := in.limitLookup(ctx)
+	ctx, done := batch.limitLookup(ctx)
 	defer done()
 	if found, err := a.config.Controller.Lookup(ctx, original.ID); err == nil {
 		return &found
@@ -50,10 +56,11 @@ func (a *acceptor) withDropTime(ctx context.Context, original *job.Info, in *seq
 	return original
 }
 
-// answerDuplicate returns the outcome of a job whose id was accepted before. That knowledge comes from memory, so
-// the job is undecided unless the database still has all that the producer remembers.
-func (a *acceptor) answerDuplicate(ctx context.Context, t *ticket, in *sequence) (Receipt, error) {
-	id, duplicate := t.original.ID, a.compare(ctx, t, in)
+// answerDuplicate returns the outcome of a job whose id was accepted before. The producer knows the earlier job from
+// its memory, and the database may have lost that job. So the outcome is Undecided unless the database passes a
+// verification.
+func (a *acceptor) answerDuplicate(ctx context.Context, t *ticket, batch *batchState) (Receipt, error) {
+	id, duplicate := t.original.ID, a.compare(ctx, t, batch)
 	if !a.verifier.verified(ctx, t.Arrived) {
 		return Receipt{}, undecided(id, fmt.Sprintf("job %q may not be stored: %s", id, a.availability.ReasonOr(unverified)))
 	}
@@ -84,25 +91,28 @@ func checkRunnable(j *job.Info) *Error {
 	return nil
 }
 
-// compare finds the differences between a submission and the earlier job with its id, as far as both are at hand.
-func (a *acceptor) compare(ctx context.Context, t *ticket, in *sequence) *Duplicate {
+// compare returns the differences between a submission and the earlier job with its id. It leaves out what it cannot
+// compare.
+func (a *acceptor) compare(ctx context.Context, t *ticket, batch *batchState) *Duplicate {
 	original := t.original
 	d := &Duplicate{State: original.State}
-	if t.own.Payload == nil || original.Digest == 0 && original.State.Finished() { // the queue keeps only the id
+	if t.submitted.Payload == nil || original.Digest == 0 && original.State.Finished() {
+		// The submission could not be read, or only the queue remembers the finished job, and it keeps only the id.
 		return d
 	}
-	d.OtherOptions = differingOptions(original.Options, t.own.Options)
+	d.OtherOptions = differingOptions(original.Options, t.submitted.Options)
 	if original.Digest != 0 {
-		d.SameBody = new(original.Digest == t.own.digest)
-	} else if stored := a.storedPayload(ctx, original.ID, in); stored != nil { // an earlier process has accepted it
-		d.SameBody = new(bytes.Equal(stored.GetBody(), t.own.Payload.GetBody()))
+		d.SameBody = new(original.Digest == t.submitted.digest)
+	} else if stored := a.storedPayload(ctx, original.ID, batch); stored != nil {
+		// The job has no digest, because an earlier process accepted it.
+		d.SameBody = new(bytes.Equal(stored.GetBody(), t.submitted.Payload.GetBody()))
 	}
 	return d
 }
 
-// storedPayload returns nil if the payload cannot be read in time.
-func (a *acceptor) storedPayload(ctx context.Context, id string, in *sequence) *jobpb.Job {
-	ctx, done := in.limitLookup(ctx)
+// storedPayload returns the payload of a stored job, or nil if it cannot be read in time.
+func (a *acceptor) storedPayload(ctx context.Context, id string, batch *batchState) *jobpb.Job {
+	ctx, done := batch.limitLookup(ctx)
 	defer done()
 	ctx, cancel := context.WithTimeout(ctx, a.timeouts.Compare)
 	defer cancel()

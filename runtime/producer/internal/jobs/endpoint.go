@@ -26,8 +26,8 @@ const (
 // ErrNoDispatcher is the error of an Endpoint that is not connected.
 var ErrNoDispatcher = errors.New("the dispatcher is starting")
 
-// Controller is the work-pulling controller, which owns the stored jobs. Except for Wake, each method calls the
-// function of package workpull that has its name.
+// Controller is the service's view of the controller of package workpull, which owns the stored jobs. Except for Wake,
+// each method calls the function of the same name in that package.
 type Controller interface {
 	// Wake tells the dispatcher that the inbox has a job.
 	Wake(ctx context.Context) error
@@ -44,8 +44,9 @@ type Controller interface {
 	Cancel(ctx context.Context, id string) (running bool, err error)
 }
 
-// Endpoint is the Controller of the dispatcher that runs now. A producer gets a new dispatcher each time that it
-// opens its queue. A snapshot is at most snapshotAge old, and shows each change that was made through the Endpoint.
+// Endpoint implements Controller by calling the controller of the current dispatcher. A producer starts a new
+// dispatcher each time that it opens its queue, and the Endpoint outlives them all. A snapshot from Inspect is at most
+// snapshotAge old, and shows every change that was made through the Endpoint before.
 type Endpoint struct {
 	// Timeout bounds Inspect and Lookup.
 	Timeout time.Duration
@@ -65,13 +66,13 @@ func NewEndpoint() *Endpoint {
 	return &Endpoint{Timeout: QueryTimeout, inspecting: make(chan struct{}, 1)}
 }
 
-// Connect says which dispatcher runs now. Nil means none.
+// Connect sets the current dispatcher. Nil means that there is none.
 func (e *Endpoint) Connect(pid *actor.PID) {
 	e.pid.Store(pid)
 	e.expire()
 }
 
-// PID returns the dispatcher that runs now, or nil.
+// PID returns the current dispatcher, or nil.
 func (e *Endpoint) PID() *actor.PID { return e.pid.Load() }
 
 // expire makes the next Inspect ask the controller.
@@ -83,7 +84,7 @@ func (e *Endpoint) Inspect(ctx context.Context) (workpull.Snapshot, error) {
 	if pid == nil {
 		return workpull.Snapshot{}, ErrNoDispatcher
 	}
-	ctx, cancel := context.WithTimeout(ctx, e.Timeout) // it includes the wait for other callers
+	ctx, cancel := context.WithTimeout(ctx, e.Timeout) // the time-out includes the wait for other callers
 	defer cancel()
 	select {
 	case e.inspecting <- struct{}{}:
@@ -105,7 +106,7 @@ func (e *Endpoint) Inspect(ctx context.Context) (workpull.Snapshot, error) {
 	return snapshot, nil
 }
 
-// call calls a function of package workpull for the dispatcher that runs now.
+// call calls a function of package workpull with the current dispatcher. It returns ErrNoDispatcher if there is none.
 func call[A, R any](ctx context.Context, e *Endpoint, f func(context.Context, *actor.PID, A) (R, error), argument A) (none R, _ error) {
 	pid := e.PID()
 	if pid == nil {
@@ -114,7 +115,7 @@ func call[A, R any](ctx context.Context, e *Endpoint, f func(context.Context, *a
 	return f(ctx, pid, argument)
 }
 
-// do is call for a function without a result.
+// do is like call, for a function that returns only an error.
 func (e *Endpoint) do(f func(*actor.PID) error) error {
 	pid := e.PID()
 	if pid == nil {
@@ -152,7 +153,7 @@ func (e *Endpoint) Payload(ctx context.Context, id string) (*jobpb.Job, error) {
 
 // List implements Controller.
 func (e *Endpoint) List(ctx context.Context, filter job.Filter) (job.Page, error) {
-	defer e.expire() // the next snapshot must count each canceled job that the list lacks
+	defer e.expire() // a job that the list lacks because it was canceled must count as canceled in the next snapshot
 	return call(ctx, e, workpull.List, filter)
 }
 

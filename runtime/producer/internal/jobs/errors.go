@@ -7,14 +7,14 @@ import (
 	"github.com/workpull/operator/job"
 )
 
-// Cause is the kind of a refusal.
+// Cause says why a request is refused. The intake chooses the status code by it.
 type Cause uint8
 
 // The causes of an Error.
 const (
 	// Invalid means that the job can never be accepted as it is.
 	Invalid Cause = iota + 1
-	// TooLarge means that no queue takes a job of this size.
+	// TooLarge means that the job exceeds the size that any queue accepts.
 	TooLarge
 	// Unsupported means that the queue lacks a feature which the request needs.
 	Unsupported
@@ -42,12 +42,13 @@ const TryLater = "a retry later"
 // Error is the refusal of a request.
 type Error struct {
 	Cause Cause
-	// Problem says what is wrong, and Wanted what would be right. Both are written for the client. Wanted is empty
-	// for Dead and Undecided, because that advice depends on how the client sends its requests.
+	// Problem says what is wrong, and Wanted says what the client should send instead. Both are written for the client.
+	// Wanted is empty for Dead and Undecided, because the advice for these depends on how the client sends its
+	// requests.
 	Problem, Wanted string
 	// ID is the job's id for NotFound and Undecided.
 	ID string
-	// Job is the job whose state is the reason, or nil.
+	// Job is the job whose state caused the refusal. It is nil if the refusal has another cause.
 	Job *job.Info
 	// Duplicate is set if a submission is refused because of the earlier job with its id.
 	Duplicate *Duplicate
@@ -55,7 +56,7 @@ type Error struct {
 
 func (e *Error) Error() string { return e.Problem }
 
-// causeOf returns 0 for nil and for the errors of other packages.
+// causeOf returns the cause of a refusal. It returns 0 if err is nil or is not an [*Error].
 func causeOf(err error) Cause {
 	if refusal, ok := errors.AsType[*Error](err); ok {
 		return refusal.Cause
@@ -75,7 +76,7 @@ func stateUnavailable(id string) error {
 
 func undecided(id, problem string) error { return &Error{Cause: Undecided, Problem: problem, ID: id} }
 
-// refuseFor returns a refusal whose reason is a job's state.
+// refuseFor returns a refusal that is caused by a job's state, and that shows the job.
 func refuseFor(j job.Info, cause Cause, problem, wanted string) *Error {
 	return &Error{Cause: cause, Problem: problem, Wanted: wanted, Job: &j}
 }

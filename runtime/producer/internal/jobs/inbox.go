@@ -14,7 +14,7 @@ import (
 )
 
 var (
-	// errScheduleFull refuses a job because those with a run-at time are at their limit.
+	// errScheduleFull refuses a scheduled job because the scheduled jobs are at their limit.
 	errScheduleFull = errors.New("the schedule is full")
 	// errTooManyGroups refuses a job of a new group because the groups are at their limit.
 	errTooManyGroups = errors.New("there are too many groups")
@@ -25,31 +25,32 @@ var (
 // credits is how many jobs the controller asks for at once, and so the most that one commit stores.
 const credits = 1024
 
-// More than fewOffers jobs are on offer only while their bodies have less than offerBytes. They become one commit, and
-// the embedded queue's log keeps the size of its largest commit. Large ones would use up a small volume.
+// Once fewOffers jobs are on offer, a further job is offered only while the bodies on offer have less than offerBytes
+// in total. The jobs on offer become one commit, and the embedded queue's log keeps the size of its largest commit.
+// Large commits would therefore fill a small volume.
 const fewOffers, offerBytes = 64, 512 << 10
 
-// maxOfferBytes bounds even few jobs on offer, because the queue makes several copies of a commit.
+// maxOfferBytes bounds the bodies on offer however few they are, because the queue makes several copies of a commit.
 const maxOfferBytes = 4 << 20
 
-// submission is a submitted job that is not stored yet.
+// submission is a submitted job that is not stored yet. It is settled exactly once, when it is stored or refused.
 type submission struct {
 	Job
 	id       string
 	digest   uint64 // of the body
 	received time.Time
 
-	// The inbox guards these two.
-	place   *list.Element // while it is queued
-	waiters int           // the requests that wait for it
+	// The inbox's mutex guards these two fields.
+	element *list.Element // its element of inbox.unoffered, or nil
+	waiters int           // the number of requests that wait for it
 
 	settled  chan struct{} // closed when it is stored or refused; the fields below are final then
 	err      error         // why it is refused
 	original *job.Info     // the earlier job with the same id, if there is one
 }
 
-// refusedKinds has each pair of group and priority for which a job of one batch has found no room. The inbox refuses
-// the batch's further jobs of these kinds, so that none overtakes that job.
+// refusedKinds records the pairs of group and priority for which a job of one batch has found no room. The inbox
+// refuses the batch's later jobs with the same pair, so that none of them overtakes the refused job.
 type refusedKinds map[admission.Kind]error
 
 func (s *submission) kind() admission.Kind {
@@ -59,7 +60,7 @@ func (s *submission) kind() admission.Kind {
 // scheduled reports whether the job's run-at time was in the future when it was submitted.
 func (s *submission) scheduled() bool { return s.Options.RunAt.After(s.received) }
 
-// state returns the first state of the job.
+// state returns the state that the job has when it is accepted.
 func (s *submission) state() job.State {
 	if s.scheduled() {
 		return job.Scheduled
@@ -67,24 +68,25 @@ func (s *submission) state() job.State {
 	return job.Waiting
 }
 
-// inbox holds the submissions, at most one for each id. Each is queued until the controller asks for a job, and then
-// on offer until the controller has stored it. After that, only the controller knows the job.
+// inbox holds the submissions until they are stored, and at most one for each id. A submission is unoffered until the
+// controller asks for a job. It is then on offer until the controller has stored it. After that, only the controller
+// knows the job.
 //
-// The controller asks with credits. Each is good for one job, and has a token that counts up within a session.
-// A controller that restarts begins a new session.
+// The controller asks for jobs by sending credits. One credit asks for one job. Each credit has a token, which is a
+// number that counts up within a session. A controller that restarts begins a new session.
 type inbox struct {
-	mu       sync.Mutex
-	byID     map[string]*submission
-	queue    list.List              // of *submission
-	offers   map[uint64]*submission // by token
-	bytes    int                    // of the bodies on offer
-	wakeDue  bool                   // the dispatcher has found nothing to offer, and was not woken since
-	session  uint64
-	answered uint64 // highest token of the session that got a job
-	created  uint64 // jobs that were stored and were no duplicates
+	mu           sync.Mutex
+	byID         map[string]*submission
+	unoffered    list.List              // of *submission
+	offers       map[uint64]*submission // by token
+	bytes        int                    // the total size of the bodies on offer
+	wakeDue      bool                   // the dispatcher has found nothing to offer, and was not woken since
+	session      uint64
+	lastAnswered uint64 // the highest token of this session that was answered with a job
+	created      uint64 // the number of stored jobs, without duplicates
 
 	full workpull.Full
-	gate *admission.Gate // has a place for each submission that is not scheduled
+	gate *admission.Gate // reserves a place in the backlog for each submission that is not scheduled
 }
 
 func newInbox(maxPending int) *inbox {
@@ -100,14 +102,15 @@ func isClosed(c <-chan struct{}) bool {
 	}
 }
 
-// setFull notes which limits the controller has reached, beside those that the gate enforces.
+// setFull records which limits the controller has reached. The limit of the backlog is not among them, because the gate
+// enforces it.
 func (b *inbox) setFull(full workpull.Full) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.full = full
 }
 
-// admit returns why there is no room for a job, or nil.
+// admit reserves room for a job, or returns why there is none. The caller holds mu.
 func (b *inbox) admit(s *submission, refused refusedKinds) error {
 	switch scheduled := s.scheduled(); {
 	case scheduled && b.full.Memory:
@@ -128,8 +131,9 @@ func (b *inbox) admit(s *submission, refused refusedKinds) error {
 	return err
 }
 
-// submit queues a submission and returns it, or returns the earlier one with its id. It refuses
-// a job for which there is no room. Refused is nil for a job that is not in a batch.
+// submit adds a submission to the inbox and returns it. If the inbox already has a submission with the same id, submit
+// returns that one instead. A job for which there is no room is settled at once, with the reason. The map refused is
+// nil for a single job.
 func (b *inbox) submit(s *submission, refused refusedKinds) *submission {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -142,12 +146,13 @@ func (b *inbox) submit(s *submission, refused refusedKinds) *submission {
 		close(s.settled)
 		return s
 	}
-	s.place, b.byID[s.id] = b.queue.PushBack(s), s
+	s.element, b.byID[s.id] = b.unoffered.PushBack(s), s
 	return s
 }
 
-// takeWake reports whether the caller has to wake the dispatcher for a job that it has queued. A
-// dispatcher that lacks credits looks for jobs when it gets the next one.
+// takeWake reports whether the caller must wake the dispatcher for a job that it has submitted. Only one caller gets
+// true each time that the dispatcher has run out of jobs. A dispatcher without credits needs no waking, because it
+// looks for jobs when the next credit arrives.
 func (b *inbox) takeWake() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -156,28 +161,30 @@ func (b *inbox) takeWake() bool {
 	return due
 }
 
-// missWake undoes takeWake after a wake-up that failed.
-func (b *inbox) missWake() {
+// restoreWake undoes takeWake after a wake-up that failed.
+func (b *inbox) restoreWake() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.wakeDue = true
 }
 
-// leave ends the wait of one request. A queued submission is removed with its last request.
+// leave ends the wait of one request. When the last request leaves an unoffered submission, the submission is removed.
+// A submission on offer stays, because the controller may store it.
 func (b *inbox) leave(s *submission) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if s.waiters--; s.waiters == 0 && s.place != nil {
+	if s.waiters--; s.waiters == 0 && s.element != nil {
 		b.settle(s, errors.New("the request ended before the job was accepted"))
 	}
 }
 
-// settle removes a submission that is not on offer, and wakes its requests.
+// settle removes a submission and wakes its requests. The caller holds mu, and removes the submission from offers if it
+// is there.
 func (b *inbox) settle(s *submission, err error) {
-	if s.place != nil {
-		b.queue.Remove(s.place)
+	if s.element != nil {
+		b.unoffered.Remove(s.element)
 	}
-	s.place, s.err = nil, err
+	s.element, s.err = nil, err
 	delete(b.byID, s.id)
 	if err != nil || s.original != nil { // a new job keeps its place in the backlog
 		b.gate.Release(s.id)
@@ -199,31 +206,32 @@ func (b *inbox) size() (all, offered int) {
 	return len(b.byID), len(b.offers)
 }
 
-// total counts the jobs that submissions have created.
-func (b *inbox) total() uint64 {
+// createdJobs counts the jobs that submissions have created.
+func (b *inbox) createdJobs() uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.created
 }
 
-// enterSession notes the controller's session, and reports whether it is a new one. The offers are then queued again.
+// enterSession records the controller's session, and reports whether it is a new one. A new session knows nothing of
+// the earlier offers, so they return to the head of the unoffered submissions.
 func (b *inbox) enterSession(session uint64) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.session == session {
 		return false
 	}
-	b.session, b.answered = session, 0
-	for _, token := range slices.Backward(slices.Sorted(maps.Keys(b.offers))) { // they keep their order
+	b.session, b.lastAnswered = session, 0
+	for _, token := range slices.Backward(slices.Sorted(maps.Keys(b.offers))) { // the offers keep their order
 		s := b.offers[token]
-		s.place = b.queue.PushFront(s)
+		s.element = b.unoffered.PushFront(s)
 	}
 	clear(b.offers)
 	b.bytes = 0
 	return true
 }
 
-// abandon refuses all submissions, because another producer has the queue.
+// abandon refuses all submissions, because this producer has given up the queue.
 func (b *inbox) abandon() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -234,33 +242,34 @@ func (b *inbox) abandon() {
 	b.bytes = 0
 }
 
-// repeated returns the submission that is on offer for a credit, or nil. It also reports whether
-// the credit was answered. Such a credit must get no other job, and a repeated request for it can
-// cross the answer.
-func (b *inbox) repeated(token uint64) (s *submission, answered bool) {
+// offerFor returns the submission that is on offer for a credit, or nil. It also reports whether the credit was
+// answered before. The controller can repeat a credit while the answer is on its way, and an answered credit must not
+// get a second job.
+func (b *inbox) offerFor(token uint64) (s *submission, answered bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.offers[token], token <= b.answered
+	return b.offers[token], token <= b.lastAnswered
 }
 
-// offer returns the next queued submission for a credit, or nil. Credits come in the order of their tokens.
+// offer puts the oldest unoffered submission on offer for a credit, and returns it. It returns nil if there is none, or
+// if the offers already fill a commit. The caller must pass credits in the order of their tokens.
 func (b *inbox) offer(token uint64) *submission {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	empty, commitFull := b.queue.Len() == 0, len(b.offers) >= fewOffers && b.bytes >= offerBytes || b.bytes >= maxOfferBytes
+	empty, commitFull := b.unoffered.Len() == 0, len(b.offers) >= fewOffers && b.bytes >= offerBytes || b.bytes >= maxOfferBytes
 	b.wakeDue = empty
 	if empty || commitFull {
 		return nil
 	}
-	s := b.queue.Remove(b.queue.Front()).(*submission)
-	s.place, b.offers[token], b.answered = nil, s, token
+	s := b.unoffered.Remove(b.unoffered.Front()).(*submission)
+	s.element, b.offers[token], b.lastAnswered = nil, s, token
 	b.bytes += len(s.Payload.GetBody())
 	return s
 }
 
-// endOffer settles an offer. Without an error the controller has stored it, and original is the
-// earlier job with the same id, or nil. With an error it was never sent, so its credit is open again.
-// A repeat changes nothing.
+// endOffer settles the submission that is on offer for a credit. A nil error means that the controller has stored the
+// job, and original is then the earlier job with the same id, or nil. An error means that the job was never sent, so
+// the credit can get another job. A repeated call changes nothing.
 func (b *inbox) endOffer(token uint64, original *job.Info, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -269,7 +278,7 @@ func (b *inbox) endOffer(token uint64, original *job.Info, err error) {
 	case s == nil:
 		return
 	case err != nil:
-		b.answered = token - 1
+		b.lastAnswered = token - 1
 	case original == nil:
 		b.created++
 	}

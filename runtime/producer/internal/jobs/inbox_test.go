@@ -12,7 +12,7 @@ import (
 	"github.com/workpull/operator/runtime/internal/jobpb"
 )
 
-// inboxOf returns an inbox with queued submissions, in session 1.
+// inboxOf returns an inbox with unoffered submissions, in session 1.
 func inboxOf(ids ...string) (*inbox, []*submission) {
 	b := newInbox(10_000)
 	b.enterSession(1)
@@ -28,17 +28,17 @@ func inboxOf(ids ...string) (*inbox, []*submission) {
 func TestCreditIsAnsweredOnce(t *testing.T) {
 	b, jobs := inboxOf("first", "second")
 	require.Same(t, jobs[0], b.offer(7))
-	again, answered := b.repeated(7)
+	again, answered := b.offerFor(7)
 	require.True(t, answered)
 	require.Same(t, jobs[0], again)
 	b.endOffer(7, nil, nil)
-	again, answered = b.repeated(7)
+	again, answered = b.offerFor(7)
 	require.True(t, answered)
 	require.Nil(t, again)
 
 	require.Same(t, jobs[1], b.offer(8))
 	b.endOffer(8, nil, errors.New("too large"))
-	_, answered = b.repeated(8)
+	_, answered = b.offerFor(8)
 	require.False(t, answered, "a job that cannot be encoded uses no credit")
 }
 
@@ -50,7 +50,7 @@ func TestANewSessionIsOfferedWhatWasNotStored(t *testing.T) {
 	b.endOffer(1, nil, nil)
 	b.endOffer(1, nil, nil)
 	b.endOffer(2, &job.Info{}, nil)
-	require.EqualValues(t, 1, b.total())
+	require.EqualValues(t, 1, b.createdJobs())
 	require.False(t, b.enterSession(1))
 	require.True(t, b.enterSession(2))
 	require.Equal(t, "offered", b.offer(1).id)
@@ -145,7 +145,7 @@ func TestTheDispatcherIsWokenOnceAfterItFoundNoJob(t *testing.T) {
 	b, _ := inboxOf("first")
 	require.True(t, b.takeWake())
 	require.False(t, b.takeWake())
-	b.missWake()
+	b.restoreWake()
 	require.True(t, b.takeWake())
 	b.offer(1)
 	require.False(t, b.takeWake(), "it looks again, or waits for a credit")

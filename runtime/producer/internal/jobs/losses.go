@@ -8,8 +8,8 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// lossCounter counts the accepted jobs that were lost while this process ran. A memory queue loses its jobs when
-// the controller restarts, and a database loses some when it goes back in time.
+// lossCounter counts the accepted jobs that were lost while this process ran. A memory queue loses its jobs when the
+// controller restarts. A database loses recent jobs when it returns to an earlier state, as in a restore.
 type lossCounter struct {
 	inMemory bool
 	inbox    *inbox
@@ -29,7 +29,7 @@ func (c *lossCounter) onlyInMemory() uint64 {
 	if !c.inMemory {
 		return 0
 	}
-	return c.inbox.total() - c.history.Total() - c.lost.Load()
+	return c.inbox.createdJobs() - c.history.Total() - c.lost.Load()
 }
 
 // noteRestart counts the jobs that were lost with the previous controller.

@@ -14,10 +14,11 @@ import (
 
 // find returns a job from the history, the controller or the inbox.
 func (s *Service) find(ctx context.Context, id string) (job.Info, error) {
-	if finished, ok := s.history.Lookup(id); ok { // also while there is no controller
+	if finished, ok := s.history.Lookup(id); ok { // the history answers even while there is no controller
 		return finished, nil
 	}
-	unstored := s.inbox.find(id) // first, because a job moves from there to the controller
+	// The inbox is read before the controller, because a job moves from the inbox to the controller.
+	unstored := s.inbox.find(id)
 	switch j, err := s.config.Controller.Lookup(ctx, id); {
 	case err == nil:
 		return j, nil
@@ -29,7 +30,7 @@ func (s *Service) find(ctx context.Context, id string) (job.Info, error) {
 	return job.Info{}, &Error{Cause: NotFound, Problem: fmt.Sprintf("job %q not found", id), Wanted: s.config.rememberedJobs(), ID: id}
 }
 
-// rememberedJobs tells a client which jobs the producer knows.
+// rememberedJobs returns the advice for an unknown id, which says what jobs the producer remembers.
 func (c *Config) rememberedJobs() string {
 	since := c.Started.Format(time.RFC3339)
 	if c.inMemory() {
@@ -55,7 +56,7 @@ func (s *Service) Reasons(ctx context.Context, filter job.Filter) (job.Reasons, 
 	return selectJobs(ctx, s, filter, s.config.Controller.CountReasons)
 }
 
-// selectJobs runs a query with a time limit, and explains its failure.
+// selectJobs runs a query with a time limit. It turns every failure except a bad filter into Unavailable.
 func selectJobs[T any](ctx context.Context, s *Service, filter job.Filter, query func(context.Context, job.Filter) (T, error)) (T, error) {
 	ctx, release := s.WithTimeout(ctx)
 	defer release()
@@ -83,7 +84,8 @@ func (s *Service) Payload(ctx context.Context, id string) (*jobpb.Job, error) {
 	return nil, stateUnavailable(id)
 }
 
-// AwaitResult is Await for a client that wants the job's result. It returns a job that is confirmed or has not ended.
+// AwaitResult is Await for a client that wants the job's result. It refuses a dead or dropped job, which has no result.
+// Without an error, the job is therefore confirmed or has not ended yet.
 func (s *Service) AwaitResult(ctx context.Context, id string, wait time.Duration) (job.Info, error) {
 	if s.config.ResultRetention == 0 {
 		return job.Info{}, refuse(Gone, "this producer keeps no results",

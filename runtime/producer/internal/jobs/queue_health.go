@@ -11,34 +11,36 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// QueueHealth knows from the results of the queue's operations whether the queue works, and whether it has room.
+// QueueHealth tracks whether the queue works and whether it has room. The queue counts as failing while its last
+// operation has failed. It counts as full for some time after it has refused a job for lack of room.
 type QueueHealth struct {
 	failures interface{ Inc() }
 
-	mu   sync.Mutex
-	last error // nil when the last operation succeeded
-	// full is when the queue last had no room for a job. It counts as full for fullFor
-	// from then on, also when other operations succeed meanwhile.
-	full    time.Time
-	fullFor time.Duration
-	// filled is closed when the queue next has no room for a job.
-	filled chan struct{}
+	mu      sync.Mutex
+	lastErr error // nil when the last operation succeeded
+	// lastFull is when the queue last had no room for a job. The queue counts as full for fullFor after that, even if
+	// other operations succeed meanwhile.
+	lastFull time.Time
+	fullFor  time.Duration
+	// becameFull is closed and replaced each time that the queue has no room for a job.
+	becameFull chan struct{}
 }
 
 // NewQueueHealth returns the health of a queue that works. It counts each failed operation in failures.
 func NewQueueHealth(failures interface{ Inc() }) *QueueHealth {
-	return &QueueHealth{failures: failures, filled: make(chan struct{})}
+	return &QueueHealth{failures: failures, becameFull: make(chan struct{})}
 }
 
-// SetRetryInterval says how often the controller tries again to store the jobs for which the queue had no room.
+// SetRetryInterval sets how often the controller retries the jobs for which the queue had no room. A queue counts as
+// full for two such intervals, and for at least two seconds.
 func (h *QueueHealth) SetRetryInterval(interval time.Duration) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.fullFor = max(2*time.Second, 2*interval)
 }
 
-// Note takes the result of one attempt of an operation. It ignores a fence, a conflict and a canceled
-// operation, because they say nothing about the queue's health.
+// Note records the result of one attempt at a queue operation. It ignores an operation that was fenced, had a conflict
+// or was canceled, because these say nothing about the queue's health.
 func (h *QueueHealth) Note(err error) {
 	if errors.Is(err, workpull.ErrQueueFenced) || errors.Is(err, workpull.ErrQueueConflict) || errors.Is(err, context.Canceled) {
 		return
@@ -49,29 +51,29 @@ func (h *QueueHealth) Note(err error) {
 		h.failures.Inc()
 	}
 	if errors.Is(err, workpull.ErrQueueFull) { // the queue works, and has no room
-		h.full, h.last = time.Now(), nil
-		close(h.filled)
-		h.filled = make(chan struct{})
+		h.lastFull, h.lastErr = time.Now(), nil
+		close(h.becameFull)
+		h.becameFull = make(chan struct{})
 		return
 	}
-	h.last = err
+	h.lastErr = err
 }
 
 // Err returns the error of the last operation, or nil. A full queue has no error.
 func (h *QueueHealth) Err() error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.last == nil {
+	if h.lastErr == nil {
 		return nil
 	}
-	return fmt.Errorf("%s: %w", podenv.QueueUnavailable, h.last)
+	return fmt.Errorf("%s: %w", podenv.QueueUnavailable, h.lastErr)
 }
 
 // nextFull returns a channel that is closed when the queue next has no room for a job.
 func (h *QueueHealth) nextFull() <-chan struct{} {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.filled
+	return h.becameFull
 }
 
 // refusal returns why a new job would not be stored now, or nil.
@@ -79,9 +81,9 @@ func (h *QueueHealth) refusal() error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {
-	case !h.full.IsZero() && time.Since(h.full) < h.fullFor:
+	case !h.lastFull.IsZero() && time.Since(h.lastFull) < h.fullFor:
 		return ErrQueueFull
-	case h.last != nil:
+	case h.lastErr != nil:
 		return ErrQueueUnavailable
 	}
 	return nil

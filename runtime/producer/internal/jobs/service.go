@@ -1,9 +1,10 @@
 // Package jobs decides what a producer does with a request about jobs: whether it accepts a submission, what it
 // knows of a job, and whether a job may be changed. It knows nothing of HTTP.
 //
-// A submitted job passes the checks in acceptance.go and waits in the inbox. The dispatcher, an actor, offers it to
-// the work-pulling controller, which stores it. Only then does the caller get a [Receipt]. From then on the
-// controller owns the job, and the service asks it through a [Controller].
+// A submitted job passes the checks in acceptance.go and waits in the inbox. The dispatcher, an actor, offers the job
+// to the controller of package workpull, which stores it and later dispatches it to a worker. The client gets a
+// [Receipt] only after the job is stored. From then on the controller owns the job, and the service reads and changes
+// it through a [Controller].
 package jobs
 
 import (
@@ -19,8 +20,9 @@ import (
 	"github.com/workpull/operator/workpull"
 )
 
-// historyJobs is how many finished jobs the history has, and historyAge is the least time for which it has them. A
-// client can ask for these jobs, and one that is submitted again does not run twice.
+// The history remembers the last historyJobs finished jobs, each for historyAge or for the retention of results if that
+// is longer. A client can look these jobs up. A job that is submitted again while it is in the history does not run
+// twice.
 const (
 	historyJobs = 10_000
 	historyAge  = time.Hour
@@ -29,20 +31,21 @@ const (
 // AcceptTimeout is the default of [Timeouts.Accept].
 const AcceptTimeout = 10 * time.Second
 
-// Config describes the producer of a Service.
+// Config has the settings and the dependencies of a Service.
 type Config struct {
 	// Queue is the kind of the queue, such as podenv.QueueMemory.
 	Queue      string
 	MaxPending int
 	Budget     budget.Budget
-	// DeduplicationWindow and ResultRetention are the producer's settings. A retention of 0 keeps no results.
+	// DeduplicationWindow is how long a durable queue remembers a finished job. ResultRetention is how long a result is
+	// kept; with 0, no results are kept.
 	DeduplicationWindow, ResultRetention time.Duration
 	Started                              time.Time
 
 	Controller Controller
 	Health     *QueueHealth
-	// Verify reports whether the database still has every write that it has acknowledged. It is nil for a queue
-	// that cannot go back in time.
+	// Verify reports whether the database still has every write that it has acknowledged. It is nil for a queue that
+	// cannot lose such writes.
 	Verify func(context.Context) bool
 	Logger *slog.Logger
 }
@@ -55,20 +58,21 @@ func (c *Config) historyAge() time.Duration { return max(historyAge, c.ResultRet
 type Timeouts struct {
 	// Accept bounds the wait for the queue to store a job or a change.
 	Accept time.Duration
-	// Compare bounds the wait for the body with which a duplicate is compared.
+	// Compare bounds the wait for the stored body of an earlier job, which is compared with the body of a duplicate.
 	Compare time.Duration
-	// BatchSlot bounds a batch's wait for its turn.
+	// BatchSlot bounds the wait of a new batch while the most batches allowed are in progress.
 	BatchSlot time.Duration
-	// A batch waits for room in a full backlog for at most LineRoom a job, and BatchRoom in total.
+	// LineRoom bounds a batch's wait for room in a full backlog for one job. BatchRoom bounds the sum of these waits.
 	LineRoom, BatchRoom time.Duration
 }
 
-// Service serves the requests about one producer's jobs. It changes no field after New: all state is in its parts.
-// Its methods are safe for concurrent use, and refuse a request with an [*Error].
+// Service serves the requests about one producer's jobs. Its fields never change after New, because all state is in its
+// parts. Its methods are safe for concurrent use. They refuse a request with an [*Error], unless their comments name
+// another error.
 type Service struct {
 	Availability *Availability
 	Timeouts     *Timeouts
-	// Bodies bounds the job bodies and the lists that are read or sent at a time.
+	// Bodies bounds how many job bodies and lists of jobs are being read or sent at a time.
 	Bodies Downloads
 
 	config   *Config
@@ -116,18 +120,19 @@ func (s *Service) NewDispatcher() (actor.Actor, []workpull.ProducerOption) {
 // SetMaxPending tells the service the new limit of the backlog. The controller enforces it, and must be told too.
 func (s *Service) SetMaxPending(jobs int) { s.acceptor.maxPending.Store(int64(jobs)) }
 
-// Abandon refuses the submissions that are not stored yet, because this producer has given up the queue.
+// Abandon refuses the submissions that are not stored yet. The producer calls it when it has given up the queue.
 func (s *Service) Abandon() { s.inbox.abandon() }
 
-// Forget discards the history, because the database has lost writes or has had another writer. Lost is the number
-// of accepted jobs that the database lacks.
+// Forget discards the history. The producer calls it when the database has lost writes or has had another writer. The
+// argument is the number of accepted jobs that the database lacks.
 func (s *Service) Forget(lost int) {
 	s.history.Forget()
 	s.verifier.noteReload()
 	s.losses.lost.Add(uint64(lost))
 }
 
-// WithTimeout bounds the wait for a change or a read. The context also ends with [Availability.Abort].
+// WithTimeout returns a context for one change or read. The context ends after [Timeouts.Accept], or with
+// [Availability.Abort]. The caller must call release.
 func (s *Service) WithTimeout(ctx context.Context) (_ context.Context, release func()) {
 	ctx, cancel := context.WithTimeout(ctx, s.Timeouts.Accept)
 	stop := context.AfterFunc(s.Availability.Context(), cancel)
@@ -139,7 +144,8 @@ func (s *Service) WithTimeout(ctx context.Context) (_ context.Context, release f
 
 // Stats count the requests in progress.
 type Stats struct {
-	// Unstored is the number of submitted jobs that are not stored yet. The controller has been given Offered of them.
+	// Unstored is the number of submitted jobs that are not stored yet. Offered is how many of them the dispatcher has
+	// sent to the controller.
 	Unstored, Offered int
 	// Waiters is the number of requests that wait for a job's end.
 	Waiters                  int

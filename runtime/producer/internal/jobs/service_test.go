@@ -170,7 +170,7 @@ func (unreadable) Payload(context.Context, string) (*jobpb.Job, error) {
 func TestABodyIsNotCalledTheSameWithoutTheFirst(t *testing.T) {
 	a := openService(t, unreadable{}, nil).acceptor
 	for _, state := range []job.State{job.Waiting, job.Confirmed} {
-		duplicate := &ticket{own: a.newSubmission("a", Job{Payload: &jobpb.Job{}}), original: &job.Info{ID: "a", State: state}}
+		duplicate := &ticket{submitted: a.newSubmission("a", Job{Payload: &jobpb.Job{}}), original: &job.Info{ID: "a", State: state}}
 		require.Equal(t, &Duplicate{State: state}, a.compare(t.Context(), duplicate, nil))
 	}
 }

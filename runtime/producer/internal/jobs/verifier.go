@@ -7,20 +7,21 @@ import (
 )
 
 const (
-	// verifyInterval is how often the database is verified without a request, so that a loss is still reported.
+	// verifyInterval is the pause between two background verifications. They report a loss even if no request comes.
 	verifyInterval = 5 * time.Second
-	// unverified is why a request is not answered from memory, in the words for clients.
+	// unverified tells a client why its request is not answered from memory.
 	unverified = "the producer cannot confirm that its database has all that it stored there"
 )
 
-// verifier keeps the producer from answering out of its memory for writes that the database has lost, as after a
-// restore or a failover. It runs one verification at a time. A nil verifier stands for a queue that loses no writes.
+// verifier checks that the database still has every write that it has acknowledged. A database can lose such writes in
+// a restore or a failover, and the producer must then not answer from its memory. At most one verification runs at a
+// time. The verifier is nil for a queue that loses no writes.
 type verifier struct {
 	verify func(context.Context) bool
 
 	running  chan struct{} // holds a token during a verification
 	last     atomic.Pointer[verification]
-	reloaded atomic.Pointer[time.Time] // when the memory was last discarded
+	reloaded atomic.Pointer[time.Time] // when the producer last discarded its memory of the queue
 }
 
 // verification is one check that the database has all writes that it has acknowledged.
@@ -51,7 +52,9 @@ func (s *Service) WatchDatabase(ctx context.Context) {
 	}
 }
 
-// verified reports whether the database has all that a request can have read from memory since it arrived.
+// verified reports whether a request may be answered from memory. That needs a passed verification that began after the
+// request arrived. The memory must not have been discarded since the arrival, because the request may have read it
+// before.
 func (v *verifier) verified(ctx context.Context, arrived time.Time) bool {
 	return v == nil || v.passedSince(ctx, arrived) && !v.reloadedSince(arrived)
 }
@@ -67,8 +70,9 @@ func (v *verifier) reloadedSince(since time.Time) bool {
 	return v != nil && !v.reloaded.Load().Before(since)
 }
 
-// passedSince returns the result of a verification that began after a time. One verification serves all requests
-// and all jobs of a batch that arrived before it.
+// passedSince returns the result of a verification that began after the given time, and runs one if there is none. All
+// requests and all jobs of a batch that arrived before a verification share its result. The result is false if ctx ends
+// during the wait for another verification.
 func (v *verifier) passedSince(ctx context.Context, since time.Time) bool {
 	if last := v.last.Load(); last.began.After(since) {
 		return last.passed
@@ -81,7 +85,7 @@ func (v *verifier) passedSince(ctx context.Context, since time.Time) bool {
 	}
 	if !v.last.Load().began.After(since) {
 		next := &verification{began: time.Now()}
-		next.passed = v.verify(context.WithoutCancel(ctx)) // other requests wait for it too
+		next.passed = v.verify(context.WithoutCancel(ctx)) // other requests share the result
 		v.last.Store(next)
 	}
 	return v.last.Load().passed

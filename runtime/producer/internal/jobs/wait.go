@@ -21,13 +21,13 @@ func (s *Service) noteEnd(id string) {
 	s.waiters.wake(id, s.history.Lookup)
 }
 
-// Await returns a job when it has ended, the wait is over or ctx ends. A wait of 0 returns the job as it is now.
-// With an error, it also returns the job if it knows its state.
+// Await returns a job when the job has ended, the wait is over or ctx ends. A wait of 0 returns the job as it is now.
+// Together with an error, Await still returns the job if its state is known.
 func (s *Service) Await(ctx context.Context, id string, wait time.Duration) (job.Info, error) {
 	if wait == 0 {
 		return s.find(ctx, id)
 	}
-	waiter := s.waiters.join(id) // before the first lookup, so that it misses no end
+	waiter := s.waiters.join(id) // joining before the first lookup ensures that no end is missed
 	if waiter != nil {
 		defer s.waiters.leave(waiter)
 	}
@@ -40,7 +40,7 @@ func (s *Service) Await(ctx context.Context, id string, wait time.Duration) (job
 			return *finished, nil
 		}
 		var retry <-chan time.Time
-		if causeOf(err) == Unavailable { // for example, the controller loads its queue
+		if causeOf(err) == Unavailable { // for example, while the controller loads its queue
 			retry = time.After(lookupRetry)
 		}
 		switch closedFor := s.Availability.ClosedFor(); {
@@ -63,9 +63,9 @@ func (s *Service) Await(ctx context.Context, id string, wait time.Duration) (job
 	}
 }
 
-// AwaitAccepted is Await for the client that has just got a receipt. If the job ends dead or dropped, the error is
-// that of a repeated submission. A wait that fails gives only a warning, because an error would make a client
-// without an id submit the job twice.
+// AwaitAccepted is Await for a client that has just got a receipt. If the job ends dead or dropped, the error is the
+// one that a repeated submission would get. If the wait itself fails, the result has a warning and no error. An error
+// would make a client without an id submit the job twice.
 func (s *Service) AwaitAccepted(ctx context.Context, r Receipt, wait time.Duration) (j job.Info, warning string, err error) {
 	j, err = s.Await(ctx, r.ID, wait)
 	switch {

@@ -10,16 +10,17 @@ import (
 // maxWaiters bounds the requests that wait for a job's end. Each holds a connection and two goroutines.
 const maxWaiters = 10_000
 
-// waiters are the requests that wait for a job's end. They never exceed their limit, and an end wakes only those of its job.
+// waiters holds the requests that wait for a job's end. Their number never exceeds limit. The end of a job wakes only
+// the requests that wait for that job.
 type waiters struct {
 	limit int
-	count atomic.Int64 // changes under mu; without waiters, a job's end takes no lock
+	count atomic.Int64 // changed under mu, but read without it, so that a job's end takes no lock if no request waits
 
 	mu   sync.Mutex
 	byID map[string]map[*waiter]struct{}
 }
 
-// newWaiters returns waiters that leave a quarter of the connections to other requests.
+// newWaiters takes the limit of connections, and leaves a quarter of them to requests that do not wait.
 func newWaiters(connections int) *waiters {
 	return &waiters{limit: min(maxWaiters, connections/4*3), byID: map[string]map[*waiter]struct{}{}}
 }
@@ -28,8 +29,8 @@ func newWaiters(connections int) *waiters {
 type waiter struct {
 	id    string
 	woken chan struct{} // has a token if the job may have changed
-	// finished is the job, if it was confirmed or dropped. A busy producer may have forgotten
-	// it by the time that the request runs again.
+	// finished is the job, once it is confirmed or dropped. The waiter keeps this copy, because a busy producer's
+	// history may forget the job before the request runs again.
 	finished atomic.Pointer[job.Info]
 }
 
@@ -58,7 +59,7 @@ func (ws *waiters) leave(w *waiter) {
 	ws.count.Add(-1)
 }
 
-// wake wakes the waiters of a job. If there are any, it gives them what lookup finds among the finished jobs.
+// wake wakes the waiters of a job. If lookup finds the job among the finished ones, each waiter gets a copy of it.
 func (ws *waiters) wake(id string, lookup func(id string) (job.Info, bool)) {
 	if ws.count.Load() == 0 {
 		return

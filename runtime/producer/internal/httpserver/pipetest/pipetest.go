@@ -42,7 +42,7 @@ func (l *Listener) Addr() net.Addr { return &net.TCPAddr{} }
 // FailOnce makes one Accept return a temporary error.
 func (l *Listener) FailOnce() { l.connections <- nil }
 
-// Dial returns a connection when the server has done all that it can with it.
+// Dial returns the client's end of a new connection, once all other goroutines of the test are blocked.
 func (l *Listener) Dial() net.Conn {
 	client, server := net.Pipe()
 	l.connections <- server

@@ -8,16 +8,16 @@ import (
 	"time"
 )
 
-// busyConnections are the connections that may have a request without an answer, so that the process can give
-// every answer before it ends. http.Server.Shutdown cannot: it drops requests that it has not read yet, and cuts
-// off those that take longer than it waits.
+// busyConnections holds every connection that may have an unanswered request, so that the process can give all answers
+// before it ends. http.Server.Shutdown cannot ensure that. It drops the requests that it has not read yet, and cuts off
+// those that take longer than it waits.
 type busyConnections struct {
 	ctx    context.Context // ends with interrupt
 	cancel context.CancelFunc
 
 	mu       sync.Mutex
 	all      map[net.Conn]struct{}
-	answered chan struct{} // closed when there is none; nil while no caller waits for that
+	answered chan struct{} // closed when no connection is busy; nil while no caller waits for that
 }
 
 func newBusyConnections() *busyConnections {
@@ -42,7 +42,8 @@ func (c *busyConnections) note(connection net.Conn, state http.ConnState) {
 	c.signalIfEmpty()
 }
 
-// allAnswered returns a channel that is closed when no request is without an answer.
+// allAnswered returns a channel that is closed when every request has its answer. The channel of an earlier call is
+// then never closed.
 func (c *busyConnections) allAnswered() <-chan struct{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -52,7 +53,7 @@ func (c *busyConnections) allAnswered() <-chan struct{} {
 	return answered
 }
 
-// signalIfEmpty closes answered when no request is without an answer. The caller holds mu.
+// signalIfEmpty closes the channel answered if no connection is busy. The caller holds mu.
 func (c *busyConnections) signalIfEmpty() {
 	if len(c.all) == 0 && c.answered != nil {
 		close(c.answered)
@@ -60,7 +61,7 @@ func (c *busyConnections) signalIfEmpty() {
 	}
 }
 
-// interrupt ends every wait for a client, so that the answers are given now.
+// interrupt makes every read from a client fail, so that the handlers answer now.
 func (c *busyConnections) interrupt() {
 	c.cancel()
 	c.mu.Lock()
@@ -71,5 +72,5 @@ func (c *busyConnections) interrupt() {
 }
 
 func stopReading(connection net.Conn) {
-	_ = connection.SetReadDeadline(time.Unix(1, 0)) // it fails where the client is gone
+	_ = connection.SetReadDeadline(time.Unix(1, 0)) // it fails only if the client is gone
 }
