@@ -21,7 +21,7 @@ func (r queueRetry) do(ctx context.Context, operation func(ctx context.Context) 
 	return r.within(ctx, queueTimeout, operation)
 }
 
-// within is do with the given time-out for each attempt.
+// within is like do, with the given time-out for each attempt.
 func (r queueRetry) within(ctx context.Context, timeout time.Duration, operation func(ctx context.Context) error) error {
 	for attempt := 1; ; attempt++ {
 		err := attemptOnce(ctx, timeout, operation)
@@ -37,15 +37,16 @@ func (r queueRetry) within(ctx context.Context, timeout time.Duration, operation
 	}
 }
 
-// isFinal reports whether an operation must not be retried after this error. It was fenced, it contradicts
-// what is stored, or the queue has no room for its jobs. In the last case, the controller offers the jobs again later.
+// isFinal reports whether an operation must not be retried after this error. That is the case if the operation was
+// fenced, if it contradicts what is stored, or if the queue has no room for its jobs. In the last case, the controller
+// offers the jobs again later.
 func isFinal(err error) bool {
 	return errors.Is(err, ErrQueueFenced) || errors.Is(err, ErrQueueConflict) || errors.Is(err, ErrQueueFull)
 }
 
-// notFull turns ErrQueueFull into an error that is retried. It is for operations that write no jobs, because
-// the controller does not offer those again later.
-func notFull(err error) error {
+// retryIfFull turns ErrQueueFull into an ordinary error, which is retried. Operations that write no jobs use it,
+// because the controller does not repeat those later.
+func retryIfFull(err error) error {
 	if errors.Is(err, ErrQueueFull) {
 		return errors.New(err.Error())
 	}
@@ -63,8 +64,9 @@ func attemptOnce(ctx context.Context, timeout time.Duration, operation func(ctx 
 	return operation(ctx)
 }
 
-// queueClient runs a controller's operations on its durable queue, with time-outs and retries. Its methods block, so the
-// controller calls them in goroutines. Its clock converts between the queue's wall time and the controller's time.
+// queueClient runs a controller's operations on its durable queue, with time-outs and retries. It has no state that
+// changes. Its methods block, so the controller calls them in goroutines. Its clock converts between the queue's wall
+// time and the controller's time.
 type queueClient struct {
 	*spec
 	clock
@@ -75,9 +77,11 @@ func (n *node) queueClient(s *spec) queueClient {
 	return queueClient{s, clock{n.origin}, n.system.Logger()}
 }
 
-// load loads the queue, which begins a new epoch. own is the controller's last epoch, or 0. If it is set, a
-// ConditionalWorkQueue is loaded only while it is still in that epoch. If the answer to such a load is lost, the retry
-// is fenced and the controller ends, because the first attempt looks like the load of another producer.
+// load loads the queue, which begins a new epoch. The argument own is the controller's last epoch, or 0 if it has none.
+// With an own epoch, a ConditionalWorkQueue is loaded only if it is still in that epoch.
+//
+// If the answer to such a conditional load is lost, the retry is fenced and the controller ends. The retry cannot tell
+// the first attempt from a load by another producer.
 func (q queueClient) load(ctx context.Context, own uint64) (state core.QueueState, epoch uint64, err error) {
 	err = q.retry.within(ctx, loadTimeout, func(ctx context.Context) error {
 		var loaded WorkQueueState
@@ -92,11 +96,11 @@ func (q queueClient) load(ctx context.Context, own uint64) (state core.QueueStat
 			epoch = e.Value()
 			state, err = q.stateOf(loaded)
 		}
-		return notFull(err)
+		return retryIfFull(err)
 	})
 	if queue, ok := q.queue.(DeduplicatingWorkQueue); ok && err == nil {
 		err = q.retry.do(ctx, func(ctx context.Context) error {
-			return notFull(queue.KeepCompleted(ctx, QueueEpoch{epoch}, q.producer.Remembered()))
+			return retryIfFull(queue.KeepCompleted(ctx, QueueEpoch{epoch}, q.producer.Remembered()))
 		})
 	}
 	if err == nil {
@@ -113,7 +117,7 @@ func (q queueClient) commit(ctx context.Context, o *core.QueueOperation) (outcom
 	attempts := 0
 	err = q.retry.do(ctx, func(ctx context.Context) error {
 		attempts++
-		results, err := q.operate(ctx, o)
+		results, err := q.commitOnce(ctx, o)
 		if err != nil {
 			return err
 		}
@@ -132,25 +136,28 @@ func (q queueClient) commit(ctx context.Context, o *core.QueueOperation) (outcom
 	return outcomes, nil
 }
 
-// operate makes one attempt at an operation. A job may be submitted again after it has finished, and the queue may
-// forget it before its accept. That is a conflict, but a harmless one. A conflict does not name its job, so
-// the finished jobs are then accepted one at a time, and the rest of the operation is repeated without them.
-func (q queueClient) operate(ctx context.Context, o *core.QueueOperation) ([]StoreResult, error) {
-	results, err := q.operateOn(ctx, o, o.Accepts)
+// commitOnce makes one attempt at an operation.
+//
+// A finished job may be submitted again, and the queue may forget that job before the operation marks it as accepted.
+// The queue then reports a conflict, which is harmless. A conflict does not name its job. So commitOnce then accepts
+// the finished jobs one at a time and ignores their conflicts. It repeats the rest of the operation without them.
+func (q queueClient) commitOnce(ctx context.Context, o *core.QueueOperation) ([]StoreResult, error) {
+	results, err := q.write(ctx, o, o.Accepts)
 	if len(o.Finished) == 0 || !errors.Is(err, ErrQueueConflict) {
 		return results, err
 	}
 	for _, id := range o.Finished {
-		_, err := q.operateOn(ctx, &core.QueueOperation{Epoch: o.Epoch}, []string{id})
+		_, err := q.write(ctx, &core.QueueOperation{Epoch: o.Epoch}, []string{id})
 		if err != nil && !errors.Is(err, ErrQueueConflict) {
 			return nil, err
 		}
 	}
 	known := slices.DeleteFunc(slices.Clone(o.Accepts), func(id string) bool { return slices.Contains(o.Finished, id) })
-	return q.operateOn(ctx, o, known)
+	return q.write(ctx, o, known)
 }
 
-func (q queueClient) operateOn(ctx context.Context, o *core.QueueOperation, accepts []string) ([]StoreResult, error) {
+// write translates an operation into one call of the queue. The argument accepts replaces o.Accepts.
+func (q queueClient) write(ctx context.Context, o *core.QueueOperation, accepts []string) ([]StoreResult, error) {
 	epoch := QueueEpoch{o.Epoch}
 	if o.Starts != nil {
 		return nil, q.saveStarts(ctx, o.Starts)
@@ -176,7 +183,7 @@ func (q queueClient) operateOn(ctx context.Context, o *core.QueueOperation, acce
 		}
 		return batches.Commit(ctx, epoch, WorkBatch{stores: stores, accepts: accepts, confirms: o.Confirms, results: results})
 	}
-	switch { // a plain queue gets one at a time
+	switch { // for a queue without batches, an operation has only one change
 	case len(stores) > 0:
 		result, err := q.queue.Store(ctx, epoch, stores[0])
 		return []StoreResult{result}, err
@@ -185,10 +192,11 @@ func (q queueClient) operateOn(ctx context.Context, o *core.QueueOperation, acce
 	case len(o.Confirms) > 0:
 		return nil, q.queue.ConfirmMessage(ctx, epoch, o.Confirms[0])
 	}
-	return nil, nil // a forgotten job's accept
+	return nil, nil // the only change was the accept of a finished job, which commitOnce has left out
 }
 
-// fetch reads payloads from the queue. It may leave out those after maxBytes.
+// fetch reads the payloads of jobs from the queue. The queue may leave out the remaining payloads once it has read
+// maxBytes.
 func (q queueClient) fetch(ctx context.Context, epoch uint64, ids []string, maxBytes int) (payloads []core.Payload, err error) {
 	queue, ok := q.queue.(PagingWorkQueue)
 	if !ok {
@@ -202,7 +210,7 @@ func (q queueClient) fetch(ctx context.Context, epoch uint64, ids []string, maxB
 				payloads[i] = pages[i].payload
 			}
 		}
-		return notFull(err)
+		return retryIfFull(err)
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read payloads from the queue %s: %w", q.queue.ID(), err)
@@ -210,8 +218,8 @@ func (q queueClient) fetch(ctx context.Context, epoch uint64, ids []string, maxB
 	return payloads, nil
 }
 
-// withPayloads reads the payloads that only the queue has into the dead letters. It leaves out the letters that
-// have been dropped meanwhile.
+// withPayloads fills in the payloads of the dead letters whose payloads are only in the queue. It leaves out the dead
+// letters that have been dropped meanwhile.
 func (q queueClient) withPayloads(ctx context.Context, epoch uint64, letters []DeadLetter) ([]DeadLetter, error) {
 	var paged []int
 	for i := range letters {
@@ -226,13 +234,14 @@ func (q queueClient) withPayloads(ctx context.Context, epoch uint64, letters []D
 	for len(paged) > 0 {
 		page := paged[:min(len(paged), MaxPage)]
 		paged = paged[len(page):]
-		if err := q.fill(ctx, epoch, letters, page); err == nil {
+		if err := q.fillPayloads(ctx, epoch, letters, page); err == nil {
 			continue
 		} else if !errors.Is(err, ErrQueueConflict) {
 			return nil, err
 		}
-		for _, i := range page { // somebody dropped one of them meanwhile
-			err := q.fill(ctx, epoch, letters, []int{i})
+		for _, i := range page {
+			// The conflict means that one of these jobs was dropped meanwhile. Single reads show which.
+			err := q.fillPayloads(ctx, epoch, letters, []int{i})
 			if err != nil && !errors.Is(err, ErrQueueConflict) {
 				return nil, err
 			}
@@ -242,26 +251,27 @@ func (q queueClient) withPayloads(ctx context.Context, epoch uint64, letters []D
 	return slices.DeleteFunc(letters, func(d DeadLetter) bool { return gone[d.MessageID] }), nil
 }
 
-// fill reads the payloads of the letters with those indexes.
-func (q queueClient) fill(ctx context.Context, epoch uint64, letters []DeadLetter, places []int) error {
-	ids := make([]string, len(places))
-	for n, i := range places {
+// fillPayloads reads the payloads of the dead letters at the given indexes.
+func (q queueClient) fillPayloads(ctx context.Context, epoch uint64, letters []DeadLetter, indexes []int) error {
+	ids := make([]string, len(indexes))
+	for n, i := range indexes {
 		ids[n] = letters[i].MessageID
 	}
 	payloads, err := q.fetch(ctx, epoch, ids, math.MaxInt)
 	if err != nil {
 		return err
 	}
-	if len(payloads) != len(places) {
-		return fmt.Errorf("got %d payloads for %d jobs: %w", len(payloads), len(places), ErrQueueConflict)
+	if len(payloads) != len(indexes) {
+		return fmt.Errorf("got %d payloads for %d jobs: %w", len(payloads), len(indexes), ErrQueueConflict)
 	}
-	for n, i := range places {
+	for n, i := range indexes {
 		letters[i].TypeURL, letters[i].Payload = payloads[n].TypeURL, payloads[n].Value
 	}
 	return nil
 }
 
-// load, fetch and commit call the queue in a goroutine, so that the controller never waits for it. The result comes back as a message.
+// The controller's methods load, fetch and commit call the queue in a goroutine, so that the controller never waits for
+// the queue. The result returns to the controller as a message.
 func (c *producerController) load(e *core.Effect) {
 	ctx, queue, self, session, o := c.queueCtx, c.node.queueClient(c.endpoint.spec), c.self, e.Session, e.Operation
 	go func() {

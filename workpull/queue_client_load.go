@@ -7,10 +7,10 @@ import (
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// stateOf returns the core's view of a loaded queue. It yields each job once, and frees it then. The queue's
-// form and the core's form of a long backlog would not fit in memory together.
+// stateOf converts a loaded queue to the core's form. The core must read each job only once, because reading a job
+// frees the queue's form of it. Both forms of a long backlog would not fit in memory together.
 func (q queueClient) stateOf(loaded WorkQueueState) (core.QueueState, error) {
-	messages := slices.Clone(loaded.messages) // the queue may have kept its own
+	messages := slices.Clone(loaded.messages) // the queue may still use its own slice
 	now, wall := q.now()
 	for _, m := range messages {
 		if m.paged && !q.producer.Pages {

@@ -49,13 +49,13 @@ func (q queueClient) loadStarts(ctx context.Context, epoch uint64) (starts *core
 		if err == nil {
 			starts, err = q.decodeStarts(data)
 		}
-		return notFull(err)
+		return retryIfFull(err)
 	})
 	if err != nil || !starts.CompleteAt(epoch) {
 		return starts, err
 	}
 	return starts, q.retry.do(ctx, func(ctx context.Context) error {
-		return notFull(q.saveStarts(ctx, &core.StoredStarts{Epoch: epoch, Tallies: starts.Tallies}))
+		return retryIfFull(q.saveStarts(ctx, &core.StoredStarts{Epoch: epoch, Tallies: starts.Tallies}))
 	})
 }
 

@@ -2,7 +2,8 @@ package goaktcompat
 
 import "reflect"
 
-// follow returns the pointer at the end of a path of unexported fields that hold pointers, and nil if there is no such path.
+// follow walks along a path of unexported fields, each of which holds a pointer, and returns the last pointer. It
+// returns nil if a field is missing or nil.
 func follow(from any, path ...string) any {
 	for _, name := range path {
 		value := reflect.Indirect(reflect.ValueOf(from))

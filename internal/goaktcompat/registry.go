@@ -10,15 +10,17 @@ import (
 	olric "github.com/tochemey/olric/config"
 )
 
-// RegistryConfig returns the settings of a member's registry of actors, or nil if they are not found. Change them only in
-// the discovery provider's Initialize, which is the only call between their creation and their first use.
+// RegistryConfig returns the settings of the Olric server in which a member registers actors, or nil if they are not
+// found. Change them only in the discovery provider's Initialize. GoAkt calls no other code of ours between their
+// creation and their first use.
 func RegistryConfig(system actor.ActorSystem) *olric.Config {
 	config, _ := follow(system, "cluster", "server", "config").(*olric.Config)
 	return config
 }
 
 // OnRegistryConnClosed makes the registry's server call closed at the end of each connection, with the error that ended
-// it. It reports whether it could. The member must have TLS. Its server exists from the discovery provider's Initialize on.
+// it. It reports whether the callback was installed. The member must use TLS. The server exists once GoAkt has called
+// the discovery provider's Initialize.
 func OnRegistryConnClosed(system actor.ActorSystem, closed func(peer string, err error)) bool {
 	server := follow(system, "cluster", "server", "server", "server", "Server")
 	mu, _ := addressOf(server, "mu").(*sync.Mutex)
@@ -36,8 +38,8 @@ func OnRegistryConnClosed(system actor.ActorSystem, closed func(peer string, err
 	return true
 }
 
-// RemoveActorName removes a name from the registry, and stops no actor. GoAkt's exported way is to stop an actor of
-// that name, which stops the whole system if a member with a copy of the name is lost.
+// RemoveActorName removes an actor's name from the registry without stopping any actor. With GoAkt's exported API, only
+// stopping the actor removes its name. That stops the whole actor system if a member with a copy of the name is lost.
 func RemoveActorName(ctx context.Context, system actor.ActorSystem, name string) error {
 	registry, ok := follow(system, "cluster").(interface {
 		RemoveActor(ctx context.Context, name string) error

@@ -21,11 +21,12 @@ func RemotingServer(system actor.ActorSystem) Server {
 	return server
 }
 
-// ListeningFormat is what GoAkt passes to its logger's Infof when the remoting server listens. GoAkt calls no other
-// code of ours between the server's creation and its first connection.
+// ListeningFormat is the format that GoAkt passes to its logger's Infof when the remoting server listens. That call is
+// the only time at which GoAkt runs code of ours between the server's creation and its first connection.
 const ListeningFormat = "Remote server listening on %s"
 
-// ConnWrapper gets each accepted connection before the server reads from it. After an error, the server closes it.
+// ConnWrapper wraps each accepted connection before the server reads from it. If Wrap returns an error, the server
+// closes the connection.
 type ConnWrapper interface {
 	Wrap(net.Conn) (net.Conn, error)
 }

@@ -16,8 +16,9 @@ type Envelope struct {
 	Messages []proto.Message
 }
 
-// TellRequest returns one request that delivers all envelopes, which must be for one system. GoAkt's request names a
-// sender and a receiver for each message, but its client sets the same ones for all.
+// TellRequest returns one request that delivers all envelopes. Their receivers must be in one actor system. GoAkt's
+// wire format has a sender and a receiver for each message, but GoAkt's client can only set the same pair for all
+// messages of a request.
 func TellRequest(envelopes []Envelope) (proto.Message, error) {
 	kind, err := protoregistry.GlobalTypes.FindMessageByName("internalpb.RemoteTellRequest")
 	if err != nil {

@@ -11,11 +11,11 @@ import (
 // Space has the characters that JSON allows between its tokens.
 const Space = " \t\r\n"
 
-// Member is a name and a value of an object. Its slices are parts of the object.
+// Member is one name and value of an object. Value and Text share their memory with the object.
 type Member struct {
 	Name  string
 	Value []byte
-	// Text is "name":value, as it is written.
+	// Text is the whole member, "name":value, exactly as it is written.
 	Text []byte
 }
 
@@ -40,7 +40,8 @@ func Members(value []byte) iter.Seq[Member] {
 	}
 }
 
-// valueEnd returns the length of the value at the start of text, which is the rest of an object.
+// valueEnd returns the length of the value at the start of text. The text must continue to the end of the enclosing
+// object.
 func valueEnd(text []byte) int {
 	if text[0] != '"' && text[0] != '{' && text[0] != '[' {
 		return bytes.IndexAny(text, Space+",}")
@@ -60,8 +61,8 @@ func valueEnd(text []byte) int {
 	}
 }
 
-// ClosingQuote returns the position of the quote that ends the string which begins at a position. It returns
-// the length of text if the string has no end, so it needs no valid JSON.
+// ClosingQuote returns the index of the quote that closes a string, given the index of its opening quote. It returns
+// the length of text if the string is not closed, so text need not be valid JSON.
 func ClosingQuote(text []byte, at int) int {
 	for {
 		next := bytes.IndexByte(text[at+1:], '"')
