@@ -13,9 +13,10 @@ import (
 )
 
 const (
-	// ReadTimeout bounds the time to read a request. WriteTimeout bounds the time to read the request and write its
-	// answer: it adds 10 s for the queue to store a job, and 10 s for the writing. A handler may set other deadlines.
-	ReadTimeout  = 30 * time.Second
+	// ReadTimeout bounds the time to read a request.
+	ReadTimeout = 30 * time.Second
+	// WriteTimeout bounds the time to read a request and write its answer. It adds 10 s for the queue to store a job,
+	// and 10 s for the writing. A handler may set other deadlines.
 	WriteTimeout = 50 * time.Second
 
 	readHeaderTimeout = 5 * time.Second

@@ -181,7 +181,9 @@ func TestOneVerificationServesTheRequestsThatArrivedBeforeIt(t *testing.T) {
 		v := newVerifier(func(context.Context) bool { calls++; return true })
 		arrived := time.Now()
 		time.Sleep(time.Second)
-		require.True(t, v.verified(t.Context(), arrived) && v.verified(t.Context(), arrived))
+		for range 2 {
+			require.True(t, v.verified(t.Context(), arrived))
+		}
 		require.Equal(t, 1, calls)
 		v.noteReload()
 		require.False(t, v.verified(t.Context(), arrived), "the request may have read the discarded memory")
