@@ -224,7 +224,7 @@ func (w *World) beginSession(session uint64) {
 		w.list.rest = core.Span{}
 	}
 	w.tokens, w.attempts, w.accepted, w.late, w.lastTick = w.tokens[:0], w.attempts[:0], 0, 0, w.now
-	w.forgetLane()
+	w.resetStorage()
 	w.forgetCancellations()
 }
 

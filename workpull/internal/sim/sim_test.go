@@ -221,7 +221,7 @@ func TestCalm(t *testing.T) {
 		}
 		sn := w.core.Snapshot(w.now)
 		if w.Seen[Failures]+w.Seen[Resets]+w.Seen[StaleAnswers]+w.Seen[ResubmittedDone] != 0 {
-			t.Errorf("seed %d: the lane fails %d times and begins anew %d times in calm weather", s, w.Seen[Failures], w.Seen[Resets])
+			t.Errorf("seed %d: the queue fails %d times and begins anew %d times in calm weather", s, w.Seen[Failures], w.Seen[Resets])
 		}
 		if w.Seen[LookUps] != opt.Workers {
 			t.Errorf("seed %d: %d workers look for the producer %d times in calm weather", s, opt.Workers, w.Seen[LookUps])

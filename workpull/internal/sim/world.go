@@ -117,7 +117,7 @@ type World struct {
 	calmDue  time.Duration
 
 	producer
-	lane
+	storage
 	throttle
 	sends      sends
 	list       listing

@@ -16,9 +16,9 @@ const (
 	queueModes
 )
 
-// lane is the world's side of the durable lane: the queue, what is under way to
-// it, and books on what the controller has to ask of it.
-type lane struct {
+// storage is the simulated queue, the operations that are on their way to it, and
+// a record of the operations that the controller has yet to ask for.
+type storage struct {
 	queue      *queue
 	epoch      uint64 // that the controller was given
 	operations []operation
@@ -124,8 +124,8 @@ func (w *World) loadBefore(elsewhere bool) (*core.LoadedQueue, bool) {
 // away tells that no controller has the queue's jobs now.
 func (w *World) away() bool { return w.failed || w.loading }
 
-// forgetLane begins the books of a session.
-func (w *World) forgetLane() {
+// resetStorage begins the records of a session.
+func (w *World) resetStorage() {
 	w.toStore, w.toAccept, w.completed = w.toStore[:0], w.toAccept[:0], w.completed[:0]
 	w.accepting, w.toldAgain = w.accepting[:0], w.toldAgain[:0]
 	w.under, w.fetching, w.expect, w.full, w.scarce = none, none, "", false, false
