@@ -3,12 +3,14 @@ package agent
 import (
 	"bufio"
 	"bytes"
-	"errors"
 	"io"
 )
 
 // reportPrefix begins a line of stderr that reports progress. Upper and lower case are the same, as in a header.
 const reportPrefix = progressHeader + ":"
+
+// lineEnds are the bytes that end a line of stderr. A progress bar ends its lines with a carriage return.
+const lineEnds = "\r\n"
 
 // progressFilter reads a command's stderr without the lines that report progress, so that those reach neither the
 // log nor the reason of a failure. It passes on the bytes of other lines as they arrive.
@@ -17,30 +19,57 @@ type progressFilter struct {
 	from    *bufio.Reader
 	report  func(string)
 	midLine bool
+	line    []byte // the start of the report that is being read
 }
 
 func filterProgress(stderr io.ReadCloser, report func(string)) *progressFilter {
-	return &progressFilter{Closer: stderr, from: bufio.NewReaderSize(stderr, maxReportBytes), report: report}
+	return &progressFilter{Closer: stderr, from: bufio.NewReader(stderr), report: report}
 }
 
 // Read returns at most the rest of one line.
 func (f *progressFilter) Read(into []byte) (int, error) {
 	for !f.midLine && f.atReport() {
-		line, err := f.from.ReadSlice('\n')
-		f.report(string(line[len(reportPrefix):]))
-		for errors.Is(err, bufio.ErrBufferFull) {
-			_, err = f.from.ReadSlice('\n')
-		}
+		f.takeReport()
 	}
-	if _, err := f.from.Peek(1); err != nil || len(into) == 0 {
+	part, ends, err := f.peekLine(len(into))
+	if err != nil || len(into) == 0 {
 		return 0, err
 	}
-	next, _ := f.from.Peek(min(len(into), f.from.Buffered())) // these bytes are there
-	line, _, complete := bytes.Cut(next, []byte("\n"))
-	if f.midLine = !complete; complete {
-		next = next[:len(line)+1]
+	f.midLine = !ends
+	return f.from.Read(into[:len(part)])
+}
+
+// peekLine waits for a byte, and returns at most limit of those that have arrived, up to the end of the line.
+func (f *progressFilter) peekLine(limit int) (part []byte, ends bool, err error) {
+	if _, err := f.from.Peek(1); err != nil {
+		return nil, false, err
 	}
-	return f.from.Read(into[:len(next)])
+	part, _ = f.from.Peek(min(limit, f.from.Buffered())) // these bytes are there
+	if end := bytes.IndexAny(part, lineEnds); end >= 0 {
+		return part[:end+1], true, nil
+	}
+	return part, false, nil
+}
+
+// takeReport removes a line that begins with reportPrefix, and reports its start.
+func (f *progressFilter) takeReport() {
+	f.line = f.line[:0]
+	var carriageReturn bool
+	for {
+		part, ends, err := f.peekLine(maxReportBytes)
+		f.line = append(f.line, part[:min(len(part), maxReportBytes-len(f.line))]...)
+		carriageReturn = ends && part[len(part)-1] == '\r'
+		_, _ = f.from.Discard(len(part)) // these bytes are there
+		if ends || err != nil {
+			break
+		}
+	}
+	f.report(string(f.line[len(reportPrefix):]))
+	if carriageReturn { // only now, because the next byte may come much later
+		if next, _ := f.from.Peek(1); string(next) == "\n" {
+			_, _ = f.from.Discard(1)
+		}
+	}
 }
 
 // atReport reports whether the next bytes are reportPrefix. It waits for no byte behind the first that differs.

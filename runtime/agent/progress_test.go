@@ -6,6 +6,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -29,7 +30,7 @@ func TestAReportIsAFractionAndAText(t *testing.T) {
 		require.NoError(t, err, report)
 		require.Equal(t, want, got, report)
 	}
-	for _, report := range []string{"", "copying", "50 files", "NaN", "-0.1", "101%", "0/0", "1/0", "6/5", "1/2%", "0,5", "/", `{"fraction": 1}`} {
+	for _, report := range []string{"", "copying", "50 files", "NaN", "-0.1", "101%", "0/0", "1/0", "6/5", "1/2%", "0,5", "1e400", "/", `{"fraction": 1}`} {
 		_, err := parseProgress(report)
 		require.ErrorContains(t, err, "the report begins with", report)
 	}
@@ -40,11 +41,14 @@ func FuzzStderrWithProgress(f *testing.F) {
 	long := strings.Repeat("x", 2*maxReportBytes)
 	f.Add("a\nWorkpull-Progress: 1/2 b\nworkpull-progress:1\nWorkpull\n\nsaid Workpull-Progress: 1\nWorkpull-Progress:")
 	f.Add("Workpull-Progress: 0 " + long + "\n" + long + "Workpull-Progress: 1\nWork")
+	f.Add("\r10%\rWorkpull-Progress: 1/5\rWorkpull-Progress: 2/5\r\nWorkpull-Progress: 3/5\rdisk full\r\nWorkpull-Progress: 0 " + long + "\r\n\n")
+	lines := regexp.MustCompile(`[^\r\n]*(\r\n|\r|\n|$)`)
 	f.Fuzz(func(t *testing.T, stderr string) {
 		var wantLog string
 		var wantReports, reports []string
-		for line := range strings.Lines(stderr) {
+		for _, line := range lines.FindAllString(stderr, -1) {
 			if n := len(reportPrefix); len(line) >= n && strings.EqualFold(line[:n], reportPrefix) {
+				line = strings.Replace(line, "\r\n", "\r", 1)
 				wantReports = append(wantReports, line[n:min(len(line), maxReportBytes)])
 			} else {
 				wantLog += line
@@ -59,6 +63,16 @@ func FuzzStderrWithProgress(f *testing.F) {
 		require.Equal(t, wantLog, string(log))
 		require.Equal(t, wantReports, reports)
 	})
+}
+
+func TestAReportThatEndsWithACarriageReturnDoesNotWaitForMore(t *testing.T) {
+	stderr, command := io.Pipe()
+	defer command.Close()
+	reports := make(chan string, 1)
+	copyStderr(io.Discard, filterProgress(stderr, func(report string) { reports <- report }))
+	_, err := io.WriteString(command, "Workpull-Progress: 1/5\r")
+	require.NoError(t, err)
+	require.Equal(t, " 1/5\r", await.Value(t, "the report", reports))
 }
 
 // postForReport posts a job, and returns the channel of its report.
