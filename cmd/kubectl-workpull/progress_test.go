@@ -40,8 +40,8 @@ func (p *plugin) awaitProgress(id string, want job.Progress) {
 
 // reportsProgress runs a job that reports 10,000 times, then once with an invalid fraction, and waits for its file.
 func (served) reportsProgress(p *plugin) {
-	p.submitKind("reporter", "progress", "a\r\nb\x00"+strings.Repeat("é", 1000), nil)
-	p.awaitProgress("reporter", job.Progress{Fraction: 1, Text: "a  b " + strings.Repeat("é", 509)})
+	p.submitKind("reporter", "progress", "a\r\nb\x00\uFFFD"+strings.Repeat("é", 1000), nil)
+	p.awaitProgress("reporter", job.Progress{Fraction: 1, Text: "a  b \uFFFD" + strings.Repeat("é", 508)})
 	p.awaitLog("wanted a number from 0 to 1")
 	p.finish("reporter")
 	p.awaitJob("reporter", "confirmed")

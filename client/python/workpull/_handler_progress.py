@@ -10,6 +10,7 @@ from contextlib import suppress
 _INTERVAL = 0.25  # seconds; the agent passes on one report a second
 _MAX_TEXT = 1024  # characters; the agent keeps 1 KiB
 _CONTROL = re.compile("[\x00-\x1f\x7f-\x9f]")
+_SURROGATE = re.compile("[\ud800-\udfff]")  # as in the name of a file that is not UTF-8
 
 
 class ProgressBuffer:
@@ -31,5 +32,6 @@ class ProgressBuffer:
     def _flush(self) -> None:
         self._scheduled = False  # first, so that a report from now on is sent later
         fraction, text = self._latest
-        if not self._send(f"{fraction} {_CONTROL.sub(' ', text[:_MAX_TEXT])}".encode(errors="replace")):
+        text = _SURROGATE.sub("\ufffd", _CONTROL.sub(" ", text[:_MAX_TEXT]))
+        if not self._send(f"{fraction} {text}".encode()):
             self._loop.call_later(_INTERVAL, self._flush)

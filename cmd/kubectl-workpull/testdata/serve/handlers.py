@@ -122,7 +122,7 @@ def ignore(job: RunningJob) -> str:
 
 
 def progress(job: RunningJob) -> None:
-    text = job.text
+    text = job.text.replace("\ufffd", "\udcff")
     for i in range(10_000):
         job.set_progress((i + 1) / 10_000, text)
     job.set_progress(50)
