@@ -107,7 +107,7 @@ type WorkerStatus struct {
 	Attempt int    `json:"attempt,omitempty"`
 	// Started is when the producer learned that the running job had started.
 	Started time.Time `json:"started,omitzero"`
-	// Progress is the latest report of that job's handler, or nil.
+	// Progress is the latest report of that job's handler, or nil. Its text is cut after 64 characters.
 	Progress *Progress `json:"progress,omitempty"`
 	// Since is when the endpoint registered.
 	Since time.Time `json:"since"`

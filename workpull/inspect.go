@@ -93,7 +93,8 @@ type WorkerSnapshot struct {
 	// a job that outlived a controller runs for longer than the new one knows.
 	Running      bool
 	RunningSince time.Time
-	// Progress is the latest report of the running job's handler, or nil.
+	// Progress is the latest report of the running job's handler, or nil. Its text is cut after 64 characters,
+	// and then ends with an ellipsis. [Lookup] and [List] have all of it.
 	Progress *job.Progress
 	// IdleSince is since when it holds nothing; zero while it holds something.
 	IdleSince time.Time
@@ -140,7 +141,7 @@ func (c *producerController) snapshot(now time.Duration) Snapshot {
 func (n *node) worker(w *core.WorkerSnapshot) WorkerSnapshot {
 	s := WorkerSnapshot{
 		Identity: w.Identity, Endpoint: w.Endpoint, Host: w.Host, Demand: w.Demand, InFlight: w.InFlight,
-		RunningID: w.RunningID, RunningAttempt: int(w.RunningAttempt), Running: w.Running, Progress: w.Progress,
+		RunningID: w.RunningID, RunningAttempt: int(w.RunningAttempt), Running: w.Running, Progress: shortened(w.Progress),
 		Done: w.Done, Since: n.origin.Add(w.Since), Suspended: w.Suspended, Draining: w.Draining, Retired: w.Retired, Uncertain: w.Uncertain,
 		Failed: w.Failed, Pauses: w.Pauses, Unready: w.Unready,
 	}

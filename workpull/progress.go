@@ -9,8 +9,8 @@ import (
 	"github.com/workpull/operator/workpull/internal/core"
 )
 
-// SetProgress reports how far the job has come. While this attempt runs, [Lookup], [List] and [Inspect] show the
-// latest report, as [job.Progress.Clean] returns it. It reaches the producer after about a second, and no queue stores it.
+// SetProgress reports how far the job has come. While this attempt runs, [Lookup] and [List] show the latest report,
+// as [job.Progress.Clean] returns it, and [Inspect] shows its start. It reaches the producer after about a second, and no queue stores it.
 //
 // Any goroutine may call SetProgress, as often as it likes: the call only replaces a value in memory. It has no effect
 // after the Delivery was answered. The error is that of [job.Progress.Validate], and the report is then ignored.
@@ -20,6 +20,24 @@ func (m *Delivery) SetProgress(p job.Progress) error {
 		m.progress.put(m.outcome, p)
 	}
 	return err
+}
+
+// snapshotText is how many characters of a report's text a Snapshot has. A snapshot describes all workers at once,
+// and the programs that read it as a producer's status limit its size.
+const snapshotText = 64
+
+// shortened returns the progress as a Snapshot has it.
+func shortened(p *job.Progress) *job.Progress {
+	if p == nil {
+		return nil
+	}
+	characters := 0
+	for i := range p.Text {
+		if characters++; characters > snapshotText {
+			return &job.Progress{Fraction: p.Fraction, Text: p.Text[:i] + "…"}
+		}
+	}
+	return p
 }
 
 // progressDue tells a consumer controller to empty its progressBuffer.

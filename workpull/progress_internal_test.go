@@ -1,6 +1,7 @@
 package workpull
 
 import (
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -50,4 +51,14 @@ func BenchmarkSetProgress(b *testing.B) {
 	for b.Loop() {
 		_ = d.SetProgress(job.Progress{Fraction: 0.5, Text: "copying"})
 	}
+}
+
+func TestASnapshotHasOnlyTheStartOfALongText(t *testing.T) {
+	shown := func(p *job.Progress) *job.Progress {
+		return new(node).worker(&core.WorkerSnapshot{Progress: p}).Progress
+	}
+	fits := strings.Repeat("😀", snapshotText)
+	require.Nil(t, shown(nil))
+	require.Equal(t, &job.Progress{Fraction: 0.5, Text: fits}, shown(&job.Progress{Fraction: 0.5, Text: fits}))
+	require.Equal(t, &job.Progress{Fraction: 0.5, Text: fits + "…"}, shown(&job.Progress{Fraction: 0.5, Text: fits + "<"}))
 }

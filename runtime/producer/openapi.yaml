@@ -524,7 +524,7 @@ components:
       required: [fraction]
       properties:
         fraction: {type: number, format: double, minimum: 0, maximum: 1, description: How far the attempt has come.}
-        text: {type: string, maxLength: 1024, description: "What the handler is doing, in up to 1 KiB without control characters."}
+        text: {type: string, maxLength: 1024, description: "What the handler is doing, in up to 1 KiB without control characters. In the status, it is cut after 64 characters."}
     Failure:
       type: object
       required: [attempt, time]
