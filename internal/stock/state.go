@@ -17,10 +17,11 @@ const (
 	none    = "-"
 )
 
-// Bounds of text from the producer, in characters: the id of a job, and all else.
+// Bounds of text from the producer, in characters: the id of a job, its progress, and all else.
 const (
-	shownID   = 40
-	shownText = 200
+	shownID       = 40
+	shownProgress = 60
+	shownText     = 200
 )
 
 // text shows what is known of a producer in two tables: its jobs, and its workers.
@@ -40,17 +41,29 @@ func text(v control.View, now time.Time) string {
 		b.WriteString("No worker is registered.\n")
 		return b.String()
 	}
-	// The id is last: how wide it is on a terminal, and in which direction it runs, moves no column.
-	display.Table(&b, []string{"WORKER", "STATE", "JOBS", "FAILED", "ATTEMPT", "FOR", "RUNS"}, func(row func(...string)) {
+	// The id and the progress are last, because their width and direction then move no other column.
+	headings := []string{"WORKER", "STATE", "JOBS", "FAILED", "ATTEMPT", "FOR", "RUNS"}
+	if slices.ContainsFunc(s.Workers, func(w control.Worker) bool { return progress(&w) != none }) {
+		headings = append(headings, "PROGRESS")
+	}
+	display.Table(&b, headings, func(row func(...string)) {
 		for _, w := range byPod(s.Workers) {
 			runs, attempt, since := none, none, w.IdleSince
 			if w.RunningID != "" {
 				runs, attempt, since = display.Plain(w.RunningID, shownID), count(w.RunningAttempt), w.RunningSince
 			}
-			row(name(&w), state(&w), count(w.Held), count(w.Failed), attempt, age(between(since, s.At), none), runs)
+			cells := []string{name(&w), state(&w), count(w.Held), count(w.Failed), attempt, age(between(since, s.At), none), runs, progress(&w)}
+			row(cells[:len(headings)]...)
 		}
 	})
 	return b.String()
+}
+
+func progress(w *control.Worker) string {
+	if p, ok := w.Progress.Get(); ok {
+		return display.Progress(&p, shownProgress)
+	}
+	return none
 }
 
 // byPod orders workers by the names of their pods, mailers-9 before mailers-10.

@@ -22,7 +22,8 @@ func topCommand(environment map[string]string, out io.Writer) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "top",
 		Short: "Show the backlog and the state of each worker",
-		Long: `Show how many jobs wait, how long a job takes, and the state of each worker.
+		Long: `Show how many jobs wait, how long a job takes, and the state of each worker,
+with the progress of its job.
 
 Run it in the producer's pod. For the Producer NAME:
 

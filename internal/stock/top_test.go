@@ -22,6 +22,7 @@ import (
 
 	"github.com/workpull/operator/internal/testing/await"
 	"github.com/workpull/operator/internal/testing/testport"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -122,6 +123,14 @@ mailers-10  busy           1     ?       2        90s  mail`+"\uFFFD"+`[2J
 
 	view.Err = fmt.Errorf("connection refused")
 	require.True(t, strings.HasPrefix(text(view, now.Add(7*time.Second)), "The producer last answered 7s ago: connection refused\n\nWAITING"))
+}
+
+func TestProgressIsTheLastColumn(t *testing.T) {
+	workers := []control.Worker{{Pod: "a", RunningID: "x", Progress: control.Some(job.Progress{Fraction: 0.4, Text: "copying\x1b\u202e"})}, {Pod: "b"}}
+	require.Contains(t, text(control.View{Snapshot: &control.Snapshot{Workers: workers}}, time.Time{}), `FOR  RUNS  PROGRESS
+a       ?      ?     ?       ?        -    x     40% copying`+"\uFFFD\uFFFD"+`
+b       ?      ?     ?       -        -    -     -
+`)
 }
 
 func TestOldestIncludesBufferedJobs(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/fullgroups"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/control/controlpb"
 )
 
@@ -109,7 +110,17 @@ func decodeWorker(w *controlpb.Worker) Worker {
 		IdleSince: fromMillis(w.IdleSinceUnixMs), BoundSince: fromMillis(w.BoundSinceUnixMs), Done: known(w.Done),
 		Suspended: known(w.Suspended), Draining: known(w.Draining), Retired: known(w.Retired), Uncertain: known(w.Uncertain),
 		Failed: known(w.Failed), Pauses: fromNumber(w.Pauses), Paused: known(w.Paused), Unready: known(w.Unready),
+		Progress: decodeProgress(w),
 	}
+}
+
+// decodeProgress does not know progress whose fraction is invalid.
+func decodeProgress(w *controlpb.Worker) Known[job.Progress] {
+	p := job.Progress{Fraction: w.GetProgressFraction(), Text: Cut(w.GetProgressText(), maxText)}
+	if w.ProgressFraction == nil || p.Validate() != nil {
+		return Known[job.Progress]{}
+	}
+	return Some(p)
 }
 
 func decodeHistory(list []*controlpb.FailedAttempt) []FailedAttempt {

@@ -15,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/workpull/operator/internal/fullgroups"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/control/controlpb"
 )
 
@@ -54,6 +55,7 @@ func drawSnapshot(t *rapid.T) *Snapshot {
 			RunningSince: drawKnown(t, "running since", moment), IdleSince: drawKnown(t, "idle since", moment), BoundSince: drawKnown(t, "bound since", moment), Done: drawKnown(t, "done", count),
 			Suspended: drawKnown(t, "suspended", flag), Draining: drawKnown(t, "draining", flag), Retired: drawKnown(t, "retired", flag), Uncertain: drawKnown(t, "uncertain", flag),
 			Failed: drawKnown(t, "failed", count), Pauses: drawKnown(t, "pauses", number), Paused: drawKnown(t, "paused", flag), Unready: drawKnown(t, "unready", flag),
+			Progress: drawKnown(t, "progress", rapid.SampledFrom([]job.Progress{{}, {Fraction: 0.5, Text: "a"}})),
 		}
 		s.Workers = append(s.Workers, w)
 	}

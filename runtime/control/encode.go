@@ -12,8 +12,8 @@ import (
 const (
 	// updateBytes is how large one Update becomes at most, about.
 	updateBytes = 1 << 20
-	// maxText bounds what is shown of a MessageID in a Worker, and maxReason what
-	// is told of a reason, in bytes.
+	// maxText bounds what is shown of a MessageID or of progress in a Worker, and
+	// maxReason what is told of a reason, in bytes.
 	maxText   = 256
 	maxReason = 1 << 10
 )
@@ -31,7 +31,7 @@ func (d *delta) updates(version, base uint64) iter.Seq[*controlpb.Update] {
 			size := 0
 			for len(changed) > 0 && size < updateBytes {
 				w := &changed[0]
-				size += 128 + len(w.Identity) + len(w.Pod) + len(w.Host) + len(w.RunningID)
+				size += 128 + len(w.Identity) + len(w.Pod) + len(w.Host) + len(w.RunningID) + len(w.Progress.value.Text)
 				u.Workers = append(u.Workers, encodeWorker(w))
 				changed = changed[1:]
 			}
@@ -68,7 +68,7 @@ func encodeState(s *State) *controlpb.State {
 }
 
 func encodeWorker(w *Worker) *controlpb.Worker {
-	return &controlpb.Worker{
+	m := &controlpb.Worker{
 		Identity: w.Identity, Pod: text(w.Pod), Host: text(w.Host),
 		Demand: number(w.Demand), Held: number(w.Held),
 		RunningId: text(w.RunningID), RunningAttempt: small(w.RunningAttempt), RunningSinceUnixMs: millis(w.RunningSince),
@@ -76,6 +76,10 @@ func encodeWorker(w *Worker) *controlpb.Worker {
 		Suspended: pointer(w.Suspended), Draining: pointer(w.Draining), Retired: pointer(w.Retired), Uncertain: pointer(w.Uncertain),
 		Failed: pointer(w.Failed), Pauses: number(w.Pauses), Paused: pointer(w.Paused), Unready: pointer(w.Unready),
 	}
+	if p, ok := w.Progress.Get(); ok {
+		m.ProgressFraction, m.ProgressText = new(p.Fraction), text(Cut(p.Text, maxText))
+	}
+	return m
 }
 
 func encodeHistory(history []FailedAttempt) []*controlpb.FailedAttempt {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/workpull/operator/internal/fullgroups"
+	"github.com/workpull/operator/job"
 )
 
 // Snapshot is the state of a producer's pool at one moment. It is never changed
@@ -87,6 +88,8 @@ type Worker struct {
 	RunningID      string
 	RunningAttempt Known[int]
 	RunningSince   Known[time.Time]
+	// Progress is the latest report of that job's handler, with at most the first 256 bytes of its text.
+	Progress Known[job.Progress]
 	// IdleSince is since when it holds nothing; not known while it holds
 	// something.
 	IdleSince Known[time.Time]

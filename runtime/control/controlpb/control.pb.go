@@ -605,9 +605,13 @@ type Worker struct {
 	// Its pod is paused now, and gets no jobs.
 	Paused *bool `protobuf:"varint,18,opt,name=paused,proto3,oneof" json:"paused,omitempty"`
 	// Its pod is in the set of SetUnready. Absent: the producer lacks that call.
-	Unready       *bool `protobuf:"varint,19,opt,name=unready,proto3,oneof" json:"unready,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Unready *bool `protobuf:"varint,19,opt,name=unready,proto3,oneof" json:"unready,omitempty"`
+	// The latest progress of the running job: a fraction from 0 to 1, and at most the
+	// first 256 bytes of its text. Absent when its handler has reported none.
+	ProgressFraction *float64 `protobuf:"fixed64,20,opt,name=progress_fraction,json=progressFraction,proto3,oneof" json:"progress_fraction,omitempty"`
+	ProgressText     *string  `protobuf:"bytes,21,opt,name=progress_text,json=progressText,proto3,oneof" json:"progress_text,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Worker) Reset() {
@@ -771,6 +775,20 @@ func (x *Worker) GetUnready() bool {
 		return *x.Unready
 	}
 	return false
+}
+
+func (x *Worker) GetProgressFraction() float64 {
+	if x != nil && x.ProgressFraction != nil {
+		return *x.ProgressFraction
+	}
+	return 0
+}
+
+func (x *Worker) GetProgressText() string {
+	if x != nil && x.ProgressText != nil {
+		return *x.ProgressText
+	}
+	return ""
 }
 
 type RetireRequest struct {
@@ -2322,7 +2340,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\n" +
 	"dispatched\x18\x02 \x01(\rR\n" +
 	"dispatched\x12\x18\n" +
-	"\ablocked\x18\x03 \x01(\rR\ablocked\"\x8b\a\n" +
+	"\ablocked\x18\x03 \x01(\rR\ablocked\"\x8f\b\n" +
 	"\x06Worker\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x15\n" +
 	"\x03pod\x18\x02 \x01(\tH\x00R\x03pod\x88\x01\x01\x12\x17\n" +
@@ -2345,7 +2363,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x06failed\x18\x10 \x01(\x04H\x0eR\x06failed\x88\x01\x01\x12\x1b\n" +
 	"\x06pauses\x18\x11 \x01(\x04H\x0fR\x06pauses\x88\x01\x01\x12\x1b\n" +
 	"\x06paused\x18\x12 \x01(\bH\x10R\x06paused\x88\x01\x01\x12\x1d\n" +
-	"\aunready\x18\x13 \x01(\bH\x11R\aunready\x88\x01\x01B\x06\n" +
+	"\aunready\x18\x13 \x01(\bH\x11R\aunready\x88\x01\x01\x120\n" +
+	"\x11progress_fraction\x18\x14 \x01(\x01H\x12R\x10progressFraction\x88\x01\x01\x12(\n" +
+	"\rprogress_text\x18\x15 \x01(\tH\x13R\fprogressText\x88\x01\x01B\x06\n" +
 	"\x04_podB\a\n" +
 	"\x05_hostB\t\n" +
 	"\a_demandB\a\n" +
@@ -2367,7 +2387,9 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\a_pausesB\t\n" +
 	"\a_pausedB\n" +
 	"\n" +
-	"\b_unready\"/\n" +
+	"\b_unreadyB\x14\n" +
+	"\x12_progress_fractionB\x10\n" +
+	"\x0e_progress_text\"/\n" +
 	"\rRetireRequest\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\tR\n" +

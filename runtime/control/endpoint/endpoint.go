@@ -89,6 +89,9 @@ func worker(w *workpull.WorkerSnapshot, pods map[string]string) control.Worker {
 	}
 	if w.Running {
 		out.RunningID, out.RunningAttempt, out.RunningSince = w.RunningID, control.Some(w.RunningAttempt), control.Moment(w.RunningSince)
+		if w.Progress != nil {
+			out.Progress = control.Some(*w.Progress)
+		}
 	}
 	return out
 }

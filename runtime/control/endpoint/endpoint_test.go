@@ -247,12 +247,16 @@ func TestTheOperatorSeesAndRetires(t *testing.T) {
 	require.True(t, known)
 
 	finish := make(chan struct{})
+	progress := job.Progress{Fraction: 0.5, Text: "copying"}
 	_, err := spawnWorker(ctx, p.start(testport.Free(t, 1)[0]), "uid-1/boot/0", p.port, func(d *workpull.Delivery) bool {
+		_ = d.SetProgress(progress) // it is valid
 		<-finish
 		return true
 	})
 	require.NoError(t, err)
-	s = p.told("a job runs", func(s *control.Snapshot) bool { return s.Running.Is(1) && s.Buffered.Is(1) })
+	s = p.told("a job runs, and has reported", func(s *control.Snapshot) bool {
+		return s.Running.Is(1) && s.Buffered.Is(1) && len(s.Workers) > 0 && s.Workers[0].Progress.Is(progress)
+	})
 	require.Len(t, s.Workers, 1)
 	w := s.Workers[0]
 	require.Equal(t, "uid-1/boot/0", w.Identity)
