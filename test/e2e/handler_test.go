@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/podenv"
 	"github.com/workpull/operator/runtime/producer"
 )
@@ -175,6 +176,16 @@ func TestDeletedHandlerFinishesItsJob(t *testing.T) {
 		})
 		outputs[id] = w.follow(pods[id])
 		outputs[id].await(w, "job "+id+" attempt 1 started")
+		if strings.HasPrefix(pods[id], "example-") {
+			w.eventually("the progress of job "+id, func() error {
+				var info job.Info
+				err := in.ask("/v1/jobs/"+id, &info)
+				if err == nil && (info.Progress == nil || info.Progress.Text != "thinking of a greeting for Ann") {
+					return fmt.Errorf("it is %+v", info.Progress)
+				}
+				return err
+			})
+		}
 	}
 	if len(slices.Compact(slices.Sorted(maps.Values(pods)))) != len(pools) {
 		t.Fatalf("the jobs run at %v, want one in each pool", pods)
