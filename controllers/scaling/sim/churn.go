@@ -20,7 +20,7 @@ type churn struct {
 func churnOf(victims int) churn {
 	c := churn{age: 3 * time.Second}
 	for n := uint64(0); c.victims < victims; n++ {
-		t := newTrace("churn", "", 100+n, func(r *rand.Rand) []job {
+		t := newTrace("churn", "", seed, 100+n, func(r *rand.Rand) []job {
 			var jobs []job
 			for at := lead; at < time.Hour; at += 6*time.Second + time.Duration(r.ExpFloat64()*4*float64(time.Second)) {
 				for range 20 + r.IntN(80) {
@@ -30,7 +30,8 @@ func churnOf(victims int) churn {
 			slices.SortFunc(jobs, func(a, b job) int { return int(a.arrival - b.arrival) })
 			return jobs
 		})
-		o := &ours{drain: time.Second, idle: 2 * time.Second, most: 200, delay: c.age, hop: 50 * time.Millisecond}
+		t.most = 200
+		o := &ours{drain: time.Second, idle: 2 * time.Second, delay: c.age, hop: 50 * time.Millisecond}
 		outcome := play(&t, time.Second, "", o)
 		c.victims += o.victims
 		c.refused += o.refused

@@ -8,6 +8,10 @@ import (
 	"time"
 )
 
+// grace is the terminationGracePeriodSeconds of KEDA's pods. It is longer than any job, and a worker finishes its
+// job after SIGTERM.
+const grace = time.Hour
+
 // keda is a Deployment under KEDA and the HorizontalPodAutoscaler that KEDA
 // makes, as both document themselves and as kube-controller-manager 1.37 does it.
 //
@@ -22,8 +26,6 @@ type keda struct {
 	stabilization  time.Duration // behavior.scaleDown.stabilizationWindowSeconds
 	target         float64       // AverageValue: jobs for each pod
 	unlimited      bool          // behavior.scaleUp without a limit
-	most           int           // maxReplicaCount
-	grace          time.Duration // terminationGracePeriodSeconds
 
 	world    *world
 	random   *rand.Rand
@@ -35,7 +37,7 @@ type keda struct {
 
 func (k *keda) begin(w *world) {
 	k.world = w
-	k.random = rand.New(rand.NewPCG(seed, 99))
+	k.random = rand.New(rand.NewPCG(w.seed, 99))
 	// What both do has no relation to the trace.
 	w.every(time.Duration(k.random.Float64()*float64(k.poll)), k.poll, k.look)
 	w.every(time.Duration(k.random.Float64()*float64(k.sync)), k.sync, k.autoscale)
@@ -75,7 +77,7 @@ func (k *keda) autoscale() {
 	if stable > current && !k.unlimited {
 		stable = min(stable, k.upLimit(current))
 	}
-	stable = min(max(stable, 1), k.most)
+	stable = min(max(stable, 1), k.world.most)
 	if stable != current {
 		k.changes = append(k.changes, count{now, stable - current})
 	}
@@ -84,10 +86,9 @@ func (k *keda) autoscale() {
 
 func (k *keda) upLimit(current int) int {
 	before := current
+	k.changes = slices.DeleteFunc(k.changes, func(c count) bool { return c.at <= k.world.now-15*time.Second })
 	for _, c := range k.changes {
-		if c.at > k.world.now-15*time.Second {
-			before -= c.pods
-		}
+		before -= c.pods
 	}
 	return max(current, before+4, 2*before)
 }
@@ -98,7 +99,7 @@ func (k *keda) upLimit(current int) int {
 func (k *keda) scale(replicas int) {
 	k.replicas = replicas
 	w := k.world
-	live := slices.DeleteFunc(slices.Clone(w.pods), func(p *pod) bool { return p.stopped })
+	live := w.live()
 	if replicas >= len(live) {
 		w.create(replicas - len(live))
 		return
@@ -106,7 +107,7 @@ func (k *keda) scale(replicas int) {
 	k.random.Shuffle(len(live), func(i, j int) { live[i], live[j] = live[j], live[i] })
 	slices.SortStableFunc(live, func(a, b *pod) int { return cmp.Compare(k.rank(a), k.rank(b)) })
 	for _, p := range live[:len(live)-replicas] {
-		w.stop(p, k.grace)
+		w.stop(p, grace)
 	}
 }
 
@@ -114,5 +115,23 @@ func (k *keda) rank(p *pod) int {
 	if !p.ready {
 		return -1
 	}
-	return int(math.Log2(float64(k.world.now-p.created-k.world.start) + 1))
+	return int(math.Log2(float64(k.world.now-p.started) + 1))
+}
+
+// scaledJob is a ScaledJob of KEDA with the default strategy. At each poll, it adds Kubernetes Jobs until there is one
+// for each job that waits or runs. A pod takes jobs until it has been idle for a time, and then ends by itself.
+type scaledJob struct{ poll, idle time.Duration }
+
+func (s *scaledJob) begin(w *world) {
+	w.idle = func(p *pod) {
+		w.at(w.now+s.idle, func() {
+			if len(p.running) == 0 && w.now-p.free >= s.idle {
+				w.stop(p, 0)
+			}
+		})
+	}
+	phase := rand.New(rand.NewPCG(w.seed, 99)).Float64()
+	w.every(time.Duration(phase*float64(s.poll)), s.poll, func() {
+		w.create(min(len(w.queue)+w.busy, w.most) - len(w.pods))
+	})
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"math/rand/v2"
-	"slices"
 	"testing"
 	"time"
 
@@ -46,12 +45,12 @@ func TestAPoolReachesItsLimitAndGrowsNoFurther(t *testing.T) {
 		{"a full group", limits{group: 5}, fixed(s), 0, 5},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			backlog := &trace{}
+			backlog := &trace{most: 1000}
 			for i := range 6500 {
 				backlog.jobs = append(backlog.jobs, job{s, c.length(i)})
 			}
 			w, o := newWorld(backlog, 10*s), defaults()
-			w.limits, o.most = c.limits, 1000
+			w.limits = c.limits
 			o.begin(w)
 			confirm := w.done
 			w.done = func(length time.Duration) {
@@ -65,7 +64,7 @@ func TestAPoolReachesItsLimitAndGrowsNoFurther(t *testing.T) {
 			w.at(half, func() { started, created = len(w.limits.starts), w.created })
 			w.at(2*half, func() {
 				started, created = len(w.limits.starts)-started, w.created-created
-				peak = slices.MaxFunc(w.history, func(a, b count) int { return a.pods - b.pods }).pods
+				peak = w.peak
 			})
 			w.run(2 * half)
 			t.Logf("%.2f jobs a second, at most %d pods, %d created late", float64(started)/half.Seconds(), peak, created)

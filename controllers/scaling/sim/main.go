@@ -1,6 +1,6 @@
 // Command sim plays traces of jobs in virtual time under three scalers: this
-// operator's Decide, KEDA with a HorizontalPodAutoscaler, and an oracle that
-// knows the future. It prints what each made of them.
+// operator's Decide, KEDA with a HorizontalPodAutoscaler or a ScaledJob, and an
+// oracle that knows the future. It prints what each made of them.
 package main
 
 import (
@@ -21,9 +21,14 @@ func main() {
 	}
 }
 
+// duelSeeds is the number of seeds of each small trace.
+const duelSeeds = 200
+
 func run(rowsFile, plotFile, pageFile string) error {
+	fought := duels(duelSeeds)
+	fmt.Println(duelTable(fought))
 	var all []comparison
-	for _, t := range traces() {
+	for _, t := range traces(seed) {
 		for _, start := range []time.Duration{time.Second, 10 * time.Second, time.Minute} {
 			all = append(all, compare(&t, start))
 		}
@@ -37,7 +42,7 @@ func run(rowsFile, plotFile, pageFile string) error {
 		}
 	}
 	if pageFile != "" {
-		if err := updatePage(pageFile, all, c); err != nil {
+		if err := updatePage(pageFile, figures(fought, all, c)); err != nil {
 			return err
 		}
 	}

@@ -9,10 +9,10 @@ import (
 	"github.com/workpull/operator/internal/meter"
 )
 
-// ours is a pool under Decide.
+// ours is a pool under Decide. Its workers buffer no jobs: Decide adds buffered jobs to waiting ones, and a producer
+// recalls a buffered job within milliseconds for a worker that is idle.
 type ours struct {
 	drain, idle time.Duration // targetDrainSeconds and idleTimeoutSeconds
-	most        int           // maxReplicas
 
 	// delay is how old a snapshot is when it is decided on, and hop how long
 	// each further message takes: retire, its confirmation, the delete.
@@ -24,9 +24,8 @@ type ours struct {
 	world   *world
 	meter   meters
 	history scaling.History
-	last    time.Duration // arrival
-	victims int           // workers that were retired and deleted
-	refused int           // workers that had a job by then, and were released
+	victims int // workers that were retired and deleted
+	refused int // workers that had a job by then, and were released
 }
 
 // begin has the producer push a snapshot every second, and at once when there
@@ -67,15 +66,11 @@ func (o *ours) snapshot() (scaling.Snapshot, map[int]seen) {
 			workers[p.id] = seen{len(p.running), p.free}
 		}
 	}
-	if waiting > 0 {
-		o.last = w.jobs[w.queue[len(w.queue)-1]].arrival
-	}
-	s := o.meter.snapshot(w.now, len(w.jobs)-w.left+w.busy+len(w.queue))
+	s := o.meter.snapshot(w.now, w.came)
 	s.Waiting, s.Running, s.Buffered, s.RunningFor = &waiting, &running, &none, ages
 	w.reportLimits(&s)
-	if o.last > 0 {
-		last := epoch.Add(o.last)
-		s.LastArrival = &last
+	if w.came > 0 {
+		s.LastArrival = new(epoch.Add(w.jobs[w.came-1].arrival))
 	}
 	return s, workers
 }
@@ -85,7 +80,7 @@ func (o *ours) decide(s scaling.Snapshot, workers map[int]seen) {
 	now := epoch.Add(w.now)
 	s.At = now
 	pool := scaling.Pool{Name: "pool", Slots: w.slots, StartTime: w.measured, Autoscaling: &scaling.Autoscaling{
-		MaxReplicas: o.most, TargetDrain: o.drain, IdleTimeout: o.idle}}
+		MaxReplicas: w.most, TargetDrain: o.drain, IdleTimeout: o.idle}}
 	for _, p := range w.pods {
 		worker := scaling.Worker{Name: strconv.Itoa(p.id), Phase: scaling.Starting, Since: epoch.Add(p.created), Retiring: p.retired || p.drains}
 		switch {

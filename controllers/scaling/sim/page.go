@@ -10,7 +10,7 @@ import (
 const generatedBelow = "<!-- `make sim-scaling` writes the rest of this page. -->\n"
 
 // updatePage replaces the figures at the end of a Markdown page.
-func updatePage(path string, all []comparison, c churn) error {
+func updatePage(path, figures string) error {
 	page, err := os.ReadFile(path)
 	if err != nil {
 		return fmt.Errorf("read the page: %w", err)
@@ -19,13 +19,14 @@ func updatePage(path string, all []comparison, c churn) error {
 	if !found {
 		return fmt.Errorf("%s lacks the line %q", path, generatedBelow)
 	}
-	return os.WriteFile(path, []byte(written+generatedBelow+figures(all, c)), 0o644)
+	return os.WriteFile(path, []byte(written+generatedBelow+figures), 0o644)
 }
 
-// figures returns the table of the comparisons, and a summary.
-func figures(all []comparison, removals churn) string {
+// figures returns the tables, and a summary.
+func figures(fought []duel, all []comparison, removals churn) string {
 	var b strings.Builder
-	b.WriteString("\n| trace | pod start | Workpull, default | HPA+KEDA, default | Workpull, tuned | HPA+KEDA, tuned |\n|---|---|---|---|---|---|\n")
+	b.WriteString("\n### With the same idle time\n\n" + duelTable(fought) + "\n### With the best settings\n")
+	b.WriteString("\n| trace | pod start | Workpull, default | HPA+KEDA, default | Workpull, tuned | KEDA, tuned |\n|---|---|---|---|---|---|\n")
 	var byDefault, tuned, oursInterrupted, kedaInterrupted int
 	for i := range all {
 		c := &all[i]
@@ -42,11 +43,11 @@ func figures(all []comparison, removals churn) string {
 			tuned++
 		}
 		oursInterrupted += c.ours[0].interrupted + c.within.interrupted
-		kedaInterrupted = max(kedaInterrupted, c.best.interrupted)
+		kedaInterrupted += c.keda[0].interrupted + c.best.interrupted
 	}
 	fmt.Fprintf(&b, "\n- With default settings, Workpull is at least as good in both wait and pod-hours in %d of %d rows. With both tuned, that holds in %d.\n",
 		byDefault, len(all), tuned)
-	fmt.Fprintf(&b, "- Workpull interrupted %d jobs. Tuned HPA+KEDA, with its fixed grace period, interrupted up to %d in one row.\n", oursInterrupted, kedaInterrupted)
+	fmt.Fprintf(&b, "- Workpull interrupted %d jobs, and KEDA %d.\n", oursInterrupted, kedaInterrupted)
 	fmt.Fprintf(&b, "- In another run, the state of the producer was always %s old. Workpull removed %d workers during %d jobs, and interrupted %d jobs.\n",
 		short(removals.age), removals.victims, removals.jobs, removals.interrupted)
 	return b.String()

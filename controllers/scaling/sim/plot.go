@@ -58,7 +58,7 @@ func draw(path string, all []comparison) error {
 func legend(b *strings.Builder) {
 	fmt.Fprintf(b, `<text x="%d" y="18" font-size="13">p95 wait beyond the oracle's (up, seconds) against pod-hours (right): one point for each setting</text>`+"\n", marginLeft)
 	for i, entry := range []struct{ colour, text string }{
-		{kedaColour, "HPA+KEDA"}, {oursColour, "ours"}, {oracleColour, "the oracle's pod-hours"},
+		{kedaColour, "KEDA"}, {oursColour, "ours"}, {oracleColour, "the oracle's pod-hours"},
 	} {
 		x := marginLeft + i*150
 		fmt.Fprintf(b, `<circle cx="%d" cy="36" r="4" fill="%s"/><text x="%d" y="40">%s</text>`+"\n", x+4, entry.colour, x+14, entry.text)

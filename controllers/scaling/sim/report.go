@@ -42,7 +42,7 @@ func rowsOf(all []comparison, c churn) []row {
 			newRow(name+"p95 wait beyond the oracle's", c.excess(c.within).Seconds(), "s", c.bar().Seconds()),
 			newRow(name+"pod time", c.within.podTime.Hours(), "pod-hours", c.best.podTime.Hours()),
 			newRow(name+"jobs interrupted", float64(c.within.interrupted), "jobs", 0),
-			newRow(name+"jobs interrupted by the best HPA+KEDA", float64(c.best.interrupted), "jobs"),
+			newRow(name+"jobs interrupted by the best KEDA", float64(c.best.interrupted), "jobs"),
 		)
 	}
 	return append(rows, newRow(fmt.Sprintf("%d victims, snapshots %s old: jobs interrupted", c.victims, short(c.age)), float64(c.interrupted), "jobs", 0))
@@ -62,17 +62,17 @@ func report(to io.Writer, all []comparison, c churn, rows []row) {
 			verdict = "not met"
 		}
 		line("oracle", c.oracle, "", "")
-		line("best HPA+KEDA", c.best, "", "")
+		line("best KEDA", c.best, "", "")
 		line("ours, no dearer", c.within, "≤ "+hundredth(c.bar()), verdict)
-		line("HPA+KEDA, no dearer than that", c.cheaperKeda, "", "")
+		line("KEDA, no dearer than that", c.cheaperKeda, "", "")
 		line("HPA+KEDA, default", c.keda[0], "", "")
 		line("ours, default", c.ours[0], "", "")
 	}
 	_ = w.Flush()
-	for _, t := range traces() {
+	for _, t := range traces(seed) {
 		fmt.Fprintf(to, "%s: %d jobs, %s\n", t.name, len(t.jobs), t.what)
 	}
-	fmt.Fprintf(to, "settings: %d of HPA+KEDA, %d of ours; at most %d pods of one slot\n", len(kedaGrid()), len(oursGrid()), most)
+	fmt.Fprintf(to, "settings: %d of KEDA, %d of ours; at most %d pods of one slot\n", len(kedaGrid()), len(oursGrid()), most)
 	fmt.Fprintf(to, "victims: %d deleted by snapshots %s old among %d jobs; %d more held a job by then and were released; %d jobs interrupted\n",
 		c.victims, short(c.age), c.jobs, c.refused, c.interrupted)
 	met, bars := 0, 0

@@ -15,7 +15,7 @@ import (
 
 // at makes a trace of jobs of one length that come at the given seconds.
 func at(length time.Duration, seconds ...int) *trace {
-	t := &trace{name: "test"}
+	t := &trace{name: "test", seed: seed, most: most}
 	for _, s := range seconds {
 		t.jobs = append(t.jobs, job{time.Duration(s) * time.Second, length})
 	}
@@ -24,7 +24,7 @@ func at(length time.Duration, seconds ...int) *trace {
 }
 
 func poisson(rate float64, span time.Duration, length time.Duration) *trace {
-	t := newTrace("test", "", 7, func(r *rand.Rand) []job {
+	t := newTrace("test", "", seed, 7, func(r *rand.Rand) []job {
 		return arrivals(r, span, rate, func(time.Duration) float64 { return rate }, exponential(length))
 	})
 	return &t
@@ -71,9 +71,9 @@ func TestAStoppedPodFinishesWithinItsGraceOrIsInterrupted(t *testing.T) {
 func TestSlowStartsDoNotMultiplyPods(t *testing.T) {
 	w := newWorld(at(10*time.Second, 60, 60, 60), time.Minute)
 	defaults().begin(w)
+	w.at(19*time.Minute, func() { require.Empty(t, w.pods) })
 	w.run(20 * time.Minute)
 	require.Equal(t, 3, w.created)
-	require.Equal(t, count{w.history[len(w.history)-1].at, 0}, w.history[len(w.history)-1], "nobody is left")
 }
 
 // The first job that is accepted brings a worker, long before the next poll.
@@ -89,7 +89,7 @@ func TestFiftyWorkersAtTwoPercentLoadShrink(t *testing.T) {
 	first := at(time.Second, slices.Repeat([]int{60}, 50)...)
 	load.jobs = append(first.jobs, load.jobs...)
 	w := newWorld(load, time.Second)
-	o := &ours{drain: 30 * time.Second, idle: time.Minute, most: 50}
+	o := &ours{drain: 30 * time.Second, idle: time.Minute}
 	o.begin(w)
 	left := 0
 	w.at(30*time.Minute, func() { left = len(w.pods) })
@@ -108,7 +108,7 @@ func TestNoVictimIsInterruptedByStaleSnapshots(t *testing.T) {
 
 	load := at(time.Second, slices.Repeat([]int{60, 66, 75, 79, 90, 97, 103, 111}, 20)...)
 	slices.SortFunc(load.jobs, func(a, b job) int { return int(a.arrival - b.arrival) })
-	o := &ours{drain: time.Second, idle: 2 * time.Second, most: 50, delay: 3 * time.Second, hop: 50 * time.Millisecond, unasked: true}
+	o := &ours{drain: time.Second, idle: 2 * time.Second, delay: 3 * time.Second, hop: 50 * time.Millisecond, unasked: true}
 	require.Positive(t, play(load, time.Second, "", o).interrupted)
 }
 
@@ -148,14 +148,20 @@ func TestKEDAAndTheHPADoAsTheyDocument(t *testing.T) {
 	require.LessOrEqual(t, zero-done, 5*time.Minute+30*time.Second)
 }
 
-// It does not know which pods are busy, so it stops some that still run a long job.
-func TestKEDAInterruptsLongJobs(t *testing.T) {
-	load := traces()[4]
-	require.Equal(t, "heavy", load.name)
-	load.jobs = load.jobs[:1000]
-	load.end = load.jobs[len(load.jobs)-1].arrival + 20*time.Minute
-	require.Positive(t, play(&load, 10*time.Second, "", kedaGrid()[0].make()).interrupted)
-	require.Zero(t, play(&load, 10*time.Second, "", oursGrid()[0].make()).interrupted)
+func TestATerminatingPodCountsUntilItsJobHasEnded(t *testing.T) {
+	w := newWorld(at(20*time.Minute, 60), 0)
+	w.create(1)
+	w.at(70*time.Second, func() { w.stop(w.pods[0], grace) })
+	w.run(time.Hour)
+	require.Zero(t, w.interrupted)
+	require.Equal(t, 21*time.Minute+termination, w.podTime)
+}
+
+// The third job goes to the pod that has been idle for longest. Each pod ends after its own idle time.
+func TestAScaledJobHasAPodForEachJobUntilItIsIdle(t *testing.T) {
+	o := play(at(5*time.Second, 60, 60, 80), 10*time.Second, "", scaledJobChoice(10*time.Second).make())
+	require.Equal(t, 2, o.created)
+	require.InDelta(t, (25+35+2*termination.Seconds())-0.5, o.podTime.Seconds(), 0.5)
 }
 
 func TestReportAndPlot(t *testing.T) {
@@ -190,9 +196,9 @@ func TestReportAndPlot(t *testing.T) {
 
 	page := filepath.Join(dir, "page.md")
 	require.NoError(t, os.WriteFile(page, []byte("# Method\n"+generatedBelow+"old figures"), 0o600))
-	require.NoError(t, updatePage(page, []comparison{c}, churn{victims: 3}))
+	require.NoError(t, updatePage(page, figures([]duel{duelOf(longAfterShort, slowStart, 1)}, []comparison{c}, churn{victims: 3})))
 	text, err = os.ReadFile(page)
 	require.NoError(t, err)
-	require.Regexp(t, `(?s)^# Method\n.*\n\| short \| 1 s \|( [\d.]+ s, [\d.]+ \|){4}\n.*removed 3 workers`, string(text))
+	require.Regexp(t, `(?s)^# Method\n.*\n\| long after short \| ScaledJob, idle 10 s \|.*\n\| short \| 1 s \|( [\d.]+ s, [\d.]+ \|){4}\n.*removed 3 workers`, string(text))
 	require.NotContains(t, string(text), "old figures")
 }

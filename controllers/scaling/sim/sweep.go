@@ -10,33 +10,35 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// most is maxReplicas, for all scalers.
-const most = 60
-
 // scaler creates and deletes the pods of a world.
 type scaler interface{ begin(*world) }
 
 // outcome is what a scaler made of a trace.
 type outcome struct {
-	setting       string
-	p50, p95, p99 time.Duration // of the waits
-	podTime       time.Duration
-	interrupted   int
-	history       []count
+	setting         string
+	p50, p95, p99   time.Duration // of the waits
+	mean, longest   time.Duration
+	podTime         time.Duration
+	interrupted     int
+	created, unused int // pods, and those of them that never got a job
 }
 
 func outcomeOf(setting string, waits []time.Duration, podTime time.Duration) outcome {
 	waits = slices.Sorted(slices.Values(waits))
 	at := func(q float64) time.Duration { return waits[int(q*float64(len(waits)-1))] }
-	return outcome{setting: setting, p50: at(0.50), p95: at(0.95), p99: at(0.99), podTime: podTime}
+	var sum time.Duration
+	for _, wait := range waits {
+		sum += wait
+	}
+	return outcome{setting: setting, mean: sum / time.Duration(len(waits)), longest: at(1), p50: at(0.50), p95: at(0.95), p99: at(0.99), podTime: podTime}
 }
 
 func play(t *trace, start time.Duration, setting string, s scaler) outcome {
 	w := newWorld(t, start)
 	s.begin(w)
 	w.run(t.end)
-	o := outcomeOf(setting, w.waits(), w.podTime)
-	o.interrupted, o.history = w.interrupted, w.history
+	o := outcomeOf(setting, w.waits()[t.warmUp:], w.podTime)
+	o.interrupted, o.created, o.unused = w.interrupted, w.created, w.unused
 	return o
 }
 
@@ -46,11 +48,11 @@ type choice struct {
 	make    func() scaler
 }
 
-// kedaGrid are the settings of KEDA and the HPA. The first is their default, at
+// kedaGrid are the settings of KEDA with an HPA, and of its ScaledJob. The first is their default, at
 // one job for each pod, as each pod here works on one job at a time.
 func kedaGrid() []choice {
 	grid := []choice{kedaChoice(keda{poll: 30 * time.Second, sync: 15 * time.Second, stabilization: 5 * time.Minute, cooldown: 5 * time.Minute, target: 1})}
-	for _, poll := range []time.Duration{5 * time.Second, 30 * time.Second} {
+	for _, poll := range []time.Duration{time.Second, 30 * time.Second} {
 		for _, sync := range []time.Duration{5 * time.Second, 15 * time.Second} {
 			for _, stabilization := range []time.Duration{0, time.Minute, 5 * time.Minute} {
 				for _, cooldown := range []time.Duration{time.Minute, 5 * time.Minute} {
@@ -64,11 +66,20 @@ func kedaGrid() []choice {
 			}
 		}
 	}
+	for _, idle := range idleTimes {
+		grid = append(grid, scaledJobChoice(idle))
+	}
 	return grid
 }
 
+// idleTimes are those of the ScaledJob's settings, and of ours.
+var idleTimes = []time.Duration{10 * time.Second, 30 * time.Second, time.Minute, 2 * time.Minute, 3 * time.Minute, 5 * time.Minute, 10 * time.Minute}
+
+func scaledJobChoice(idle time.Duration) choice {
+	return choice{"ScaledJob, idle " + short(idle), func() scaler { return &scaledJob{poll: time.Second, idle: idle} }}
+}
+
 func kedaChoice(k keda) choice {
-	k.most, k.grace = most, 30*time.Second
 	limit := "default scale-up"
 	if k.unlimited {
 		limit = "unlimited scale-up"
@@ -83,8 +94,7 @@ func kedaChoice(k keda) choice {
 func oursGrid() []choice {
 	grid := []choice{oursChoice(30*time.Second, time.Minute)}
 	for _, drain := range []time.Duration{time.Second, 5 * time.Second, 30 * time.Second} {
-		for _, idle := range []float64{15, 30, 45, 60, 90, 120, 150, 180, 210, 240, 300, 450, 600} { // seconds
-			idle := time.Duration(idle * float64(time.Second))
+		for _, idle := range idleTimes {
 			grid = append(grid, oursChoice(drain, idle))
 		}
 	}
@@ -95,7 +105,7 @@ func oursChoice(drain, idle time.Duration) choice {
 	return choice{
 		fmt.Sprintf("drain %s, idle %s", short(drain), short(idle)),
 		func() scaler {
-			return &ours{drain: drain, idle: idle, most: most, delay: 50 * time.Millisecond, hop: 10 * time.Millisecond}
+			return &ours{drain: drain, idle: idle, delay: 50 * time.Millisecond, hop: 10 * time.Millisecond}
 		},
 	}
 }
@@ -130,7 +140,7 @@ func byPodTime(a, b outcome) int { return cmp.Compare(a.podTime, b.podTime) }
 // compare plays a trace with every setting of both.
 func compare(t *trace, start time.Duration) comparison {
 	c := comparison{trace: t, start: start}
-	waits, podTime := oracle(t, most, start)
+	waits, podTime := oracle(t, t.most, start)
 	c.oracle = outcomeOf("oracle", waits, podTime)
 	c.keda, c.ours = playAll(t, start, kedaGrid()), playAll(t, start, oursGrid())
 	c.best = slices.MinFunc(c.keda, byWait)

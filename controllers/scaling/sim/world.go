@@ -2,6 +2,8 @@ package main
 
 import (
 	"container/heap"
+	"math/rand/v2"
+	"slices"
 	"time"
 )
 
@@ -11,9 +13,11 @@ type world struct {
 	events events
 	made   int // events so far, which orders those of one instant
 
-	start    time.Duration // from a pod's creation until its worker takes jobs
-	measured time.Duration // start, once a pod has been ready
-	slots    int           // jobs at once for each pod
+	seed     uint64
+	most     int                  // pods, without those that terminate
+	start    func() time.Duration // from the next pod's creation until its worker takes jobs
+	measured time.Duration        // the mean start, as the operator measures it
+	slots    int                  // jobs at once for each pod
 	// packed dispatch takes the most recently used worker with a free slot
 	// first, spread dispatch the one that has been free for longest.
 	packed bool
@@ -22,19 +26,22 @@ type world struct {
 	jobs  []job
 	begun []time.Duration // of the run that finished, or of the last one
 	queue []int           // waiting jobs, in order
+	came  int             // jobs that have arrived
 	left  int             // jobs that are not done
 	busy  int             // jobs that run
 	pods  []*pod          // that have not ended
 
 	// changed, if set, is told when there comes to be work and when there is
-	// none any more; done when a job is.
+	// none any more; done when a job is; idle when a pod has no job.
 	changed func()
 	done    func(length time.Duration)
+	idle    func(*pod)
 
 	podTime     time.Duration
 	interrupted int
 	created     int
-	history     []count // how many pods there were, for the plot
+	unused      int // pods that never got a job
+	peak        int // the greatest number of pods
 }
 
 type count struct {
@@ -47,21 +54,26 @@ type pod struct {
 	id      int
 	created time.Duration
 	ready   bool
-	closed  bool // is granted nothing more
+	started time.Duration // when it became ready
+	worked  bool          // it has had a job
+	closed  bool          // is granted nothing more
 	running []int
 	free    time.Duration // when it last came to hold nothing
 	used    time.Duration // when it was last granted a job or finished one
 	stopped bool          // terminating
-	ended   bool
-	retired bool // by our operator
-	drains  bool // it is surplus, and finishes its jobs
+	retired bool          // by our operator
+	drains  bool          // it is surplus, and finishes its jobs
 }
 
+// termination is how long a deleted pod lasts after its last job.
+const termination = time.Second
+
+// newWorld returns a world whose pods take start to become ready, and the trace's random time more.
 func newWorld(t *trace, start time.Duration) *world {
-	w := &world{start: start, slots: 1, jobs: t.jobs, begun: make([]time.Duration, len(t.jobs)), left: len(t.jobs)}
-	for i := range t.jobs {
-		w.at(t.jobs[i].arrival, func() { w.arrive(i) })
-	}
+	random := rand.New(rand.NewPCG(t.seed, 98))
+	w := &world{seed: t.seed, most: t.most, slots: 1, jobs: t.jobs, begun: make([]time.Duration, len(t.jobs)), left: len(t.jobs)}
+	w.start = func() time.Duration { return start + exponential(t.slowness)(random) }
+	w.at(t.jobs[0].arrival, w.arrive)
 	return w
 }
 
@@ -81,9 +93,15 @@ func (w *world) run(end time.Duration) {
 	}
 }
 
-func (w *world) arrive(i int) {
-	w.queue = append(w.queue, i)
-	first := len(w.queue)+w.busy == 1
+// arrive queues the jobs of this instant.
+func (w *world) arrive() {
+	first := len(w.queue)+w.busy == 0
+	for ; w.came < len(w.jobs) && w.jobs[w.came].arrival <= w.now; w.came++ {
+		w.queue = append(w.queue, w.came)
+	}
+	if w.came < len(w.jobs) {
+		w.at(w.jobs[w.came].arrival, w.arrive)
+	}
 	w.dispatch()
 	if first && w.changed != nil {
 		w.changed()
@@ -108,7 +126,7 @@ func (w *world) dispatch() {
 		i := w.queue[0]
 		w.queue = w.queue[1:]
 		best.running = append(best.running, i)
-		best.used = w.now
+		best.used, best.worked = w.now, true
 		w.begun[i] = w.now
 		w.limits.starts = append(w.limits.starts, w.now)
 		w.busy++
@@ -117,18 +135,14 @@ func (w *world) dispatch() {
 }
 
 func (w *world) complete(p *pod, i int) {
-	if p.ended {
+	if !p.drop(i) {
 		return // it was interrupted
 	}
-	p.drop(i)
 	p.used = w.now
 	w.busy--
 	w.left--
 	if len(p.running) == 0 {
-		p.free = w.now
-		if p.stopped {
-			w.finish(p)
-		}
+		w.rest(p)
 	}
 	if w.done != nil {
 		w.done(w.jobs[i].length)
@@ -139,13 +153,25 @@ func (w *world) complete(p *pod, i int) {
 	}
 }
 
-func (p *pod) drop(job int) {
+// rest notes that a pod has no job.
+func (w *world) rest(p *pod) {
+	p.free = w.now
+	if p.stopped {
+		w.at(w.now+termination, func() { w.finish(p) })
+	} else if w.idle != nil {
+		w.idle(p)
+	}
+}
+
+// drop reports whether the pod had the job.
+func (p *pod) drop(job int) bool {
 	for k, i := range p.running {
 		if i == job {
 			p.running = append(p.running[:k], p.running[k+1:]...)
-			return
+			return true
 		}
 	}
+	return false
 }
 
 func (w *world) create(n int) {
@@ -153,16 +179,25 @@ func (w *world) create(n int) {
 		p := &pod{id: w.created, created: w.now}
 		w.created++
 		w.pods = append(w.pods, p)
-		w.at(w.now+w.start, func() {
-			if !p.ended && !p.stopped {
-				p.ready, p.free, p.used, w.measured = true, w.now, w.now, w.start
-				w.dispatch()
+		w.at(w.now+w.start(), func() {
+			if p.stopped {
+				return
 			}
+			p.ready, p.started, p.used = true, w.now, w.now
+			if w.measured == 0 {
+				w.measured = w.now - p.created
+			}
+			w.measured += (w.now - p.created - w.measured) / 4
+			w.rest(p)
+			w.dispatch()
 		})
 	}
-	if n > 0 {
-		w.note()
-	}
+	w.peak = max(w.peak, len(w.pods))
+}
+
+// live returns the pods that do not terminate.
+func (w *world) live() []*pod {
+	return slices.DeleteFunc(slices.Clone(w.pods), func(p *pod) bool { return p.stopped })
 }
 
 // stop deletes a pod: its worker takes nothing more, finishes what it runs
@@ -174,23 +209,26 @@ func (w *world) stop(p *pod, grace time.Duration) {
 	}
 	p.stopped, p.closed = true, true
 	if len(p.running) == 0 {
-		w.finish(p)
+		w.rest(p)
 		return
 	}
 	w.at(w.now+grace, func() {
-		if p.ended {
+		if len(p.running) == 0 {
 			return
 		}
 		w.interrupted += len(p.running)
 		w.busy -= len(p.running)
 		w.queue = append(append([]int(nil), p.running...), w.queue...)
+		p.running = nil
 		w.finish(p)
 		w.dispatch()
 	})
 }
 
 func (w *world) finish(p *pod) {
-	p.ended = true
+	if !p.worked {
+		w.unused++
+	}
 	w.podTime += w.now - p.created
 	for k, q := range w.pods {
 		if q == p {
@@ -198,15 +236,6 @@ func (w *world) finish(p *pod) {
 			break
 		}
 	}
-	w.note()
-}
-
-func (w *world) note() {
-	if n := len(w.history); n > 0 && w.history[n-1].at == w.now {
-		w.history[n-1].pods = len(w.pods)
-		return
-	}
-	w.history = append(w.history, count{w.now, len(w.pods)})
 }
 
 // waits are how long each job waited until the run began that finished it.
