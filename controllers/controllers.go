@@ -25,6 +25,7 @@ import (
 	"github.com/workpull/operator/controllers/apply"
 	"github.com/workpull/operator/controllers/children"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/controllers/internal/budget"
 	"github.com/workpull/operator/controllers/internal/keys"
 	"github.com/workpull/operator/controllers/metrics"
 	"github.com/workpull/operator/controllers/nodes"
@@ -139,6 +140,10 @@ func setup(mgr ctrl.Manager, options Options, now clock.PassiveClock) error {
 		OperatorNamespace: options.OperatorNamespace, WatchNamespaces: options.WatchNamespaces, Keys: store,
 	}
 	if err := producers.SetupWithManager(mgr); err != nil {
+		return err
+	}
+	budgets := &budget.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Accounts: listener.Budgets, Clock: now}
+	if err := budgets.SetupWithManager(mgr, options.WatchNamespaces); err != nil {
 		return err
 	}
 	pools := &workerpool.Reconciler{

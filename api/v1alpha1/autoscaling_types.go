@@ -202,6 +202,7 @@ type ScalingDecision struct {
 	//   - MinReplicas: The jobs need fewer workers than autoscaling.minReplicas.
 	//   - ScheduleMax: The jobs need more workers than the maxReplicas of an active schedule allows.
 	//   - ScheduleMin: The jobs need fewer workers than the minReplicas of an active schedule.
+	//   - Budget: The WorkerBudget of spec.budget allows no more workers. The message names the pools that have the rest.
 	//   - Suspended: spec.suspend is true. All workers are removed. Busy workers finish first.
 	//   - Jobs: More workers would be idle, because the pool can already run all jobs at once.
 	//   - RateLimit: More workers would be idle, because of the Producer's delivery.rateLimit.

@@ -211,6 +211,32 @@ const (
 	// WorkerPool: Degraded=True, Ready=False
 	ReasonProducerUnreachable = "ProducerUnreachable"
 
+	// ReasonBudgetUnavailable: The WorkerBudget of spec.budget does not exist, is invalid, or cannot be read by the
+	// operator. The pool keeps its workers, and gets no new pods.
+	//
+	// WorkerPool: Degraded=True, Ready=False
+	ReasonBudgetUnavailable = "BudgetUnavailable"
+
+	// ReasonResourceNotRequested: The template of a pool does not request the resource that its WorkerBudget counts. The
+	// pool keeps its workers, and gets no new pods.
+	//
+	// WorkerPool: Degraded=True, Ready=False
+	// WorkerBudget: Ready=False
+	ReasonResourceNotRequested = "ResourceNotRequested"
+
+	// ReasonPodExceedsBudget: One pod of a pool requests more than the limit of its WorkerBudget. The pool keeps its
+	// workers, and gets no new pods.
+	//
+	// WorkerPool: Degraded=True, Ready=False
+	// WorkerBudget: Ready=False
+	ReasonPodExceedsBudget = "PodExceedsBudget"
+
+	// ReasonMinimumsExceedBudget: The minReplicas of the pools need more than the limit, or leave no place for another
+	// pool. Each pool keeps the workers of its minimum that it has.
+	//
+	// WorkerBudget: Ready=False
+	ReasonMinimumsExceedBudget = "MinimumsExceedBudget"
+
 	// ReasonStandbyNotReady: The producer accepts jobs, but for 20 s a standby has not been able to use the database or
 	// to read the Lease. The message has the cause. A rollout waits for that pod, and the older pods keep working.
 	//

@@ -11,8 +11,9 @@ var GroupVersion = schema.GroupVersion{Group: "workpull.dev", Version: "v1alpha1
 
 // Kinds of this group.
 const (
-	ProducerKind   = "Producer"
-	WorkerPoolKind = "WorkerPool"
+	ProducerKind     = "Producer"
+	WorkerPoolKind   = "WorkerPool"
+	WorkerBudgetKind = "WorkerBudget"
 )
 
 // AddToScheme registers the kinds of this group with a scheme.
@@ -20,6 +21,7 @@ func AddToScheme(scheme *runtime.Scheme) error {
 	scheme.AddKnownTypes(GroupVersion,
 		&Producer{}, &ProducerList{},
 		&WorkerPool{}, &WorkerPoolList{},
+		&WorkerBudget{}, &WorkerBudgetList{},
 	)
 	metav1.AddToGroupVersion(scheme, GroupVersion)
 	return nil

@@ -105,6 +105,9 @@ func (w *WorkerPool) SetDefaults() {
 		}
 		fillPointer(&a.IdleTimeoutSeconds, DefaultIdleTimeoutSeconds)
 	}
+	if spec.Budget != nil {
+		fill(&spec.Budget.Share, 1)
+	}
 }
 
 func fill[T comparable](v *T, value T) {
@@ -151,6 +154,7 @@ func (w *WorkerPool) Validate() field.ErrorList {
 	}
 	errs = append(errs, between(spec.Child("weight"), w.Spec.Weight, 0, 1000)...)
 	errs = append(errs, validateRollout(spec, &w.Spec)...)
+	errs = append(errs, validateBudget(spec, &w.Spec)...)
 	if w.Spec.Worker.Handler != nil {
 		errs = append(errs, validateHandler(spec, &w.Spec)...)
 	}

@@ -12,6 +12,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.template.spec) || self.template.spec.containers.all(c, !has(c.lifecycle) || !has(c.lifecycle.preStop) || c.name != 'worker' && c.name != 'workpull-agent')",message="template.spec.containers: worker and workpull-agent must have no lifecycle.preStop in a pool with a handler, because the hook would run before the jobs have finished: remove it (an http or pull handler can clean up on SIGTERM)"
 // +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.worker.handler.exec) || !has(self.template.spec) || self.template.spec.containers.all(c, c.name != 'worker' || (!has(c.command) || c.command.size() == 0) && (!has(c.args) || c.args.size() == 0))",message="template.spec.containers: worker must have no command or args with handler.exec, because they would not run: move them to worker.handler.exec.command"
 // +kubebuilder:validation:XValidation:rule="!has(self.worker) || !has(self.worker.handler) || !has(self.worker.handler.exec) || !has(self.template.spec) || self.template.spec.containers.all(c, c.name != 'workpull-agent')",message="template.spec.containers must have no workpull-agent with handler.exec, because the agent runs in the container worker: move its settings there"
+// +kubebuilder:validation:XValidation:rule="!has(self.budget) || has(self.autoscaling)",message="a pool with a budget needs autoscaling, such as {maxReplicas: 4}"
 type WorkerPoolSpec struct {
 	// The Producer whose jobs the workers run, such as `producerRef: {name: mails}`. It must be in the same namespace,
 	// and cannot be changed later. Any pool of a Producer can get any of its jobs.
@@ -30,6 +31,11 @@ type WorkerPoolSpec struct {
 	// `autoscaling: {minReplicas: 0, maxReplicas: 10}`. If unset, the pool has spec.replicas workers.
 	// +optional
 	Autoscaling *Autoscaling `json:"autoscaling,omitempty"`
+
+	// Shares a limit, such as a number of GPUs, with pools of this and other Producers: `budget: {name: gpus}`. It
+	// needs spec.autoscaling. The budget can keep the pool below the number of workers that its jobs need.
+	// +optional
+	Budget *BudgetReference `json:"budget,omitempty"`
 
 	// Priority among the pools of one Producer. A pool with a greater weight gets jobs first and grows first.
 	// Existing pods keep the weight that they were created with. Defaults to 0.

@@ -17,7 +17,8 @@ type Local struct{ *Reconciler }
 // StartLocal makes decisions until ctx ends. It calls pods from its own goroutine, for the pods of a Producer and of
 // its workers.
 func StartLocal(ctx context.Context, pods func(producer types.NamespacedName) []corev1.Pod) Local {
-	l := Local{&Reconciler{Clock: clock.RealClock{}, localPods: pods, producers: newFeed(), pools: newFeed(), statuses: newFeed(), dial: dialControl}}
+	l := Local{&Reconciler{Clock: clock.RealClock{}, localPods: pods}}
+	l.init(dialControl)
 	q := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
 	context.AfterFunc(ctx, q.ShutDown)
 	l.producers.begin(ctx, q)

@@ -106,6 +106,7 @@ func (r *Reconciler) Observe(key types.NamespacedName, pool Pool) (Order, bool) 
 	s := r.scalers[producer]
 	if s == nil {
 		s = newScaler(r.Clock)
+		s.budgeting = budgeting{accounts: r.Budgets, namespace: key.Namespace}
 		r.scalers[producer] = s
 	}
 	if s.gone != pool.ProducerGone {

@@ -19,6 +19,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/workpull/operator/internal/workerbudget"
 	"github.com/workpull/operator/runtime/control"
 )
 
@@ -34,6 +35,8 @@ type Reconciler struct {
 	Clock clock.PassiveClock
 	// TLS returns the configuration for the pods of a Producer that have mutual TLS.
 	TLS func(producer types.NamespacedName) *tls.Config
+	// Budgets has the state of the WorkerBudgets. Setting up the reconciler creates it.
+	Budgets *workerbudget.Accounts
 
 	producers, pools *feed
 	statuses         *feed // of the Producers' own controller

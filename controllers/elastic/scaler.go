@@ -42,6 +42,7 @@ type scaler struct {
 
 	// Only Reconcile uses the rest, once at a time for a Producer.
 	history   scaling.History
+	budgeting budgeting
 	standing  map[types.UID]standing
 	released  map[types.UID]time.Time // when pods were released that the producer may still report as retired
 	timeout   time.Duration           // of a call
@@ -166,7 +167,7 @@ func (s *scaler) decide(ctx context.Context, pools map[string]seen, gone bool, n
 		}
 	}
 	var decisions []scaling.Decision
-	decisions, s.history = scaling.Decide(state, surveyed, now)
+	decisions, s.history = s.budgeting.decide(state, surveyed, now)
 	for i, name := range names {
 		if order, lasts := orders[name]; lasts {
 			order.Decision, order.Numbers, order.Stale = shown(&decisions[i]), decisions[i].Numbers, state.Stale

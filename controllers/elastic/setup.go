@@ -64,9 +64,13 @@ func (f *feed) add(key types.NamespacedName, pause time.Duration) {
 	}
 }
 
+func (r *Reconciler) init(dial Dialer) {
+	r.producers, r.pools, r.statuses, r.dial, r.Budgets = newFeed(), newFeed(), newFeed(), dial, r.newAccounts()
+}
+
 // SetupWithManager registers the reconciler.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	r.producers, r.pools, r.statuses, r.dial = newFeed(), newFeed(), newFeed(), dialControl
+	r.init(dialControl)
 	if r.Clock == nil {
 		r.Clock = clock.RealClock{}
 	}
@@ -108,7 +112,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 // SetupWithoutManager prepares the reconciler for a caller that runs Reconcile itself, such as a simulation. The
 // queues get the requests for Producers and for WorkerPools. Connections last until ctx ends.
 func (r *Reconciler) SetupWithoutManager(ctx context.Context, dial Dialer, producers, pools Queue) {
-	r.producers, r.pools, r.statuses, r.dial = newFeed(), newFeed(), newFeed(), dial
+	r.init(dial)
 	r.producers.begin(ctx, producers)
 	r.pools.begin(ctx, pools)
 }

@@ -323,6 +323,7 @@ func (d *deciding) carryOut(v *view, target int) Decision {
 	}
 	out.LimitedBy = v.limit
 	out.Numbers = d.numbers(v)
+	d.describeNeed(v, &out)
 	out.Reason = reason(v, &out, len(d.views) > 1, d.noDemand())
 	return out
 }

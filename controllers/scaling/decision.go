@@ -25,6 +25,8 @@ const (
 	// ScheduleMax and ScheduleMin are the bounds of an active schedule.
 	ScheduleMax Limit = "ScheduleMax"
 	ScheduleMin Limit = "ScheduleMin"
+	// Budget: the pool's WorkerBudget allows no more workers.
+	Budget Limit = "Budget"
 	// Jobs: there is one slot for each job, and for those that may arrive while a pod starts. More would be idle.
 	Jobs Limit = "Jobs"
 	// RateLimit: the producer's rate limit keeps no more slots busy.
@@ -59,6 +61,11 @@ type Decision struct {
 	Pool string
 	// Desired is the number of workers that the pool is to have.
 	Desired int
+	// Need is the part of Desired that the jobs and the minimum need now, without idle and spare workers. Minimum is the
+	// part for minReplicas.
+	Need, Minimum int
+	// Broken is the number of present pods that fail or are stuck.
+	Broken int
 	// Owned: the operator writes Desired to spec.replicas. It is false for a pool without
 	// autoscaling.
 	Owned bool

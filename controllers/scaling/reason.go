@@ -41,6 +41,8 @@ func reason(v *view, d *Decision, shared bool, idle string) string {
 			return sentences(boundInWords(v, d), removal(d, "surplus worker"))
 		}
 		return sentences(v.demandInWords(n, idle, "more workers"), boundInWords(v, d))
+	case Budget:
+		return sentences(v.demandInWords(n, idle, "more workers"), v.Allowance.Why, removal(d, "surplus worker"))
 	case MinReplicas, ScheduleMin:
 		return sentences(v.demandInWords(n, idle, "fewer workers"), boundInWords(v, d))
 	case UntriedTemplate:

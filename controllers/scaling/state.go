@@ -120,6 +120,8 @@ type Pool struct {
 	Refused bool
 	// TriesTemplate: a pool with Autoscaling needs a worker also without jobs, to try its template.
 	TriesTemplate bool
+	// Allowance is nil unless the pool's WorkerBudget limits it.
+	Allowance *Allowance
 }
 
 // Autoscaling is spec.autoscaling.

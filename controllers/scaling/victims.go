@@ -67,6 +67,7 @@ func (w *Worker) rank() int {
 
 // drained returns n busy workers that are to get no more jobs: retiring ones first, then those that fail jobs, then those
 // on a node that is about to go down, then outdated ones, then those with the fewest jobs.
+// In a budget, workers that have just become ready come last.
 func (v *view) drained(n int) []*Worker {
 	if n <= 0 {
 		return nil
@@ -77,6 +78,7 @@ func (v *view) drained(n int) []*Worker {
 			compare.TrueFirst(a.Retiring, b.Retiring),
 			compare.TrueFirst(a.FailsJobs, b.FailsJobs),
 			compare.TrueFirst(a.Disrupted, b.Disrupted),
+			v.turnOverFirst(a, b),
 			compare.TrueFirst(a.Outdated, b.Outdated),
 			cmp.Compare(orZero(a.Held), orZero(b.Held)),
 			-cmp.Compare(a.Name, b.Name),

@@ -95,6 +95,7 @@ func (v *view) setBounds(gone bool, now time.Time) {
 		if v.TriesTemplate && v.bounds.min.pods == 0 && v.bounds.max.pods > 0 {
 			v.bounds.min = bound{pods: 1, by: UntriedTemplate}
 		}
+		v.applyAllowance()
 	}
 }
 

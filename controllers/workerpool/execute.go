@@ -2,6 +2,7 @@ package workerpool
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -233,10 +234,7 @@ func (r *Reconciler) createPods(ctx context.Context, s state, p plan, book *ledg
 		out.refusal = nil
 	}
 	var secrets []corev1.LocalObjectReference
-	pool, revision := s.pool, s.current.Labels[v1alpha1.LabelRevision]
-	if p.lastGood {
-		pool, revision = s.lastGood, s.pool.Status.CurrentRevision
-	}
+	pool, revision := s.templateOfNewPods(p.lastGood)
 	avoid := s.nodesToAvoid(revision)
 	for i, slot := range p.create {
 		pod := children.WorkerPod(pool, slot, revision)
@@ -254,7 +252,10 @@ func (r *Reconciler) createPods(ctx context.Context, s state, p plan, book *ledg
 			}
 		}
 		pod.Spec.ImagePullSecrets = slices.Clone(secrets)
-		created, err := r.createPod(ctx, pod, avoid)
+		created, err := r.createInBudget(ctx, &s, book, pod, avoid)
+		if errors.Is(err, errNoPlace) {
+			return nil // the budget has the pool reconciled when there is one
+		}
 		switch uid := created.UID; {
 		case err == nil:
 			if i == 0 { // the others lose the same

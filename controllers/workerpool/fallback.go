@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/podstate"
 	"github.com/workpull/operator/controllers/scaling"
 )
@@ -17,6 +18,14 @@ const onlyPlaceFor = 2 * scaling.StuckAfter
 
 // fallsBack reports whether new workers get the last good template, because spec.template fails.
 func (s *state) fallsBack() bool { return s.templateFails() && s.lastGood != nil }
+
+// templateOfNewPods returns the pool with the current template or with the last good one, and that template's revision.
+func (s *state) templateOfNewPods(lastGood bool) (*v1alpha1.WorkerPool, string) {
+	if lastGood {
+		return s.lastGood, s.pool.Status.CurrentRevision
+	}
+	return s.pool, s.current.Labels[v1alpha1.LabelRevision]
+}
 
 // fallBack takes the place of rollOut while the template fails. Older workers do the jobs, and none is retired. One pod
 // keeps trying the template. It is the surge, or with maxSurge: 0 one of the desired workers.
@@ -57,10 +66,10 @@ func (s *state) fallBack(workers []worker, desired int) rollout {
 }
 
 // holdsOnlyPlace reports whether a failed pod has the room that the first older pod needs. A pod without a node holds room
-// only in a quota.
+// only in a quota or a budget.
 func (s *state) holdsOnlyPlace(failed, older []worker) bool {
 	olderHasNode := slices.ContainsFunc(older, func(w worker) bool { return w.class != unscheduled })
-	return !olderHasNode && s.lastGoodLacksRoom && len(failed) > 0 && (failed[0].class != unscheduled || s.waitsForQuota())
+	return !olderHasNode && s.lastGoodLacksRoom && len(failed) > 0 && (failed[0].class != unscheduled || s.waitsForQuota() || s.budget.Full)
 }
 
 // lastGoodForbidden reports whether the API server refuses the last good template, so that a free place is of no use to it.
@@ -86,9 +95,9 @@ func (s *state) useless(w worker) bool {
 	return w.class == unscheduled && podstate.Unschedulable(w.pod) || w.blocked || w.broken() && !s.busyThoughOverdue(w)
 }
 
-// olderLacksRoom reports whether other pods hold the room that a pod of an older template needs, on nodes or in a quota.
+// olderLacksRoom reports whether other pods hold the room that a pod of an older template needs, on nodes, in a quota or in a budget.
 func (s *state) olderLacksRoom() bool {
-	return s.waitsForQuota() && s.refusal.lastGood || slices.ContainsFunc(s.workers, func(w worker) bool {
+	return s.budget.Full || s.waitsForQuota() && s.refusal.lastGood || slices.ContainsFunc(s.workers, func(w worker) bool {
 		return w.outdated && w.class == unscheduled && podstate.Unschedulable(w.pod) && nodesUsedUp(podstate.Condition(w.pod, corev1.PodScheduled).Message)
 	})
 }

@@ -56,6 +56,7 @@ type ledger struct {
 	churn    churn
 	starts   starts
 	kills    kills
+	podSize  podSize
 	template v1alpha1.TemplateStatus
 
 	announced *int32 // the number of workers that the last event named

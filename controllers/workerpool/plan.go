@@ -141,6 +141,9 @@ func (p *plan) deleteReplaced(s state, workers []worker, desired int) (rest []wo
 // so does one that is deleted now.
 func (p *plan) scaleUp(s state, r rollout) {
 	p.missing, p.lastGood = max(0, r.missing), r.lastGood
+	if s.budgeted && !s.budget.Open {
+		return
+	}
 	// The refusal of a failing template does not delay the last good one.
 	if p.missing == 0 || s.refusal != nil && (s.refusal.lastGood || !p.lastGood) && s.now.Before(s.refusal.backoff.until) {
 		return
@@ -198,7 +201,13 @@ func (p *plan) planWake(s state, workers []worker) {
 	if _, job := s.longestJob(); slices.ContainsFunc(workers, s.retiring) && !s.report.Silent { // the status has its age
 		wakeAt(s.now.Add(ageStep + time.Second - job.Age%ageStep))
 	}
+	if s.budget.Reason != "" {
+		wakeAt(s.pool.CreationTimestamp.Add(applyGrace))
+	}
 	for _, w := range workers {
+		if s.budgeted {
+			wakeAt(placeKeptUntil(w.pod, w.class == lost))
+		}
 		wakeAt(w.steadyAt())
 		wakeAt(s.marking.idleSince[w.pod.UID].Add(evictableAfter))
 		wakeAt(s.movesAt(w))

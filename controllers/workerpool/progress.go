@@ -106,6 +106,8 @@ func (s *state) whyProgressing() string {
 			scaling.UnconfirmedAfter.Seconds())
 	case s.yield.holds:
 		return whyYielding
+	case s.awaitsPlace() && s.rollOut(s.workers, int(s.desired())).missing > 0:
+		return "the next worker starts when WorkerBudget " + s.pool.Spec.Budget.Name + " has a place for it"
 	case s.churn.allowed(int(s.desired())) == 0:
 		return "many new pods were deleted before they were ready; the next ones are created within a minute"
 	case moving != "":
@@ -182,7 +184,7 @@ func (p progress) advance(s *state) progress {
 			expected = true
 		}
 	}
-	if rollout.waitsForJobs || s.yield.holds || s.producerWaits != "" { // no worker is ready without its producer
+	if rollout.waitsForJobs || s.yield.holds || rollout.missing > 0 && s.awaitsPlace() || s.producerWaits != "" { // no worker is ready without its producer
 		expected = false
 	}
 	switch {

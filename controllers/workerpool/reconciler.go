@@ -82,7 +82,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		if r.Producers != nil {
 			r.Producers.Forget(req.NamespacedName)
 		}
-		return ctrl.Result{}, nil
+		again, err := r.leaveBudget(ctx, req.NamespacedName)
+		return ctrl.Result{RequeueAfter: again}, err
 	}
 	if err != nil {
 		return ctrl.Result{}, err
@@ -92,7 +93,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		if r.Producers != nil {
 			r.Producers.End(req.NamespacedName)
 		}
-		return ctrl.Result{}, r.releaseRevisions(ctx, &pool) // the garbage collector deletes the pods
+		again, err := r.leaveBudget(ctx, req.NamespacedName)
+		if err != nil {
+			return ctrl.Result{}, err
+		}
+		return ctrl.Result{RequeueAfter: again}, r.releaseRevisions(ctx, &pool) // the garbage collector deletes the pods
 	}
 	if wait := r.answers.Behind(&pool, r.Clock.Now()); wait > 0 {
 		return ctrl.Result{RequeueAfter: wait}, nil

@@ -187,9 +187,10 @@ func (s *state) chooseOlder(c *census, least, mayFinish int, makeRoom bool) []wo
 	return c.older
 }
 
-// canRetire reports whether workers that may have jobs can be retired now.
+// canRetire reports whether workers that may have jobs can be retired now. They are not while a fault of the budget rules
+// out their replacement.
 func (s *state) canRetire() bool {
-	return s.mute() || s.producerAnswers()
+	return (s.mute() || s.producerAnswers()) && s.budget.Reason == ""
 }
 
 // producerAnswers reports whether the producer says which workers have jobs.
@@ -222,7 +223,7 @@ func (s *state) limits(desired int, makeRoom, onlyCordons bool) limits {
 	l := limits{surge: share(ptr.Deref(u.MaxSurge, intstr.FromString("25%")), desired, true), makeRoom: makeRoom}
 	if u.MaxUnavailable != nil {
 		l.unavailable = share(*u.MaxUnavailable, desired, false)
-		l.makeRoom = makeRoom && share(*u.MaxUnavailable, 100, true) > 0
+		l.makeRoom = makeRoom && (share(*u.MaxUnavailable, 100, true) > 0 || s.budget.Full) // no node is added to a budget
 	}
 	if l.makeRoom || l.surge == 0 && !onlyCordons { // else a rollout would stop for ever. A cordon can wait
 		l.unavailable = max(l.unavailable, 1)

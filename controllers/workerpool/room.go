@@ -34,7 +34,7 @@ func (s *state) full(c *census) bool {
 	if slices.ContainsFunc(s.workers, func(w worker) bool { return w.class == terminating && !podstate.NodeLost(w.pod) }) {
 		return false
 	}
-	waits := s.waitsForQuota()
+	waits := s.waitsForQuota() || s.budget.Full
 	for _, w := range c.coming {
 		if s.available(w) {
 			continue
@@ -53,8 +53,9 @@ func (s *state) waitsForQuota() bool {
 
 // makesRoom reports whether a new pod can use what a worker holds. It cannot use a cordoned node. A pod that waits for a
 // volume has a node already. A pod that a quota refuses may find none, and a cordon alone is not worth that risk.
+// A full budget may stay full for ever, and would keep the node from being drained.
 func (s *state) makesRoom(w worker) bool {
-	return w.node != nodes.Cordoned || strings.Contains(s.setup.Text, volumeInUse) || s.outdatedOrSpent(w) && s.waitsForQuota()
+	return w.node != nodes.Cordoned || s.budget.Full || strings.Contains(s.setup.Text, volumeInUse) || s.outdatedOrSpent(w) && s.waitsForQuota()
 }
 
 // baseline returns status.rolloutBaseline. Room is made only down to one worker below it.

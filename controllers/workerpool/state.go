@@ -28,6 +28,7 @@ import (
 	"github.com/workpull/operator/controllers/readiness"
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/controllers/untyped"
+	"github.com/workpull/operator/internal/workerbudget"
 )
 
 // expectationTimeout is how long a created pod may be missing from the cache
@@ -50,6 +51,9 @@ type state struct {
 	producerLeft  time.Time // when it became unavailable
 	yield         yielding
 	transport     transport
+
+	budgeted bool // the pool has a WorkerBudget
+	budget   workerbudget.Standing
 
 	setup   podevents.Setup
 	unready readiness.Answer
@@ -143,6 +147,7 @@ func (r *Reconciler) observe(ctx context.Context, pool *v1alpha1.WorkerPool, unr
 	if s.template = book.template; len(s.invalid) == 0 {
 		s.template = s.observeTemplate(book.template)
 	}
+	r.observeBudget(&s, book)
 	s.unplaced, s.lastGoodLacksRoom = unplacedRevisions(s.workers), s.fallsBack() && s.olderLacksRoom()
 	if err := r.observeYielding(ctx, &s); err != nil {
 		return s, err

@@ -137,7 +137,7 @@ func (s *state) mayBeTheNode(reason string) bool {
 		(reason == v1alpha1.ReasonImagePullFailed || reason == v1alpha1.ReasonContainerStartFailed || reason == v1alpha1.ReasonPodStartFailed)
 }
 
-// applyGrace is how long a new pool may be without its Producer before that is a fault:
+// applyGrace is how long a new pool may be without its Producer or its budget before that is a fault:
 // `kubectl apply` makes the objects of a file one after the other.
 const applyGrace = 5 * time.Second
 
@@ -167,6 +167,8 @@ func degraded(s state, out outcome, failure, progressing metav1.Condition) metav
 	case !s.producer && !s.now.Before(s.pool.CreationTimestamp.Add(applyGrace)):
 		c.Reason = v1alpha1.ReasonProducerNotFound
 		c.Message = fmt.Sprintf("Producer %s does not exist or is being deleted", s.pool.Spec.ProducerRef.Name)
+	case s.budget.Reason != "" && !s.now.Before(s.pool.CreationTimestamp.Add(applyGrace)):
+		c.Reason, c.Message = s.budget.Reason, s.budget.Message
 	case len(out.refused) > 0:
 		c.Reason, c.Message = v1alpha1.ReasonChildFailed, apply.RefusalMessage(out.refused)
 	case failure.Status == metav1.ConditionTrue && slices.Contains(lasting, failure.Reason) && !s.mayBeTheNode(failure.Reason):

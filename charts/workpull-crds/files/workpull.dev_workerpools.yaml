@@ -607,6 +607,51 @@ spec:
                 - message: set either autoscaling.targetDrainSeconds or autoscaling.targetJobsPerSlot,
                     and remove the other
                   rule: '!has(self.targetDrainSeconds) || !has(self.targetJobsPerSlot)'
+              budget:
+                anyOf:
+                - enum:
+                  - 'a map, such as budget: {name: value}'
+                - not:
+                    maxProperties: 0
+                    minProperties: 1
+                description: 'Shares a limit, such as a number of GPUs, with pools
+                  of this and other Producers: `budget: {name: gpus}`. It needs spec.autoscaling.
+                  The budget can keep the pool below the number of workers that its
+                  jobs need.'
+                nullable: true
+                properties:
+                  name:
+                    anyOf:
+                    - enum:
+                      - 'a string: put it in quotes if it is a number or a word like
+                        true, yes or off'
+                    - not:
+                        maxLength: 0
+                        minLength: 1
+                    description: Name of the WorkerBudget, which must be in the same
+                      namespace. While it does not exist, the pool gets no new pods.
+                    type: string
+                  share:
+                    anyOf:
+                    - enum:
+                      - a whole number without a unit or quotes, such as 3
+                    - multipleOf: 1
+                      not:
+                        maximum: 0
+                        minimum: 1
+                    default: 1
+                    description: Weight of the pool when the pools need more than
+                      the limit. A pool with share 2 gets twice as much of the resource
+                      as a pool with share 1. When pools have to take turns, its turns
+                      are twice as long.
+                    format: int32
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: budget.share must be between 1 and 1000
+                      rule: self >= 1 && self <= 1000
+                required:
+                - name
+                type: object
               drain:
                 anyOf:
                 - enum:
@@ -7177,6 +7222,9 @@ spec:
               rule: '!has(self.worker) || !has(self.worker.handler) || !has(self.worker.handler.exec)
                 || !has(self.template.spec) || self.template.spec.containers.all(c,
                 c.name != ''workpull-agent'')'
+            - message: 'a pool with a budget needs autoscaling, such as {maxReplicas:
+                4}'
+              rule: '!has(self.budget) || has(self.autoscaling)'
           status:
             default:
               observedGeneration: -1
@@ -7294,6 +7342,7 @@ spec:
                         - MinReplicas: The jobs need fewer workers than autoscaling.minReplicas.
                         - ScheduleMax: The jobs need more workers than the maxReplicas of an active schedule allows.
                         - ScheduleMin: The jobs need fewer workers than the minReplicas of an active schedule.
+                        - Budget: The WorkerBudget of spec.budget allows no more workers. The message names the pools that have the rest.
                         - Suspended: spec.suspend is true. All workers are removed. Busy workers finish first.
                         - Jobs: More workers would be idle, because the pool can already run all jobs at once.
                         - RateLimit: More workers would be idle, because of the Producer's delivery.rateLimit.

@@ -132,6 +132,7 @@ rules:
   - workpull.dev
   resources:
   - producers
+  - workerbudgets
   - workerpools
   verbs:
   - get
@@ -155,6 +156,7 @@ rules:
 - apiGroups:
   - workpull.dev
   resources:
+  - workerbudgets/status
   - workerpools/scale
   verbs:
   - patch

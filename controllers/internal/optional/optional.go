@@ -1,4 +1,5 @@
-// Package optional watches a kind that the operator may lack permission for, for example under the role of an earlier release.
+// Package optional watches a kind that the operator may lack permission for, for example under the role of an earlier release,
+// or whose CRD may not be installed.
 // The manager's cache cannot do that: no controller starts until it has listed every kind.
 package optional
 
@@ -26,23 +27,36 @@ const staleFor = 2 * time.Minute
 type Watch struct {
 	cache    cache.Cache
 	informer cache.Informer
-	refused  atomic.Pointer[time.Time] // when a list or watch was last forbidden
+	refused  atomic.Pointer[refusal] // the last one
+}
+
+// refusal is a list or watch that was forbidden, or for whose kind the API server has no CRD.
+type refusal struct {
+	at       time.Time
+	unserved bool
 }
 
 // NewWatch adds a Watch to a manager that has not started. No namespaces means all. The options select the objects.
 func NewWatch(ctx context.Context, mgr ctrl.Manager, kind client.Object, namespaces []string, options cache.Options) (*Watch, error) {
-	options.HTTPClient, options.Scheme, options.Mapper = mgr.GetHTTPClient(), mgr.GetScheme(), mgr.GetRESTMapper()
+	options.HTTPClient, options.Scheme = mgr.GetHTTPClient(), mgr.GetScheme()
+	if options.Mapper == nil {
+		options.Mapper = mgr.GetRESTMapper()
+	}
 	options.DefaultNamespaces = map[string]cache.Config{}
 	for _, namespace := range namespaces {
 		options.DefaultNamespaces[namespace] = cache.Config{}
 	}
 	w := &Watch{}
 	options.DefaultWatchErrorHandler = func(ctx context.Context, r *toolscache.Reflector, err error) {
-		if !apierrors.IsForbidden(err) {
+		unserved := apierrors.IsNotFound(err)
+		if !apierrors.IsForbidden(err) && !unserved {
 			toolscache.DefaultWatchErrorHandler(ctx, r, err)
 			return
 		}
-		if w.refused.Swap(new(time.Now())) == nil {
+		switch first := w.refused.Swap(&refusal{time.Now(), unserved}) == nil; {
+		case first && unserved:
+			mgr.GetLogger().Info("the cluster lacks an optional CRD", "error", err.Error())
+		case first:
 			mgr.GetLogger().Info("the operator's role lacks an optional permission", "error", err.Error())
 		}
 	}
@@ -70,7 +84,13 @@ func (w *Watch) Cache() client.Reader {
 // Forbidden reports whether the API server has refused to list or watch the kind within staleFor, and has sent no object since.
 func (w *Watch) Forbidden() bool {
 	refused := w.refused.Load()
-	return refused != nil && time.Since(*refused) < staleFor
+	return refused != nil && time.Since(refused.at) < staleFor
+}
+
+// Unserved reports whether the refusal that Forbidden reports was for a missing CRD.
+func (w *Watch) Unserved() bool {
+	refused := w.refused.Load()
+	return refused != nil && refused.unserved && w.Forbidden()
 }
 
 // Source passes the changes of the objects to a handler. A controller does not wait for it.

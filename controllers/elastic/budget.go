@@ -1,0 +1,91 @@
+package elastic
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/workerbudget"
+)
+
+// newAccounts returns the accounts of the budgets, which wake the scalers and the pools of this reconciler.
+func (r *Reconciler) newAccounts() *workerbudget.Accounts {
+	return workerbudget.NewAccounts(
+		func(producer types.NamespacedName) { r.producers.add(producer, 0) },
+		func(pool types.NamespacedName) { r.pools.add(pool, 0) })
+}
+
+// budgeting keeps the pools of one Producer within their budgets.
+type budgeting struct {
+	accounts  *workerbudget.Accounts // nil if there are none
+	namespace string
+	// allowances has the pools that got less than they wanted in the last decision.
+	allowances map[string]*scaling.Allowance
+}
+
+// decide is scaling.Decide within the budgets. Each pool with a budget first asks it for what the pool would have
+// without one. The other pools keep their allowances meanwhile, so that it asks for the jobs that they cannot take.
+func (b *budgeting) decide(state scaling.ProducerState, pools []scaling.Pool, now time.Time) ([]scaling.Decision, scaling.History) {
+	members := b.members(pools)
+	for _, i := range members {
+		pools[i].Allowance = b.allowances[pools[i].Name]
+	}
+	b.allowances = map[string]*scaling.Allowance{}
+	delays := map[int]string{}
+	for _, i := range members {
+		pool := &pools[i]
+		pool.Allowance = nil
+		free, _ := scaling.Decide(state, pools, now)
+		grant := b.accounts.Ask(b.key(pool), demandOf(&state, pool, &free[i]), now)
+		if grant.Short != "" {
+			pool.Allowance = &scaling.Allowance{Pods: grant.Pods, YoungAfter: now.Add(-grant.MinTurn), Why: grant.Short}
+			b.allowances[pool.Name] = pool.Allowance
+		}
+		delays[i] = grant.Delay
+	}
+	decisions, history := scaling.Decide(state, pools, now)
+	for i, delay := range delays {
+		if delay != "" && decisions[i].Create > 0 {
+			decisions[i].Reason += " " + delay
+		}
+	}
+	return decisions, history
+}
+
+// members returns the indexes of the pools that have a budget, in the order in which they grow.
+func (b *budgeting) members(pools []scaling.Pool) (members []int) {
+	for i := range pools {
+		if b.accounts == nil || pools[i].Autoscaling == nil {
+			continue
+		}
+		if _, _, member := b.accounts.Standing(b.key(&pools[i])); member {
+			members = append(members, i)
+		}
+	}
+	slices.SortStableFunc(members, func(i, j int) int { return cmp.Compare(pools[j].Weight, pools[i].Weight) })
+	return members
+}
+
+func (b *budgeting) key(pool *scaling.Pool) types.NamespacedName {
+	return types.NamespacedName{Namespace: b.namespace, Name: pool.Name}
+}
+
+// demandOf returns what a pool asks of its budget, from a decision that was made without the budget.
+func demandOf(state *scaling.ProducerState, pool *scaling.Pool, free *scaling.Decision) *workerbudget.Demand {
+	d := &workerbudget.Demand{
+		Min: free.Minimum, Need: free.Need, Want: free.Desired, Has: free.Numbers.Present, Broken: free.Broken,
+		Refused: pool.Refused, Silent: free.LimitedBy == scaling.ProducerUnknown, StartTime: pool.StartTime,
+	}
+	if s := state.Snapshot; s != nil && s.LastArrival != nil {
+		d.LastArrival = *s.LastArrival
+	}
+	for i := range pool.Workers {
+		if w := &pool.Workers[i]; w.Phase == scaling.Ready && !w.Leaving && !w.Extra {
+			d.Ready = append(d.Ready, w.Since)
+		}
+	}
+	return d
+}

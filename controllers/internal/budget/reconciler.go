@@ -1,0 +1,113 @@
+// Package budget reconciles WorkerBudgets. It passes their specs to the accounts that divide them, and writes their status.
+package budget
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	apiequality "k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/controllers/untyped"
+	"github.com/workpull/operator/internal/workerbudget"
+)
+
+// retryInterval is how soon a budget is read again while it or its pools are not known yet.
+const retryInterval = time.Second
+
+// Reconciler reconciles WorkerBudgets.
+type Reconciler struct {
+	// Client writes, and Live reads from the API server.
+	Client client.Client
+	Live   client.Reader
+	// Budgets returns the cache of the WorkerBudgets. Without a cache it returns the cause, or "" if it is still being filled.
+	Budgets  func() (cache client.Reader, cause string)
+	Accounts *workerbudget.Accounts
+	Clock    clock.PassiveClock
+
+	answers apply.Answers
+}
+
+// Reconcile reads a budget, which may be one that a pool names and that does not exist.
+func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	key := req.NamespacedName
+	cache, cause := r.Budgets()
+	if cache == nil {
+		if cause != "" && !r.Accounts.Undefine(key, "cannot be read: "+cause) {
+			return ctrl.Result{}, nil
+		}
+		return ctrl.Result{RequeueAfter: retryInterval}, nil
+	}
+	var budget v1alpha1.WorkerBudget
+	invalid, err := untyped.Get(ctx, cache, key, v1alpha1.WorkerBudgetKind, &budget)
+	if apierrors.IsNotFound(err) {
+		r.Accounts.Undefine(key, "does not exist")
+		r.answers.Forget(key)
+		return ctrl.Result{}, nil
+	}
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	if budget.SetDefaults(); len(invalid) == 0 {
+		invalid = budget.Validate()
+	}
+	if len(invalid) > 0 {
+		message := invalid.ToAggregate().Error()
+		r.Accounts.Undefine(key, "is invalid: "+message)
+		return r.writeStatus(ctx, &budget, v1alpha1.WorkerBudgetStatus{Conditions: []metav1.Condition{{
+			Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonInvalidSpec, Message: message,
+		}}})
+	}
+	if !r.Accounts.Define(key, &budget.Spec) {
+		pools, err := r.poolsOf(ctx, key)
+		if err != nil {
+			return ctrl.Result{}, err
+		}
+		r.Accounts.Expect(key, pools)
+	}
+	status, complete := r.Accounts.Status(key)
+	if !complete {
+		return ctrl.Result{RequeueAfter: retryInterval}, nil
+	}
+	return r.writeStatus(ctx, &budget, status)
+}
+
+// poolsOf asks the API server for the pools that name a budget. A pool that the cache lacks may have pods already.
+func (r *Reconciler) poolsOf(ctx context.Context, budget client.ObjectKey) (names []string, err error) {
+	pools := untyped.List(v1alpha1.WorkerPoolKind)
+	if err := r.Live.List(ctx, pools, client.InNamespace(budget.Namespace)); err != nil {
+		return nil, fmt.Errorf("list the WorkerPools: %w", err)
+	}
+	for i := range pools.Items {
+		pool := &pools.Items[i]
+		if name, _, _ := unstructured.NestedString(pool.Object, "spec", "budget", "name"); name == budget.Name && pool.GetDeletionTimestamp() == nil {
+			names = append(names, pool.GetName())
+		}
+	}
+	return names, nil
+}
+
+// writeStatus writes a status that has changed. Changes of the amounts alone wait a little.
+func (r *Reconciler) writeStatus(ctx context.Context, budget *v1alpha1.WorkerBudget, status v1alpha1.WorkerBudgetStatus) (ctrl.Result, error) {
+	now, ready := r.Clock.Now(), status.Conditions[0]
+	if wait := r.answers.Behind(budget, now); wait > 0 {
+		return ctrl.Result{RequeueAfter: wait}, nil
+	}
+	status.ObservedGeneration, status.Conditions = budget.Generation, budget.Status.DeepCopy().Conditions
+	apply.SetConditions(&status.Conditions, budget, now, ready)
+	if apiequality.Semantic.DeepEqual(budget.Status, status) {
+		return ctrl.Result{}, nil
+	}
+	if wait := r.answers.DetailsDue(budget, now); wait > 0 && apiequality.Semantic.DeepEqual(budget.Status.Conditions, status.Conditions) {
+		return ctrl.Result{RequeueAfter: wait}, nil
+	}
+	return ctrl.Result{}, r.answers.Status(ctx, r.Client, budget, v1alpha1.WorkerBudgetKind, &budget.Status, &status, now)
+}

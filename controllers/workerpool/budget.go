@@ -1,0 +1,153 @@
+package workerpool
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/controllers/children"
+	"github.com/workpull/operator/controllers/podstate"
+	"github.com/workpull/operator/controllers/scaling"
+	"github.com/workpull/operator/internal/workerbudget"
+)
+
+// placeKeptFor is how long a pod keeps its place in a budget after its node was lost, or after it should have ended.
+const placeKeptFor = scaling.StuckAfter
+
+var errNoPlace = errors.New("the budget has no place for the pod")
+
+// podSize is what the last pod of a revision requested. Admission rules can add to the requests of a template.
+type podSize struct {
+	revision string
+	requests corev1.ResourceList
+}
+
+// of returns what a pod that is about to be created will request.
+func (last podSize) of(pod *corev1.Pod) corev1.ResourceList {
+	if last.requests != nil && last.revision == pod.Labels[v1alpha1.LabelRevision] {
+		return last.requests
+	}
+	return workerbudget.Requests(pod)
+}
+
+func sizeOf(pod *corev1.Pod) podSize {
+	return podSize{pod.Labels[v1alpha1.LabelRevision], workerbudget.Requests(pod)}
+}
+
+// accounts returns the accounts of the budgets, or nil for a reconciler that makes no scaling decisions.
+func (r *Reconciler) accounts() *workerbudget.Accounts {
+	if r.Producers == nil {
+		return nil
+	}
+	return r.Producers.Budgets
+}
+
+// observeBudget tells the pool's budget what its pods request, and reads what the budget allows. While the cache lags
+// behind our own writes, the budget keeps its earlier count, which includes the pods that it has admitted since.
+func (r *Reconciler) observeBudget(s *state, book *ledger) {
+	accounts, key, ref := r.accounts(), client.ObjectKeyFromObject(s.pool), s.pool.Spec.Budget
+	switch {
+	case accounts == nil:
+		return
+	case ref == nil:
+		accounts.Leave(key)
+		return
+	case !s.settled:
+		s.budgeted = true
+		s.budget, _, _ = accounts.Standing(key)
+		return
+	}
+	pool := workerbudget.Pool{Budget: ref.Name, Weight: ref.Share, Producer: s.pool.Spec.ProducerRef.Name, Used: corev1.ResourceList{}, Frozen: len(s.invalid) > 0}
+	template, revision := s.templateOfNewPods(s.fallsBack())
+	for _, w := range s.workers {
+		if holdsPlace(w.pod, w.class == lost, s.now) {
+			workerbudget.Add(pool.Used, workerbudget.Requests(w.pod))
+		}
+		if book.podSize.revision != revision && w.pod.Labels[v1alpha1.LabelRevision] == revision {
+			book.podSize = sizeOf(w.pod)
+		}
+	}
+	if !pool.Frozen {
+		pool.Pod = book.podSize.of(children.WorkerPod(template, 0, revision))
+	}
+	s.budgeted, s.budget = true, accounts.Observe(key, pool)
+}
+
+// holdsPlace reports whether a pod counts in its budget.
+func holdsPlace(pod *corev1.Pod, lost bool, now time.Time) bool {
+	until := placeKeptUntil(pod, lost)
+	return !podstate.Ended(pod) && (until.IsZero() || now.Before(until))
+}
+
+// placeKeptUntil returns when a pod that Kubernetes may never report as ended stops counting. It is zero for other pods.
+func placeKeptUntil(pod *corev1.Pod, lost bool) time.Time {
+	switch ready := podstate.Condition(pod, corev1.PodReady); {
+	case ready != nil && (lost || podstate.NodeLost(pod)):
+		return ready.LastTransitionTime.Add(placeKeptFor)
+	case lost:
+		return pod.CreationTimestamp.Add(placeKeptFor)
+	case pod.DeletionTimestamp != nil: // that is the end of its grace period
+		return pod.DeletionTimestamp.Add(placeKeptFor)
+	default:
+		return time.Time{}
+	}
+}
+
+// leaveBudget removes a deleted pool from its budget when its pods have ended. It returns when to look again, or zero.
+func (r *Reconciler) leaveBudget(ctx context.Context, key client.ObjectKey) (time.Duration, error) {
+	accounts := r.accounts()
+	if accounts == nil {
+		return 0, nil
+	}
+	_, pool, member := accounts.Standing(key)
+	if !member {
+		return 0, nil
+	}
+	var pods corev1.PodList // the cache may lack the newest ones
+	if err := r.Live.List(ctx, &pods, client.InNamespace(key.Namespace), client.MatchingLabels{v1alpha1.LabelPool: key.Name}); err != nil {
+		return 0, fmt.Errorf("list the pods of the deleted pool: %w", err)
+	}
+	pool.Frozen, pool.Used = true, corev1.ResourceList{}
+	for i := range pods.Items {
+		pod := &pods.Items[i]
+		if metav1.GetControllerOfNoCopy(pod) != nil && holdsPlace(pod, false, r.Clock.Now()) { // orphans belong to no pool
+			workerbudget.Add(pool.Used, workerbudget.Requests(pod))
+		}
+	}
+	if len(pool.Used) == 0 {
+		accounts.Leave(key)
+		return 0, nil
+	}
+	accounts.Observe(key, pool)
+	return expectationTimeout, nil
+}
+
+// createInBudget creates a pod if the pool's budget has a place for it. Otherwise it returns errNoPlace.
+func (r *Reconciler) createInBudget(ctx context.Context, s *state, book *ledger, pod *corev1.Pod, avoid []string) (*corev1.Pod, error) {
+	if !s.budgeted {
+		return r.createPod(ctx, pod, avoid)
+	}
+	key, taken := client.ObjectKeyFromObject(s.pool), book.podSize.of(pod)
+	if !r.accounts().Take(key, taken) {
+		return nil, errNoPlace
+	}
+	created, err := r.createPod(ctx, pod, avoid)
+	switch {
+	case err == nil:
+		book.podSize = sizeOf(created)
+		r.accounts().Correct(key, taken, book.podSize.requests)
+	case apply.Refused(err): // after any other error the pod may exist, and the next observation tells
+		r.accounts().Correct(key, taken, nil)
+	}
+	return created, err
+}
+
+// awaitsPlace reports whether the pool has a share that it cannot use yet, or a budget that is at fault.
+func (s *state) awaitsPlace() bool { return s.budgeted && !s.budget.Open && !s.budget.Full }

@@ -1,0 +1,132 @@
+package workerbudget
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// offeredFor is how long a pool may leave its first place unused. Then it goes to the end of the line.
+const offeredFor = time.Minute
+
+// Pool is a WorkerPool as the owner of its pods sees it.
+type Pool struct {
+	// Budget is spec.budget.name, and Weight is spec.budget.share.
+	Budget string
+	Weight int32
+	// Producer is the name of its Producer.
+	Producer string
+	// Pod is what a new pod requests. Used is the sum of the requests of all pods that hold a place.
+	Pod, Used corev1.ResourceList
+	// Frozen: no decisions are made for the pool, because it is invalid or deleted. Its pods still count.
+	Frozen bool
+}
+
+// Demand is what a pool would do without its budget. All counts are pods.
+type Demand struct {
+	// Min is the minReplicas in effect. Need is the number for the jobs and that minimum. Want also includes idle and
+	// spare workers.
+	Min, Need, Want int
+	// Has is the number of pods that are not sure to leave. Retired workers that could get jobs again count.
+	Has int
+	// Ready has the time at which each ready one of these became ready.
+	Ready []time.Time
+	// Broken is the number of these that cannot start or do not work. Refused is true if the API server refuses more.
+	Broken  int
+	Refused bool
+	// Silent: the producer does not say which workers have jobs.
+	Silent bool
+	// StartTime is how long a pod takes to become ready. LastArrival is when the producer accepted its last job.
+	// Both are zero if they are not known.
+	StartTime   time.Duration
+	LastArrival time.Time
+}
+
+// member is a pool in the account of its budget.
+type member struct {
+	name string
+	Pool
+	size, used int64 // Pod and Used, in the unit of the budget's resource
+
+	decided  bool  // claim is set
+	claim    claim // without size, weight and had
+	share    int
+	standing Standing
+
+	flow    flow
+	tenure  tenure
+	trusted int // while pods fail, the most pods that the pool may claim; otherwise 0
+}
+
+// tenure is the history of a pool's first place.
+type tenure struct {
+	waits   time.Time // since when the pool has needed a worker and has had none
+	offered time.Time // since when it could have created the pod
+	ready   time.Time // when its first worker became ready
+	failed  bool      // a pod has failed since the pool had none
+}
+
+// ask sets the claim from a demand. A ready worker keeps its place for minTurn. The turn of the pool is longer by the
+// factor stretch.
+func (m *member) ask(d *Demand, minTurn time.Duration, stretch float64, now time.Time) {
+	most := m.trust(d)
+	c := claim{min: min(d.Min, most), need: min(max(m.flow.need(d, now), d.Min), most), has: d.Has}
+	c.want, c.kept = max(d.Want, c.need), min(c.min, d.Has)
+	if d.Silent {
+		c.kept = d.Has
+	}
+	for _, since := range d.Ready {
+		if now.Sub(since) < minTurn && c.young < c.need {
+			c.young++
+		}
+	}
+	m.tenure.advance(d, m.share > 0 && m.standing.Open, now)
+	c.turn, c.since = m.tenure.turn(d, time.Duration(stretch*float64(minTurn)), now)
+	m.claim, m.decided = c, true
+}
+
+// trust returns the most pods that the pool may claim against other pools. After a failure, that is one more than those
+// that work, until so many are ready. The bound outlasts the failed pods, because their replacements look healthy at first.
+func (m *member) trust(d *Demand) int {
+	if len(d.Ready) >= m.trusted {
+		m.trusted = 0
+	}
+	if d.Broken > 0 || d.Refused {
+		m.trusted = min(cmp.Or(m.trusted, math.MaxInt), d.Has-d.Broken+1)
+	}
+	return cmp.Or(m.trusted, math.MaxInt)
+}
+
+func (t *tenure) advance(d *Demand, offered bool, now time.Time) {
+	switch {
+	case d.Has > 0:
+		*t = tenure{ready: t.ready, failed: t.failed || d.Broken > 0}
+		if t.ready.IsZero() && len(d.Ready) > 0 {
+			t.ready = slices.MinFunc(d.Ready, time.Time.Compare)
+		}
+	case d.Need == 0:
+		*t = tenure{}
+	case t.waits.IsZero(), !t.offered.IsZero() && now.Sub(t.offered) >= offeredFor:
+		*t = tenure{waits: now}
+	case !offered:
+		t.offered = time.Time{}
+	case t.offered.IsZero():
+		t.offered = now
+	}
+}
+
+// turn returns the state of the pool's first place. A pool whose last worker finishes its job does not wait yet.
+// Otherwise two pools would retire each other's workers in turn, and neither worker would leave.
+func (t *tenure) turn(d *Demand, length time.Duration, now time.Time) (turn, time.Time) {
+	switch {
+	case d.Has == 0:
+		return waiting, t.waits
+	case t.ready.IsZero() && !t.failed, !t.ready.IsZero() && now.Sub(t.ready) < length:
+		return inTurn, t.ready
+	default:
+		return turnOver, t.ready
+	}
+}
