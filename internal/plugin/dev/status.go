@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"time"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/runtime/control"
 	"github.com/workpull/operator/runtime/podenv"
@@ -15,6 +16,8 @@ import (
 type Status struct {
 	Producers []ProducerStatus `json:"producers"`
 	Pools     []PoolStatus     `json:"pools"`
+	// Budgets are the WorkerBudgets, each with the status that it would have in a cluster.
+	Budgets []v1alpha1.WorkerBudget `json:"budgets,omitempty"`
 	// Page is the URL of the page.
 	Page string `json:"page"`
 }
@@ -79,6 +82,8 @@ type PoolStatus struct {
 	LimitedBy string         `json:"limitedBy,omitempty"`
 	Message   string         `json:"message,omitempty"`
 	Workers   []WorkerStatus `json:"workers"`
+	// Budget is the name of the pool's WorkerBudget, if it has one.
+	Budget string `json:"budget,omitempty"`
 }
 
 // WorkerStatus is the state of a worker.
@@ -137,6 +142,9 @@ func (p *pool) status() PoolStatus {
 		status.LimitedBy, status.Message = p.order.Decision.LimitedBy, p.order.Decision.Message
 	case p.object.Spec.Suspend:
 		status.Message = "The pool is suspended by spec.suspend."
+	}
+	if b := p.object.Spec.Budget; b != nil {
+		status.Budget = b.Name
 	}
 	running := runningByPod(p.producer.snapshot())
 	for _, w := range p.workers {

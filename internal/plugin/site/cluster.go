@@ -194,7 +194,11 @@ func (c *cluster) Pools(ctx context.Context) ([]Pool, error) {
 		if all[i] = poolOf(&object); c.namespace == "" {
 			all[i].Namespace = object.Namespace
 		}
+		if b := object.Spec.Budget; b != nil {
+			all[i].Budget = &Budget{Name: b.Name, Namespace: all[i].Namespace}
+		}
 	}
+	c.readBudgets(ctx, all)
 	return all, nil
 }
 

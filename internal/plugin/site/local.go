@@ -74,6 +74,10 @@ func (l *local) Pools(ctx context.Context) ([]Pool, error) {
 		if pool.Failed > 0 {
 			pool.Problems = []string{"The log of kubectl workpull dev says why workers fail."}
 		}
+		if p.Budget != "" {
+			pool.Budget = &Budget{Name: p.Budget}
+			pool.Budget.fill(s.Budgets)
+		}
 		all = append(all, pool)
 	}
 	slices.SortFunc(all, func(a, b Pool) int { return cmp.Compare(a.Name, b.Name) })

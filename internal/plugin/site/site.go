@@ -122,6 +122,8 @@ type Pool struct {
 	Decision  string `json:"decision,omitempty"`
 	// Problems are the messages of the conditions that are not as they should be.
 	Problems []string `json:"problems,omitempty"`
+	// Budget is nil unless the pool names one.
+	Budget *Budget `json:"budget,omitempty"`
 }
 
 // NotFoundError is the error for a name that a site does not have.
