@@ -6,10 +6,12 @@ package v1alpha1
 // Condition types. Each comment says what True means.
 const (
 	// ConditionReady: The object is available and not degraded, and its pods have the current template. Old workers may
-	// still be finishing their jobs. When Ready is False, its reason and message name the main cause.
+	// still be finishing their jobs. When Ready is False, its reason and message name the main cause. A WorkerBudget is
+	// Ready if it is valid, and each of its pools can get a worker.
 	//
 	// Producer: yes
 	// WorkerPool: yes
+	// WorkerBudget: yes
 	ConditionReady = "Ready"
 
 	// ConditionAvailable: The Producer accepts jobs, or the WorkerPool has all its desired workers.
@@ -44,10 +46,11 @@ const (
 // Reasons for normal states and changes in progress.
 const (
 	// ReasonReady: The producer's active pod is ready, or all desired workers are ready. A pool with spec.autoscaling
-	// needs only its minimum of workers to be Ready.
+	// needs only its minimum of workers to be Ready. A WorkerBudget has no fault, even if it is full.
 	//
 	// Producer: Available=True, Ready=True
 	// WorkerPool: Available=True, Ready=True
+	// WorkerBudget: Ready=True
 	ReasonReady = "Ready"
 
 	// ReasonScaledToZero: The desired number of workers is 0.
@@ -164,6 +167,7 @@ const (
 	//
 	// Producer: Degraded=True, Ready=False
 	// WorkerPool: Degraded=True, Ready=False
+	// WorkerBudget: Ready=False
 	ReasonInvalidSpec = "InvalidSpec"
 
 	// ReasonInvalidSchedule: An entry of spec.autoscaling.schedules has an invalid time, such as 31 February. The

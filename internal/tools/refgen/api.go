@@ -68,6 +68,9 @@ func hasOwnTable(path string, s *schema) bool {
 	return foreign[path] == "" && (mainPart || len(s.Properties) >= 8)
 }
 
+// kindOrder is the order in which the pages list the kinds.
+var kindOrder = []string{"Producer", "WorkerPool", "WorkerBudget"}
+
 func readKinds(repo fs.FS) ([]*kind, error) {
 	files, err := fs.Glob(repo, "config/crd/bases/*.yaml")
 	if err != nil || len(files) == 0 {
@@ -85,6 +88,9 @@ func readKinds(repo fs.FS) ([]*kind, error) {
 		}
 		kinds = append(kinds, k)
 	}
+	slices.SortStableFunc(kinds, func(a, b *kind) int {
+		return cmp.Compare(slices.Index(kindOrder, a.Name), slices.Index(kindOrder, b.Name))
+	})
 	return kinds, nil
 }
 
@@ -187,7 +193,7 @@ func countFields(s *schema) int {
 
 func typeOf(s *schema) string {
 	switch {
-	case s.XIntOrString && s.Pattern != "":
+	case s.Type == "" && s.Pattern != "":
 		return "quantity"
 	case s.XIntOrString:
 		return "integer or percentage"
@@ -248,6 +254,7 @@ func allowedValues(s *schema) []string {
 		out = append(out, codes(", ", values))
 	}
 	switch {
+	case s.Type == "": // a quantity, whose bounds on items only refuse lists
 	case s.MinItems != nil && s.MaxItems != nil:
 		out = append(out, fmt.Sprintf("%d to %d items", *s.MinItems, *s.MaxItems))
 	case s.MaxItems != nil:

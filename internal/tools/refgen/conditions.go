@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io/fs"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,8 +19,9 @@ const (
 // term is a condition type, a reason or a scaling limit.
 type term struct {
 	Name, Meaning string
-	// Producer and WorkerPool say where it appears on that kind. They are empty if it does not.
-	Producer, WorkerPool []string
+	// Kinds are the kinds on which it appears. Places says where it appears on each of them.
+	Kinds  []string
+	Places map[string][]string
 }
 
 // reserved reports whether the operator never uses the term. The page leaves such terms out.
@@ -32,6 +34,7 @@ type reasons struct {
 }
 
 type conditions struct {
+	Kinds                 []string
 	Types, Events, Limits []term
 	Reasons               []reasons
 }
@@ -42,8 +45,11 @@ func readConditions(repo fs.FS, kinds []*kind) (*conditions, error) {
 		return nil, err
 	}
 	var page conditions
+	for _, k := range kinds {
+		page.Kinds = append(page.Kinds, k.Name)
+	}
 	for _, c := range all {
-		t, err := parseTerm(c)
+		t, err := parseTerm(c, page.Kinds)
 		switch {
 		case err != nil, t.reserved():
 		case strings.HasPrefix(c.name, "Condition"):
@@ -70,30 +76,27 @@ func readConditions(repo fs.FS, kinds []*kind) (*conditions, error) {
 var aboutMessage = regexp.MustCompile(`\sThe\smessage\s[^.]*\.$`)
 
 // parseTerm reads a comment: the meaning, an empty line, and a line "Kind: place, place" for each kind.
-func parseTerm(c constant) (term, error) {
+func parseTerm(c constant, kinds []string) (term, error) {
 	meaning, places, _ := strings.Cut(c.doc, "\n\n")
-	t := term{Name: c.value, Meaning: aboutMessage.ReplaceAllString(meaning, "")}
+	t := term{Name: c.value, Meaning: aboutMessage.ReplaceAllString(meaning, ""), Places: map[string][]string{}}
 	if meaning == "" {
 		return t, fmt.Errorf("no description: want a comment that begins with %q", c.name+": ")
 	}
 	if places == "" && !t.reserved() {
-		return t, fmt.Errorf("the comment does not say where %s appears: want a line for Producer, WorkerPool or both", t.Name)
+		return t, fmt.Errorf("the comment does not say where %s appears: want a line for each kind that has it", t.Name)
 	}
 	for line := range strings.Lines(places) {
-		switch kind, list, _ := strings.Cut(strings.TrimSpace(line), ": "); kind {
-		case "Producer":
-			t.Producer = strings.Split(list, ", ")
-		case "WorkerPool":
-			t.WorkerPool = strings.Split(list, ", ")
-		default:
-			return t, fmt.Errorf("want Producer or WorkerPool at the start of the line %q", line)
+		kind, list, _ := strings.Cut(strings.TrimSpace(line), ": ")
+		if !slices.Contains(kinds, kind) {
+			return t, fmt.Errorf("want one of %s at the start of the line %q", strings.Join(kinds, ", "), line)
 		}
+		t.Kinds, t.Places[kind] = append(t.Kinds, kind), strings.Split(list, ", ")
 	}
 	return t, nil
 }
 
 func (c *conditions) addReason(group string, reason term) error {
-	for _, place := range slices.Concat(reason.Producer, reason.WorkerPool) {
+	for _, place := range slices.Concat(slices.Collect(maps.Values(reason.Places))...) {
 		name, status, _ := strings.Cut(place, "=")
 		if !slices.ContainsFunc(c.Types, func(t term) bool { return t.Name == name }) || status != "True" && status != "False" {
 			return fmt.Errorf("want a condition and its status, such as Ready=False, got %q", place)
