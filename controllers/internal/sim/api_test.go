@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -24,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/children"
 )
 
 // objects are those of one namespace, by kind and name. They are replaced, and never changed.
@@ -120,6 +122,10 @@ func (a api) Get(_ context.Context, key client.ObjectKey, into client.Object, _ 
 func (a api) List(_ context.Context, into client.ObjectList, options ...client.ListOption) error {
 	selected := (&client.ListOptions{}).ApplyOptions(options)
 	matches := func(o client.Object) bool {
+		if selected.FieldSelector != nil { // the only index is that of pods by Producer
+			key, _ := selected.FieldSelector.RequiresExactMatch("producer")
+			return o.GetLabels()[v1alpha1.LabelProducer] == strings.TrimSuffix(key, "/own")
+		}
 		return selected.LabelSelector == nil || selected.LabelSelector.Matches(labels.Set(o.GetLabels()))
 	}
 	switch list := into.(type) {
@@ -180,7 +186,8 @@ func (a api) Patch(_ context.Context, o client.Object, _ client.Patch, _ ...clie
 	if revision, ok := o.(*appsv1.ControllerRevision); ok {
 		a.w.write(revision, true)
 	} else {
-		a.w.after(50*time.Millisecond, a.w.syncWorkload)
+		owns := func(pr *producer) bool { return children.ProducerName(pr.name) == o.GetName() }
+		a.w.after(50*time.Millisecond, a.w.producerWith(owns).syncWorkload)
 	}
 	return nil
 }

@@ -49,6 +49,7 @@ type node struct {
 type pod struct {
 	*corev1.Pod // as stored last
 	worker
+	producer  *producer // that runs in the pod, or that its worker registers with
 	node      *node
 	sickness  fault  // of this pod alone
 	complaint string // of its last Warning Event
@@ -107,7 +108,7 @@ func (w *world) createPod(object *corev1.Pod) error {
 	}
 	object.Status.Phase = corev1.PodPending
 	w.write(object, true)
-	p := &pod{Pod: object.DeepCopy(), sickness: healthy}
+	p := &pod{Pod: object.DeepCopy(), sickness: healthy, producer: w.producerNamed(object.Labels[v1alpha1.LabelProducer])}
 	w.pods = append(w.pods, p)
 	w.checkCreate(p)
 	w.after(50*time.Millisecond, w.schedule)
@@ -175,7 +176,7 @@ func (w *world) schedule() {
 			})
 		}
 		if p.isProducer() && !p.isStandby() {
-			w.reportProducer(v1alpha1.ReasonUnschedulable, "pod "+p.Name+" cannot be scheduled: "+message)
+			p.producer.reportProducer(v1alpha1.ReasonUnschedulable, "pod "+p.Name+" cannot be scheduled: "+message)
 		}
 	}
 }
@@ -186,7 +187,7 @@ func (w *world) nodeFor(p *pod) (best *node) {
 	most := 0
 	for _, n := range w.nodes {
 		score := n.room - w.used(n)
-		if score < p.size() || p.fault() == tooLarge || p.isStandby() && w.pinned {
+		if score < p.size() || p.fault() == tooLarge || p.isStandby() && p.producer.pinned {
 			continue
 		}
 		if n.fault != healthy && !p.isProducer() {
@@ -217,7 +218,7 @@ func (w *world) bind(p *pod) {
 		o.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: o.Spec.Containers[0].Name, State: waiting("ContainerCreating")}}
 	})
 	if p.isProducer() && !p.isStandby() {
-		w.reportProducer(v1alpha1.ReasonPodNotReady, "the producer has no ready pod")
+		p.producer.reportProducer(v1alpha1.ReasonPodNotReady, "the producer has no ready pod")
 	}
 	w.kubelet(p, time.Second, w.start)
 }
@@ -255,7 +256,7 @@ func (w *world) start(p *pod) {
 	if f != noImage || p.Status.ContainerStatuses[0].State.Waiting.Reason != state.Waiting.Reason {
 		w.update(p, func(o *corev1.Pod) {
 			setCondition(o, corev1.PodReadyToStartContainers, true, "", "")
-			o.Status.PodIP, o.Status.ContainerStatuses[0].State = "10.0.0.1", state
+			o.Status.PodIP, o.Status.ContainerStatuses[0].State = p.producer.ip, state
 			if state.Running != nil {
 				o.Status.Phase = corev1.PodRunning
 			}
@@ -263,9 +264,9 @@ func (w *world) start(p *pod) {
 	}
 	switch {
 	case p.isStandby():
-		w.kubelet(p, 2*time.Second, w.startStandby)
+		w.kubelet(p, 2*time.Second, p.producer.startStandby)
 	case p.isProducer():
-		w.kubelet(p, 2*time.Second, w.startProducer)
+		w.kubelet(p, 2*time.Second, p.producer.startProducer)
 	case f == noImage:
 		w.kubelet(p, 30*time.Second, w.start)
 	case f == crashes:
@@ -273,14 +274,14 @@ func (w *world) start(p *pod) {
 	case f != hangs:
 		w.kubelet(p, w.startTime, func(p *pod) {
 			p.runs = true
-			w.register(p)
+			p.producer.register(p)
 		})
 	}
 }
 
 // crash ends the container. The kubelet starts it again, after a pause that doubles.
 func (w *world) crash(p *pod) {
-	w.stopWorker(p)
+	p.producer.stopWorker(p)
 	restarts := p.Status.ContainerStatuses[0].RestartCount
 	w.setReady(p, false)
 	w.update(p, func(o *corev1.Pod) {
@@ -293,7 +294,7 @@ func (w *world) crash(p *pod) {
 
 // evict ends a pod, which stays in the API.
 func (w *world) evict(p *pod) {
-	w.stopWorker(p)
+	p.producer.stopWorker(p)
 	w.setReady(p, false)
 	w.update(p, func(o *corev1.Pod) { o.Status.Phase, o.Status.Reason = corev1.PodFailed, "Evicted" })
 	w.schedule()
@@ -317,7 +318,7 @@ func (w *world) deletePod(p *pod) {
 	if p.DeletionTimestamp != nil {
 		return
 	}
-	w.stopWorker(p)
+	p.producer.stopWorker(p)
 	remove := func() {
 		p.gone = true
 		w.pods = slices.DeleteFunc(w.pods, func(other *pod) bool { return other == p })

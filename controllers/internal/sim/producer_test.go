@@ -3,7 +3,9 @@ package sim
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -46,12 +48,12 @@ func (b *blame) reportedPauses() int {
 func (b *blame) paused() bool { return time.Now().Before(b.pausedUntil) }
 
 // failJob has a pod fail a job, which then waits for another pod. The pod is paused once others have finished five jobs.
-func (w *world) failJob(p *pod) {
+func (pr *producer) failJob(p *pod) {
 	p.lastFailure = time.Now()
 	if p.failures++; p.failures == 1 {
-		p.doneBefore = w.done
+		p.doneBefore = pr.done
 	}
-	if w.done < p.doneBefore+5 {
+	if pr.done < p.doneBefore+5 {
 		return
 	}
 	pause := min(5*time.Second<<min(p.pauses, 6), 5*time.Minute)
@@ -59,8 +61,8 @@ func (w *world) failJob(p *pod) {
 		p.firstPaused = time.Now()
 	}
 	p.pausedUntil = time.Now().Add(pause)
-	w.logf("pod %s is paused for %s", p.Name, pause)
-	w.after(pause, w.dispatch)
+	pr.w.logf("pod %s is paused for %s", p.Name, pause)
+	pr.w.after(pause, pr.dispatch)
 }
 
 type job struct {
@@ -75,6 +77,12 @@ func (w *worker) runsJob() bool {
 
 // producer has the jobs. They outlive its pods.
 type producer struct {
+	workload
+	w    *world
+	name string
+	ip   string // of all its pods
+	load *load
+
 	active  *pod // nil while none runs
 	silent  bool // the operator does not reach it
 	session uint64
@@ -91,10 +99,37 @@ type producer struct {
 	pushes  bool // a snapshot is about to be sent
 }
 
+// addProducer creates a Producer and its first pod.
+func (w *world) addProducer(name string) *producer {
+	pr := &producer{w: w, name: name, ip: fmt.Sprint("10.0.0.", len(w.producers)+1), load: &nothing, workload: workload{size: 1}}
+	w.producers = append(w.producers, pr)
+	pr.createProducer()
+	w.every(time.Second, func() bool { pr.push(); return true })
+	return pr
+}
+
+// producerWith returns the first producer that passes a test.
+func (w *world) producerWith(test func(*producer) bool) *producer {
+	return w.producers[slices.IndexFunc(w.producers, test)]
+}
+
+func (w *world) producerNamed(name string) *producer {
+	return w.producerWith(func(pr *producer) bool { return pr.name == name })
+}
+
+func (w *world) producerOf(pool *v1alpha1.WorkerPool) *producer {
+	return w.producerNamed(pool.Spec.ProducerRef.Name)
+}
+
+// pods returns the pods of the producer and of its workers.
+func (pr *producer) pods() []*pod {
+	return slices.DeleteFunc(slices.Clone(pr.w.pods), func(p *pod) bool { return p.producer != pr })
+}
+
 // reportProducer writes the condition Available, as the reconciler of Producers does.
-func (w *world) reportProducer(reason, message string) {
-	object := &v1alpha1.Producer{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: producerName}}
-	if live := w.live[v1alpha1.ProducerKind][producerName]; live != nil {
+func (pr *producer) reportProducer(reason, message string) {
+	object := &v1alpha1.Producer{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: pr.name}}
+	if live := pr.w.live[v1alpha1.ProducerKind][pr.name]; live != nil {
 		object = live.(*v1alpha1.Producer).DeepCopy()
 	}
 	c := metav1.Condition{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: reason, Message: message, LastTransitionTime: stamp()}
@@ -102,81 +137,81 @@ func (w *world) reportProducer(reason, message string) {
 		c.Status = metav1.ConditionTrue
 	}
 	if meta.SetStatusCondition(&object.Status.Conditions, c) {
-		w.logf("producer: %s", reason)
-		w.write(object, true)
+		pr.w.logf("producer %s: %s", pr.name, reason)
+		pr.w.write(object, true)
 	}
 }
 
-func (w *world) startProducer(p *pod) {
-	w.active = p
-	w.session++
-	w.setReady(p, true)
-	w.reportProducer(v1alpha1.ReasonReady, "the producer is accepting jobs")
-	for _, other := range w.pods {
-		w.kubelet(other, time.Second, w.register)
+func (pr *producer) startProducer(p *pod) {
+	pr.active = p
+	pr.session++
+	pr.w.setReady(p, true)
+	pr.reportProducer(v1alpha1.ReasonReady, "the producer is accepting jobs")
+	for _, other := range pr.pods() {
+		pr.w.kubelet(other, time.Second, pr.register)
 	}
 }
 
 // restartProducer deletes the producer's pod. Workers go on with their jobs, and are not ready until it is back.
-func (w *world) restartProducer() {
-	if w.active == nil {
+func (pr *producer) restartProducer() {
+	if pr.active == nil {
 		return
 	}
-	w.deletePod(w.active)
-	w.active = nil
-	w.reportProducer(v1alpha1.ReasonPodNotReady, "the producer has no ready pod")
-	for _, p := range w.pods {
+	pr.w.deletePod(pr.active)
+	pr.active = nil
+	pr.reportProducer(v1alpha1.ReasonPodNotReady, "the producer has no ready pod")
+	for _, p := range pr.pods() {
 		if p.registered {
 			p.registered, p.blame = false, blame{}
-			w.kubelet(p, 2*time.Second, func(p *pod) { w.setReady(p, false) })
+			pr.w.kubelet(p, 2*time.Second, func(p *pod) { pr.w.setReady(p, false) })
 		}
 	}
-	w.after(2*time.Second, w.createProducer)
+	pr.w.after(2*time.Second, pr.createProducer)
 }
 
-func (w *world) register(p *pod) {
-	if w.active == nil || !p.runs || p.registered {
+func (pr *producer) register(p *pod) {
+	if pr.active == nil || !p.runs || p.registered {
 		return
 	}
-	pool := w.pool(p.Labels[v1alpha1.LabelPool])
+	pool := pr.w.pool(p.Labels[v1alpha1.LabelPool])
 	p.slots, p.weight = int(pool.Spec.Worker.Concurrency), pool.Spec.Weight
 	p.registered, p.bound, p.used = true, time.Now(), time.Now()
-	w.kubelet(p, time.Second, func(p *pod) { w.setReady(p, p.registered && p.sickness == healthy) }) // its next probe
-	w.dispatch()
+	pr.w.kubelet(p, time.Second, func(p *pod) { pr.w.setReady(p, p.registered && p.sickness == healthy) }) // its next probe
+	pr.dispatch()
 }
 
 // stopWorker requeues the jobs of a worker that ends.
-func (w *world) stopWorker(p *pod) {
-	w.repeats += len(p.jobs)
+func (pr *producer) stopWorker(p *pod) {
+	pr.repeats += len(p.jobs)
 	for _, j := range p.jobs {
-		w.waiting = append(w.waiting, &job{length: j.length})
+		pr.waiting = append(pr.waiting, &job{length: j.length})
 	}
 	p.worker = worker{}
-	w.dispatch()
+	pr.dispatch()
 }
 
-func (w *world) submit(jobs int, length time.Duration) {
-	if w.active == nil {
+func (pr *producer) submit(jobs int, length time.Duration) {
+	if pr.active == nil {
 		return
 	}
 	for range jobs {
-		w.accepted++
-		w.waiting = append(w.waiting, &job{length: length})
+		pr.accepted++
+		pr.waiting = append(pr.waiting, &job{length: length})
 	}
-	w.dispatch()
-	w.pushSoon()
+	pr.dispatch()
+	pr.pushSoon()
 }
 
 // dispatch prefers the greatest weight, then a pod that is busy already, then the pod that was used last.
-func (w *world) dispatch() {
-	for _, p := range w.pods {
-		if len(w.waiting) > 0 && p.failsJobs && p.registered && !p.retired && !p.paused() {
-			w.failJob(p)
+func (pr *producer) dispatch() {
+	for _, p := range pr.pods() {
+		if len(pr.waiting) > 0 && p.failsJobs && p.registered && !p.retired && !p.paused() {
+			pr.failJob(p)
 		}
 	}
-	for len(w.waiting) > 0 {
+	for len(pr.waiting) > 0 {
 		var best *pod
-		for _, p := range w.pods {
+		for _, p := range pr.pods() {
 			if p.registered && !p.retired && p.sickness != pauses && !p.failsJobs && len(p.jobs) < p.slots && (best == nil || p.before(best)) {
 				best = p
 			}
@@ -184,10 +219,10 @@ func (w *world) dispatch() {
 		if best == nil {
 			return
 		}
-		j := w.waiting[0]
-		w.waiting = w.waiting[1:]
+		j := pr.waiting[0]
+		pr.waiting = pr.waiting[1:]
 		j.began, best.used, best.jobs = time.Now(), time.Now(), append(best.jobs, j)
-		w.after(j.length, func() { w.finish(best, j) })
+		pr.w.after(j.length, func() { pr.finish(best, j) })
 	}
 }
 
@@ -202,58 +237,58 @@ func (p *pod) before(other *pod) bool {
 }
 
 // finish confirms a job. The worker holds it until it has a producer.
-func (w *world) finish(p *pod, j *job) {
+func (pr *producer) finish(p *pod, j *job) {
 	i := slices.Index(p.jobs, j)
 	if i < 0 {
 		return // it was interrupted
 	}
 	if !p.registered {
-		w.after(time.Second, func() { w.finish(p, j) })
+		pr.w.after(time.Second, func() { pr.finish(p, j) })
 		return
 	}
 	p.jobs, p.used = slices.Delete(p.jobs, i, i+1), time.Now()
-	w.done++
+	pr.done++
 	p.finished++
-	w.worked += j.length
-	w.dispatch()
+	pr.worked += j.length
+	pr.dispatch()
 }
 
-func (w *world) pushSoon() {
-	if !w.pushes {
-		w.pushes = true
-		w.after(20*time.Millisecond, w.push)
+func (pr *producer) pushSoon() {
+	if !pr.pushes {
+		pr.pushes = true
+		pr.w.after(20*time.Millisecond, pr.push)
 	}
 }
 
 // push sends a snapshot to the operator.
-func (w *world) push() {
-	w.pushes = false
-	if w.active == nil {
+func (pr *producer) push() {
+	pr.pushes = false
+	if pr.active == nil {
 		return
 	}
-	now, since := time.Now(), time.Since(w.began)
-	w.arrivals.Observe(since, w.session, w.accepted)
-	w.services.Observe(since, w.session, w.done)
-	w.jobTime.Observe(since, w.session, w.done, w.worked)
-	if w.silent || w.watcher == nil || w.watcher.ctx.Err() != nil {
+	now, since := time.Now(), time.Since(pr.w.began)
+	pr.arrivals.Observe(since, pr.session, pr.accepted)
+	pr.services.Observe(since, pr.session, pr.done)
+	pr.jobTime.Observe(since, pr.session, pr.done, pr.worked)
+	if pr.silent || pr.watcher == nil || pr.watcher.ctx.Err() != nil {
 		return
 	}
 	s, running := &control.Snapshot{}, 0
-	for _, p := range w.pods {
+	for _, p := range pr.pods() {
 		if p.registered {
 			s.Workers = p.appendSlots(s.Workers)
 			running += len(p.jobs)
 		}
 	}
 	s.State = control.State{
-		At: control.Some(now), Session: control.Some(w.session), Accepted: control.Some(w.accepted),
-		Waiting: control.Some(len(w.waiting)), Buffered: control.Some(0), Running: control.Some(running), Delayed: control.Some(0),
-		ArrivalRate: known(w.arrivals.PerSecond()), ServiceRate: known(w.services.PerSecond()), JobTime: known(w.jobTime.Mean()),
+		At: control.Some(now), Session: control.Some(pr.session), Accepted: control.Some(pr.accepted),
+		Waiting: control.Some(len(pr.waiting)), Buffered: control.Some(0), Running: control.Some(running), Delayed: control.Some(0),
+		ArrivalRate: known(pr.arrivals.PerSecond()), ServiceRate: known(pr.services.PerSecond()), JobTime: known(pr.jobTime.Mean()),
 	}
-	if s.Scheduled = control.Some(len(w.due)); len(w.due) > 0 {
-		s.NextDue = control.Some(w.due[0].Sub(now))
+	if s.Scheduled = control.Some(len(pr.due)); len(pr.due) > 0 {
+		s.NextDue = control.Some(pr.due[0].Sub(now))
 	}
-	w.watcher.tell(control.View{Snapshot: s, Heard: now})
+	pr.watcher.tell(control.View{Snapshot: s, Heard: now})
 }
 
 func (p *pod) appendSlots(slots []control.Worker) []control.Worker {
@@ -282,26 +317,28 @@ func known[T comparable](value T, is bool) control.Known[T] {
 
 // connection is the operator's client of the producer's control service.
 type connection struct {
-	w    *world
+	*producer
 	ctx  context.Context
 	tell func(control.View)
 }
 
-func (w *world) dial(string) (elastic.Control, error) { return &connection{w: w}, nil }
+func (w *world) dial(address string) (elastic.Control, error) {
+	return &connection{producer: w.producerWith(func(pr *producer) bool { return strings.HasPrefix(address, pr.ip+":") })}, nil
+}
 
 func (c *connection) Watch(ctx context.Context, tell func(control.View)) {
-	c.ctx, c.tell, c.w.watcher = ctx, tell, c
+	c.ctx, c.tell, c.watcher = ctx, tell, c
 	<-ctx.Done()
 }
 
 var errUnreachable = errors.New("the producer does not answer")
 
 func (c *connection) RetirePods(_ context.Context, uids ...string) (answers []control.PodRetirement, err error) {
-	if c.w.active == nil || c.w.silent {
+	if c.active == nil || c.silent {
 		return nil, errUnreachable
 	}
 	for _, uid := range uids {
-		answer := control.PodRetirement{PodUID: uid, Workers: control.Some(0), Held: control.Some(0), Session: c.w.session}
+		answer := control.PodRetirement{PodUID: uid, Workers: control.Some(0), Held: control.Some(0), Session: c.session}
 		if p := c.w.pod(types.UID(uid)); p != nil {
 			if p.retired = true; p.registered {
 				answer.Workers, answer.Held = control.Some(p.slots), control.Some(len(p.jobs))
@@ -313,7 +350,7 @@ func (c *connection) RetirePods(_ context.Context, uids ...string) (answers []co
 }
 
 func (c *connection) ReleasePods(_ context.Context, uids ...string) error {
-	if c.w.active == nil || c.w.silent {
+	if c.active == nil || c.silent {
 		return errUnreachable
 	}
 	for _, uid := range uids {
@@ -321,7 +358,7 @@ func (c *connection) ReleasePods(_ context.Context, uids ...string) error {
 			p.retired = false
 		}
 	}
-	c.w.dispatch()
+	c.dispatch()
 	return nil
 }
 

@@ -86,7 +86,7 @@ func (w *world) checkCreate(p *pod) {
 		w.violated("pods are created at a bounded rate", "pool %s created %d in a minute", pool.Name, n)
 	}
 	surge := most(pool)/4 + 1
-	if w.silent { // workers that were to be retired just before still work beside their replacements
+	if p.producer.silent { // workers that were to be retired just before still work beside their replacements
 		surge += most(pool)
 	}
 	// A pod of another template that is not ready may be about to be retired.
@@ -102,9 +102,10 @@ func (w *world) checkDelete(p *pod) {
 	w.noteTrouble()
 	w.deleted = append(w.deleted, podEvent{p, time.Now()})
 	// A pool without autoscaling follows spec.replicas also without the producer's answer.
+	pr := p.producer
 	unasked := w.pool(p.Labels[v1alpha1.LabelPool]).Spec.Autoscaling == nil &&
-		(w.silent || w.active == nil && time.Since(w.lostAt()) > time.Minute)
-	lastResort := w.active == nil && time.Since(w.lostAt()) >= time.Minute && !p.runsJob()
+		(pr.silent || pr.active == nil && time.Since(pr.lostAt()) > time.Minute)
+	lastResort := pr.active == nil && time.Since(pr.lostAt()) >= time.Minute && !p.runsJob()
 	if len(p.jobs) > 0 && !unasked && !lastResort {
 		w.violated("no pod with a job is deleted", "pod %s", p.Name)
 	}
@@ -141,7 +142,7 @@ func (w *world) noteTrouble() {
 		})
 		works := w.proven[pool.Name+" "+image]
 		waits := w.workers(pool.Name, func(p *pod) bool { return !works && time.Since(p.CreationTimestamp.Time) > time.Minute })
-		if w.active == nil || w.silent || len(odd)+len(waits) > 0 || len(w.workers(pool.Name, (*pod).ready)) < least(pool) ||
+		if pr := w.producerOf(pool); pr.active == nil || pr.silent || len(odd)+len(waits) > 0 || len(w.workers(pool.Name, (*pod).ready)) < least(pool) ||
 			!works && (faultOf(&pool.Spec.Template.Spec) != healthy || len(w.pods) >= w.quota) {
 			w.troubled[pool.Name] = time.Now()
 		}
@@ -204,8 +205,8 @@ func (w *world) checkProducer() {
 }
 
 // lostAt is when the producer became unavailable.
-func (w *world) lostAt() time.Time {
-	return w.live[v1alpha1.ProducerKind][producerName].(*v1alpha1.Producer).Status.Conditions[0].LastTransitionTime.Time
+func (pr *producer) lostAt() time.Time {
+	return pr.w.live[v1alpha1.ProducerKind][pr.name].(*v1alpha1.Producer).Status.Conditions[0].LastTransitionTime.Time
 }
 
 // places is the number of working pods that the cluster has room for.

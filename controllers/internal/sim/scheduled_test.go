@@ -10,11 +10,11 @@ import (
 )
 
 // submitIn adds a job that is due after all other scheduled jobs.
-func (w *world) submitIn(wait time.Duration) {
-	w.due = append(w.due, time.Now().Add(wait))
-	w.after(wait, func() {
-		w.due = w.due[1:]
-		w.submit(1, time.Second)
+func (pr *producer) submitIn(wait time.Duration) {
+	pr.due = append(pr.due, time.Now().Add(wait))
+	pr.w.after(wait, func() {
+		pr.due = pr.due[1:]
+		pr.submit(1, time.Second)
 	})
 }
 

@@ -25,86 +25,86 @@ type workload struct {
 	syncs    int
 }
 
-func (w *world) createProducer() { w.addProducerPod(v1alpha1.RoleActive) }
+func (pr *producer) createProducer() { pr.addProducerPod(v1alpha1.RoleActive) }
 
-func (w *world) addStandby() {
-	w.replicas = max(w.replicas, 1) + 1
-	w.addProducerPod(v1alpha1.RoleStandby)
+func (pr *producer) addStandby() {
+	pr.replicas = max(pr.replicas, 1) + 1
+	pr.addProducerPod(v1alpha1.RoleStandby)
 }
 
 // rollOutProducer starts two surge pods, one after the other. Each also stands for the old pod that it replaces.
-func (w *world) rollOutProducer() {
-	w.logf("the producer rolls out")
-	w.replicas, w.surges = max(w.replicas, 1), 2
-	w.addProducerPod(v1alpha1.RoleStandby)
+func (pr *producer) rollOutProducer() {
+	pr.w.logf("the producer rolls out")
+	pr.replicas, pr.surges = max(pr.replicas, 1), 2
+	pr.addProducerPod(v1alpha1.RoleStandby)
 }
 
-func (w *world) addProducerPod(role string) {
-	w.missing = append(w.missing, role)
-	slices.Sort(w.missing) // any pod could become the active one, so that comes first
-	w.syncWorkload()
+func (pr *producer) addProducerPod(role string) {
+	pr.missing = append(pr.missing, role)
+	slices.Sort(pr.missing) // any pod could become the active one, so that comes first
+	pr.syncWorkload()
 }
 
 // syncWorkload creates the missing pods. After a refusal it has the backoff of Kubernetes' controllers.
-func (w *world) syncWorkload() {
-	w.syncs++
-	for len(w.missing) > 0 {
-		labels := children.ProducerSelector(producerName)
-		labels[v1alpha1.LabelRole] = w.missing[0]
-		err := w.createPod(&corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprint(producerName, "-", w.version), Labels: labels},
-			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: v1alpha1.ProducerContainer, Image: string(healthy), Resources: requests(w.size)}}},
+func (pr *producer) syncWorkload() {
+	pr.syncs++
+	for len(pr.missing) > 0 {
+		labels := children.ProducerSelector(pr.name)
+		labels[v1alpha1.LabelRole] = pr.missing[0]
+		err := pr.w.createPod(&corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprint(pr.name, "-", pr.w.version), Labels: labels},
+			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: v1alpha1.ProducerContainer, Image: string(healthy), Resources: requests(pr.size)}}},
 		})
 		if err != nil {
-			w.refused(err)
+			pr.refused(err)
 			break
 		}
-		w.missing, w.refusal, w.refusals = w.missing[1:], "", 0
+		pr.missing, pr.refusal, pr.refusals = pr.missing[1:], "", 0
 	}
-	w.reportWorkload()
+	pr.reportWorkload()
 }
 
-func (w *world) refused(err error) {
-	if w.refusals++; w.refusal == "" {
-		w.refusal = err.Error()
+func (pr *producer) refused(err error) {
+	if pr.refusals++; pr.refusal == "" {
+		pr.refusal = err.Error()
 	}
-	if w.missing[0] == v1alpha1.RoleActive {
-		w.reportProducer(v1alpha1.ReasonPodNotReady, "the producer has no ready pod: "+w.refusal)
+	if pr.missing[0] == v1alpha1.RoleActive {
+		pr.reportProducer(v1alpha1.ReasonPodNotReady, "the producer has no ready pod: "+pr.refusal)
 	}
-	last := w.syncs
-	w.after(min(5*time.Millisecond<<min(w.refusals, 20), 1000*time.Second), func() {
-		if w.syncs == last {
-			w.syncWorkload()
+	last := pr.syncs
+	pr.w.after(min(5*time.Millisecond<<min(pr.refusals, 20), 1000*time.Second), func() {
+		if pr.syncs == last {
+			pr.syncWorkload()
 		}
 	})
 }
 
-func (w *world) reportWorkload() {
-	if w.replicas == 0 {
+func (pr *producer) reportWorkload() {
+	if pr.replicas == 0 {
 		return
 	}
-	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: children.ProducerName(producerName)}}
-	if d.Spec.Replicas = new(w.replicas); w.surges == 0 {
-		d.Status.UpdatedReplicas = w.replicas
+	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: children.ProducerName(pr.name)}}
+	if d.Spec.Replicas = new(pr.replicas); pr.surges == 0 {
+		d.Status.UpdatedReplicas = pr.replicas
 	}
-	if w.refusal != "" {
-		d.Status.Conditions = []appsv1.DeploymentCondition{{Type: appsv1.DeploymentReplicaFailure, Status: corev1.ConditionTrue, Message: w.refusal}}
+	if pr.refusal != "" {
+		d.Status.Conditions = []appsv1.DeploymentCondition{{Type: appsv1.DeploymentReplicaFailure, Status: corev1.ConditionTrue, Message: pr.refusal}}
 	}
-	w.write(d, true)
+	pr.w.write(d, true)
 }
 
-func (w *world) startStandby(p *pod) {
-	w.setReady(p, true)
-	if w.surges == 0 {
+func (pr *producer) startStandby(p *pod) {
+	pr.w.setReady(p, true)
+	if pr.surges == 0 {
 		return
 	}
-	w.deletePod(p)
-	if w.surges--; w.surges > 0 {
-		w.after(3*time.Second, func() { w.addProducerPod(v1alpha1.RoleStandby) })
+	pr.w.deletePod(p)
+	if pr.surges--; pr.surges > 0 {
+		pr.w.after(3*time.Second, func() { pr.addProducerPod(v1alpha1.RoleStandby) })
 	}
-	w.reportWorkload()
+	pr.reportWorkload()
 }
 
-func (w *world) hasStandby() bool {
-	return slices.ContainsFunc(w.pods, func(p *pod) bool { return p.isStandby() && p.ready() })
+func (pr *producer) hasStandby() bool {
+	return slices.ContainsFunc(pr.pods(), func(p *pod) bool { return p.isStandby() && p.ready() })
 }

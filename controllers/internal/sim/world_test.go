@@ -26,13 +26,14 @@ import (
 
 const namespace, producerName = "shop", "jobs"
 
-// world is a cluster with one Producer, its pools and the operator.
+// world is a cluster with Producers, their pools and the operator.
 type world struct {
 	loop
 	store
-	producer
-	workload
 	record
+	*producer // the first one, which is all that most tests need
+	producers []*producer
+
 	t        *testing.T
 	began    time.Time
 	operator *operator
@@ -44,23 +45,20 @@ type world struct {
 	startTime    time.Duration   // of a worker, from the start of its container until it registers
 	banned       map[string]bool // images that a policy refuses, although they may have worked
 	bansAffinity bool            // a policy refuses pods that have one
-	load         *load
-	images       int // that were applied
+	images       int             // that were applied
 }
 
 // play runs a test in a new world. It has three healthy nodes with room for the given number of pods each.
 func play(t *testing.T, room int, test func(w *world)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{t: t, began: time.Now(), quota: 1000, startTime: 2 * time.Second, record: newRecord(), load: &nothing, banned: map[string]bool{}}
+		w := &world{t: t, began: time.Now(), quota: 1000, startTime: 2 * time.Second, record: newRecord(), banned: map[string]bool{}}
 		w.live, w.cached, w.lag = objects{}, objects{}, 10*time.Millisecond
 		for _, name := range []string{"a", "b", "c"} {
 			w.nodes = append(w.nodes, &node{name: name, room: room, fault: healthy})
 		}
-		w.size = 1
 		w.restartOperator()
-		w.createProducer()
-		w.every(time.Second, func() bool { w.push(); return true })
+		w.producer = w.addProducer(producerName)
 		w.every(5*time.Second, func() bool { w.noteTrouble(); return true })
 		defer func() {
 			w.operator.stop()
@@ -167,18 +165,18 @@ func (l *load) slots() float64 {
 }
 
 // setLoad replaces the load. The jobs that wait are canceled.
-func (w *world) setLoad(l load) {
-	w.logf("load: %s", l.name)
-	w.load, w.waiting = &l, nil
+func (pr *producer) setLoad(l load) {
+	pr.w.logf("load of %s: %s", pr.name, l.name)
+	pr.load, pr.waiting = &l, nil
 	arrive := func() bool {
-		if w.load != &l || l.jobs == 0 {
+		if pr.load != &l || l.jobs == 0 {
 			return false
 		}
-		w.submit(l.jobs, l.length)
+		pr.submit(l.jobs, l.length)
 		return true
 	}
 	if arrive() {
-		w.every(l.every, arrive)
+		pr.w.every(l.every, arrive)
 	}
 }
 
@@ -218,7 +216,9 @@ func (w *world) restartOperator() {
 	for _, pool := range w.cached.sorted(v1alpha1.WorkerPoolKind) {
 		o.notice(pool, true)
 	}
-	o.scaling.AddAfter(request(producerName), 0)
+	for _, pr := range w.producers {
+		o.scaling.AddAfter(request(pr.name), 0)
+	}
 }
 
 func (w *world) queueOf(ctx context.Context, r reconcile.Reconciler) *queue {
@@ -258,7 +258,7 @@ func (o *operator) notice(object client.Object, exists bool) {
 			}
 		}
 		if isNew := len(object.(*corev1.Pod).Status.Conditions) == 0; pool == "" || isNew || !exists {
-			o.scaling.AddAfter(request(producerName), 0)
+			o.scaling.AddAfter(request(object.GetLabels()[v1alpha1.LabelProducer]), 0)
 		}
 	}
 }
