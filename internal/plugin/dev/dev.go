@@ -1,8 +1,8 @@
 // Package dev runs Producers and WorkerPools as processes of one machine.
 //
-// The pods come from controllers/children and the scaling decisions from controllers/elastic, as in a cluster. An
-// instance does the kubelet's part for one pod, and a pool does the part of the WorkerPool reconciler. One goroutine
-// advances them all, once a tick. See docs/decisions/013-local-mode.md.
+// The pods come from controllers/children, and the scaling decisions and the budgets' accounts from controllers/elastic,
+// as in a cluster. An instance does the kubelet's part for one pod, and a pool does the part of the WorkerPool
+// reconciler. One goroutine advances them all, once a tick. See docs/decisions/013-local-mode.md.
 package dev
 
 import (
@@ -92,12 +92,15 @@ func Run(ctx context.Context, o *Options) error {
 	// Producers are watched during the drain too.
 	background, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
+	logger := funcr.New(func(_, line string) { m.say("%s", line) }, funcr.Options{LogInfoLevel: new("")})
+	m.decisions = elastic.StartLocal(logr.NewContext(background, logger), m.pods.of)
+	if err := m.openBudgets(); err != nil {
+		return err
+	}
 	if err := m.startServer(ctx, background); err != nil {
 		return err
 	}
 	m.say("The dashboard is at %s", m.serverURL)
-	logger := funcr.New(func(_, line string) { m.say("%s", line) }, funcr.Options{LogInfoLevel: new("")})
-	m.decisions = elastic.StartLocal(logr.NewContext(background, logger), m.pods.of)
 	defer m.shutDown()
 	return m.serve(ctx, background)
 }
@@ -142,6 +145,7 @@ func (m *machine) serve(ctx, background context.Context) error {
 		for _, p := range m.pools {
 			p.step(now)
 		}
+		m.updateBudgets()
 		if err := m.show(); err != nil {
 			return fmt.Errorf("write the output: %w", err)
 		}
@@ -184,6 +188,10 @@ func (m *machine) stopAll(instances, keepRunning []*instance) {
 			i.step(time.Now())
 		}
 		instances = slices.DeleteFunc(instances, (*instance).stopped)
+		for _, p := range m.pools {
+			p.observeBudget()
+		}
+		m.updateBudgets()
 		_ = m.show() // the drain goes on without output
 	}
 }

@@ -63,11 +63,19 @@ func differences(o *Options) []string {
 		if p.Spec.Worker.Handler != nil {
 			parts = slices.DeleteFunc(parts, func(part string) bool { return part == "container "+v1alpha1.AgentContainer })
 		}
+		if p.Spec.Budget != nil { // it counts them
+			parts = slices.DeleteFunc(parts, func(part string) bool { return part == "resources" })
+		}
 		if p.Spec.Recycle != (v1alpha1.Recycle{}) {
 			parts = append(parts, "recycle")
 		}
 		ignore("WorkerPool "+p.Name, parts)
 		warn("WorkerPool "+p.Name, p.Warnings())
+	}
+	for _, b := range o.Manifests.Budgets {
+		if b.Spec.Resource != corev1.ResourcePods {
+			notes = append(notes, fmt.Sprintf("WorkerBudget %s counts what the templates request. No %s is assigned to a process.", b.Name, b.Spec.Resource))
+		}
 	}
 	return notes
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/controllers/workerpool"
+	"github.com/workpull/operator/internal/workerbudget"
 	"github.com/workpull/operator/runtime/node"
 	"github.com/workpull/operator/runtime/podenv"
 )
@@ -23,6 +24,8 @@ type pool struct {
 	object      *v1alpha1.WorkerPool
 	autoscaling *scaling.Autoscaling // nil for a fixed pool
 	producer    *producer
+	// requests is what each worker counts for in a budget.
+	requests corev1.ResourceList
 
 	workers []*instance // oldest first
 	order   elastic.Order
@@ -31,11 +34,14 @@ type pool struct {
 	warm bool
 	// startTime is how long that first worker last took to become ready.
 	startTime time.Duration
+	// ended is set when local mode stops.
+	ended bool
 }
 
 func newPool(m *machine, object *v1alpha1.WorkerPool, producer *producer) (*pool, error) {
 	p := &pool{machine: m, object: object, producer: producer}
 	p.autoscaling, _ = workerpool.AutoscalingOf(object.Spec.Autoscaling) // manifest.Read has refused invalid schedules
+	p.requests = workerbudget.Requests(p.pod(0))
 	most := p.desired()
 	if p.autoscaling != nil {
 		most = p.autoscaling.MaxReplicas
@@ -73,6 +79,7 @@ func (p *pool) step(now time.Time) {
 	}
 	p.workers = slices.DeleteFunc(p.workers, (*instance).stopped)
 	p.warm = p.warm && len(p.workers) > 0
+	p.observeBudget()
 	order, decided := p.machine.decisions.Observe(p.key(), p.view())
 	// Stale but not yet Silent: the producer's first answer is on its way, and a decision would report it as missing.
 	awaitingFirstAnswer := order.Stale && !p.machine.decisions.Report(producerOf(p.producer.pod)).Silent
@@ -110,7 +117,8 @@ func (p *pool) desired() int {
 	}
 }
 
-// carryOut stops the workers that the producer has retired and found empty, and adds the missing ones.
+// carryOut stops the workers that the producer has retired and found empty, and adds the missing ones that its
+// budget admits.
 func (p *pool) carryOut(order elastic.Order, now time.Time) {
 	before := p.desired()
 	p.order = order
@@ -127,7 +135,7 @@ func (p *pool) carryOut(order elastic.Order, now time.Time) {
 			missing--
 		}
 	}
-	if missing > 0 {
+	if missing = p.admit(missing); missing > 0 {
 		p.machine.decisions.Creating(p.key(), missing)
 	}
 	for slot := 0; missing > 0; slot++ {
@@ -182,7 +190,7 @@ func (p *pool) members() (addresses []string) {
 // end stops the decisions about the pool.
 func (p *pool) end() {
 	p.machine.decisions.Forget(p.key())
-	p.order = elastic.Order{}
+	p.order, p.ended = elastic.Order{}, true
 }
 
 func (p *pool) pod(slot int) *corev1.Pod { return place(children.WorkerPod(p.object, slot, "local")) }

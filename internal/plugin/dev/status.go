@@ -103,6 +103,9 @@ func (m *machine) status() Status {
 	for _, p := range m.pools {
 		status.Pools = append(status.Pools, p.status())
 	}
+	for _, b := range m.Manifests.Budgets {
+		status.Budgets = append(status.Budgets, *b.DeepCopy())
+	}
 	return status
 }
 

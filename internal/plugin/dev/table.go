@@ -44,9 +44,24 @@ func (s *Status) table() []string {
 	}
 	rows := section("PRODUCER\tSTATE\tWAITING\tRUNNING\tDELAYED\tDEAD\tDONE\tURL", producers)
 	rows = append(rows, scheduled...)
+	rows = append(rows, s.budgetRows()...)
 	rows = append(rows, section("POOL\tDESIRED\tBUSY\tIDLE\tLIMITED BY", pools)...)
 	rows = append(rows, decisions...)
 	return append(rows, section("WORKER\tSTATE\tPID\tRESTARTS\tJOBS", workers)...)
+}
+
+// budgetRows returns the section of the budgets, with a sentence for each that has a problem.
+func (s *Status) budgetRows() []string {
+	var budgets [][]any
+	var problems []string
+	for i := range s.Budgets {
+		b := s.Budgets[i].DeepCopy() // printing a quantity changes it
+		budgets = append(budgets, []any{b.Name, b.Spec.Resource, &b.Spec.Limit, b.Status.Used, b.Status.Need})
+		if problem := problemOf(&b.Status); problem != "" {
+			problems = append(problems, console.Wrap(b.Name+": "+problem+".", sentenceWidth)...)
+		}
+	}
+	return append(section("BUDGET\tRESOURCE\tLIMIT\tUSED\tNEED", budgets), problems...)
 }
 
 // section returns an empty line, the header and the aligned rows. Without rows it returns nothing.

@@ -16,7 +16,7 @@ import (
 	"github.com/workpull/operator/controllers/workerpool"
 )
 
-// workload is a Producer or a WorkerPool.
+// workload is a Producer, a WorkerPool or a WorkerBudget.
 type workload interface {
 	client.Object
 	SetDefaults()
@@ -81,6 +81,16 @@ func decodeValid(object map[string]any, into workload) error {
 		errs = append(errs, field.Invalid(field.NewPath("metadata", "namespace"), namespace, "must be at most 63 lower-case letters, digits or dashes"))
 	}
 	return errs.ToAggregate()
+}
+
+func decodeBudget(object map[string]any, budget *v1alpha1.WorkerBudget) error {
+	if err := decodeValid(object, budget); err != nil {
+		return err
+	}
+	if _, found, _ := unstructured.NestedFieldNoCopy(object, "spec", "limit"); !found {
+		return field.Required(field.NewPath("spec", "limit"), "set how much the pools may use together, such as limit: 4")
+	}
+	return nil
 }
 
 func decodePool(object map[string]any, pool *v1alpha1.WorkerPool) error {

@@ -21,6 +21,11 @@ metadata: {name: mailers, namespace: mail}
 spec: {producerRef: {name: jobs}, template: {spec: {containers: [{name: worker, ` + container + "}]}}, " + spec + "}\n"
 }
 
+// budget returns a further document with a WorkerBudget.
+func budget(spec string) string {
+	return "\n---\n{apiVersion: workpull.dev/v1alpha1, kind: WorkerBudget, metadata: {name: gpus}, spec: {" + spec + "}}\n"
+}
+
 func read(text string) (*Set, error) { return Read([]string{"-"}, strings.NewReader(text)) }
 
 func TestExamplesAreRead(t *testing.T) {
@@ -77,6 +82,30 @@ func TestMistakesAreNamed(t *testing.T) {
 		"maxReplicas or both":             scaled("schedules: [{name: a}]"),
 		"schedules[0]: Invalid":           scaled("schedules: [{name: a, minReplicas: 1, start: noon}]"),
 		"Invalid value: must be base64":   "{apiVersion: v1, kind: Secret, data: {password: not-shown}}",
+	} {
+		_, err := read(text)
+		require.ErrorContains(t, err, want)
+	}
+}
+
+func TestMistakesInBudgetsAreNamed(t *testing.T) {
+	member := func(reference string) string {
+		return withPool("autoscaling: {maxReplicas: 2}, budget: {"+reference+"}", "")
+	}
+	for want, text := range map[string]string{
+		"no such WorkerBudget (found: none)": member("name: gpus"),
+		"no such WorkerBudget (found: gpus)": member("name: gpu") + budget("limit: 4"),
+		"spec.budget.name":                   member("share: 2") + budget("limit: 4"),
+		"budget.share: Invalid value: 0":     member("name: gpus, share: 0") + budget("limit: 4"),
+		"spec.autoscaling: Required":         withPool("budget: {name: gpus}", "") + budget("limit: 4"),
+		"want one namespace":                 member("name: gpus") + strings.Replace(budget("limit: 4"), "gpus", "gpus, namespace: a", 1),
+		"spec.limit: Required":               producer + budget("resource: cpu"),
+		"such as limit: 4":                   producer + budget("limit: null"),
+		`spec.limit: Invalid value: "-1"`:    producer + budget("limit: -1"),
+		`spec.limit: Invalid value: "four"`:  producer + budget("limit: four"),
+		"minTurnSeconds: Invalid value: 0":   producer + budget("limit: 4, minTurnSeconds: 0"),
+		`unknown field "spec.minTurn"`:       producer + budget("limit: 4, minTurn: 1"),
+		"already used":                       producer + budget("limit: 4") + budget("limit: 2"),
 	} {
 		_, err := read(text)
 		require.ErrorContains(t, err, want)

@@ -1,4 +1,4 @@
-// Package manifest reads Producers and WorkerPools from files, with the Secrets and ConfigMaps that they refer to.
+// Package manifest reads Producers, WorkerPools and WorkerBudgets from files, with the Secrets and ConfigMaps that they refer to.
 package manifest
 
 import (
@@ -28,7 +28,7 @@ const maxFileBytes = 8 << 20
 // lineEnds are those of YAML other than a line feed. The library splits documents at line feeds only.
 var lineEnds = regexp.MustCompile(`\r\n?`)
 
-// Read reads files and folders as `kubectl apply -f` does. The path "-" is stdin. All Producers and WorkerPools of the
+// Read reads files and folders as `kubectl apply -f` does. The path "-" is stdin. All objects of the
 // result are valid and have their defaults and a namespace.
 func Read(paths []string, stdin io.Reader) (*Set, error) {
 	s := &Set{origins: map[key]string{}, values: map[key][]source{}}

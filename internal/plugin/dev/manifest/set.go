@@ -21,10 +21,11 @@ const secretKind, configMapKind = "Secret", "ConfigMap"
 type Set struct {
 	Producers []*v1alpha1.Producer
 	Pools     []*v1alpha1.WorkerPool
+	Budgets   []*v1alpha1.WorkerBudget
 	// Ignored names the objects of other kinds, such as "Service web".
 	Ignored []string
 
-	origins map[key]string   // where each Producer and WorkerPool was read; without namespaces
+	origins map[key]string   // where each Producer, WorkerPool and WorkerBudget was read; without namespaces
 	values  map[key][]source // Secrets and ConfigMaps in the order of reading; without namespaces
 }
 
@@ -63,7 +64,7 @@ func (s *Set) add(origin string, document any) error {
 		err = s.addValues(object)
 	case group == v1alpha1.GroupVersion.Group:
 		err = s.addWorkload(origin, object)
-	case kind == v1alpha1.ProducerKind, kind == v1alpha1.WorkerPoolKind: // of another operator, or mistyped
+	case kind == v1alpha1.ProducerKind, kind == v1alpha1.WorkerPoolKind, kind == v1alpha1.WorkerBudgetKind: // of another operator, or mistyped
 		s.Ignored = append(s.Ignored, title+" of "+version)
 	default:
 		s.Ignored = append(s.Ignored, title)
@@ -92,8 +93,12 @@ func (s *Set) addWorkload(origin string, object *unstructured.Unstructured) erro
 		pool := new(v1alpha1.WorkerPool)
 		s.Pools = append(s.Pools, pool)
 		return decodePool(object.Object, pool)
+	case v1alpha1.WorkerBudgetKind:
+		budget := new(v1alpha1.WorkerBudget)
+		s.Budgets = append(s.Budgets, budget)
+		return decodeBudget(object.Object, budget)
 	default:
-		return errors.New("unknown kind: want Producer or WorkerPool")
+		return errors.New("unknown kind: want Producer, WorkerPool or WorkerBudget")
 	}
 }
 
@@ -117,7 +122,7 @@ func (s *Set) addValues(object *unstructured.Unstructured) error {
 	return err
 }
 
-// setNamespace puts all Producers and WorkerPools in the one namespace that any of them names.
+// setNamespace puts all Producers, WorkerPools and WorkerBudgets in the one namespace that any of them names.
 func (s *Set) setNamespace() error {
 	var objects []metav1.Object
 	for _, producer := range s.Producers {
@@ -126,11 +131,14 @@ func (s *Set) setNamespace() error {
 	for _, pool := range s.Pools {
 		objects = append(objects, pool)
 	}
+	for _, budget := range s.Budgets {
+		objects = append(objects, budget)
+	}
 	namespace := ""
 	for _, object := range objects {
 		own := object.GetNamespace()
 		if namespace = cmp.Or(namespace, own); own != "" && own != namespace {
-			return fmt.Errorf("the Producers and WorkerPools are in the namespaces %s and %s: want one namespace", namespace, own)
+			return fmt.Errorf("the Producers, WorkerPools and WorkerBudgets are in the namespaces %s and %s: want one namespace", namespace, own)
 		}
 	}
 	for _, object := range objects {
@@ -140,15 +148,30 @@ func (s *Set) setNamespace() error {
 }
 
 func (s *Set) checkReferences() error {
-	var names []string
-	for _, producer := range s.Producers {
-		names = append(names, producer.Name)
-	}
 	for _, pool := range s.Pools {
-		if name := pool.Spec.ProducerRef.Name; !slices.Contains(names, name) {
-			return fmt.Errorf("%s: WorkerPool %s: spec.producerRef.name is %q, but the manifests have no such Producer (found: %s)",
-				s.origins[key{kind: v1alpha1.WorkerPoolKind, name: pool.Name}], pool.Name, name, cmp.Or(strings.Join(names, ", "), "none"))
+		err := s.checkReference(pool, "spec.producerRef.name", key{kind: v1alpha1.ProducerKind, name: pool.Spec.ProducerRef.Name})
+		if budget := pool.Spec.Budget; err == nil && budget != nil {
+			err = s.checkReference(pool, "spec.budget.name", key{kind: v1alpha1.WorkerBudgetKind, name: budget.Name})
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// checkReference returns an error if the manifests lack the object that a field of a pool names.
+func (s *Set) checkReference(pool *v1alpha1.WorkerPool, path string, target key) error {
+	if _, found := s.origins[target]; found {
+		return nil
+	}
+	var names []string
+	for k := range s.origins {
+		if k.kind == target.kind {
+			names = append(names, k.name)
+		}
+	}
+	slices.Sort(names)
+	return fmt.Errorf("%s: WorkerPool %s: %s is %q, but the manifests have no such %s (found: %s)",
+		s.origins[key{kind: v1alpha1.WorkerPoolKind, name: pool.Name}], pool.Name, path, target.name, target.kind, cmp.Or(strings.Join(names, ", "), "none"))
 }

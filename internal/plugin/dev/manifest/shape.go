@@ -33,7 +33,7 @@ var patterns = map[wanted.Type]*regexp.Regexp{
 	wanted.Quantity: regexp.MustCompile(wanted.QuantityPattern),
 }
 
-// checkShape finds the unknown fields of a Producer or a WorkerPool, and the values of the wrong type. Each error
+// checkShape finds the unknown fields of a workload, and the values of the wrong type. Each error
 // says what to write.
 func checkShape(object map[string]any, into any) error {
 	s := shape{root: reflect.TypeOf(into).Elem()}
