@@ -29,7 +29,8 @@ func explainCommand() *cobra.Command {
 		Use:   "explain (PRODUCER [ID] | pool/POOL)",
 		Short: "Say what has happened to a job, or why a pool has its number of workers",
 		Long: `Say what has happened to a job, with its progress, its headers and its last failures.
-Without an id, say why each pool of the Producer has its number of workers.`,
+Without an id, say why each pool of the Producer has its number of workers, and
+show the WorkerBudgets of these pools.`,
 		Example: `  kubectl workpull explain mails mail-4712
   kubectl workpull explain mails mail-4712 --body > mail.json
   kubectl workpull explain pool/mailers`,
@@ -62,6 +63,7 @@ func (f *explainFlags) run(ctx context.Context, arguments []string) error {
 		if len(pools) > 0 && !f.json {
 			f.explainLimits(ctx, pools[0].Producer)
 		}
+		f.explainBudgets(pools)
 		return err
 	case arguments[1] == "":
 		return errors.New("the id is empty: want the id of a job")
@@ -206,6 +208,13 @@ func (f *explainFlags) explainPools(ctx context.Context, p *site.Producer) {
 	}
 	if err == nil && len(pools) == 0 {
 		f.text("%s", noPools(p))
+	}
+	f.explainBudgets(pools)
+}
+
+func (f *explainFlags) explainBudgets(pools []site.Pool) {
+	if text := describeBudgets(pools); text != "" {
+		f.text("%s", text)
 	}
 }
 

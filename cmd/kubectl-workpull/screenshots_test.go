@@ -189,3 +189,35 @@ func TestScreenshotsOfTwelveProducers(t *testing.T) {
 	b.Await(".tile", "catalogue")
 	shoot(b, "long-id")
 }
+
+// TestScreenshotsOfABudget has a pool that gives up a GPU, and pools that wait for one.
+func TestScreenshotsOfABudget(t *testing.T) {
+	if *screenshots == "" {
+		t.Skip("it needs -screenshots")
+	}
+	dir, flags := t.TempDir(), []string{"--env=WORKPULL_LOG_LEVEL=error"}
+	manifest := "{apiVersion: workpull.dev/v1alpha1, kind: WorkerBudget, metadata: {name: gpus}, spec: {resource: nvidia.com/gpu, limit: 4, minTurnSeconds: 1}}\n"
+	for name := range strings.FieldsSeq("embeddings images summaries transcripts") {
+		manifest += fmt.Sprintf("---\n{apiVersion: workpull.dev/v1alpha1, kind: Producer, metadata: {name: %s}, spec: {queue: {memory: {}}}}\n"+
+			"---\n{apiVersion: workpull.dev/v1alpha1, kind: WorkerPool, metadata: {name: %[1]s}, spec: {producerRef: {name: %[1]s}, drain: {timeout: 1s}, budget: {name: gpus},\n"+
+			"  autoscaling: {maxReplicas: 4, targetJobsPerSlot: 1}, template: {spec: {containers: [{name: worker, image: x, resources: {limits: {nvidia.com/gpu: 1}}}]}}}}\n", name)
+		flags = append(flags, "--run="+name+`=TEST_ROLE=deliverer exec "$TEST_PROGRAM"`)
+	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "all.yaml"), []byte(manifest), 0o600))
+	p := start(t, dir, flags...)
+	p.awaitProducer(0)
+	b := browser.Start(t)
+	b.Open(p.status.Load().Page)
+	p.write("rows", strings.Repeat(`{"seconds":600}`+"\n", 3))
+	p.do("submit summaries -f rows --format json")
+	b.Await(".lines", "3 busy")
+	p.do("submit embeddings -f rows --format json")
+	b.Await(".lines", "1 busy")
+	p.do("submit transcripts -f rows --format json")
+	b.Await(".lines, .budget", "(?s)waits for its budget.*above its share")
+	shoot(b, "budget")
+	b.Open(p.status.Load().Page + "/?producer=transcripts")
+	b.Await(".budget", "summaries")
+	shoot(b, "budget-of-one")
+	t.Log("\n" + p.do("top") + p.do("top transcripts") + p.do("explain pool/summaries"))
+}

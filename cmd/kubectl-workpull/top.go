@@ -44,7 +44,8 @@ func topCommand() *cobra.Command {
 		Long: `Show the jobs and workers of each Producer. With a name, also show its pools and
 the jobs that each worker runs, with their progress. OLDEST is the age of the oldest
 waiting job. IN/S and OUT/S are the jobs that are accepted and done per second, over
-the last 30 s.`,
+the last 30 s. If a pool is in a WorkerBudget, also show how much each pool of that
+budget needs, gets as its share, and uses.`,
 		Example: "  kubectl workpull top -A\n  kubectl workpull top mails --watch",
 		Args:    takes(0, 1),
 	}
@@ -161,7 +162,7 @@ func (f *topFlags) readAll(ctx context.Context, producers []*site.Producer) (_ [
 	return readings, poolsErr
 }
 
-// tables shows the readings. With details, it also shows their pools and slots.
+// tables shows the readings and their budgets. With details, it also shows their pools and slots.
 func tables(readings []reading, details bool, poolsErr error) string {
 	var b strings.Builder
 	headings, first := []string{"NAMESPACE", "PRODUCER", "WAITING", "RUNNING", "DELAYED", "DEAD", "SCHEDULED", "OLDEST", "IN/S", "OUT/S", "WORKERS"}, 0
@@ -176,6 +177,7 @@ func tables(readings []reading, details bool, poolsErr error) string {
 	if poolsErr != nil && !errors.Is(poolsErr, site.ErrNoPools) {
 		fmt.Fprintf(&b, "The pools are unknown: %s\n", display.Cell(poolsErr.Error(), 300))
 	}
+	var listed []site.Pool // without details, their budgets come last
 	for _, r := range readings {
 		in := display.Optional(" in %s", r.Namespace)
 		name := r.Producer + in
@@ -197,6 +199,7 @@ func tables(readings []reading, details bool, poolsErr error) string {
 					fmt.Fprintf(&b, "pool/%s: %s\n", pool.Name+in, display.Cell(pool.Problems[0], 300))
 				}
 			}
+			listed = append(listed, r.Pools...)
 			continue
 		}
 		if len(r.Pools) > 0 {
@@ -205,12 +208,13 @@ func tables(readings []reading, details bool, poolsErr error) string {
 		for _, pool := range r.Pools {
 			b.WriteString(describePool(pool) + "\n")
 		}
+		b.WriteString(describeBudgets(r.Pools))
 		if r.Status != nil && len(r.Status.Workers) > 0 {
 			b.WriteString("\n")
 			slotTable(&b, r.Status.Workers)
 		}
 	}
-	return b.String()
+	return b.String() + describeBudgets(listed)
 }
 
 func (r *reading) cells() []string {

@@ -17,7 +17,7 @@ type trouble int
 
 const (
 	noTrouble trouble = iota
-	heldBack          // on purpose, by a pause or a limit
+	heldBack          // on purpose, by a pause, a limit or a budget
 	expiredJobs
 	sickPool
 	deadJobs
@@ -111,6 +111,10 @@ func (l *line) noteWorkers(v *producerView, pods map[string]int) {
 	oldest := time.Duration(s.OldestSeconds * float64(time.Second))
 	noneComes := pods[toneStarting] == 0 && (v.NoPools || sick > 0 || paused > 0 && paused == len(v.Pools))
 	overdue := oldest >= startTime && s.RateLimit.WaitSeconds == 0 // a pool can go to zero while the limit allows no start
+	if i := slices.IndexFunc(v.Pools, func(p poolView) bool { return p.waitsForBudget() }); i >= 0 {
+		l.noteIf(true, heldBack, "waits for its budget", v.Pools[i].Decision)
+		return
+	}
 	l.noteIf(noneComes || overdue, noWorkers, "backlog without workers", "the oldest job has waited for "+display.Span(oldest))
 }
 

@@ -34,6 +34,11 @@ func TestLinesPutTroubleFirst(t *testing.T) {
 	add("crashing", producer.Status{Waiting: 1}, site.Pool{}, toneSick)
 	add("paused", producer.Status{Waiting: 1}, site.Pool{Suspended: true})
 	add("full", producer.Status{Accepting: "no: the backlog is full"}, site.Pool{}, toneBusy)
+	gpus, old := &site.Budget{Name: "gpus"}, producer.Status{Waiting: 1, OldestSeconds: 900}
+	add("no turn", old, site.Pool{Budget: gpus, LimitedBy: "Budget"})
+	add("no place yet", old, site.Pool{Budget: gpus, Desired: 1})
+	add("no budget", old, site.Pool{Budget: gpus, LimitedBy: "Budget", Problems: []string{"WorkerBudget gpus does not exist"}})
+	add("no node", old, site.Pool{Budget: gpus, Desired: 1}, toneStarting)
 	lines = append(lines, lineOf(&producerView{summary: summary{Name: "gone", Problem: "no answer"}}))
 	slices.SortStableFunc(lines, compareLines)
 
@@ -48,7 +53,8 @@ func TestLinesPutTroubleFirst(t *testing.T) {
 	require.Equal(t, []string{
 		"gone, unreachable", "full, accepts no jobs",
 		"unscheduled, backlog without workers", "crashing, backlog without workers, 1 sick pod", "paused, backlog without workers, 1 pool paused",
+		"no budget, backlog without workers, pool has a problem", "no node, backlog without workers",
 		"dying, 1,200 dead jobs, 1 sick pod", "degraded, pool has a problem", "late, 2 expired jobs",
-		"limited, at a limit", "resting, 1 pool paused", "busy", "waking",
+		"limited, at a limit", "resting, 1 pool paused", "no turn, waits for its budget", "no place yet, waits for its budget", "busy", "waking",
 	}, got)
 }

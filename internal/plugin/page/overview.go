@@ -24,6 +24,8 @@ type overview struct {
 	// Lines has each Producer, those in trouble first. It is empty if the address names one.
 	Lines     []line
 	Producers []producerView
+	// Budgets are those of the pools of all these Producers.
+	Budgets []budgetView
 	// Orphans are the pools whose Producer does not exist.
 	Orphans []site.Pool
 }
@@ -76,9 +78,11 @@ func (s *server) overview(ctx context.Context, q *query) (any, error) {
 		shown = []reading{*one}
 	}
 	o := overview{Site: s.site.String(), Problems: r.problems()}
+	var all []site.Pool
 	for i := range shown {
 		p := &shown[i]
 		pools := r.poolsOf(p.Name)
+		all = append(all, pools...)
 		v := producerView{
 			summary: p.summary(), Pools: poolViews(pools, tilesOf(p.Name, r.pods, p.status), q.Producer != ""), NoPools: r.poolsErr == nil && len(pools) == 0,
 		}
@@ -90,6 +94,7 @@ func (s *server) overview(ctx context.Context, q *query) (any, error) {
 			o.Producers = append(o.Producers, v)
 		}
 	}
+	o.Budgets = budgetViews(all)
 	slices.SortStableFunc(o.Lines, compareLines)
 	for _, pool := range r.pools {
 		if _, err := r.find(s.site, pool.Producer); err != nil && r.listErr == nil && q.Producer == "" {

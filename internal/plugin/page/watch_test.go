@@ -28,6 +28,8 @@ type scripted struct {
 	mu    sync.Mutex
 	names []string
 	err   error
+
+	budget *site.Budget // of its one pool
 }
 
 func (s *scripted) set(err error, names ...string) {
@@ -47,8 +49,8 @@ func (s *scripted) Producers(context.Context) (all []*site.Producer, _ error) {
 	return all, s.err
 }
 
-func (*scripted) Pools(context.Context) ([]site.Pool, error) {
-	return []site.Pool{{Name: "mailers", Producer: "mails"}}, nil
+func (s *scripted) Pools(context.Context) ([]site.Pool, error) {
+	return []site.Pool{{Name: "mailers", Producer: "mails", Budget: s.budget}}, nil
 }
 
 func (*scripted) WatchPods(context.Context) func(context.Context) ([]site.Pod, error) {
