@@ -94,7 +94,7 @@ type Options struct {
 	FSGroup children.FSGroup
 	// IgnoreNodes is for an operator that may not read nodes. Workers then stay on cordoned nodes until they are evicted.
 	IgnoreNodes bool
-	// Metrics gets the metrics of Producers, WorkerPools and scaling decisions. It may be nil.
+	// Metrics gets the metrics of Producers, WorkerPools, WorkerBudgets and scaling decisions. It may be nil.
 	Metrics prometheus.Registerer
 	// OperatorNamespace is the namespace of the operator's pods, which NetworkPolicies admit. It is "" outside a cluster.
 	OperatorNamespace string
@@ -123,7 +123,7 @@ func setup(mgr ctrl.Manager, options Options, now clock.PassiveClock) error {
 	if err := listener.SetupWithManager(mgr); err != nil {
 		return err
 	}
-	collector := metrics.NewCollector(listener, mgr.Elected())
+	collector := metrics.NewCollector(listener, listener.Budgets, mgr.Elected())
 	if options.Metrics != nil {
 		if err := options.Metrics.Register(collector); err != nil {
 			return fmt.Errorf("register the metrics: %w", err)

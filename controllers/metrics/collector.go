@@ -1,5 +1,5 @@
-// Package metrics exports the state of Producers and WorkerPools, and the numbers behind each scaling
-// decision, to Prometheus. An unknown number has no series. Only the leader reconciles, so other replicas
+// Package metrics exports the state of Producers, WorkerPools and WorkerBudgets, and the numbers behind each
+// scaling decision, to Prometheus. An unknown number has no series. Only the leader reconciles, so other replicas
 // of the operator have no series of objects.
 //
 // docs/reference/metrics.md is generated from the names and help texts in this package. Keep them string literals.
@@ -19,6 +19,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/internal/workerbudget"
 )
 
 // Decisions is the part of elastic.Reconciler that is read at each scrape. Its numbers change more often
@@ -31,6 +32,7 @@ type Decisions interface {
 // Collector keeps what the reconcilers computed last. A nil Collector records nothing.
 type Collector struct {
 	decisions Decisions
+	budgets   *workerbudget.Accounts
 	elected   <-chan struct{}
 
 	mu        sync.Mutex
@@ -40,9 +42,9 @@ type Collector struct {
 
 // NewCollector returns a Collector that knows no object yet. The channel closes when this operator
 // becomes the leader.
-func NewCollector(decisions Decisions, elected <-chan struct{}) *Collector {
+func NewCollector(decisions Decisions, budgets *workerbudget.Accounts, elected <-chan struct{}) *Collector {
 	return &Collector{
-		decisions: decisions, elected: elected,
+		decisions: decisions, budgets: budgets, elected: elected,
 		pools: map[types.NamespacedName]pool{}, producers: map[types.NamespacedName][]metav1.Condition{},
 	}
 }
@@ -119,6 +121,10 @@ func (c *Collector) Collect(to chan<- prometheus.Metric) {
 		if order, decided := c.decisions.Order(key, p.uid); decided && p.autoscaled && !p.invalid() {
 			s.decision(&order)
 		}
+	}
+	budgets := c.budgets.Budgets()
+	for i := range budgets {
+		series{to, prometheus.Labels{"namespace": budgets[i].Namespace}}.budget(&budgets[i])
 	}
 }
 

@@ -12,8 +12,8 @@ func (s series) decision(order *elastic.Order) {
 	n := &order.Numbers
 	s.with("limit", cmp.Or(order.Decision.LimitedBy, "None")).flag("workpull_decision_limited_by", true,
 		"Always 1. The label `limit` is status.lastDecision.limitedBy, or `None` if that is empty.")
-	gauge(s, "workpull_decision_min_workers", n.Min, "Minimum number of workers in effect, after schedules and spec.suspend.")
-	gauge(s, "workpull_decision_max_workers", n.Max, "Maximum number of workers in effect, after schedules and spec.suspend.")
+	gauge(s, "workpull_decision_min_workers", n.Min, "Minimum number of workers in effect, after schedules, spec.suspend and the pool's budget.")
+	gauge(s, "workpull_decision_max_workers", n.Max, "Maximum number of workers in effect, after schedules, spec.suspend and the pool's budget.")
 	if !order.Stale {
 		s.demand(n)
 		s.capacity(n)

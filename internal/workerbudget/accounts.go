@@ -208,6 +208,20 @@ func (as *Accounts) Status(key types.NamespacedName) (v1alpha1.WorkerBudgetStatu
 	return a.status(), true
 }
 
+// Budgets returns all budgets that have a Status, each with its name, its resource, its limit and that status.
+func (as *Accounts) Budgets() (all []v1alpha1.WorkerBudget) {
+	as.mu.Lock()
+	defer as.mu.Unlock()
+	for key, a := range as.budgets {
+		if a.complete() {
+			b := v1alpha1.WorkerBudget{Spec: v1alpha1.WorkerBudgetSpec{Resource: a.unit.resource, Limit: *a.unit.quantity(a.limit)}, Status: a.status()}
+			b.Namespace, b.Name = key.Namespace, key.Name
+			all = append(all, b)
+		}
+	}
+	return all
+}
+
 func (as *Accounts) open(key types.NamespacedName) *account {
 	if as.budgets[key] == nil {
 		as.budgets[key] = &account{name: key.Name}

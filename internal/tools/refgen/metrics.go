@@ -12,7 +12,7 @@ import (
 
 type metric struct {
 	Name, Type, Help string
-	// Labels omits namespace, producer and pool, which the page describes once.
+	// Labels omits namespace, producer, pool, budget and resource, which the page describes once.
 	Labels []string
 }
 
@@ -44,8 +44,11 @@ func readMetrics(repo fs.FS) (map[string][]metric, error) {
 				return fmt.Errorf("%s has no help text: want a string literal", m.Name)
 			}
 			section := program
-			if strings.HasPrefix(m.Name, "workpull_decision_") {
+			switch {
+			case strings.HasPrefix(m.Name, "workpull_decision_"):
 				section = "decisions"
+			case strings.HasPrefix(m.Name, "workpull_budget_"):
+				section = "budgets"
 			}
 			declared[m.Name], sections[section] = true, append(sections[section], m)
 			return nil
