@@ -11,13 +11,13 @@ import (
 )
 
 // hour has the values of series for an hour, one a minute, in the notation of promtool. In the labels, JOBS stands for
-// a Producer, and BASE and PEAK for two of its pools.
+// a Producer, BASE and PEAK for two of its pools, and GPUS for a budget.
 type hour map[string]string
 
 type alertCase struct {
 	name   string
 	series hour
-	fires  string // the one alert that fires during the hour
+	fires  string // the alerts that fire during the hour, which is one for each fault
 }
 
 const (
@@ -76,6 +76,27 @@ var alertCases = []alertCase{
 		"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", "pool_desired_workers{BASE}": "0x60", "pool_desired_workers{PEAK}": "0x60",
 		"decision_max_workers{BASE}": "0x60", `pool_condition{PEAK,condition="Available",reason="Suspended"}`: "1x60",
 	}, ""},
+	{"pools take turns in a budget", hour{
+		"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", "pool_desired_workers{BASE}": "0x60", "decision_max_workers{BASE}": "0x60",
+		"budget_need{GPUS}": "5x60", "budget_limit{GPUS}": "4x60",
+	}, "BudgetAtLimit"},
+	{"a budget is just enough", hour{"budget_need{GPUS}": "4x60", "budget_limit{GPUS}": "4x60"}, ""},
+	{"a limit of 0 stops the pools", hour{
+		"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", "pool_desired_workers{BASE}": "0x60", "decision_max_workers{BASE}": "0x60",
+		"budget_need{GPUS}": "5x60", "budget_limit{GPUS}": "0x60",
+	}, ""},
+	{"a retired worker of another pool finishes a long job", hour{
+		"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", "pool_desired_workers{BASE}": "1x60", "decision_max_workers{BASE}": "1x60",
+		"budget_pool_need{BASE}": "1x60", "budget_pool_used{BASE}": "0x60",
+	}, ""},
+	{"a pod has its place in a budget and does not start", hour{
+		"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", "pool_desired_workers{BASE}": "1x60", "decision_max_workers{BASE}": "1x60",
+		"budget_pool_need{BASE}": "1x60", "budget_pool_used{BASE}": "1x60",
+	}, "JobsWithoutWorkers"},
+	{"jobs wait for a budget that does not exist", hour{
+		"jobs_waiting{JOBS}": "3x60", "workers{JOBS}": "0x60", "pool_desired_workers{BASE}": "0x60", "decision_max_workers{BASE}": "0x60",
+		`pool_condition{BASE,condition="Degraded",reason="BudgetUnavailable"}`: "1x60",
+	}, "PoolDegraded JobsWithoutWorkers"},
 	{"handlers hang", hour{
 		"workers{JOBS}": "2x60", "jobs_in_flight{JOBS}": "9x60", "jobs_running{JOBS}": "2x60", "jobs_confirmed_total{JOBS}": "7x60",
 		unstartedAge: "0+60x60", runningAge: "0+60x60",
@@ -114,7 +135,7 @@ var alertCases = []alertCase{
 
 // withRestarts returns the cases again with an operator that restarts every four minutes, and has no series then.
 func withRestarts(cases []alertCase) (restarted []alertCase) {
-	ofOperator := regexp.MustCompile(`^(operator_|pool_|decision_|producer_condition)`)
+	ofOperator := regexp.MustCompile(`^(operator_|pool_|decision_|budget_|producer_condition)`)
 	for _, c := range cases {
 		if c.series["operator_leader"] != "" || c.fires == "ReconcileErrors" { // errors count for one process
 			continue
@@ -135,7 +156,7 @@ func withRestarts(cases []alertCase) (restarted []alertCase) {
 func TestEachFaultFiresOneAlert(t *testing.T) {
 	type object = map[string]any
 	const jobs = `namespace="mail",producer="jobs"`
-	expand := strings.NewReplacer("JOBS", jobs, "BASE", jobs+`,pool="base"`, "PEAK", jobs+`,pool="peak"`)
+	expand := strings.NewReplacer("JOBS", jobs, "BASE", jobs+`,pool="base"`, "PEAK", jobs+`,pool="peak"`, "GPUS", `namespace="mail",budget="gpus"`)
 	group, fired := alertsOf(t, monitored), map[string]bool{}
 	var tests []object
 	cases := alertCases
@@ -152,9 +173,9 @@ func TestEachFaultFiresOneAlert(t *testing.T) {
 			}
 			input = append(input, object{"series": expand.Replace(name), "values": strings.TrimSpace(values)})
 		}
-		if c.fires != "" {
-			fired["Workpull"+c.fires] = true
-			want = []object{{"labels": `{alertname="Workpull` + c.fires + `"}`, "value": 1}}
+		for alert := range strings.FieldsSeq(c.fires) {
+			fired["Workpull"+alert] = true
+			want = append(want, object{"labels": `{alertname="Workpull` + alert + `"}`, "value": 1})
 		}
 		tests = append(tests, object{"name": c.name, "interval": "1m", "input_series": input, "promql_expr_test": []object{{
 			"expr": `sum by (alertname) (max_over_time(ALERTS{alertstate="firing"}[1h]))`, "eval_time": "59m", "exp_samples": want,

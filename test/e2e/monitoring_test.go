@@ -14,7 +14,10 @@ import (
 
 	promapi "github.com/prometheus/client_golang/api"
 	promv1 "github.com/prometheus/client_golang/api/prometheus/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/internal/testing/dashboard"
 	"github.com/workpull/operator/internal/testing/testchild"
 	"github.com/workpull/operator/internal/testing/testport"
@@ -68,7 +71,12 @@ func (w *world) prometheus() promv1.API {
 func TestDashboardAndAlertsHaveData(t *testing.T) {
 	needOperator(t)
 	w := newWorld(t, "monitored")
-	in := w.open(w.pool("workers", "jobs", 0, autoscaled(2, 60)))
+	w.create(&v1alpha1.WorkerBudget{
+		ObjectMeta: metav1.ObjectMeta{Name: "pods", Namespace: w.ns}, Spec: v1alpha1.WorkerBudgetSpec{Limit: resource.MustParse("4")},
+	})
+	pool := w.pool("workers", "jobs", 0, autoscaled(2, 60))
+	pool.Spec.Budget = &v1alpha1.BudgetReference{Name: "pods"}
+	in := w.open(pool)
 	prometheus := w.prometheus()
 	in.submitMany("long", 10, work{Hold: "long"})
 	board, err := os.ReadFile(filepath.Join(env.root, "charts/workpull/files/dashboard.json"))

@@ -126,14 +126,32 @@ groups:
           summary: The jobs need more workers than maxReplicas allows.
           description: Jobs of pool {{ $labels.namespace }}/{{ $labels.pool }} are waiting longer than the pool's autoscaling target.
 
-      # Jobs wait on purpose if all pools are suspended, or closed by a schedule. Only the operator knows that.
+      # The need of the whole budget stays high while its pools take turns. A limit of 0 stops them on purpose.
+      - alert: WorkpullBudgetAtLimit
+        expr: |
+          max by (namespace, budget) (workpull_budget_need > (workpull_budget_limit > 0))
+          or max by (namespace, budget) (ALERTS{alertname="WorkpullBudgetAtLimit"})
+            and on () max_over_time(workpull_operator_leader[3m]) == 1 unless on () workpull_operator_leader == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: The pools of a WorkerBudget need more than its limit.
+          description: "To see which pools wait, run: kubectl -n {{ $labels.namespace }} describe workerbudget {{ $labels.budget }}"
+
+      # Jobs wait on purpose if all pools are suspended, are closed by a schedule, or wait for a place in a budget that
+      # can give them one. Only the operator knows that.
       - alert: WorkpullJobsWithoutWorkers
         expr: |
           max by (namespace, producer) (workpull_jobs_waiting > 0 and workpull_workers == 0 unless workpull_rate_limit_wait_seconds > 0)
           and on () workpull_operator_leader == 1
           unless
           count by (namespace, producer) (workpull_pool_desired_workers) == count by (namespace, producer) (
-            workpull_decision_max_workers == 0
+            (
+              workpull_decision_max_workers == 0
+              or on (namespace, pool) (workpull_budget_pool_need > 0 and workpull_budget_pool_used == 0)
+            )
+            unless on (namespace, pool) workpull_pool_condition{condition="Degraded", reason=~"BudgetUnavailable|ResourceNotRequested|PodExceedsBudget"}
             or on (namespace, pool) workpull_pool_condition{condition="Available", reason="Suspended"}
           )
           or max by (namespace, producer) (ALERTS{alertname="WorkpullJobsWithoutWorkers"})
@@ -160,8 +178,8 @@ groups:
           summary: Jobs are waiting, and the workers are not finishing any.
           description: The handlers of {{ $labels.namespace }}/{{ $labels.producer }} are stuck or unavailable, or their jobs take very long.
 
-      # Jobs grow old on purpose while all pools are suspended, or closed by a schedule, and behind a rate limit or
-      # in a full group. The pools then get an hour to catch up.
+      # Jobs grow old on purpose while all pools are suspended, are closed by a schedule or wait for their turn in a
+      # budget, and behind a rate limit or in a full group. The pools then get an hour to catch up.
       - alert: WorkpullJobWaitingLong
         expr: |
           max by (namespace, producer) (workpull_oldest_unstarted_job_age_seconds > 3600 and workpull_workers > 0)
