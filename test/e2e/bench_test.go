@@ -10,11 +10,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/controllers/podstate"
 )
 
 // These benchmarks are part of `make bench-elastic`. Each runs once and repeats by itself. A pod counts as created or
@@ -33,8 +35,8 @@ func reportTimes(b *testing.B, name string, times []time.Duration) {
 
 // life has the times of a worker's pod. Those that have not come are zero.
 type life struct {
-	pod                           string
-	created, ready, deleted, gone time.Time
+	pod                                  string
+	created, ready, deleted, ended, gone time.Time
 }
 
 // lives returns the workers that were created after a point of the history, the oldest first.
@@ -47,7 +49,11 @@ func (w *world) lives(from int) []*life {
 			byUID[e.pod.UID] = &life{pod: e.pod.Name, created: e.at}
 			lives = append(lives, byUID[e.pod.UID])
 		}
-		switch l := byUID[e.pod.UID]; {
+		l := byUID[e.pod.UID]
+		if l != nil && l.ended.IsZero() && (e.kind == watch.Deleted || podstate.Ended(e.pod)) {
+			l.ended = e.at
+		}
+		switch {
 		case l == nil:
 		case e.kind == watch.Deleted:
 			l.gone = e.at
@@ -144,8 +150,7 @@ func BenchmarkKilledWorker(b *testing.B) {
 	reportTimes(b, "resumed", times)
 }
 
-// Waves of long jobs raise a pool without an idle timeout. It shrinks while short jobs keep arriving. A job counts as
-// interrupted if it ran twice, or ran at all while its pod was being deleted.
+// Waves of long jobs raise a pool without an idle timeout. It shrinks while short jobs keep arriving.
 func BenchmarkScaleDownUnderLoad(b *testing.B) {
 	const peak, trough = 24, 4
 	needOperator(b)
@@ -180,17 +185,64 @@ func BenchmarkScaleDownUnderLoad(b *testing.B) {
 	b.ReportMetric(float64(len(victims())), "victims")
 	in.awaitDone(jobs...)
 	w.awaitCount(0, exists)
+	b.ReportMetric(float64(len(jobs)), "jobs")
+	b.ReportMetric(float64(len(w.interrupted(jobs))), "interrupted")
+}
+
+// interrupted returns the jobs that ran twice, or ran at all while their pod was being deleted. All pods must be gone.
+func (w *world) interrupted(jobs []string) (found []string) {
+	w.Helper()
 	starts, ends, lives := w.of("start"), w.of("end"), w.lives(0)
-	interrupted := 0
 	for _, job := range jobs {
 		start, end := starts[job][0], ends[job][0]
 		if len(starts[job]) > 1 || slices.ContainsFunc(lives, func(l *life) bool {
 			return l.pod == start.Pod && !l.deleted.IsZero() && start.Time < l.gone.UnixNano() && end.Time > l.deleted.UnixNano()
 		}) {
-			b.Logf("interrupted: %v %v", starts[job], ends[job])
-			interrupted++
+			w.Logf("interrupted: %v %v", starts[job], ends[job])
+			found = append(found, job)
 		}
 	}
-	b.ReportMetric(float64(len(jobs)), "jobs")
-	b.ReportMetric(float64(interrupted), "interrupted")
+	return found
+}
+
+// Two pools with waiting jobs take turns at one GPU. Each job ends after its worker was retired. The place is free when
+// the watch shows that the worker's pod has ended or is gone, whichever comes first.
+func BenchmarkPlaceChangesHands(b *testing.B) {
+	needOperator(b)
+	w := newWorld(b, "turns")
+	w.advertiseGPUs(1)
+	w.create(w.gpuBudget(1))
+	pools := []intake{w.openInBudget("even", 1), w.openInBudget("odd", 1)}
+	submit := func(n int) { pools[n%2].submit(fmt.Sprint("job-", n), work{Hold: fmt.Sprint("job-", n)}) }
+	submit(0)
+	w.awaitRun("job-0", 1)
+	submit(1)
+	for n := range *samples {
+		submit(n + 2)
+		pools[n%2].awaitRetired()
+		time.Sleep(rand.N(time.Second)) // any moment between two periodic reports of the producer
+		w.release(fmt.Sprint("job-", n))
+		w.awaitRun(fmt.Sprint("job-", n+1), 1)
+	}
+	ends, lives := w.of("end"), w.lives(0)
+	require.Len(b, lives, *samples+1, "one pod for each job")
+	var afterFree, afterJob []time.Duration
+	for n, next := range lives[1:] {
+		afterFree = append(afterFree, next.created.Sub(lives[n].ended))
+		afterJob = append(afterJob, next.created.Sub(time.Unix(0, ends[fmt.Sprint("job-", n)][0].Time)))
+	}
+	reportTimes(b, "after-free", afterFree)
+	reportTimes(b, "after-job", afterJob)
+}
+
+// awaitRetired waits until the producer has retired its only worker. A pool's status would show that later.
+func (i intake) awaitRetired() {
+	i.Helper()
+	i.eventually("a retired worker of Producer "+i.name, func() error {
+		status, err := i.status()
+		if err == nil && (len(status.Workers) != 1 || !status.Workers[0].Retired) {
+			err = fmt.Errorf("its workers are %+v", status.Workers)
+		}
+		return err
+	})
 }
