@@ -1,4 +1,4 @@
 FROM python:3.13-slim
 WORKDIR /app
-COPY worker.py .
+COPY models.py .
 USER 65532

@@ -30,7 +30,7 @@ spec:
       containers:
         - name: worker
           image: registry.example/models:1
-          command: [python3, worker.py, tag]
+          command: [python3, models.py, tag]
           resources: {limits: {nvidia.com/gpu: 1}}
 ---
 apiVersion: workpull.dev/v1alpha1
@@ -56,7 +56,7 @@ spec:
       containers:
         - name: worker
           image: registry.example/models:1
-          command: [python3, worker.py, embed]
+          command: [python3, models.py, embed]
           resources: {limits: {nvidia.com/gpu: 1}}
 ---
 apiVersion: workpull.dev/v1alpha1
@@ -82,5 +82,5 @@ spec:
       containers:
         - name: worker
           image: registry.example/models:1
-          command: [python3, worker.py, summarize]
+          command: [python3, models.py, summarize]
           resources: {limits: {nvidia.com/gpu: 2}} # a model that is too large for one GPU

@@ -76,7 +76,7 @@ def serve(model: Callable[[str], object]) -> None:
 
 if __name__ == "__main__":
     if len(sys.argv) != 2 or sys.argv[1] not in MODELS:
-        sys.exit("usage: worker.py " + "|".join(MODELS))
+        sys.exit("usage: models.py " + "|".join(MODELS))
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # It comes after the last job has ended.
     time.sleep(LOAD_SECONDS)  # The worker gets no job until it listens.
     print("loaded the model", sys.argv[1], flush=True)
