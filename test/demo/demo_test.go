@@ -135,3 +135,10 @@ func TestReportBreaksLinesAtTheWidthOfTheTerminal(t *testing.T) {
 	r.table(nil)
 	require.Equal(t, indent+"abcd\n"+indent+"ef\n"+indent+"g\n\x1b[3A\x1b[J", out.String())
 }
+
+// The guide shows the plot as the outcome of its commands.
+func TestSharesArePlottedUnderTheLoadOfTheGuide(t *testing.T) {
+	page, err := os.ReadFile("../../" + guidePage)
+	require.NoError(t, err)
+	require.Contains(t, string(page), "```sh\n"+modelsLoad+"```\n")
+}

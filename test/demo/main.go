@@ -2,6 +2,8 @@
 // workers that start. It waits for the pool to return to zero, checks every result, and plots the run.
 //
 // The pool runs as processes of this machine, on a cluster that the demo brings up, or on an existing cluster.
+//
+// The subcommand shares is a second demo, in which three pools share a WorkerBudget.
 package main
 
 import (
@@ -85,6 +87,10 @@ func command() *cobra.Command {
 		&cobra.Command{
 			Use: "up", Short: "Start the example, run the jobs, kill workers, check the results, plot the pool", Args: cobra.NoArgs,
 			RunE: func(command *cobra.Command, _ []string) error { return m.up(command.Context()) },
+		},
+		&cobra.Command{
+			Use: "shares", Short: "Run examples/models without Kubernetes, and plot the shares of its budget", Args: cobra.NoArgs,
+			RunE: func(command *cobra.Command, _ []string) error { return m.shares(command.Context()) },
 		},
 		&cobra.Command{
 			Use: "down", Short: "Remove what up left in a cluster", Args: cobra.NoArgs,

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"slices"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -24,7 +25,8 @@ const (
 	// stopTimeout is longer than the example's drain timeout.
 	stopTimeout = time.Minute
 
-	pluginTitle = "kubectl workpull dev"
+	pluginTitle   = "kubectl workpull dev"
+	pluginProgram = programs + "kubectl-workpull"
 )
 
 // processes runs the example with `kubectl workpull dev`.
@@ -43,27 +45,29 @@ func (m *machine) buildPrograms(ctx context.Context) error {
 // startProcesses starts the plug-in, and waits for the producer.
 func (m *machine) startProcesses(ctx context.Context) (_ *demo, err error) {
 	p := &processes{machine: m}
-	if p.dataDir, err = os.MkdirTemp("", "workpull-demo-"); err != nil {
-		return nil, err
-	}
 	d := &demo{machine: m, platform: p}
 	d.services.client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: senders}}
-	if d.services.producer, err = p.startPlugin(ctx); err != nil {
+	d.services.producer, err = p.startPlugin(ctx, ".", "-f", exampleManifests,
+		"--run="+poolName+`="$THUMBNAILER"`, "--env=THUMBNAILER="+p.path(programs+"thumbnailer"),
+		"--env=WORKPULL_LOG_LEVEL=info", "--env=MIN_JOB_DURATION="+localJobDuration)
+	if err != nil {
 		return nil, errors.Join(err, p.close())
 	}
 	d.page = p.status.Load().Page
 	return d, nil
 }
 
-func (p *processes) startPlugin(ctx context.Context) (url string, err error) {
+// startPlugin starts local mode in a folder of the repository. It waits for all producers, and returns the URL of the first.
+func (p *processes) startPlugin(ctx context.Context, folder string, flags ...string) (url string, err error) {
+	if p.dataDir, err = os.MkdirTemp("", "workpull-demo-"); err != nil {
+		return "", err
+	}
 	p.out.say("start kubectl workpull dev; its log is in %s", logFile)
 	// The shell keeps the log apart from the status lines.
-	p.plugin, err = process.Start(process.Command{Args: []string{
-		"/bin/sh", "-c", `exec "$@" 2>"$0"`, p.path(logFile),
-		p.path(programs + "kubectl-workpull"), "dev", "-f", p.path(exampleManifests), "--port=0", "--output=json", "--data-dir=" + p.dataDir,
-		"--run=" + poolName + `="$THUMBNAILER"`, "--env=THUMBNAILER=" + p.path(programs+"thumbnailer"),
-		"--env=WORKPULL_LOG_LEVEL=info", "--env=MIN_JOB_DURATION=" + localJobDuration,
-	}}, func(line string) {
+	p.plugin, err = process.Start(process.Command{Args: append([]string{
+		"/bin/sh", "-c", `cd "$1" && shift && exec "$@" 2>"$0"`, p.path(logFile), p.path(folder),
+		p.path(pluginProgram), "dev", "--port=0", "--output=json", "--data-dir=" + p.dataDir,
+	}, flags...)}, func(line string) {
 		if status := new(dev.Status); json.Unmarshal([]byte(line), status) == nil {
 			p.status.Store(status)
 		}
@@ -73,7 +77,8 @@ func (p *processes) startPlugin(ctx context.Context) (url string, err error) {
 	}
 	err = poll(ctx, pluginTitle, func(context.Context) (string, error) {
 		_, ended := p.plugin.Ended()
-		if status := p.status.Load(); ended || status != nil && status.Producers[0].State == dev.Ready {
+		unready := func(producer dev.ProducerStatus) bool { return producer.State != dev.Ready }
+		if status := p.status.Load(); ended || status != nil && !slices.ContainsFunc(status.Producers, unready) {
 			return "", nil
 		}
 		return "it is not ready", nil
@@ -87,9 +92,17 @@ func (p *processes) startPlugin(ctx context.Context) (url string, err error) {
 	return p.status.Load().Producers[0].URL, nil
 }
 
-func (p *processes) pool(context.Context) (pool, error) {
+// checkRunning returns errGone if the plug-in has ended.
+func (p *processes) checkRunning() error {
 	if exit, ended := p.plugin.Ended(); ended {
-		return pool{}, fmt.Errorf("%w: %s ended (%s); see %s", errGone, pluginTitle, exit, logFile)
+		return fmt.Errorf("%w: %s ended (%s); see %s", errGone, pluginTitle, exit, logFile)
+	}
+	return nil
+}
+
+func (p *processes) pool(context.Context) (pool, error) {
+	if err := p.checkRunning(); err != nil {
+		return pool{}, err
 	}
 	status := p.status.Load().Pools[0]
 	found := pool{desired: status.Desired, limitedBy: status.LimitedBy, decision: status.Message}

@@ -4,12 +4,13 @@ import (
 	"bytes"
 	"fmt"
 	"html"
+	"iter"
 	"time"
 )
 
 // Sizes in pixels. A panel's origin is its top left corner.
 const (
-	svgWidth, svgHeight     = 640, 300
+	svgWidth                = 640
 	panelLeft, panelTop     = 55, 10
 	panelWidth, panelHeight = 465, 110
 	panelGap                = 30
@@ -22,47 +23,74 @@ func (t *Timeline) SVG() ([]byte, error) {
 	if t.Duration() <= 0 {
 		return nil, ErrTooShort
 	}
-	var out bytes.Buffer
-	fmt.Fprintf(&out, `<svg xmlns="http://www.w3.org/2000/svg" width="%[1]dpt" height="%[2]dpt" viewBox="0 0 %[1]d %[2]d" font-family="sans-serif" font-size="10">`+"\n", svgWidth, svgHeight)
-	out.WriteString(`<rect width="100%" height="100%" fill="#fff"/>` + "\n") // keeps the text readable on a dark page
-
-	jobs := t.openPanel(&out, panelTop, t.Peak(Sample.Jobs))
-	jobs.steps("unfinished", `fill="#e09a5a"`, Sample.Jobs)
+	f := newFigure(2, t.Duration())
+	jobs := f.openPanel(t.Peak(Sample.Jobs))
+	jobs.steps("unfinished", `fill="#e09a5a"`, t.counts(Sample.Jobs))
 	jobs.close("jobs")
 
 	desired := func(s Sample) int { return s.Desired }
-	workers := t.openPanel(&out, panelTop+panelHeight+panelGap, max(t.Peak(Sample.Ready), t.Peak(desired)))
+	workers := f.openPanel(max(t.Peak(Sample.Ready), t.Peak(desired)))
 	// The busy workers cover the ready ones, so the visible rest is the idle ones.
-	workers.steps("idle", `fill="#c9dcf0"`, Sample.Ready)
-	workers.steps("busy", `fill="#5b8fc9"`, func(s Sample) int { return s.Busy })
-	workers.steps("desired", `fill="none" stroke="#000" stroke-width="1.5"`, desired)
+	workers.steps("idle", `fill="#c9dcf0"`, t.counts(Sample.Ready))
+	workers.steps("busy", `fill="#5b8fc9"`, t.counts(func(s Sample) int { return s.Busy }))
+	workers.steps("desired", `fill="none" stroke="#000" stroke-width="1.5"`, t.counts(desired))
 	for i, e := range t.Events {
 		style := fmt.Sprintf(`fill="none" stroke="#b02020" stroke-width="1.2" stroke-dasharray="%d 2"`, 2+5*i)
 		workers.series(e.Label, style, fmt.Sprintf("M%.1f 0V%d", workers.x(e.At), panelHeight))
 	}
-	workers.text(panelWidth/2, panelHeight+30, "middle", "seconds")
 	workers.close("workers")
+	return f.close(), nil
+}
 
-	out.WriteString("</svg>\n")
-	return out.Bytes(), nil
+// counts returns one count of each sample, with its time.
+func (t *Timeline) counts(count func(Sample) int) iter.Seq2[time.Duration, int] {
+	return func(yield func(time.Duration, int) bool) {
+		for _, s := range t.Samples {
+			if !yield(s.At, count(s)) {
+				return
+			}
+		}
+	}
+}
+
+// figure is an SVG of panels, one below the other, that span the same time.
+type figure struct {
+	out      bytes.Buffer
+	duration time.Duration
+	opened   int // panels
+}
+
+func newFigure(panels int, duration time.Duration) *figure {
+	f := &figure{duration: duration}
+	fmt.Fprintf(&f.out, `<svg xmlns="http://www.w3.org/2000/svg" width="%[1]dpt" height="%[2]dpt" viewBox="0 0 %[1]d %[2]d" font-family="sans-serif" font-size="10">`+"\n",
+		svgWidth, 2*panelTop+panels*(panelHeight+panelGap))
+	f.out.WriteString(`<rect width="100%" height="100%" fill="#fff"/>` + "\n") // keeps the text readable on a dark page
+	return f
+}
+
+// close labels the time axis below the last panel, and returns the SVG.
+func (f *figure) close() []byte {
+	fmt.Fprintf(&f.out, `<text x="%d" y="%d" text-anchor="middle">seconds</text>`+"\n</svg>\n", panelLeft+panelWidth/2, panelTop+f.opened*(panelHeight+panelGap))
+	return f.out.Bytes()
 }
 
 // panel is one plot of counts over time, with its axes and its legend.
 type panel struct {
 	out      *bytes.Buffer
-	timeline *Timeline
+	duration time.Duration
 	peak     int // the greatest count, and at least 1
 	entries  int // in the legend
 }
 
-func (t *Timeline) openPanel(out *bytes.Buffer, top, peak int) *panel {
-	fmt.Fprintf(out, `<g transform="translate(%d %d)">`+"\n", panelLeft, top)
-	return &panel{out: out, timeline: t, peak: max(peak, 1)}
+func (f *figure) openPanel(peak int) *panel {
+	fmt.Fprintf(&f.out, `<g transform="translate(%d %d)">`+"\n", panelLeft, panelTop+f.opened*(panelHeight+panelGap))
+	f.opened++
+	return &panel{out: &f.out, duration: f.duration, peak: max(peak, 1)}
 }
 
 // x puts a time outside the samples at the nearest edge.
 func (p *panel) x(at time.Duration) float64 {
-	return panelWidth * min(max(at.Seconds()/p.timeline.Duration().Seconds(), 0), 1)
+	return panelWidth * min(max(at.Seconds()/p.duration.Seconds(), 0), 1)
 }
 
 // y leaves some room above the peak.
@@ -71,12 +99,12 @@ func (p *panel) y(count int) float64 {
 }
 
 // steps draws a count, which keeps each value until the next sample.
-func (p *panel) steps(name, style string, count func(Sample) int) {
+func (p *panel) steps(name, style string, counts iter.Seq2[time.Duration, int]) {
 	path, last := fmt.Appendf(nil, "M0 %d", panelHeight), 0
-	for _, s := range p.timeline.Samples {
-		if count(s) != last {
-			last = count(s)
-			path = fmt.Appendf(path, "H%.1fV%.1f", p.x(s.At), p.y(last))
+	for at, count := range counts {
+		if count != last {
+			last = count
+			path = fmt.Appendf(path, "H%.1fV%.1f", p.x(at), p.y(last))
 		}
 	}
 	p.series(name, style, fmt.Sprintf("%sH%dV%d", path, panelWidth, panelHeight))
@@ -93,7 +121,7 @@ func (p *panel) series(name, style, path string) {
 // close draws the axes over the series, and ends the panel.
 func (p *panel) close(unit string) {
 	axes := fmt.Appendf(nil, "M0 0V%dH%d", panelHeight, panelWidth)
-	for _, second := range ticks(int(p.timeline.Duration().Seconds())) {
+	for _, second := range ticks(int(p.duration.Seconds())) {
 		x := p.x(time.Duration(second) * time.Second)
 		axes = fmt.Appendf(axes, "M%.1f %dv4", x, panelHeight)
 		p.text(x, panelHeight+15, "middle", fmt.Sprint(second))

@@ -1,6 +1,6 @@
 // Package timeline records the jobs and workers of a pool over time, and shows
 // them as a table, a text plot and an SVG. It does not depend on where the
-// workers run.
+// workers run. It also plots how several pools share a budget.
 //
 // This package is the operator's own, and is not meant for other programs.
 package timeline
