@@ -37,6 +37,8 @@ func TestManifestsAreValid(t *testing.T) {
 	eachExample(t, "yaml", "apiVersion: workpull.dev/", func(t *testing.T, code string) {
 		if name := reference.FindStringSubmatch(code); name != nil && !strings.Contains(code, "kind: Producer") {
 			code += fmt.Sprintf(producer, name[1])
+		} else if !strings.Contains(code, "kind: Producer") { // a budget
+			code += fmt.Sprintf(producer, "jobs")
 		}
 		_, err := manifest.Read([]string{"-"}, strings.NewReader(code))
 		require.NoError(t, err)

@@ -45,11 +45,30 @@ func followOnLaptop(t *testing.T, page, install, links string) {
 	blocks = blocks[:find(func(b guide.Block) bool { return b.Language == "dockerfile" })]
 	blocks[find(func(b guide.Block) bool { return strings.Contains(b.Code, install) })].Code = links
 
+	reader := newReader(t)
+	reader.Env = []string{"npm_config_offline=true", "npm_config_update_notifier=false"}
+	require.Contains(t, reader.Follow(blocks), "Sent to ann@example.com")
+}
+
+// The text is short and the pauses are left out, so the pools do not compete. `go run ./test/demo shares` runs the whole load.
+func TestGuideToGPUsRunsAllThreeModels(t *testing.T) {
+	t.Parallel()
+	programs.Need(t, programs.Python)
+	blocks := slices.DeleteFunc(guide.Read(t, "../../docs/guides/gpus.md"), func(b guide.Block) bool { return b.Heading != "Run it on your machine" })
+	load := &blocks[len(blocks)-1]
+	load.Code = "cd ~/three-models; echo A short text. > LICENSE\n" +
+		strings.NewReplacer("sleep 25", "", "lines", "lines --wait").Replace(load.Code) // --wait fails if a job is dead
+	reader := newReader(t)
+	reader.Env = []string{"LOAD_SECONDS=0", "JOB_SECONDS=0"}
+	require.Contains(t, reader.Follow(blocks), `{"summary": "Models share scarce GPUs."}`)
+}
+
+func newReader(t *testing.T) *guide.Reader {
+	t.Helper()
 	self, err := os.Executable()
 	require.NoError(t, err)
 	reader := guide.NewReader(t, "../..")
-	reader.Env = []string{"npm_config_offline=true", "npm_config_update_notifier=false"}
 	reader.Provide("go", "") // the test binary is the plug-in
 	reader.Provide("kubectl-workpull", "TEST_ROLE=plugin exec "+guide.Quote(self)+` "$@"`)
-	require.Contains(t, reader.Follow(blocks), "Sent to ann@example.com")
+	return reader
 }

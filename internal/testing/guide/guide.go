@@ -37,6 +37,9 @@ const commandLimit = 15 * time.Minute
 
 const localMode = "kubectl workpull dev"
 
+// mostProducers is how many Producers a page may run. Local mode gives them consecutive ports.
+const mostProducers = 3
+
 var (
 	headingOrBlock = regexp.MustCompile("(?ms)^## ([^\n]+)$|^```(\\w*)\n(.*?)^```$")
 	saveAs         = regexp.MustCompile("Save this as `([^`]+)`:\\s*$")
@@ -107,7 +110,7 @@ func (r *Reader) Provide(name, script string) {
 // Follow goes through the blocks, and returns the expected lines that it has found. Its commands get a free port in place of 8080.
 func (r *Reader) Follow(blocks []Block) (found []string) {
 	r.t.Helper()
-	port := strconv.Itoa(testport.Free(r.t, 1)[0])
+	port := strconv.Itoa(testport.Free(r.t, mostProducers)[0])
 	var last, local *process
 	for i, block := range blocks {
 		switch file := saveAs.FindStringSubmatch(block.Before); {
