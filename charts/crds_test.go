@@ -17,7 +17,7 @@ func TestCRDsAreThoseOfConfig(t *testing.T) {
 	var want []*apiextensionsv1.CustomResourceDefinition
 	files, err := filepath.Glob("../config/crd/bases/*.yaml")
 	require.NoError(t, err)
-	require.Len(t, files, 2)
+	require.Len(t, files, 3)
 	for _, file := range files {
 		content, err := os.ReadFile(file)
 		require.NoError(t, err)

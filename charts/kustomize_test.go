@@ -40,7 +40,7 @@ func TestKustomizeAndChartAgree(t *testing.T) {
 	inKustomize.Containers[0].Args = replaced(inKustomize.Containers[0].Args, "$(WORKPULL_IMAGE)", "workpull/workpull:v0.3.0")
 	require.Equal(t, inKustomize, inChart)
 
-	require.Len(t, all[*apiextensionsv1.CustomResourceDefinition](kustomize), 2)
+	require.Len(t, all[*apiextensionsv1.CustomResourceDefinition](kustomize), 3)
 }
 
 func TestKustomizeSetsBothImages(t *testing.T) {
@@ -68,7 +68,8 @@ images:
 // The samples have no field that the kinds do not have, and belong together.
 func TestSamples(t *testing.T) {
 	samples := kustomizeBuild(t, "../config/samples")
-	require.Len(t, samples, 2)
+	require.Len(t, samples, 3)
+	require.Empty(t, named[*v1alpha1.WorkerBudget](t, samples, "gpus").Validate())
 	producer := named[*v1alpha1.Producer](t, samples, "thumbnails")
 	pool := named[*v1alpha1.WorkerPool](t, samples, "thumbnailer")
 	require.Equal(t, producer.Name, pool.Spec.ProducerRef.Name)

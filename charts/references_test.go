@@ -36,9 +36,15 @@ metadata: {name: jobs}
 spec: {queue: {postgres: {urlSecretKeyRef: {name: database, key: url}}}}
 ---
 apiVersion: workpull.dev/v1alpha1
+kind: WorkerBudget
+metadata: {name: gpus}
+spec: {limit: 8}
+---
+apiVersion: workpull.dev/v1alpha1
 kind: WorkerPool
 metadata: {name: mailers}
 spec:
+  budget: {name: gpus}
   producerRef: {name: jobs}
   template:
     spec:
@@ -73,6 +79,7 @@ func TestKustomizeTransformsProducersAndPools(t *testing.T) {
 			producer := named[*v1alpha1.Producer](t, found, "dev-jobs-a").Spec
 			pool := named[*v1alpha1.WorkerPool](t, found, "dev-mailers-a").Spec
 			require.Equal(t, "dev-jobs-a", pool.ProducerRef.Name)
+			require.Equal(t, "dev-gpus-a", pool.Budget.Name)
 			require.Equal(t, all[*corev1.Secret](found)[0].Name, producer.Queue.Postgres.URLSecretKeyRef.Name)
 			require.Equal(t, all[*corev1.ConfigMap](found)[0].Name, pool.Template.Spec.Containers[0].EnvFrom[0].ConfigMapRef.Name)
 			require.Equal(t, "mailer:v2", pool.Template.Spec.Containers[0].Image)
@@ -124,6 +131,9 @@ func TestKustomizeRenamesEveryReference(t *testing.T) {
 		fmt.Fprintf(&manifests, "---\n{apiVersion: v1, kind: %s, metadata: {name: old-%s}}\n", kind, strings.ToLower(kind))
 	}
 	for _, crd := range all[*apiextensionsv1.CustomResourceDefinition](kustomizeBuild(t, "../config/crd")) {
+		if crd.Spec.Names.Kind == v1alpha1.WorkerBudgetKind {
+			continue // it has no pod template
+		}
 		spec := references(new(crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"]), "spec")
 		require.Contains(t, spec, "secretKeyRef")
 		fmt.Fprintf(&manifests, "---\n{apiVersion: workpull.dev/v1alpha1, kind: %s, metadata: {name: x}, spec: %s}\n", crd.Spec.Names.Kind, spec)

@@ -41,15 +41,15 @@ func TestUmbrellaChartSwitchesTheChartsOnAndOff(t *testing.T) {
 		values         string
 		crds, operator int
 	}{
-		"by default":               {"", 2, 1},
-		"both on":                  {"{workpull-crds: {enabled: true}, workpull: {enabled: true}}", 2, 1},
+		"by default":               {"", 3, 1},
+		"both on":                  {"{workpull-crds: {enabled: true}, workpull: {enabled: true}}", 3, 1},
 		"both off":                 {"{workpull-crds: {enabled: false}, workpull: {enabled: false}}", 0, 0},
-		"CRDs only":                {"{workpull-crds: {enabled: true}, workpull: {enabled: false}}", 2, 0},
+		"CRDs only":                {"{workpull-crds: {enabled: true}, workpull: {enabled: false}}", 3, 0},
 		"operator only":            {"{workpull-crds: {enabled: false}, workpull: {enabled: true}}", 0, 1},
 		"off by a tag":             {"tags: {queues: false}", 0, 0},
 		"on in spite of a tag":     {"{tags: {queues: false}, workpull: {enabled: true}}", 0, 1},
-		"with nulls":               {"{workpull-crds: {keep: }, workpull: {metrics: , podLabels: {a: }, resources: , tolerations: }}", 2, 1},
-		"with globals of any kind": {"global: {a: {b: [1]}, imageRegistry: {}, imagePullSecrets: {x: y}, enabled: [no]}", 2, 1},
+		"with nulls":               {"{workpull-crds: {keep: }, workpull: {metrics: , podLabels: {a: }, resources: , tolerations: }}", 3, 1},
+		"with globals of any kind": {"global: {a: {b: [1]}, imageRegistry: {}, imagePullSecrets: {x: y}, enabled: [no]}", 3, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rendered := mustTemplate(t, parent, test.values)
@@ -75,7 +75,7 @@ func TestUmbrellaChartGivesTheChartsAnAlias(t *testing.T) {
 			parent := umbrella(t, "alias: crds, condition: crds.enabled", fmt.Sprintf("alias: %s, condition: %[1]s.enabled", alias))
 			rendered := mustTemplate(t, parent, fmt.Sprintf("{crds: {enabled: true, keep: false}, %s: {enabled: true, replicas: 3}}", alias))
 			require.EqualValues(t, 3, *named[*appsv1.Deployment](t, rendered, want).Spec.Replicas)
-			require.Len(t, all[*apiextensionsv1.CustomResourceDefinition](rendered), 2)
+			require.Len(t, all[*apiextensionsv1.CustomResourceDefinition](rendered), 3)
 			for _, object := range rendered {
 				require.Empty(t, validation.IsDNS1123Subdomain(object.GetName()), "%T", object)
 			}

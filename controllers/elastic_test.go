@@ -22,7 +22,12 @@ import (
 // of 127.0.0.1.
 func activeProducer(t *testing.T, ns, name string, port int) *corev1.Pod {
 	t.Helper()
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name, Labels: children.ProducerLabels("jobs")}}
+	return activePodOf(t, ns, "jobs", name, port)
+}
+
+func activePodOf(t *testing.T, ns, producer, name string, port int) *corev1.Pod {
+	t.Helper()
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name, Labels: children.ProducerLabels(producer)}}
 	pod.Labels[v1alpha1.LabelRole] = v1alpha1.RoleActive
 	pod.Spec.Containers = []corev1.Container{{Name: podenv.ProducerContainer, Image: "x",
 		Env: []corev1.EnvVar{{Name: podenv.ControlPort, Value: strconv.Itoa(port)}}}}

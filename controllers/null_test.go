@@ -17,7 +17,7 @@ import (
 // A chart writes null where a value is empty. Server-side apply does not remove it, as other requests do.
 func TestNullIsTheSameAsAnAbsentField(t *testing.T) {
 	ns := namespace(t)
-	for _, kind := range []string{v1alpha1.ProducerKind, v1alpha1.WorkerPoolKind} {
+	for _, kind := range []string{v1alpha1.ProducerKind, v1alpha1.WorkerPoolKind, v1alpha1.WorkerBudgetKind} {
 		spec := schemaOf(t, kind)
 		eachField(spec, []string{"spec"}, func(schema object, path []string) {
 			name := path[len(path)-1]

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"sync"
@@ -13,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr/funcr"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
@@ -45,6 +47,7 @@ import (
 // running is an operator at work in one namespace. It counts what it writes.
 type running struct {
 	all, podCreates, podDeletes, statuses atomic.Int64
+	budgetStatuses                        atomic.Int64
 	last                                  atomic.Value // what it wrote last, for a person
 
 	ns    string
@@ -56,6 +59,7 @@ type running struct {
 	reconciles sync.Map // ids of those that began
 	marks      sync.Map // object → its mark when its last reconcile began
 	faults     sync.Map // writes that are to fail once
+	logged     sync.Map // pointers to the lines of the log
 }
 
 // stock are the settings of an operator without any of its user.
@@ -92,6 +96,7 @@ func operatorAs(t *testing.T, user, ns string, cached cache.Options, options con
 			upstream, err := cache.New(c, options)
 			return watched{upstream, o}, err
 		},
+		Logger:                  funcr.New(o.log, funcr.Options{}),
 		Scheme:                  newScheme(),
 		Cache:                   cached,
 		Metrics:                 metricsserver.Options{BindAddress: "0"},
@@ -205,10 +210,26 @@ func (o *running) funcs() interceptor.Funcs {
 		SubResourceApply: func(ctx context.Context, c client.Client, sub string, object runtime.ApplyConfiguration, opts ...client.SubResourceApplyOption) error {
 			if o.wrote("apply the status of", object) {
 				o.statuses.Add(1)
+				if typed, ok := object.(interface{ GetKind() string }); ok && typed.GetKind() == v1alpha1.WorkerBudgetKind {
+					o.budgetStatuses.Add(1)
+				}
 			}
 			return c.SubResource(sub).Apply(ctx, object, opts...)
 		},
 	}
+}
+
+func (o *running) log(_, line string) { o.logged.Store(&line, true) }
+
+// linesWith returns the lines of the log that match a pattern.
+func (o *running) linesWith(pattern string) (lines []string) {
+	matches := regexp.MustCompile(pattern).MatchString
+	for key := range o.logged.Range {
+		if line := *key.(*string); matches(line) {
+			lines = append(lines, line)
+		}
+	}
+	return lines
 }
 
 var errAway = errors.New("the API server is away")

@@ -24,7 +24,7 @@ import (
 // everyType has values of each type of JSON, and strings for the schemas that take few.
 var everyType = strings.Fields(`
 	null true false {} {"a":1} [] [1] ["a"] [{"name":"worker"}] 1 0.5
-	"" "a" "1" "ReadWriteOnce" "Percent" "10.0.0.0/8" "0\u00208\u0020*\u0020*\u0020*"`)
+	"" "a" "1" "ReadWriteOnce" "Percent" "10.0.0.0/8" "pods" "0\u00208\u0020*\u0020*\u0020*"`)
 
 // oddNumbers are at the edges of what Go's types read.
 var oddNumbers = strings.Fields(`
@@ -63,7 +63,7 @@ type place struct {
 	kind string
 	path []string // names of properties, "[]" for an item of a list, "{}" for one of a map
 	kin  string   // schema and Go type
-	twin string   // equal in both kinds if the path, the Go type and the whole schema are
+	twin string   // equal in two kinds if the path, the Go type and the whole schema are
 
 	values []string // to try there
 }
@@ -79,7 +79,7 @@ func TestGoReadsWhatTheSchemaTakes(t *testing.T) {
 		apiConfig, serializer.NewCodecFactory(newScheme()), connection)
 	require.NoError(t, err)
 	tried := map[string]bool{} // the kinds share the pod template
-	for _, kind := range []reflect.Type{reflect.TypeFor[v1alpha1.Producer](), reflect.TypeFor[v1alpha1.WorkerPool]()} {
+	for _, kind := range []reflect.Type{reflect.TypeFor[v1alpha1.Producer](), reflect.TypeFor[v1alpha1.WorkerPool](), reflect.TypeFor[v1alpha1.WorkerBudget]()} {
 		schema := schemaOf(t, kind.Name())
 		for _, at := range placesOf(kind, schema) {
 			if tried[at.twin] {
@@ -212,6 +212,7 @@ func objectWith(t *testing.T, spec object, at place, value string) []byte {
 	completeCallers(body)
 	completeTemplate(body)
 	completeSchedules(body)
+	completeBudget(body, at.kind)
 	data, err := json.Marshal(object{
 		"apiVersion": v1alpha1.GroupVersion.String(), "kind": at.kind, "metadata": object{"name": "odd"}, "spec": body,
 	})
@@ -278,6 +279,16 @@ func completeSchedules(spec object) {
 		if schedule["minReplicas"] == nil && schedule["maxReplicas"] == nil {
 			schedule["maxReplicas"] = 1
 		}
+	}
+}
+
+// completeBudget gives a pool with a budget its autoscaling, and a WorkerBudget a limit that suits its resource.
+func completeBudget(spec object, kind string) {
+	if spec["budget"] != nil {
+		spec["autoscaling"] = object{"maxReplicas": 1}
+	}
+	if kind == v1alpha1.WorkerBudgetKind && spec["limit"] == "1Gi" {
+		spec["limit"] = 1
 	}
 }
 

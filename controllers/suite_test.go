@@ -256,8 +256,10 @@ func conditionsOf(object client.Object) []metav1.Condition {
 		return o.Status.Conditions
 	case *v1alpha1.WorkerPool:
 		return o.Status.Conditions
+	case *v1alpha1.WorkerBudget:
+		return o.Status.Conditions
 	case *unstructured.Unstructured:
-		var typed v1alpha1.WorkerPoolStatus // as far as a Producer has the same
+		var typed v1alpha1.WorkerPoolStatus // as far as the other kinds have the same
 		status, _, _ := unstructured.NestedMap(o.Object, "status")
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(status, &typed); err != nil {
 			panic(err)

@@ -16,8 +16,11 @@ import (
 func verdicts(t *testing.T, ns, text string) map[string]error {
 	t.Helper()
 	cluster := api.Create(t.Context(), manifest(t, ns, text), client.DryRunAll, client.FieldValidation("Strict"))
-	if strings.Contains(text, v1alpha1.WorkerPoolKind) {
+	if !strings.Contains(text, "kind: Producer") && !strings.Contains(text, `"kind":"Producer"`) {
 		text += "\n---\n" + typedProducer("")
+	}
+	if strings.Contains(text, "budget: ") {
+		text += "\n---\n" + typedBudget("limit: 8")
 	}
 	_, err := local.Read([]string{"-"}, strings.NewReader(text))
 	return map[string]error{"the API server": cluster, "local mode": err}
@@ -31,6 +34,10 @@ func typedProducer(fields string) string { return typedQueue("{memory: {}}, " + 
 
 func typedPool(fields string) string {
 	return poolHead + "metadata: {name: pool}\nspec: {producerRef: {name: jobs}, " + worker + ", " + fields + "}"
+}
+
+func typedBudget(fields string) string {
+	return budgetHead + "metadata: {name: gpus}\nspec: {" + fields + "}"
 }
 
 func typedContainer(fields string) string {
@@ -79,6 +86,20 @@ func TestValuesAsPeopleTypeThem(t *testing.T) {
 		{strings.Replace(typedPool(""), "jobs", "@", 1), "producerRef.name", "such as jobs", "", `Jobs | mail/jobs | jobs.mail | my_jobs | 1st | "jobs "`},
 		{strings.Replace(typedPool(""), "{name: pool}", "{name: @}", 1), "metadata.name", "such as mail-workers", "1st", "Pool | my_pool | a.b | " + strings.Repeat("a", 51)},
 		{strings.Replace(typedProducer(""), "jobs", "@", 1), "metadata.name", "such as mail-jobs", "a-1", "Jobs | my_jobs | a.b | 1st"},
+		{typedPool("autoscaling: {maxReplicas: 2}, budget: @"), "spec.budget", "budget: {name: gpus}", "{name: gpus} | null", "gpus | [gpus] | 8"},
+		{typedPool("autoscaling: {maxReplicas: 2}, budget: {name: @}"), "budget.name", "such as gpus", "", `GPUs | models/gpus | my_gpus | "" | 8`},
+		{typedPool("autoscaling: {maxReplicas: 2}, budget: {name: gpus, share: @}"), "budget.share", "between 1 and 1000", "1 | 1000", "0 | -1 | 1001"},
+		{typedPool("autoscaling: {maxReplicas: 2}, budget: {name: gpus, share: @}"), "budget.share", "such as 2", "", `0.5 | 50% | "2"`},
+		{typedPool("budget: {name: gpus}, @"), "autoscaling", "such as {maxReplicas: 4}", "autoscaling: {maxReplicas: 2}", "replicas: 2 | autoscaling: null"},
+		{typedBudget("limit: @"), "spec.limit", "such as 8", `0 | 8 | "8" | 1k | 1000000`, `eight | 8 GPUs | 50% | "" | -1 | 1.5 | "1.5" | 500m | 1000001 | 64Gi | "1e999" | "1e999999999"`},
+		{typedBudget("resource: nvidia.com/gpu, limit: @"), "spec.limit", "such as 8", "8 | 80Gi", `"1.5" | 500m | 2Pi | 9223372036854775807`},
+		{typedBudget("resource: cpu, limit: @"), "spec.limit", "such as 8", `8 | "1.5" | 1500m`, "64Gi | 8 cores"},
+		{typedBudget("resource: memory, limit: @"), "spec.limit", "64Gi", "0 | 1Mi | 1.5Gi | 64G | 1Pi | 68719476736", "512m | 64 | 64GB | 64gi | 2Pi"},
+		{typedBudget("limit: 0, resource: @"), "spec.resource", "such as nvidia.com/gpu",
+			"pods | ephemeral-storage | hugepages-2Mi | nvidia.com/mig-1g.5gb | rdma/hca | null",
+			`gpu | GPU | CPU | pod | requests.cpu | limits.nvidia.com/gpu | requests.nvidia.com/gpu | nvidia.com | nvidia.com/ | "cpu " | "" | [cpu]`},
+		{typedBudget("limit: 8, minTurnSeconds: @"), "minTurnSeconds", "between 1 and 86400", "1 | 86400", "0 | -1 | 86401"},
+		{strings.Replace(typedBudget("limit: 8"), "gpus", "@", 1), "metadata.name", "such as gpus", "a100", "GPUs | a.b | " + strings.Repeat("a", 51)},
 		{typedContainer("resources: {limits: {memory: @}}"), "memory", "such as 512Mi", "512Mi | 1G | 0.5Gi | 1e9", `512MB | 512mi | 1 Gi | 1GiB | 1g | " 1Gi" | Gi`},
 		{typedContainer("resources: {limits: {cpu: @}}"), "cpu", "500m or 2 for cpu", `0.5 | "0.5" | 500m`, `"0,5" | 2 cores | 50%`},
 		{typedContainer("env: [{name: A, value: @}]"), "env[0].value", "put it in quotes", `"1" | "" | null`, "8080 | true | 1.5"},
@@ -122,7 +143,7 @@ func TestValuesAsPeopleTypeThem(t *testing.T) {
 // The fields come from the schemas, so a new field is not forgotten.
 func TestAWrongTypeGetsAnExampleInEveryField(t *testing.T) {
 	ns := namespace(t)
-	for _, kind := range []string{v1alpha1.ProducerKind, v1alpha1.WorkerPoolKind} {
+	for _, kind := range []string{v1alpha1.ProducerKind, v1alpha1.WorkerPoolKind, v1alpha1.WorkerBudgetKind} {
 		spec := schemaOf(t, kind)
 		eachField(spec, []string{"spec"}, func(schema object, path []string) {
 			at := place{kind: kind, path: path}

@@ -19,6 +19,7 @@ import (
 const (
 	producerHead = "apiVersion: workpull.dev/v1alpha1\nkind: Producer\n"
 	poolHead     = "apiVersion: workpull.dev/v1alpha1\nkind: WorkerPool\n"
+	budgetHead   = "apiVersion: workpull.dev/v1alpha1\nkind: WorkerBudget\n"
 	claim        = "{spec: {resources: {requests: {storage: 1Gi}}}}"
 	worker       = "template: {spec: {containers: [{name: worker, image: x}]}}"
 )
@@ -242,7 +243,12 @@ func TestSchemaDefaults(t *testing.T) {
 	ns := namespace(t)
 	producer := manifest(t, ns, producerHead+"metadata: {name: jobs}\nspec: {queue: {memory: {}}}")
 	pool := manifest(t, ns, poolHead+"metadata: {name: pool}\nspec: {producerRef: {name: jobs}, "+worker+"}")
-	create(t, producer, pool)
+	budget := newBudget(ns, "", "8")
+	create(t, producer, pool, budget)
+
+	storedBudget := budget.DeepCopy()
+	budget.SetDefaults()
+	require.Equal(t, storedBudget.Spec, budget.Spec, "the schema sets every default that the code knows")
 
 	var p v1alpha1.Producer
 	require.NoError(t, api.Get(t.Context(), client.ObjectKeyFromObject(producer), &p))

@@ -7,16 +7,25 @@ import (
 )
 
 // WorkerBudgetSpec describes what the pools of a budget share.
+//
+// +kubebuilder:validation:XValidation:rule="!(self.resource == 'pods' || self.resource.contains('/')) || !string(self.limit).matches('^[0-9]{1,16}([.][0-9]{1,9})?(m|k|Ki|[MGTP]i?)?$') || string(self.limit).matches('^[0-9]+([kKMGTP]i?)?$')",fieldPath=".limit",message="limit must be a whole number for pods and for devices, such as 8; for a fraction of a core, set resource: cpu"
+// +kubebuilder:validation:XValidation:rule="!(self.resource in ['pods', 'cpu']) || !string(self.limit).matches('^[0-9]{1,16}([.][0-9]{1,9})?(m|k|Ki|[MGTP]i?)?$') || quantity(string(self.limit)).compareTo(quantity('1M')) <= 0",fieldPath=".limit",message="limit must be at most 1000000 for pods and cpu, such as 8; for a size, set resource: memory"
+// +kubebuilder:validation:XValidation:rule="!self.resource.matches('^(memory|ephemeral-storage|hugepages-[^/]*)$') || !string(self.limit).matches('^[0-9]{1,16}([.][0-9]{1,9})?(m|k|Ki|[MGTP]i?)?$') || quantity(string(self.limit)).compareTo(quantity('1Mi')) >= 0 || quantity(string(self.limit)).compareTo(quantity('0')) == 0",fieldPath=".limit",message="limit counts bytes for this resource, and must be 0 or at least 1Mi: write the unit Mi or Gi, such as 64Gi"
 type WorkerBudgetSpec struct {
 	// The resource that the pools share, such as `nvidia.com/gpu`, `cpu` or `memory`. A pod counts with what it
 	// requests. With the default, `pods`, each pod counts as one.
 	// +optional
 	// +kubebuilder:default=pods
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=317
+	// +kubebuilder:validation:XValidation:rule="self.matches('^(pods|cpu|memory|ephemeral-storage|hugepages-[0-9]+[KMG]i|[a-z0-9]([-a-z0-9.]*[a-z0-9])?/[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)$') && !self.startsWith('requests.') && !self.startsWith('limits.')",message="resource must be pods, or a name in the resources of a container, such as nvidia.com/gpu, cpu or memory, without the prefix requests. or limits."
 	Resource corev1.ResourceName `json:"resource,omitempty"`
 
 	// How much of the resource the pods of all pools may request together, such as `8` or `64Gi`. Pending and
 	// terminating pods count too. When you lower it, surplus workers finish their jobs before they are removed.
+	// The limit of pods or devices is a whole number. Write a fraction of a core as `1500m`.
 	// +required
+	// +kubebuilder:validation:XValidation:rule="string(self).matches('^[0-9]{1,16}([.][0-9]{1,9})?(m|k|Ki|[MGTP]i?)?$') && quantity(string(self)).compareTo(quantity('1Pi')) <= 0",message="limit must be between 0 and 1Pi, such as 8 or 64Gi"
 	Limit resource.Quantity `json:"limit"`
 
 	// How long a worker that has become ready keeps its place while its pool has jobs for it, even if another pool
@@ -31,6 +40,8 @@ type WorkerBudgetSpec struct {
 type BudgetReference struct {
 	// Name of the WorkerBudget, which must be in the same namespace. While it does not exist, the pool gets no new pods.
 	// +required
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$')",message="budget.name must be the lower-case name of a WorkerBudget in the same namespace, such as gpus, without a namespace or a kind"
 	Name string `json:"name"`
 
 	// Weight of the pool when the pools need more than the limit. A pool with share 2 gets twice as much of the
@@ -100,6 +111,7 @@ type BudgetPoolStatus struct {
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:shortName=wb,categories=workpull;all
+// +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$')",message="metadata.name must be at most 50 lower-case letters, digits or dashes, such as gpus"
 // +kubebuilder:printcolumn:name="Resource",type=string,JSONPath=`.spec.resource`
 // +kubebuilder:printcolumn:name="Limit",type=string,JSONPath=`.spec.limit`
 // +kubebuilder:printcolumn:name="Used",type=string,JSONPath=`.status.used`

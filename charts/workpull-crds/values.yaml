@@ -1,3 +1,3 @@
 # Keep the CRDs when the release is uninstalled. If false, uninstalling also
-# deletes all Producers and WorkerPools.
+# deletes all Producers, WorkerPools and WorkerBudgets.
 keep: true

@@ -1,4 +1,4 @@
-# Health checks of Producers and WorkerPools for Argo CD: docs/operate/production.md.
+# Health checks of Producers, WorkerPools and WorkerBudgets for Argo CD: docs/operate/production.md.
 #
 #   kubectl -n argocd patch configmap argocd-cm --type merge --patch-file health.yaml
 data:
@@ -23,3 +23,14 @@ data:
     end
     return health
   resource.customizations.health.workpull.dev_WorkerPool: *check
+  resource.customizations.health.workpull.dev_WorkerBudget: |
+    local status = obj.status or {}
+    if status.observedGeneration == obj.metadata.generation then
+      for _, condition in ipairs(status.conditions or {}) do
+        if condition.type == "Ready" then
+          -- A budget has no rollout, so each reason for False is a fault.
+          return {status = condition.status == "True" and "Healthy" or "Degraded", message = condition.message}
+        end
+      end
+    end
+    return {status = "Progressing", message = "waiting for the operator"}

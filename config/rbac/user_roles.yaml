@@ -1,5 +1,5 @@
 # Aggregated into the cluster's own view, edit and admin roles: users who may see
-# or change Deployments in a namespace may also see or change Producers and WorkerPools.
+# or change Deployments in a namespace may also see or change Producers, WorkerPools and WorkerBudgets.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -11,7 +11,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [workpull.dev]
-    resources: [producers, producers/status, workerpools, workerpools/scale, workerpools/status]
+    resources: [producers, producers/status, workerbudgets, workerbudgets/status, workerpools, workerpools/scale, workerpools/status]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -24,7 +24,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [workpull.dev]
-    resources: [producers, workerpools]
+    resources: [producers, workerbudgets, workerpools]
     verbs: [create, update, patch, delete, deletecollection]
   - apiGroups: [workpull.dev]
     resources: [workerpools/scale]

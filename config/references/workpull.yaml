@@ -10,6 +10,10 @@ nameReference:
     fieldSpecs:
       - {group: autoscaling, kind: HorizontalPodAutoscaler, path: spec/scaleTargetRef/name}
       - {group: keda.sh, kind: ScaledObject, path: spec/scaleTargetRef/name}
+  - group: workpull.dev
+    kind: WorkerBudget
+    fieldSpecs:
+      - {group: workpull.dev, kind: WorkerPool, path: spec/budget/name}
   - version: v1
     kind: Secret
     fieldSpecs:

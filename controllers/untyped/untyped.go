@@ -1,4 +1,4 @@
-// Package untyped reads Producers and WorkerPools one by one. A typed cache decodes a
+// Package untyped reads the objects of this API one by one. A typed cache decodes a
 // list as a whole: one object with a value that Go cannot read would keep the operator
 // from all others. So the cache holds these kinds without a type, and each object is
 // decoded by itself.

@@ -99,6 +99,13 @@ var examples = map[string]string{
 	"recycle":              "{maxAge: 24h}",
 	"maxAge":               "24h",
 	"maxJobs":              "1000",
+	"spec.budget":          "{name: gpus}",
+	"budget.name":          "gpus",
+	"budget.share":         "2",
+
+	// WorkerBudget
+	"spec.resource": "nvidia.com/gpu",
+	"spec.limit":    "8 for pods or devices, 64Gi for a size, or 1500m for cpu",
 
 	// Access to the intake
 	"intake.tls":               "{secretName: jobs-https}",

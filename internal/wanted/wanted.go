@@ -1,4 +1,4 @@
-// Package wanted describes the value that a field of a Producer or a WorkerPool takes, with an example. The CRDs and
+// Package wanted describes the value that a field of this API takes, with an example. The CRDs and
 // local mode put the description into their errors.
 package wanted
 

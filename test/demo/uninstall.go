@@ -59,10 +59,10 @@ func (c *cluster) remove(ctx context.Context, o object) error {
 	})
 }
 
-// checkUnused refuses a cluster that has Producers or WorkerPools. They need the operator, and would be deleted with
-// their CRDs.
+// checkUnused refuses a cluster that has Producers, WorkerPools or WorkerBudgets. They need the operator, and would be
+// deleted with their CRDs.
 func (c *cluster) checkUnused(ctx context.Context) error {
-	for _, kind := range []string{v1alpha1.ProducerKind, v1alpha1.WorkerPoolKind} {
+	for _, kind := range []string{v1alpha1.ProducerKind, v1alpha1.WorkerPoolKind, v1alpha1.WorkerBudgetKind} {
 		list := new(unstructured.UnstructuredList)
 		list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
 		if err := c.objects.List(ctx, list, client.Limit(1)); err != nil && !unknownKind(err) {

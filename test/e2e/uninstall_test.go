@@ -8,8 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/workpull/operator/api/v1alpha1"
 )
 
 // TestUninstall takes operator, objects and namespaces away in each order: no
@@ -70,7 +68,7 @@ func (w *world) busy() {
 // deleteCRDs deletes the CRDs, which the charts keep, and all objects with them.
 func deleteCRDs(ctx context.Context, t testing.TB) {
 	t.Helper()
-	_, err := env.kubectl(ctx, "delete", "crd", "--ignore-not-found", patience, "producers."+v1alpha1.GroupVersion.Group, "workerpools."+v1alpha1.GroupVersion.Group)
+	_, err := env.kubectl(ctx, "delete", "crd", "--ignore-not-found", patience, "producers.workpull.dev", "workerpools.workpull.dev", "workerbudgets.workpull.dev")
 	if err != nil {
 		t.Fatalf("delete the CRDs: %v", err)
 	}

@@ -39,6 +39,10 @@ func TestHealthFollowsTheStatus(t *testing.T) {
 		"pool-paused":                           "Healthy: spec.paused is true",
 		"pool-suspended":                        "Healthy: spec.suspend is true",
 		"pool-suspended-without-ready-producer": "Healthy: spec.suspend is true",
+		"budget-new":                            "Progressing: waiting for the operator",
+		"budget-changed":                        "Progressing: waiting for the operator",
+		"budget-ready":                          "Healthy: the operator divides",
+		"budget-too-small":                      "Degraded: one pod of pool large requests 4",
 	}
 	if len(objects) != len(want) {
 		t.Fatalf("%d objects for %d results", len(objects), len(want))

@@ -11,7 +11,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [workpull.dev]
-    resources: [producers, producers/status, workerpools, workerpools/scale, workerpools/status]
+    resources: [producers, producers/status, workerbudgets, workerbudgets/status, workerpools, workerpools/scale, workerpools/status]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -24,7 +24,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [workpull.dev]
-    resources: [producers, workerpools]
+    resources: [producers, workerbudgets, workerpools]
     verbs: [create, update, patch, delete, deletecollection]
   - apiGroups: [workpull.dev]
     resources: [workerpools/scale]

@@ -65,21 +65,34 @@ spec:
             description: Desired state of the WorkerBudget.
             properties:
               limit:
+                anyOf:
+                - type: integer
+                - type: string
                 description: How much of the resource the pods of all pools may request
                   together, such as `8` or `64Gi`. Pending and terminating pods count
                   too. When you lower it, surplus workers finish their jobs before
-                  they are removed.
-                maxItems: 0
-                maxProperties: 0
-                minItems: 1
-                minProperties: 1
-                not:
-                  enum:
-                  - true
-                  - false
-                pattern: (a quantity such as 512Mi or 2Gi for a size, or 500m or 2
-                  for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
-                x-kubernetes-preserve-unknown-fields: true
+                  they are removed. The limit of pods or devices is a whole number.
+                  Write a fraction of a core as `1500m`.
+                oneOf:
+                - enum:
+                  - a quantity such as 8 for pods or devices, 64Gi for a size, or
+                    1500m for cpu
+                - maxItems: 0
+                  maxProperties: 0
+                  minItems: 1
+                  minProperties: 1
+                  multipleOf: 1
+                  not:
+                    enum:
+                    - true
+                    - false
+                pattern: (a quantity such as 8 for pods or devices, 64Gi for a size,
+                  or 1500m for cpu){0}^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$
+                x-kubernetes-int-or-string: true
+                x-kubernetes-validations:
+                - message: limit must be between 0 and 1Pi, such as 8 or 64Gi
+                  rule: string(self).matches('^[0-9]{1,16}([.][0-9]{1,9})?(m|k|Ki|[MGTP]i?)?$')
+                    && quantity(string(self)).compareTo(quantity('1Pi')) <= 0
               minTurnSeconds:
                 anyOf:
                 - enum:
@@ -102,8 +115,8 @@ spec:
               resource:
                 anyOf:
                 - enum:
-                  - 'a string: put it in quotes if it is a number or a word like true,
-                    yes or off'
+                  - 'a string, such as nvidia.com/gpu: put it in quotes if it is a
+                    number or a word like true, yes or off'
                 - not:
                     maxLength: 0
                     minLength: 1
@@ -111,10 +124,36 @@ spec:
                 description: The resource that the pools share, such as `nvidia.com/gpu`,
                   `cpu` or `memory`. A pod counts with what it requests. With the
                   default, `pods`, each pod counts as one.
+                maxLength: 317
                 type: string
+                x-kubernetes-validations:
+                - message: resource must be pods, or a name in the resources of a
+                    container, such as nvidia.com/gpu, cpu or memory, without the
+                    prefix requests. or limits.
+                  rule: self.matches('^(pods|cpu|memory|ephemeral-storage|hugepages-[0-9]+[KMG]i|[a-z0-9]([-a-z0-9.]*[a-z0-9])?/[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)$')
+                    && !self.startsWith('requests.') && !self.startsWith('limits.')
             required:
             - limit
             type: object
+            x-kubernetes-validations:
+            - fieldPath: .limit
+              message: 'limit must be a whole number for pods and for devices, such
+                as 8; for a fraction of a core, set resource: cpu'
+              rule: '!(self.resource == ''pods'' || self.resource.contains(''/''))
+                || !string(self.limit).matches(''^[0-9]{1,16}([.][0-9]{1,9})?(m|k|Ki|[MGTP]i?)?$'')
+                || string(self.limit).matches(''^[0-9]+([kKMGTP]i?)?$'')'
+            - fieldPath: .limit
+              message: 'limit must be at most 1000000 for pods and cpu, such as 8;
+                for a size, set resource: memory'
+              rule: '!(self.resource in [''pods'', ''cpu'']) || !string(self.limit).matches(''^[0-9]{1,16}([.][0-9]{1,9})?(m|k|Ki|[MGTP]i?)?$'')
+                || quantity(string(self.limit)).compareTo(quantity(''1M'')) <= 0'
+            - fieldPath: .limit
+              message: 'limit counts bytes for this resource, and must be 0 or at
+                least 1Mi: write the unit Mi or Gi, such as 64Gi'
+              rule: '!self.resource.matches(''^(memory|ephemeral-storage|hugepages-[^/]*)$'')
+                || !string(self.limit).matches(''^[0-9]{1,16}([.][0-9]{1,9})?(m|k|Ki|[MGTP]i?)?$'')
+                || quantity(string(self.limit)).compareTo(quantity(''1Mi'')) >= 0
+                || quantity(string(self.limit)).compareTo(quantity(''0'')) == 0'
           status:
             default:
               observedGeneration: -1
@@ -280,6 +319,10 @@ spec:
         required:
         - spec
         type: object
+        x-kubernetes-validations:
+        - message: metadata.name must be at most 50 lower-case letters, digits or
+            dashes, such as gpus
+          rule: self.metadata.name.matches('^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$')
     served: true
     storage: true
     subresources:

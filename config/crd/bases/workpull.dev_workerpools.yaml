@@ -610,7 +610,7 @@ spec:
               budget:
                 anyOf:
                 - enum:
-                  - 'a map, such as budget: {name: value}'
+                  - 'a map, such as budget: {name: gpus}'
                 - not:
                     maxProperties: 0
                     minProperties: 1
@@ -623,18 +623,24 @@ spec:
                   name:
                     anyOf:
                     - enum:
-                      - 'a string: put it in quotes if it is a number or a word like
-                        true, yes or off'
+                      - 'a string, such as gpus: put it in quotes if it is a number
+                        or a word like true, yes or off'
                     - not:
                         maxLength: 0
                         minLength: 1
                     description: Name of the WorkerBudget, which must be in the same
                       namespace. While it does not exist, the pool gets no new pods.
+                    maxLength: 253
                     type: string
+                    x-kubernetes-validations:
+                    - message: budget.name must be the lower-case name of a WorkerBudget
+                        in the same namespace, such as gpus, without a namespace or
+                        a kind
+                      rule: self.matches('^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$')
                   share:
                     anyOf:
                     - enum:
-                      - a whole number without a unit or quotes, such as 3
+                      - a whole number without a unit or quotes, such as 2
                     - multipleOf: 1
                       not:
                         maximum: 0

@@ -16,6 +16,7 @@ import (
 
 	"github.com/workpull/operator/api/v1alpha1"
 	"github.com/workpull/operator/controllers/apply"
+	"github.com/workpull/operator/controllers/internal/optional"
 	"github.com/workpull/operator/controllers/untyped"
 	"github.com/workpull/operator/internal/workerbudget"
 )
@@ -26,20 +27,20 @@ const retryInterval = time.Second
 // Reconciler reconciles WorkerBudgets.
 type Reconciler struct {
 	// Client writes, and Live reads from the API server.
-	Client client.Client
-	Live   client.Reader
-	// Budgets returns the cache of the WorkerBudgets. Without a cache it returns the cause, or "" if it is still being filled.
-	Budgets  func() (cache client.Reader, cause string)
+	Client   client.Client
+	Live     client.Reader
 	Accounts *workerbudget.Accounts
 	Clock    clock.PassiveClock
 
+	// watches has one entry for each watched namespace, because each may have a role of its own, or one for all.
+	watches map[string]*optional.Watch
 	answers apply.Answers
 }
 
 // Reconcile reads a budget, which may be one that a pool names and that does not exist.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	key := req.NamespacedName
-	cache, cause := r.Budgets()
+	cache, cause := r.cacheOf(key.Namespace)
 	if cache == nil {
 		if cause != "" && !r.Accounts.Undefine(key, "cannot be read: "+cause) {
 			return ctrl.Result{}, nil

@@ -1,6 +1,7 @@
 package budget
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -32,32 +33,40 @@ const collectFor = 100 * time.Millisecond
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, namespaces []string) error {
 	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{v1alpha1.GroupVersion}) // discovery would fail without the CRD
 	mapper.Add(v1alpha1.GroupVersion.WithKind(v1alpha1.WorkerBudgetKind), meta.RESTScopeNamespace)
-	watch, err := optional.NewWatch(context.Background(), mgr, untyped.Object(v1alpha1.WorkerBudgetKind), namespaces,
-		cache.Options{Mapper: mapper, DefaultTransform: cache.TransformStripManagedFields()})
-	if err != nil {
-		return err
+	if len(namespaces) == 0 {
+		namespaces = []string{cache.AllNamespaces}
 	}
-	r.Budgets = func() (client.Reader, string) {
-		switch {
-		case watch.Unserved():
-			return nil, "the cluster lacks the CRD workerbudgets.workpull.dev, so upgrade the CRDs"
-		case watch.Forbidden():
-			return nil, "the operator's role may not list workerbudgets, so upgrade the role"
-		default:
-			return watch.Cache(), ""
+	builder := ctrl.NewControllerManagedBy(mgr).Named("workerbudget")
+	r.watches = map[string]*optional.Watch{}
+	for _, namespace := range namespaces {
+		watch, err := optional.NewWatch(context.Background(), mgr, untyped.Object(v1alpha1.WorkerBudgetKind), []string{namespace},
+			cache.Options{Mapper: mapper, DefaultTransform: cache.TransformStripManagedFields()})
+		if err != nil {
+			return err
 		}
+		r.watches[namespace] = watch
+		builder.WatchesRawSource(watch.Source(&handler.EnqueueRequestForObject{}))
 	}
 	changes := source.Func(func(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 		r.Accounts.Notify(func(key types.NamespacedName) { q.AddAfter(reconcile.Request{NamespacedName: key}, collectFor) })
 		return nil
 	})
-	err = ctrl.NewControllerManagedBy(mgr).
-		Named("workerbudget").
-		WatchesRawSource(watch.Source(&handler.EnqueueRequestForObject{})).
-		WatchesRawSource(changes).
-		Complete(r)
-	if err != nil {
+	if err := builder.WatchesRawSource(changes).Complete(r); err != nil {
 		return fmt.Errorf("set up the WorkerBudget controller: %w", err)
 	}
 	return nil
+}
+
+// cacheOf returns the cache of a namespace's budgets. Without a cache it returns the cause, or "" if it is still being filled.
+func (r *Reconciler) cacheOf(namespace string) (budgets client.Reader, cause string) {
+	switch watch := cmp.Or(r.watches[namespace], r.watches[cache.AllNamespaces]); {
+	case watch == nil:
+		return nil, "the operator does not watch its namespace"
+	case watch.Unserved():
+		return nil, "the cluster lacks the CRD workerbudgets.workpull.dev, so upgrade the CRDs"
+	case watch.Forbidden():
+		return nil, "the operator's role may not list workerbudgets, so upgrade the role"
+	default:
+		return watch.Cache(), ""
+	}
 }

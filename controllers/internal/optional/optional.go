@@ -34,6 +34,9 @@ type Watch struct {
 type refusal struct {
 	at       time.Time
 	unserved bool
+	// reflector had this resource version at the time. It has another one after its next successful list.
+	reflector *toolscache.Reflector
+	version   string
 }
 
 // NewWatch adds a Watch to a manager that has not started. No namespaces means all. The options select the objects.
@@ -53,7 +56,7 @@ func NewWatch(ctx context.Context, mgr ctrl.Manager, kind client.Object, namespa
 			toolscache.DefaultWatchErrorHandler(ctx, r, err)
 			return
 		}
-		switch first := w.refused.Swap(&refusal{time.Now(), unserved}) == nil; {
+		switch first := w.refused.Swap(&refusal{time.Now(), unserved, r, r.LastSyncResourceVersion()}) == nil; {
 		case first && unserved:
 			mgr.GetLogger().Info("the cluster lacks an optional CRD", "error", err.Error())
 		case first:
@@ -81,10 +84,10 @@ func (w *Watch) Cache() client.Reader {
 	return w.cache
 }
 
-// Forbidden reports whether the API server has refused to list or watch the kind within staleFor, and has sent no object since.
+// Forbidden reports whether the API server has refused to list or watch the kind within staleFor, and has sent no list or object since.
 func (w *Watch) Forbidden() bool {
 	refused := w.refused.Load()
-	return refused != nil && time.Since(refused.at) < staleFor
+	return refused != nil && time.Since(refused.at) < staleFor && refused.reflector.LastSyncResourceVersion() == refused.version
 }
 
 // Unserved reports whether the refusal that Forbidden reports was for a missing CRD.

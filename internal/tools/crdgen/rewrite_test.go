@@ -120,7 +120,7 @@ func TestRewriteRefusesWhatIsNoCRD(t *testing.T) {
 func TestGeneratedCRDsFitClientSideApply(t *testing.T) {
 	files, err := filepath.Glob("../../../config/crd/bases/*.yaml")
 	require.NoError(t, err)
-	require.Len(t, files, 2, "one CRD for each kind")
+	require.Len(t, files, 3, "one CRD for each kind")
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			data, err := os.ReadFile(file)
@@ -128,6 +128,9 @@ func TestGeneratedCRDsFitClientSideApply(t *testing.T) {
 			asJSON, err := yaml.YAMLToJSON(data)
 			require.NoError(t, err)
 			require.Less(t, len(asJSON), 200_000)
+			if strings.HasSuffix(file, "_workerbudgets.yaml") {
+				return // it has no pod template
+			}
 
 			var doc map[string]any
 			require.NoError(t, json.Unmarshal(asJSON, &doc))

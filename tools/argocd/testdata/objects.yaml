@@ -1,4 +1,30 @@
 # Objects as an API server returned them while the operator ran, without the spec, counts and times.
+budget-changed:
+  kind: WorkerBudget
+  metadata: {generation: 2}
+  status:
+    observedGeneration: 1
+    conditions:
+      - {type: Ready, status: "True", reason: Ready, message: "the operator divides the limit among the pools"}
+budget-new:
+  kind: WorkerBudget
+  metadata: {generation: 1}
+  status:
+    observedGeneration: -1
+budget-ready:
+  kind: WorkerBudget
+  metadata: {generation: 1}
+  status:
+    observedGeneration: 1
+    conditions:
+      - {type: Ready, status: "True", reason: Ready, message: "the operator divides the limit among the pools"}
+budget-too-small:
+  kind: WorkerBudget
+  metadata: {generation: 1}
+  status:
+    observedGeneration: 1
+    conditions:
+      - {type: Ready, status: "False", reason: PodExceedsBudget, message: "one pod of pool large requests 4 nvidia.com/gpu, but the limit of WorkerBudget gpus is 2"}
 pool-changed:
   kind: WorkerPool
   metadata: {generation: 2}

@@ -107,7 +107,7 @@ func (c cluster) apply(ctx context.Context, built release.Installation) error {
 	for _, args := range [][]string{
 		{"apply", "--filename", built.Manifest},
 		{"patch", "--namespace", namespace, "deployment", operator, "--type=merge", "--patch", build},
-		{"wait", "--for=condition=Established", "crd/producers.workpull.dev", "crd/workerpools.workpull.dev"},
+		{"wait", "--for=condition=Established", "crd/producers.workpull.dev", "crd/workerpools.workpull.dev", "crd/workerbudgets.workpull.dev"},
 	} {
 		if _, err := c.kubectl(ctx, args...); err != nil {
 			return err
