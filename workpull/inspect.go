@@ -39,6 +39,12 @@ type Snapshot struct {
 	DeclinedInARow int
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots int
+	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their
+	// lifetimes are between UrgentLifetime and twice that.
+	Urgent         int
+	UrgentLifetime time.Duration
+	// Alone counts the waiting jobs that must run alone in a process.
+	Alone int
 	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
 	AvoidedSlots int
 	// JobMemory is the part of their share of the memory limit that unfinished and dead jobs use. From 1 on, new jobs have no room.
@@ -127,6 +133,7 @@ func (c *producerController) snapshot(now time.Duration) Snapshot {
 		Running: state.Running, Buffered: state.Buffered, OldestAge: state.OldestAge, UnstartedAge: state.UnstartedAge, RunningAge: state.RunningAge,
 		Accepted: state.Accepted, Confirmed: state.Confirmed, Requeued: state.Requeued, Rejected: state.Rejected, Recalled: state.Recalled, Adopted: state.Adopted, Timed: state.Timed, Worked: state.Worked,
 		Scheduled: state.Scheduled, NextDue: state.NextDue, Arrived: state.Arrived, Expired: state.Expired, DeadlineSlots: state.DeadlineSlots, AvoidedSlots: state.AvoidedSlots,
+		Urgent: state.Urgent, UrgentLifetime: state.UrgentLifetime, Alone: state.Alone,
 		IllegalStateChanges: state.IllegalStateChanges, JobMemory: state.JobMemory,
 		Groups: state.Groups, FullGroups: state.FullGroups, FullGroupClasses: state.FullGroupClasses, Blocked: state.Blocked, ArrivedBlocked: state.ArrivedBlocked,
 		GroupConcurrency: state.GroupConcurrency, RateLimit: RateLimit(state.RateLimit), RateWait: state.RateWait, DeclinedInARow: state.DeclinedInARow,

@@ -37,6 +37,7 @@ func drawSnapshot(t *rapid.T) *Snapshot {
 		Waiting: drawKnown(t, "waiting", number), Buffered: drawKnown(t, "buffered", number), Running: drawKnown(t, "running", number),
 		Delayed: drawKnown(t, "delayed", number), Dead: drawKnown(t, "dead", number),
 		Scheduled: drawKnown(t, "scheduled", number), NextDue: drawKnown(t, "next due", age), DeadlineSlots: drawKnown(t, "deadline slots", number), AvoidedSlots: drawKnown(t, "avoided slots", number),
+		Urgent: drawKnown(t, "urgent", number), UrgentLifetime: drawKnown(t, "urgent lifetime", age), Alone: drawKnown(t, "alone", number),
 		RateLimit: drawKnown(t, "rate limit", rate), RateWait: drawKnown(t, "rate wait", age), DeclinedInARow: drawKnown(t, "declined", number),
 		Authenticates: drawKnown(t, "authenticates", rapid.Bool()),
 		Blocked:       drawKnown(t, "blocked", number), FullGroups: fullgroups.Classes{3: {Slots: rapid.IntRange(0, 9).Draw(t, "group slots"), Dispatched: 1, Blocked: 2}},

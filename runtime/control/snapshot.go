@@ -61,6 +61,12 @@ type State struct {
 	DeclinedInARow Known[int]
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots Known[int]
+	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their
+	// lifetimes are between UrgentLifetime and twice that.
+	Urgent         Known[int]
+	UrgentLifetime Known[time.Duration]
+	// Alone counts the waiting jobs that must run alone in a process.
+	Alone Known[int]
 	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
 	AvoidedSlots Known[int]
 	// Authenticates reports whether the intake requires credentials.

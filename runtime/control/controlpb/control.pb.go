@@ -238,7 +238,13 @@ type State struct {
 	// The slots that would finish the waiting jobs with deadlines in half of their lifetimes.
 	DeadlineSlots *uint64 `protobuf:"varint,31,opt,name=deadline_slots,json=deadlineSlots,proto3,oneof" json:"deadline_slots,omitempty"`
 	// The idle workers of pods that look broken, while a job's last attempt waits for another pod.
-	AvoidedSlots  *uint64 `protobuf:"varint,32,opt,name=avoided_slots,json=avoidedSlots,proto3,oneof" json:"avoided_slots,omitempty"`
+	AvoidedSlots *uint64 `protobuf:"varint,32,opt,name=avoided_slots,json=avoidedSlots,proto3,oneof" json:"avoided_slots,omitempty"`
+	// The jobs with the shortest lifetimes, of those that have a deadline and have not started. Their lifetimes
+	// are between urgent_lifetime_ms and twice that. Both are absent when there is no such job.
+	Urgent           *uint64 `protobuf:"varint,33,opt,name=urgent,proto3,oneof" json:"urgent,omitempty"`
+	UrgentLifetimeMs *uint64 `protobuf:"varint,34,opt,name=urgent_lifetime_ms,json=urgentLifetimeMs,proto3,oneof" json:"urgent_lifetime_ms,omitempty"`
+	// The waiting jobs that must run alone in a process.
+	Alone         *uint64 `protobuf:"varint,35,opt,name=alone,proto3,oneof" json:"alone,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -493,6 +499,27 @@ func (x *State) GetDeadlineSlots() uint64 {
 func (x *State) GetAvoidedSlots() uint64 {
 	if x != nil && x.AvoidedSlots != nil {
 		return *x.AvoidedSlots
+	}
+	return 0
+}
+
+func (x *State) GetUrgent() uint64 {
+	if x != nil && x.Urgent != nil {
+		return *x.Urgent
+	}
+	return 0
+}
+
+func (x *State) GetUrgentLifetimeMs() uint64 {
+	if x != nil && x.UrgentLifetimeMs != nil {
+		return *x.UrgentLifetimeMs
+	}
+	return 0
+}
+
+func (x *State) GetAlone() uint64 {
+	if x != nil && x.Alone != nil {
+		return *x.Alone
 	}
 	return 0
 }
@@ -2255,7 +2282,7 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\b_versionB\a\n" +
 	"\x05_baseB\n" +
 	"\n" +
-	"\b_trouble\"\xf8\f\n" +
+	"\b_trouble\"\x8f\x0e\n" +
 	"\x05State\x12!\n" +
 	"\n" +
 	"at_unix_ms\x18\x01 \x01(\x03H\x00R\batUnixMs\x88\x01\x01\x12\x1d\n" +
@@ -2294,7 +2321,10 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x11declined_in_a_row\x18\x1d \x01(\x04H\x1bR\x0edeclinedInARow\x88\x01\x01\x12)\n" +
 	"\rauthenticates\x18\x1e \x01(\bH\x1cR\rauthenticates\x88\x01\x01\x12*\n" +
 	"\x0edeadline_slots\x18\x1f \x01(\x04H\x1dR\rdeadlineSlots\x88\x01\x01\x12(\n" +
-	"\ravoided_slots\x18  \x01(\x04H\x1eR\favoidedSlots\x88\x01\x01B\r\n" +
+	"\ravoided_slots\x18  \x01(\x04H\x1eR\favoidedSlots\x88\x01\x01\x12\x1b\n" +
+	"\x06urgent\x18! \x01(\x04H\x1fR\x06urgent\x88\x01\x01\x121\n" +
+	"\x12urgent_lifetime_ms\x18\" \x01(\x04H R\x10urgentLifetimeMs\x88\x01\x01\x12\x19\n" +
+	"\x05alone\x18# \x01(\x04H!R\x05alone\x88\x01\x01B\r\n" +
 	"\v_at_unix_msB\n" +
 	"\n" +
 	"\b_sessionB\b\n" +
@@ -2333,7 +2363,10 @@ const file_runtime_control_controlpb_control_proto_rawDesc = "" +
 	"\x12_declined_in_a_rowB\x10\n" +
 	"\x0e_authenticatesB\x11\n" +
 	"\x0f_deadline_slotsB\x10\n" +
-	"\x0e_avoided_slots\"\\\n" +
+	"\x0e_avoided_slotsB\t\n" +
+	"\a_urgentB\x15\n" +
+	"\x13_urgent_lifetime_msB\b\n" +
+	"\x06_alone\"\\\n" +
 	"\n" +
 	"FullGroups\x12\x14\n" +
 	"\x05slots\x18\x01 \x01(\rR\x05slots\x12\x1e\n" +

@@ -52,7 +52,7 @@ func (e *Endpoint) Inspect(ctx context.Context) (*control.Snapshot, error) {
 			Rejected: control.Some(s.Rejected), Recalled: control.Some(s.Recalled),
 			Timed: control.Some(s.Timed), Worked: control.Some(s.Worked),
 			Blocked: control.Some(s.Blocked), FullGroups: s.FullGroupClasses, DeclinedInARow: control.Some(s.DeclinedInARow), DeadlineSlots: control.Some(s.DeadlineSlots), AvoidedSlots: control.Some(s.AvoidedSlots),
-			AcceptedBlocked: control.Some(s.ArrivedBlocked), RateLimit: control.Some(0.0),
+			AcceptedBlocked: control.Some(s.ArrivedBlocked), RateLimit: control.Some(0.0), Alone: control.Some(s.Alone),
 		},
 		Workers: make([]control.Worker, len(s.Workers)),
 	}
@@ -61,6 +61,9 @@ func (e *Endpoint) Inspect(ctx context.Context) (*control.Snapshot, error) {
 	}
 	if s.Waiting+s.Buffered > 0 {
 		out.UnstartedAge = control.Some(s.UnstartedAge)
+	}
+	if s.Urgent > 0 {
+		out.Urgent, out.UrgentLifetime = control.Some(s.Urgent), control.Some(s.UrgentLifetime)
 	}
 	if s.Scheduled > 0 {
 		out.NextDue = control.Some(s.NextDue)

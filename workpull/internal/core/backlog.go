@@ -166,6 +166,7 @@ func (bl *backlog) describe(now time.Duration, clock wallClock, s *Snapshot) {
 	s.Waiting, s.Delayed, s.Dead, s.Scheduled = bl.length(), len(bl.delayed), bl.dead.length, bl.scheduled.length
 	s.Groups, s.FullGroups, s.FullGroupClasses, s.Blocked = len(bl.groups.byName), bl.groups.full, bl.groups.classes, bl.groups.blocked
 	s.DeadlineSlots, s.UnstartedAge = bl.overload.slots(), bl.ages.highest(now)
+	s.Alone = bl.isolated.open
 	if j := bl.scheduled.first; j != nil {
 		s.NextDue = max(0, time.Duration(j.runAt()-clock.wall(now)))
 	}

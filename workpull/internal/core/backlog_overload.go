@@ -1,6 +1,7 @@
 package core
 
 import (
+	"iter"
 	"math"
 	"math/bits"
 	"time"
@@ -74,6 +75,20 @@ func (o *overload) slots() int {
 		}
 	}
 	return int(math.Ceil(sum))
+}
+
+// mostUrgent returns Snapshot.Urgent and Snapshot.UrgentLifetime, for the waiting jobs and the given buffered ones.
+func (o *overload) mostUrgent(clock wallClock, buffered iter.Seq[*Job]) (jobs int, lifetime time.Duration) {
+	counts := o.waiting
+	for j := range buffered {
+		counts[bits.Len64(uint64(clock.lifetime(j)))]++
+	}
+	for kind := 1; kind < len(counts); kind++ { // the first kind has no deadline
+		if counts[kind] > 0 {
+			return counts[kind], 1 << (kind - 1)
+		}
+	}
+	return 0, 0
 }
 
 // cutOff records a run that was stopped at its job's deadline. The job is assumed to have needed twice as long, but the

@@ -67,6 +67,23 @@ func TestTheSnapshotHasTheSlotsThatDeadlinesNeed(t *testing.T) {
 	require.Zero(t, w.p.Snapshot(w.now).DeadlineSlots)
 }
 
+func TestTheSnapshotHasTheMostUrgentJobs(t *testing.T) {
+	w := newRig(t, stock, 1, 1)
+	w.handler = func(int, int) (time.Duration, bool) { return time.Hour, false }
+	w.options = func(n int) (o job.Options) {
+		if lifetime := []time.Duration{0, 20 * time.Second, 0, 30 * time.Second, time.Minute}[n]; lifetime > 0 {
+			o.Deadline = w.p.clock.wall(w.now + lifetime).time()
+		}
+		return o
+	}
+	w.submitMany(5, 0)
+	w.play(time.Second)
+	s := w.p.Snapshot(w.now)
+	require.Equal(t, 1, s.Buffered)
+	require.Equal(t, 2, s.Urgent, "one is buffered and one waits")
+	require.InDelta(t, 17.2, s.UrgentLifetime.Seconds(), 0.1)
+}
+
 func TestAGroupGivesItsTurnToNoJobWithoutADeadline(t *testing.T) {
 	w, started := timely(t, func(n int) (string, time.Duration) {
 		if n == 9 {

@@ -89,6 +89,7 @@ func TestALastAttemptDoesNotBlockOtherRetries(t *testing.T) {
 	w.play(5 * time.Minute)
 	require.Equal(t, job.OtherPod, w.p.Describe(w.p.Job("1")).Detail)
 	require.Equal(t, StateRunning, w.p.Job("2").Phase())
+	require.Equal(t, 1, w.p.Snapshot(w.now).Alone, "the other suspect waits")
 }
 
 func TestAMendedPodTakesRetriesThatTheOthersCannot(t *testing.T) {
@@ -162,4 +163,5 @@ func TestASuspectThatWaitsForAnotherPodDoesNotBlockOtherSuspects(t *testing.T) {
 	w.play(2 * time.Minute)
 	w.want(0, 0)
 	require.Equal(t, StateRunning, w.p.Job("2").Phase())
+	require.Equal(t, 1, w.p.Snapshot(w.now).Alone, "the other suspect waits")
 }

@@ -42,6 +42,7 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 	p.totals.describe(&s)
 	p.backlog.describe(now, p.clock, &s)
 	p.workers.describe(now, &s)
+	s.Urgent, s.UrgentLifetime = p.backlog.overload.mostUrgent(p.clock, p.workers.nextJobs)
 	return s
 }
 

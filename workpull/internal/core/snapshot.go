@@ -31,6 +31,12 @@ type Snapshot struct {
 	DeclinedInARow int
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots int
+	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their
+	// lifetimes are between UrgentLifetime and twice that.
+	Urgent         int
+	UrgentLifetime time.Duration
+	// Alone counts the waiting jobs that must run alone in a process.
+	Alone int
 	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
 	AvoidedSlots int
 	// JobMemory is the fraction of their memory budget that the unfinished and dead jobs use. At 1 or above, there is

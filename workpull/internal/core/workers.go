@@ -235,3 +235,12 @@ func (w *workers) describe(now time.Duration, s *Snapshot) {
 	}
 	s.Buffered = s.InFlight - s.Running
 }
+
+// nextJobs yields the first job in the buffer of each worker. A worker buffers more only if its jobs take milliseconds.
+func (w *workers) nextJobs(yield func(*Job) bool) {
+	for b := range w.all {
+		if j := b.job(max(b.started, b.confirmed+1) + 1); j != nil && !yield(j) {
+			return
+		}
+	}
+}
