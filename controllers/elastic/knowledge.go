@@ -41,6 +41,17 @@ func (n *knowledge) jobs() *scaling.Snapshot {
 		At: n.heard, Waiting: count(s.Waiting), Buffered: count(s.Buffered), Running: count(s.Running), Delayed: count(s.Delayed),
 		ArrivalRate: pointer(s.ArrivalRate), ServiceRate: pointer(s.ServiceRate), JobTime: pointer(s.JobTime), RejectionRate: n.rejections,
 		Blocked: number(s.Blocked), FullGroups: s.FullGroups, DeclinedInARow: number(s.DeclinedInARow), DeadlineSlots: number(s.DeadlineSlots), AvoidedSlots: number(s.AvoidedSlots),
+		Urgent: number(s.Urgent), Alone: number(s.Alone),
+	}
+	out.UrgentLifetime, _ = s.UrgentLifetime.Get()
+	if confirmed, known := s.Confirmed.Get(); known {
+		rejected, _ := s.Rejected.Get()
+		out.Ended = new(confirmed + rejected)
+	}
+	// OldestAge leaves out buffered jobs, and UnstartedAge includes blocked ones.
+	out.Waited, _ = s.OldestAge.Get()
+	if age, known := s.UnstartedAge.Get(); known && out.Blocked == 0 {
+		out.Waited = age
 	}
 	if !n.arrival.IsZero() {
 		out.LastArrival = &n.arrival

@@ -26,6 +26,9 @@ func TestDecisionsGetEveryNumberOfTheProducer(t *testing.T) {
 	s.NextDue, s.DeadlineSlots, s.AvoidedSlots = control.Some(time.Minute), control.Some(7), control.Some(4)
 	s.RateLimit, s.RateWait, s.DeclinedInARow = control.Some(2.5), control.Some(time.Hour), control.Some(12)
 	s.Blocked, s.FullGroups[0].Slots, s.BlockedRate = control.Some(1), 5, control.Some(0.5)
+	s.Urgent, s.UrgentLifetime, s.Alone = control.Some(2), control.Some(time.Second), control.Some(3)
+	s.Confirmed, s.Rejected = control.Some[uint64](20), control.Some[uint64](1)
+	s.OldestAge, s.UnstartedAge = control.Some(time.Second), control.Some(time.Minute)
 	n.rejections, n.arrival = ptr.To(9.0), heard.Add(-time.Minute)
 	require.Equal(t, &scaling.Snapshot{
 		At: heard, Waiting: ptr.To[int64](1), Buffered: ptr.To[int64](2), Running: ptr.To[int64](3), Delayed: ptr.To[int64](4),
@@ -33,7 +36,11 @@ func TestDecisionsGetEveryNumberOfTheProducer(t *testing.T) {
 		RunningFor: []time.Duration{8 * time.Second}, RejectionRate: ptr.To(9.0), LastArrival: ptr.To(heard.Add(-time.Minute)),
 		NextDue:   new(heard.Add(time.Minute)),
 		RateLimit: 2.5, NextStart: new(heard.Add(time.Hour)), Blocked: 1, FullGroups: s.FullGroups, BlockedRate: 0.5, DeclinedInARow: 12, DeadlineSlots: 7, AvoidedSlots: 4,
+		Urgent: 2, UrgentLifetime: time.Second, Alone: 3, Ended: new(uint64(21)), Waited: time.Second,
 	}, n.jobs())
+
+	s.Blocked = control.Some(0)
+	require.Equal(t, time.Minute, n.jobs().Waited, "without blocked jobs, buffered ones count too")
 }
 
 // An absent number of waiting jobs is not an empty backlog (S26).

@@ -25,7 +25,7 @@ func Decide(producer ProducerState, pools []Pool, now time.Time) ([]Decision, Hi
 	if producer.silent(now) {
 		d.demand = demand{arrivals: d.demand.arrivals, jobTime: d.demand.jobTime, residual: d.demand.residual, queuing: d.demand.jobTime}
 	}
-	history := History{Pools: make(map[string]PoolHistory, len(pools)), Progress: d.progress(),
+	history := History{Pools: make(map[string]PoolHistory, len(pools)), Progress: d.progress(), Pace: d.demand.pace,
 		JobTime: secondsOf(d.demand.jobTime), Residual: secondsOf(d.demand.residual), GoneSince: producer.goneSince(now)}
 	d.awaitRate()
 	d.expectScheduled()
@@ -62,6 +62,7 @@ type deciding struct {
 	unknown   bool
 	leaving   int // jobs of workers that leave
 	demand    demand
+	supply    supply
 	views     []*view
 	dueSoon   bool      // the demand is a scheduled job
 	rateSpent bool      // the rate limit allows no start soon
@@ -86,11 +87,11 @@ func (d *deciding) hand(most float64) {
 	jobs := d.demand.jobs
 	for _, v := range d.views {
 		if a := v.Autoscaling; a != nil {
-			ahead := d.demand.ahead(v.StartTime)
-			jobs = max(jobs, d.demand.jobs+ahead)
-			if v.whole, v.cappedBy = d.allowedSlots(a, ahead); d.demand.jobs > 0 {
+			p := d.planOf(v)
+			if v.whole, v.cappedBy = d.allowedSlots(p); d.demand.jobs > 0 {
 				v.spare = a.SpareReplicas
 			}
+			jobs = max(jobs, d.demand.jobs+p.ahead, v.whole)
 			if v.triesAnother = d.limitHidesSickPod(v.cappedBy); v.triesAnother {
 				v.whole += float64(v.Slots)
 			}

@@ -2,8 +2,12 @@ package scaling
 
 import (
 	"math"
+	"slices"
 	"time"
 )
+
+// snapshotInterval is the longest time between two snapshots of a producer.
+const snapshotInterval = time.Second
 
 // unusual is the factor above the mean job time from which a running job counts as overdue. With
 // exponentially distributed times that is one job of twenty.
@@ -19,10 +23,11 @@ type demand struct {
 	jobTime  float64 // mean, in seconds; zero if never measured
 	residual float64 // how long a running job goes on, in seconds; zero if never measured
 	queuing  float64 // expected time of a queued job, in seconds
-	// overdue is the number of running jobs that have run for more than unusual times jobTime,
-	// and overdueFor the sum of their times in seconds.
-	overdue, overdueFor float64
-	blocked             float64 // the part of queued for which full groups have no room
+	waited   float64 // by the oldest queued job when the next snapshot comes, in seconds; zero if not known
+	overdue  float64 // running jobs that have run for more than unusual times jobTime
+	youngest float64 // the shortest time that a running job has run, in seconds; zero if not known
+	pace     Pace
+	blocked  float64 // the part of queued for which full groups have no room
 }
 
 // demandOf returns the demand of a snapshot, without the jobs of workers that leave. If the snapshot
@@ -46,8 +51,19 @@ func demandOf(s *Snapshot, leaving int, h History) demand {
 			d.residual = s.Residual.Seconds()
 		}
 	}
+	if s.Waited > 0 {
+		d.waited = (s.Waited + snapshotInterval).Seconds()
+	}
+	if len(s.RunningFor) > 0 {
+		d.youngest = slices.Min(s.RunningFor).Seconds()
+	}
+	d.queuing, d.pace = d.jobTime, h.Pace.advance(s, &d)
 	if d.jobTime > 0 {
-		d.learn(s)
+		// The parts of a snapshot may differ in age, so that fewer jobs run than are overdue.
+		d.overdue = min(s.runLongerThan(unusual*d.jobTime), d.running)
+	}
+	if d.overdue > 0 {
+		d.queuing = max(d.jobTime, d.pace.jobTime(s))
 	}
 	if avoided := float64(s.AvoidedSlots); d.queued > 0 { // they are of as little use to the waiting job as those with an overdue one
 		d.jobs, d.running, d.overdue = d.jobs+avoided, d.running+avoided, d.overdue+avoided
@@ -55,26 +71,14 @@ func demandOf(s *Snapshot, leaving int, h History) demand {
 	return d
 }
 
-// learn estimates the time of queued jobs from overdue ones. The mean job time covers finished jobs only.
-// When jobs arrive that take far longer, it rises too late. So each overdue job counts as one more
-// recent job, with its time so far, which is the least that it can take.
-func (d *demand) learn(s *Snapshot) {
+// runLongerThan counts the jobs that have run for more than so many seconds.
+func (s *Snapshot) runLongerThan(seconds float64) (jobs float64) {
 	for _, age := range s.RunningFor {
-		if seconds := age.Seconds(); seconds > unusual*d.jobTime {
-			d.overdue++
-			d.overdueFor += seconds
+		if age.Seconds() > seconds {
+			jobs++
 		}
 	}
-	// The parts of a snapshot may differ in age, so that fewer jobs run than are overdue.
-	if d.overdue > d.running {
-		d.overdueFor *= d.running / d.overdue
-		d.overdue = d.running
-	}
-	d.queuing = d.jobTime
-	if d.overdue > 0 {
-		ended := orZero(s.ServiceRate) * measuredOver.Seconds()
-		d.queuing = (ended*d.jobTime + d.overdueFor) / (ended + d.overdue)
-	}
+	return jobs
 }
 
 // time is how long a queued job is expected to take, and whether that was measured. Before any
@@ -84,57 +88,6 @@ func (d *demand) time(a *Autoscaling) (jobTime time.Duration, measured bool) {
 		return a.TargetDrain, false
 	}
 	return secondsOf(d.queuing), true
-}
-
-// ahead is the number of jobs to plan for beyond those that exist, because a pod takes time to start.
-//
-// In a steady flow, as many jobs finish during a start as arrive, but only on average. Those that arrive and still run at
-// its end are flow × min(start, jobTime). For random arrivals, that number varies by its square root. A single batch is no
-// flow: its jobs arrive first, and finish later.
-func (d *demand) ahead(start time.Duration) float64 {
-	if d.jobs == 0 {
-		return 0
-	}
-	return math.Floor(math.Sqrt(d.flow * min(start.Seconds(), d.jobTime)))
-}
-
-// slots is the number of slots that the pool would need if it got all jobs, at most one for each job and for those ahead.
-// capped reports whether that maximum reduced it.
-//
-// The queued jobs, the rest of the running jobs and the jobs that arrive in the meantime should be done
-// within the target:
-//
-//	slots × target = queued × queuing + running × min(residual, target) + arrivals × target × jobTime
-//
-// An overdue job is taken to run for longer than the target, so that it has a slot of its own and no
-// other job waits behind it.
-func (d demand) slots(a *Autoscaling, ahead float64) (slots float64, capped bool) {
-	if d.jobs == 0 {
-		return 0, false
-	}
-	if a.TargetDrain <= 0 {
-		if a.TargetJobsPerSlot <= 0 {
-			return d.jobs, false
-		}
-		slots = d.jobs / a.TargetJobsPerSlot
-	} else {
-		target := a.TargetDrain.Seconds()
-		jobTime, queuing, residual := d.jobTime, d.queuing, d.residual
-		if jobTime == 0 {
-			jobTime, queuing, residual = target, target, target
-		}
-		work := d.queued*queuing + (d.running-d.overdue)*min(residual, target) + d.overdue*target
-		slots = work/target + d.arrivals*jobTime
-	}
-	return min(slots, d.jobs+ahead), slots > d.jobs+ahead && d.queued > 0
-}
-
-// slotsForDeadlines is the number of slots that the waiting jobs need to meet their deadlines, or 0.
-func (d *demand) slotsForDeadlines(s *Snapshot) float64 {
-	if s == nil {
-		return 0
-	}
-	return min(float64(s.DeadlineSlots), d.jobs-d.blocked)
 }
 
 func secondsOf(s float64) time.Duration {

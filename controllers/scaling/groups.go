@@ -4,17 +4,19 @@ import "github.com/workpull/operator/internal/fullgroups"
 
 // slotsInGroups is the sum of the slots for each class of full groups and for all other jobs, and the limit that reduced
 // it. Blocked jobs count, so that a full group gets all the slots that it may use. It gets no more.
-func (d demand) slotsInGroups(s *Snapshot, a *Autoscaling, ahead float64) (float64, Limit) {
+func (d demand) slotsInGroups(s *Snapshot, p plan) (float64, Limit) {
+	full := p
+	full.ahead = 0
 	forFull, by := 0.0, Unlimited
 	for i := 0; d.blocked > 0 && i < len(s.FullGroups); i++ {
 		c := s.FullGroups[i]
-		slots, _ := d.take(c, s.BlockedRate*float64(c.Blocked)/d.blocked).slots(a, 0)
+		slots, _ := d.take(c, s.BlockedRate*float64(c.Blocked)/d.blocked).slots(full)
 		if slots > float64(c.Slots) {
 			slots, by = float64(c.Slots), GroupConcurrency
 		}
 		forFull += slots
 	}
-	slots, capped := d.slots(a, ahead)
+	slots, capped := d.slots(p)
 	if capped && by == Unlimited {
 		by = Jobs
 	}

@@ -12,6 +12,8 @@ type History struct {
 	Pools map[string]PoolHistory
 	// Progress is the effect of the workers that were added last.
 	Progress Progress
+	// Pace is how fast jobs have moved through the slots.
+	Pace Pace
 	// JobTime and Residual are the last that were measured, or zero.
 	JobTime, Residual time.Duration
 	// GoneSince is when the producer was first seen to be gone. It is zero while the producer

@@ -48,14 +48,17 @@ func (d *demand) slotsAtRate(s *Snapshot) float64 {
 }
 
 // allowedSlots is the number of slots that a pool would need for all jobs that may run, and the limit that reduced it.
-func (d *deciding) allowedSlots(a *Autoscaling, ahead float64) (float64, Limit) {
+func (d *deciding) allowedSlots(p plan) (float64, Limit) {
 	s := d.producer.Snapshot
-	slots, by := d.demand.slotsInGroups(s, a, ahead)
-	if timely := d.demand.slotsForDeadlines(s); timely > slots {
+	slots, by := d.demand.slotsInGroups(s, p)
+	if timely := d.demand.slotsForDeadlines(s, p); timely > slots {
 		slots, by = timely, Unlimited
 	}
 	if most := d.demand.slotsAtRate(s); slots > most || d.rateSpent && orZero(s.Waiting) > 0 {
-		return min(slots, most), RateLimit
+		slots, by = min(slots, most), RateLimit
+	}
+	if apart := d.slotsBesideBusyPods(p, slots); apart > slots {
+		return apart, Unlimited
 	}
 	return slots, by
 }

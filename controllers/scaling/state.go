@@ -68,6 +68,10 @@ type Snapshot struct {
 	JobTime *time.Duration
 	// Residual is how long a running job goes on, in the mean. Nil means as long as JobTime.
 	Residual *time.Duration
+	// Ended counts the attempts that were confirmed or rejected since the producer started.
+	Ended *uint64
+	// Waited is how long the oldest job has waited that may run and has not started. Zero means none, or not known.
+	Waited time.Duration
 	// RunningFor has the time that each running job has been running, in any order. Jobs whose
 	// start is not known are left out.
 	RunningFor []time.Duration
@@ -85,6 +89,12 @@ type Snapshot struct {
 	DeclinedInARow int64
 	// DeadlineSlots is how many slots would finish the waiting jobs that have deadlines in half of their lifetimes.
 	DeadlineSlots int64
+	// Urgent counts the jobs with the shortest lifetimes, of those that have a deadline and have not started. Their
+	// lifetimes are between UrgentLifetime and twice that.
+	Urgent         int64
+	UrgentLifetime time.Duration
+	// Alone counts the waiting jobs that must run alone in a process.
+	Alone int64
 	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
 	AvoidedSlots int64
 	// Blocked is the part of Waiting that cannot start because its groups are full. FullGroups describes those groups.

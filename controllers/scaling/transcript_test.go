@@ -218,6 +218,11 @@ func snapshotOf(a args, now time.Time) *Snapshot {
 			s.FullGroups.Add(fullgroups.Class{Slots: int(*a.int64("group-slots")), Dispatched: int(orZero(a.int64(kind + "dispatched"))), Blocked: int(blocked)}, int(groups))
 		}
 	}
+	if a.has("ended") {
+		s.Ended = new(uint64(a.num("ended", 0)))
+	}
+	s.Waited, s.UrgentLifetime = a.duration("waited", 0), a.duration("lifetime", 0)
+	s.Urgent, s.Alone = orZero(a.int64("urgent")), orZero(a.int64("alone"))
 	s.AvoidedSlots = orZero(a.int64("avoided-slots"))
 	s.DeclinedInARow, s.DeadlineSlots = orZero(a.int64("declined")), orZero(a.int64("deadline-slots"))
 	if a.has("rate-wait") {

@@ -58,6 +58,7 @@ func (d *deciding) survey(p *Pool, shared bool) *view {
 	}
 	for i := range p.Workers {
 		v.count(&p.Workers[i], now)
+		d.supply.add(v, &p.Workers[i], now)
 	}
 	switch {
 	case v.known:

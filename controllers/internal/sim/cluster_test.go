@@ -54,6 +54,7 @@ type pod struct {
 	sickness  fault  // of this pod alone
 	complaint string // of its last Warning Event
 	wasReady  bool
+	hadJob    bool
 	failed    bool // it has met a fault
 	failsJobs bool
 	gone      bool

@@ -5,5 +5,6 @@
 // It leaves out the reconciler of Producers, node taints, rejected jobs, and the jobs that workers buffer.
 //
 // rules_test.go has what every run must keep. scenarios_test.go, room_test.go and templates_test.go play one fault at a time.
+// waits_test.go has the rules for how long jobs wait, and for pods that are not needed.
 // seeds_test.go draws pools, loads and faults at random.
 package sim

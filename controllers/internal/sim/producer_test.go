@@ -66,8 +66,10 @@ func (pr *producer) failJob(p *pod) {
 }
 
 type job struct {
-	length time.Duration
-	began  time.Time
+	length        time.Duration
+	queued, began time.Time
+	lifetime      time.Duration // until its deadline; zero without one
+	alone         bool          // it needs an empty pod, and keeps other jobs out of it
 }
 
 // runsJob reports whether a job is in a handler. A worker without a producer also holds the jobs that it has finished.
@@ -95,6 +97,7 @@ type producer struct {
 	arrivals, services meter.Rate
 	jobTime            meter.JobTime
 
+	waits
 	watcher *connection
 	pushes  bool // a snapshot is about to be sent
 }
@@ -104,7 +107,7 @@ func (w *world) addProducer(name string) *producer {
 	pr := &producer{w: w, name: name, ip: fmt.Sprint("10.0.0.", len(w.producers)+1), load: &nothing, workload: workload{size: 1}}
 	w.producers = append(w.producers, pr)
 	pr.createProducer()
-	w.every(time.Second, func() bool { pr.push(); return true })
+	w.every(time.Second, func() bool { pr.push(); pr.checkWaits(); return true })
 	return pr
 }
 
@@ -184,19 +187,22 @@ func (pr *producer) register(p *pod) {
 func (pr *producer) stopWorker(p *pod) {
 	pr.repeats += len(p.jobs)
 	for _, j := range p.jobs {
-		pr.waiting = append(pr.waiting, &job{length: j.length})
+		pr.waiting = append(pr.waiting, &job{length: j.length, queued: time.Now()})
 	}
 	p.worker = worker{}
 	pr.dispatch()
 }
 
-func (pr *producer) submit(jobs int, length time.Duration) {
+func (pr *producer) submit(jobs int, length time.Duration) { pr.submitLike(jobs, job{length: length}) }
+
+func (pr *producer) submitLike(jobs int, j job) {
 	if pr.active == nil {
 		return
 	}
+	j.queued = time.Now()
 	for range jobs {
 		pr.accepted++
-		pr.waiting = append(pr.waiting, &job{length: length})
+		pr.waiting = append(pr.waiting, new(j))
 	}
 	pr.dispatch()
 	pr.pushSoon()
@@ -209,21 +215,29 @@ func (pr *producer) dispatch() {
 			pr.failJob(p)
 		}
 	}
-	for len(pr.waiting) > 0 {
+	for next := 0; next < len(pr.waiting); {
+		j := pr.waiting[next]
 		var best *pod
 		for _, p := range pr.pods() {
-			if p.registered && !p.retired && p.sickness != pauses && !p.failsJobs && len(p.jobs) < p.slots && (best == nil || p.before(best)) {
+			if p.registered && !p.retired && p.sickness != pauses && !p.failsJobs && p.hasRoomFor(j) && (best == nil || p.before(best)) {
 				best = p
 			}
 		}
-		if best == nil {
+		if best == nil && j.alone {
+			next++
+			continue
+		} else if best == nil {
 			return
 		}
-		j := pr.waiting[0]
-		pr.waiting = pr.waiting[1:]
+		pr.waiting = slices.Delete(pr.waiting, next, next+1)
+		best.hadJob = true
 		j.began, best.used, best.jobs = time.Now(), time.Now(), append(best.jobs, j)
 		pr.w.after(j.length, func() { pr.finish(best, j) })
 	}
+}
+
+func (w *worker) hasRoomFor(j *job) bool {
+	return len(w.jobs) == 0 || len(w.jobs) < w.slots && !j.alone && !w.jobs[0].alone
 }
 
 func (p *pod) before(other *pod) bool {
@@ -288,6 +302,7 @@ func (pr *producer) push() {
 	if s.Scheduled = control.Some(len(pr.due)); len(pr.due) > 0 {
 		s.NextDue = control.Some(pr.due[0].Sub(now))
 	}
+	pr.describeWaits(&s.State)
 	pr.watcher.tell(control.View{Snapshot: s, Heard: now})
 }
 

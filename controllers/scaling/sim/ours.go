@@ -68,6 +68,9 @@ func (o *ours) snapshot() (scaling.Snapshot, map[int]seen) {
 	}
 	s := o.meter.snapshot(w.now, w.came)
 	s.Waiting, s.Running, s.Buffered, s.RunningFor = &waiting, &running, &none, ages
+	if waiting > 0 {
+		s.Waited = w.now - w.jobs[w.queue[0]].arrival
+	}
 	w.reportLimits(&s)
 	if w.came > 0 {
 		s.LastArrival = new(epoch.Add(w.jobs[w.came-1].arrival))
@@ -156,7 +159,7 @@ func (m *meters) snapshot(now time.Duration, arrived int) scaling.Snapshot {
 	m.rejections.Observe(now, session, m.rejected)
 	m.jobTime.Observe(now, session, m.done, m.worked)
 	return scaling.Snapshot{ArrivalRate: known(m.arrivals.PerSecond()), ServiceRate: known(m.services.PerSecond()),
-		RejectionRate: known(m.rejections.PerSecond()), JobTime: known(m.jobTime.Mean())}
+		RejectionRate: known(m.rejections.PerSecond()), JobTime: known(m.jobTime.Mean()), Ended: new(m.done + m.rejected)}
 }
 
 func known[T any](value T, ok bool) *T {

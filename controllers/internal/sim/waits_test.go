@@ -1,0 +1,210 @@
+package sim
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"k8s.io/utils/ptr"
+
+	"github.com/workpull/operator/api/v1alpha1"
+	"github.com/workpull/operator/runtime/control"
+)
+
+// reaction is the time from a job's wait to a new container: the next snapshot, the decision, the scheduler and the kubelet.
+const reaction = 3 * time.Second
+
+// waits is what the rule for a producer's waiting jobs remembers.
+type waits struct {
+	hindered time.Time // when more pods last could not have helped
+	released bool      // the producer is of an older release, which reports neither urgent jobs nor those that run alone
+}
+
+// describeWaits adds what a snapshot says about the waiting jobs.
+func (pr *producer) describeWaits(s *control.State) {
+	s.Confirmed = control.Some(pr.done)
+	if len(pr.waiting) == 0 {
+		return
+	}
+	s.OldestAge = control.Some(time.Since(pr.waiting[0].queued))
+	alone, urgent := 0, 0
+	for _, j := range pr.waiting {
+		if j.alone {
+			alone++
+		}
+		if j.lifetime > 0 && !pr.released { // the jobs of one test have the same
+			urgent++
+			s.Urgent, s.UrgentLifetime = control.Some(urgent), control.Some(j.lifetime)
+		}
+	}
+	s.Alone = known(alone, !pr.released)
+}
+
+// checkWaits requires that no job waits for longer than the target and a pod's start, while the pools can grow and their
+// pods work. Half of a job's lifetime is its target, if that is shorter.
+func (pr *producer) checkWaits() {
+	if len(pr.waiting) == 0 {
+		return
+	}
+	target, grows := pr.target()
+	if !grows {
+		pr.hindered = time.Now()
+	}
+	for _, j := range pr.waiting {
+		bound := target
+		if j.lifetime > 0 {
+			bound = min(bound, j.lifetime/2)
+		}
+		if waited := min(time.Since(j.queued), time.Since(pr.hindered)); waited > bound+pr.w.startTime+reaction {
+			pr.w.violated("no job waits for longer than the target and a pod's start", "a job of %s has waited for %s", j.length, waited)
+		}
+	}
+}
+
+// target returns the longest target of the producer's pools, and whether all of them can get more pods that work.
+func (pr *producer) target() (longest time.Duration, grows bool) {
+	w := pr.w
+	odd := func(p *pod) bool {
+		return !p.isProducer() && (p.failed || p.node == nil || p.node.fault != healthy || p.wasReady && !p.registered)
+	}
+	if pr.active == nil || pr.silent || w.lag > time.Second || w.counted() >= w.quota || len(w.banned) > 0 ||
+		time.Since(w.operator.started) < reaction || slices.ContainsFunc(pr.pods(), odd) {
+		return 0, false
+	}
+	for _, pool := range w.pools() {
+		if w.producerOf(pool) != pr {
+			continue
+		}
+		a := pool.Spec.Autoscaling
+		if a == nil || pool.Spec.Suspend || pool.Spec.Budget != nil || faultOf(&pool.Spec.Template.Spec) != healthy || len(w.workers(pool.Name, anyPod)) >= most(pool) {
+			return 0, false
+		}
+		longest = max(longest, time.Duration(ptr.Deref(a.TargetDrainSeconds, v1alpha1.DefaultTargetDrainSeconds))*time.Second)
+	}
+	return longest, longest > 0
+}
+
+// checkUnused requires that at most one pod of ten has never had a job. Spare workers and faults would add to these.
+func (w *world) checkUnused() {
+	unused := slices.DeleteFunc(slices.Clone(w.created), func(e podEvent) bool { return e.hadJob })
+	if 10*len(unused) > len(w.created) {
+		w.violated("few pods start that never get a job", "%d of %d", len(unused), len(w.created))
+	}
+}
+
+// playSlowly plays a test with one pool that has room to grow, and whose workers take 10 s to start.
+func playSlowly(t *testing.T, slots, target int32, test func(w *world)) {
+	t.Helper()
+	play(t, 20, func(w *world) {
+		w.startTime = 10 * time.Second
+		w.addPool(mail, &v1alpha1.Autoscaling{MaxReplicas: 50, TargetDrainSeconds: &target}, func(spec *v1alpha1.WorkerPoolSpec) { spec.Worker.Concurrency = slots })
+		w.submit(1, 200*time.Millisecond)
+		w.run(15 * time.Second)
+		test(w)
+		require.Empty(w.t, w.waiting)
+	})
+}
+
+var trickle = load{"trickle", 1, 200 * time.Millisecond, time.Second}
+
+func TestJobsBecomeAHundredTimesLonger(t *testing.T) {
+	for name, c := range map[string]struct {
+		before load
+		jobs   int
+	}{
+		"a few":           {trickle, 8},
+		"many":            {trickle, 30},
+		"still short":     {load{"fast", 10, 10 * time.Millisecond, time.Second}, 200},
+		"after long ones": {load{"slow", 1, 20 * time.Second, 5 * time.Second}, 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			playSlowly(t, 1, 30, func(w *world) {
+				w.released = true
+				w.setLoad(c.before)
+				w.run(time.Minute)
+				w.load = &nothing
+				w.submit(c.jobs, 100*c.before.length)
+				w.run(20 * time.Second)
+				w.submit(c.jobs/2, 100*c.before.length)
+				w.run(time.Minute)
+			})
+		})
+	}
+}
+
+func TestOneLongJobStartsFewPods(t *testing.T) {
+	playSlowly(t, 1, 30, func(w *world) {
+		w.setLoad(load{"fast", 20, 10 * time.Millisecond, time.Second})
+		w.run(20 * time.Second)
+		w.submit(1, time.Minute)
+		w.run(40*time.Second + time.Second/2)
+		require.LessOrEqual(w.t, len(w.created), 11, "hundreds of jobs waited behind it")
+	})
+}
+
+func TestBacklogIsDoneWithinALongTarget(t *testing.T) {
+	playSlowly(t, 1, 300, func(w *world) {
+		w.setLoad(load{"warm-up", 1, 2 * time.Second, 4 * time.Second})
+		w.run(time.Minute)
+		w.load = &nothing
+		w.submit(100, 2*time.Second)
+		w.run(315 * time.Second)
+	})
+}
+
+func TestJobsThatMustRunAloneGetPods(t *testing.T) {
+	for _, c := range []struct {
+		alone    int
+		released bool
+	}{{1, true}, {1, false}, {6, false}} {
+		t.Run(fmt.Sprint(c), func(t *testing.T) {
+			playSlowly(t, 8, 30, func(w *world) {
+				w.released = c.released
+				w.submit(3, time.Hour)
+				w.submitLike(c.alone, job{length: time.Hour, alone: true})
+				w.run(time.Minute)
+				w.submit(7, time.Hour) // two of them find only the free slots beside a job that runs alone
+				w.run(time.Minute)
+				require.Len(w.t, w.created, c.alone+2)
+			})
+		})
+	}
+}
+
+func TestNearDeadlineShortensTheTarget(t *testing.T) {
+	playSlowly(t, 1, 3600, func(w *world) {
+		w.submit(1, time.Hour)
+		w.run(5 * time.Second)
+		w.submitLike(6, job{length: 20 * time.Second, lifetime: 40 * time.Second})
+		w.run(40 * time.Second)
+	})
+}
+
+// Three jobs run all the time. For five seconds, there are six.
+func TestPeakOfSecondsKeepsNoPods(t *testing.T) {
+	playSlowly(t, 1, 30, func(w *world) {
+		w.setLoad(load{"flow", 1, 5 * time.Second, 1700 * time.Millisecond})
+		w.run(8 * time.Minute)
+		require.Len(w.t, w.readyWorkers(), 3)
+		w.submit(3, 5*time.Second)
+		w.run(40 * time.Second)
+		require.LessOrEqual(w.t, len(w.workers(mail, anyPod)), 5)
+		w.load = &nothing
+		w.run(10 * time.Second)
+	})
+}
+
+func TestFewPodsNeverGetAJob(t *testing.T) {
+	playSlowly(t, 1, 30, func(w *world) {
+		r := rand.New(rand.NewPCG(1, 0))
+		for range 400 {
+			w.run(time.Duration(r.ExpFloat64() * 3 * float64(time.Second)))
+			w.submit(1, time.Duration(r.ExpFloat64()*12*float64(time.Second)))
+		}
+		w.run(time.Minute)
+		w.checkUnused()
+	})
+}
