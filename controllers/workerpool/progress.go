@@ -27,6 +27,9 @@ func available(s state, status v1alpha1.WorkerPoolStatus) metav1.Condition {
 		}
 	case status.DesiredReplicas == 0:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonScaledToZero, "the pool is scaled to zero"
+		if s.budgeted && s.order.Decision.LimitedBy == string(scaling.Budget) {
+			c.Message += " until WorkerBudget " + s.pool.Spec.Budget.Name + " has a place for it"
+		}
 		if s.template.State == v1alpha1.TemplateUntried {
 			c.Message += "; no pod has tried the template yet"
 		}

@@ -101,6 +101,9 @@ func TestStatusConditions(t *testing.T) {
 		"all is well": {replicas: 1, pods: pods(testPod(0, isReady)), want: map[string]string{
 			"Available": "True Ready", "Progressing": "False Stable", "ReplicaFailure": "False NoFailure", "Degraded": "False AsExpected", "Ready": "True Ready"}},
 		"zero": {replicas: 0, want: map[string]string{"Available": "True ScaledToZero", "Progressing": "False Stable", "Ready": "True ScaledToZero"}},
+		"jobs wait for a turn in the budget": {replicas: 0, change: func(s *state) {
+			s.pool.Spec.Budget, s.budgeted, s.order.Decision.LimitedBy = &v1alpha1.BudgetReference{Name: "gpus"}, true, "Budget"
+		}, want: map[string]string{"Ready": "True ScaledToZero"}, message: [2]string{"Ready", "until WorkerBudget gpus has a place for it"}},
 		"starting": {replicas: 1, pods: pods(testPod(0, isStarting)), want: map[string]string{
 			"Available": "False WorkersNotReady", "Progressing": "True Scaling", "Ready": "False Scaling"}},
 		"leaving": {replicas: 0, pods: pods(testPod(0, isTerminating)), want: map[string]string{"Progressing": "True Scaling", "Ready": "True ScaledToZero"}},
